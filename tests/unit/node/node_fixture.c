@@ -1,14 +1,10 @@
+#include "tests/support/unit.h"
 #include "tests/unit/node/node_fixture.h"
-#include <setjmp.h>
-#include <stdarg.h>
 #include <stdatomic.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <time.h>
-#include <cmocka.h>
 #include <uv.h>
 #include "node/books/standings/standings.h"
 #include "tests/support/idle_node.h"

@@ -1,12 +1,8 @@
 // Figures from the test vectors of CHIP-2025-03 "Faster Blocks": tests/asert and tests/subsidy of
 // gitlab.com/0353F40E/fablous, licensed MIT No Attribution. They were read in the copy that bchd
 // has in blockchain/testdata/chip202503, at its commits 0a6f6ed0 and 6404a0da.
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
-#include <cmocka.h>
 #include "sharechain/rules/retarget.h"
+#include "tests/support/unit.h"
 
 // The CHIP's schedule "activation_1M".
 static const struct pace fast_above_a_million = {.fast_above = 1000000};
@@ -18,9 +14,8 @@ static uint64_t subsidy(struct pace pace, int64_t height)
 
 // The CHIP's anchor is block 1 here. Its targets have 256 bits, but a schedule takes the compact
 // form; the lost digits change none of these results.
-static void targets_are_those_of_the_chip(void **state)
+UNIT_TEST(targets_are_those_of_the_chip)
 {
-    (void)state;
     static const struct {
         uint32_t anchor_bits;
         uint32_t seconds; // since the anchor's parent
@@ -54,9 +49,8 @@ static void targets_are_those_of_the_chip(void **state)
     }
 }
 
-static void subsidy_halves_at_the_first_block_of_a_level(void **state)
+UNIT_TEST(subsidy_halves_at_the_first_block_of_a_level)
 {
-    (void)state;
     static const struct {
         int64_t height;
         uint64_t before, at;
@@ -85,19 +79,8 @@ static uint64_t total_supply(struct pace pace)
     return total;
 }
 
-static void total_supply_is_that_of_the_chip(void **state)
+UNIT_TEST(total_supply_is_that_of_the_chip)
 {
-    (void)state;
     assert_int_equal(total_supply(PACE_USUAL), 2099999997690000);
     assert_int_equal(total_supply(fast_above_a_million), 2099999972700000);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(targets_are_those_of_the_chip),
-        cmocka_unit_test(subsidy_halves_at_the_first_block_of_a_level),
-        cmocka_unit_test(total_supply_is_that_of_the_chip),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -27,7 +27,6 @@ struct pair {
             version                                                                                \
         }                                                                                          \
     }
-#define IN_EACH_VERSION(test) IN_VERSION(test, 1), IN_VERSION(test, 2), IN_VERSION(test, 3)
 
 // `state` is the argument of such a test. `a` has 12 links.
 void pair_open(struct pair *pair, void **state, uint64_t seed);

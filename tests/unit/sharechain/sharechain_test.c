@@ -1,16 +1,12 @@
 // The engine with shares that it mints itself: small pools with blocks, races, late messages and
 // restarts.
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
-#include <cmocka.h>
 #include "node/base/limits.h"
 #include "tests/support/raw_store.h"
 #include "tests/support/share_maker.h"
 #include "tests/support/test_log.h"
+#include "tests/support/unit.h"
 
 #define PEERS 3
 
@@ -184,9 +180,8 @@ static void assert_same_state(struct toynet *toynet, struct sharechain *a, struc
     }
 }
 
-static void peers_that_work_at_once_agree_when_they_have_heard_all(void **state)
+UNIT_TEST(peers_that_work_at_once_agree_when_they_have_heard_all)
 {
-    (void)state;
     for (uint64_t seed = 1; seed <= 6; seed++) {
         struct toynet toynet;
         toynet_open(&toynet, seed * 1000);
@@ -200,9 +195,8 @@ static void peers_that_work_at_once_agree_when_they_have_heard_all(void **state)
     }
 }
 
-static void any_order_of_arrival_gives_the_same_state(void **state)
+UNIT_TEST(any_order_of_arrival_gives_the_same_state)
 {
-    (void)state;
     struct toynet toynet;
     toynet_open(&toynet, 77);
     toynet_run(&toynet, 400);
@@ -223,9 +217,8 @@ static void any_order_of_arrival_gives_the_same_state(void **state)
     toynet_close(&toynet);
 }
 
-static void restart_reads_the_same_chain_from_the_store(void **state)
+UNIT_TEST(restart_reads_the_same_chain_from_the_store)
 {
-    (void)state;
     struct toynet toynet;
     toynet_open(&toynet, 99);
     toynet_run(&toynet, 400);
@@ -254,9 +247,8 @@ static void mine(struct peer *peer, enum maker_want want, int64_t clock_s, uint6
 }
 
 // Links without grains have the same body, however many others are between them.
-static void restart_finds_a_body_that_was_used_long_before(void **state)
+UNIT_TEST(restart_finds_a_body_that_was_used_long_before)
 {
-    (void)state;
     struct toynet toynet;
     toynet_open(&toynet, 15);
     struct peer *peer = &toynet.peers[0];
@@ -302,9 +294,8 @@ static bool keep_first_key(void *context, const void *key, size_t key_size, cons
     return false;
 }
 
-static void damage_on_disk_is_said_aloud(void **state)
+UNIT_TEST(damage_on_disk_is_said_aloud)
 {
-    (void)state;
     static const enum store_table tables[] = {STORE_HEADERS, STORE_SHARES};
     for (size_t i = 0; i < sizeof(tables) / sizeof(tables[0]); i++) {
         struct toynet toynet;
@@ -323,9 +314,8 @@ static void damage_on_disk_is_said_aloud(void **state)
     }
 }
 
-static void store_of_another_pool_is_refused(void **state)
+UNIT_TEST(store_of_another_pool_is_refused)
 {
-    (void)state;
     struct toynet toynet;
     toynet_open(&toynet, 5);
     struct error error = {0};
@@ -368,9 +358,8 @@ static void check_loose(void *context, const struct share_view *view)
     sum->count++;
 }
 
-static void nothing_is_credited_twice_or_lost(void **state)
+UNIT_TEST(nothing_is_credited_twice_or_lost)
 {
-    (void)state;
     struct toynet toynet;
     toynet_open(&toynet, 31);
     toynet_run(&toynet, 600);
@@ -395,9 +384,8 @@ static void nothing_is_credited_twice_or_lost(void **state)
     toynet_close(&toynet);
 }
 
-static void flood_of_unknown_shares_is_bounded_and_own_ones_stay(void **state)
+UNIT_TEST(flood_of_unknown_shares_is_bounded_and_own_ones_stay)
 {
-    (void)state;
     struct toynet toynet;
     toynet_open(&toynet, 8);
     struct peer *peer = &toynet.peers[0];
@@ -435,9 +423,8 @@ static void flood_of_unknown_shares_is_bounded_and_own_ones_stay(void **state)
 }
 
 // The correct share arrives without its body, which arrived with an invalid copy.
-static void body_serves_a_link_whatever_copy_it_came_with(void **state)
+UNIT_TEST(body_serves_a_link_whatever_copy_it_came_with)
 {
-    (void)state;
     struct toynet toynet;
     toynet_open(&toynet, 14);
     struct sharechain *chain = toynet.peers[0].chain;
@@ -465,35 +452,32 @@ static void body_serves_a_link_whatever_copy_it_came_with(void **state)
     toynet_close(&toynet);
 }
 
-static void mint_refuses_what_could_not_become_valid(void **state)
+// An impossible value must be refused because of the value. The payout list must therefore be exact
+// for it too.
+UNIT_TEST(largest_value_of_64_bits_is_split_without_overflow)
 {
-    (void)state;
-    struct toynet toynet;
-    toynet_open(&toynet, 12);
-    struct sharechain *chain = toynet.peers[0].chain;
-    struct mint *mint = NULL;
-    struct mint_spec spec = {.prev = {{1}}, .now = {toynet.clock_s * 1000}};
-    assert_int_equal(sharechain_mint(chain, &spec, &mint), MINT_PREV_UNKNOWN);
-    spec.prev = header_chain_anchor(sharechain_headers(chain))->id;
-    spec.coinbase_value = 50 * UINT64_C(100000000) - 1;
-    assert_int_equal(sharechain_mint(chain, &spec, &mint), MINT_VALUE_BAD);
-    spec.coinbase_value++;
-    spec.now.ms = ((int64_t)toynet.pool.genesis_time - 61) * 1000;
-    assert_int_equal(sharechain_mint(chain, &spec, &mint), MINT_CLOCK_BEHIND);
-    assert_null(mint);
-    spec.now.ms += 1000 * 1;
-    assert_int_equal(sharechain_mint(chain, &spec, &mint), MINT_CLOCK_BEHIND);
-    spec.now.ms += 1000 * 1;
-    assert_int_equal(sharechain_mint(chain, &spec, &mint), MINT_OK);
-    assert_true(mint->is_solo);
-    mint_release(mint);
-    toynet_close(&toynet);
+    struct payout_spec spec = {.outputs_max = 1000, .min_payout = 1, .subsidy = 5000000000};
+    struct payout_weight *weights = calloc(1200, sizeof(*weights));
+    struct coinbase_output *outputs = calloc(1000, sizeof(*outputs));
+    assert_true(weights != NULL && outputs != NULL);
+    for (uint32_t i = 0; i < 1200; i++) {
+        weights[i].script = maker_script(i);
+        weights[i].weight = u256_from_u64((UINT64_C(1) << 56) / 1200);
+    }
+    struct payout_plan *plan = payout_plan_new(&spec, weights, 1200);
+    assert_int_equal(payout_plan_branch(plan), PAYOUT_SAMPLED);
+    assert_int_equal(payout_plan_count(plan), 1000);
+    payout_plan_outputs(plan, UINT64_MAX, NULL, outputs);
+    for (size_t i = 0; i < 1000; i++)
+        assert_in_range(outputs[i].amount, UINT64_MAX / 1000, UINT64_MAX / 1000 + 1);
+    payout_plan_release(plan);
+    free(weights);
+    free(outputs);
 }
 
 // No header time is late enough for the coin and early enough for the share.
-static void mint_refuses_a_clock_far_behind_the_coin(void **state)
+UNIT_TEST(mint_refuses_a_clock_far_behind_the_coin)
 {
-    (void)state;
     struct toynet toynet;
     toynet_open(&toynet, 14);
     struct sharechain *chain = toynet.peers[0].chain;
@@ -512,9 +496,8 @@ static void mint_refuses_a_clock_far_behind_the_coin(void **state)
     toynet_close(&toynet);
 }
 
-static void links_that_outrun_the_clock_do_not_stop_the_miners(void **state)
+UNIT_TEST(links_that_outrun_the_clock_do_not_stop_the_miners)
 {
-    (void)state;
     struct toynet toynet;
     toynet_open(&toynet, 13);
     struct sharechain *chain = toynet.peers[0].chain;
@@ -542,46 +525,26 @@ static void links_that_outrun_the_clock_do_not_stop_the_miners(void **state)
     toynet_close(&toynet);
 }
 
-// An impossible value must be refused because of the value. The payout list must therefore be exact
-// for it too.
-static void largest_value_of_64_bits_is_split_without_overflow(void **state)
+UNIT_TEST(mint_refuses_what_could_not_become_valid)
 {
-    (void)state;
-    struct payout_spec spec = {.outputs_max = 1000, .min_payout = 1, .subsidy = 5000000000};
-    struct payout_weight *weights = calloc(1200, sizeof(*weights));
-    struct coinbase_output *outputs = calloc(1000, sizeof(*outputs));
-    assert_true(weights != NULL && outputs != NULL);
-    for (uint32_t i = 0; i < 1200; i++) {
-        weights[i].script = maker_script(i);
-        weights[i].weight = u256_from_u64((UINT64_C(1) << 56) / 1200);
-    }
-    struct payout_plan *plan = payout_plan_new(&spec, weights, 1200);
-    assert_int_equal(payout_plan_branch(plan), PAYOUT_SAMPLED);
-    assert_int_equal(payout_plan_count(plan), 1000);
-    payout_plan_outputs(plan, UINT64_MAX, NULL, outputs);
-    for (size_t i = 0; i < 1000; i++)
-        assert_in_range(outputs[i].amount, UINT64_MAX / 1000, UINT64_MAX / 1000 + 1);
-    payout_plan_release(plan);
-    free(weights);
-    free(outputs);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(peers_that_work_at_once_agree_when_they_have_heard_all),
-        cmocka_unit_test(any_order_of_arrival_gives_the_same_state),
-        cmocka_unit_test(restart_reads_the_same_chain_from_the_store),
-        cmocka_unit_test(restart_finds_a_body_that_was_used_long_before),
-        cmocka_unit_test(damage_on_disk_is_said_aloud),
-        cmocka_unit_test(store_of_another_pool_is_refused),
-        cmocka_unit_test(nothing_is_credited_twice_or_lost),
-        cmocka_unit_test(flood_of_unknown_shares_is_bounded_and_own_ones_stay),
-        cmocka_unit_test(body_serves_a_link_whatever_copy_it_came_with),
-        cmocka_unit_test(largest_value_of_64_bits_is_split_without_overflow),
-        cmocka_unit_test(mint_refuses_a_clock_far_behind_the_coin),
-        cmocka_unit_test(links_that_outrun_the_clock_do_not_stop_the_miners),
-        cmocka_unit_test(mint_refuses_what_could_not_become_valid),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    struct toynet toynet;
+    toynet_open(&toynet, 12);
+    struct sharechain *chain = toynet.peers[0].chain;
+    struct mint *mint = NULL;
+    struct mint_spec spec = {.prev = {{1}}, .now = {toynet.clock_s * 1000}};
+    assert_int_equal(sharechain_mint(chain, &spec, &mint), MINT_PREV_UNKNOWN);
+    spec.prev = header_chain_anchor(sharechain_headers(chain))->id;
+    spec.coinbase_value = 50 * UINT64_C(100000000) - 1;
+    assert_int_equal(sharechain_mint(chain, &spec, &mint), MINT_VALUE_BAD);
+    spec.coinbase_value++;
+    spec.now.ms = ((int64_t)toynet.pool.genesis_time - 61) * 1000;
+    assert_int_equal(sharechain_mint(chain, &spec, &mint), MINT_CLOCK_BEHIND);
+    assert_null(mint);
+    spec.now.ms += 1000 * 1;
+    assert_int_equal(sharechain_mint(chain, &spec, &mint), MINT_CLOCK_BEHIND);
+    spec.now.ms += 1000 * 1;
+    assert_int_equal(sharechain_mint(chain, &spec, &mint), MINT_OK);
+    assert_true(mint->is_solo);
+    mint_release(mint);
+    toynet_close(&toynet);
 }

@@ -1,12 +1,6 @@
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
-
-#include <cmocka.h>
-
 #include "tests/sim/events.h"
 #include "tests/sim/random.h"
+#include "tests/support/unit.h"
 
 #define ROUNDS   20000
 #define DAY_US   86400000000
@@ -17,10 +11,9 @@ static void push_at(struct events *events, int64_t at_us, uint32_t host)
     events_push(events, (struct event){.at_us = at_us, .host = host});
 }
 
-static void events_of_one_time_come_in_the_order_they_were_pushed(void **state)
+UNIT_TEST(events_of_one_time_come_in_the_order_they_were_pushed)
 {
     struct events events = {0};
-    (void)state;
     for (uint32_t i = 0; i < 100; i++)
         push_at(&events, 1000, i);
     for (uint32_t i = 0; i < 100; i++)
@@ -37,14 +30,13 @@ static int64_t some_delay(struct random *random)
     return (int64_t)random_below(random, span);
 }
 
-static void nothing_comes_before_its_time_or_after(void **state)
+UNIT_TEST(nothing_comes_before_its_time_or_after)
 {
     struct events events = {0};
     struct random random;
     int64_t now_us = 0;
     uint64_t last = 0;
     size_t popped = 0;
-    (void)state;
     random_init(&random, 7, 0);
     for (size_t i = 0; i < ROUNDS; i++) {
         push_at(&events, now_us + some_delay(&random), 0);
@@ -64,13 +56,4 @@ static void nothing_comes_before_its_time_or_after(void **state)
     }
     assert_int_equal(popped, 2 * ROUNDS);
     events_clear(&events);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(events_of_one_time_come_in_the_order_they_were_pushed),
-        cmocka_unit_test(nothing_comes_before_its_time_or_after),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,14 +1,11 @@
 // Memory use of a session, measured at the allocator.
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <cmocka.h>
 #include "stratum/engine.h"
 #include "stratum/hand_over/save.h"
 #include "tests/support/heap.h"
+#include "tests/support/unit.h"
 #include "tests/unit/stratum/rig_v2.h"
 
 #define SESSIONS        1000
@@ -62,66 +59,6 @@ static struct rig *large_rig(void)
     return rig;
 }
 
-static void idle_session_with_all_its_jobs_stays_within_its_share(void **state)
-{
-    (void)state;
-    struct rig *rig = large_rig();
-    rig_start(rig);
-    int64_t cost = cost_of_session(rig, USER_AGENT);
-    print_message("an idle session with %d jobs: %lld bytes\n", LIMIT_SESSION_JOBS,
-                  (long long)cost);
-    assert_true(cost > 1000 && cost <= 8192 - TRANSPORT_SHARE);
-    rig_free(rig);
-}
-
-static void early_extranonce_needs_no_more_memory(void **state)
-{
-    (void)state;
-    int64_t costs[2];
-    for (uint8_t version = 1; version <= 2; version++) {
-        struct rig *rig = large_rig();
-        rig->config.pool_version = version;
-        rig_start(rig);
-        costs[version - 1] = cost_of_session(rig, "bitaxe/BM1370/v2.14.2");
-        rig_free(rig);
-    }
-    // malloc sometimes reuses a larger block. A real difference is at least its step of 16 bytes.
-    assert_in_range(costs[1], costs[0] - 8, costs[0] + 8);
-}
-
-static void idle_session_with_prefixes_of_its_own_stays_within_it_too(void **state)
-{
-    (void)state;
-    static char prefix[256];
-    struct rig *rig = large_rig();
-    memset(prefix, 'p', 240);
-    prefix[RIG_SCRIPT_SIG_AT] = 10;
-    rig->own_prefix = prefix;
-    rig_start(rig);
-    int64_t cost = cost_of_session(rig, USER_AGENT);
-    print_message("the same with own prefixes: %lld bytes\n", (long long)cost);
-    assert_true(cost <= 8192 - TRANSPORT_SHARE);
-    rig_free(rig);
-}
-
-static void everything_is_given_back(void **state)
-{
-    (void)state;
-    int64_t before = heap()->bytes;
-    struct rig *rig = large_rig();
-    rig_start(rig);
-    for (size_t i = 0; i < 50; i++) {
-        struct rig_miner miner = rig_miner_open(rig, "test/1");
-        rig->next_sequence = 1;
-        rig_miner_share(&miner);
-        rig_send_bytes(rig, miner.session, "{\"id\":", 6);
-        if (i % 2 == 0)
-            stratum_disconnected(rig->stratum, miner.session, rig->now);
-    }
-    rig_free(rig);
-    assert_int_equal(heap()->bytes, before);
-}
-
 static bool is_passed_on(void *context, uint64_t session)
 {
     (void)context;
@@ -136,9 +73,9 @@ static void save_owner(void *context, void *owner, struct codec *codec)
 }
 
 // Fifteen shares a minute, and a job every 30 s.
-static void mining_channel_takes_2000_bytes_and_4000_in_a_hand_over(void **state)
+// This one is first, because a used heap may answer with a larger free block.
+UNIT_TEST(mining_channel_takes_2000_bytes_and_4000_in_a_hand_over)
 {
-    (void)state;
     enum { CHANNELS = 200 };
     struct rig_v2_channel *channels = calloc(CHANNELS, sizeof(*channels));
     struct rig *rig = large_rig();
@@ -177,18 +114,61 @@ static void mining_channel_takes_2000_bytes_and_4000_in_a_hand_over(void **state
     rig_free(rig);
 }
 
+UNIT_TEST(idle_session_with_all_its_jobs_stays_within_its_share)
+{
+    struct rig *rig = large_rig();
+    rig_start(rig);
+    int64_t cost = cost_of_session(rig, USER_AGENT);
+    print_message("an idle session with %d jobs: %lld bytes\n", LIMIT_SESSION_JOBS,
+                  (long long)cost);
+    assert_true(cost > 1000 && cost <= 8192 - TRANSPORT_SHARE);
+    rig_free(rig);
+}
+
+UNIT_TEST(early_extranonce_needs_no_more_memory)
+{
+    int64_t costs[2];
+    for (uint8_t version = 1; version <= 2; version++) {
+        struct rig *rig = large_rig();
+        rig->config.pool_version = version;
+        rig_start(rig);
+        costs[version - 1] = cost_of_session(rig, "bitaxe/BM1370/v2.14.2");
+        rig_free(rig);
+    }
+    // malloc sometimes reuses a larger block. A real difference is at least its step of 16 bytes.
+    assert_in_range(costs[1], costs[0] - 8, costs[0] + 8);
+}
+
+UNIT_TEST(idle_session_with_prefixes_of_its_own_stays_within_it_too)
+{
+    static char prefix[256];
+    struct rig *rig = large_rig();
+    memset(prefix, 'p', 240);
+    prefix[RIG_SCRIPT_SIG_AT] = 10;
+    rig->own_prefix = prefix;
+    rig_start(rig);
+    int64_t cost = cost_of_session(rig, USER_AGENT);
+    print_message("the same with own prefixes: %lld bytes\n", (long long)cost);
+    assert_true(cost <= 8192 - TRANSPORT_SHARE);
+    rig_free(rig);
+}
+
+UNIT_TEST(everything_is_given_back)
+{
+    int64_t before = heap()->bytes;
+    struct rig *rig = large_rig();
+    rig_start(rig);
+    for (size_t i = 0; i < 50; i++) {
+        struct rig_miner miner = rig_miner_open(rig, "test/1");
+        rig->next_sequence = 1;
+        rig_miner_share(&miner);
+        rig_send_bytes(rig, miner.session, "{\"id\":", 6);
+        if (i % 2 == 0)
+            stratum_disconnected(rig->stratum, miner.session, rig->now);
+    }
+    rig_free(rig);
+    assert_int_equal(heap()->bytes, before);
+}
+
 _Static_assert(sizeof(struct session) <= 2048, "half of what a session may cost is its jobs");
 _Static_assert(sizeof(struct job) <= 384, "a session keeps eight of them");
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        // This one is first, because a used heap may answer with a larger free block.
-        cmocka_unit_test(mining_channel_takes_2000_bytes_and_4000_in_a_hand_over),
-        cmocka_unit_test(idle_session_with_all_its_jobs_stays_within_its_share),
-        cmocka_unit_test(early_extranonce_needs_no_more_memory),
-        cmocka_unit_test(idle_session_with_prefixes_of_its_own_stays_within_it_too),
-        cmocka_unit_test(everything_is_given_back),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
-}

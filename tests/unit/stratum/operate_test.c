@@ -1,10 +1,6 @@
 // Actions of operators on the running engine.
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdio.h>
-#include <cmocka.h>
+#include "tests/support/unit.h"
 #include "tests/unit/stratum/rig.h"
 
 static struct rig *working_rig(void)
@@ -14,9 +10,8 @@ static struct rig *working_rig(void)
     return rig;
 }
 
-static void disconnect_closes_one_miner_and_leaves_the_others(void **state)
+UNIT_TEST(disconnect_closes_one_miner_and_leaves_the_others)
 {
-    (void)state;
     struct rig *rig = working_rig();
     struct rig_miner first = rig_miner_open(rig, "test/1");
     struct rig_miner second = rig_miner_open(rig, "test/1");
@@ -29,9 +24,8 @@ static void disconnect_closes_one_miner_and_leaves_the_others(void **state)
     rig_free(rig);
 }
 
-static void ban_ends_the_sessions_of_an_address_and_takes_no_new_ones(void **state)
+UNIT_TEST(ban_ends_the_sessions_of_an_address_and_takes_no_new_ones)
 {
-    (void)state;
     struct rig *rig = working_rig();
     const struct stratum_peer peer = {.ip = {IP_V4, {192, 0, 2, 7}}};
     struct rig_miner first = rig_miner_open(rig, "test/1"); // of 192.0.2.7
@@ -51,9 +45,8 @@ static void ban_ends_the_sessions_of_an_address_and_takes_no_new_ones(void **sta
     rig_free(rig);
 }
 
-static void miners_that_are_sent_away_may_come_back_when_there_is_work_again(void **state)
+UNIT_TEST(miners_that_are_sent_away_may_come_back_when_there_is_work_again)
 {
-    (void)state;
     struct rig *rig = working_rig();
     struct rig_miner miner = rig_miner_open(rig, "test/1");
     uint64_t silent = rig_connect(rig, "192.0.2.3"), session;
@@ -69,9 +62,8 @@ static void miners_that_are_sent_away_may_come_back_when_there_is_work_again(voi
     rig_free(rig);
 }
 
-static void nothing_ends_a_permanent_stop(void **state)
+UNIT_TEST(nothing_ends_a_permanent_stop)
 {
-    (void)state;
     struct rig *rig = working_rig();
     uint64_t session;
     stratum_drain(rig->stratum, rig->now);
@@ -85,9 +77,8 @@ static void nothing_ends_a_permanent_stop(void **state)
     rig_free(rig);
 }
 
-static void limits_count_for_whoever_comes_next(void **state)
+UNIT_TEST(limits_count_for_whoever_comes_next)
 {
-    (void)state;
     struct rig *rig = working_rig();
     struct rig_miner before = rig_miner_open(rig, "test/1");
     struct stratum_limits limits = {
@@ -109,9 +100,8 @@ static void limits_count_for_whoever_comes_next(void **state)
     rig_free(rig);
 }
 
-static void all_miners_may_return_at_once(void **state)
+UNIT_TEST(all_miners_may_return_at_once)
 {
-    (void)state;
     struct rig *rig = rig_new("regtest");
     rig->config.connections_burst = 3;
     rig->config.connections_per_second = 1;
@@ -123,17 +113,4 @@ static void all_miners_may_return_at_once(void **state)
         rig_connect(rig, "192.0.2.1");
     assert_int_equal(rig_totals(rig).sessions, 50);
     rig_free(rig);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(disconnect_closes_one_miner_and_leaves_the_others),
-        cmocka_unit_test(ban_ends_the_sessions_of_an_address_and_takes_no_new_ones),
-        cmocka_unit_test(miners_that_are_sent_away_may_come_back_when_there_is_work_again),
-        cmocka_unit_test(nothing_ends_a_permanent_stop),
-        cmocka_unit_test(limits_count_for_whoever_comes_next),
-        cmocka_unit_test(all_miners_may_return_at_once),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

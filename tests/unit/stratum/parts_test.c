@@ -1,12 +1,8 @@
 // Small modules: duplicates, schedule, hashrate averages, user names and passwords.
 #include <math.h>
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <cmocka.h>
 #include "node/base/json/json.h"
 #include "stratum/login/fields.h"
 #include "node/coin/pow/cpu.h"
@@ -15,6 +11,7 @@
 #include "stratum/difficulty/rate.h"
 #include "stratum/schedule.h"
 #include "stratum/stratum.h"
+#include "tests/support/unit.h"
 
 static uint64_t next_random(uint64_t *seed)
 {
@@ -22,9 +19,8 @@ static uint64_t next_random(uint64_t *seed)
     return *seed >> 20;
 }
 
-static void share_is_seen_only_if_every_part_of_it_is_the_same(void **state)
+UNIT_TEST(share_is_seen_only_if_every_part_of_it_is_the_same)
 {
-    (void)state;
     const struct job_secret secret = {{9}};
     const struct duplicates_key key = {1, 2, 3, 4};
     const struct duplicates_key others[] = {
@@ -42,9 +38,8 @@ static uint64_t print_of(uint32_t id, uint32_t share)
     return ((uint64_t)id << 32 | share) * 0x9e3779b97f4a7c15u;
 }
 
-static void set_of_seen_shares_is_bounded_and_forgets_none(void **state)
+UNIT_TEST(set_of_seen_shares_is_bounded_and_forgets_none)
 {
-    (void)state;
     struct workbase works[LIMIT_SESSION_JOBS];
     struct job unlike[LIMIT_SESSION_JOBS];
     struct sent_jobs jobs = {.count = 0};
@@ -68,60 +63,6 @@ static void set_of_seen_shares_is_bounded_and_forgets_none(void **state)
         assert_false(sent_jobs_has_print(&jobs, item, print_of(item->id + 1, 5)));
     }
     assert_null(jobs.prints);
-}
-
-static void schedule_agrees_with_a_sorted_list(void **state)
-{
-    (void)state;
-    enum { NODES = 200 };
-    struct schedule schedule = {.count = 0};
-    struct schedule_node nodes[NODES];
-    bool is_in[NODES] = {false};
-    uint64_t seed = 5;
-    memset(nodes, 0, sizeof(nodes));
-    for (size_t step = 0; step < 20000; step++) {
-        size_t i = (size_t)(next_random(&seed) % NODES);
-        struct mono_time at = {(int64_t)(next_random(&seed) % 1000)};
-        if (!is_in[i]) {
-            schedule_add(&schedule, &nodes[i], at);
-            is_in[i] = true;
-        } else if (next_random(&seed) % 3 == 0) {
-            schedule_remove(&schedule, &nodes[i]);
-            is_in[i] = false;
-        } else {
-            schedule_set(&schedule, &nodes[i], at);
-        }
-        int64_t least = INT64_MAX;
-        for (size_t j = 0; j < NODES; j++) {
-            if (is_in[j] && nodes[j].at.ms < least)
-                least = nodes[j].at.ms;
-        }
-        const struct schedule_node *first = schedule_first(&schedule);
-        assert_true(first == NULL ? least == INT64_MAX : first->at.ms == least);
-    }
-    schedule_clear(&schedule);
-}
-
-static void hashrate_averages_show_a_steady_miner_from_the_first_minute(void **state)
-{
-    (void)state;
-    struct rate rate;
-    struct mono_time now = {1000};
-    rate_init(&rate, now);
-    for (int i = 0; i < 900; i++) {
-        now.ms += 4000;
-        rate_add(&rate, 4e12, now);
-        if (i == 15 || i == 899) {
-            for (int span = 0; span < RATE_SPANS; span++) {
-                double shown = rate_get(&rate, (enum rate_span)span, now);
-                assert_true(shown > 0.9e12 && shown < 1.1e12);
-            }
-        }
-    }
-    now.ms += 60000;
-    assert_true(rate_get(&rate, RATE_1M, now) < 0.4e12);
-    assert_true(rate_get(&rate, RATE_1H, now) > 0.9e12);
-    assert_true(rate_get(&rate, RATE_1M, (struct mono_time){0}) >= 0); // a clock that went back
 }
 
 static struct line_value text_value(const char *text)
@@ -152,31 +93,6 @@ static void assert_name(const char *written, const char *text, size_t address_si
     assert_true(fields.options.fixed == wanted);
 }
 
-static void user_names_are_cut_into_address_worker_and_difficulty(void **state)
-{
-    (void)state;
-    assert_name("addr", "addr", 4, 0);
-    assert_name("addr.rig", "addr.rig", 4, 0);
-    assert_name("addr.rig.two", "addr.rig.two", 4, 0);
-    assert_name("addr.rig+512", "addr.rig", 4, 512);
-    assert_name("addr+1e3", "addr", 4, 1000);
-    assert_name("addr.rig+512+solo", "addr.rig", 4, 512);
-    assert_name("addr.a+b", "addr.a", 4, 0);
-    assert_name("addr_rig", "addr_rig", 4, 0);
-    assert_name("addr.<b>\\u0022;%25/", "addr.-b-----", 4, 0);
-    assert_name("addr+-5", "addr", 4, 0);
-    assert_name("addr/rig", "addr.rig", 4, 0);
-    assert_name("addr/rig.two/3", "addr.rig.two-3", 4, 0);
-    assert_name("addr.rig/two", "addr.rig-two", 4, 0);
-    assert_name("addr/1000+512", "addr.1000", 4, 512);
-    assert_name("addr.rig%2B512", "addr.rig", 4, 512);
-    assert_name("addr%2erig%2", "addr.rig-2", 4, 0);
-    assert_name("addr%%2erig%zz", "addr-.rig-zz", 5, 0);
-    assert_name(" addr.rig\\t ", "addr.rig", 4, 0);
-    assert_name("addr+inf", "addr", 4, 0);
-    assert_name("addr+0", "addr", 4, 0);
-}
-
 static void assert_team(const char *written, const char *text, const char *team, bool is_bad)
 {
     struct login_fields fields = read_fields(written, "");
@@ -185,42 +101,6 @@ static void assert_team(const char *written, const char *text, const char *team,
     assert_int_equal(fields.bad_team_in != NULL, is_bad);
     assert_string_equal(name.text, text);
     assert_int_equal(name.address_size, 4);
-}
-
-static void team_is_told_behind_the_name_and_is_no_part_of_it(void **state)
-{
-    (void)state;
-    assert_team("addr", "addr", "", false);
-    assert_team("addr@red", "addr", "red", false);
-    assert_team("addr.rig@red", "addr.rig", "red", false);
-    assert_team("addr@red.rig", "addr.rig", "red", false);
-    assert_team("addr.rig@Red-7", "addr.rig", "red-7", false);
-    assert_team("addr.rig%40red", "addr.rig", "red", false);
-    assert_team("addr.me@home@red", "addr.me@home", "red", false);
-    assert_team("addr.rig@abcdefghijk", "addr.rig", "abcdefghijk", false);
-    assert_team("addr.rig@red+512", "addr.rig", "red", false);
-    assert_team("addr.rig+512@red", "addr.rig", "red", false);
-    assert_team("addr.rig+512@red+solo", "addr.rig", "red", false);
-    assert_name("addr.rig+512@red", "addr.rig", 4, 512);
-    assert_name("addr.rig@red+512", "addr.rig", 4, 512);
-    assert_name("addr_rig@red", "addr_rig", 4, 0);
-}
-
-static void what_is_no_team_is_none_and_spoils_neither_name_nor_address(void **state)
-{
-    (void)state;
-    assert_team("addr@", "addr@", "", true);
-    assert_team("addr.rig@", "addr.rig@", "", true);
-    assert_team("addr.me@example.com", "addr.me@example.com", "", false);
-    assert_team("addr.rig@abcdefghijkl", "addr.rig@abcdefghijkl", "", true);
-    assert_team("addr.rig@<b>", "addr.rig@-b-", "", true);
-    assert_team("addr.rig@a\\u0022b", "addr.rig@a-b", "", true);
-    assert_team("addr.rig@a'b", "addr.rig@a-b", "", true);
-    assert_team("addr.rig@a\\tb", "addr.rig@a=09b", "", true);
-    assert_team("addr.rig@a b", "addr.rig@a-b", "", true);
-    assert_team("addr@r\xc3\xb6t", "addr@r\xc3\xb6t", "", true);
-    assert_team("addr.rig@red_1", "addr.rig@red_1", "", true);
-    assert_team("addr.rig@_", "addr.rig@_", "", true);
 }
 
 static struct user_name parse(const char *text)
@@ -237,98 +117,12 @@ static void assert_worker(const char *written, const char *worker)
     assert_string_equal(name.text + name.worker_at, worker);
 }
 
-static void worker_names_of_all_alphabets_are_kept(void **state)
-{
-    (void)state;
-    assert_worker("addr.矿机一", "矿机一");
-    assert_worker("addr.\\u77ff\\u673a\\u4e00", "矿机一");
-    assert_worker("addr.%E7%9F%BF", "矿");
-    assert_worker("addr.Ферма-3", "Ферма-3");
-    assert_worker("addr.Köln", "Köln");
-    assert_worker("addr.Ko\u0308ln", "Ko\u0308ln"); // decomposed: another name
-    assert_worker("addr.\\ud83d\\ude00", "\U0001f600");
-    assert_worker("addr。矿机一", "矿机一");
-    assert_worker("\u00a0addr.rig\u3000", "rig");
-    assert_worker("'addr.rig'", "rig");
-}
-
-static void what_cannot_be_shown_is_written_in_hex(void **state)
-{
-    (void)state;
-    // GBK: the last two bytes alone would be UTF-8 for a Cyrillic letter.
-    assert_worker("addr.\xbf\xf3\xbb\xfa\xd2\xbb", "=BF=F3=BB=FA=D2=BB");
-    assert_worker("addr.a \x80", "a-=80");
-    assert_worker("addr.K\xf6ln", "K=F6ln"); // Latin-1
-    assert_worker("addr.a\u202eb\u202c", "a=E2=80=AEb=E2=80=AC");
-    assert_worker("addr.a\u200bb", "a=E2=80=8Bb");
-    assert_worker("addr.a\\u001b[2Jb", "a=1B-2Jb");
-    assert_worker("addr.a\\ud83d", "a=ED=A0=BD");
-    assert_worker("addr.a\u0301\u0301\u0301b", "a\u0301\u0301=CC=81b");
-}
-
-static void long_worker_names_end_with_a_whole_character_and_stay_different(void **state)
-{
-    (void)state;
-    char text[2][400];
-    struct user_name names[2];
-    const char *const units[] = {"r", "é", "矿", "\U0001f600", "\xbf", "\u200b"};
-    for (size_t i = 0; i < sizeof(units) / sizeof(units[0]); i++) {
-        for (size_t j = 0; j < 2; j++) {
-            char *at = text[j] + snprintf(text[j], sizeof(text[j]), "addr.");
-            for (size_t k = 0; k < 70; k++, at += strlen(units[i]))
-                memcpy(at, units[i], strlen(units[i]) + 1);
-            memcpy(at, j == 0 ? "1" : "2", 2);
-            names[j] = parse(text[j]);
-            size_t size = (size_t)names[j].size - names[j].worker_at;
-            assert_true(size <= LIMIT_WORKER_NAME && size > LIMIT_WORKER_NAME - 12);
-        }
-        assert_string_not_equal(names[0].text, names[1].text);
-    }
-    // A name of the maximum length is not truncated.
-    char worker[LIMIT_WORKER_NAME + 1];
-    memset(worker, 'r', LIMIT_WORKER_NAME);
-    worker[LIMIT_WORKER_NAME] = '\0';
-    snprintf(text[0], sizeof(text[0]), "addr.%s", worker);
-    assert_worker(text[0], worker);
-}
-
-static void name_that_is_no_text_is_refused(void **state)
-{
-    (void)state;
-    struct login_fields fields;
-    struct line_value number = {.kind = LINE_NUMBER, .text = "1", .size = 1};
-    login_fields_parse(&number, &number, (struct login_chains){.aux = NULL}, (struct login_cuts){0},
-                       &fields);
-    assert_int_equal(fields.name.size, 0);
-    assert_int_equal(read_fields(" \u200b ", "").name.size, 0);
-}
-
 static void assert_password(const char *text, double fixed, double start, double min)
 {
     struct miner_options options = read_fields("addr", text).options;
     assert_true(options.fixed == fixed);
     assert_true(options.start == start);
     assert_true(options.min == min);
-}
-
-static void password_options_are_found_between_any_separators(void **state)
-{
-    (void)state;
-    assert_password("x", 0, 0, 0);
-    assert_password("", 0, 0, 0);
-    assert_password("d=512", 512, 0, 0);
-    assert_password("diff=0.001", 0.001, 0, 0);
-    assert_password("x,d=64;md=8 sd=16", 64, 16, 8);
-    assert_password("sd=1e3,,,md=5", 0, 1000, 5);
-    assert_password("d=,d=-1,d=0,d=nan,d=1e400", 0, 0, 0);
-    assert_password("dd=5,=7,difference=8", 0, 0, 0);
-    assert_password("D=6,SD=7", 6, 7, 0);
-    assert_password("x%2Cd%3D64", 64, 0, 0);
-    assert_password("d=5=6", 0, 0, 0);
-    assert_password("d = 5 , md =\\t6", 5, 0, 6);
-    assert_password("\\u0022d=5\\u0022", 5, 0, 0);
-    assert_password("'d=5;sd=\u201c6\u201d'", 5, 6, 0);
-    assert_password("d\u00a0=\u00a05", 5, 0, 0);
 }
 
 static void assert_password_team(const char *text, const char *team, bool is_bad)
@@ -338,22 +132,6 @@ static void assert_password_team(const char *text, const char *team, bool is_bad
     assert_int_equal(fields.bad_team_in != NULL, is_bad);
 }
 
-static void team_may_be_told_in_the_password(void **state)
-{
-    (void)state;
-    assert_password_team("x", "", false);
-    assert_password_team("team=red", "red", false);
-    assert_password_team("d=5,team=Red;md=1", "red", false);
-    assert_password("d=5,team=red;md=1", 5, 0, 1);
-    assert_password_team("team=", "", true);
-    assert_password_team("team=red=blue", "", true);
-    assert_password_team("team=abcdefghijkl", "", true);
-    assert_password_team("team=<script>", "", true);
-    assert_password_team("team=r\xc3\xb6t", "", true);
-    assert_password_team("team=a\\u0000b", "", true);
-    assert_password_team("teams=red", "", false);
-}
-
 static void assert_texts_differ(const char *const *texts, size_t count)
 {
     for (size_t i = 0; i < count; i++) {
@@ -361,21 +139,6 @@ static void assert_texts_differ(const char *const *texts, size_t count)
         for (size_t j = 0; j < i; j++)
             assert_string_not_equal(texts[i], texts[j]);
     }
-}
-
-static void every_reason_has_a_text_of_its_own(void **state)
-{
-    (void)state;
-    const char *texts[64];
-    for (unsigned i = 0; i < STRATUM_VERDICTS_COUNT; i++)
-        texts[i] = stratum_verdict_text((enum stratum_verdict)i);
-    assert_texts_differ(texts, STRATUM_VERDICTS_COUNT);
-    for (unsigned i = 0; i < STRATUM_CLOSES_COUNT; i++)
-        texts[i] = stratum_close_text((enum stratum_close)i);
-    assert_texts_differ(texts, STRATUM_CLOSES_COUNT);
-    for (unsigned i = 0; i < STRATUM_REFUSALS_COUNT; i++)
-        texts[i] = stratum_refusal_text((enum stratum_refusal)i);
-    assert_texts_differ(texts, STRATUM_REFUSALS_COUNT);
 }
 
 static void assert_roots(const struct roots_engine *engine)
@@ -419,9 +182,8 @@ static void assert_hashes(const struct roots_engine *engine)
     }
 }
 
-static void roots_computed_together_equal_single_ones(void **state)
+UNIT_TEST(roots_computed_together_equal_single_ones)
 {
-    (void)state;
     const struct roots_engine *engines[3] = {NULL};
     size_t count = 1;
 #ifdef __x86_64__
@@ -436,24 +198,222 @@ static void roots_computed_together_equal_single_ones(void **state)
     }
 }
 
-int main(void)
+UNIT_TEST(schedule_agrees_with_a_sorted_list)
 {
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(share_is_seen_only_if_every_part_of_it_is_the_same),
-        cmocka_unit_test(set_of_seen_shares_is_bounded_and_forgets_none),
-        cmocka_unit_test(roots_computed_together_equal_single_ones),
-        cmocka_unit_test(schedule_agrees_with_a_sorted_list),
-        cmocka_unit_test(hashrate_averages_show_a_steady_miner_from_the_first_minute),
-        cmocka_unit_test(user_names_are_cut_into_address_worker_and_difficulty),
-        cmocka_unit_test(team_is_told_behind_the_name_and_is_no_part_of_it),
-        cmocka_unit_test(what_is_no_team_is_none_and_spoils_neither_name_nor_address),
-        cmocka_unit_test(team_may_be_told_in_the_password),
-        cmocka_unit_test(worker_names_of_all_alphabets_are_kept),
-        cmocka_unit_test(what_cannot_be_shown_is_written_in_hex),
-        cmocka_unit_test(long_worker_names_end_with_a_whole_character_and_stay_different),
-        cmocka_unit_test(name_that_is_no_text_is_refused),
-        cmocka_unit_test(password_options_are_found_between_any_separators),
-        cmocka_unit_test(every_reason_has_a_text_of_its_own),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    enum { NODES = 200 };
+    struct schedule schedule = {.count = 0};
+    struct schedule_node nodes[NODES];
+    bool is_in[NODES] = {false};
+    uint64_t seed = 5;
+    memset(nodes, 0, sizeof(nodes));
+    for (size_t step = 0; step < 20000; step++) {
+        size_t i = (size_t)(next_random(&seed) % NODES);
+        struct mono_time at = {(int64_t)(next_random(&seed) % 1000)};
+        if (!is_in[i]) {
+            schedule_add(&schedule, &nodes[i], at);
+            is_in[i] = true;
+        } else if (next_random(&seed) % 3 == 0) {
+            schedule_remove(&schedule, &nodes[i]);
+            is_in[i] = false;
+        } else {
+            schedule_set(&schedule, &nodes[i], at);
+        }
+        int64_t least = INT64_MAX;
+        for (size_t j = 0; j < NODES; j++) {
+            if (is_in[j] && nodes[j].at.ms < least)
+                least = nodes[j].at.ms;
+        }
+        const struct schedule_node *first = schedule_first(&schedule);
+        assert_true(first == NULL ? least == INT64_MAX : first->at.ms == least);
+    }
+    schedule_clear(&schedule);
+}
+
+UNIT_TEST(hashrate_averages_show_a_steady_miner_from_the_first_minute)
+{
+    struct rate rate;
+    struct mono_time now = {1000};
+    rate_init(&rate, now);
+    for (int i = 0; i < 900; i++) {
+        now.ms += 4000;
+        rate_add(&rate, 4e12, now);
+        if (i == 15 || i == 899) {
+            for (int span = 0; span < RATE_SPANS; span++) {
+                double shown = rate_get(&rate, (enum rate_span)span, now);
+                assert_true(shown > 0.9e12 && shown < 1.1e12);
+            }
+        }
+    }
+    now.ms += 60000;
+    assert_true(rate_get(&rate, RATE_1M, now) < 0.4e12);
+    assert_true(rate_get(&rate, RATE_1H, now) > 0.9e12);
+    assert_true(rate_get(&rate, RATE_1M, (struct mono_time){0}) >= 0); // a clock that went back
+}
+
+UNIT_TEST(user_names_are_cut_into_address_worker_and_difficulty)
+{
+    assert_name("addr", "addr", 4, 0);
+    assert_name("addr.rig", "addr.rig", 4, 0);
+    assert_name("addr.rig.two", "addr.rig.two", 4, 0);
+    assert_name("addr.rig+512", "addr.rig", 4, 512);
+    assert_name("addr+1e3", "addr", 4, 1000);
+    assert_name("addr.rig+512+solo", "addr.rig", 4, 512);
+    assert_name("addr.a+b", "addr.a", 4, 0);
+    assert_name("addr_rig", "addr_rig", 4, 0);
+    assert_name("addr.<b>\\u0022;%25/", "addr.-b-----", 4, 0);
+    assert_name("addr+-5", "addr", 4, 0);
+    assert_name("addr/rig", "addr.rig", 4, 0);
+    assert_name("addr/rig.two/3", "addr.rig.two-3", 4, 0);
+    assert_name("addr.rig/two", "addr.rig-two", 4, 0);
+    assert_name("addr/1000+512", "addr.1000", 4, 512);
+    assert_name("addr.rig%2B512", "addr.rig", 4, 512);
+    assert_name("addr%2erig%2", "addr.rig-2", 4, 0);
+    assert_name("addr%%2erig%zz", "addr-.rig-zz", 5, 0);
+    assert_name(" addr.rig\\t ", "addr.rig", 4, 0);
+    assert_name("addr+inf", "addr", 4, 0);
+    assert_name("addr+0", "addr", 4, 0);
+}
+
+UNIT_TEST(team_is_told_behind_the_name_and_is_no_part_of_it)
+{
+    assert_team("addr", "addr", "", false);
+    assert_team("addr@red", "addr", "red", false);
+    assert_team("addr.rig@red", "addr.rig", "red", false);
+    assert_team("addr@red.rig", "addr.rig", "red", false);
+    assert_team("addr.rig@Red-7", "addr.rig", "red-7", false);
+    assert_team("addr.rig%40red", "addr.rig", "red", false);
+    assert_team("addr.me@home@red", "addr.me@home", "red", false);
+    assert_team("addr.rig@abcdefghijk", "addr.rig", "abcdefghijk", false);
+    assert_team("addr.rig@red+512", "addr.rig", "red", false);
+    assert_team("addr.rig+512@red", "addr.rig", "red", false);
+    assert_team("addr.rig+512@red+solo", "addr.rig", "red", false);
+    assert_name("addr.rig+512@red", "addr.rig", 4, 512);
+    assert_name("addr.rig@red+512", "addr.rig", 4, 512);
+    assert_name("addr_rig@red", "addr_rig", 4, 0);
+}
+
+UNIT_TEST(what_is_no_team_is_none_and_spoils_neither_name_nor_address)
+{
+    assert_team("addr@", "addr@", "", true);
+    assert_team("addr.rig@", "addr.rig@", "", true);
+    assert_team("addr.me@example.com", "addr.me@example.com", "", false);
+    assert_team("addr.rig@abcdefghijkl", "addr.rig@abcdefghijkl", "", true);
+    assert_team("addr.rig@<b>", "addr.rig@-b-", "", true);
+    assert_team("addr.rig@a\\u0022b", "addr.rig@a-b", "", true);
+    assert_team("addr.rig@a'b", "addr.rig@a-b", "", true);
+    assert_team("addr.rig@a\\tb", "addr.rig@a=09b", "", true);
+    assert_team("addr.rig@a b", "addr.rig@a-b", "", true);
+    assert_team("addr@r\xc3\xb6t", "addr@r\xc3\xb6t", "", true);
+    assert_team("addr.rig@red_1", "addr.rig@red_1", "", true);
+    assert_team("addr.rig@_", "addr.rig@_", "", true);
+}
+
+UNIT_TEST(team_may_be_told_in_the_password)
+{
+    assert_password_team("x", "", false);
+    assert_password_team("team=red", "red", false);
+    assert_password_team("d=5,team=Red;md=1", "red", false);
+    assert_password("d=5,team=red;md=1", 5, 0, 1);
+    assert_password_team("team=", "", true);
+    assert_password_team("team=red=blue", "", true);
+    assert_password_team("team=abcdefghijkl", "", true);
+    assert_password_team("team=<script>", "", true);
+    assert_password_team("team=r\xc3\xb6t", "", true);
+    assert_password_team("team=a\\u0000b", "", true);
+    assert_password_team("teams=red", "", false);
+}
+
+UNIT_TEST(worker_names_of_all_alphabets_are_kept)
+{
+    assert_worker("addr.矿机一", "矿机一");
+    assert_worker("addr.\\u77ff\\u673a\\u4e00", "矿机一");
+    assert_worker("addr.%E7%9F%BF", "矿");
+    assert_worker("addr.Ферма-3", "Ферма-3");
+    assert_worker("addr.Köln", "Köln");
+    assert_worker("addr.Ko\u0308ln", "Ko\u0308ln"); // decomposed: another name
+    assert_worker("addr.\\ud83d\\ude00", "\U0001f600");
+    assert_worker("addr。矿机一", "矿机一");
+    assert_worker("\u00a0addr.rig\u3000", "rig");
+    assert_worker("'addr.rig'", "rig");
+}
+
+UNIT_TEST(what_cannot_be_shown_is_written_in_hex)
+{
+    // GBK: the last two bytes alone would be UTF-8 for a Cyrillic letter.
+    assert_worker("addr.\xbf\xf3\xbb\xfa\xd2\xbb", "=BF=F3=BB=FA=D2=BB");
+    assert_worker("addr.a \x80", "a-=80");
+    assert_worker("addr.K\xf6ln", "K=F6ln"); // Latin-1
+    assert_worker("addr.a\u202eb\u202c", "a=E2=80=AEb=E2=80=AC");
+    assert_worker("addr.a\u200bb", "a=E2=80=8Bb");
+    assert_worker("addr.a\\u001b[2Jb", "a=1B-2Jb");
+    assert_worker("addr.a\\ud83d", "a=ED=A0=BD");
+    assert_worker("addr.a\u0301\u0301\u0301b", "a\u0301\u0301=CC=81b");
+}
+
+UNIT_TEST(long_worker_names_end_with_a_whole_character_and_stay_different)
+{
+    char text[2][400];
+    struct user_name names[2];
+    const char *const units[] = {"r", "é", "矿", "\U0001f600", "\xbf", "\u200b"};
+    for (size_t i = 0; i < sizeof(units) / sizeof(units[0]); i++) {
+        for (size_t j = 0; j < 2; j++) {
+            char *at = text[j] + snprintf(text[j], sizeof(text[j]), "addr.");
+            for (size_t k = 0; k < 70; k++, at += strlen(units[i]))
+                memcpy(at, units[i], strlen(units[i]) + 1);
+            memcpy(at, j == 0 ? "1" : "2", 2);
+            names[j] = parse(text[j]);
+            size_t size = (size_t)names[j].size - names[j].worker_at;
+            assert_true(size <= LIMIT_WORKER_NAME && size > LIMIT_WORKER_NAME - 12);
+        }
+        assert_string_not_equal(names[0].text, names[1].text);
+    }
+    // A name of the maximum length is not truncated.
+    char worker[LIMIT_WORKER_NAME + 1];
+    memset(worker, 'r', LIMIT_WORKER_NAME);
+    worker[LIMIT_WORKER_NAME] = '\0';
+    snprintf(text[0], sizeof(text[0]), "addr.%s", worker);
+    assert_worker(text[0], worker);
+}
+
+UNIT_TEST(name_that_is_no_text_is_refused)
+{
+    struct login_fields fields;
+    struct line_value number = {.kind = LINE_NUMBER, .text = "1", .size = 1};
+    login_fields_parse(&number, &number, (struct login_chains){.aux = NULL}, (struct login_cuts){0},
+                       &fields);
+    assert_int_equal(fields.name.size, 0);
+    assert_int_equal(read_fields(" \u200b ", "").name.size, 0);
+}
+
+UNIT_TEST(password_options_are_found_between_any_separators)
+{
+    assert_password("x", 0, 0, 0);
+    assert_password("", 0, 0, 0);
+    assert_password("d=512", 512, 0, 0);
+    assert_password("diff=0.001", 0.001, 0, 0);
+    assert_password("x,d=64;md=8 sd=16", 64, 16, 8);
+    assert_password("sd=1e3,,,md=5", 0, 1000, 5);
+    assert_password("d=,d=-1,d=0,d=nan,d=1e400", 0, 0, 0);
+    assert_password("dd=5,=7,difference=8", 0, 0, 0);
+    assert_password("D=6,SD=7", 6, 7, 0);
+    assert_password("x%2Cd%3D64", 64, 0, 0);
+    assert_password("d=5=6", 0, 0, 0);
+    assert_password("d = 5 , md =\\t6", 5, 0, 6);
+    assert_password("\\u0022d=5\\u0022", 5, 0, 0);
+    assert_password("'d=5;sd=\u201c6\u201d'", 5, 6, 0);
+    assert_password("d\u00a0=\u00a05", 5, 0, 0);
+}
+
+UNIT_TEST(every_reason_has_a_text_of_its_own)
+{
+    const char *texts[64];
+    for (unsigned i = 0; i < STRATUM_VERDICTS_COUNT; i++)
+        texts[i] = stratum_verdict_text((enum stratum_verdict)i);
+    assert_texts_differ(texts, STRATUM_VERDICTS_COUNT);
+    for (unsigned i = 0; i < STRATUM_CLOSES_COUNT; i++)
+        texts[i] = stratum_close_text((enum stratum_close)i);
+    assert_texts_differ(texts, STRATUM_CLOSES_COUNT);
+    for (unsigned i = 0; i < STRATUM_REFUSALS_COUNT; i++)
+        texts[i] = stratum_refusal_text((enum stratum_refusal)i);
+    assert_texts_differ(texts, STRATUM_REFUSALS_COUNT);
 }

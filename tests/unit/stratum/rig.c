@@ -1,14 +1,12 @@
 #include "tests/unit/stratum/rig.h"
 
-#include <setjmp.h>
-#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <cmocka.h>
 #include "node/base/env.h"
 #include "node/coin/pow/target.h"
 #include "stratum/hand_over/save.h"
+#include "tests/support/unit.h"
 
 static void seeded_random(void *context, void *out, size_t size)
 {

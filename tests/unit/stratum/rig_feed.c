@@ -1,8 +1,6 @@
+#include "tests/support/unit.h"
 #include "tests/unit/stratum/rig_feed.h"
-#include <setjmp.h>
-#include <stdarg.h>
 #include <string.h>
-#include <cmocka.h>
 
 static bool on_job_commitment(void *context, const struct stratum_job_request *request,
                               struct stratum_commitment *commitment, struct buffer *own_prefix)

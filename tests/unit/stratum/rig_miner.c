@@ -1,15 +1,13 @@
 #include "tests/unit/stratum/rig.h"
 
 #include <math.h>
-#include <setjmp.h>
-#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <cmocka.h>
 #include <sodium.h>
 #include "node/base/encoding/hex.h"
 #include "node/base/json/json.h"
+#include "tests/support/unit.h"
 
 // Not the SHA-256 of the node, which is under test.
 void rig_sha256d(const void *data, size_t size, uint8_t hash[32])

@@ -1,9 +1,7 @@
 #include "tests/unit/stratum/rig_v2.h"
 
-#include <setjmp.h>
-#include <stdarg.h>
 #include <stdlib.h>
-#include <cmocka.h>
+#include "tests/support/unit.h"
 
 struct rig_v2 *rig_v2_connect(struct rig *rig)
 {

@@ -1,13 +1,9 @@
 // Many miners at one node: the engine spreads its work for them over turns (see also walk_test.c).
 // The linker counts the estimates of hashrates and the items that are sorted by comparisons.
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <cmocka.h>
 #include "stratum/feeds/feeds.h"
+#include "tests/support/unit.h"
 #include "tests/unit/stratum/rig_feed.h"
 #include "tests/unit/stratum/rig_v2.h"
 
@@ -66,9 +62,8 @@ static bool is_due(const struct rig *rig)
     return stratum_next_deadline(rig->stratum).ms <= rig->now.mono.ms;
 }
 
-static void new_block_orders_all_miners_without_comparing_them(void **state)
+UNIT_TEST(new_block_orders_all_miners_without_comparing_them)
 {
-    (void)state;
     uint64_t sessions[MINERS];
     double hashrates[MINERS]; // in the order of the jobs
     struct rig *rig = site_new("regtest", sessions);
@@ -88,9 +83,8 @@ static void new_block_orders_all_miners_without_comparing_them(void **state)
     rig_free(rig);
 }
 
-static void new_block_at_a_large_site_takes_no_more_turns_and_few_writes(void **state)
+UNIT_TEST(new_block_at_a_large_site_takes_no_more_turns_and_few_writes)
 {
-    (void)state;
     enum { PROXIES = 8, CHANNELS = 2 * STRATUM_JOBS_PER_TURN * STRATUM_OFFER_TURNS };
     struct rig_v2 *proxies[PROXIES];
     struct rig *rig = rig_new("regtest");
@@ -117,9 +111,8 @@ static void new_block_at_a_large_site_takes_no_more_turns_and_few_writes(void **
     rig_free(rig);
 }
 
-static void jobs_that_are_due_together_take_several_ticks(void **state)
+UNIT_TEST(jobs_that_are_due_together_take_several_ticks)
 {
-    (void)state;
     uint64_t sessions[MINERS];
     struct rig *rig = site_new("regtest", sessions);
     size_t ticks = 1;
@@ -132,9 +125,8 @@ static void jobs_that_are_due_together_take_several_ticks(void **state)
     rig_free(rig);
 }
 
-static void silent_connections_close_in_several_ticks(void **state)
+UNIT_TEST(silent_connections_close_in_several_ticks)
 {
-    (void)state;
     struct rig *rig = rig_started();
     rig_work(rig, 0x11, true);
     for (size_t i = 0; i < MINERS; i++)
@@ -146,9 +138,8 @@ static void silent_connections_close_in_several_ticks(void **state)
     rig_free(rig);
 }
 
-static void miners_are_sent_away_in_several_ticks_and_later_ones_stay(void **state)
+UNIT_TEST(miners_are_sent_away_in_several_ticks_and_later_ones_stay)
 {
-    (void)state;
     uint64_t sessions[MINERS];
     struct rig *rig = site_new("regtest", sessions);
     stratum_send_away(rig->stratum, "drained", rig->now);
@@ -167,9 +158,8 @@ static void miners_are_sent_away_in_several_ticks_and_later_ones_stay(void **sta
     rig_free(rig);
 }
 
-static void pause_during_a_drain_leaves_no_miner_without_its_request_to_reconnect(void **state)
+UNIT_TEST(pause_during_a_drain_leaves_no_miner_without_its_request_to_reconnect)
 {
-    (void)state;
     uint64_t sessions[MINERS];
     struct rig *rig = site_new("regtest", sessions);
     stratum_send_away(rig->stratum, "drained", rig->now);
@@ -195,9 +185,8 @@ static double wanted_rates(const struct rig *rig, const uint64_t sessions[MINERS
     return sum;
 }
 
-static void limit_of_shares_grows_with_the_limit_of_miners(void **state)
+UNIT_TEST(limit_of_shares_grows_with_the_limit_of_miners)
 {
-    (void)state;
     uint64_t sessions[MINERS];
     struct rig *rig = site_new("regtest", sessions);
     // Ten shares a second of each miner, as from forty times as many at the default.
@@ -218,9 +207,8 @@ static void limit_of_shares_grows_with_the_limit_of_miners(void **state)
     rig_free(rig);
 }
 
-static void limit_of_slow_hashes_follows_the_cores(void **state)
+UNIT_TEST(limit_of_slow_hashes_follows_the_cores)
 {
-    (void)state;
     struct rig *rig = rig_new("litecoin");
     rig_start(rig);
     const struct {
@@ -235,9 +223,8 @@ static void limit_of_slow_hashes_follows_the_cores(void **state)
 }
 
 // A walk over the sessions would read this pointer, and end the test.
-static void totals_and_resuming_read_no_other_session(void **state)
+UNIT_TEST(totals_and_resuming_read_no_other_session)
 {
-    (void)state;
     struct rig *rig = rig_started();
     rig_work(rig, 0x11, true);
     uint64_t other = rig_miner_open(rig, "test/1").session;
@@ -266,9 +253,8 @@ static const struct job *job_of(const struct rig_miner *miner)
     return engine_session(miner->rig->stratum, miner->session)->channel.jobs.items[0].job;
 }
 
-static void miners_of_an_address_share_their_job_also_after_an_upgrade(void **state)
+UNIT_TEST(miners_of_an_address_share_their_job_also_after_an_upgrade)
 {
-    (void)state;
     struct rig *rig = rig_calm();
     rig->has_one_commitment = true;
     rig->session_lost = rig_miner_open(rig, "test/1").session;
@@ -287,9 +273,8 @@ static void miners_of_an_address_share_their_job_also_after_an_upgrade(void **st
 }
 
 // Commitments are equal for solo jobs, so each other difference has to separate jobs, too.
-static void jobs_that_differ_in_any_value_are_not_shared(void **state)
+UNIT_TEST(jobs_that_differ_in_any_value_are_not_shared)
 {
-    (void)state;
     static const uint8_t prefixes[2][100] = {{1}, {2}};
     struct job wanted[] = {{.refs = 0},
                            {.refs = 0},
@@ -322,9 +307,8 @@ static void jobs_that_differ_in_any_value_are_not_shared(void **state)
     rig_free(rig);
 }
 
-static void miner_leaves_a_feed_without_a_search(void **state)
+UNIT_TEST(miner_leaves_a_feed_without_a_search)
 {
-    (void)state;
     struct rig *rig = rig_with_fall_back();
     struct rig_feed pool;
     uint64_t sessions[3];
@@ -355,9 +339,8 @@ static struct rig_v2 *open_proxy(struct rig *rig)
     return proxy;
 }
 
-static void proxies_that_leave_together_close_in_several_ticks(void **state)
+UNIT_TEST(proxies_that_leave_together_close_in_several_ticks)
 {
-    (void)state;
     struct rig *rig = rig_calm();
     struct rig_v2 *proxies[] = {open_proxy(rig), open_proxy(rig), open_proxy(rig)};
     for (size_t i = 0; i < 3; i++) {
@@ -373,9 +356,8 @@ static void proxies_that_leave_together_close_in_several_ticks(void **state)
     rig_free(rig);
 }
 
-static void member_on_another_feed_costs_its_group_no_walk_for_each_job(void **state)
+UNIT_TEST(member_on_another_feed_costs_its_group_no_walk_for_each_job)
 {
-    (void)state;
     struct rig *rig = rig_with_fall_back();
     struct rig_feed pool;
     struct rig_v2 *proxy = open_proxy(rig);
@@ -391,9 +373,8 @@ static void member_on_another_feed_costs_its_group_no_walk_for_each_job(void **s
     rig_free(rig);
 }
 
-static void block_of_another_pool_visits_only_its_miners_and_comes_first(void **state)
+UNIT_TEST(block_of_another_pool_visits_only_its_miners_and_comes_first)
 {
-    (void)state;
     uint64_t sessions[MINERS];
     struct rig *rig = site_new("regtest", sessions);
     struct rig_feed pool;
@@ -416,9 +397,8 @@ static void block_of_another_pool_visits_only_its_miners_and_comes_first(void **
 }
 
 // The share of an earlier job gets its root from the coinbase again, as a block does.
-static void standard_channels_get_the_roots_of_their_own_coinbases(void **state)
+UNIT_TEST(standard_channels_get_the_roots_of_their_own_coinbases)
 {
-    (void)state;
     enum { CHANNELS = ROOTS_MAX + 3 };
     struct rig *rig = rig_calm();
     struct rig_v2 *proxy = rig_v2_open(rig, "proxy", 0);
@@ -438,27 +418,4 @@ static void standard_channels_get_the_roots_of_their_own_coinbases(void **state)
     assert_int_equal(rig_totals(rig).shares[STRATUM_ACCEPTED], CHANNELS);
     rig_v2_free(proxy);
     rig_free(rig);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(new_block_orders_all_miners_without_comparing_them),
-        cmocka_unit_test(new_block_at_a_large_site_takes_no_more_turns_and_few_writes),
-        cmocka_unit_test(jobs_that_are_due_together_take_several_ticks),
-        cmocka_unit_test(silent_connections_close_in_several_ticks),
-        cmocka_unit_test(miners_are_sent_away_in_several_ticks_and_later_ones_stay),
-        cmocka_unit_test(pause_during_a_drain_leaves_no_miner_without_its_request_to_reconnect),
-        cmocka_unit_test(limit_of_shares_grows_with_the_limit_of_miners),
-        cmocka_unit_test(limit_of_slow_hashes_follows_the_cores),
-        cmocka_unit_test(totals_and_resuming_read_no_other_session),
-        cmocka_unit_test(miners_of_an_address_share_their_job_also_after_an_upgrade),
-        cmocka_unit_test(jobs_that_differ_in_any_value_are_not_shared),
-        cmocka_unit_test(miner_leaves_a_feed_without_a_search),
-        cmocka_unit_test(proxies_that_leave_together_close_in_several_ticks),
-        cmocka_unit_test(member_on_another_feed_costs_its_group_no_walk_for_each_job),
-        cmocka_unit_test(block_of_another_pool_visits_only_its_miners_and_comes_first),
-        cmocka_unit_test(standard_channels_get_the_roots_of_their_own_coinbases),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

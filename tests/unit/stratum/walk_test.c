@@ -1,10 +1,7 @@
 // Tasks for all miners of a site that is too large for one step of a walk.
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <cmocka.h>
 #include "stratum/feeds/feeds.h"
 #include "stratum/jobs/jobs.h"
+#include "tests/support/unit.h"
 #include "tests/unit/stratum/rig_feed.h"
 
 #define PROXIES  5
@@ -87,7 +84,7 @@ static void count_line(void *count, const struct stratum_session_line *line)
     ++*(size_t *)count;
 }
 
-static void walk_goes_on_after_miners_that_it_has_passed_leave(void **state)
+UNIT_TEST(walk_goes_on_after_miners_that_it_has_passed_leave, set_up, tear_down)
 {
     struct site *site = *state;
     struct rig *rig = site->rig;
@@ -102,7 +99,7 @@ static void walk_goes_on_after_miners_that_it_has_passed_leave(void **state)
     assert_int_equal(count, MINERS);
 }
 
-static void job_ahead_of_the_walk_is_clean_and_a_second_block_reaches_all(void **state)
+UNIT_TEST(job_ahead_of_the_walk_is_clean_and_a_second_block_reaches_all, set_up, tear_down)
 {
     struct site *site = *state;
     struct rig *rig = site->rig;
@@ -117,7 +114,7 @@ static void job_ahead_of_the_walk_is_clean_and_a_second_block_reaches_all(void *
     assert_false(stratum_owes_clean_jobs(rig->stratum));
 }
 
-static void upgrade_during_the_walk_leaves_no_miner_on_the_old_block(void **state)
+UNIT_TEST(upgrade_during_the_walk_leaves_no_miner_on_the_old_block, set_up, tear_down)
 {
     struct site *site = *state;
     struct rig *rig = site->rig;
@@ -127,7 +124,7 @@ static void upgrade_during_the_walk_leaves_no_miner_on_the_old_block(void **stat
     assert_non_null(strstr(rig_take(rig, site->last.session), ",true]"));
 }
 
-static void rates_are_lowered_in_steps_and_stay_low_during_the_next_count(void **state)
+UNIT_TEST(rates_are_lowered_in_steps_and_stay_low_during_the_next_count, set_up, tear_down)
 {
     struct site *site = *state;
     struct rig *rig = site->rig;
@@ -146,7 +143,7 @@ static void rates_are_lowered_in_steps_and_stay_low_during_the_next_count(void *
     }
 }
 
-static void split_begins_in_steps_but_before_each_job(void **state)
+UNIT_TEST(split_begins_in_steps_but_before_each_job, set_up, tear_down)
 {
     struct site *site = *state;
     struct rig *rig = site->rig;
@@ -163,7 +160,7 @@ static void split_begins_in_steps_but_before_each_job(void **state)
     assert_all_get_work_of(site, feed);
 }
 
-static void miners_of_a_closed_feed_show_the_next_one_at_once_and_follow_in_steps(void **state)
+UNIT_TEST(miners_of_a_closed_feed_show_the_next_one_at_once_and_follow_in_steps, set_up, tear_down)
 {
     struct site *site = *state;
     struct rig *rig = site->rig;
@@ -181,7 +178,7 @@ static void miners_of_a_closed_feed_show_the_next_one_at_once_and_follow_in_step
     assert_all_get_work_of(site, rig->stratum->own);
 }
 
-static void miners_of_a_feed_are_disconnected_in_steps(void **state)
+UNIT_TEST(miners_of_a_feed_are_disconnected_in_steps, set_up, tear_down)
 {
     struct site *site = *state;
     struct rig *rig = site->rig;
@@ -193,7 +190,7 @@ static void miners_of_a_feed_are_disconnected_in_steps(void **state)
     assert_int_equal(rig_totals(rig).sessions, 0);
 }
 
-static void miners_that_no_pool_suits_are_refused_in_steps(void **state)
+UNIT_TEST(miners_that_no_pool_suits_are_refused_in_steps, set_up, tear_down)
 {
     struct site *site = *state;
     struct rig *rig = site->rig;
@@ -207,7 +204,7 @@ static void miners_that_no_pool_suits_are_refused_in_steps(void **state)
     assert_non_null(strstr(rig_take(rig, site->last.session), "pool leaves 2"));
 }
 
-static void demand_of_a_large_feed_comes_from_the_regular_walk(void **state)
+UNIT_TEST(demand_of_a_large_feed_comes_from_the_regular_walk, set_up, tear_down)
 {
     struct site *site = *state;
     struct rig *rig = site->rig;
@@ -222,7 +219,7 @@ static void demand_of_a_large_feed_comes_from_the_regular_walk(void **state)
     }
 }
 
-static void proxy_is_drained_in_parts_and_keeps_that_reason_if_it_hangs_up(void **state)
+UNIT_TEST(proxy_is_drained_in_parts_and_keeps_that_reason_if_it_hangs_up, set_up, tear_down)
 {
     struct site *site = *state;
     struct rig *rig = site->rig;
@@ -236,7 +233,7 @@ static void proxy_is_drained_in_parts_and_keeps_that_reason_if_it_hangs_up(void 
     assert_int_equal(rig_totals(rig).closes[STRATUM_CLOSE_DRAINED], PROXIES);
 }
 
-static void ban_closes_the_miners_of_an_address_in_steps(void **state)
+UNIT_TEST(ban_closes_the_miners_of_an_address_in_steps, set_up, tear_down)
 {
     struct site *site = *state;
     struct rig *rig = site->rig;
@@ -247,7 +244,7 @@ static void ban_closes_the_miners_of_an_address_in_steps(void **state)
     assert_true(rig->closed_count >= PROXIES * CHANNELS);
 }
 
-static void ban_reaches_the_last_miner_later_and_spares_those_after_its_end(void **state)
+UNIT_TEST(ban_reaches_the_last_miner_later_and_spares_those_after_its_end, set_up, tear_down)
 {
     struct site *site = *state;
     struct rig *rig = site->rig;
@@ -266,7 +263,7 @@ static void ban_reaches_the_last_miner_later_and_spares_those_after_its_end(void
     assert_int_equal(rig_totals(rig).sessions, MINERS);
 }
 
-static void smaller_room_leaves_one_miner_for_each_space(void **state)
+UNIT_TEST(smaller_room_leaves_one_miner_for_each_space, set_up, tear_down)
 {
     struct site *site = *state;
     struct rig *rig = site->rig;
@@ -285,26 +282,4 @@ static void smaller_room_leaves_one_miner_for_each_space(void **state)
         assert_int_equal(stratum_feed_has_space(rig->stratum, feed, channel->id),
                          channel->assigned == feed || channel->number[3] == gone->number[3]);
     }
-}
-
-#define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        TEST(walk_goes_on_after_miners_that_it_has_passed_leave),
-        TEST(job_ahead_of_the_walk_is_clean_and_a_second_block_reaches_all),
-        TEST(upgrade_during_the_walk_leaves_no_miner_on_the_old_block),
-        TEST(rates_are_lowered_in_steps_and_stay_low_during_the_next_count),
-        TEST(split_begins_in_steps_but_before_each_job),
-        TEST(miners_of_a_closed_feed_show_the_next_one_at_once_and_follow_in_steps),
-        TEST(miners_of_a_feed_are_disconnected_in_steps),
-        TEST(miners_that_no_pool_suits_are_refused_in_steps),
-        TEST(demand_of_a_large_feed_comes_from_the_regular_walk),
-        TEST(proxy_is_drained_in_parts_and_keeps_that_reason_if_it_hangs_up),
-        TEST(ban_closes_the_miners_of_an_address_in_steps),
-        TEST(ban_reaches_the_last_miner_later_and_spares_those_after_its_end),
-        TEST(smaller_room_leaves_one_miner_for_each_space),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -2,14 +2,10 @@
 #ifndef SHOAL_TESTS_UNIT_DHT_GOSSIP_BENCH_H
 #define SHOAL_TESTS_UNIT_DHT_GOSSIP_BENCH_H
 
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
-#include <cmocka.h>
 #include "tests/support/seeded.h"
+#include "tests/support/unit.h"
 #include "tests/unit/dht/gossip/fixture.h"
 
 #define SENT_MAX     8192

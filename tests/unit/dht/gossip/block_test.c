@@ -1,4 +1,5 @@
 // Whole blocks: over slow connections, altered copies, and those of the auxiliary chain.
+#include "tests/support/unit.h"
 #include "tests/unit/dht/gossip/bench.h"
 
 // Finds a block at this node. Peer 3 is the only one that has delivered a share.
@@ -26,9 +27,8 @@ static void end(struct bench *bench, size_t first)
     bench_free(bench);
 }
 
-static void block_leaves_to_one_peer_after_the_other(void **state)
+UNIT_TEST(block_leaves_to_one_peer_after_the_other)
 {
-    (void)state;
     struct bench *bench = find_block(100000);
     run_until(bench, bench->ms + 500);
     assert_int_equal(count_sent(bench, 0, PEER_SHARE), 4);
@@ -42,9 +42,8 @@ static void block_leaves_to_one_peer_after_the_other(void **state)
     end(bench, 1);
 }
 
-static void small_block_leaves_to_all_at_once(void **state)
+UNIT_TEST(small_block_leaves_to_all_at_once)
 {
-    (void)state;
     struct bench *bench = find_block(100);
     run_until(bench, bench->ms);
     assert_int_equal(count_sent(bench, 0, PEER_BLOCK), 4);
@@ -52,9 +51,8 @@ static void small_block_leaves_to_all_at_once(void **state)
 }
 
 // They are found more often, and one share can be a block of both chains.
-static void auxiliary_blocks_do_not_displace_a_block(void **state)
+UNIT_TEST(auxiliary_blocks_do_not_displace_a_block)
 {
-    (void)state;
     static const uint8_t txs[100];
     struct bench *bench = find_block(100000);
     const struct chain_block found = {COIN_AUX, txs, sizeof txs};
@@ -97,9 +95,8 @@ static struct bench *bench_with_unchecked_blocks(void)
     return bench;
 }
 
-static void altered_copies_of_one_peer_do_not_hide_the_true_one(void **state)
+UNIT_TEST(altered_copies_of_one_peer_do_not_hide_the_true_one)
 {
-    (void)state;
     struct bench *bench = bench_with_unchecked_blocks();
     for (uint8_t variant = 1; variant <= 20; variant++)
         give_copy(bench, 1, PEER_BLOCK, variant);
@@ -116,9 +113,8 @@ static void altered_copies_of_one_peer_do_not_hide_the_true_one(void **state)
     bench_free(bench);
 }
 
-static void altered_copies_of_many_peers_are_bounded(void **state)
+UNIT_TEST(altered_copies_of_many_peers_are_bounded)
 {
-    (void)state;
     struct bench *bench = bench_with_unchecked_blocks();
     for (uint8_t variant = 0; variant < 24; variant++)
         give_copy(bench, 5 + variant % 8u, PEER_BLOCK, variant);
@@ -131,9 +127,8 @@ static void altered_copies_of_many_peers_are_bounded(void **state)
 }
 
 // Earlier releases relay such a copy.
-static void copy_that_is_known_to_be_altered_is_dropped_without_points(void **state)
+UNIT_TEST(copy_that_is_known_to_be_altered_is_dropped_without_points)
 {
-    (void)state;
     struct bench *bench = bench_with_unchecked_blocks();
     bench->chain.copy = CHAIN_COPY_ALTERED;
     give_copy(bench, 1, PEER_BLOCK, 1);
@@ -145,9 +140,8 @@ static void copy_that_is_known_to_be_altered_is_dropped_without_points(void **st
     bench_free(bench);
 }
 
-static void only_three_altered_copies_of_a_peer_are_checked(void **state)
+UNIT_TEST(only_three_altered_copies_of_a_peer_are_checked)
 {
-    (void)state;
     struct bench *bench = bench_with_unchecked_blocks();
     uint8_t bytes[TOY_SIZE];
     struct hash256 id;
@@ -162,9 +156,8 @@ static void only_three_altered_copies_of_a_peer_are_checked(void **state)
 }
 
 // Its sender follows another tip of the auxiliary chain.
-static void auxiliary_block_on_an_unknown_tip_is_ignored(void **state)
+UNIT_TEST(auxiliary_block_on_an_unknown_tip_is_ignored)
 {
-    (void)state;
     struct bench *bench = bench_new(0);
     open_peers(bench, 1, 3);
     bench->chain.is_aux_unknown = true;
@@ -179,9 +172,8 @@ static void auxiliary_block_on_an_unknown_tip_is_ignored(void **state)
     bench_free(bench);
 }
 
-static void block_that_cannot_be_checked_is_no_fault_of_its_sender(void **state)
+UNIT_TEST(block_that_cannot_be_checked_is_no_fault_of_its_sender)
 {
-    (void)state;
     struct bench *bench = bench_new(0);
     open_peers(bench, 1, 3);
     bench->chain.has_hanging_disk = true;
@@ -192,20 +184,4 @@ static void block_that_cannot_be_checked_is_no_fault_of_its_sender(void **state)
     give_block(bench, PEER_BLOCK);
     assert_int_equal(bench->blocks, 1);
     bench_free(bench);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(block_leaves_to_one_peer_after_the_other),
-        cmocka_unit_test(small_block_leaves_to_all_at_once),
-        cmocka_unit_test(auxiliary_blocks_do_not_displace_a_block),
-        cmocka_unit_test(altered_copies_of_one_peer_do_not_hide_the_true_one),
-        cmocka_unit_test(altered_copies_of_many_peers_are_bounded),
-        cmocka_unit_test(copy_that_is_known_to_be_altered_is_dropped_without_points),
-        cmocka_unit_test(only_three_altered_copies_of_a_peer_are_checked),
-        cmocka_unit_test(auxiliary_block_on_an_unknown_tip_is_ignored),
-        cmocka_unit_test(block_that_cannot_be_checked_is_no_fault_of_its_sender),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,9 +1,9 @@
 // What gossip relays and to which peers, choking, and its limits.
+#include "tests/support/unit.h"
 #include "tests/unit/dht/gossip/bench.h"
 
-static void own_share_goes_to_all_even_if_they_choke_us(void **state)
+UNIT_TEST(own_share_goes_to_all_even_if_they_choke_us)
 {
-    (void)state;
     struct bench *bench = bench_new(0);
     uint8_t bytes[TOY_SIZE];
     open_peers(bench, 1, 6);
@@ -20,9 +20,8 @@ static void own_share_goes_to_all_even_if_they_choke_us(void **state)
     bench_free(bench);
 }
 
-static void share_is_pushed_or_announced_but_not_to_who_has_it(void **state)
+UNIT_TEST(share_is_pushed_or_announced_but_not_to_who_has_it)
 {
-    (void)state;
     struct bench *bench = bench_new(0);
     uint8_t bytes[TOY_SIZE];
     open_peers(bench, 1, 5);
@@ -67,9 +66,8 @@ static void give_young(struct bench *bench, uint64_t number, uint32_t steps)
     give(bench, 1, &message);
 }
 
-static void young_share_goes_to_all_for_some_steps(void **state)
+UNIT_TEST(young_share_goes_to_all_for_some_steps)
 {
-    (void)state;
     struct bench *bench = bench_among(10000);
     uint8_t bytes[TOY_SIZE];
     toy_make(bytes, TOY_VALID, false, 1);
@@ -92,9 +90,8 @@ static void young_share_goes_to_all_for_some_steps(void **state)
     bench_free(bench);
 }
 
-static void who_calls_all_shares_young_is_seldom_believed(void **state)
+UNIT_TEST(who_calls_all_shares_young_is_seldom_believed)
 {
-    (void)state;
     struct bench *bench = bench_among(10000);
     for (uint64_t number = 1; number <= 400; number++)
         give_young(bench, number, 2);
@@ -103,9 +100,8 @@ static void who_calls_all_shares_young_is_seldom_believed(void **state)
     bench_free(bench);
 }
 
-static void small_network_has_no_young_shares(void **state)
+UNIT_TEST(small_network_has_no_young_shares)
 {
-    (void)state;
     static const struct {
         size_t population;
         uint32_t steps;
@@ -121,9 +117,8 @@ static void small_network_has_no_young_shares(void **state)
     }
 }
 
-static void what_becomes_valid_together_is_announced_together(void **state)
+UNIT_TEST(what_becomes_valid_together_is_announced_together)
 {
-    (void)state;
     struct bench *bench = bench_new(0);
     uint8_t bytes[TOY_SIZE];
     open_peers(bench, 1, 2);
@@ -140,9 +135,8 @@ static void what_becomes_valid_together_is_announced_together(void **state)
     bench_free(bench);
 }
 
-static void announced_share_is_sent_once_to_who_asks(void **state)
+UNIT_TEST(announced_share_is_sent_once_to_who_asks)
 {
-    (void)state;
     struct bench *bench = bench_new(0);
     uint8_t bytes[TOY_SIZE];
     open_peers(bench, 1, 2);
@@ -164,9 +158,8 @@ static void announced_share_is_sent_once_to_who_asks(void **state)
     bench_free(bench);
 }
 
-static void who_brings_a_share_is_not_sent_it_even_if_it_asks(void **state)
+UNIT_TEST(who_brings_a_share_is_not_sent_it_even_if_it_asks)
 {
-    (void)state;
     struct bench *bench = bench_new(0);
     uint8_t bytes[TOY_SIZE];
     open_peers(bench, 1, 3);
@@ -184,9 +177,8 @@ static void who_brings_a_share_is_not_sent_it_even_if_it_asks(void **state)
 }
 
 // An old share that gossip has forgotten, with something that looks like a body.
-static void body_for_an_old_share_is_no_delivery(void **state)
+UNIT_TEST(body_for_an_old_share_is_no_delivery)
 {
-    (void)state;
     struct bench *bench = bench_new(16);
     uint8_t bytes[TOY_SIZE];
     open_peers(bench, 1, 2);
@@ -203,9 +195,8 @@ static void body_for_an_old_share_is_no_delivery(void **state)
     bench_free(bench);
 }
 
-static void link_goes_with_its_body(void **state)
+UNIT_TEST(link_goes_with_its_body)
 {
-    (void)state;
     struct bench *bench = bench_new(0);
     uint8_t bytes[TOY_SIZE];
     open_peers(bench, 1, 3);
@@ -222,9 +213,8 @@ static void link_goes_with_its_body(void **state)
     bench_free(bench);
 }
 
-static void body_of_a_share_that_is_here_is_taken(void **state)
+UNIT_TEST(body_of_a_share_that_is_here_is_taken)
 {
-    (void)state;
     struct bench *bench = bench_new(0);
     uint8_t bytes[TOY_SIZE];
     open_peers(bench, 1, 3);
@@ -242,9 +232,8 @@ static void body_of_a_share_that_is_here_is_taken(void **state)
     bench_free(bench);
 }
 
-static void full_connection_gets_an_announcement_or_nothing(void **state)
+UNIT_TEST(full_connection_gets_an_announcement_or_nothing)
 {
-    (void)state;
     struct bench *bench = bench_new(0);
     uint8_t bytes[TOY_SIZE];
     open_peers(bench, 1, 3);
@@ -264,9 +253,8 @@ static void full_connection_gets_an_announcement_or_nothing(void **state)
     bench_free(bench);
 }
 
-static void valid_block_is_relayed_once_and_a_wrong_one_is_a_fault(void **state)
+UNIT_TEST(valid_block_is_relayed_once_and_a_wrong_one_is_a_fault)
 {
-    (void)state;
     struct bench *bench = bench_new(0);
     uint8_t bytes[TOY_SIZE];
     uint8_t block[200] = {0};
@@ -297,9 +285,8 @@ static void valid_block_is_relayed_once_and_a_wrong_one_is_a_fault(void **state)
     bench_free(bench);
 }
 
-static void own_block_goes_to_all_behind_its_share(void **state)
+UNIT_TEST(own_block_goes_to_all_behind_its_share)
 {
-    (void)state;
     struct bench *bench = bench_new(0);
     uint8_t bytes[TOY_SIZE];
     uint8_t block[100] = {0};
@@ -320,9 +307,8 @@ static void own_block_goes_to_all_behind_its_share(void **state)
     bench_free(bench);
 }
 
-static void fastest_deliverers_and_one_more_stay_unchoked(void **state)
+UNIT_TEST(fastest_deliverers_and_one_more_stay_unchoked)
 {
-    (void)state;
     struct bench *bench = bench_new(0);
     uint8_t bytes[TOY_SIZE];
     struct gossip_peer_view view;
@@ -369,9 +355,8 @@ static void fastest_deliverers_and_one_more_stay_unchoked(void **state)
 }
 
 // Unchoked peers that announce instead of pushing count as silent, however early they announce.
-static void words_do_not_keep_a_place(void **state)
+UNIT_TEST(words_do_not_keep_a_place)
 {
-    (void)state;
     struct bench *bench = bench_new(0);
     uint8_t bytes[TOY_SIZE];
     struct gossip_peer_view view;
@@ -391,9 +376,8 @@ static void words_do_not_keep_a_place(void **state)
     bench_free(bench);
 }
 
-static void place_of_an_unchoked_peer_that_leaves_is_given_away(void **state)
+UNIT_TEST(place_of_an_unchoked_peer_that_leaves_is_given_away)
 {
-    (void)state;
     struct bench *bench = bench_new(0);
     open_peers(bench, 1, 12);
     gossip_peer_closed(bench->gossip, 2, toy_now(bench->ms));
@@ -404,9 +388,8 @@ static void place_of_an_unchoked_peer_that_leaves_is_given_away(void **state)
     bench_free(bench);
 }
 
-static void peers_and_slots_are_bounded_and_used_again(void **state)
+UNIT_TEST(peers_and_slots_are_bounded_and_used_again)
 {
-    (void)state;
     struct bench *bench = bench_new(64);
     uint8_t bytes[TOY_SIZE];
     open_peers(bench, 1, GOSSIP_PEERS_MAX);
@@ -427,9 +410,8 @@ static void peers_and_slots_are_bounded_and_used_again(void **state)
     bench_free(bench);
 }
 
-static void flood_of_announcements_is_charged_to_who_floods(void **state)
+UNIT_TEST(flood_of_announcements_is_charged_to_who_floods)
 {
-    (void)state;
     struct bench *bench = bench_new(1024);
     struct gossip_stats before, after;
     struct hash256 ids[PEER_IDS_MAX];
@@ -466,9 +448,8 @@ static void flood_of_announcements_is_charged_to_who_floods(void **state)
     bench_free(bench);
 }
 
-static void copies_above_the_rate_are_dropped_without_points(void **state)
+UNIT_TEST(copies_above_the_rate_are_dropped_without_points)
 {
-    (void)state;
     struct bench *bench = bench_new(1024);
     uint8_t bytes[TOY_SIZE];
     open_peers(bench, 1, 3);
@@ -491,9 +472,8 @@ static void copies_above_the_rate_are_dropped_without_points(void **state)
     bench_free(bench);
 }
 
-static void idle_peer_costs_little(void **state)
+UNIT_TEST(idle_peer_costs_little)
 {
-    (void)state;
     struct bench *bench = bench_new(1024);
     struct gossip_stats before, after;
     gossip_stats(bench->gossip, &before);
@@ -504,9 +484,8 @@ static void idle_peer_costs_little(void **state)
     bench_free(bench);
 }
 
-static void seen_ids_are_forgotten_but_the_chain_is_asked(void **state)
+UNIT_TEST(seen_ids_are_forgotten_but_the_chain_is_asked)
 {
-    (void)state;
     struct bench *bench = bench_new(16);
     uint8_t bytes[TOY_SIZE];
     open_peers(bench, 1, 2);
@@ -523,9 +502,8 @@ static void seen_ids_are_forgotten_but_the_chain_is_asked(void **state)
     bench_free(bench);
 }
 
-static void quiet_node_hears_nothing_and_blames_nobody(void **state)
+UNIT_TEST(quiet_node_hears_nothing_and_blames_nobody)
 {
-    (void)state;
     struct bench *bench = bench_new(0);
     uint8_t bytes[TOY_SIZE];
     struct gossip_peer_view view;
@@ -554,34 +532,4 @@ static void quiet_node_hears_nothing_and_blames_nobody(void **state)
     give_share(bench, 1, bytes);
     assert_int_equal(bench->delivered[1], 1);
     bench_free(bench);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(own_share_goes_to_all_even_if_they_choke_us),
-        cmocka_unit_test(share_is_pushed_or_announced_but_not_to_who_has_it),
-        cmocka_unit_test(young_share_goes_to_all_for_some_steps),
-        cmocka_unit_test(who_calls_all_shares_young_is_seldom_believed),
-        cmocka_unit_test(small_network_has_no_young_shares),
-        cmocka_unit_test(what_becomes_valid_together_is_announced_together),
-        cmocka_unit_test(announced_share_is_sent_once_to_who_asks),
-        cmocka_unit_test(who_brings_a_share_is_not_sent_it_even_if_it_asks),
-        cmocka_unit_test(body_for_an_old_share_is_no_delivery),
-        cmocka_unit_test(link_goes_with_its_body),
-        cmocka_unit_test(body_of_a_share_that_is_here_is_taken),
-        cmocka_unit_test(full_connection_gets_an_announcement_or_nothing),
-        cmocka_unit_test(valid_block_is_relayed_once_and_a_wrong_one_is_a_fault),
-        cmocka_unit_test(own_block_goes_to_all_behind_its_share),
-        cmocka_unit_test(fastest_deliverers_and_one_more_stay_unchoked),
-        cmocka_unit_test(words_do_not_keep_a_place),
-        cmocka_unit_test(place_of_an_unchoked_peer_that_leaves_is_given_away),
-        cmocka_unit_test(peers_and_slots_are_bounded_and_used_again),
-        cmocka_unit_test(flood_of_announcements_is_charged_to_who_floods),
-        cmocka_unit_test(copies_above_the_rate_are_dropped_without_points),
-        cmocka_unit_test(idle_peer_costs_little),
-        cmocka_unit_test(seen_ids_are_forgotten_but_the_chain_is_asked),
-        cmocka_unit_test(quiet_node_hears_nothing_and_blames_nobody),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,13 +1,9 @@
 // Many gossip engines in a mesh, with a virtual clock: coverage, delays and copies.
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
-#include <cmocka.h>
 #include "tests/support/flights.h"
 #include "tests/support/seeded.h"
+#include "tests/support/unit.h"
 #include "tests/unit/dht/gossip/fixture.h"
 
 #define NODES_MAX  256
@@ -376,9 +372,8 @@ static void make_malicious(struct mesh *mesh, enum malice malice, unsigned perce
     }
 }
 
-static void all_get_each_share_in_few_copies(void **state)
+UNIT_TEST(all_get_each_share_in_few_copies)
 {
-    (void)state;
     struct mesh *mesh = mesh_new(100, 1);
     join_as_peers_do(mesh);
     mine_many(mesh, 200);
@@ -390,9 +385,8 @@ static void all_get_each_share_in_few_copies(void **state)
     mesh_free(mesh);
 }
 
-static void same_seed_gives_the_same_messages(void **state)
+UNIT_TEST(same_seed_gives_the_same_messages)
 {
-    (void)state;
     uint64_t traces[2];
     for (size_t i = 0; i < 2; i++) {
         struct mesh *mesh = mesh_new(30, 4);
@@ -404,9 +398,8 @@ static void same_seed_gives_the_same_messages(void **state)
     assert_true(traces[0] == traces[1]);
 }
 
-static void black_holes_do_not_stop_shares(void **state)
+UNIT_TEST(black_holes_do_not_stop_shares)
 {
-    (void)state;
     struct mesh *mesh = mesh_new(200, 2);
     make_malicious(mesh, BLACK_HOLE, 40);
     join_as_peers_do(mesh);
@@ -418,9 +411,8 @@ static void black_holes_do_not_stop_shares(void **state)
     mesh_free(mesh);
 }
 
-static void liars_do_not_stop_shares(void **state)
+UNIT_TEST(liars_do_not_stop_shares)
 {
-    (void)state;
     struct mesh *mesh = mesh_new(100, 3);
     make_malicious(mesh, LIAR, 60);
     join_as_peers_do(mesh);
@@ -448,9 +440,8 @@ static double silent_part(const struct mesh *mesh)
     return (double)silent / all;
 }
 
-static void fast_peers_that_fall_silent_are_replaced(void **state)
+UNIT_TEST(fast_peers_that_fall_silent_are_replaced)
 {
-    (void)state;
     struct mesh *mesh = mesh_new(100, 5);
     make_malicious(mesh, TURNED_SILENT, 30);
     mesh->silence_ms = 1000 + 60 * 300;
@@ -463,16 +454,4 @@ static void fast_peers_that_fall_silent_are_replaced(void **state)
     figures = measure(mesh, 100); // after a new ranking
     assert_true(figures.p99_ms <= 400);
     mesh_free(mesh);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(all_get_each_share_in_few_copies),
-        cmocka_unit_test(same_seed_gives_the_same_messages),
-        cmocka_unit_test(black_holes_do_not_stop_shares),
-        cmocka_unit_test(liars_do_not_stop_shares),
-        cmocka_unit_test(fast_peers_that_fall_silent_are_replaced),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

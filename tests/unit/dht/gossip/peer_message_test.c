@@ -1,15 +1,11 @@
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
-#include <cmocka.h>
 #include <msgpack.h>
 #include "dht/gossip/peer_message.h"
 #include "dht/transport/transport.h"
 #include "node/base/encoding/hex.h"
 #include "node/coin/pow/sha256.h"
+#include "tests/support/unit.h"
 
 static const uint8_t hash_11[32] = {0x11, 1, 2, 3};
 
@@ -31,9 +27,8 @@ static bool decode_text(uint8_t type, const char *hex, struct peer_message *mess
 }
 
 // Bytes written by hand from the msgpack specification.
-static void messages_are_the_arrays_of_the_layout(void **state)
+UNIT_TEST(messages_are_the_arrays_of_the_layout)
 {
-    (void)state;
     static const struct {
         struct peer_message message;
         const char *hex;
@@ -96,9 +91,8 @@ static void messages_are_the_arrays_of_the_layout(void **state)
     }
 }
 
-static void hello_says_tip_and_port(void **state)
+UNIT_TEST(hello_says_tip_and_port)
 {
-    (void)state;
     struct peer_message again, hello = {.type = PEER_HELLO,
                                         .version = PEER_VERSION,
                                         .capabilities = 0x80000001,
@@ -151,9 +145,8 @@ static void hello_says_tip_and_port(void **state)
     buffer_clear(&out);
 }
 
-static void every_cut_and_every_byte_after_it_is_refused(void **state)
+UNIT_TEST(every_cut_and_every_byte_after_it_is_refused)
 {
-    (void)state;
     struct peer_message message, hello = {.type = PEER_HELLO, .version = 1};
     struct buffer out = encode(&hello);
     for (size_t size = 0; size < out.size; size++)
@@ -163,9 +156,8 @@ static void every_cut_and_every_byte_after_it_is_refused(void **state)
     buffer_clear(&out);
 }
 
-static void share_id_is_that_of_the_header_in_both_versions(void **state)
+UNIT_TEST(share_id_is_that_of_the_header_in_both_versions)
 {
-    (void)state;
     uint8_t bytes[2 + CHAIN_HEADER_SIZE] = {1, [40] = 7};
     struct hash256 wanted, id;
     struct bytes_view share = {bytes, 1 + CHAIN_HEADER_SIZE};
@@ -182,9 +174,8 @@ static void share_id_is_that_of_the_header_in_both_versions(void **state)
     assert_false(peer_share_id(&share, &id));
 }
 
-static void later_elements_are_skipped(void **state)
+UNIT_TEST(later_elements_are_skipped)
 {
-    (void)state;
     struct peer_message message;
     assert_true(decode_text(PEER_CHOKE, "9101", &message));
     assert_true(decode_text(PEER_BYE, "9301a3616263920102", &message));
@@ -196,9 +187,8 @@ static void later_elements_are_skipped(void **state)
     assert_false(decode_text(PEER_CHOKE, "91919191919190", &message)); // nested too deep
 }
 
-static void header_that_is_wanted_may_be_left_out(void **state)
+UNIT_TEST(header_that_is_wanted_may_be_left_out)
 {
-    (void)state;
     struct peer_message message;
     assert_true(decode_text(PEER_GET_HEADERS, "930502c400", &message));
     assert_int_equal(message.request, 5);
@@ -213,9 +203,8 @@ static void header_that_is_wanted_may_be_left_out(void **state)
     assert_false(decode_text(PEER_GET_HEADERS, "920502", &message));
 }
 
-static void messages_against_the_layout_are_refused(void **state)
+UNIT_TEST(messages_against_the_layout_are_refused)
 {
-    (void)state;
     static const struct {
         uint8_t type;
         const char *hex;
@@ -282,9 +271,8 @@ static void try_sizes(struct peer_message *message, struct bytes_view *part, siz
     free(bytes);
 }
 
-static void sizes_end_where_the_bounds_say(void **state)
+UNIT_TEST(sizes_end_where_the_bounds_say)
 {
-    (void)state;
     const struct bytes_view small = {(const uint8_t *)"x", 1};
     struct peer_message message = {.type = PEER_SHARE};
     try_sizes(&message, &message.share, CHAIN_SHARE_MAX);
@@ -300,9 +288,8 @@ static void sizes_end_where_the_bounds_say(void **state)
     try_sizes(&message, &message.items, (size_t)CHAIN_HEADERS_MAX * CHAIN_HEADER_SIZE);
 }
 
-static void largest_block_fits_a_message(void **state)
+UNIT_TEST(largest_block_fits_a_message)
 {
-    (void)state;
     uint8_t *block = calloc(1, PEER_BLOCK_SIZE_MAX);
     assert_non_null(block);
     uint8_t share[CHAIN_SHARE_MAX] = {1};
@@ -347,9 +334,8 @@ static void try_items(struct peer_message *message, size_t item_size, size_t ite
     buffer_clear(&items);
 }
 
-static void items_are_walked_and_counted(void **state)
+UNIT_TEST(items_are_walked_and_counted)
 {
-    (void)state;
     struct peer_message message = {.type = PEER_LINKS};
     try_items(&message, 256, CHAIN_SKELETONS_MAX);
     message = (struct peer_message){.type = PEER_HEADERS};
@@ -370,9 +356,8 @@ static void items_are_walked_and_counted(void **state)
     buffer_clear(&out);
 }
 
-static void ids_are_found_by_position(void **state)
+UNIT_TEST(ids_are_found_by_position)
 {
-    (void)state;
     uint8_t bytes[3 * 32];
     for (size_t i = 0; i < sizeof bytes; i++)
         bytes[i] = (uint8_t)(i / 32);
@@ -386,9 +371,8 @@ static void ids_are_found_by_position(void **state)
     }
 }
 
-static void template_has_a_largest_size(void **state)
+UNIT_TEST(template_has_a_largest_size)
 {
-    (void)state;
     static const uint8_t bytes[PEER_TEMPLATE_MAX + 1];
     for (size_t size = PEER_TEMPLATE_MAX; size <= sizeof bytes; size++) {
         struct peer_message message = {.type = PEER_TEMPLATE, .block_template = {bytes, size}};
@@ -399,9 +383,8 @@ static void template_has_a_largest_size(void **state)
     }
 }
 
-static void types_have_labels_and_reasons_have_texts(void **state)
+UNIT_TEST(types_have_labels_and_reasons_have_texts)
 {
-    (void)state;
     for (unsigned type = PEER_HELLO; type < PEER_TYPES_END; type++) {
         assert_non_null(peer_message_label((enum peer_message_type)type));
         assert_true(peer_message_size_max((uint8_t)type) > 0);
@@ -411,24 +394,4 @@ static void types_have_labels_and_reasons_have_texts(void **state)
     assert_int_equal(peer_message_size_max(PEER_TYPES_END), 0);
     for (unsigned bye = 0; bye < PEER_BYE_UNKNOWN; bye++)
         assert_string_not_equal(peer_bye_text((enum peer_bye)bye), peer_bye_text(PEER_BYE_UNKNOWN));
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(messages_are_the_arrays_of_the_layout),
-        cmocka_unit_test(hello_says_tip_and_port),
-        cmocka_unit_test(every_cut_and_every_byte_after_it_is_refused),
-        cmocka_unit_test(share_id_is_that_of_the_header_in_both_versions),
-        cmocka_unit_test(later_elements_are_skipped),
-        cmocka_unit_test(header_that_is_wanted_may_be_left_out),
-        cmocka_unit_test(messages_against_the_layout_are_refused),
-        cmocka_unit_test(sizes_end_where_the_bounds_say),
-        cmocka_unit_test(largest_block_fits_a_message),
-        cmocka_unit_test(items_are_walked_and_counted),
-        cmocka_unit_test(ids_are_found_by_position),
-        cmocka_unit_test(template_has_a_largest_size),
-        cmocka_unit_test(types_have_labels_and_reasons_have_texts),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

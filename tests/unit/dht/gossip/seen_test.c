@@ -1,16 +1,11 @@
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdlib.h>
-#include <cmocka.h>
 #include "dht/gossip/seen.h"
 #include "tests/support/seeded.h"
+#include "tests/support/unit.h"
 
 // Compares the ring with a simple model: the last `max` ids and the data of each.
-static void ring_keeps_the_last_ids_and_finds_them(void **state)
+UNIT_TEST(ring_keeps_the_last_ids_and_finds_them)
 {
-    (void)state;
     static const size_t sizes[] = {1, 16, 17, 100, 1000};
     struct seeded seeded = {3};
     struct env env = seeded_env(&seeded);
@@ -38,9 +33,8 @@ static void ring_keeps_the_last_ids_and_finds_them(void **state)
     seeded_env_clear(&env);
 }
 
-static void peers_are_forgotten_in_all_entries(void **state)
+UNIT_TEST(peers_are_forgotten_in_all_entries)
 {
-    (void)state;
     struct seeded seeded = {4};
     struct env env = seeded_env(&seeded);
     struct gossip_seen *seen = gossip_seen_new(&env, 100);
@@ -68,9 +62,8 @@ static void peers_are_forgotten_in_all_entries(void **state)
     seeded_env_clear(&env);
 }
 
-static void memory_follows_what_is_in_it(void **state)
+UNIT_TEST(memory_follows_what_is_in_it)
 {
-    (void)state;
     struct seeded seeded = {5};
     struct env env = seeded_env(&seeded);
     struct gossip_seen *seen = gossip_seen_new(&env, 65536);
@@ -84,14 +77,4 @@ static void memory_follows_what_is_in_it(void **state)
     assert_true(gossip_seen_memory(seen) < (size_t)5 << 20);
     gossip_seen_free(seen);
     seeded_env_clear(&env);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(ring_keeps_the_last_ids_and_finds_them),
-        cmocka_unit_test(peers_are_forgotten_in_all_entries),
-        cmocka_unit_test(memory_follows_what_is_in_it),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,12 +1,8 @@
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
-#include <cmocka.h>
 #include "dht/gossip/serve.h"
 #include "node/coin/pow/sha256.h"
+#include "tests/support/unit.h"
 
 // A chain that has all ids whose second byte is 1: a share of bytes[0] times 4 bytes and a body of
 // bytes[0] times 500.
@@ -113,9 +109,8 @@ static size_t count_items(const struct peer_message *message)
     return count;
 }
 
-static void objects_that_are_here_are_answered_in_order(void **state)
+UNIT_TEST(objects_that_are_here_are_answered_in_order)
 {
-    (void)state;
     struct library library = make_library();
     struct serve serve = {0};
     struct buffer out;
@@ -148,9 +143,8 @@ static void objects_that_are_here_are_answered_in_order(void **state)
     buffer_clear(&out);
 }
 
-static void answer_ends_where_the_next_object_does_not_fit(void **state)
+UNIT_TEST(answer_ends_where_the_next_object_does_not_fit)
 {
-    (void)state;
     struct library library = make_library();
     struct serve serve = {0};
     struct buffer out;
@@ -167,9 +161,8 @@ static void answer_ends_where_the_next_object_does_not_fit(void **state)
     buffer_clear(&out);
 }
 
-static void nothing_here_is_an_empty_answer(void **state)
+UNIT_TEST(nothing_here_is_an_empty_answer)
 {
-    (void)state;
     struct library library = make_library();
     struct serve serve = {0};
     struct buffer out;
@@ -181,9 +174,8 @@ static void nothing_here_is_an_empty_answer(void **state)
     buffer_clear(&out);
 }
 
-static void links_and_headers_follow_the_locator(void **state)
+UNIT_TEST(links_and_headers_follow_the_locator)
 {
-    (void)state;
     struct library library = make_library();
     struct serve serve = {0};
     struct buffer out;
@@ -213,9 +205,8 @@ static void links_and_headers_follow_the_locator(void **state)
     buffer_clear(&out);
 }
 
-static void other_messages_are_not_answered(void **state)
+UNIT_TEST(other_messages_are_not_answered)
 {
-    (void)state;
     struct library library = make_library();
     library.table.context = &library;
     struct serve serve = {0};
@@ -231,9 +222,8 @@ static void other_messages_are_not_answered(void **state)
     assert_int_equal(out.size, 0);
 }
 
-static void late_reads_are_not_charged_and_earlier_ones_not_repeated(void **state)
+UNIT_TEST(late_reads_are_not_charged_and_earlier_ones_not_repeated)
 {
-    (void)state;
     struct library library = make_library();
     struct serve serve = {0};
     struct buffer out;
@@ -259,9 +249,8 @@ static void late_reads_are_not_charged_and_earlier_ones_not_repeated(void **stat
     buffer_clear(&out);
 }
 
-static void request_that_is_given_up_while_it_waits_is_charged(void **state)
+UNIT_TEST(request_that_is_given_up_while_it_waits_is_charged)
 {
-    (void)state;
     struct library library = make_library();
     struct serve serve = {0};
     struct buffer out;
@@ -300,9 +289,8 @@ static enum found headers_in_parts(void *context, const struct hash256 *wanted,
     return FOUND_YES;
 }
 
-static void late_answer_continues_unless_the_best_chain_has_changed(void **state)
+UNIT_TEST(late_answer_continues_unless_the_best_chain_has_changed)
 {
-    (void)state;
     for (size_t best = 0; best < 2; best++) {
         struct branches branches = {.best = 0};
         for (size_t i = 0; i < 20; i++) {
@@ -330,9 +318,8 @@ static void late_answer_continues_unless_the_best_chain_has_changed(void **state
     }
 }
 
-static void bucket_runs_dry_and_fills_with_time(void **state)
+UNIT_TEST(bucket_runs_dry_and_fills_with_time)
 {
-    (void)state;
     struct library library = make_library();
     struct serve serve = {0};
     struct mono_time when = {0};
@@ -358,20 +345,4 @@ static void bucket_runs_dry_and_fills_with_time(void **state)
     assert_true(serve_is_allowed(&serve, at(when.ms), &when));
     assert_true(serve_is_allowed(&serve, at(when.ms + INT64_C(1000000000000)), &when));
     assert_true(bytes_left(&serve) == SERVE_BURST);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(objects_that_are_here_are_answered_in_order),
-        cmocka_unit_test(answer_ends_where_the_next_object_does_not_fit),
-        cmocka_unit_test(nothing_here_is_an_empty_answer),
-        cmocka_unit_test(links_and_headers_follow_the_locator),
-        cmocka_unit_test(other_messages_are_not_answered),
-        cmocka_unit_test(late_reads_are_not_charged_and_earlier_ones_not_repeated),
-        cmocka_unit_test(request_that_is_given_up_while_it_waits_is_charged),
-        cmocka_unit_test(late_answer_continues_unless_the_best_chain_has_changed),
-        cmocka_unit_test(bucket_runs_dry_and_fills_with_time),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,5 +1,6 @@
 // The pace of a large block's copies, on a model of an up-link that they share equally.
 #include "dht/gossip/peer_set.h"
+#include "tests/support/unit.h"
 #include "tests/unit/dht/gossip/bench.h"
 
 #define PEERS   8
@@ -161,19 +162,19 @@ static void assert_one_after_the_other(struct line *line, enum coin coin)
     assert_int_equal(line->most_at_once, 1);
 }
 
-static void thin_line_carries_one_copy_at_a_time(void **state)
+UNIT_TEST(thin_line_carries_one_copy_at_a_time, set_up, tear_down)
 {
     assert_one_after_the_other(*state, COIN_OWN);
 }
 
-static void copy_in_a_large_socket_has_not_left(void **state)
+UNIT_TEST(copy_in_a_large_socket_has_not_left, set_up, tear_down)
 {
     struct line *line = *state;
     line->socket_size = SIZE;
     assert_one_after_the_other(line, COIN_OWN);
 }
 
-static void local_peer_with_the_block_is_no_witness(void **state)
+UNIT_TEST(local_peer_with_the_block_is_no_witness, set_up, tear_down)
 {
     struct line *line = *state;
     line->peers[1].is_local = true;
@@ -181,14 +182,14 @@ static void local_peer_with_the_block_is_no_witness(void **state)
     assert_one_after_the_other(line, COIN_OWN);
 }
 
-static void daemon_of_the_own_coin_does_not_slow_an_auxiliary_block(void **state)
+UNIT_TEST(daemon_of_the_own_coin_does_not_slow_an_auxiliary_block, set_up, tear_down)
 {
     struct line *line = *state;
     line->daemon_has_block = true;
     assert_one_after_the_other(line, COIN_AUX);
 }
 
-static void peers_that_stall_cost_two_seconds_each(void **state)
+UNIT_TEST(peers_that_stall_cost_two_seconds_each, set_up, tear_down)
 {
     struct line *line = *state;
     for (size_t i = 1; i < PEERS; i++)
@@ -198,7 +199,7 @@ static void peers_that_stall_cost_two_seconds_each(void **state)
     assert_true(line->peers[PEERS].has_block);
 }
 
-static void peer_that_disconnects_frees_its_turn(void **state)
+UNIT_TEST(peer_that_disconnects_frees_its_turn, set_up, tear_down)
 {
     struct line *line = *state;
     find(line, COIN_OWN, SIZE);
@@ -210,7 +211,7 @@ static void peer_that_disconnects_frees_its_turn(void **state)
     assert_true(line->peers[2].has_block);
 }
 
-static void peer_that_keeps_reconnecting_comes_last(void **state)
+UNIT_TEST(peer_that_keeps_reconnecting_comes_last, set_up, tear_down)
 {
     struct line *line = *state;
     struct bench *bench = line->bench;
@@ -227,7 +228,7 @@ static void peer_that_keeps_reconnecting_comes_last(void **state)
     assert_true(line->peers[PEERS + 1].has_block);
 }
 
-static void peer_that_claims_the_block_cancels_only_its_own_copy(void **state)
+UNIT_TEST(peer_that_claims_the_block_cancels_only_its_own_copy, set_up, tear_down)
 {
     struct line *line = *state;
     const struct hash256 id = find(line, COIN_OWN, SIZE);
@@ -237,7 +238,7 @@ static void peer_that_claims_the_block_cancels_only_its_own_copy(void **state)
     assert_true(line->peers[PEERS].has_block);
 }
 
-static void line_that_is_never_free_still_serves_all(void **state)
+UNIT_TEST(line_that_is_never_free_still_serves_all, set_up, tear_down)
 {
     struct line *line = *state;
     line->is_congested = true;
@@ -246,7 +247,7 @@ static void line_that_is_never_free_still_serves_all(void **state)
     assert_int_equal(line->arrived, PEERS);
 }
 
-static void small_block_waits_for_no_ping(void **state)
+UNIT_TEST(small_block_waits_for_no_ping, set_up, tear_down)
 {
     struct line *line = *state;
     line->is_congested = line->daemon_has_block = true;
@@ -256,7 +257,7 @@ static void small_block_waits_for_no_ping(void **state)
     assert_int_equal(line->begun, PEERS);
 }
 
-static void fast_line_has_no_pauses(void **state)
+UNIT_TEST(fast_line_has_no_pauses, set_up, tear_down)
 {
     struct line *line = *state;
     line->rate = FAST;
@@ -266,7 +267,7 @@ static void fast_line_has_no_pauses(void **state)
     assert_int_equal(line->arrived, PEERS - 1);
 }
 
-static void spare_copies_are_slow_until_the_next_block(void **state)
+UNIT_TEST(spare_copies_are_slow_until_the_next_block, set_up, tear_down)
 {
     struct line *line = *state;
     line->daemon_has_block = true;
@@ -278,7 +279,7 @@ static void spare_copies_are_slow_until_the_next_block(void **state)
     assert_int_equal(line->arrived, PEERS);
 }
 
-static void pause_ends_when_the_daemon_loses_the_block(void **state)
+UNIT_TEST(pause_ends_when_the_daemon_loses_the_block, set_up, tear_down)
 {
     struct line *line = *state;
     line->daemon_has_block = true;
@@ -290,7 +291,7 @@ static void pause_ends_when_the_daemon_loses_the_block(void **state)
     assert_int_equal(line->arrived, PEERS);
 }
 
-static void short_queue_carries_two_spare_copies_at_a_time(void **state)
+UNIT_TEST(short_queue_carries_two_spare_copies_at_a_time, set_up, tear_down)
 {
     struct line *line = *state;
     line->has_short_queue = line->daemon_has_block = true;
@@ -298,27 +299,4 @@ static void short_queue_carries_two_spare_copies_at_a_time(void **state)
     run(line, 70000);
     assert_int_equal(line->arrived, PEERS);
     assert_int_equal(line->most_at_once, 2);
-}
-
-#define LINE_TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        LINE_TEST(thin_line_carries_one_copy_at_a_time),
-        LINE_TEST(copy_in_a_large_socket_has_not_left),
-        LINE_TEST(local_peer_with_the_block_is_no_witness),
-        LINE_TEST(daemon_of_the_own_coin_does_not_slow_an_auxiliary_block),
-        LINE_TEST(peers_that_stall_cost_two_seconds_each),
-        LINE_TEST(peer_that_disconnects_frees_its_turn),
-        LINE_TEST(peer_that_keeps_reconnecting_comes_last),
-        LINE_TEST(peer_that_claims_the_block_cancels_only_its_own_copy),
-        LINE_TEST(line_that_is_never_free_still_serves_all),
-        LINE_TEST(small_block_waits_for_no_ping),
-        LINE_TEST(fast_line_has_no_pauses),
-        LINE_TEST(spare_copies_are_slow_until_the_next_block),
-        LINE_TEST(pause_ends_when_the_daemon_loses_the_block),
-        LINE_TEST(short_queue_carries_two_spare_copies_at_a_time),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,9 +1,9 @@
 // What gossip requests, and how it handles the answers.
+#include "tests/support/unit.h"
 #include "tests/unit/dht/gossip/bench.h"
 
-static void one_want_is_in_flight_and_is_hedged(void **state)
+UNIT_TEST(one_want_is_in_flight_and_is_hedged)
 {
-    (void)state;
     struct bench *bench = bench_new(0);
     uint8_t bytes[TOY_SIZE];
     struct gossip_stats stats;
@@ -40,9 +40,8 @@ static void one_want_is_in_flight_and_is_hedged(void **state)
 }
 
 // The peer answers pings after 25 s, and nothing else.
-static void slow_round_trips_do_not_put_off_the_hedge_for_long(void **state)
+UNIT_TEST(slow_round_trips_do_not_put_off_the_hedge_for_long)
 {
-    (void)state;
     struct bench *bench = bench_new(0);
     open_peers(bench, 1, 2);
     gossip_peer_round_trip(bench->gossip, 1, 25000);
@@ -56,9 +55,8 @@ static void slow_round_trips_do_not_put_off_the_hedge_for_long(void **state)
     bench_free(bench);
 }
 
-static void ids_of_one_announcement_are_wanted_at_once(void **state)
+UNIT_TEST(ids_of_one_announcement_are_wanted_at_once)
 {
-    (void)state;
     struct bench *bench = bench_new(0);
     struct hash256 ids[PEER_IDS_MAX];
     open_peers(bench, 1, 1);
@@ -72,9 +70,8 @@ static void ids_of_one_announcement_are_wanted_at_once(void **state)
     bench_free(bench);
 }
 
-static void announcer_that_breaks_three_promises_is_ignored_for_ten_minutes(void **state)
+UNIT_TEST(announcer_that_breaks_three_promises_is_ignored_for_ten_minutes)
 {
-    (void)state;
     struct bench *bench = bench_new(0);
     struct gossip_peer_view view;
     open_peers(bench, 1, 2);
@@ -106,9 +103,8 @@ static void announcer_that_breaks_three_promises_is_ignored_for_ten_minutes(void
     bench_free(bench);
 }
 
-static void promises_broken_in_one_silence_count_once(void **state)
+UNIT_TEST(promises_broken_in_one_silence_count_once)
 {
-    (void)state;
     struct bench *bench = bench_new(0);
     struct gossip_peer_view view;
     struct hash256 ids[10];
@@ -124,9 +120,8 @@ static void promises_broken_in_one_silence_count_once(void **state)
 }
 
 // Sixteen shares between two unanswered requests: no reason to ignore the peer.
-static void promises_broken_now_and_then_are_forgiven(void **state)
+UNIT_TEST(promises_broken_now_and_then_are_forgiven)
 {
-    (void)state;
     struct bench *bench = bench_new(0);
     struct gossip_peer_view view;
     uint8_t bytes[TOY_SIZE];
@@ -146,9 +141,8 @@ static void promises_broken_now_and_then_are_forgiven(void **state)
     bench_free(bench);
 }
 
-static void who_broke_a_promise_is_asked_last(void **state)
+UNIT_TEST(who_broke_a_promise_is_asked_last)
 {
-    (void)state;
     struct bench *bench = bench_new(0);
     open_peers(bench, 1, 2);
     struct hash256 id = seeded_hash(&bench->seeded);
@@ -172,9 +166,8 @@ static void who_broke_a_promise_is_asked_last(void **state)
     bench_free(bench);
 }
 
-static void want_goes_on_when_the_asked_peer_leaves_or_its_link_is_full(void **state)
+UNIT_TEST(want_goes_on_when_the_asked_peer_leaves_or_its_link_is_full)
 {
-    (void)state;
     struct bench *bench = bench_new(0);
     struct gossip_peer_view view;
     open_peers(bench, 1, 3);
@@ -191,9 +184,8 @@ static void want_goes_on_when_the_asked_peer_leaves_or_its_link_is_full(void **s
     bench_free(bench);
 }
 
-static void invalid_copy_is_a_fault_and_keeps_no_valid_one_out(void **state)
+UNIT_TEST(invalid_copy_is_a_fault_and_keeps_no_valid_one_out)
 {
-    (void)state;
     struct bench *bench = bench_new(0);
     uint8_t bad[TOY_SIZE];
     uint8_t good[TOY_SIZE];
@@ -219,9 +211,8 @@ static void invalid_copy_is_a_fault_and_keeps_no_valid_one_out(void **state)
     bench_free(bench);
 }
 
-static void unknown_copies_do_not_stop_the_fetching_and_are_bounded(void **state)
+UNIT_TEST(unknown_copies_do_not_stop_the_fetching_and_are_bounded)
 {
-    (void)state;
     struct bench *bench = bench_new(0);
     uint8_t unknown[TOY_SIZE];
     open_peers(bench, 1, 8);
@@ -252,9 +243,8 @@ static void unknown_copies_do_not_stop_the_fetching_and_are_bounded(void **state
 }
 
 // Many peers send the share's header with a different rest that refers to unknown objects.
-static void altered_copies_do_not_keep_a_share_out(void **state)
+UNIT_TEST(altered_copies_do_not_keep_a_share_out)
 {
-    (void)state;
     struct bench *bench = bench_new(0);
     uint8_t bytes[TOY_SIZE];
     open_peers(bench, 1, 12);
@@ -271,9 +261,8 @@ static void altered_copies_do_not_keep_a_share_out(void **state)
     bench_free(bench);
 }
 
-static void ignored_shares_are_nobodys_fault(void **state)
+UNIT_TEST(ignored_shares_are_nobodys_fault)
 {
-    (void)state;
     struct bench *bench = bench_new(0);
     struct gossip_stats stats;
     uint8_t bytes[TOY_SIZE];
@@ -291,9 +280,8 @@ static void ignored_shares_are_nobodys_fault(void **state)
     bench_free(bench);
 }
 
-static void ignored_share_is_requested_from_few_peers(void **state)
+UNIT_TEST(ignored_share_is_requested_from_few_peers)
 {
-    (void)state;
     struct bench *bench = bench_new(0);
     uint8_t bytes[TOY_SIZE];
     open_peers(bench, 1, 12);
@@ -315,9 +303,8 @@ static void ignored_share_is_requested_from_few_peers(void **state)
     bench_free(bench);
 }
 
-static void ignored_shares_leave_room_for_other_announcements(void **state)
+UNIT_TEST(ignored_shares_leave_room_for_other_announcements)
 {
-    (void)state;
     struct bench *bench = bench_new(0);
     uint8_t bytes[TOY_SIZE];
     open_peers(bench, 1, 1);
@@ -330,9 +317,8 @@ static void ignored_shares_leave_room_for_other_announcements(void **state)
     bench_free(bench);
 }
 
-static void second_copy_is_a_duplicate_and_is_not_judged(void **state)
+UNIT_TEST(second_copy_is_a_duplicate_and_is_not_judged)
 {
-    (void)state;
     struct bench *bench = bench_new(0);
     struct gossip_peer_view view;
     uint8_t bytes[TOY_SIZE];
@@ -354,9 +340,8 @@ static void second_copy_is_a_duplicate_and_is_not_judged(void **state)
     bench_free(bench);
 }
 
-static void junk_id_is_a_fault(void **state)
+UNIT_TEST(junk_id_is_a_fault)
 {
-    (void)state;
     struct bench *bench = bench_new(0);
     struct hash256 ids[2] = {{{0xff, 0xff}}, {{1}}};
     open_peers(bench, 1, 1);
@@ -366,9 +351,8 @@ static void junk_id_is_a_fault(void **state)
     bench_free(bench);
 }
 
-static void request_for_a_share_waits_for_the_disk(void **state)
+UNIT_TEST(request_for_a_share_waits_for_the_disk)
 {
-    (void)state;
     struct bench *bench = bench_new(0);
     uint8_t bytes[TOY_SIZE];
     open_peers(bench, 1, 2);
@@ -384,28 +368,4 @@ static void request_for_a_share_waits_for_the_disk(void **state)
     gossip_disk_answered(bench->gossip);
     assert_int_equal(count_sent(bench, 2, PEER_SHARE), 1);
     bench_free(bench);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(one_want_is_in_flight_and_is_hedged),
-        cmocka_unit_test(slow_round_trips_do_not_put_off_the_hedge_for_long),
-        cmocka_unit_test(ids_of_one_announcement_are_wanted_at_once),
-        cmocka_unit_test(announcer_that_breaks_three_promises_is_ignored_for_ten_minutes),
-        cmocka_unit_test(promises_broken_in_one_silence_count_once),
-        cmocka_unit_test(promises_broken_now_and_then_are_forgiven),
-        cmocka_unit_test(who_broke_a_promise_is_asked_last),
-        cmocka_unit_test(want_goes_on_when_the_asked_peer_leaves_or_its_link_is_full),
-        cmocka_unit_test(invalid_copy_is_a_fault_and_keeps_no_valid_one_out),
-        cmocka_unit_test(unknown_copies_do_not_stop_the_fetching_and_are_bounded),
-        cmocka_unit_test(altered_copies_do_not_keep_a_share_out),
-        cmocka_unit_test(ignored_shares_are_nobodys_fault),
-        cmocka_unit_test(ignored_share_is_requested_from_few_peers),
-        cmocka_unit_test(ignored_shares_leave_room_for_other_announcements),
-        cmocka_unit_test(second_copy_is_a_duplicate_and_is_not_judged),
-        cmocka_unit_test(junk_id_is_a_fault),
-        cmocka_unit_test(request_for_a_share_waits_for_the_disk),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

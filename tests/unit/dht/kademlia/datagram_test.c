@@ -1,14 +1,10 @@
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
-#include <cmocka.h>
 #include <sodium.h>
 #include "dht/kademlia/datagram.h"
 #include "node/base/encoding/hex.h"
 #include "tests/support/seeded.h"
+#include "tests/support/unit.h"
 
 static struct identity make_identity(uint8_t byte)
 {
@@ -30,9 +26,8 @@ static struct membership make_membership(bool is_private)
 
 // Computed by another implementation (Python): secrets 01.. and 02.., pool id 00 01 .., secret
 // 07...
-static void pair_keys_are_those_of_another_implementation(void **state)
+UNIT_TEST(pair_keys_are_those_of_another_implementation)
 {
-    (void)state;
     static const char *const expected[] = {
         "896623ae775db6ff6631931ccca30de92dbe7320037ca1eb98675728762b024b",
         "34b5dbb6b04b41f09b145f686004a3151d6431f4805d1f5f9bbe6383cfa1d159"};
@@ -51,9 +46,8 @@ static void pair_keys_are_those_of_another_implementation(void **state)
     }
 }
 
-static void key_of_low_order_makes_no_pair(void **state)
+UNIT_TEST(key_of_low_order_makes_no_pair)
 {
-    (void)state;
     struct identity own = make_identity(1);
     struct membership membership = make_membership(false);
     struct dht_key zeros = {{0}};
@@ -61,9 +55,8 @@ static void key_of_low_order_makes_no_pair(void **state)
     assert_false(pair_key_derive(&own, &membership, &zeros, &key));
 }
 
-static void cache_gives_what_deriving_gives_and_forgets_the_unused(void **state)
+UNIT_TEST(cache_gives_what_deriving_gives_and_forgets_the_unused)
 {
-    (void)state;
     struct seeded seeded = {1};
     struct env env = seeded_env(&seeded);
     struct identity own = make_identity(1);
@@ -119,9 +112,8 @@ static void seal(struct rig *rig, enum datagram_kind kind, size_t size_min)
     rig->size = out.size;
 }
 
-static void request_opens_to_what_was_sealed_and_head_is_in_clear(void **state)
+UNIT_TEST(request_opens_to_what_was_sealed_and_head_is_in_clear)
 {
-    (void)state;
     struct rig rig;
     struct datagram_head head;
     uint8_t message[DATAGRAM_SIZE_MAX];
@@ -140,9 +132,8 @@ static void request_opens_to_what_was_sealed_and_head_is_in_clear(void **state)
     assert_memory_equal(message, text, size);
 }
 
-static void padding_fills_to_the_size_asked_for_with_zeros(void **state)
+UNIT_TEST(padding_fills_to_the_size_asked_for_with_zeros)
 {
-    (void)state;
     struct rig rig;
     uint8_t message[DATAGRAM_SIZE_MAX];
     size_t size;
@@ -154,9 +145,8 @@ static void padding_fills_to_the_size_asked_for_with_zeros(void **state)
         assert_int_equal(message[i], 0);
 }
 
-static void any_changed_bit_closes_a_datagram(void **state)
+UNIT_TEST(any_changed_bit_closes_a_datagram)
 {
-    (void)state;
     static const enum datagram_kind kinds[] = {DATAGRAM_REQUEST, DATAGRAM_ANSWER};
     struct rig rig;
     uint8_t message[DATAGRAM_SIZE_MAX];
@@ -176,9 +166,8 @@ static void any_changed_bit_closes_a_datagram(void **state)
     }
 }
 
-static void heads_that_are_none_are_refused(void **state)
+UNIT_TEST(heads_that_are_none_are_refused)
 {
-    (void)state;
     struct rig rig;
     struct datagram_head head;
     uint8_t larger[DATAGRAM_SIZE_MAX + 1] = {DATAGRAM_ANSWER};
@@ -193,9 +182,8 @@ static void heads_that_are_none_are_refused(void **state)
     assert_false(datagram_head_decode(larger, sizeof larger, &head));
 }
 
-static void retry_is_17_bytes_and_no_more(void **state)
+UNIT_TEST(retry_is_17_bytes_and_no_more)
 {
-    (void)state;
     uint8_t bytes[32] = {0};
     struct transaction transaction = {{1, 2, 3, 4, 5, 6, 7, 8}};
     struct datagram_head head;
@@ -211,9 +199,8 @@ static void retry_is_17_bytes_and_no_more(void **state)
     assert_false(datagram_head_decode(bytes, out.size + 1, &head));
 }
 
-static void message_that_makes_a_datagram_too_large_is_not_sealed(void **state)
+UNIT_TEST(message_that_makes_a_datagram_too_large_is_not_sealed)
 {
-    (void)state;
     struct rig rig;
     uint8_t message[DATAGRAM_SIZE_MAX] = {0};
     struct buffer out;
@@ -225,20 +212,4 @@ static void message_that_makes_a_datagram_too_large_is_not_sealed(void **state)
     assert_int_equal(out.size, 0);
     assert_true(datagram_seal(&rig.head, &sealing, message, most, &out));
     assert_int_equal(out.size, DATAGRAM_SIZE_MAX);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(pair_keys_are_those_of_another_implementation),
-        cmocka_unit_test(key_of_low_order_makes_no_pair),
-        cmocka_unit_test(cache_gives_what_deriving_gives_and_forgets_the_unused),
-        cmocka_unit_test(request_opens_to_what_was_sealed_and_head_is_in_clear),
-        cmocka_unit_test(padding_fills_to_the_size_asked_for_with_zeros),
-        cmocka_unit_test(any_changed_bit_closes_a_datagram),
-        cmocka_unit_test(heads_that_are_none_are_refused),
-        cmocka_unit_test(retry_is_17_bytes_and_no_more),
-        cmocka_unit_test(message_that_makes_a_datagram_too_large_is_not_sealed),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

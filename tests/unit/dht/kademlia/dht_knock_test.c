@@ -1,12 +1,8 @@
 // Knocks: which ones a node answers, and what it believes of the answers to its own.
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
-#include <cmocka.h>
 #include <sodium.h>
 #include "dht/kademlia/datagram.h"
 #include "tests/support/dht_toynet.h"
+#include "tests/support/unit.h"
 
 // A node, and an address outside the toynet at which the test plays another one.
 struct door {
@@ -88,9 +84,8 @@ static size_t answer(struct door *door, const struct identity *owner)
     return deliver(door, &head, &message, 0);
 }
 
-static void knock_key_of_a_private_pool_covers_the_hash_of_its_secret(void **state)
+UNIT_TEST(knock_key_of_a_private_pool_covers_the_hash_of_its_secret)
 {
-    (void)state;
     struct membership pool = {.pool_id = {{7}}, .is_private = true, .secret = {9}};
     uint8_t text[11 + 1 + 32 + 32] = "shoal knock\x01\x07";
     struct pair_key key, wanted;
@@ -100,9 +95,8 @@ static void knock_key_of_a_private_pool_covers_the_hash_of_its_secret(void **sta
     assert_memory_equal(key.bytes, wanted.bytes, sizeof key.bytes);
 }
 
-static void largest_record_fits_into_the_answer(void **state)
+UNIT_TEST(largest_record_fits_into_the_answer)
 {
-    (void)state;
     struct door door = door_open(true);
     struct dht *dht = door.node->dht;
     static const uint8_t ipv6[16] = {0x2a, 1}, salt[RECORD_SALT_SIZE];
@@ -119,9 +113,8 @@ static void largest_record_fits_into_the_answer(void **state)
     toynet_free(door.toynet);
 }
 
-static void answer_is_no_larger_than_the_knock_and_nothing_follows(void **state)
+UNIT_TEST(answer_is_no_larger_than_the_knock_and_nothing_follows)
 {
-    (void)state;
     struct door door = door_open(false);
     for (size_t size = 140; size <= DATAGRAM_KNOCK_SIZE; size += 20)
         assert_in_range(knock(&door, DHT_PING, size), 1, size);
@@ -130,9 +123,8 @@ static void answer_is_no_larger_than_the_knock_and_nothing_follows(void **state)
     toynet_free(door.toynet);
 }
 
-static void knock_with_another_method_pool_or_secret_or_without_work_gets_no_answer(void **state)
+UNIT_TEST(knock_with_another_method_pool_or_secret_or_without_work_gets_no_answer)
 {
-    (void)state;
     for (unsigned is_private = 0; is_private < 2; is_private++) {
         struct door door = door_open(is_private);
         struct membership others[2] = {door.toynet->membership, door.toynet->membership};
@@ -157,9 +149,8 @@ static void knock_with_another_method_pool_or_secret_or_without_work_gets_no_ans
     }
 }
 
-static void knocks_have_the_rate_limits_of_requests(void **state)
+UNIT_TEST(knocks_have_the_rate_limits_of_requests)
 {
-    (void)state;
     struct door door = door_open(false);
     for (unsigned i = 0; i < 100; i++)
         knock(&door, DHT_PING, DATAGRAM_KNOCK_SIZE);
@@ -175,9 +166,8 @@ static void knocks_have_the_rate_limits_of_requests(void **state)
     toynet_free(door.toynet);
 }
 
-static void knock_is_repeated_with_the_token_of_a_retry(void **state)
+UNIT_TEST(knock_is_repeated_with_the_token_of_a_retry)
 {
-    (void)state;
     struct door door = door_open(false);
     struct datagram_head head;
     uint8_t bytes[DATAGRAM_RETRY_SIZE];
@@ -196,9 +186,8 @@ static void knock_is_repeated_with_the_token_of_a_retry(void **state)
     toynet_free(door.toynet);
 }
 
-static void node_is_believed_only_after_the_ping(void **state)
+UNIT_TEST(node_is_believed_only_after_the_ping)
 {
-    (void)state;
     struct door door = door_open(false);
     assert_true(dht_knock(door.node->dht, &door.outside, door.toynet->now));
     assert_int_equal(answer(&door, &door.stranger), DATAGRAM_SIZE_MAX);
@@ -215,9 +204,8 @@ static void node_is_believed_only_after_the_ping(void **state)
     toynet_free(door.toynet);
 }
 
-static void answer_with_our_own_or_a_false_record_brings_no_ping(void **state)
+UNIT_TEST(answer_with_our_own_or_a_false_record_brings_no_ping)
 {
-    (void)state;
     struct door door = door_open(false);
     door.stranger.sign_secret[0] ^= 1;
     door.stranger.sign_key.bytes[0] ^= 1;
@@ -230,9 +218,8 @@ static void answer_with_our_own_or_a_false_record_brings_no_ping(void **state)
     toynet_free(door.toynet);
 }
 
-static void waiting_knocks_are_limited_and_go_to_public_addresses(void **state)
+UNIT_TEST(waiting_knocks_are_limited_and_go_to_public_addresses)
 {
-    (void)state;
     struct door door = door_open(false);
     struct dht *dht = door.node->dht;
     static const uint8_t home[4] = {192, 168, 1, 1};
@@ -252,9 +239,8 @@ static void waiting_knocks_are_limited_and_go_to_public_addresses(void **state)
     toynet_free(door.toynet);
 }
 
-static void one_knock_joins_a_separate_group(void **state)
+UNIT_TEST(one_knock_joins_a_separate_group)
 {
-    (void)state;
     struct dht_toynet *toynet = toynet_new(2);
     toynet_fill(toynet, 8);
     struct toynet_node *a = toynet_add_idle(toynet), *b = toynet_add_idle(toynet);
@@ -268,21 +254,4 @@ static void one_knock_joins_a_separate_group(void **state)
     toynet_run(toynet, 5000);
     assert_int_equal(stats_of(b).nodes_ipv4, 9);
     toynet_free(toynet);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(knock_key_of_a_private_pool_covers_the_hash_of_its_secret),
-        cmocka_unit_test(largest_record_fits_into_the_answer),
-        cmocka_unit_test(answer_is_no_larger_than_the_knock_and_nothing_follows),
-        cmocka_unit_test(knock_with_another_method_pool_or_secret_or_without_work_gets_no_answer),
-        cmocka_unit_test(knocks_have_the_rate_limits_of_requests),
-        cmocka_unit_test(knock_is_repeated_with_the_token_of_a_retry),
-        cmocka_unit_test(node_is_believed_only_after_the_ping),
-        cmocka_unit_test(answer_with_our_own_or_a_false_record_brings_no_ping),
-        cmocka_unit_test(waiting_knocks_are_limited_and_go_to_public_addresses),
-        cmocka_unit_test(one_knock_joins_a_separate_group),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

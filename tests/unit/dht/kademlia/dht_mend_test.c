@@ -1,14 +1,9 @@
 // Recovery of a partitioned DHT.
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
-#include <cmocka.h>
-#include <sodium.h>
 #include "tests/sim/crypto_model.h"
 #include "tests/support/dht_toynet.h"
+#include "tests/support/unit.h"
 
 #define HOUR_MS 3600000
 
@@ -35,9 +30,8 @@ static void add_late_seed(struct toynet_node *node, const struct toynet_node *se
     assert_true(dht_add_seed(node->dht, &seed->endpoint, &seed->identity.dht_key));
 }
 
-static void island_joins_the_others_through_a_seed(void **state)
+UNIT_TEST(island_joins_the_others_through_a_seed)
 {
-    (void)state;
     struct dht_toynet *toynet = toynet_new(41);
     toynet_fill(toynet, 10);
     struct toynet_node *first = toynet_add_idle(toynet);
@@ -54,9 +48,8 @@ static void island_joins_the_others_through_a_seed(void **state)
     toynet_free(toynet);
 }
 
-static void table_of_the_dead_is_left_through_a_seed(void **state)
+UNIT_TEST(table_of_the_dead_is_left_through_a_seed)
 {
-    (void)state;
     struct dht_toynet *toynet = toynet_new(42);
     toynet_fill(toynet, 3);
     struct toynet_node *first = toynet_add_idle(toynet);
@@ -71,9 +64,8 @@ static void table_of_the_dead_is_left_through_a_seed(void **state)
 }
 
 // No node has a reachable seed. They were connected for two days, then partitioned for two more.
-static void who_was_away_for_days_is_found_again(void **state)
+UNIT_TEST(who_was_away_for_days_is_found_again)
 {
-    (void)state;
     struct dht_toynet *toynet = toynet_new(43);
     toynet_fill(toynet, 6);
     toynet_run(toynet, 48 * (int64_t)HOUR_MS);
@@ -90,9 +82,8 @@ static void who_was_away_for_days_is_found_again(void **state)
     toynet_free(toynet);
 }
 
-static void seed_that_moves_every_day_takes_no_place_of_others(void **state)
+UNIT_TEST(seed_that_moves_every_day_takes_no_place_of_others)
 {
-    (void)state;
     struct dht_toynet *toynet = toynet_new(45);
     struct toynet_node *node = toynet_add_idle(toynet);
     struct endpoint endpoint = node->endpoint;
@@ -109,9 +100,8 @@ static void seed_that_moves_every_day_takes_no_place_of_others(void **state)
 }
 
 // A machine that was suspended, or gets the right time only once it is online.
-static void own_record_is_of_time_after_the_clock_jumped(void **state)
+UNIT_TEST(own_record_is_of_time_after_the_clock_jumped)
 {
-    (void)state;
     static const int64_t jumps_ms[] = {8 * (int64_t)HOUR_MS, -5 * (int64_t)HOUR_MS, HOUR_MS};
     struct dht_toynet *toynet = toynet_new(44);
     struct toynet_node *node = toynet_add(toynet);
@@ -133,13 +123,6 @@ static void own_record_is_of_time_after_the_clock_jumped(void **state)
 
 int main(void)
 {
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(island_joins_the_others_through_a_seed),
-        cmocka_unit_test(table_of_the_dead_is_left_through_a_seed),
-        cmocka_unit_test(who_was_away_for_days_is_found_again),
-        cmocka_unit_test(seed_that_moves_every_day_takes_no_place_of_others),
-        cmocka_unit_test(own_record_is_of_time_after_the_clock_jumped),
-    };
     crypto_model_use(true);
-    return sodium_init() < 0 ? 1 : cmocka_run_group_tests(tests, NULL, NULL);
+    return unit_run("tests", NULL);
 }

@@ -1,14 +1,10 @@
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
-#include <cmocka.h>
 #include <sodium.h>
 #include "dht/kademlia/datagram.h"
 #include "tests/sim/crypto_model.h"
 #include "tests/support/dht_toynet.h"
+#include "tests/support/unit.h"
 
 static struct dht_stats stats_of(const struct toynet_node *node)
 {
@@ -17,9 +13,8 @@ static struct dht_stats stats_of(const struct toynet_node *node)
     return stats;
 }
 
-static void nodes_that_know_one_seed_find_each_other(void **state)
+UNIT_TEST(nodes_that_know_one_seed_find_each_other)
 {
-    (void)state;
     struct dht_toynet *toynet = toynet_new(1);
     toynet_fill(toynet, 100);
     for (size_t i = 0; i < toynet->nodes_count; i++) {
@@ -36,9 +31,8 @@ static void nodes_that_know_one_seed_find_each_other(void **state)
     toynet_free(toynet);
 }
 
-static void population_is_guessed_within_a_third(void **state)
+UNIT_TEST(population_is_guessed_within_a_third)
 {
-    (void)state;
     static const size_t sizes[] = {1, 12, 100, 300};
     for (size_t i = 0; i < sizeof sizes / sizeof *sizes; i++) {
         struct dht_toynet *toynet = toynet_new(21);
@@ -52,9 +46,8 @@ static void population_is_guessed_within_a_third(void **state)
     }
 }
 
-static void look_ups_end_at_the_nearest_node(void **state)
+UNIT_TEST(look_ups_end_at_the_nearest_node)
 {
-    (void)state;
     struct dht_toynet *toynet = toynet_new(2);
     unsigned right = 0;
     uint64_t sent = 0;
@@ -82,9 +75,8 @@ static void look_ups_end_at_the_nearest_node(void **state)
     toynet_free(toynet);
 }
 
-static void dead_nodes_delay_look_ups_and_leave_the_tables(void **state)
+UNIT_TEST(dead_nodes_delay_look_ups_and_leave_the_tables)
 {
-    (void)state;
     struct dht_toynet *toynet = toynet_new(3);
     unsigned right = 0;
     toynet_fill(toynet, 80);
@@ -105,9 +97,8 @@ static void dead_nodes_delay_look_ups_and_leave_the_tables(void **state)
     toynet_free(toynet);
 }
 
-static void lost_datagrams_do_not_empty_tables(void **state)
+UNIT_TEST(lost_datagrams_do_not_empty_tables)
 {
-    (void)state;
     struct dht_toynet *toynet = toynet_new(4);
     toynet->loss_percent = 10;
     toynet_fill(toynet, 30);
@@ -117,9 +108,8 @@ static void lost_datagrams_do_not_empty_tables(void **state)
     toynet_free(toynet);
 }
 
-static void record_is_found_though_a_fifth_lies(void **state)
+UNIT_TEST(record_is_found_though_a_fifth_lies)
 {
-    (void)state;
     struct dht_toynet *toynet = toynet_new(5);
     unsigned found = 0;
     toynet_fill(toynet, 60);
@@ -152,9 +142,8 @@ static void record_is_found_though_a_fifth_lies(void **state)
     toynet_free(toynet);
 }
 
-static void search_for_a_nodes_record_ends_when_two_paths_agree(void **state)
+UNIT_TEST(search_for_a_nodes_record_ends_when_two_paths_agree)
 {
-    (void)state;
     struct dht_toynet *toynet = toynet_new(12);
     toynet_fill(toynet, 100);
     toynet_run(toynet, 20000);
@@ -173,9 +162,8 @@ static void search_for_a_nodes_record_ends_when_two_paths_agree(void **state)
     toynet_free(toynet);
 }
 
-static void joining_node_fills_its_buckets_within_three_seconds(void **state)
+UNIT_TEST(joining_node_fills_its_buckets_within_three_seconds)
 {
-    (void)state;
     struct dht_toynet *toynet = toynet_new(13);
     toynet_fill(toynet, 150);
     struct toynet_node *last = toynet_add(toynet);
@@ -190,9 +178,8 @@ static void joining_node_fills_its_buckets_within_three_seconds(void **state)
     toynet_free(toynet);
 }
 
-static void entry_points_are_found_under_the_topic_of_the_block(void **state)
+UNIT_TEST(entry_points_are_found_under_the_topic_of_the_block)
 {
-    (void)state;
     struct dht_toynet *toynet = toynet_new(6);
     struct hash256 block = seeded_hash(&toynet->seeded);
     struct hash256 key;
@@ -212,9 +199,8 @@ static void entry_points_are_found_under_the_topic_of_the_block(void **state)
     toynet_free(toynet);
 }
 
-static void restart_joins_by_saved_nodes_without_a_seed(void **state)
+UNIT_TEST(restart_joins_by_saved_nodes_without_a_seed)
 {
-    (void)state;
     struct dht_toynet *toynet = toynet_new(7);
     struct buffer saved;
     struct toynet_node *node = &toynet->nodes[9];
@@ -235,9 +221,8 @@ static void restart_joins_by_saved_nodes_without_a_seed(void **state)
     toynet_free(toynet);
 }
 
-static void unreachable_node_asks_but_is_never_inserted(void **state)
+UNIT_TEST(unreachable_node_asks_but_is_never_inserted)
 {
-    (void)state;
     struct dht_toynet *toynet = toynet_new(8);
     static const struct endpoint nowhere = {{IP_NONE, {0}}, 0};
     toynet_fill(toynet, 20);
@@ -285,15 +270,13 @@ static void request_sealed_for_another_pool_learns_no_more(bool is_private)
     toynet_free(toynet);
 }
 
-static void request_sealed_for_another_pool_learns_only_that(void **state)
+UNIT_TEST(request_sealed_for_another_pool_learns_only_that)
 {
-    (void)state;
     request_sealed_for_another_pool_learns_no_more(false);
 }
 
-static void request_sealed_for_another_pool_gets_no_answer_of_a_private_one(void **state)
+UNIT_TEST(request_sealed_for_another_pool_gets_no_answer_of_a_private_one)
 {
-    (void)state;
     request_sealed_for_another_pool_learns_no_more(true);
 }
 
@@ -322,9 +305,8 @@ static size_t make_request(struct dht_toynet *toynet, const struct identity *fro
     return out.size;
 }
 
-static void answer_to_an_unproven_address_is_no_larger_than_the_request(void **state)
+UNIT_TEST(answer_to_an_unproven_address_is_no_larger_than_the_request)
 {
-    (void)state;
     struct dht_toynet *toynet = toynet_new(10);
     static const uint8_t victim[4] = {198, 51, 100, 7};
     struct endpoint from = {ip_v4(victim), 53};
@@ -347,9 +329,8 @@ static void answer_to_an_unproven_address_is_no_larger_than_the_request(void **s
     toynet_free(toynet);
 }
 
-static void flood_of_strangers_costs_hashes_and_short_answers(void **state)
+UNIT_TEST(flood_of_strangers_costs_hashes_and_short_answers)
 {
-    (void)state;
     struct dht_toynet *toynet = toynet_new(11);
     struct toynet_node *node = toynet_add_idle(toynet);
     struct identity attacker;
@@ -371,9 +352,8 @@ static void flood_of_strangers_costs_hashes_and_short_answers(void **state)
     toynet_free(toynet);
 }
 
-static void one_address_is_answered_64_times_a_second(void **state)
+UNIT_TEST(one_address_is_answered_64_times_a_second)
 {
-    (void)state;
     struct dht_toynet *toynet = toynet_new(12);
     struct toynet_node *node = toynet_add_idle(toynet);
     struct toynet_node *other = toynet_add_idle(toynet);
@@ -387,9 +367,8 @@ static void one_address_is_answered_64_times_a_second(void **state)
     toynet_free(toynet);
 }
 
-static void unsolved_puzzle_is_refused_before_any_key_is_made(void **state)
+UNIT_TEST(unsolved_puzzle_is_refused_before_any_key_is_made)
 {
-    (void)state;
     struct dht_toynet *toynet = toynet_new(13);
     struct toynet_node *node = toynet_add_idle(toynet);
     struct identity cheap = toynet_add_idle(toynet)->identity;
@@ -404,9 +383,8 @@ static void unsolved_puzzle_is_refused_before_any_key_is_made(void **state)
 }
 
 // A node that answers with another node's record, under a DHT key of its own.
-static void stolen_record_enters_no_table(void **state)
+UNIT_TEST(stolen_record_enters_no_table)
 {
-    (void)state;
     struct dht_toynet *toynet = toynet_new(14);
     struct toynet_node *honest = toynet_add(toynet);
     struct toynet_node *thief = toynet_add_liar(toynet);
@@ -424,9 +402,8 @@ static void stolen_record_enters_no_table(void **state)
     toynet_free(toynet);
 }
 
-static void dial_back_goes_to_the_address_that_asked_and_is_answered(void **state)
+UNIT_TEST(dial_back_goes_to_the_address_that_asked_and_is_answered)
 {
-    (void)state;
     struct dht_toynet *toynet = toynet_new(15);
     toynet_fill(toynet, 2);
     struct toynet_node *requester = &toynet->nodes[1];
@@ -450,9 +427,8 @@ static void dial_back_goes_to_the_address_that_asked_and_is_answered(void **stat
     toynet_free(toynet);
 }
 
-static void same_seed_gives_the_same_trace(void **state)
+UNIT_TEST(same_seed_gives_the_same_trace)
 {
-    (void)state;
     uint64_t traces[3];
     for (unsigned i = 0; i < 3; i++) {
         struct dht_toynet *toynet = toynet_new(i == 2 ? 17 : 16);
@@ -467,28 +443,6 @@ static void same_seed_gives_the_same_trace(void **state)
 
 int main(void)
 {
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(nodes_that_know_one_seed_find_each_other),
-        cmocka_unit_test(population_is_guessed_within_a_third),
-        cmocka_unit_test(look_ups_end_at_the_nearest_node),
-        cmocka_unit_test(dead_nodes_delay_look_ups_and_leave_the_tables),
-        cmocka_unit_test(lost_datagrams_do_not_empty_tables),
-        cmocka_unit_test(record_is_found_though_a_fifth_lies),
-        cmocka_unit_test(search_for_a_nodes_record_ends_when_two_paths_agree),
-        cmocka_unit_test(joining_node_fills_its_buckets_within_three_seconds),
-        cmocka_unit_test(entry_points_are_found_under_the_topic_of_the_block),
-        cmocka_unit_test(restart_joins_by_saved_nodes_without_a_seed),
-        cmocka_unit_test(unreachable_node_asks_but_is_never_inserted),
-        cmocka_unit_test(request_sealed_for_another_pool_learns_only_that),
-        cmocka_unit_test(request_sealed_for_another_pool_gets_no_answer_of_a_private_one),
-        cmocka_unit_test(answer_to_an_unproven_address_is_no_larger_than_the_request),
-        cmocka_unit_test(flood_of_strangers_costs_hashes_and_short_answers),
-        cmocka_unit_test(one_address_is_answered_64_times_a_second),
-        cmocka_unit_test(unsolved_puzzle_is_refused_before_any_key_is_made),
-        cmocka_unit_test(stolen_record_enters_no_table),
-        cmocka_unit_test(dial_back_goes_to_the_address_that_asked_and_is_answered),
-        cmocka_unit_test(same_seed_gives_the_same_trace),
-    };
     crypto_model_use(true);
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return unit_run("tests", NULL);
 }

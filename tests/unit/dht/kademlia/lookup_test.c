@@ -1,12 +1,8 @@
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
-#include <cmocka.h>
 #include "dht/kademlia/lookup.h"
 #include "tests/support/seeded.h"
+#include "tests/support/unit.h"
 
 // Contact i has distance i from the target zero, and an address in a /16 of its own.
 static struct contact make_contact(unsigned distance)
@@ -49,9 +45,8 @@ static void answer(struct lookup *lookup, unsigned path, unsigned distance)
     lookup_answered(lookup, path, &contact, NULL, 0);
 }
 
-static void three_are_asked_at_a_time_nearest_first(void **state)
+UNIT_TEST(three_are_asked_at_a_time_nearest_first)
 {
-    (void)state;
     struct lookup *lookup = make_lookup(1, 10, 20);
     struct hint hint;
     unsigned path;
@@ -65,9 +60,8 @@ static void three_are_asked_at_a_time_nearest_first(void **state)
     lookup_free(lookup);
 }
 
-static void five_are_asked_after_an_answer_is_late(void **state)
+UNIT_TEST(five_are_asked_after_an_answer_is_late)
 {
-    (void)state;
     struct lookup *lookup = make_lookup(1, 10, 20);
     struct contact late = make_contact(11);
     assert_int_equal(count_next(lookup), 3);
@@ -76,9 +70,8 @@ static void five_are_asked_after_an_answer_is_late(void **state)
     lookup_free(lookup);
 }
 
-static void all_left_are_asked_when_the_nearest_answered(void **state)
+UNIT_TEST(all_left_are_asked_when_the_nearest_answered)
 {
-    (void)state;
     struct lookup *lookup = make_lookup(1, 10, 20);
     assert_int_equal(count_next(lookup), 3);
     answer(lookup, 0, 10);
@@ -86,9 +79,8 @@ static void all_left_are_asked_when_the_nearest_answered(void **state)
     lookup_free(lookup);
 }
 
-static void path_ends_when_the_sixteen_nearest_answered(void **state)
+UNIT_TEST(path_ends_when_the_sixteen_nearest_answered)
 {
-    (void)state;
     struct lookup *lookup = make_lookup(1, 10, 20);
     struct contact results[LOOKUP_RESULTS_MAX];
     struct contact lost = make_contact(12);
@@ -108,9 +100,8 @@ static void path_ends_when_the_sixteen_nearest_answered(void **state)
     lookup_free(lookup);
 }
 
-static void late_answer_is_waited_for_only_where_others_are_too_few(void **state)
+UNIT_TEST(late_answer_is_waited_for_only_where_others_are_too_few)
 {
-    (void)state;
     struct lookup *lookup = make_lookup(1, 10, 3);
     struct contact late = make_contact(12);
     count_next(lookup);
@@ -123,9 +114,8 @@ static void late_answer_is_waited_for_only_where_others_are_too_few(void **state
     lookup_free(lookup);
 }
 
-static void no_node_is_asked_on_two_paths(void **state)
+UNIT_TEST(no_node_is_asked_on_two_paths)
 {
-    (void)state;
     struct lookup *lookup = make_lookup(4, 1, 40);
     bool is_asked[256] = {false};
     struct hint hints[40];
@@ -148,9 +138,8 @@ static void no_node_is_asked_on_two_paths(void **state)
     lookup_free(lookup);
 }
 
-static void liar_that_names_endless_nearer_nodes_is_bounded(void **state)
+UNIT_TEST(liar_that_names_endless_nearer_nodes_is_bounded)
 {
-    (void)state;
     struct lookup *lookup = make_lookup(1, 60000, 1);
     struct hint hint;
     unsigned path;
@@ -171,9 +160,8 @@ static void liar_that_names_endless_nearer_nodes_is_bounded(void **state)
     lookup_free(lookup);
 }
 
-static void neighbourhood_gets_three_places_on_a_path(void **state)
+UNIT_TEST(neighbourhood_gets_three_places_on_a_path)
 {
-    (void)state;
     struct lookup_config config = {.paths = 1};
     struct lookup_start starts[6] = {{.round_trip_ms = 0}};
     for (unsigned i = 0; i < 6; i++) {
@@ -197,9 +185,8 @@ static void neighbourhood_gets_three_places_on_a_path(void **state)
     }
 }
 
-static void quickest_of_those_near_enough_are_asked_besides(void **state)
+UNIT_TEST(quickest_of_those_near_enough_are_asked_besides)
 {
-    (void)state;
     struct lookup_config config = {.paths = 1};
     struct lookup_start starts[20];
     struct lookup *lookup = lookup_new(&config);
@@ -221,9 +208,8 @@ static void quickest_of_those_near_enough_are_asked_besides(void **state)
     lookup_free(lookup);
 }
 
-static void second_of_the_quickest_has_to_be_quick(void **state)
+UNIT_TEST(second_of_the_quickest_has_to_be_quick)
 {
-    (void)state;
     struct lookup_config config = {.paths = 1};
     struct lookup_start starts[8];
     struct lookup *lookup = lookup_new(&config);
@@ -234,9 +220,8 @@ static void second_of_the_quickest_has_to_be_quick(void **state)
     lookup_free(lookup);
 }
 
-static void who_answered_ends_the_time_of_the_quickest(void **state)
+UNIT_TEST(who_answered_ends_the_time_of_the_quickest)
 {
-    (void)state;
     struct lookup_config config = {.paths = 1};
     struct lookup_start starts[20];
     struct lookup *lookup = lookup_new(&config);
@@ -252,9 +237,8 @@ static void who_answered_ends_the_time_of_the_quickest(void **state)
     lookup_free(lookup);
 }
 
-static void nearer_one_does_not_wait_for_those_further_away(void **state)
+UNIT_TEST(nearer_one_does_not_wait_for_those_further_away)
 {
-    (void)state;
     struct lookup *lookup = make_lookup(1, 100, 20);
     struct contact teller = make_contact(102);
     struct contact nearer[4];
@@ -276,32 +260,11 @@ static void nearer_one_does_not_wait_for_those_further_away(void **state)
     lookup_free(lookup);
 }
 
-static void look_up_that_knows_nobody_is_done(void **state)
+UNIT_TEST(look_up_that_knows_nobody_is_done)
 {
-    (void)state;
     struct lookup *lookup = make_lookup(8, 0, 0);
     struct contact results[LOOKUP_RESULTS_MAX];
     assert_true(lookup_is_done(lookup));
     assert_int_equal(lookup_results(lookup, results), 0);
     lookup_free(lookup);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(three_are_asked_at_a_time_nearest_first),
-        cmocka_unit_test(five_are_asked_after_an_answer_is_late),
-        cmocka_unit_test(all_left_are_asked_when_the_nearest_answered),
-        cmocka_unit_test(path_ends_when_the_sixteen_nearest_answered),
-        cmocka_unit_test(late_answer_is_waited_for_only_where_others_are_too_few),
-        cmocka_unit_test(no_node_is_asked_on_two_paths),
-        cmocka_unit_test(liar_that_names_endless_nearer_nodes_is_bounded),
-        cmocka_unit_test(neighbourhood_gets_three_places_on_a_path),
-        cmocka_unit_test(quickest_of_those_near_enough_are_asked_besides),
-        cmocka_unit_test(second_of_the_quickest_has_to_be_quick),
-        cmocka_unit_test(who_answered_ends_the_time_of_the_quickest),
-        cmocka_unit_test(nearer_one_does_not_wait_for_those_further_away),
-        cmocka_unit_test(look_up_that_knows_nobody_is_done),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,12 +1,8 @@
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
-#include <cmocka.h>
 #include "dht/kademlia/message.h"
 #include "node/base/encoding/hex.h"
+#include "tests/support/unit.h"
 
 static size_t encode_request(const struct dht_request *request, uint8_t out[MESSAGE_SIZE_MAX])
 {
@@ -18,9 +14,8 @@ static size_t encode_request(const struct dht_request *request, uint8_t out[MESS
 }
 
 // Bytes written by hand from the msgpack specification.
-static void request_is_the_array_of_the_layout(void **state)
+UNIT_TEST(request_is_the_array_of_the_layout)
 {
-    (void)state;
     uint8_t bytes[MESSAGE_SIZE_MAX];
     struct dht_request request = {.method = DHT_PING, .flags = DHT_WANTS_RECORD};
     assert_int_equal(encode_request(&request, bytes), 8);
@@ -30,9 +25,8 @@ static void request_is_the_array_of_the_layout(void **state)
     assert_memory_equal(bytes, "\x95\x05\x00\xc4\x00\xcd\x20\xd0\xc4\x00", 10);
 }
 
-static void request_survives_with_padding_and_later_elements(void **state)
+UNIT_TEST(request_survives_with_padding_and_later_elements)
 {
-    (void)state;
     uint8_t bytes[MESSAGE_SIZE_MAX] = {0};
     uint8_t value[RECORD_SIZE_MAX];
     memset(value, 7, sizeof value);
@@ -54,9 +48,8 @@ static void request_survives_with_padding_and_later_elements(void **state)
     assert_true(dht_request_decode(bytes, sizeof bytes, &decoded));
 }
 
-static void requests_against_the_layout_are_refused(void **state)
+UNIT_TEST(requests_against_the_layout_are_refused)
 {
-    (void)state;
     static const char *const hex[] = {
         "",
         "94 01 02 c400 00",
@@ -112,9 +105,8 @@ static size_t encode_answer(const struct dht_answer *answer, size_t size_max,
 // Largest size of an answer: DATAGRAM_SIZE_MAX - DATAGRAM_ANSWER_OVERHEAD.
 #define ROOM (1200 - 41)
 
-static void sixteen_nodes_and_a_record_fit_in_one_answer(void **state)
+UNIT_TEST(sixteen_nodes_and_a_record_fit_in_one_answer)
 {
-    (void)state;
     uint8_t bytes[MESSAGE_SIZE_MAX];
     struct dht_answer answer = make_answer(16, 0);
     struct dht_answer decoded;
@@ -133,9 +125,8 @@ static void sixteen_nodes_and_a_record_fit_in_one_answer(void **state)
     }
 }
 
-static void what_does_not_fit_is_left_out_nodes_first_and_record_last(void **state)
+UNIT_TEST(what_does_not_fit_is_left_out_nodes_first_and_record_last)
 {
-    (void)state;
     uint8_t bytes[MESSAGE_SIZE_MAX];
     struct dht_answer answer = make_answer(8, 16);
     struct dht_answer decoded;
@@ -158,9 +149,8 @@ static void what_does_not_fit_is_left_out_nodes_first_and_record_last(void **sta
     assert_in_range(decoded.nodes_count, 8, 12);
 }
 
-static void answers_against_the_layout_are_refused(void **state)
+UNIT_TEST(answers_against_the_layout_are_refused)
 {
-    (void)state;
     uint8_t bytes[MESSAGE_SIZE_MAX];
     struct dht_answer answer = make_answer(2, 1);
     struct dht_answer decoded;
@@ -177,9 +167,8 @@ static void answers_against_the_layout_are_refused(void **state)
     assert_false(dht_answer_decode(bytes, size, &decoded));
 }
 
-static void nodes_without_a_port_or_of_the_other_family_are_left_out(void **state)
+UNIT_TEST(nodes_without_a_port_or_of_the_other_family_are_left_out)
 {
-    (void)state;
     uint8_t bytes[MESSAGE_SIZE_MAX];
     struct dht_answer answer = make_answer(1, 2);
     struct dht_answer decoded;
@@ -191,18 +180,4 @@ static void nodes_without_a_port_or_of_the_other_family_are_left_out(void **stat
     assert_true(dht_answer_decode(bytes, size, &decoded));
     assert_int_equal(decoded.nodes_count, 1);
     assert_int_equal(decoded.nodes[0].endpoint.port, 3);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(request_is_the_array_of_the_layout),
-        cmocka_unit_test(request_survives_with_padding_and_later_elements),
-        cmocka_unit_test(requests_against_the_layout_are_refused),
-        cmocka_unit_test(sixteen_nodes_and_a_record_fit_in_one_answer),
-        cmocka_unit_test(what_does_not_fit_is_left_out_nodes_first_and_record_last),
-        cmocka_unit_test(answers_against_the_layout_are_refused),
-        cmocka_unit_test(nodes_without_a_port_or_of_the_other_family_are_left_out),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,12 +1,8 @@
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
-#include <cmocka.h>
 #include "dht/kademlia/record_store.h"
 #include "tests/support/seeded.h"
+#include "tests/support/unit.h"
 
 static struct record_store *make_store(size_t count_max)
 {
@@ -45,9 +41,8 @@ static size_t count_under(struct record_store *store, uint8_t key)
     return record_store_get(store, &hash, &env, out, RECORD_STORE_KEY_MAX);
 }
 
-static void newer_record_replaces_and_older_one_is_refused(void **state)
+UNIT_TEST(newer_record_replaces_and_older_one_is_refused)
 {
-    (void)state;
     struct record_store *store = make_store(16);
     struct record_put put = make_put(1, 1, 1);
     static const uint8_t other[RECORD_SIZE_MAX] = {2};
@@ -69,9 +64,8 @@ static void newer_record_replaces_and_older_one_is_refused(void **state)
     record_store_free(store);
 }
 
-static void record_lives_two_hours_or_until_it_expires(void **state)
+UNIT_TEST(record_lives_two_hours_or_until_it_expires)
 {
-    (void)state;
     struct record_store *store = make_store(16);
     struct record_put soon = make_put(1, 1, 1);
     struct record_put late = make_put(2, 2, 2);
@@ -90,9 +84,8 @@ static void record_lives_two_hours_or_until_it_expires(void **state)
     record_store_free(store);
 }
 
-static void neighbourhood_may_fill_eight_places(void **state)
+UNIT_TEST(neighbourhood_may_fill_eight_places)
 {
-    (void)state;
     struct record_store *store = make_store(64);
     for (uint8_t i = 0; i < 8; i++) {
         struct record_put put = make_put(i, i, 1);
@@ -111,9 +104,8 @@ static void neighbourhood_may_fill_eight_places(void **state)
     record_store_free(store);
 }
 
-static void key_holds_64_records(void **state)
+UNIT_TEST(key_holds_64_records)
 {
-    (void)state;
     struct record_store *store = make_store(200);
     for (uint8_t i = 0; i < RECORD_STORE_KEY_MAX; i++) {
         struct record_put put = make_put(1, i, i);
@@ -127,9 +119,8 @@ static void key_holds_64_records(void **state)
     record_store_free(store);
 }
 
-static void full_store_gives_up_the_furthest_for_a_nearer(void **state)
+UNIT_TEST(full_store_gives_up_the_furthest_for_a_nearer)
 {
-    (void)state;
     struct record_store *store = make_store(4);
     for (uint8_t i = 0; i < 4; i++) {
         struct record_put put = make_put((uint8_t)(10 + i), i, i);
@@ -145,9 +136,8 @@ static void full_store_gives_up_the_furthest_for_a_nearer(void **state)
     record_store_free(store);
 }
 
-static void choice_among_many_gives_each_the_same_chance(void **state)
+UNIT_TEST(choice_among_many_gives_each_the_same_chance)
 {
-    (void)state;
     struct seeded seeded = {1};
     struct env env = {.random = seeded_random, .context = &seeded};
     struct record_store *store = make_store(64);
@@ -169,17 +159,4 @@ static void choice_among_many_gives_each_the_same_chance(void **state)
     for (unsigned i = 0; i < 10; i++)
         assert_in_range(chosen[i], 2800, 3200);
     record_store_free(store);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(newer_record_replaces_and_older_one_is_refused),
-        cmocka_unit_test(record_lives_two_hours_or_until_it_expires),
-        cmocka_unit_test(neighbourhood_may_fill_eight_places),
-        cmocka_unit_test(key_holds_64_records),
-        cmocka_unit_test(full_store_gives_up_the_furthest_for_a_nearer),
-        cmocka_unit_test(choice_among_many_gives_each_the_same_chance),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

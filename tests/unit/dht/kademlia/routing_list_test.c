@@ -1,9 +1,5 @@
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
-#include <cmocka.h>
 #include "dht/kademlia/routing_list.h"
+#include "tests/support/unit.h"
 
 static struct routing_node node_of(uint8_t number)
 {
@@ -23,9 +19,8 @@ static void assert_arrays_are_right(const struct routing_list *list)
     }
 }
 
-static void arrays_follow_their_nodes(void **state)
+UNIT_TEST(arrays_follow_their_nodes)
 {
-    (void)state;
     struct routing_list list = {0};
     const size_t removed[] = {0, 5, 17, 3};
     for (uint8_t i = 0; i < 20; i++) {
@@ -46,9 +41,8 @@ static void arrays_follow_their_nodes(void **state)
     routing_list_clear(&list);
 }
 
-static void suspect_that_answers_is_none(void **state)
+UNIT_TEST(suspect_that_answers_is_none)
 {
-    (void)state;
     struct routing_list list = {0};
     const struct routing_node node = node_of(1);
     routing_list_add(&list, &node);
@@ -59,9 +53,8 @@ static void suspect_that_answers_is_none(void **state)
     routing_list_clear(&list);
 }
 
-static void id_that_begins_like_another_is_another(void **state)
+UNIT_TEST(id_that_begins_like_another_is_another)
 {
-    (void)state;
     struct routing_list list = {0};
     struct routing_node node = node_of(1);
     routing_list_add(&list, &node);
@@ -70,14 +63,4 @@ static void id_that_begins_like_another_is_another(void **state)
     routing_list_add(&list, &node);
     assert_int_equal(routing_list_find(&list, &node.contact.id), 1);
     routing_list_clear(&list);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(arrays_follow_their_nodes),
-        cmocka_unit_test(suspect_that_answers_is_none),
-        cmocka_unit_test(id_that_begins_like_another_is_another),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

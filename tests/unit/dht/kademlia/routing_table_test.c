@@ -1,12 +1,8 @@
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
-#include <cmocka.h>
 #include "dht/kademlia/routing_table.h"
 #include "tests/support/seeded.h"
+#include "tests/support/unit.h"
 
 // Our own id is zero, so the bucket of an id is the number of its leading zero bits.
 static struct routing_table *make_table(bool is_crowded)
@@ -60,9 +56,8 @@ static bool holds(const struct routing_table *table, struct contact contact)
     return routing_table_find(table, &contact.id) != NULL;
 }
 
-static void buckets_hold_64_then_32_then_16_nodes(void **state)
+UNIT_TEST(buckets_hold_64_then_32_then_16_nodes)
 {
-    (void)state;
     static const size_t sizes[] = {64, 32, 16, 16};
     struct routing_table *table = make_table(false);
     for (unsigned bucket = 0; bucket < 4; bucket++) {
@@ -75,9 +70,8 @@ static void buckets_hold_64_then_32_then_16_nodes(void **state)
     routing_table_free(table);
 }
 
-static void own_id_never_enters(void **state)
+UNIT_TEST(own_id_never_enters)
 {
-    (void)state;
     struct routing_table *table = make_table(false);
     struct contact self = make_contact(0, 1);
     memset(&self.id, 0, sizeof self.id);
@@ -87,9 +81,8 @@ static void own_id_never_enters(void **state)
     routing_table_free(table);
 }
 
-static void bucket_takes_2_of_a_24_and_4_of_a_16(void **state)
+UNIT_TEST(bucket_takes_2_of_a_24_and_4_of_a_16)
 {
-    (void)state;
     struct routing_table *table = make_table(false);
     struct contact third = with_address(make_contact(0, 3), 1, 1, 1);
     assert_int_equal(add(table, with_address(make_contact(0, 1), 1, 1, 1), 0), ROUTING_ADDED);
@@ -103,9 +96,8 @@ static void bucket_takes_2_of_a_24_and_4_of_a_16(void **state)
     routing_table_free(table);
 }
 
-static void table_takes_10_of_a_24(void **state)
+UNIT_TEST(table_takes_10_of_a_24)
 {
-    (void)state;
     struct routing_table *table = make_table(false);
     for (unsigned i = 0; i < 10; i++)
         assert_int_equal(add(table, with_address(make_contact(i / 2, i), 1, 1, 1), 0),
@@ -115,9 +107,8 @@ static void table_takes_10_of_a_24(void **state)
     routing_table_free(table);
 }
 
-static void ipv6_neighbours_are_counted_by_48_and_32(void **state)
+UNIT_TEST(ipv6_neighbours_are_counted_by_48_and_32)
 {
-    (void)state;
     struct routing_table *table = make_table(false);
     static const enum routing_result expected[] = {ROUTING_ADDED,      ROUTING_ADDED,
                                                    ROUTING_NEIGHBOURS, ROUTING_ADDED,
@@ -132,18 +123,16 @@ static void ipv6_neighbours_are_counted_by_48_and_32(void **state)
     routing_table_free(table);
 }
 
-static void crowded_pools_may_share_an_address(void **state)
+UNIT_TEST(crowded_pools_may_share_an_address)
 {
-    (void)state;
     struct routing_table *table = make_table(true);
     for (unsigned i = 0; i < 16; i++)
         assert_int_equal(add(table, with_address(make_contact(5, i), 127, 0, 0), 0), ROUTING_ADDED);
     routing_table_free(table);
 }
 
-static void half_of_a_bucket_is_kept_from_those_who_come_by_themselves(void **state)
+UNIT_TEST(half_of_a_bucket_is_kept_from_those_who_come_by_themselves)
 {
-    (void)state;
     struct routing_table *table = make_table(false);
     for (unsigned i = 0; i < 8; i++)
         assert_int_equal(add_inbound(table, make_contact(2, i)), ROUTING_ADDED);
@@ -166,9 +155,8 @@ static unsigned check(struct routing_table *table, int64_t ms)
     return pings;
 }
 
-static void suspect_is_pinged_at_a_quarter_one_and_four_seconds_then_dropped(void **state)
+UNIT_TEST(suspect_is_pinged_at_a_quarter_one_and_four_seconds_then_dropped)
 {
-    (void)state;
     struct routing_table *table = make_table(false);
     struct contact dead = make_contact(0, 1);
     add(table, dead, 0);
@@ -190,9 +178,8 @@ static void suspect_is_pinged_at_a_quarter_one_and_four_seconds_then_dropped(voi
     routing_table_free(table);
 }
 
-static void suspect_that_answers_stays_and_is_trusted_again(void **state)
+UNIT_TEST(suspect_that_answers_stays_and_is_trusted_again)
 {
-    (void)state;
     struct routing_table *table = make_table(false);
     struct contact node = make_contact(0, 1);
     struct contact out;
@@ -206,9 +193,8 @@ static void suspect_that_answers_stays_and_is_trusted_again(void **state)
     routing_table_free(table);
 }
 
-static void nobody_is_dropped_while_nobody_at_all_answers(void **state)
+UNIT_TEST(nobody_is_dropped_while_nobody_at_all_answers)
 {
-    (void)state;
     struct routing_table *table = make_table(false);
     struct contact dead = make_contact(0, 1);
     add(table, dead, 0);
@@ -224,9 +210,8 @@ static void nobody_is_dropped_while_nobody_at_all_answers(void **state)
     routing_table_free(table);
 }
 
-static void full_bucket_keeps_old_node_that_answers_ping(void **state)
+UNIT_TEST(full_bucket_keeps_old_node_that_answers_ping)
 {
-    (void)state;
     struct routing_table *table = make_table(false);
     for (unsigned i = 0; i < 16; i++)
         add(table, make_contact(2, i), 0);
@@ -237,9 +222,8 @@ static void full_bucket_keeps_old_node_that_answers_ping(void **state)
     routing_table_free(table);
 }
 
-static void replacement_that_answered_last_takes_the_free_place(void **state)
+UNIT_TEST(replacement_that_answered_last_takes_the_free_place)
 {
-    (void)state;
     struct routing_table *table = make_table(false);
     struct contact dead = make_contact(2, 0);
     for (unsigned i = 0; i < 19; i++)
@@ -255,9 +239,8 @@ static void replacement_that_answered_last_takes_the_free_place(void **state)
     routing_table_free(table);
 }
 
-static void replacement_of_a_crowded_neighbourhood_takes_no_place(void **state)
+UNIT_TEST(replacement_of_a_crowded_neighbourhood_takes_no_place)
 {
-    (void)state;
     struct routing_table *table = make_table(false);
     struct contact dead = make_contact(2, 0);
     add(table, dead, 0);
@@ -276,9 +259,8 @@ static void replacement_of_a_crowded_neighbourhood_takes_no_place(void **state)
     routing_table_free(table);
 }
 
-static void node_that_moves_into_a_crowd_stays_where_it_was(void **state)
+UNIT_TEST(node_that_moves_into_a_crowd_stays_where_it_was)
 {
-    (void)state;
     struct routing_table *table = make_table(false);
     struct contact node = make_contact(0, 3);
     add(table, with_address(make_contact(0, 1), 1, 1, 1), 0);
@@ -313,9 +295,8 @@ static size_t fill(struct routing_table *table, struct seeded *seeded, struct ha
     return count;
 }
 
-static void closest_are_those_that_sorting_all_by_distance_finds(void **state)
+UNIT_TEST(closest_are_those_that_sorting_all_by_distance_finds)
 {
-    (void)state;
     struct seeded seeded = {1};
     struct routing_table *table = make_table(false);
     struct hash256 ids[512];
@@ -340,9 +321,8 @@ static void closest_are_those_that_sorting_all_by_distance_finds(void **state)
     routing_table_free(table);
 }
 
-static void refresh_walks_every_bucket_once_and_then_waits(void **state)
+UNIT_TEST(refresh_walks_every_bucket_once_and_then_waits)
 {
-    (void)state;
     struct seeded seeded = {2};
     struct env env = seeded_env(&seeded);
     struct routing_table *table = make_table(false);
@@ -365,9 +345,8 @@ static void refresh_walks_every_bucket_once_and_then_waits(void **state)
     routing_table_free(table);
 }
 
-static void oldest_is_who_was_silent_for_longest(void **state)
+UNIT_TEST(oldest_is_who_was_silent_for_longest)
 {
-    (void)state;
     struct routing_table *table = make_table(false);
     struct contact first = make_contact(0, 1);
     assert_null(routing_table_oldest(table));
@@ -383,9 +362,8 @@ static void oldest_is_who_was_silent_for_longest(void **state)
     routing_table_free(table);
 }
 
-static void saved_nodes_come_back_from_all_buckets_in_turns(void **state)
+UNIT_TEST(saved_nodes_come_back_from_all_buckets_in_turns)
 {
-    (void)state;
     struct routing_table *table = make_table(false);
     struct contact found[8];
     struct buffer out;
@@ -410,9 +388,8 @@ static void saved_nodes_come_back_from_all_buckets_in_turns(void **state)
     routing_table_free(table);
 }
 
-static void damaged_saved_nodes_are_refused(void **state)
+UNIT_TEST(damaged_saved_nodes_are_refused)
 {
-    (void)state;
     struct routing_table *table = make_table(false);
     struct contact found[4];
     struct buffer out;
@@ -434,30 +411,4 @@ static void damaged_saved_nodes_are_refused(void **state)
     assert_false(routing_contacts_decode(out.data, out.size, found, 4, &count));
     buffer_clear(&out);
     routing_table_free(table);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(buckets_hold_64_then_32_then_16_nodes),
-        cmocka_unit_test(own_id_never_enters),
-        cmocka_unit_test(bucket_takes_2_of_a_24_and_4_of_a_16),
-        cmocka_unit_test(table_takes_10_of_a_24),
-        cmocka_unit_test(ipv6_neighbours_are_counted_by_48_and_32),
-        cmocka_unit_test(crowded_pools_may_share_an_address),
-        cmocka_unit_test(half_of_a_bucket_is_kept_from_those_who_come_by_themselves),
-        cmocka_unit_test(suspect_is_pinged_at_a_quarter_one_and_four_seconds_then_dropped),
-        cmocka_unit_test(suspect_that_answers_stays_and_is_trusted_again),
-        cmocka_unit_test(nobody_is_dropped_while_nobody_at_all_answers),
-        cmocka_unit_test(full_bucket_keeps_old_node_that_answers_ping),
-        cmocka_unit_test(replacement_that_answered_last_takes_the_free_place),
-        cmocka_unit_test(replacement_of_a_crowded_neighbourhood_takes_no_place),
-        cmocka_unit_test(node_that_moves_into_a_crowd_stays_where_it_was),
-        cmocka_unit_test(closest_are_those_that_sorting_all_by_distance_finds),
-        cmocka_unit_test(refresh_walks_every_bucket_once_and_then_waits),
-        cmocka_unit_test(oldest_is_who_was_silent_for_longest),
-        cmocka_unit_test(saved_nodes_come_back_from_all_buckets_in_turns),
-        cmocka_unit_test(damaged_saved_nodes_are_refused),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,22 +1,16 @@
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
-#include <cmocka.h>
 #include "dht/kademlia/rtt.h"
+#include "tests/support/unit.h"
 
-static void first_contact_is_late_after_250_ms(void **state)
+UNIT_TEST(first_contact_is_late_after_250_ms)
 {
-    (void)state;
     struct rtt rtt = {0};
     assert_int_equal(rtt_timeout_ms(&rtt), 250);
     assert_int_equal(rtt_ms(&rtt), 0);
 }
 
 // RFC 6298, 2.2, with R / 4 instead of R / 2: srtt = R, rttvar = R / 4, time-out srtt + 4 rttvar.
-static void first_sample_sets_smoothed_and_a_quarter_as_variation(void **state)
+UNIT_TEST(first_sample_sets_smoothed_and_a_quarter_as_variation)
 {
-    (void)state;
     struct rtt rtt = {0};
     rtt_add(&rtt, 100);
     assert_int_equal(rtt_ms(&rtt), 100);
@@ -24,9 +18,8 @@ static void first_sample_sets_smoothed_and_a_quarter_as_variation(void **state)
 }
 
 // RFC 6298, 2.3, by hand: var = 3/4 * 25 + 1/4 * 80 = 38.75; srtt = 7/8 * 100 + 1/8 * 180 = 110.
-static void second_sample_moves_by_a_quarter_and_an_eighth(void **state)
+UNIT_TEST(second_sample_moves_by_a_quarter_and_an_eighth)
 {
-    (void)state;
     struct rtt rtt = {0};
     rtt_add(&rtt, 100);
     rtt_add(&rtt, 180);
@@ -34,9 +27,8 @@ static void second_sample_moves_by_a_quarter_and_an_eighth(void **state)
     assert_int_equal(rtt_timeout_ms(&rtt), 110 + 155);
 }
 
-static void steady_node_is_late_soon_but_never_before_80_ms(void **state)
+UNIT_TEST(steady_node_is_late_soon_but_never_before_80_ms)
 {
-    (void)state;
     struct rtt near = {0};
     struct rtt far = {0};
     for (unsigned i = 0; i < 100; i++) {
@@ -47,9 +39,8 @@ static void steady_node_is_late_soon_but_never_before_80_ms(void **state)
     assert_in_range(rtt_timeout_ms(&far), 200, 220);
 }
 
-static void time_out_never_passes_the_time_to_give_up(void **state)
+UNIT_TEST(time_out_never_passes_the_time_to_give_up)
 {
-    (void)state;
     struct rtt rtt = {0};
     for (unsigned i = 0; i < 50; i++)
         rtt_add(&rtt, i % 2 == 0 ? 1 : INT64_MAX);
@@ -58,24 +49,10 @@ static void time_out_never_passes_the_time_to_give_up(void **state)
     assert_int_equal(rtt_timeout_ms(&rtt), RTT_GIVE_UP_MS);
 }
 
-static void answer_within_the_same_millisecond_is_a_sample(void **state)
+UNIT_TEST(answer_within_the_same_millisecond_is_a_sample)
 {
-    (void)state;
     struct rtt rtt = {0};
     rtt_add(&rtt, 0);
     assert_int_equal(rtt_ms(&rtt), 1);
     assert_int_equal(rtt_timeout_ms(&rtt), 80);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(first_contact_is_late_after_250_ms),
-        cmocka_unit_test(first_sample_sets_smoothed_and_a_quarter_as_variation),
-        cmocka_unit_test(second_sample_moves_by_a_quarter_and_an_eighth),
-        cmocka_unit_test(steady_node_is_late_soon_but_never_before_80_ms),
-        cmocka_unit_test(time_out_never_passes_the_time_to_give_up),
-        cmocka_unit_test(answer_within_the_same_millisecond_is_a_sample),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

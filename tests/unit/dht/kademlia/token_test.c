@@ -1,12 +1,8 @@
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
-#include <cmocka.h>
 #include "dht/kademlia/token.h"
 #include "tests/support/seeded.h"
+#include "tests/support/unit.h"
 
 struct rig {
     struct seeded seeded;
@@ -30,9 +26,8 @@ static void rotate(struct rig *rig, int64_t ms)
     token_keys_rotate(&rig->keys, &rig->env, (struct mono_time){ms});
 }
 
-static void token_holds_for_its_own_address_only(void **state)
+UNIT_TEST(token_holds_for_its_own_address_only)
 {
-    (void)state;
     struct rig rig = make_rig();
     struct ip other = rig.address;
     uint64_t token = token_make(&rig.keys, &rig.address);
@@ -47,9 +42,8 @@ static void token_holds_for_its_own_address_only(void **state)
     seeded_env_clear(&rig.env);
 }
 
-static void token_holds_for_one_rotation_and_not_for_two(void **state)
+UNIT_TEST(token_holds_for_one_rotation_and_not_for_two)
 {
-    (void)state;
     struct rig rig = make_rig();
     uint64_t token = token_make(&rig.keys, &rig.address);
     rotate(&rig, TOKEN_PERIOD_MS - 1);
@@ -62,22 +56,11 @@ static void token_holds_for_one_rotation_and_not_for_two(void **state)
     seeded_env_clear(&rig.env);
 }
 
-static void long_sleep_ends_all_tokens(void **state)
+UNIT_TEST(long_sleep_ends_all_tokens)
 {
-    (void)state;
     struct rig rig = make_rig();
     uint64_t token = token_make(&rig.keys, &rig.address);
     rotate(&rig, 2 * TOKEN_PERIOD_MS);
     assert_false(token_is_valid(&rig.keys, &rig.address, token));
     seeded_env_clear(&rig.env);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(token_holds_for_its_own_address_only),
-        cmocka_unit_test(token_holds_for_one_rotation_and_not_for_two),
-        cmocka_unit_test(long_sleep_ends_all_tokens),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -2,13 +2,9 @@
 #ifndef SHOAL_TESTS_UNIT_DHT_LOANS_FIXTURE_H
 #define SHOAL_TESTS_UNIT_DHT_LOANS_FIXTURE_H
 
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
-#include <cmocka.h>
 #include <sodium.h>
 #include "tests/support/toy_loans.h"
+#include "tests/support/unit.h"
 #include "tests/unit/dht/network/fixture.h"
 
 #define TRIP_MS 250  // more than two round trips

@@ -1,9 +1,9 @@
 // The hand-over of found blocks.
+#include "tests/support/unit.h"
 #include "tests/unit/dht/loans/fixture.h"
 
-static void largest_block_is_handed_over_once(void **state)
+UNIT_TEST(largest_block_is_handed_over_once)
 {
-    (void)state;
     struct loans loans = loans_open(2, 0);
     loans_borrow(&loans, TRIP_MS);
     struct toy_party *lender = loans_present(&loans);
@@ -20,9 +20,8 @@ static void largest_block_is_handed_over_once(void **state)
     loans_close(&loans);
 }
 
-static void block_is_repeated_until_it_is_answered_or_given_up(void **state)
+UNIT_TEST(block_is_repeated_until_it_is_answered_or_given_up)
 {
-    (void)state;
     struct loans loans = loans_open(1, 0);
     struct toy_party *lender = toy_party(loans.toynet, 0);
     lender->receipt = LOAN_RECEIPT_NONE;
@@ -41,9 +40,8 @@ static void block_is_repeated_until_it_is_answered_or_given_up(void **state)
 }
 
 // Each lender in turn: the seed, and nodes whose slot another one has taken meanwhile.
-static void lost_lender_is_dialled_for_a_block(void **state)
+UNIT_TEST(lost_lender_is_dialled_for_a_block)
 {
-    (void)state;
     struct loans loans = loans_open(4, 2);
     loans_run_with_shares(&loans, 2 * PEERS_ROTATE_MS);
     for (size_t i = 0; i < loans.lenders; i++) {
@@ -60,9 +58,8 @@ static void lost_lender_is_dialled_for_a_block(void **state)
     loans_close(&loans);
 }
 
-static void former_lender_stays_connected_for_its_jobs(void **state)
+UNIT_TEST(former_lender_stays_connected_for_its_jobs)
 {
-    (void)state;
     struct loans loans = loans_open(6, 2);
     int64_t used_ms[6] = {0};
     loans_borrow(&loans, TRIP_MS);
@@ -82,9 +79,8 @@ static void former_lender_stays_connected_for_its_jobs(void **state)
 }
 
 // An earlier release bans the sender of an unknown message of several frames.
-static void block_goes_only_to_a_peer_that_knows_loans(void **state)
+UNIT_TEST(block_goes_only_to_a_peer_that_knows_loans)
 {
-    (void)state;
     struct loans loans = loans_open(1, 0);
     struct net_attacker *older = greeted(loans.borrower->node);
     toy_hand_over(loans.borrower, &older->identity.id, 100);
@@ -100,9 +96,8 @@ static void block_goes_only_to_a_peer_that_knows_loans(void **state)
     loans_close(&loans);
 }
 
-static void receipt_of_another_peer_does_not_end_a_hand_over(void **state)
+UNIT_TEST(receipt_of_another_peer_does_not_end_a_hand_over)
 {
-    (void)state;
     struct loans loans = loans_open(1, 0);
     struct toy_party *lender = toy_party(loans.toynet, 0);
     struct net_attacker *attacker = greeted(loans.borrower->node);
@@ -116,9 +111,8 @@ static void receipt_of_another_peer_does_not_end_a_hand_over(void **state)
     loans_close(&loans);
 }
 
-static void unanswered_blocks_are_bounded(void **state)
+UNIT_TEST(unanswered_blocks_are_bounded)
 {
-    (void)state;
     struct loans loans = loans_open(1, 0);
     struct toy_party *lender = toy_party(loans.toynet, 0);
     lender->receipt = LOAN_RECEIPT_NONE;
@@ -129,18 +123,4 @@ static void unanswered_blocks_are_bounded(void **state)
     assert_int_equal(sent_by(loans.borrower, PEER_HAND_OVER), 100);
     assert_int_equal(loans.own->receipts[LOAN_RECEIPT_NONE], 100 - 16);
     loans_close(&loans);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(largest_block_is_handed_over_once),
-        cmocka_unit_test(block_is_repeated_until_it_is_answered_or_given_up),
-        cmocka_unit_test(lost_lender_is_dialled_for_a_block),
-        cmocka_unit_test(former_lender_stays_connected_for_its_jobs),
-        cmocka_unit_test(block_goes_only_to_a_peer_that_knows_loans),
-        cmocka_unit_test(receipt_of_another_peer_does_not_end_a_hand_over),
-        cmocka_unit_test(unanswered_blocks_are_bounded),
-    };
-    return sodium_init() < 0 ? 1 : cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,9 +1,9 @@
 // The headers that borrowed templates build on.
+#include "tests/support/unit.h"
 #include "tests/unit/dht/loans/fixture.h"
 
-static void new_block_costs_one_more_round_trip(void **state)
+UNIT_TEST(new_block_costs_one_more_round_trip)
 {
-    (void)state;
     struct loans loans = loans_open(1, 0);
     loans_borrow(&loans, TRIP_MS);
     for (uint32_t height = 1; height <= 3; height++) {
@@ -16,9 +16,8 @@ static void new_block_costs_one_more_round_trip(void **state)
     loans_close(&loans);
 }
 
-static void long_chain_is_fetched_once_and_hashed_beside_the_loop(void **state)
+UNIT_TEST(long_chain_is_fetched_once_and_hashed_beside_the_loop)
 {
-    (void)state;
     const uint32_t tip = TOY_HEADERS_MAX - 1;
     struct loans loans = loans_open(3, 0);
     for (size_t i = 0; i < loans.lenders; i++)
@@ -35,9 +34,8 @@ static void long_chain_is_fetched_once_and_hashed_beside_the_loop(void **state)
     loans_close(&loans);
 }
 
-static void lender_is_kept_while_its_headers_arrive(void **state)
+UNIT_TEST(lender_is_kept_while_its_headers_arrive)
 {
-    (void)state;
     struct loans loans = loans_open(1, 0);
     struct toy_party *lender = toy_party(loans.toynet, 0);
     loans_move(lender, TOY_HEADERS_MAX - 1);
@@ -52,9 +50,8 @@ static void lender_is_kept_while_its_headers_arrive(void **state)
     loans_close(&loans);
 }
 
-static void long_branch_beside_the_best_one_is_fetched_to_its_end(void **state)
+UNIT_TEST(long_branch_beside_the_best_one_is_fetched_to_its_end)
 {
-    (void)state;
     struct loans loans = loans_open(1, 0);
     loans.borrower->has_heavier_branch = true;
     loans_move(toy_party(loans.toynet, 0), TOY_HEADERS_MAX - 1);
@@ -63,9 +60,8 @@ static void long_branch_beside_the_best_one_is_fetched_to_its_end(void **state)
     loans_close(&loans);
 }
 
-static void lender_may_leave_while_its_headers_are_hashed(void **state)
+UNIT_TEST(lender_may_leave_while_its_headers_are_hashed)
 {
-    (void)state;
     struct loans loans = loans_open(2, 0);
     for (size_t i = 0; i < loans.lenders; i++)
         loans_move(toy_party(loans.toynet, i), 500);
@@ -79,9 +75,8 @@ static void lender_may_leave_while_its_headers_are_hashed(void **state)
     loans_close(&loans);
 }
 
-static void lender_that_hides_its_header_is_asked_slowly_and_replaced(void **state)
+UNIT_TEST(lender_that_hides_its_header_is_asked_slowly_and_replaced)
 {
-    (void)state;
     struct loans loans = loans_open(2, 0);
     loans_borrow(&loans, TRIP_MS);
     size_t first = loans.own->lender;
@@ -93,9 +88,8 @@ static void lender_that_hides_its_header_is_asked_slowly_and_replaced(void **sta
     loans_close(&loans);
 }
 
-static void invalid_headers_ban_the_lender(void **state)
+UNIT_TEST(invalid_headers_ban_the_lender)
 {
-    (void)state;
     struct loans loans = loans_open(1, 0);
     loans_borrow(&loans, TRIP_MS);
     loans_present(&loans)->spoils_headers = true;
@@ -106,9 +100,8 @@ static void invalid_headers_ban_the_lender(void **state)
     toy_loans_free(loans.toynet);
 }
 
-static void unrequested_headers_are_a_fault_under_the_borrowers_number_too(void **state)
+UNIT_TEST(unrequested_headers_are_a_fault_under_the_borrowers_number_too)
 {
-    (void)state;
     static const uint8_t header[CHAIN_HEADER_SIZE] = {1};
     struct loans loans = loans_open(1, 0);
     loans_borrow(&loans, TRIP_MS);
@@ -119,19 +112,4 @@ static void unrequested_headers_are_a_fault_under_the_borrowers_number_too(void 
     assert_int_equal(loans.borrower->node->banned, 1);
     assert_int_equal(loans.borrower->header_answers, 0);
     toy_loans_free(loans.toynet);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(new_block_costs_one_more_round_trip),
-        cmocka_unit_test(long_chain_is_fetched_once_and_hashed_beside_the_loop),
-        cmocka_unit_test(lender_is_kept_while_its_headers_arrive),
-        cmocka_unit_test(long_branch_beside_the_best_one_is_fetched_to_its_end),
-        cmocka_unit_test(lender_may_leave_while_its_headers_are_hashed),
-        cmocka_unit_test(lender_that_hides_its_header_is_asked_slowly_and_replaced),
-        cmocka_unit_test(invalid_headers_ban_the_lender),
-        cmocka_unit_test(unrequested_headers_are_a_fault_under_the_borrowers_number_too),
-    };
-    return sodium_init() < 0 ? 1 : cmocka_run_group_tests(tests, NULL, NULL);
 }

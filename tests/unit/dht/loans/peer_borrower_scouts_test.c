@@ -1,5 +1,6 @@
 // Strangers as scouts, named lenders, and the offers of empty blocks.
 #include "node/coin/pow/sha256.h"
+#include "tests/support/unit.h"
 #include "tests/unit/dht/loans/fixture.h"
 
 // named: NULL for no lender.
@@ -28,9 +29,8 @@ static struct net_attacker *add_earlier_release(const struct loans *loans)
     return peer;
 }
 
-static void every_stranger_is_asked_and_none_lends(void **state)
+UNIT_TEST(every_stranger_is_asked_and_none_lends)
 {
-    (void)state;
     struct loans loans = loans_open(3, 0);
     scout(&loans, NULL);
     loans_borrow(&loans, TRIP_MS);
@@ -45,9 +45,8 @@ static void every_stranger_is_asked_and_none_lends(void **state)
     loans_close(&loans);
 }
 
-static void scout_that_stalls_its_headers_delays_no_other(void **state)
+UNIT_TEST(scout_that_stalls_its_headers_delays_no_other)
 {
-    (void)state;
     struct loans loans = loans_open(2, 0);
     struct toy_party *slow = toy_party(loans.toynet, 0);
     scout(&loans, NULL);
@@ -62,9 +61,8 @@ static void scout_that_stalls_its_headers_delays_no_other(void **state)
     loans_close(&loans);
 }
 
-static void named_lender_is_dialled_and_kept_and_ends_the_scouts(void **state)
+UNIT_TEST(named_lender_is_dialled_and_kept_and_ends_the_scouts)
 {
-    (void)state;
     struct loans loans = loans_open(12, 2);
     loans_run_with_shares(&loans, 60000);
     size_t named = 0;
@@ -82,9 +80,8 @@ static void named_lender_is_dialled_and_kept_and_ends_the_scouts(void **state)
     loans_close(&loans);
 }
 
-static void block_is_repeated_often_only_to_peers_that_stay_on_its_prev(void **state)
+UNIT_TEST(block_is_repeated_often_only_to_peers_that_stay_on_its_prev)
 {
-    (void)state;
     static const uint8_t bytes[LOAN_BLOCK_MAX];
     struct loans loans = loans_open(1, 0);
     struct network *network = loans.borrower->node->network;
@@ -103,9 +100,8 @@ static void block_is_repeated_often_only_to_peers_that_stay_on_its_prev(void **s
     loans_close(&loans);
 }
 
-static void earlier_release_gets_a_block_only_with_its_share(void **state)
+UNIT_TEST(earlier_release_gets_a_block_only_with_its_share)
 {
-    (void)state;
     static const uint8_t bytes[200];
     const struct bytes_view some = {bytes, sizeof bytes};
     struct loans loans = loans_open(0, 0);
@@ -117,16 +113,4 @@ static void earlier_release_gets_a_block_only_with_its_share(void **state)
     assert_int_equal(later->messages[PEER_BLOCK], 1);
     assert_int_equal(later->messages[PEER_EMPTY_BLOCK], 0);
     loans_close(&loans);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(every_stranger_is_asked_and_none_lends),
-        cmocka_unit_test(scout_that_stalls_its_headers_delays_no_other),
-        cmocka_unit_test(named_lender_is_dialled_and_kept_and_ends_the_scouts),
-        cmocka_unit_test(block_is_repeated_often_only_to_peers_that_stay_on_its_prev),
-        cmocka_unit_test(earlier_release_gets_a_block_only_with_its_share),
-    };
-    return sodium_init() < 0 ? 1 : cmocka_run_group_tests(tests, NULL, NULL);
 }

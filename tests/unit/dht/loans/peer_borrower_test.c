@@ -1,9 +1,9 @@
 // The choice of lenders, on whole network engines.
+#include "tests/support/unit.h"
 #include "tests/unit/dht/loans/fixture.h"
 
-static void borrower_gets_each_template_of_one_lender_once(void **state)
+UNIT_TEST(borrower_gets_each_template_of_one_lender_once)
 {
-    (void)state;
     struct loans loans = loans_open(3, 0);
     assert_int_equal(sent_by(loans.borrower, PEER_BORROW), 0);
     loans_borrow(&loans, TRIP_MS);
@@ -27,9 +27,8 @@ static void borrower_gets_each_template_of_one_lender_once(void **state)
     loans_close(&loans);
 }
 
-static void template_comes_again_after_the_shortest_pause(void **state)
+UNIT_TEST(template_comes_again_after_the_shortest_pause)
 {
-    (void)state;
     struct loans loans = loans_open(1, 0);
     loans_borrow(&loans, TRIP_MS);
     network_borrow(loans.borrower->node->network, COIN_OWN, false);
@@ -38,9 +37,8 @@ static void template_comes_again_after_the_shortest_pause(void **state)
     loans_close(&loans);
 }
 
-static void each_coin_has_its_own_lender(void **state)
+UNIT_TEST(each_coin_has_its_own_lender)
 {
-    (void)state;
     struct loans loans = loans_open(4, 0);
     struct toy_party *lender = toy_party(loans.toynet, 2);
     network_lend(lender->node->network, COIN_OWN, NULL);
@@ -53,9 +51,8 @@ static void each_coin_has_its_own_lender(void **state)
     loans_close(&loans);
 }
 
-static void lenders_rotate_without_a_gap(void **state)
+UNIT_TEST(lenders_rotate_without_a_gap)
 {
-    (void)state;
     const unsigned rotations = 20;
     struct loans loans = loans_open(4, 0);
     loans_borrow(&loans, LOAN_ROTATE_MS / 2);
@@ -72,9 +69,8 @@ static void lenders_rotate_without_a_gap(void **state)
     loans_close(&loans);
 }
 
-static void only_lender_is_kept_and_found_again(void **state)
+UNIT_TEST(only_lender_is_kept_and_found_again)
 {
-    (void)state;
     struct loans loans = loans_open(1, 0);
     struct toy_party *lender = toy_party(loans.toynet, 0);
     loans_borrow(&loans, 3 * LOAN_ROTATE_MS);
@@ -92,9 +88,8 @@ static void only_lender_is_kept_and_found_again(void **state)
     loans_close(&loans);
 }
 
-static void lost_lender_is_replaced_at_once(void **state)
+UNIT_TEST(lost_lender_is_replaced_at_once)
 {
-    (void)state;
     struct loans loans = loans_open(2, 0);
     loans_borrow(&loans, TRIP_MS);
     size_t first = loans.own->lender;
@@ -105,9 +100,8 @@ static void lost_lender_is_replaced_at_once(void **state)
     loans_close(&loans);
 }
 
-static void silent_lender_is_replaced_without_a_gap(void **state)
+UNIT_TEST(silent_lender_is_replaced_without_a_gap)
 {
-    (void)state;
     struct loans loans = loans_open(2, 0);
     loans_borrow(&loans, TRIP_MS);
     size_t first = loans.own->lender;
@@ -119,9 +113,8 @@ static void silent_lender_is_replaced_without_a_gap(void **state)
     loans_close(&loans);
 }
 
-static void silent_candidates_delay_the_search_by_a_second_each(void **state)
+UNIT_TEST(silent_candidates_delay_the_search_by_a_second_each)
 {
-    (void)state;
     for (size_t honest = 0; honest < 4; honest++) {
         struct loans loans = loans_open(4, 0);
         for (size_t i = 0; i < loans.lenders; i++)
@@ -132,9 +125,8 @@ static void silent_candidates_delay_the_search_by_a_second_each(void **state)
     }
 }
 
-static void silent_candidate_is_avoided(void **state)
+UNIT_TEST(silent_candidate_is_avoided)
 {
-    (void)state;
     struct loans loans = loans_open(1, 0);
     loans.toynet->nodes[0].side = 1;
     loans_borrow(&loans, LOAN_SILENT_MS + TRIP_MS);
@@ -144,9 +136,8 @@ static void silent_candidate_is_avoided(void **state)
 }
 
 // The outage may be that of the borrower's own line.
-static void only_lender_is_used_again_after_silence(void **state)
+UNIT_TEST(only_lender_is_used_again_after_silence)
 {
-    (void)state;
     struct loans loans = loans_open(1, 0);
     loans_borrow(&loans, TRIP_MS);
     loans.borrower->node->side = 1;
@@ -159,9 +150,8 @@ static void only_lender_is_used_again_after_silence(void **state)
     loans_close(&loans);
 }
 
-static void lender_that_stays_behind_is_left_and_avoided(void **state)
+UNIT_TEST(lender_that_stays_behind_is_left_and_avoided)
 {
-    (void)state;
     struct loans loans = loans_open(2, 0);
     loans_borrow(&loans, TRIP_MS);
     struct toy_party *slow = loans_present(&loans);
@@ -182,9 +172,8 @@ static void lender_that_stays_behind_is_left_and_avoided(void **state)
     loans_close(&loans);
 }
 
-static void withheld_block_stops_no_work_and_blames_no_lender(void **state)
+UNIT_TEST(withheld_block_stops_no_work_and_blames_no_lender)
 {
-    (void)state;
     struct loans loans = loans_open(3, 0);
     loans_borrow(&loans, TRIP_MS);
     loans.borrower->height = 1;
@@ -198,9 +187,8 @@ static void withheld_block_stops_no_work_and_blames_no_lender(void **state)
     loans_close(&loans);
 }
 
-static void best_of_lenders_that_are_all_behind_is_found_at_once(void **state)
+UNIT_TEST(best_of_lenders_that_are_all_behind_is_found_at_once)
 {
-    (void)state;
     for (size_t best = 0; best < 3; best++) {
         struct loans loans = loans_open(3, 0);
         loans.borrower->height = 2;
@@ -214,9 +202,8 @@ static void best_of_lenders_that_are_all_behind_is_found_at_once(void **state)
     }
 }
 
-static void invalid_template_bars_even_the_only_lender_ever_longer(void **state)
+UNIT_TEST(invalid_template_bars_even_the_only_lender_ever_longer)
 {
-    (void)state;
     struct loans loans = loans_open(1, 0);
     struct toy_party *lender = toy_party(loans.toynet, 0);
     loans_borrow(&loans, TRIP_MS);
@@ -233,9 +220,8 @@ static void invalid_template_bars_even_the_only_lender_ever_longer(void **state)
     loans_close(&loans);
 }
 
-static void unusable_template_ends_the_loan_without_blame(void **state)
+UNIT_TEST(unusable_template_ends_the_loan_without_blame)
 {
-    (void)state;
     const struct toy_template unusable = {.verdict = LOAN_UNUSABLE};
     struct loans loans = loans_open(2, 0);
     loans_borrow(&loans, TRIP_MS);
@@ -252,9 +238,8 @@ static void unusable_template_ends_the_loan_without_blame(void **state)
     loans_close(&loans);
 }
 
-static void lenders_that_did_not_deliver_are_left_now_or_later(void **state)
+UNIT_TEST(lenders_that_did_not_deliver_are_left_now_or_later)
 {
-    (void)state;
     struct loans loans = loans_open(2, 0);
     struct network *network = loans.borrower->node->network;
     loans_borrow(&loans, TRIP_MS);
@@ -272,9 +257,8 @@ static void lenders_that_did_not_deliver_are_left_now_or_later(void **state)
     loans_close(&loans);
 }
 
-static void flood_of_templates_makes_few_jobs_and_ends_with_the_newest(void **state)
+UNIT_TEST(flood_of_templates_makes_few_jobs_and_ends_with_the_newest)
 {
-    (void)state;
     struct loans loans = loans_open(1, 0);
     loans_borrow(&loans, TRIP_MS);
     for (uint32_t serial = 1; serial <= 2000; serial++) {
@@ -287,9 +271,8 @@ static void flood_of_templates_makes_few_jobs_and_ends_with_the_newest(void **st
     loans_close(&loans);
 }
 
-static void inbound_peer_is_not_asked_and_its_templates_are_ignored(void **state)
+UNIT_TEST(inbound_peer_is_not_asked_and_its_templates_are_ignored)
 {
-    (void)state;
     static const struct toy_template bait;
     struct loans loans = loans_open(1, 0);
     network_lend(loans.toynet->nodes[0].network, COIN_OWN, NULL);
@@ -308,9 +291,8 @@ static void inbound_peer_is_not_asked_and_its_templates_are_ignored(void **state
 }
 
 // The seeds differ in which of the two connections stays.
-static void lender_that_dialled_first_is_dialled_back(void **state)
+UNIT_TEST(lender_that_dialled_first_is_dialled_back)
 {
-    (void)state;
     for (uint64_t seed = 0; seed < 6; seed++) {
         struct loans loans = {.toynet = toy_loans_new(seed)};
         loans.borrower = toy_party_add(loans.toynet);
@@ -335,9 +317,8 @@ static void lender_that_dialled_first_is_dialled_back(void **state)
     }
 }
 
-static void borrower_dials_more_peers_if_none_lends(void **state)
+UNIT_TEST(borrower_dials_more_peers_if_none_lends)
 {
-    (void)state;
     struct loans loans = loans_open(4, 1);
     loans_run_with_shares(&loans, 2 * PEERS_ROTATE_MS);
     assert_int_equal(loans.borrower->node->peers, 1);
@@ -353,31 +334,4 @@ static void borrower_dials_more_peers_if_none_lends(void **state)
     loans_run_with_shares(&loans, 2 * PEERS_ROTATE_MS);
     assert_int_equal(loans.own->losses, 0);
     loans_close(&loans);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(borrower_gets_each_template_of_one_lender_once),
-        cmocka_unit_test(template_comes_again_after_the_shortest_pause),
-        cmocka_unit_test(each_coin_has_its_own_lender),
-        cmocka_unit_test(lenders_rotate_without_a_gap),
-        cmocka_unit_test(only_lender_is_kept_and_found_again),
-        cmocka_unit_test(lost_lender_is_replaced_at_once),
-        cmocka_unit_test(silent_lender_is_replaced_without_a_gap),
-        cmocka_unit_test(silent_candidates_delay_the_search_by_a_second_each),
-        cmocka_unit_test(silent_candidate_is_avoided),
-        cmocka_unit_test(only_lender_is_used_again_after_silence),
-        cmocka_unit_test(lender_that_stays_behind_is_left_and_avoided),
-        cmocka_unit_test(withheld_block_stops_no_work_and_blames_no_lender),
-        cmocka_unit_test(best_of_lenders_that_are_all_behind_is_found_at_once),
-        cmocka_unit_test(invalid_template_bars_even_the_only_lender_ever_longer),
-        cmocka_unit_test(unusable_template_ends_the_loan_without_blame),
-        cmocka_unit_test(lenders_that_did_not_deliver_are_left_now_or_later),
-        cmocka_unit_test(flood_of_templates_makes_few_jobs_and_ends_with_the_newest),
-        cmocka_unit_test(inbound_peer_is_not_asked_and_its_templates_are_ignored),
-        cmocka_unit_test(lender_that_dialled_first_is_dialled_back),
-        cmocka_unit_test(borrower_dials_more_peers_if_none_lends),
-    };
-    return sodium_init() < 0 ? 1 : cmocka_run_group_tests(tests, NULL, NULL);
 }

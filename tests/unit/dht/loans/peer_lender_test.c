@@ -1,4 +1,5 @@
 // The lender's bounds, against bare connections.
+#include "tests/support/unit.h"
 #include "tests/unit/dht/loans/fixture.h"
 
 static void request(struct net_attacker *attacker, uint32_t coin)
@@ -14,9 +15,8 @@ static void hand_over(struct net_attacker *attacker, uint32_t coin, size_t size)
                                    .type = PEER_HAND_OVER, .coin = coin, .body = {bytes, size}});
 }
 
-static void loan_expires_unless_it_is_renewed(void **state)
+UNIT_TEST(loan_expires_unless_it_is_renewed)
 {
-    (void)state;
     struct loans loans = loans_open(1, 0);
     struct toy_party *lender = toy_party(loans.toynet, 0);
     struct net_attacker *attacker = greeted(lender->node);
@@ -37,9 +37,8 @@ static void loan_expires_unless_it_is_renewed(void **state)
     loans_close(&loans);
 }
 
-static void other_peers_cannot_take_all_loans(void **state)
+UNIT_TEST(other_peers_cannot_take_all_loans)
 {
-    (void)state;
     struct loans loans = {.toynet = toy_loans_new(1)};
     struct toy_party *lender = toy_party_add(loans.toynet);
     lender->node->config.inbound_max = PEERS_INBOUND + 1;
@@ -57,9 +56,8 @@ static void other_peers_cannot_take_all_loans(void **state)
     loans_close(&loans);
 }
 
-static void floods_cost_little_and_keep_no_other_block_out(void **state)
+UNIT_TEST(floods_cost_little_and_keep_no_other_block_out)
 {
-    (void)state;
     struct loans loans = loans_open(1, 0);
     struct toy_party *lender = toy_party(loans.toynet, 0);
     struct net_attacker *attacker = greeted(lender->node);
@@ -78,9 +76,8 @@ static void floods_cost_little_and_keep_no_other_block_out(void **state)
     loans_close(&loans);
 }
 
-static void blocks_with_work_are_not_limited(void **state)
+UNIT_TEST(blocks_with_work_are_not_limited)
 {
-    (void)state;
     struct loans loans = loans_open(1, 0);
     struct toy_party *lender = toy_party(loans.toynet, 0);
     struct net_attacker *attacker = greeted(lender->node);
@@ -90,9 +87,8 @@ static void blocks_with_work_are_not_limited(void **state)
     loans_close(&loans);
 }
 
-static void unknown_coin_is_ignored_and_oversized_block_is_a_fault(void **state)
+UNIT_TEST(unknown_coin_is_ignored_and_oversized_block_is_a_fault)
 {
-    (void)state;
     struct loans loans = loans_open(1, 0);
     struct toy_party *lender = toy_party(loans.toynet, 0);
     struct net_attacker *attacker = greeted(lender->node);
@@ -123,9 +119,8 @@ static void send_half(struct net_attacker *attacker, enum transport_lane lane,
     shared_bytes_release(whole);
 }
 
-static void arriving_block_takes_the_memory_of_an_arriving_link(void **state)
+UNIT_TEST(arriving_block_takes_the_memory_of_an_arriving_link)
 {
-    (void)state;
     struct loans loans = loans_open(1, 0);
     struct toy_party *lender = toy_party(loans.toynet, 0);
     struct net_attacker *attacker = greeted(lender->node);
@@ -139,9 +134,8 @@ static void arriving_block_takes_the_memory_of_an_arriving_link(void **state)
     loans_close(&loans);
 }
 
-static void node_without_handlers_refuses(void **state)
+UNIT_TEST(node_without_handlers_refuses)
 {
-    (void)state;
     struct network_toynet *toynet = lonely_toynet(1);
     struct net_attacker *attacker = greeted(&toynet->nodes[0]);
     request(attacker, COIN_AUX);
@@ -150,18 +144,4 @@ static void node_without_handlers_refuses(void **state)
     assert_int_equal(attacker->messages[PEER_RECEIPT], 1);
     assert_int_equal(network_loans(toynet->nodes[0].network, COIN_AUX, toynet->now).borrowers, 0);
     network_toynet_free(toynet);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(loan_expires_unless_it_is_renewed),
-        cmocka_unit_test(other_peers_cannot_take_all_loans),
-        cmocka_unit_test(floods_cost_little_and_keep_no_other_block_out),
-        cmocka_unit_test(blocks_with_work_are_not_limited),
-        cmocka_unit_test(unknown_coin_is_ignored_and_oversized_block_is_a_fault),
-        cmocka_unit_test(arriving_block_takes_the_memory_of_an_arriving_link),
-        cmocka_unit_test(node_without_handlers_refuses),
-    };
-    return sodium_init() < 0 ? 1 : cmocka_run_group_tests(tests, NULL, NULL);
 }

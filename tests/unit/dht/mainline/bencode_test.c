@@ -1,10 +1,6 @@
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <string.h>
-#include <cmocka.h>
 #include "dht/mainline/bencode.h"
+#include "tests/support/unit.h"
 
 static bool decodes(const char *text)
 {
@@ -12,9 +8,8 @@ static bool decodes(const char *text)
     return bencode_decode(text, strlen(text), &value);
 }
 
-static void values_of_all_kinds_are_found_in_any_order(void **state)
+UNIT_TEST(values_of_all_kinds_are_found_in_any_order)
 {
-    (void)state;
     static const char text[] = "d1:zi-42e4:listl0:i0ed1:ai1eee1:a3:e:e1:zi1ee";
     struct bencode top, value, item;
     assert_true(bencode_decode(text, sizeof text - 1, &top));
@@ -33,9 +28,8 @@ static void values_of_all_kinds_are_found_in_any_order(void **state)
         assert_false(bencode_decode(text, size, &top));
 }
 
-static void malformed_input_is_refused(void **state)
+UNIT_TEST(malformed_input_is_refused)
 {
-    (void)state;
     static const char *const wrong[] = {"ie",   "i-e",  "i-0e",     "i01e",  "i+1e",   "i1.5e",
                                         "01:a", "-1:a", "2:a",      ":",     "1:ab",   "lee",
                                         "e",    "x",    "di1ei2ee", "d1:ae", "dlei1ee"};
@@ -47,23 +41,12 @@ static void malformed_input_is_refused(void **state)
     assert_false(bencode_is_text(&(struct bencode){.kind = BENCODE_LIST}, ""));
 }
 
-static void numbers_and_nesting_are_bounded(void **state)
+UNIT_TEST(numbers_and_nesting_are_bounded)
 {
-    (void)state;
     assert_true(decodes("i9223372036854775807e"));
     assert_false(decodes("i9223372036854775808e"));
     assert_false(decodes("9223372036854775807:a"));
     assert_false(decodes("18446744073709551617:a"));
     assert_true(decodes("lllllllleeeeeeee"));
     assert_false(decodes("llllllllleeeeeeeee"));
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(values_of_all_kinds_are_found_in_any_order),
-        cmocka_unit_test(malformed_input_is_refused),
-        cmocka_unit_test(numbers_and_nesting_are_bounded),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,11 +1,7 @@
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <string.h>
-#include <cmocka.h>
 #include "dht/mainline/found.h"
 #include "tests/support/seeded.h"
+#include "tests/support/unit.h"
 #include "tests/unit/dht/mainline/fixture.h"
 
 struct rig {
@@ -38,9 +34,8 @@ static void name(struct rig *rig, struct endpoint from, struct endpoint value)
     mainline_found_add(rig->found, &from, &answer);
 }
 
-static void the_32_named_by_most_nodes_come_first(void **state)
+UNIT_TEST(the_32_named_by_most_nodes_come_first)
 {
-    (void)state;
     struct rig rig;
     begin(&rig);
     for (size_t i = 1; i <= 40; i++) {
@@ -56,9 +51,8 @@ static void the_32_named_by_most_nodes_come_first(void **state)
     }
 }
 
-static void a_network_of_dht_nodes_counts_once(void **state)
+UNIT_TEST(a_network_of_dht_nodes_counts_once)
 {
-    (void)state;
     struct rig rig;
     begin(&rig);
     name(&rig, endpoint_at("30.0.0.1", 6881), public_endpoint(1));
@@ -68,9 +62,8 @@ static void a_network_of_dht_nodes_counts_once(void **state)
     assert_int_equal(rig.results[0].namers, 1);
 }
 
-static void a_network_gets_four_addresses_with_two_ports_each(void **state)
+UNIT_TEST(a_network_gets_four_addresses_with_two_ports_each)
 {
-    (void)state;
     struct rig rig;
     begin(&rig);
     for (unsigned i = 0; i < 50; i++) {
@@ -89,9 +82,8 @@ static void a_network_gets_four_addresses_with_two_ports_each(void **state)
     }
 }
 
-static void a_flood_does_not_displace_an_address_that_two_nodes_named(void **state)
+UNIT_TEST(a_flood_does_not_displace_an_address_that_two_nodes_named)
 {
-    (void)state;
     const struct endpoint early = public_endpoint(1), late = public_endpoint(2);
     struct rig rig;
     begin(&rig);
@@ -106,9 +98,8 @@ static void a_flood_does_not_displace_an_address_that_two_nodes_named(void **sta
     assert_true(endpoint_equal(&rig.results[1].endpoint, &early));
 }
 
-static void own_announcement_is_left_out_and_one_liar_cannot_hide_another(void **state)
+UNIT_TEST(own_announcement_is_left_out_and_one_liar_cannot_hide_another)
 {
-    (void)state;
     const struct endpoint own = endpoint_at("30.0.0.1", 8400),
                           other = endpoint_at("40.0.0.1", 8400);
     const struct endpoint mapped = endpoint_at("50.0.0.1", 8400);
@@ -126,9 +117,8 @@ static void own_announcement_is_left_out_and_one_liar_cannot_hide_another(void *
     assert_true(endpoint_equal(&rig.results[0].endpoint, &other));
 }
 
-static void one_liar_cannot_hide_a_node_if_no_other_reports_our_address(void **state)
+UNIT_TEST(one_liar_cannot_hide_a_node_if_no_other_reports_our_address)
 {
-    (void)state;
     const struct endpoint other = endpoint_at("40.0.0.1", 8400), liar = public_endpoint(0);
     struct rig rig;
     begin(&rig);
@@ -152,9 +142,8 @@ static bool is_result(const struct rig *rig, struct endpoint endpoint)
     return is_found;
 }
 
-static void nodes_with_chosen_ids_hide_no_address_that_a_valid_node_named(void **state)
+UNIT_TEST(nodes_with_chosen_ids_hide_no_address_that_a_valid_node_named)
 {
-    (void)state;
     struct rig rig;
     begin(&rig);
     name_as(&rig, valid_node(1), public_endpoint(1));
@@ -171,9 +160,8 @@ static void nodes_with_chosen_ids_hide_no_address_that_a_valid_node_named(void *
     assert_true(is_result(&rig, public_endpoint(2)));
 }
 
-static void valid_node_gains_no_draws_by_naming_many_addresses(void **state)
+UNIT_TEST(valid_node_gains_no_draws_by_naming_many_addresses)
 {
-    (void)state;
     struct rig rig;
     begin(&rig);
     for (size_t i = 0; i < 3 * 400; i++)
@@ -184,9 +172,8 @@ static void valid_node_gains_no_draws_by_naming_many_addresses(void **state)
     assert_true(is_result(&rig, public_endpoint(1)));
 }
 
-static void half_of_the_results_are_still_those_named_by_most_nodes(void **state)
+UNIT_TEST(half_of_the_results_are_still_those_named_by_most_nodes)
 {
-    (void)state;
     struct rig rig;
     begin(&rig);
     for (size_t i = 0; i < 100; i++)
@@ -198,9 +185,8 @@ static void half_of_the_results_are_still_those_named_by_most_nodes(void **state
         assert_int_equal(rig.results[i].namers, i < 16 ? 2 : 1);
 }
 
-static void answers_of_too_many_dht_nodes_are_ignored(void **state)
+UNIT_TEST(answers_of_too_many_dht_nodes_are_ignored)
 {
-    (void)state;
     struct rig rig;
     begin(&rig);
     for (size_t namer = 0; namer < 600; namer++)
@@ -210,9 +196,8 @@ static void answers_of_too_many_dht_nodes_are_ignored(void **state)
     assert_int_equal(rig.results[0].namers, 512);
 }
 
-static void half_of_the_reports_do_not_make_an_address_our_own(void **state)
+UNIT_TEST(half_of_the_reports_do_not_make_an_address_our_own)
 {
-    (void)state;
     struct rig rig;
     const struct endpoint other = endpoint_at("30.0.0.1", 8400);
     begin(&rig);
@@ -225,9 +210,8 @@ static void half_of_the_reports_do_not_make_an_address_our_own(void **state)
     assert_int_equal(end(&rig), 1);
 }
 
-static void endpoint_that_a_valid_node_named_survives_a_flood_of_spies(void **state)
+UNIT_TEST(endpoint_that_a_valid_node_named_survives_a_flood_of_spies)
 {
-    (void)state;
     struct rig rig;
     const struct mainline_node node = valid_node(1);
     const struct endpoint wanted = public_endpoint(2);
@@ -243,23 +227,4 @@ static void endpoint_that_a_valid_node_named_survives_a_flood_of_spies(void **st
     }
     assert_int_equal(end(&rig), MAINLINE_RESULTS_MAX);
     assert_true(endpoint_equal(&rig.results[MAINLINE_RESULTS_MAX - 1].endpoint, &wanted));
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(the_32_named_by_most_nodes_come_first),
-        cmocka_unit_test(a_network_of_dht_nodes_counts_once),
-        cmocka_unit_test(a_network_gets_four_addresses_with_two_ports_each),
-        cmocka_unit_test(a_flood_does_not_displace_an_address_that_two_nodes_named),
-        cmocka_unit_test(own_announcement_is_left_out_and_one_liar_cannot_hide_another),
-        cmocka_unit_test(one_liar_cannot_hide_a_node_if_no_other_reports_our_address),
-        cmocka_unit_test(nodes_with_chosen_ids_hide_no_address_that_a_valid_node_named),
-        cmocka_unit_test(valid_node_gains_no_draws_by_naming_many_addresses),
-        cmocka_unit_test(half_of_the_results_are_still_those_named_by_most_nodes),
-        cmocka_unit_test(answers_of_too_many_dht_nodes_are_ignored),
-        cmocka_unit_test(half_of_the_reports_do_not_make_an_address_our_own),
-        cmocka_unit_test(endpoint_that_a_valid_node_named_survives_a_flood_of_spies),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,10 +1,6 @@
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <string.h>
-#include <cmocka.h>
 #include "dht/mainline/krpc.h"
+#include "tests/support/unit.h"
 #include "tests/unit/dht/mainline/fixture.h"
 
 #define RESULT "d1:rd2:id20:abcdefghij0123456789"
@@ -25,9 +21,8 @@ static bool decode(const char *text, struct krpc_answer *answer)
     return krpc_answer_decode(text, strlen(text), answer);
 }
 
-static void queries_have_the_form_of_bep_5_and_are_read_only(void **state)
+UNIT_TEST(queries_have_the_form_of_bep_5_and_are_read_only)
 {
-    (void)state;
     struct krpc_query query = {.port = 8400};
     memcpy(&query.transaction, "wxyz", sizeof query.transaction);
     memcpy(&query.id, "abcdefghij0123456789", sizeof query.id);
@@ -39,9 +34,8 @@ static void queries_have_the_form_of_bep_5_and_are_read_only(void **state)
                            "4:porti8400e5:token3:abce1:q13:announce_peer2:roi1e1:t4:wxyz1:y1:qe");
 }
 
-static void answer_gives_nodes_values_and_token_and_skips_the_rest(void **state)
+UNIT_TEST(answer_gives_nodes_values_and_token_and_skips_the_rest)
 {
-    (void)state;
     struct krpc_answer answer;
     assert_true(decode("d2:ip6:ABCDEF1:rd2:id20:abcdefghij01234567895:nodes26:"
                        "mnopqrstuvwxyz123456abcd !1:pi1e5:token3:abc"
@@ -63,9 +57,8 @@ static void answer_gives_nodes_values_and_token_and_skips_the_rest(void **state)
     assert_true(decode("d1:eli201e1:xe1:t4:wxyz1:y1:ee", &answer) && answer.is_error);
 }
 
-static void queries_and_incomplete_answers_are_refused(void **state)
+UNIT_TEST(queries_and_incomplete_answers_are_refused)
 {
-    (void)state;
     struct krpc_answer answer;
     assert_true(decode(RESULT END, &answer));
     assert_false(decode(RESULT "e1:t4:wxyz1:y1:qe", &answer));
@@ -76,9 +69,8 @@ static void queries_and_incomplete_answers_are_refused(void **state)
     assert_false(decode("le", &answer));
 }
 
-static void large_answers_are_cut_and_those_above_1500_bytes_refused(void **state)
+UNIT_TEST(large_answers_are_cut_and_those_above_1500_bytes_refused)
 {
-    (void)state;
     struct krpc_answer answer;
     struct buffer out;
     buffer_init(&out, 2000);
@@ -98,25 +90,12 @@ static void large_answers_are_cut_and_those_above_1500_bytes_refused(void **stat
     buffer_clear(&out);
 }
 
-static void members_of_another_kind_are_not_read_as_strings(void **state)
+UNIT_TEST(members_of_another_kind_are_not_read_as_strings)
 {
-    (void)state;
     struct krpc_answer answer;
     assert_true(decode(RESULT "5:tokenl1:ae6:valuesll4:abcdee" END, &answer));
     assert_int_equal(answer.token.size, 0);
     assert_int_equal(answer.values_count, 0);
     assert_false(decode(RESULT END "x", &answer));
     assert_false(decode(RESULT "e1:t4:wxyze", &answer));
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(queries_have_the_form_of_bep_5_and_are_read_only),
-        cmocka_unit_test(answer_gives_nodes_values_and_token_and_skips_the_rest),
-        cmocka_unit_test(queries_and_incomplete_answers_are_refused),
-        cmocka_unit_test(large_answers_are_cut_and_those_above_1500_bytes_refused),
-        cmocka_unit_test(members_of_another_kind_are_not_read_as_strings),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,10 +1,6 @@
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <string.h>
-#include <cmocka.h>
 #include "dht/mainline/lookup.h"
+#include "tests/support/unit.h"
 #include "tests/unit/dht/mainline/fixture.h"
 
 #define SPIES 1000 // nodes with numbers from here on are spies
@@ -70,9 +66,8 @@ static void assert_holders(const struct mainline_lookup *lookup, size_t spies)
     }
 }
 
-static void it_ends_when_the_8_nearest_valid_nodes_have_answered(void **state)
+UNIT_TEST(it_ends_when_the_8_nearest_valid_nodes_have_answered)
 {
-    (void)state;
     for (size_t spies = 0; spies <= 12; spies += 12) {
         struct mainline_lookup *lookup = mainline_lookup_new(&key, MAINLINE_PUBLIC);
         add_nodes(lookup, 0, 40);
@@ -83,9 +78,8 @@ static void it_ends_when_the_8_nearest_valid_nodes_have_answered(void **state)
     }
 }
 
-static void endless_spies_do_not_keep_it_from_the_valid_nodes(void **state)
+UNIT_TEST(endless_spies_do_not_keep_it_from_the_valid_nodes)
 {
-    (void)state;
     struct mainline_lookup *lookup = mainline_lookup_new(&key, MAINLINE_PUBLIC);
     add_nodes(lookup, 0, 40);
     add_nodes(lookup, SPIES, 1);
@@ -94,18 +88,16 @@ static void endless_spies_do_not_keep_it_from_the_valid_nodes(void **state)
     mainline_lookup_free(lookup);
 }
 
-static void it_sends_100_queries_at_most(void **state)
+UNIT_TEST(it_sends_100_queries_at_most)
 {
-    (void)state;
     struct mainline_lookup *lookup = mainline_lookup_new(&key, MAINLINE_PUBLIC);
     add_nodes(lookup, SPIES, 1);
     assert_int_equal(run(lookup, true), 100);
     mainline_lookup_free(lookup);
 }
 
-static void three_queries_wait_two_seconds_for_their_address_and_transaction(void **state)
+UNIT_TEST(three_queries_wait_two_seconds_for_their_address_and_transaction)
 {
-    (void)state;
     struct mainline_lookup *lookup = mainline_lookup_new(&key, MAINLINE_PUBLIC);
     struct endpoint to[4], silent;
     add_nodes(lookup, 0, 10);
@@ -125,9 +117,8 @@ static void three_queries_wait_two_seconds_for_their_address_and_transaction(voi
     mainline_lookup_free(lookup);
 }
 
-static void it_asks_one_node_per_network_except_on_test_chains(void **state)
+UNIT_TEST(it_asks_one_node_per_network_except_on_test_chains)
 {
-    (void)state;
     for (enum mainline_scope scope = MAINLINE_PUBLIC; scope <= MAINLINE_TEST; scope++) {
         struct mainline_lookup *lookup = mainline_lookup_new(&key, scope);
         for (uint8_t i = 1; i <= 5; i++) {
@@ -140,9 +131,8 @@ static void it_asks_one_node_per_network_except_on_test_chains(void **state)
     }
 }
 
-static void nodes_named_by_a_liar_wait_after_two_have_failed(void **state)
+UNIT_TEST(nodes_named_by_a_liar_wait_after_two_have_failed)
 {
-    (void)state;
     struct mainline_lookup *lookup = mainline_lookup_new(&key, MAINLINE_TEST);
     struct endpoint to, silent;
     size_t wasted = 0;
@@ -174,9 +164,8 @@ static void answer_as(struct mainline_lookup *lookup, size_t number, bool is_err
     assert_true(mainline_lookup_receive(lookup, &from, &answer));
 }
 
-static void bootstrap_node_is_not_skipped_and_is_asked_again_only_until_one_answers(void **state)
+UNIT_TEST(bootstrap_node_is_not_skipped_and_is_asked_again_only_until_one_answers)
 {
-    (void)state;
     struct mainline_lookup *lookup = mainline_lookup_new(&key, MAINLINE_PUBLIC);
     const struct endpoint bootstrap = public_endpoint(1);
     mainline_lookup_add_bootstrap(lookup, &bootstrap);
@@ -190,9 +179,8 @@ static void bootstrap_node_is_not_skipped_and_is_asked_again_only_until_one_answ
     mainline_lookup_free(lookup);
 }
 
-static void node_without_a_token_holds_no_announcement(void **state)
+UNIT_TEST(node_without_a_token_holds_no_announcement)
 {
-    (void)state;
     struct mainline_lookup *lookup = mainline_lookup_new(&key, MAINLINE_PUBLIC);
     struct mainline_holder holders[MAINLINE_HOLDERS_MAX];
     add_nodes(lookup, 1, 1);
@@ -203,9 +191,8 @@ static void node_without_a_token_holds_no_announcement(void **state)
     mainline_lookup_free(lookup);
 }
 
-static void nodes_beyond_the_room_of_a_look_up_are_ignored(void **state)
+UNIT_TEST(nodes_beyond_the_room_of_a_look_up_are_ignored)
 {
-    (void)state;
     struct mainline_lookup *lookup = mainline_lookup_new(&key, MAINLINE_PUBLIC);
     const size_t room = 128 + MAINLINE_QUERIES_MAX * KRPC_NODES_MAX;
     add_nodes(lookup, SPIES, room + 1);
@@ -214,9 +201,8 @@ static void nodes_beyond_the_room_of_a_look_up_are_ignored(void **state)
 }
 
 // Nodes with invalid ids first use up their part of the queries.
-static void look_up_ends_with_the_answers_of_the_eight_nearest_nodes_of_any_id(void **state)
+UNIT_TEST(look_up_ends_with_the_answers_of_the_eight_nearest_nodes_of_any_id)
 {
-    (void)state;
     struct mainline_lookup *lookup = mainline_lookup_new(&key, MAINLINE_PUBLIC);
     struct endpoint to;
     add_nodes(lookup, 0, 8);
@@ -233,21 +219,4 @@ static void look_up_ends_with_the_answers_of_the_eight_nearest_nodes_of_any_id(v
     answer_as(lookup, slow, false);
     assert_int_equal(run(lookup, false), 0);
     mainline_lookup_free(lookup);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(it_ends_when_the_8_nearest_valid_nodes_have_answered),
-        cmocka_unit_test(endless_spies_do_not_keep_it_from_the_valid_nodes),
-        cmocka_unit_test(it_sends_100_queries_at_most),
-        cmocka_unit_test(three_queries_wait_two_seconds_for_their_address_and_transaction),
-        cmocka_unit_test(it_asks_one_node_per_network_except_on_test_chains),
-        cmocka_unit_test(nodes_named_by_a_liar_wait_after_two_have_failed),
-        cmocka_unit_test(bootstrap_node_is_not_skipped_and_is_asked_again_only_until_one_answers),
-        cmocka_unit_test(node_without_a_token_holds_no_announcement),
-        cmocka_unit_test(nodes_beyond_the_room_of_a_look_up_are_ignored),
-        cmocka_unit_test(look_up_ends_with_the_answers_of_the_eight_nearest_nodes_of_any_id),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,15 +1,11 @@
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <string.h>
-#include <cmocka.h>
 #include "dht/mainline/mainline.h"
 #include "node/base/encoding/hex.h"
 #include "node/base/memory.h"
 #include "dht/mainline/lookup.h"
 #include "tests/support/mainline_model.h"
 #include "tests/support/seeded.h"
+#include "tests/support/unit.h"
 #include "tests/unit/dht/mainline/fixture.h"
 
 #define SECOND  1000ll
@@ -196,9 +192,8 @@ static void assert_round_at(struct rig *rig, int64_t ms)
 }
 
 // The expected values are from Python's hashlib.
-static void info_hash_depends_on_pool_secret_block_and_number(void **state)
+UNIT_TEST(info_hash_depends_on_pool_secret_block_and_number)
 {
-    (void)state;
     struct membership membership = {.pool_id = {{9}}};
     char text[2 * MAINLINE_ID_SIZE + 1];
     struct mainline_id hash = mainline_info_hash(&membership, &blocks[0], 1);
@@ -214,9 +209,8 @@ static void info_hash_depends_on_pool_secret_block_and_number(void **state)
     assert_string_equal(text, "5503e4e341c0a916899519f1ab4c0922a12dabb7");
 }
 
-static void searching_node_announces_after_0_1_2_4_and_8_minutes_then_every_15(void **state)
+UNIT_TEST(searching_node_announces_after_0_1_2_4_and_8_minutes_then_every_15)
 {
-    (void)state;
     static const int64_t minutes[] = {0, 1, 2, 4, 8, 23, 38};
     struct rig rig;
     begin(&rig, MAINLINE_PUBLIC);
@@ -232,9 +226,8 @@ static void searching_node_announces_after_0_1_2_4_and_8_minutes_then_every_15(v
     end(&rig);
 }
 
-static void only_a_searching_node_finds_nodes_of_the_block_before(void **state)
+UNIT_TEST(only_a_searching_node_finds_nodes_of_the_block_before)
 {
-    (void)state;
     struct rig rig;
     begin(&rig, MAINLINE_PUBLIC);
     plant(&rig, &blocks[0], public_endpoint(999), NODES);
@@ -246,9 +239,8 @@ static void only_a_searching_node_finds_nodes_of_the_block_before(void **state)
     end(&rig);
 }
 
-static void searching_node_follows_new_blocks_with_few_rounds(void **state)
+UNIT_TEST(searching_node_follows_new_blocks_with_few_rounds)
 {
-    (void)state;
     struct rig rig;
     begin(&rig, MAINLINE_PUBLIC);
     run_until(&rig, 10 * MINUTE);
@@ -264,9 +256,8 @@ static void searching_node_follows_new_blocks_with_few_rounds(void **state)
     end(&rig);
 }
 
-static void other_nodes_knock_every_six_hours_and_announce_only_if_reachable(void **state)
+UNIT_TEST(other_nodes_knock_every_six_hours_and_announce_only_if_reachable)
 {
-    (void)state;
     struct rig rig;
     begin(&rig, MAINLINE_PUBLIC);
     plant(&rig, &blocks[1], public_endpoint(999), NODES);
@@ -285,9 +276,8 @@ static void other_nodes_knock_every_six_hours_and_announce_only_if_reachable(voi
     end(&rig);
 }
 
-static void about_50_nodes_of_a_large_pool_announce(void **state)
+UNIT_TEST(about_50_nodes_of_a_large_pool_announce)
 {
-    (void)state;
     struct rig rig;
     begin(&rig, MAINLINE_PUBLIC);
     rig.standing.population = 500;
@@ -297,9 +287,8 @@ static void about_50_nodes_of_a_large_pool_announce(void **state)
     end(&rig);
 }
 
-static void node_that_loses_its_peers_searches_again_but_not_each_time(void **state)
+UNIT_TEST(node_that_loses_its_peers_searches_again_but_not_each_time)
 {
-    (void)state;
     struct rig rig;
     begin(&rig, MAINLINE_PUBLIC);
     run_until(&rig, 0);
@@ -314,9 +303,8 @@ static void node_that_loses_its_peers_searches_again_but_not_each_time(void **st
     end(&rig);
 }
 
-static void knocks_repeat_at_addresses_that_two_nodes_named_until_the_next_round(void **state)
+UNIT_TEST(knocks_repeat_at_addresses_that_two_nodes_named_until_the_next_round)
 {
-    (void)state;
     const struct endpoint named_twice = public_endpoint(999);
     struct rig rig;
     begin(&rig, MAINLINE_PUBLIC);
@@ -347,9 +335,8 @@ static void restart(struct rig *rig)
     buffer_clear(&saved);
 }
 
-static void bootstrap_hosts_are_wanted_only_if_no_saved_node_answers(void **state)
+UNIT_TEST(bootstrap_hosts_are_wanted_only_if_no_saved_node_answers)
 {
-    (void)state;
     struct rig rig;
     begin(&rig, MAINLINE_PUBLIC);
     run_until(&rig, 0);
@@ -379,9 +366,8 @@ static void bootstrap_hosts_are_wanted_only_if_no_saved_node_answers(void **stat
     end(&rig);
 }
 
-static void round_without_any_answer_ends_and_the_next_one_succeeds(void **state)
+UNIT_TEST(round_without_any_answer_ends_and_the_next_one_succeeds)
 {
-    (void)state;
     struct rig rig;
     begin(&rig, MAINLINE_PUBLIC);
     rig.is_offline = true;
@@ -394,9 +380,8 @@ static void round_without_any_answer_ends_and_the_next_one_succeeds(void **state
     end(&rig);
 }
 
-static void private_dht_on_loopback_works_on_test_chains_only(void **state)
+UNIT_TEST(private_dht_on_loopback_works_on_test_chains_only)
 {
-    (void)state;
     for (enum mainline_scope scope = MAINLINE_PUBLIC; scope <= MAINLINE_TEST; scope++) {
         struct rig rig;
         begin(&rig, MAINLINE_TEST);
@@ -411,9 +396,8 @@ static void private_dht_on_loopback_works_on_test_chains_only(void **state)
     }
 }
 
-static void dht_of_liars_causes_bounded_traffic(void **state)
+UNIT_TEST(dht_of_liars_causes_bounded_traffic)
 {
-    (void)state;
     struct rig rig;
     begin(&rig, MAINLINE_PUBLIC);
     struct mainline_id keys[MODEL_KEYS_MAX];
@@ -432,9 +416,8 @@ static void dht_of_liars_causes_bounded_traffic(void **state)
     end(&rig);
 }
 
-static void queries_of_other_nodes_get_no_answer(void **state)
+UNIT_TEST(queries_of_other_nodes_get_no_answer)
 {
-    (void)state;
     struct rig rig;
     begin(&rig, MAINLINE_PUBLIC);
     mainline_tick(rig.mainline, rig.now);
@@ -446,9 +429,8 @@ static void queries_of_other_nodes_get_no_answer(void **state)
     end(&rig);
 }
 
-static void node_without_a_peer_port_does_not_announce(void **state)
+UNIT_TEST(node_without_a_peer_port_does_not_announce)
 {
-    (void)state;
     struct rig rig;
     begin(&rig, MAINLINE_PUBLIC);
     rig.standing.own.port = 0;
@@ -458,9 +440,8 @@ static void node_without_a_peer_port_does_not_announce(void **state)
     end(&rig);
 }
 
-static void engine_without_a_block_waits_and_the_same_block_starts_no_round(void **state)
+UNIT_TEST(engine_without_a_block_waits_and_the_same_block_starts_no_round)
 {
-    (void)state;
     struct rig rig;
     begin(&rig, MAINLINE_PUBLIC);
     const struct mainline_config config = {.membership = &rig.membership};
@@ -476,9 +457,8 @@ static void engine_without_a_block_waits_and_the_same_block_starts_no_round(void
     end(&rig);
 }
 
-static void latest_sixteen_bootstrap_addresses_of_ipv4_are_kept_each_once(void **state)
+UNIT_TEST(latest_sixteen_bootstrap_addresses_of_ipv4_are_kept_each_once)
 {
-    (void)state;
     struct rig rig;
     begin(&rig, MAINLINE_TEST);
     const struct endpoint v6 = endpoint_at("::1", 7000);
@@ -495,9 +475,8 @@ static void latest_sixteen_bootstrap_addresses_of_ipv4_are_kept_each_once(void *
     end(&rig);
 }
 
-static void answer_to_no_query_is_not_counted(void **state)
+UNIT_TEST(answer_to_no_query_is_not_counted)
 {
-    (void)state;
     static const char answer[] = "d1:rd2:id20:abcdefghij0123456789e1:t4:wxyz1:y1:re";
     struct rig rig;
     const struct endpoint from = public_endpoint(1);
@@ -508,9 +487,8 @@ static void answer_to_no_query_is_not_counted(void **state)
     end(&rig);
 }
 
-static void only_a_returned_knock_at_the_own_port_removes_a_result(void **state)
+UNIT_TEST(only_a_returned_knock_at_the_own_port_removes_a_result)
 {
-    (void)state;
     struct rig rig;
     const struct endpoint other = endpoint_at("40.0.0.1", 8400);
     begin(&rig, MAINLINE_PUBLIC);
@@ -532,9 +510,8 @@ static void only_a_returned_knock_at_the_own_port_removes_a_result(void **state)
     end(&rig);
 }
 
-static void search_that_goes_on_does_not_start_again(void **state)
+UNIT_TEST(search_that_goes_on_does_not_start_again)
 {
-    (void)state;
     struct rig rig;
     begin(&rig, MAINLINE_PUBLIC);
     run_until(&rig, 16 * MINUTE);
@@ -545,9 +522,8 @@ static void search_that_goes_on_does_not_start_again(void **state)
     end(&rig);
 }
 
-static void nodes_without_a_common_block_meet_under_the_fixed_key(void **state)
+UNIT_TEST(nodes_without_a_common_block_meet_under_the_fixed_key)
 {
-    (void)state;
     for (unsigned is_searching = 0; is_searching < 2; is_searching++) {
         struct rig rig;
         begin(&rig, MAINLINE_PUBLIC);
@@ -563,9 +539,8 @@ static void nodes_without_a_common_block_meet_under_the_fixed_key(void **state)
     }
 }
 
-static void siege_of_the_fixed_key_hides_no_node_with_the_same_block(void **state)
+UNIT_TEST(siege_of_the_fixed_key_hides_no_node_with_the_same_block)
 {
-    (void)state;
     struct rig rig;
     begin(&rig, MAINLINE_PUBLIC);
     rig.sought = rig.own;
@@ -594,9 +569,8 @@ static void set_ties(struct rig *rig, size_t ties)
     stand(rig, true, false);
 }
 
-static void lost_tie_brings_rounds_until_it_is_back_or_for_six_minutes(void **state)
+UNIT_TEST(lost_tie_brings_rounds_until_it_is_back_or_for_six_minutes)
 {
-    (void)state;
     struct rig rig;
     begin(&rig, MAINLINE_PUBLIC);
     set_ties(&rig, 2);
@@ -615,9 +589,8 @@ static void lost_tie_brings_rounds_until_it_is_back_or_for_six_minutes(void **st
     end(&rig);
 }
 
-static void new_address_is_announced_at_once(void **state)
+UNIT_TEST(new_address_is_announced_at_once)
 {
-    (void)state;
     struct rig rig;
     begin(&rig, MAINLINE_PUBLIC);
     run_until(&rig, 10 * MINUTE);
@@ -633,9 +606,8 @@ static void new_address_is_announced_at_once(void **state)
     end(&rig);
 }
 
-static void line_that_returns_is_noticed_by_one_query_a_minute(void **state)
+UNIT_TEST(line_that_returns_is_noticed_by_one_query_a_minute)
 {
-    (void)state;
     for (int64_t lost_ms = -1; lost_ms < HOUR; lost_ms += HOUR) { // without and with saved nodes
         struct rig rig;
         begin(&rig, MAINLINE_PUBLIC);
@@ -652,9 +624,8 @@ static void line_that_returns_is_noticed_by_one_query_a_minute(void **state)
     }
 }
 
-static void peer_that_comes_and_goes_adds_at_most_a_quarter_to_the_rounds(void **state)
+UNIT_TEST(peer_that_comes_and_goes_adds_at_most_a_quarter_to_the_rounds)
 {
-    (void)state;
     struct rig rig;
     begin(&rig, MAINLINE_PUBLIC);
     for (int64_t ms = 0; ms < 24 * HOUR; ms += MINUTE) {
@@ -665,9 +636,8 @@ static void peer_that_comes_and_goes_adds_at_most_a_quarter_to_the_rounds(void *
     end(&rig);
 }
 
-static void unreachable_member_knocks_at_a_newcomer_within_three_minutes(void **state)
+UNIT_TEST(unreachable_member_knocks_at_a_newcomer_within_three_minutes)
 {
-    (void)state;
     struct rig rig;
     begin(&rig, MAINLINE_PUBLIC);
     const struct model_announcement newcomer = {mainline_fixed_info_hash(&rig.membership),
@@ -686,9 +656,8 @@ static void unreachable_member_knocks_at_a_newcomer_within_three_minutes(void **
     end(&rig);
 }
 
-static void lone_node_learns_its_new_address_from_the_dht(void **state)
+UNIT_TEST(lone_node_learns_its_new_address_from_the_dht)
 {
-    (void)state;
     struct rig rig;
     begin(&rig, MAINLINE_PUBLIC);
     stand(&rig, true, true);
@@ -702,9 +671,8 @@ static void lone_node_learns_its_new_address_from_the_dht(void **state)
     end(&rig);
 }
 
-static void daily_traffic_is_at_most_twice_that_without_the_fixed_key(void **state)
+UNIT_TEST(daily_traffic_is_at_most_twice_that_without_the_fixed_key)
 {
-    (void)state;
     static const struct {
         bool is_searching, has_only_anchor, has_flapping_peer;
         uint64_t released; // datagrams of 818c7855 in this model
@@ -729,39 +697,4 @@ static void daily_traffic_is_at_most_twice_that_without_the_fixed_key(void **sta
                         2 * cases[i].released);
         end(&rig);
     }
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(info_hash_depends_on_pool_secret_block_and_number),
-        cmocka_unit_test(searching_node_announces_after_0_1_2_4_and_8_minutes_then_every_15),
-        cmocka_unit_test(only_a_searching_node_finds_nodes_of_the_block_before),
-        cmocka_unit_test(searching_node_follows_new_blocks_with_few_rounds),
-        cmocka_unit_test(other_nodes_knock_every_six_hours_and_announce_only_if_reachable),
-        cmocka_unit_test(about_50_nodes_of_a_large_pool_announce),
-        cmocka_unit_test(node_that_loses_its_peers_searches_again_but_not_each_time),
-        cmocka_unit_test(knocks_repeat_at_addresses_that_two_nodes_named_until_the_next_round),
-        cmocka_unit_test(bootstrap_hosts_are_wanted_only_if_no_saved_node_answers),
-        cmocka_unit_test(round_without_any_answer_ends_and_the_next_one_succeeds),
-        cmocka_unit_test(private_dht_on_loopback_works_on_test_chains_only),
-        cmocka_unit_test(dht_of_liars_causes_bounded_traffic),
-        cmocka_unit_test(queries_of_other_nodes_get_no_answer),
-        cmocka_unit_test(node_without_a_peer_port_does_not_announce),
-        cmocka_unit_test(engine_without_a_block_waits_and_the_same_block_starts_no_round),
-        cmocka_unit_test(latest_sixteen_bootstrap_addresses_of_ipv4_are_kept_each_once),
-        cmocka_unit_test(answer_to_no_query_is_not_counted),
-        cmocka_unit_test(only_a_returned_knock_at_the_own_port_removes_a_result),
-        cmocka_unit_test(search_that_goes_on_does_not_start_again),
-        cmocka_unit_test(nodes_without_a_common_block_meet_under_the_fixed_key),
-        cmocka_unit_test(siege_of_the_fixed_key_hides_no_node_with_the_same_block),
-        cmocka_unit_test(lost_tie_brings_rounds_until_it_is_back_or_for_six_minutes),
-        cmocka_unit_test(new_address_is_announced_at_once),
-        cmocka_unit_test(line_that_returns_is_noticed_by_one_query_a_minute),
-        cmocka_unit_test(peer_that_comes_and_goes_adds_at_most_a_quarter_to_the_rounds),
-        cmocka_unit_test(unreachable_member_knocks_at_a_newcomer_within_three_minutes),
-        cmocka_unit_test(lone_node_learns_its_new_address_from_the_dht),
-        cmocka_unit_test(daily_traffic_is_at_most_twice_that_without_the_fixed_key),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

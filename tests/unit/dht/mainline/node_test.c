@@ -1,15 +1,10 @@
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <string.h>
-#include <cmocka.h>
 #include "node/base/encoding/hex.h"
+#include "tests/support/unit.h"
 #include "tests/unit/dht/mainline/fixture.h"
 
-static void ids_of_bep_42_are_valid_for_their_addresses_only(void **state)
+UNIT_TEST(ids_of_bep_42_are_valid_for_their_addresses_only)
 {
-    (void)state;
     static const char *const vectors[][2] = {
         {"124.31.75.21", "5fbfbff10c5d6a4ec8a88e4c6ab4c28b95eee401"},
         {"21.75.31.124", "5a3ce9c14e7a08645677bbd1cfe7d8f956d53256"},
@@ -36,9 +31,8 @@ static bool is_usable(const char *address, uint16_t port, enum mainline_scope sc
     return mainline_endpoint_is_usable(&endpoint, scope);
 }
 
-static void special_addresses_are_usable_on_test_chains_only(void **state)
+UNIT_TEST(special_addresses_are_usable_on_test_chains_only)
 {
-    (void)state;
     static const char *const special[] = {"10.1.2.3",        "127.0.0.1",   "172.31.0.1",
                                           "192.168.1.1",     "100.64.0.1",  "192.0.0.1",
                                           "169.254.200.200", "198.19.0.1",  "192.88.99.1",
@@ -55,13 +49,4 @@ static void special_addresses_are_usable_on_test_chains_only(void **state)
     assert_true(is_usable("20.1.2.3", 1024, MAINLINE_PUBLIC));
     assert_false(is_usable("20.1.2.3", 1023, MAINLINE_PUBLIC));
     assert_false(is_usable("20.1.2.3", 1023, MAINLINE_TEST));
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(ids_of_bep_42_are_valid_for_their_addresses_only),
-        cmocka_unit_test(special_addresses_are_usable_on_test_chains_only),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,10 +1,6 @@
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <string.h>
-#include <cmocka.h>
 #include "dht/mainline/saved.h"
+#include "tests/support/unit.h"
 #include "tests/unit/dht/mainline/fixture.h"
 
 static void add(struct mainline_saved *saved, struct mainline_node node)
@@ -22,9 +18,8 @@ static bool has(const struct mainline_saved *saved, size_t number)
     return false;
 }
 
-static void silent_nodes_go_first_then_spies_then_the_oldest(void **state)
+UNIT_TEST(silent_nodes_go_first_then_spies_then_the_oldest)
 {
-    (void)state;
     struct mainline_saved saved = {0};
     const struct endpoint silent = public_endpoint(30);
     for (size_t i = 0; i < 64; i++)
@@ -43,9 +38,8 @@ static void silent_nodes_go_first_then_spies_then_the_oldest(void **state)
     assert_int_equal(saved.count, 64);
 }
 
-static void loading_keeps_one_node_per_network_and_no_private_one(void **state)
+UNIT_TEST(loading_keeps_one_node_per_network_and_no_private_one)
 {
-    (void)state;
     struct mainline_saved saved = {.scope = MAINLINE_TEST}, loaded = {0};
     struct buffer out;
     buffer_init(&out, MAINLINE_SAVED_SIZE_MAX);
@@ -61,21 +55,10 @@ static void loading_keeps_one_node_per_network_and_no_private_one(void **state)
     buffer_clear(&out);
 }
 
-static void node_that_changes_to_an_invalid_id_loses_its_standing(void **state)
+UNIT_TEST(node_that_changes_to_an_invalid_id_loses_its_standing)
 {
-    (void)state;
     struct mainline_saved saved = {0};
     add(&saved, valid_node(1));
     add(&saved, spy_node(1));
     assert_true(saved.count == 1 && !saved.nodes[0].is_valid);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(silent_nodes_go_first_then_spies_then_the_oldest),
-        cmocka_unit_test(loading_keeps_one_node_per_network_and_no_private_one),
-        cmocka_unit_test(node_that_changes_to_an_invalid_id_loses_its_standing),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

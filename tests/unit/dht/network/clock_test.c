@@ -1,8 +1,4 @@
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
-#include <cmocka.h>
+#include "tests/support/unit.h"
 #include "tests/unit/dht/network/fixture.h"
 
 #define NODES  8
@@ -34,21 +30,18 @@ static void only_whose_clock_is_wrong_is_told(int64_t error_ms)
     network_toynet_free(toynet);
 }
 
-static void clock_ten_minutes_ahead_is_said(void **state)
+UNIT_TEST(clock_ten_minutes_ahead_is_said)
 {
-    (void)state;
     only_whose_clock_is_wrong_is_told(WRONG);
 }
 
-static void clock_ten_minutes_behind_is_said(void **state)
+UNIT_TEST(clock_ten_minutes_behind_is_said)
 {
-    (void)state;
     only_whose_clock_is_wrong_is_told(-WRONG);
 }
 
-static void it_takes_three_peers_to_raise_an_alarm(void **state)
+UNIT_TEST(it_takes_three_peers_to_raise_an_alarm)
 {
-    (void)state;
     struct network_toynet *toynet = lonely_toynet(32);
     struct net_node *node = &toynet->nodes[0];
     struct peer_message hello = {.type = PEER_HELLO, .version = PEER_VERSION};
@@ -69,9 +62,8 @@ static void it_takes_three_peers_to_raise_an_alarm(void **state)
 
 // The clock of a suspended virtual machine stands still until it is set, and its connections seem
 // to be open. So what its peers said in between is void.
-static void machine_that_slept_raises_no_alarm(void **state)
+UNIT_TEST(machine_that_slept_raises_no_alarm)
 {
-    (void)state;
     struct network_toynet *toynet = network_toynet_new(34);
     net_fill(toynet, NODES);
     net_run(toynet, NETWORK_CLOCK_LOG_MS);
@@ -87,9 +79,8 @@ static void machine_that_slept_raises_no_alarm(void **state)
     network_toynet_free(toynet);
 }
 
-static void strangers_who_come_cannot_raise_an_alarm(void **state)
+UNIT_TEST(strangers_who_come_cannot_raise_an_alarm)
 {
-    (void)state;
     struct network_toynet *toynet = network_toynet_new(33);
     net_fill(toynet, NODES);
     net_run(toynet, 120000);
@@ -106,16 +97,4 @@ static void strangers_who_come_cannot_raise_an_alarm(void **state)
     assert_true(stats_of(node).inbound >= LIARS);
     assert_int_equal(ahead_ms(node), 0);
     network_toynet_free(toynet);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(clock_ten_minutes_ahead_is_said),
-        cmocka_unit_test(clock_ten_minutes_behind_is_said),
-        cmocka_unit_test(it_takes_three_peers_to_raise_an_alarm),
-        cmocka_unit_test(machine_that_slept_raises_no_alarm),
-        cmocka_unit_test(strangers_who_come_cannot_raise_an_alarm),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,18 +1,12 @@
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
-#include <cmocka.h>
-#include <sodium.h>
 #include "dht/gossip/peer_message.h"
 #include "dht/transport/half_open.h"
+#include "tests/support/unit.h"
 #include "tests/unit/dht/network/fixture.h"
 
-static void flood_of_messages_is_bounded(void **state)
+UNIT_TEST(flood_of_messages_is_bounded)
 {
-    (void)state;
     struct network_toynet *toynet = lonely_toynet(7);
     struct net_node *node = &toynet->nodes[0];
     struct net_attacker *attacker = greeted(node);
@@ -29,9 +23,8 @@ static void flood_of_messages_is_bounded(void **state)
     network_toynet_free(toynet);
 }
 
-static void busy_peer_is_no_flood(void **state)
+UNIT_TEST(busy_peer_is_no_flood)
 {
-    (void)state;
     struct network_toynet *toynet = lonely_toynet(8);
     struct net_attacker *attacker = greeted(&toynet->nodes[0]);
     for (unsigned i = 0; i < 10000; i++) {
@@ -42,9 +35,8 @@ static void busy_peer_is_no_flood(void **state)
     network_toynet_free(toynet);
 }
 
-static void flood_of_shares_is_judged_in_part(void **state)
+UNIT_TEST(flood_of_shares_is_judged_in_part)
 {
-    (void)state;
     struct network_toynet *toynet = lonely_toynet(9);
     struct net_node *node = &toynet->nodes[0];
     struct net_attacker *attacker = greeted(node);
@@ -61,9 +53,8 @@ static void flood_of_shares_is_judged_in_part(void **state)
     network_toynet_free(toynet);
 }
 
-static void flood_of_records_is_bounded(void **state)
+UNIT_TEST(flood_of_records_is_bounded)
 {
-    (void)state;
     struct network_toynet *toynet = lonely_toynet(17);
     struct net_node *node = &toynet->nodes[0];
     static const struct peer_message peers = {.type = PEER_PEERS};
@@ -75,9 +66,8 @@ static void flood_of_records_is_bounded(void **state)
     network_toynet_free(toynet);
 }
 
-static void silent_connections_cost_little_and_end(void **state)
+UNIT_TEST(silent_connections_cost_little_and_end)
 {
-    (void)state;
     struct network_toynet *toynet = lonely_toynet(11);
     struct net_node *node = &toynet->nodes[0];
     unsigned accepted = 0;
@@ -101,9 +91,8 @@ static void silent_connections_cost_little_and_end(void **state)
     network_toynet_free(toynet);
 }
 
-static void strangers_at_one_address_are_few_but_in_crowded_pools(void **state)
+UNIT_TEST(strangers_at_one_address_are_few_but_in_crowded_pools)
 {
-    (void)state;
     for (unsigned is_crowded = 0; is_crowded < 2; is_crowded++) {
         struct network_toynet *toynet = network_toynet_new(23);
         unsigned accepted = 0;
@@ -121,9 +110,8 @@ static void strangers_at_one_address_are_few_but_in_crowded_pools(void **state)
     }
 }
 
-static void byte_a_second_ends_in_silence(void **state)
+UNIT_TEST(byte_a_second_ends_in_silence)
 {
-    (void)state;
     struct network_toynet *toynet = lonely_toynet(13);
     struct net_node *node = &toynet->nodes[0];
     struct net_attacker *attacker = greeted(node);
@@ -146,9 +134,8 @@ static void byte_a_second_ends_in_silence(void **state)
 }
 
 // During each attack, shares of other peers arrive without extra delay.
-static void attack_does_not_delay_others(void **state)
+UNIT_TEST(attack_does_not_delay_others)
 {
-    (void)state;
     struct network_toynet *toynet = network_toynet_new(22);
     toynet->is_crowded = true;
     net_fill(toynet, 4);
@@ -167,21 +154,4 @@ static void attack_does_not_delay_others(void **state)
     }
     assert_true(victim->peers >= 3);
     network_toynet_free(toynet);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(flood_of_messages_is_bounded),
-        cmocka_unit_test(busy_peer_is_no_flood),
-        cmocka_unit_test(flood_of_shares_is_judged_in_part),
-        cmocka_unit_test(flood_of_records_is_bounded),
-        cmocka_unit_test(silent_connections_cost_little_and_end),
-        cmocka_unit_test(strangers_at_one_address_are_few_but_in_crowded_pools),
-        cmocka_unit_test(byte_a_second_ends_in_silence),
-        cmocka_unit_test(attack_does_not_delay_others),
-    };
-    if (sodium_init() < 0)
-        return 1;
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,18 +1,12 @@
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
-#include <cmocka.h>
-#include <sodium.h>
 #include "dht/gossip/peer_message.h"
 #include "dht/gossip/serve.h"
+#include "tests/support/unit.h"
 #include "tests/unit/dht/network/fixture.h"
 
-static void stranger_gets_silence(void **state)
+UNIT_TEST(stranger_gets_silence)
 {
-    (void)state;
     struct network_toynet *toynet = network_toynet_new(1);
     struct net_node *node = net_add(toynet);
     node->membership.is_private = true;
@@ -43,9 +37,8 @@ static void stranger_gets_silence(void **state)
     network_toynet_free(toynet);
 }
 
-static void malformed_message_bans(void **state)
+UNIT_TEST(malformed_message_bans)
 {
-    (void)state;
     struct network_toynet *toynet = lonely_toynet(2);
     struct net_node *node = &toynet->nodes[0];
     struct net_attacker *attacker = greeted(node);
@@ -70,9 +63,8 @@ static void malformed_message_bans(void **state)
     network_toynet_free(toynet);
 }
 
-static void speaking_before_hello_bans(void **state)
+UNIT_TEST(speaking_before_hello_bans)
 {
-    (void)state;
     struct network_toynet *toynet = lonely_toynet(3);
     struct net_node *node = &toynet->nodes[0];
     static const struct peer_message choke = {.type = PEER_CHOKE};
@@ -87,9 +79,8 @@ static void speaking_before_hello_bans(void **state)
     network_toynet_free(toynet);
 }
 
-static void answer_that_nobody_asked_for_is_a_fault(void **state)
+UNIT_TEST(answer_that_nobody_asked_for_is_a_fault)
 {
-    (void)state;
     struct network_toynet *toynet = lonely_toynet(4);
     struct net_node *node = &toynet->nodes[0];
     static const struct peer_message shares = {.type = PEER_SHARES, .request = 77};
@@ -102,9 +93,8 @@ static void answer_that_nobody_asked_for_is_a_fault(void **state)
     network_toynet_free(toynet);
 }
 
-static void large_answer_that_nobody_asked_for_is_not_taken(void **state)
+UNIT_TEST(large_answer_that_nobody_asked_for_is_not_taken)
 {
-    (void)state;
     struct network_toynet *toynet = lonely_toynet(5);
     struct net_node *node = &toynet->nodes[0];
     static uint8_t large[1 << 20];
@@ -130,9 +120,8 @@ static void large_answer_that_nobody_asked_for_is_not_taken(void **state)
     network_toynet_free(toynet);
 }
 
-static void small_messages_of_later_versions_are_skipped(void **state)
+UNIT_TEST(small_messages_of_later_versions_are_skipped)
 {
-    (void)state;
     struct network_toynet *toynet = lonely_toynet(6);
     struct net_attacker *attacker = greeted(&toynet->nodes[0]);
     net_attacker_send(attacker, UNKNOWN_TYPE, "news", 4);
@@ -141,9 +130,8 @@ static void small_messages_of_later_versions_are_skipped(void **state)
     network_toynet_free(toynet);
 }
 
-static void invalid_shares_ban(void **state)
+UNIT_TEST(invalid_shares_ban)
 {
-    (void)state;
     struct network_toynet *toynet = lonely_toynet(10);
     struct net_node *node = &toynet->nodes[0];
     struct net_attacker *attacker = greeted(node);
@@ -158,9 +146,8 @@ static void invalid_shares_ban(void **state)
     network_toynet_free(toynet);
 }
 
-static void who_says_no_hello_leaves(void **state)
+UNIT_TEST(who_says_no_hello_leaves)
 {
-    (void)state;
     struct network_toynet *toynet = lonely_toynet(12);
     struct net_attacker *attacker = net_attack(&toynet->nodes[0], NULL, NULL);
     assert_true(attacker->is_open);
@@ -174,9 +161,8 @@ static void who_says_no_hello_leaves(void **state)
     network_toynet_free(toynet);
 }
 
-static void unread_answers_are_bounded(void **state)
+UNIT_TEST(unread_answers_are_bounded)
 {
-    (void)state;
     struct network_toynet *toynet = lonely_toynet(14);
     struct net_node *node = &toynet->nodes[0];
     struct hash256 ids[64];
@@ -208,9 +194,8 @@ static void unread_answers_are_bounded(void **state)
     network_toynet_free(toynet);
 }
 
-static void who_does_not_read_leaves(void **state)
+UNIT_TEST(who_does_not_read_leaves)
 {
-    (void)state;
     struct network_toynet *toynet = lonely_toynet(15);
     struct net_node *node = &toynet->nodes[0];
     struct net_attacker *attacker = greeted(node);
@@ -258,9 +243,8 @@ static unsigned count_answers(struct net_node *node, const struct peer_message *
 }
 
 // A peer repeats the requests that time out, so our own slow disk or line can fill the queue.
-static void requests_wait_in_a_short_queue(void **state)
+UNIT_TEST(requests_wait_in_a_short_queue)
 {
-    (void)state;
     struct network_toynet *toynet = lonely_toynet(24);
     struct net_node *node = &toynet->nodes[0];
     static uint8_t ids[PEER_GET_IDS_MAX * 32];
@@ -271,9 +255,8 @@ static void requests_wait_in_a_short_queue(void **state)
     network_toynet_free(toynet);
 }
 
-static void unfinished_message_ends_the_connection(void **state)
+UNIT_TEST(unfinished_message_ends_the_connection)
 {
-    (void)state;
     struct network_toynet *toynet = lonely_toynet(25);
     struct net_node *node = &toynet->nodes[0];
     struct net_attacker *attacker = greeted(node);
@@ -305,9 +288,8 @@ static void unfinished_message_ends_the_connection(void **state)
     network_toynet_free(toynet);
 }
 
-static void requests_are_answered(void **state)
+UNIT_TEST(requests_are_answered)
 {
-    (void)state;
     struct network_toynet *toynet = lonely_toynet(16);
     struct net_node *node = &toynet->nodes[0];
     struct hash256 id = net_mine(node, true);
@@ -325,9 +307,8 @@ static void requests_are_answered(void **state)
     network_toynet_free(toynet);
 }
 
-static void blocks_reach_all(void **state)
+UNIT_TEST(blocks_reach_all)
 {
-    (void)state;
     struct network_toynet *toynet = network_toynet_new(18);
     static uint8_t block[200000];
     toynet->is_crowded = true;
@@ -352,9 +333,8 @@ static void blocks_reach_all(void **state)
     network_toynet_free(toynet);
 }
 
-static void block_without_work_is_not_taken(void **state)
+UNIT_TEST(block_without_work_is_not_taken)
 {
-    (void)state;
     struct network_toynet *toynet = lonely_toynet(19);
     struct net_node *node = &toynet->nodes[0];
     static uint8_t block[1 << 20];
@@ -400,9 +380,8 @@ static void send_block(struct net_node *node, enum peer_message_type type, size_
 }
 
 // Each attacker begins to send the block of a known share and stops in the middle.
-static void slow_senders_hold_bounded_memory_and_keep_no_block_out(void **state)
+UNIT_TEST(slow_senders_hold_bounded_memory_and_keep_no_block_out)
 {
-    (void)state;
     static const struct {
         uint8_t type;
         unsigned senders_count;
@@ -422,9 +401,8 @@ static void slow_senders_hold_bounded_memory_and_keep_no_block_out(void **state)
     }
 }
 
-static void goodbye_is_taken(void **state)
+UNIT_TEST(goodbye_is_taken)
 {
-    (void)state;
     struct network_toynet *toynet = lonely_toynet(20);
     struct net_node *node = &toynet->nodes[0];
     static const struct peer_message bye = {.type = PEER_BYE, .bye = PEER_BYE_STOPPING};
@@ -442,9 +420,8 @@ static void goodbye_is_taken(void **state)
     network_toynet_free(toynet);
 }
 
-static void lost_connections_are_forgotten(void **state)
+UNIT_TEST(lost_connections_are_forgotten)
 {
-    (void)state;
     struct network_toynet *toynet = lonely_toynet(21);
     struct net_node *node = &toynet->nodes[0];
     uint8_t bytes[PLAIN_SHARE_SIZE];
@@ -462,31 +439,4 @@ static void lost_connections_are_forgotten(void **state)
     assert_int_equal(stats_of(node).inbound, 0);
     assert_int_equal(node->closed, 1);
     network_toynet_free(toynet);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(stranger_gets_silence),
-        cmocka_unit_test(malformed_message_bans),
-        cmocka_unit_test(speaking_before_hello_bans),
-        cmocka_unit_test(answer_that_nobody_asked_for_is_a_fault),
-        cmocka_unit_test(large_answer_that_nobody_asked_for_is_not_taken),
-        cmocka_unit_test(small_messages_of_later_versions_are_skipped),
-        cmocka_unit_test(invalid_shares_ban),
-        cmocka_unit_test(who_says_no_hello_leaves),
-        cmocka_unit_test(unread_answers_are_bounded),
-        cmocka_unit_test(who_does_not_read_leaves),
-        cmocka_unit_test(requests_wait_in_a_short_queue),
-        cmocka_unit_test(unfinished_message_ends_the_connection),
-        cmocka_unit_test(requests_are_answered),
-        cmocka_unit_test(blocks_reach_all),
-        cmocka_unit_test(block_without_work_is_not_taken),
-        cmocka_unit_test(slow_senders_hold_bounded_memory_and_keep_no_block_out),
-        cmocka_unit_test(goodbye_is_taken),
-        cmocka_unit_test(lost_connections_are_forgotten),
-    };
-    if (sodium_init() < 0)
-        return 1;
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

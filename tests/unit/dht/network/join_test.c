@@ -1,10 +1,6 @@
 // What a node that cannot join learns from its seeds: that they belong to another pool, or that its
 // clock is wrong by hours.
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
-#include <cmocka.h>
+#include "tests/support/unit.h"
 #include "tests/unit/dht/network/fixture.h"
 
 #define HOUR_MS (INT64_C(3600) * 1000)
@@ -28,16 +24,14 @@ static uint64_t count_other_pools(bool is_seed_private, bool is_private)
     return count;
 }
 
-static void seed_of_another_pool_says_so(void **state)
+UNIT_TEST(seed_of_another_pool_says_so)
 {
-    (void)state;
     assert_true(count_other_pools(false, false) > 0);
     assert_true(count_other_pools(false, true) > 0);
 }
 
-static void seed_of_a_private_pool_says_nothing(void **state)
+UNIT_TEST(seed_of_a_private_pool_says_nothing)
 {
-    (void)state;
     assert_int_equal(count_other_pools(true, false), 0);
     assert_int_equal(count_other_pools(true, true), 0);
 }
@@ -62,21 +56,18 @@ static void node_learns_from_its_seed_that_its_clock_is_hours_off(int64_t error_
     network_toynet_free(toynet);
 }
 
-static void node_with_a_clock_behind_joins_as_soon_as_it_is_set(void **state)
+UNIT_TEST(node_with_a_clock_behind_joins_as_soon_as_it_is_set)
 {
-    (void)state;
     node_learns_from_its_seed_that_its_clock_is_hours_off(-3 * HOUR_MS);
 }
 
-static void node_with_a_clock_ahead_joins_as_soon_as_it_is_set(void **state)
+UNIT_TEST(node_with_a_clock_ahead_joins_as_soon_as_it_is_set)
 {
-    (void)state;
     node_learns_from_its_seed_that_its_clock_is_hours_off(5 * HOUR_MS);
 }
 
-static void refused_record_is_forgotten(void **state)
+UNIT_TEST(refused_record_is_forgotten)
 {
-    (void)state;
     struct network_toynet *toynet = network_toynet_new(53);
     struct net_node *seed = net_add(toynet), *node = net_add(toynet);
     seed->clock_error_ms = -5 * HOUR_MS;
@@ -111,26 +102,12 @@ static void return_to_saved_nodes(size_t left, int64_t *ahead_ms, int64_t *hint_
     network_toynet_free(toynet);
 }
 
-static void refused_records_of_strangers_count_from_three_networks_on(void **state)
+UNIT_TEST(refused_records_of_strangers_count_from_three_networks_on)
 {
-    (void)state;
     int64_t ahead_ms, hint_ms;
     return_to_saved_nodes(2, &ahead_ms, &hint_ms);
     assert_int_equal(ahead_ms, 0);
     assert_in_range(hint_ms, 5 * HOUR_MS, 6 * HOUR_MS);
     return_to_saved_nodes(3, &ahead_ms, &hint_ms);
     assert_in_range(ahead_ms, 5 * HOUR_MS, 6 * HOUR_MS);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(seed_of_another_pool_says_so),
-        cmocka_unit_test(seed_of_a_private_pool_says_nothing),
-        cmocka_unit_test(node_with_a_clock_behind_joins_as_soon_as_it_is_set),
-        cmocka_unit_test(node_with_a_clock_ahead_joins_as_soon_as_it_is_set),
-        cmocka_unit_test(refused_record_is_forgotten),
-        cmocka_unit_test(refused_records_of_strangers_count_from_three_networks_on),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,11 +1,6 @@
 // Nodes without UDP, and behind a proxy: how they join, find further peers, and keep them.
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
-#include <cmocka.h>
-#include <sodium.h>
 #include "tests/sim/crypto_model.h"
+#include "tests/support/unit.h"
 #include "tests/unit/dht/network/fixture.h"
 
 #define MINUTE_MS INT64_C(60000)
@@ -57,9 +52,8 @@ static void assert_no_bans(const struct network_toynet *toynet)
         assert_int_equal(toynet->nodes[i].banned, 0);
 }
 
-static void node_whose_udp_is_blocked_fills_its_slots_syncs_and_relays(void **state)
+UNIT_TEST(node_whose_udp_is_blocked_fills_its_slots_syncs_and_relays)
 {
-    (void)state;
     struct network_toynet *toynet = pool_of(14);
     struct hash256 old = net_mine(&toynet->nodes[3], true);
     const struct network_seed keyless = {.endpoint = toynet->nodes[0].endpoint};
@@ -80,9 +74,8 @@ static void node_whose_udp_is_blocked_fills_its_slots_syncs_and_relays(void **st
     network_toynet_free(toynet);
 }
 
-static void seed_that_answers_datagrams_gets_no_knock_over_tcp(void **state)
+UNIT_TEST(seed_that_answers_datagrams_gets_no_knock_over_tcp)
 {
-    (void)state;
     struct network_toynet *toynet = pool_of(1);
     struct net_node *node = net_add(toynet);
     node->connect_ms = 4000; // it has no peer when a knock is due
@@ -93,9 +86,8 @@ static void seed_that_answers_datagrams_gets_no_knock_over_tcp(void **state)
     network_toynet_free(toynet);
 }
 
-static void seed_without_udp_and_address_is_found_again_by_a_node_with_other_peers(void **state)
+UNIT_TEST(seed_without_udp_and_address_is_found_again_by_a_node_with_other_peers)
 {
-    (void)state;
     struct network_toynet *toynet = pool_of(2);
     struct net_node *seed = net_add(toynet), *member = &toynet->nodes[1];
     const struct network_seed given = {seed->endpoint, seed->identity.dht_key};
@@ -122,9 +114,8 @@ static void seed_without_udp_and_address_is_found_again_by_a_node_with_other_pee
     network_toynet_free(toynet);
 }
 
-static void state_of_a_seed_tells_why_a_knock_fails(void **state)
+UNIT_TEST(state_of_a_seed_tells_why_a_knock_fails)
 {
-    (void)state;
     struct network_toynet *toynet = pool_of(2);
     struct net_node *stranger = net_add(toynet), *node = add_proxied(toynet);
     const struct network_seed seeds[] = {
@@ -148,9 +139,8 @@ static void state_of_a_seed_tells_why_a_knock_fails(void **state)
     network_toynet_free(toynet);
 }
 
-static void wrong_clock_is_found_in_the_answer_and_the_node_joins_once_it_is_set(void **state)
+UNIT_TEST(wrong_clock_is_found_in_the_answer_and_the_node_joins_once_it_is_set)
 {
-    (void)state;
     struct network_toynet *toynet = pool_of(1);
     struct net_node *node = add_proxied(toynet);
     node->clock_error_ms = 5 * HOUR_MS;
@@ -164,9 +154,8 @@ static void wrong_clock_is_found_in_the_answer_and_the_node_joins_once_it_is_set
     network_toynet_free(toynet);
 }
 
-static void slow_proxy_has_time_to_connect_and_its_node_passes_on_no_record(void **state)
+UNIT_TEST(slow_proxy_has_time_to_connect_and_its_node_passes_on_no_record)
 {
-    (void)state;
     struct network_toynet *toynet = pool_of(3);
     struct net_node *node = add_proxied(toynet);
     node->connect_ms = 50000;
@@ -180,9 +169,8 @@ static void slow_proxy_has_time_to_connect_and_its_node_passes_on_no_record(void
     network_toynet_free(toynet);
 }
 
-static void node_learns_of_later_nodes_from_its_peers(void **state)
+UNIT_TEST(node_learns_of_later_nodes_from_its_peers)
 {
-    (void)state;
     struct network_toynet *toynet = pool_of(1);
     struct net_node *node = add_proxied(toynet);
     net_start(node);
@@ -197,9 +185,8 @@ static void node_learns_of_later_nodes_from_its_peers(void **state)
 }
 
 // Its routing table keeps the nodes that no longer answer.
-static void node_that_loses_its_udp_later_asks_its_peers_too(void **state)
+UNIT_TEST(node_that_loses_its_udp_later_asks_its_peers_too)
 {
-    (void)state;
     struct network_toynet *toynet = pool_of(2);
     struct net_node *node = net_add(toynet);
     node->is_closed_in = true;
@@ -214,9 +201,8 @@ static void node_that_loses_its_udp_later_asks_its_peers_too(void **state)
 }
 
 // A new invitation adds its seed to that of the old one.
-static void seed_that_is_also_listed_with_its_former_key_is_reached(void **state)
+UNIT_TEST(seed_that_is_also_listed_with_its_former_key_is_reached)
 {
-    (void)state;
     struct network_toynet *toynet = pool_of(1);
     struct net_node *seed = &toynet->nodes[0], *node = add_proxied(toynet);
     const struct network_seed seeds[] = {{seed->endpoint, seed->identity.dht_key},
@@ -233,9 +219,8 @@ static void seed_that_is_also_listed_with_its_former_key_is_reached(void **state
     network_toynet_free(toynet);
 }
 
-static void key_that_is_added_to_a_seed_keeps_other_nodes_at_its_address_out(void **state)
+UNIT_TEST(key_that_is_added_to_a_seed_keeps_other_nodes_at_its_address_out)
 {
-    (void)state;
     struct network_toynet *toynet = pool_of(1);
     struct net_node *node = add_proxied(toynet);
     const struct network_seed keyless = {.endpoint = toynet->nodes[0].endpoint};
@@ -260,9 +245,8 @@ static struct net_node *lose_proxy_and_seed(struct network_toynet *toynet, int64
     return node;
 }
 
-static void dead_proxy_costs_no_known_peer(void **state)
+UNIT_TEST(dead_proxy_costs_no_known_peer)
 {
-    (void)state;
     struct network_toynet *toynet = pool_of(4);
     struct net_node *node = lose_proxy_and_seed(toynet, 10000);
     net_run(toynet, 1000);
@@ -277,9 +261,8 @@ static void dead_proxy_costs_no_known_peer(void **state)
     network_toynet_free(toynet);
 }
 
-static void peers_outlast_two_days_in_which_the_proxy_reaches_none(void **state)
+UNIT_TEST(peers_outlast_two_days_in_which_the_proxy_reaches_none)
 {
-    (void)state;
     struct network_toynet *toynet = pool_of(2);
     struct net_node *node = add_proxied(toynet);
     net_start(node);
@@ -294,9 +277,8 @@ static void peers_outlast_two_days_in_which_the_proxy_reaches_none(void **state)
     network_toynet_free(toynet);
 }
 
-static void connections_that_the_proxy_cut_short_are_no_failures(void **state)
+UNIT_TEST(connections_that_the_proxy_cut_short_are_no_failures)
 {
-    (void)state;
     struct network_toynet *toynet = pool_of(4);
     struct net_node *node = lose_proxy_and_seed(toynet, 20000);
     net_run(toynet, 2000);
@@ -306,9 +288,8 @@ static void connections_that_the_proxy_cut_short_are_no_failures(void **state)
     network_toynet_free(toynet);
 }
 
-static void peers_are_remembered_over_a_restart_during_a_long_outage(void **state)
+UNIT_TEST(peers_are_remembered_over_a_restart_during_a_long_outage)
 {
-    (void)state;
     struct network_toynet *toynet = pool_of(4);
     struct net_node *node = lose_proxy_and_seed(toynet, 10000);
     net_run(toynet, MINUTE_MS);
@@ -323,9 +304,8 @@ static void peers_are_remembered_over_a_restart_during_a_long_outage(void **stat
     network_toynet_free(toynet);
 }
 
-static void node_joins_through_a_seed_that_has_no_slot_for_its_exit(void **state)
+UNIT_TEST(node_joins_through_a_seed_that_has_no_slot_for_its_exit)
 {
-    (void)state;
     struct network_toynet *toynet = pool_of(3);
     const struct endpoint exit = {exit_address, 50000};
     for (unsigned i = 0; i < 6; i++) {
@@ -340,9 +320,8 @@ static void node_joins_through_a_seed_that_has_no_slot_for_its_exit(void **state
     network_toynet_free(toynet);
 }
 
-static void ban_of_one_node_leaves_the_others_of_its_exit(void **state)
+UNIT_TEST(ban_of_one_node_leaves_the_others_of_its_exit)
 {
-    (void)state;
     struct network_toynet *toynet = pool_of(1);
     struct net_node *victim = &toynet->nodes[0], *honest = add_proxied(toynet);
     const struct endpoint exit = {exit_address, 50000};
@@ -364,9 +343,8 @@ static void ban_of_one_node_leaves_the_others_of_its_exit(void **state)
     network_toynet_free(toynet);
 }
 
-static void seed_stays_connected_if_the_address_in_its_record_does_not_work(void **state)
+UNIT_TEST(seed_stays_connected_if_the_address_in_its_record_does_not_work)
 {
-    (void)state;
     struct network_toynet *toynet = network_toynet_new(1);
     struct net_node *seed = net_add(toynet), *node = add_proxied(toynet);
     seed->config.public_ipv4 = (struct endpoint){exit_address, 1};
@@ -384,9 +362,8 @@ static void seed_stays_connected_if_the_address_in_its_record_does_not_work(void
 }
 
 // Of two connections, the seed would keep the newer one and this node the older one.
-static void knock_that_overtakes_a_dial_to_its_seed_leaves_one_connection(void **state)
+UNIT_TEST(knock_that_overtakes_a_dial_to_its_seed_leaves_one_connection)
 {
-    (void)state;
     struct network_toynet *toynet = pool_of(1);
     struct net_node *node = add_proxied(toynet);
     node->connect_ms = PEERS_RETRY_MIN_MS + 10000;
@@ -403,28 +380,6 @@ static void knock_that_overtakes_a_dial_to_its_seed_leaves_one_connection(void *
 
 int main(void)
 {
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(node_whose_udp_is_blocked_fills_its_slots_syncs_and_relays),
-        cmocka_unit_test(seed_that_answers_datagrams_gets_no_knock_over_tcp),
-        cmocka_unit_test(seed_without_udp_and_address_is_found_again_by_a_node_with_other_peers),
-        cmocka_unit_test(state_of_a_seed_tells_why_a_knock_fails),
-        cmocka_unit_test(wrong_clock_is_found_in_the_answer_and_the_node_joins_once_it_is_set),
-        cmocka_unit_test(slow_proxy_has_time_to_connect_and_its_node_passes_on_no_record),
-        cmocka_unit_test(node_learns_of_later_nodes_from_its_peers),
-        cmocka_unit_test(node_that_loses_its_udp_later_asks_its_peers_too),
-        cmocka_unit_test(seed_that_is_also_listed_with_its_former_key_is_reached),
-        cmocka_unit_test(key_that_is_added_to_a_seed_keeps_other_nodes_at_its_address_out),
-        cmocka_unit_test(dead_proxy_costs_no_known_peer),
-        cmocka_unit_test(peers_outlast_two_days_in_which_the_proxy_reaches_none),
-        cmocka_unit_test(connections_that_the_proxy_cut_short_are_no_failures),
-        cmocka_unit_test(peers_are_remembered_over_a_restart_during_a_long_outage),
-        cmocka_unit_test(node_joins_through_a_seed_that_has_no_slot_for_its_exit),
-        cmocka_unit_test(ban_of_one_node_leaves_the_others_of_its_exit),
-        cmocka_unit_test(seed_stays_connected_if_the_address_in_its_record_does_not_work),
-        cmocka_unit_test(knock_that_overtakes_a_dial_to_its_seed_leaves_one_connection),
-    };
-    if (sodium_init() < 0)
-        return 1;
     crypto_model_use(true);
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return unit_run("tests", NULL);
 }

@@ -1,15 +1,11 @@
 // Recovery of honest nodes: after lifted bans, a crowd of slow strangers, a stall, a restart.
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
-#include <cmocka.h>
 #include <sodium.h>
 #include "dht/gossip/peer_message.h"
 #include "dht/transport/half_open.h"
 #include "tests/sim/crypto_model.h"
+#include "tests/support/unit.h"
 #include "tests/unit/dht/network/fixture.h"
 
 #define STALL_SHARES  1500 // of a minute, in a pool with 25 shares per second
@@ -20,9 +16,8 @@
 #define CHECKSUM_SIZE      16
 #define OWN_ADDRESSES_SIZE (2 * (1 + 16))
 
-static void two_nodes_meet_again_after_a_ban_was_taken_away(void **state)
+UNIT_TEST(two_nodes_meet_again_after_a_ban_was_taken_away)
 {
-    (void)state;
     for (unsigned banned = 0; banned < 2; banned++) {
         struct network_toynet *toynet = network_toynet_new(2 + banned);
         net_fill(toynet, 2);
@@ -44,9 +39,8 @@ static void two_nodes_meet_again_after_a_ban_was_taken_away(void **state)
 
 // The first node of a pool is reachable, but does not know its public address, as no peer has
 // reported it yet. All joining nodes are behind routers.
-static void homes_behind_routers_meet_the_first_node_of_their_pool(void **state)
+UNIT_TEST(homes_behind_routers_meet_the_first_node_of_their_pool)
 {
-    (void)state;
     struct network_toynet *toynet = network_toynet_new(6);
     net_start(net_add(toynet));
     for (unsigned i = 1; i < 4; i++) {
@@ -62,9 +56,8 @@ static void homes_behind_routers_meet_the_first_node_of_their_pool(void **state)
 }
 
 // A seed was offline when the node joined, and is back. All other known nodes are gone.
-static void lonely_node_turns_to_its_seeds(void **state)
+UNIT_TEST(lonely_node_turns_to_its_seeds)
 {
-    (void)state;
     struct network_toynet *toynet = network_toynet_new(7);
     struct net_node *seed = net_add(toynet);
     struct net_node *gone = net_add(toynet);
@@ -85,9 +78,8 @@ static void lonely_node_turns_to_its_seeds(void **state)
     network_toynet_free(toynet);
 }
 
-static void seed_that_moved_is_asked_where_it_is_now(void **state)
+UNIT_TEST(seed_that_moved_is_asked_where_it_is_now)
 {
-    (void)state;
     struct network_toynet *toynet = network_toynet_new(8);
     struct net_node *seed = net_add(toynet);
     struct net_node *node = net_add(toynet);
@@ -129,9 +121,8 @@ static size_t outbound_connections(bool has_shares)
     return count;
 }
 
-static void silence_calls_for_more_connections(void **state)
+UNIT_TEST(silence_calls_for_more_connections)
 {
-    (void)state;
     size_t in_silence = outbound_connections(false);
     size_t with_shares = outbound_connections(true);
     print_message("%zu connections with shares, %zu in silence\n", with_shares, in_silence);
@@ -140,9 +131,8 @@ static void silence_calls_for_more_connections(void **state)
 }
 
 // 300 connections from different networks that never send anything.
-static void newcomer_gets_in_among_slow_strangers(void **state)
+UNIT_TEST(newcomer_gets_in_among_slow_strangers)
 {
-    (void)state;
     struct network_toynet *toynet = lonely_toynet(31);
     struct net_node *node = &toynet->nodes[0];
     for (unsigned i = 0; i < 300; i++) {
@@ -159,9 +149,8 @@ static void newcomer_gets_in_among_slow_strangers(void **state)
 }
 
 // Ten peers connect when the node starts, claim more work than exists, and stay silent.
-static void node_that_starts_in_a_crowd_of_liars_follows_whom_it_called(void **state)
+UNIT_TEST(node_that_starts_in_a_crowd_of_liars_follows_whom_it_called)
 {
-    (void)state;
     struct network_toynet *toynet = lonely_toynet(34);
     struct net_node *node = net_add(toynet);
     for (unsigned i = 0; i < 100; i++)
@@ -177,9 +166,8 @@ static void node_that_starts_in_a_crowd_of_liars_follows_whom_it_called(void **s
     network_toynet_free(toynet);
 }
 
-static void backlog_after_a_stall_is_no_flood(void **state)
+UNIT_TEST(backlog_after_a_stall_is_no_flood)
 {
-    (void)state;
     struct network_toynet *toynet = lonely_toynet(32);
     struct net_node *node = &toynet->nodes[0];
     struct net_attacker *stalled = greeted(node);
@@ -206,9 +194,8 @@ static void restart(struct net_node *node)
     net_start(node);
 }
 
-static void own_address_is_kept_over_a_restart_and_given_up_if_it_is_wrong(void **state)
+UNIT_TEST(own_address_is_kept_over_a_restart_and_given_up_if_it_is_wrong)
 {
-    (void)state;
     struct network_toynet *toynet = network_toynet_new(33);
     net_fill(toynet, 10);
     net_run(toynet, 150000);
@@ -227,9 +214,8 @@ static void own_address_is_kept_over_a_restart_and_given_up_if_it_is_wrong(void 
 
 // All nodes of a pool are updated at the same time, and their seed is gone. Version 1 of the saved
 // state had no own addresses before the checksum.
-static void nodes_that_an_older_version_saved_meet_again(void **state)
+UNIT_TEST(nodes_that_an_older_version_saved_meet_again)
 {
-    (void)state;
     struct network_toynet *toynet = network_toynet_new(34);
     net_fill(toynet, 6);
     net_run(toynet, 150000);
@@ -252,18 +238,6 @@ static void nodes_that_an_older_version_saved_meet_again(void **state)
 
 int main(void)
 {
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(two_nodes_meet_again_after_a_ban_was_taken_away),
-        cmocka_unit_test(homes_behind_routers_meet_the_first_node_of_their_pool),
-        cmocka_unit_test(lonely_node_turns_to_its_seeds),
-        cmocka_unit_test(seed_that_moved_is_asked_where_it_is_now),
-        cmocka_unit_test(silence_calls_for_more_connections),
-        cmocka_unit_test(newcomer_gets_in_among_slow_strangers),
-        cmocka_unit_test(node_that_starts_in_a_crowd_of_liars_follows_whom_it_called),
-        cmocka_unit_test(backlog_after_a_stall_is_no_flood),
-        cmocka_unit_test(own_address_is_kept_over_a_restart_and_given_up_if_it_is_wrong),
-        cmocka_unit_test(nodes_that_an_older_version_saved_meet_again),
-    };
     crypto_model_use(true);
-    return sodium_init() < 0 ? 1 : cmocka_run_group_tests(tests, NULL, NULL);
+    return unit_run("tests", NULL);
 }

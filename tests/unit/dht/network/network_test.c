@@ -1,12 +1,7 @@
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
-#include <cmocka.h>
-#include <sodium.h>
 #include "tests/support/network_toynet.h"
+#include "tests/support/unit.h"
 
 static struct network_stats stats_of(const struct net_node *node)
 {
@@ -21,9 +16,8 @@ static bool is_found_at_home(const struct net_node *node)
     return endpoint_equal(&stats.own_ipv4, &node->endpoint);
 }
 
-static void two_nodes_meet_through_a_seed(void **state)
+UNIT_TEST(two_nodes_meet_through_a_seed)
 {
-    (void)state;
     struct network_toynet *toynet = network_toynet_new(1);
     net_fill(toynet, 2);
     int64_t start_ms = toynet->now.mono.ms;
@@ -43,9 +37,8 @@ static void two_nodes_meet_through_a_seed(void **state)
     network_toynet_free(toynet);
 }
 
-static void nodes_of_one_machine_need_no_more_than_a_seed(void **state)
+UNIT_TEST(nodes_of_one_machine_need_no_more_than_a_seed)
 {
-    (void)state;
     struct network_toynet *toynet = network_toynet_new(2);
     toynet->is_crowded = true;
     int64_t start_ms = toynet->now.mono.ms;
@@ -64,9 +57,8 @@ static void nodes_of_one_machine_need_no_more_than_a_seed(void **state)
     network_toynet_free(toynet);
 }
 
-static void all_see_a_share(void **state)
+UNIT_TEST(all_see_a_share)
 {
-    (void)state;
     struct network_toynet *toynet = network_toynet_new(3);
     toynet->is_crowded = true;
     net_fill(toynet, 5);
@@ -98,9 +90,8 @@ static void add_traffic(const struct network_toynet *toynet, size_t nodes,
     }
 }
 
-static void what_one_sends_another_receives_by_type(void **state)
+UNIT_TEST(what_one_sends_another_receives_by_type)
 {
-    (void)state;
     struct network_traffic before[NETWORK_TYPES_COUNT] = {0};
     struct network_traffic after[NETWORK_TYPES_COUNT] = {0};
     struct network_toynet *toynet = network_toynet_new(3);
@@ -127,9 +118,8 @@ static void what_one_sends_another_receives_by_type(void **state)
     network_toynet_free(toynet);
 }
 
-static void peers_are_told_the_tip_but_not_too_often(void **state)
+UNIT_TEST(peers_are_told_the_tip_but_not_too_often)
 {
-    (void)state;
     struct network_toynet *toynet = network_toynet_new(4);
     toynet->is_crowded = true;
     net_fill(toynet, 2);
@@ -159,9 +149,8 @@ static struct network_toynet *large_toynet(uint64_t seed, size_t count)
     return toynet;
 }
 
-static void address_is_learned_by_votes_and_a_call_back(void **state)
+UNIT_TEST(address_is_learned_by_votes_and_a_call_back)
 {
-    (void)state;
     struct network_toynet *toynet = large_toynet(5, 12);
     struct net_node *hidden = net_add(toynet);
     hidden->is_closed_in = true;
@@ -182,9 +171,8 @@ static void address_is_learned_by_votes_and_a_call_back(void **state)
     network_toynet_free(toynet);
 }
 
-static void word_of_who_calls_back_is_not_enough(void **state)
+UNIT_TEST(word_of_who_calls_back_is_not_enough)
 {
-    (void)state;
     struct network_toynet *toynet = large_toynet(22, 10);
     struct net_node *hidden = net_add(toynet);
     hidden->is_closed_in = true;
@@ -196,9 +184,8 @@ static void word_of_who_calls_back_is_not_enough(void **state)
     network_toynet_free(toynet);
 }
 
-static void address_that_is_lost_leaves_the_record(void **state)
+UNIT_TEST(address_that_is_lost_leaves_the_record)
 {
-    (void)state;
     struct network_toynet *toynet = large_toynet(6, 10);
     net_run(toynet, 150000);
     struct net_node *node = &toynet->nodes[5];
@@ -214,9 +201,8 @@ static void address_that_is_lost_leaves_the_record(void **state)
     network_toynet_free(toynet);
 }
 
-static void node_without_a_port_announces_nothing(void **state)
+UNIT_TEST(node_without_a_port_announces_nothing)
 {
-    (void)state;
     struct network_toynet *toynet = large_toynet(7, 8);
     struct net_node *node = net_add(toynet);
     node->config.port = 0;
@@ -229,9 +215,8 @@ static void node_without_a_port_announces_nothing(void **state)
     network_toynet_free(toynet);
 }
 
-static void many_nodes_are_one_network(void **state)
+UNIT_TEST(many_nodes_are_one_network)
 {
-    (void)state;
     struct network_toynet *toynet = large_toynet(8, 40);
     net_run(toynet, 180000);
     size_t peers = 0;
@@ -246,9 +231,8 @@ static void many_nodes_are_one_network(void **state)
     network_toynet_free(toynet);
 }
 
-static void duplicate_connections_become_one(void **state)
+UNIT_TEST(duplicate_connections_become_one)
 {
-    (void)state;
     struct network_toynet *toynet = network_toynet_new(9);
     toynet->is_crowded = true;
     for (size_t i = 0; i < 2; i++) {
@@ -267,9 +251,8 @@ static void duplicate_connections_become_one(void **state)
     network_toynet_free(toynet);
 }
 
-static void restart_needs_no_seed(void **state)
+UNIT_TEST(restart_needs_no_seed)
 {
-    (void)state;
     struct network_toynet *toynet = large_toynet(10, 12);
     net_run(toynet, 120000);
     struct net_node *node = &toynet->nodes[7];
@@ -288,9 +271,8 @@ static void restart_needs_no_seed(void **state)
     network_toynet_free(toynet);
 }
 
-static void who_is_stopped_calls_nobody(void **state)
+UNIT_TEST(who_is_stopped_calls_nobody)
 {
-    (void)state;
     struct network_toynet *toynet = network_toynet_new(23);
     toynet->is_crowded = true;
     net_fill(toynet, 4);
@@ -307,9 +289,8 @@ static void who_is_stopped_calls_nobody(void **state)
     network_toynet_free(toynet);
 }
 
-static void damaged_save_is_left_out(void **state)
+UNIT_TEST(damaged_save_is_left_out)
 {
-    (void)state;
     struct network_toynet *toynet = large_toynet(11, 6);
     net_run(toynet, 150000);
     struct net_node *node = &toynet->nodes[3];
@@ -331,18 +312,16 @@ static void damaged_save_is_left_out(void **state)
     network_toynet_free(toynet);
 }
 
-static void saves_every_five_minutes(void **state)
+UNIT_TEST(saves_every_five_minutes)
 {
-    (void)state;
     struct network_toynet *toynet = large_toynet(12, 3);
     net_run(toynet, 1000000);
     assert_int_equal(toynet->nodes[1].saves, 3);
     network_toynet_free(toynet);
 }
 
-static void lonely_node_says_so_again_and_again(void **state)
+UNIT_TEST(lonely_node_says_so_again_and_again)
 {
-    (void)state;
     struct network_toynet *toynet = network_toynet_new(13);
     struct net_node *node = net_add(toynet);
     net_start(node);
@@ -355,9 +334,8 @@ static void lonely_node_says_so_again_and_again(void **state)
     network_toynet_free(toynet);
 }
 
-static void partition_heals(void **state)
+UNIT_TEST(partition_heals)
 {
-    (void)state;
     struct network_toynet *toynet = network_toynet_new(14);
     toynet->is_crowded = true;
     net_fill(toynet, 5);
@@ -387,9 +365,8 @@ static void partition_heals(void **state)
     network_toynet_free(toynet);
 }
 
-static void who_is_synced(void **state)
+UNIT_TEST(who_is_synced)
 {
-    (void)state;
     struct network_toynet *toynet = network_toynet_new(15);
     toynet->is_crowded = true;
     struct net_node *found = net_add(toynet);
@@ -420,9 +397,8 @@ static void who_is_synced(void **state)
     network_toynet_free(toynet);
 }
 
-static void far_behind_is_not_synced(void **state)
+UNIT_TEST(far_behind_is_not_synced)
 {
-    (void)state;
     struct network_toynet *toynet = network_toynet_new(16);
     toynet->is_crowded = true;
     net_fill(toynet, 2);
@@ -447,9 +423,8 @@ static void far_behind_is_not_synced(void **state)
     network_toynet_free(toynet);
 }
 
-static void idle_peer_is_cheap(void **state)
+UNIT_TEST(idle_peer_is_cheap)
 {
-    (void)state;
     struct network_toynet *toynet = large_toynet(17, 2);
     struct net_node *node = &toynet->nodes[0];
     net_run(toynet, 20000);
@@ -488,9 +463,8 @@ static size_t records_kept(bool are_entry_points)
     return kept;
 }
 
-static void entry_points_publish_under_topic_keys(void **state)
+UNIT_TEST(entry_points_publish_under_topic_keys)
 {
-    (void)state;
     size_t own = records_kept(false);
     size_t all = records_kept(true);
     print_message("%u records, %u of entry points\n", (unsigned)own, (unsigned)all);
@@ -513,16 +487,8 @@ static uint64_t trace_of(uint64_t seed)
     return trace;
 }
 
-static void same_seed_gives_the_same_trace(void **state)
+UNIT_TEST(ban_by_the_operator_lasts_until_it_is_lifted)
 {
-    (void)state;
-    assert_true(trace_of(20) == trace_of(20));
-    assert_true(trace_of(20) != trace_of(21));
-}
-
-static void ban_by_the_operator_lasts_until_it_is_lifted(void **state)
-{
-    (void)state;
     struct network_toynet *toynet = network_toynet_new(2);
     net_fill(toynet, 2);
     net_run(toynet, 120000);
@@ -538,34 +504,8 @@ static void ban_by_the_operator_lasts_until_it_is_lifted(void **state)
     network_toynet_free(toynet);
 }
 
-int main(void)
+UNIT_TEST(same_seed_gives_the_same_trace)
 {
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(two_nodes_meet_through_a_seed),
-        cmocka_unit_test(nodes_of_one_machine_need_no_more_than_a_seed),
-        cmocka_unit_test(all_see_a_share),
-        cmocka_unit_test(what_one_sends_another_receives_by_type),
-        cmocka_unit_test(peers_are_told_the_tip_but_not_too_often),
-        cmocka_unit_test(address_is_learned_by_votes_and_a_call_back),
-        cmocka_unit_test(word_of_who_calls_back_is_not_enough),
-        cmocka_unit_test(address_that_is_lost_leaves_the_record),
-        cmocka_unit_test(node_without_a_port_announces_nothing),
-        cmocka_unit_test(many_nodes_are_one_network),
-        cmocka_unit_test(duplicate_connections_become_one),
-        cmocka_unit_test(restart_needs_no_seed),
-        cmocka_unit_test(who_is_stopped_calls_nobody),
-        cmocka_unit_test(damaged_save_is_left_out),
-        cmocka_unit_test(saves_every_five_minutes),
-        cmocka_unit_test(lonely_node_says_so_again_and_again),
-        cmocka_unit_test(partition_heals),
-        cmocka_unit_test(who_is_synced),
-        cmocka_unit_test(far_behind_is_not_synced),
-        cmocka_unit_test(idle_peer_is_cheap),
-        cmocka_unit_test(entry_points_publish_under_topic_keys),
-        cmocka_unit_test(ban_by_the_operator_lasts_until_it_is_lifted),
-        cmocka_unit_test(same_seed_gives_the_same_trace),
-    };
-    if (sodium_init() < 0)
-        return 1;
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    assert_true(trace_of(20) == trace_of(20));
+    assert_true(trace_of(20) != trace_of(21));
 }

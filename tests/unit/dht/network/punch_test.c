@@ -1,11 +1,7 @@
 // Nodes that know only an address: seeds without a key, and nodes behind routers that dial each
 // other from their listening ports.
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
-#include <cmocka.h>
 #include "dht/network/state.h"
+#include "tests/support/unit.h"
 #include "tests/unit/dht/network/fixture.h"
 
 #define SECOND_MS 1000
@@ -58,9 +54,8 @@ static void assert_joined(struct net_node *a, struct net_node *b)
     assert_int_equal(net_count_having(a->toynet, &id), 2);
 }
 
-static void two_dials_become_one_connection_that_the_smaller_key_begins(void **state)
+UNIT_TEST(two_dials_become_one_connection_that_the_smaller_key_begins)
 {
-    (void)state;
     for (unsigned is_smaller_late = 0; is_smaller_late < 2; is_smaller_late++) {
         struct network_toynet *toynet = strangers(1, 2, true);
         struct net_node *late = with_key(toynet, is_smaller_late);
@@ -86,9 +81,8 @@ static void two_dials_become_one_connection_that_the_smaller_key_begins(void **s
     }
 }
 
-static void larger_key_waits_a_second_if_a_listener_accepts_its_dial(void **state)
+UNIT_TEST(larger_key_waits_a_second_if_a_listener_accepts_its_dial)
 {
-    (void)state;
     for (unsigned is_smaller = 0; is_smaller < 2; is_smaller++) {
         struct network_toynet *toynet = strangers(2, 2, false);
         struct net_node *caller = with_key(toynet, is_smaller);
@@ -106,9 +100,8 @@ static void larger_key_waits_a_second_if_a_listener_accepts_its_dial(void **stat
 }
 
 // The second knock comes at each moment of the first connection's handshake.
-static void of_two_connections_one_stays(void **state)
+UNIT_TEST(of_two_connections_one_stays)
 {
-    (void)state;
     for (int64_t lead_ms = -1400; lead_ms <= 1400; lead_ms += 50) {
         struct network_toynet *toynet = strangers(3, 2, false);
         struct net_node *early = with_key(toynet, lead_ms < 0);
@@ -124,9 +117,8 @@ static void of_two_connections_one_stays(void **state)
     }
 }
 
-static void attempt_and_ordinary_dial_do_not_end_each_other(void **state)
+UNIT_TEST(attempt_and_ordinary_dial_do_not_end_each_other)
 {
-    (void)state;
     for (int64_t lead_ms = 0; lead_ms <= 4 * DELAY_MS; lead_ms += 10) {
         struct network_toynet *toynet = strangers(3, 2, false);
         struct net_node *node = with_key(toynet, true), *seed = with_key(toynet, false);
@@ -143,9 +135,8 @@ static void attempt_and_ordinary_dial_do_not_end_each_other(void **state)
     }
 }
 
-static void attempts_last_five_seconds_and_end_after_a_minute(void **state)
+UNIT_TEST(attempts_last_five_seconds_and_end_after_a_minute)
 {
-    (void)state;
     struct network_toynet *toynet = strangers(4, 2, true);
     struct net_node *node = &toynet->nodes[0], *other = &toynet->nodes[1];
     knock(other, node);
@@ -169,9 +160,8 @@ static void attempts_last_five_seconds_and_end_after_a_minute(void **state)
     network_toynet_free(toynet);
 }
 
-static void refused_attempts_are_a_second_apart(void **state)
+UNIT_TEST(refused_attempts_are_a_second_apart)
 {
-    (void)state;
     struct network_toynet *toynet = strangers(5, 2, false);
     toynet->nodes[1].is_closed_in = true;
     knock(&toynet->nodes[0], &toynet->nodes[1]);
@@ -180,9 +170,8 @@ static void refused_attempts_are_a_second_apart(void **state)
     network_toynet_free(toynet);
 }
 
-static void four_nodes_are_dialled_at_a_time_and_the_next_gets_its_turn(void **state)
+UNIT_TEST(four_nodes_are_dialled_at_a_time_and_the_next_gets_its_turn)
 {
-    (void)state;
     struct network_toynet *toynet = strangers(6, 6, true);
     struct net_node *node = &toynet->nodes[0], *last = &toynet->nodes[5];
     for (size_t i = 1; i < 6; i++)
@@ -202,9 +191,8 @@ static void four_nodes_are_dialled_at_a_time_and_the_next_gets_its_turn(void **s
     network_toynet_free(toynet);
 }
 
-static void node_with_an_address_enters_the_book_and_is_dialled_as_usual(void **state)
+UNIT_TEST(node_with_an_address_enters_the_book_and_is_dialled_as_usual)
 {
-    (void)state;
     struct network_toynet *toynet = strangers(7, 2, false);
     struct net_node *node = &toynet->nodes[0], *other = &toynet->nodes[1];
     network_set_endpoint(other->network, &other->endpoint, net_now(other));
@@ -216,9 +204,8 @@ static void node_with_an_address_enters_the_book_and_is_dialled_as_usual(void **
     network_toynet_free(toynet);
 }
 
-static void banned_node_and_peer_are_not_dialled(void **state)
+UNIT_TEST(banned_node_and_peer_are_not_dialled)
 {
-    (void)state;
     struct network_toynet *toynet = strangers(8, 3, false);
     struct net_node *node = &toynet->nodes[0];
     network_ban(node->network, &toynet->nodes[2].endpoint.address, MINUTE_MS, net_now(node));
@@ -232,9 +219,8 @@ static void banned_node_and_peer_are_not_dialled(void **state)
     network_toynet_free(toynet);
 }
 
-static void network_of_an_outbound_peer_is_not_dialled_again(void **state)
+UNIT_TEST(network_of_an_outbound_peer_is_not_dialled_again)
 {
-    (void)state;
     struct network_toynet *toynet = strangers(12, 3, false);
     toynet->nodes[2].endpoint.address.bytes[1] = toynet->nodes[1].endpoint.address.bytes[1];
     toynet->nodes[2].endpoint.address.bytes[2]++;
@@ -247,9 +233,8 @@ static void network_of_an_outbound_peer_is_not_dialled_again(void **state)
     network_toynet_free(toynet);
 }
 
-static void seed_without_a_key_is_found_again_with_a_new_identity(void **state)
+UNIT_TEST(seed_without_a_key_is_found_again_with_a_new_identity)
 {
-    (void)state;
     struct network_toynet *toynet = strangers(9, 2, false);
     struct net_node *seed = &toynet->nodes[0], *node = &toynet->nodes[1];
     network_add_seed(node->network, &(struct network_seed){.endpoint = seed->endpoint},
@@ -265,9 +250,8 @@ static void seed_without_a_key_is_found_again_with_a_new_identity(void **state)
     network_toynet_free(toynet);
 }
 
-static void seed_without_an_address_stays_a_fixed_peer(void **state)
+UNIT_TEST(seed_without_an_address_stays_a_fixed_peer)
 {
-    (void)state;
     struct network_toynet *toynet = strangers(10, 2, false);
     struct net_node *seed = &toynet->nodes[0], *node = &toynet->nodes[1];
     node->has_filter = true; // so that the seed learns no address
@@ -283,9 +267,8 @@ static void seed_without_an_address_stays_a_fixed_peer(void **state)
     network_toynet_free(toynet);
 }
 
-static void seed_without_a_key_shows_a_wrong_clock(void **state)
+UNIT_TEST(seed_without_a_key_shows_a_wrong_clock)
 {
-    (void)state;
     struct network_toynet *toynet = strangers(11, 2, false);
     struct net_node *seed = &toynet->nodes[0], *node = &toynet->nodes[1];
     node->clock_error_ms = 300 * MINUTE_MS;
@@ -298,24 +281,4 @@ static void seed_without_a_key_shows_a_wrong_clock(void **state)
     assert_in_range(network_clock_ahead_ms(node->network, net_now(node)), 300 * MINUTE_MS,
                     301 * MINUTE_MS);
     network_toynet_free(toynet);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(two_dials_become_one_connection_that_the_smaller_key_begins),
-        cmocka_unit_test(larger_key_waits_a_second_if_a_listener_accepts_its_dial),
-        cmocka_unit_test(of_two_connections_one_stays),
-        cmocka_unit_test(attempt_and_ordinary_dial_do_not_end_each_other),
-        cmocka_unit_test(attempts_last_five_seconds_and_end_after_a_minute),
-        cmocka_unit_test(refused_attempts_are_a_second_apart),
-        cmocka_unit_test(four_nodes_are_dialled_at_a_time_and_the_next_gets_its_turn),
-        cmocka_unit_test(node_with_an_address_enters_the_book_and_is_dialled_as_usual),
-        cmocka_unit_test(banned_node_and_peer_are_not_dialled),
-        cmocka_unit_test(network_of_an_outbound_peer_is_not_dialled_again),
-        cmocka_unit_test(seed_without_a_key_is_found_again_with_a_new_identity),
-        cmocka_unit_test(seed_without_an_address_stays_a_fixed_peer),
-        cmocka_unit_test(seed_without_a_key_shows_a_wrong_clock),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,14 +1,9 @@
 // How fast a node relays, and that traffic which an honest peer can cause costs no points.
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
-#include <cmocka.h>
-#include <sodium.h>
 #include "dht/gossip/peer_message.h"
 #include "node/base/pacing/token_bucket.h"
+#include "tests/support/unit.h"
 #include "tests/unit/dht/network/fixture.h"
 
 // The limits above which a node of the release b0f5d6d9 gives points.
@@ -49,9 +44,8 @@ static void answer_pings(struct net_attacker *peer)
     net_attacker_send(peer, UNKNOWN_TYPE, "", 0);
 }
 
-static void valid_shares_of_several_peers_cause_no_points(void **state)
+UNIT_TEST(valid_shares_of_several_peers_cause_no_points)
 {
-    (void)state;
     struct network_toynet *toynet = network_toynet_new(1);
     toynet->is_crowded = true;
     net_fill(toynet, 3);
@@ -66,9 +60,8 @@ static void valid_shares_of_several_peers_cause_no_points(void **state)
     network_toynet_free(toynet);
 }
 
-static void relay_stays_below_the_limit_of_the_release(void **state)
+UNIT_TEST(relay_stays_below_the_limit_of_the_release)
 {
-    (void)state;
     struct network_toynet *toynet = lonely_toynet(2);
     struct net_attacker *receiver = greeted(&toynet->nodes[0]);
     struct token_bucket bucket = {0};
@@ -87,9 +80,8 @@ static void relay_stays_below_the_limit_of_the_release(void **state)
 }
 
 // Everything that is sent during a stall can arrive in the same instant.
-static void stalled_connection_gets_one_burst(void **state)
+UNIT_TEST(stalled_connection_gets_one_burst)
 {
-    (void)state;
     struct network_toynet *toynet = lonely_toynet(3);
     struct net_node *node = &toynet->nodes[0];
     struct net_attacker *receiver = greeted(node);
@@ -110,9 +102,8 @@ static void stalled_connection_gets_one_burst(void **state)
     network_toynet_free(toynet);
 }
 
-static void links_and_own_shares_overtake_waiting_grains(void **state)
+UNIT_TEST(links_and_own_shares_overtake_waiting_grains)
 {
-    (void)state;
     struct network_toynet *toynet = lonely_toynet(4);
     struct net_node *node = &toynet->nodes[0];
     struct net_attacker *receiver = greeted(node);
@@ -129,9 +120,8 @@ static void links_and_own_shares_overtake_waiting_grains(void **state)
     network_toynet_free(toynet);
 }
 
-static void many_large_blocks_are_neither_sent_nor_a_fault(void **state)
+UNIT_TEST(many_large_blocks_are_neither_sent_nor_a_fault)
 {
-    (void)state;
     static uint8_t block[20000];
     struct network_toynet *toynet = lonely_toynet(5);
     struct net_node *node = &toynet->nodes[0];
@@ -152,9 +142,8 @@ static void many_large_blocks_are_neither_sent_nor_a_fault(void **state)
 }
 
 // What a node of the release sends in a busy minute, delivered at once.
-static void announcements_after_a_stall_cost_no_points(void **state)
+UNIT_TEST(announcements_after_a_stall_cost_no_points)
 {
-    (void)state;
     struct network_toynet *toynet = lonely_toynet(6);
     struct net_attacker *peer = greeted(&toynet->nodes[0]);
     for (unsigned i = 0; i < 9000; i++) {
@@ -167,9 +156,8 @@ static void announcements_after_a_stall_cost_no_points(void **state)
     network_toynet_free(toynet);
 }
 
-static void more_gossip_than_any_node_relays_is_a_flood(void **state)
+UNIT_TEST(more_gossip_than_any_node_relays_is_a_flood)
 {
-    (void)state;
     static const uint8_t ids[PEER_IDS_MAX * 32];
     struct network_toynet *toynet = lonely_toynet(7);
     struct net_attacker *attacker = greeted(&toynet->nodes[0]);
@@ -182,9 +170,8 @@ static void more_gossip_than_any_node_relays_is_a_flood(void **state)
     network_toynet_free(toynet);
 }
 
-static void parent_of_a_waiting_link_is_requested_at_once(void **state)
+UNIT_TEST(parent_of_a_waiting_link_is_requested_at_once)
 {
-    (void)state;
     struct network_toynet *toynet = lonely_toynet(8);
     struct net_attacker *peer = greeted(&toynet->nodes[0]);
     const struct hash256 parent = seeded_hash(&toynet->seeded);
@@ -193,21 +180,4 @@ static void parent_of_a_waiting_link_is_requested_at_once(void **state)
     net_run(toynet, 200);
     assert_int_equal(peer->messages[PEER_GET_SHARES], 1);
     network_toynet_free(toynet);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(valid_shares_of_several_peers_cause_no_points),
-        cmocka_unit_test(relay_stays_below_the_limit_of_the_release),
-        cmocka_unit_test(stalled_connection_gets_one_burst),
-        cmocka_unit_test(links_and_own_shares_overtake_waiting_grains),
-        cmocka_unit_test(many_large_blocks_are_neither_sent_nor_a_fault),
-        cmocka_unit_test(announcements_after_a_stall_cost_no_points),
-        cmocka_unit_test(more_gossip_than_any_node_relays_is_a_flood),
-        cmocka_unit_test(parent_of_a_waiting_link_is_requested_at_once),
-    };
-    if (sodium_init() < 0)
-        return 1;
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

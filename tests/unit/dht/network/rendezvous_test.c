@@ -1,11 +1,7 @@
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdlib.h>
-#include <cmocka.h>
 #include "node/base/memory.h"
 #include "tests/support/mainline_model.h"
+#include "tests/support/unit.h"
 #include "tests/unit/dht/mainline/fixture.h"
 #include "tests/unit/dht/network/fixture.h"
 
@@ -154,9 +150,8 @@ static const struct net_node *start_silent(struct net_node *node)
     return start(node);
 }
 
-static void node_searches_until_it_has_dialled_three_networks(void **state)
+UNIT_TEST(node_searches_until_it_has_dialled_three_networks)
 {
-    (void)state;
     struct rig *rig = begin(MODEL_HONEST);
     for (size_t i = 0; i < 3; i++) {
         start(add(rig, true));
@@ -173,9 +168,8 @@ static void node_searches_until_it_has_dialled_three_networks(void **state)
     end(rig);
 }
 
-static void inbound_peers_keep_no_node_from_a_group_that_announces_itself_later(void **state)
+UNIT_TEST(inbound_peers_keep_no_node_from_a_group_that_announces_itself_later)
 {
-    (void)state;
     struct rig *rig = begin(MODEL_HONEST);
     const struct net_node *node = start(add(rig, true));
     for (size_t i = 0; i < 3; i++) {
@@ -193,9 +187,8 @@ static void inbound_peers_keep_no_node_from_a_group_that_announces_itself_later(
     end(rig);
 }
 
-static void state_tells_why_a_node_is_alone(void **state)
+UNIT_TEST(state_tells_why_a_node_is_alone)
 {
-    (void)state;
     struct rig *rig = begin(MODEL_DEAD);
     const struct net_node *node = start(add(rig, false));
     run(rig, 5000);
@@ -215,9 +208,8 @@ static void state_tells_why_a_node_is_alone(void **state)
     end(rig);
 }
 
-static void own_announcement_is_no_other_node_although_the_dht_omits_our_address(void **state)
+UNIT_TEST(own_announcement_is_no_other_node_although_the_dht_omits_our_address)
 {
-    (void)state;
     struct rig *rig = begin(MODEL_HONEST);
     rig->model.omits_ip = true;
     const struct net_node *node = start(add(rig, false));
@@ -231,9 +223,8 @@ static void own_announcement_is_no_other_node_although_the_dht_omits_our_address
     end(rig);
 }
 
-static void public_port_is_announced(void **state)
+UNIT_TEST(public_port_is_announced)
 {
-    (void)state;
     struct rig *rig = begin(MODEL_HONEST);
     struct net_node *node = add(rig, true);
     size_t announced = 0;
@@ -248,9 +239,8 @@ static void public_port_is_announced(void **state)
     end(rig);
 }
 
-static void restarted_node_needs_no_bootstrap_host(void **state)
+UNIT_TEST(restarted_node_needs_no_bootstrap_host)
 {
-    (void)state;
     struct rig *rig = begin(MODEL_HONEST);
     struct net_node *node = start(add(rig, true));
     run(rig, 1000);
@@ -264,9 +254,8 @@ static void restarted_node_needs_no_bootstrap_host(void **state)
     end(rig);
 }
 
-static void private_pool_on_a_real_chain_knocks_at_no_private_address(void **state)
+UNIT_TEST(private_pool_on_a_real_chain_knocks_at_no_private_address)
 {
-    (void)state;
     for (unsigned is_test = 0; is_test < 2; is_test++) {
         struct rig *rig = begin(MODEL_HONEST);
         struct net_node *node = add(rig, true);
@@ -280,18 +269,4 @@ static void private_pool_on_a_real_chain_knocks_at_no_private_address(void **sta
         assert_int_equal(rig->private_datagrams > 0, is_test);
         end(rig);
     }
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(node_searches_until_it_has_dialled_three_networks),
-        cmocka_unit_test(inbound_peers_keep_no_node_from_a_group_that_announces_itself_later),
-        cmocka_unit_test(state_tells_why_a_node_is_alone),
-        cmocka_unit_test(own_announcement_is_no_other_node_although_the_dht_omits_our_address),
-        cmocka_unit_test(public_port_is_announced),
-        cmocka_unit_test(restarted_node_needs_no_bootstrap_host),
-        cmocka_unit_test(private_pool_on_a_real_chain_knocks_at_no_private_address),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,12 +1,7 @@
 // Seeds that change their address. The members are behind routers, so a seed cannot dial them, and
 // cannot learn its new address from them.
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
-#include <cmocka.h>
-#include <sodium.h>
 #include "tests/sim/crypto_model.h"
+#include "tests/support/unit.h"
 #include "tests/unit/dht/network/fixture.h"
 
 static struct net_node *join(struct network_toynet *toynet, const struct network_seed *seed)
@@ -49,23 +44,20 @@ static void assert_follows(bool has_key, bool has_address)
     network_toynet_free(toynet);
 }
 
-static void seed_without_an_address_in_its_record_is_followed(void **state)
+UNIT_TEST(seed_without_an_address_in_its_record_is_followed)
 {
-    (void)state;
     assert_follows(true, false);
     assert_follows(false, false);
 }
 
-static void seed_whose_record_has_its_old_address_is_followed(void **state)
+UNIT_TEST(seed_whose_record_has_its_old_address_is_followed)
 {
-    (void)state;
     assert_follows(true, true);
     assert_follows(false, true);
 }
 
-static void seed_whose_record_has_its_new_address_is_followed(void **state)
+UNIT_TEST(seed_whose_record_has_its_new_address_is_followed)
 {
-    (void)state;
     struct network_toynet *toynet = network_toynet_new(2);
     struct net_node *seed = net_add(toynet);
     struct network_seed given = {seed->endpoint, seed->identity.dht_key};
@@ -82,11 +74,6 @@ static void seed_whose_record_has_its_new_address_is_followed(void **state)
 
 int main(void)
 {
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(seed_without_an_address_in_its_record_is_followed),
-        cmocka_unit_test(seed_whose_record_has_its_old_address_is_followed),
-        cmocka_unit_test(seed_whose_record_has_its_new_address_is_followed),
-    };
     crypto_model_use(true);
-    return sodium_init() < 0 ? 1 : cmocka_run_group_tests(tests, NULL, NULL);
+    return unit_run("tests", NULL);
 }

@@ -1,9 +1,5 @@
 // Which claims of a change of rules cause the warning, and which end it.
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
-#include <cmocka.h>
+#include "tests/support/unit.h"
 #include "tests/unit/dht/network/fixture.h"
 
 #define BLOCKS    1000 // the height of the coin
@@ -63,9 +59,8 @@ static uint32_t warned_after(struct rig *rig, int64_t ms)
     return rig->warned;
 }
 
-static void warning_needs_three_voters_that_are_a_majority_for_an_hour(void **state)
+UNIT_TEST(warning_needs_three_voters_that_are_a_majority_for_an_hour)
 {
-    (void)state;
     struct rig rig;
     begin(&rig, OWN);
     join(&rig, 2, 5000);
@@ -80,9 +75,8 @@ static void warning_needs_three_voters_that_are_a_majority_for_an_hour(void **st
     network_toynet_free(rig.toynet);
 }
 
-static void one_peer_cannot_lower_the_height_that_two_others_name(void **state)
+UNIT_TEST(one_peer_cannot_lower_the_height_that_two_others_name)
 {
-    (void)state;
     struct rig rig;
     begin(&rig, 0);
     join(&rig, 2, 5000);
@@ -91,9 +85,8 @@ static void one_peer_cannot_lower_the_height_that_two_others_name(void **state)
     network_toynet_free(rig.toynet);
 }
 
-static void height_of_inbound_peers_must_be_ahead_and_not_too_far(void **state)
+UNIT_TEST(height_of_inbound_peers_must_be_ahead_and_not_too_far)
 {
-    (void)state;
     struct rig rig;
     begin(&rig, 0);
     join(&rig, 3, BLOCKS);
@@ -105,34 +98,28 @@ static void height_of_inbound_peers_must_be_ahead_and_not_too_far(void **state)
     network_toynet_free(rig.toynet);
 }
 
-static void peers_of_the_own_release_end_a_warning_only_before_its_block(void **state)
-{
-    (void)state;
-    struct rig rig;
-    begin(&rig, 0);
-    join(&rig, 3, 5000);
-    assert_int_equal(warned_after(&rig, WAIT_MS), 5000);
-    replace_peers(&rig, 0);
-    assert_int_equal(warned_after(&rig, WAIT_MS - 120000), 5000);
-    assert_int_equal(warned_after(&rig, 120000), 0);
-
-    replace_peers(&rig, 5000);
-    assert_int_equal(warned_after(&rig, WAIT_MS), 5000);
-    rig.node->chain.tip.level = 5000;
-    replace_peers(&rig, 0);
-    assert_int_equal(warned_after(&rig, WAIT_MS), 5000);
-    network_toynet_free(rig.toynet);
-}
-
 static bool is_current_after(struct rig *rig, int64_t ms)
 {
     net_run(rig->toynet, ms);
     return network_has_current_rules(rig->node->network, rig->toynet->now);
 }
 
-static void rules_are_current_once_three_peers_have_confirmed_them(void **state)
+UNIT_TEST(hour_of_the_remaining_peers_begins_when_a_newer_majority_leaves)
 {
-    (void)state;
+    struct rig rig;
+    begin(&rig, OWN);
+    join(&rig, 4, 5000);
+    join(&rig, 3, OWN);
+    assert_false(is_current_after(&rig, WAIT_MS / 2));
+    for (size_t i = 1; i <= 4; i++)
+        net_stop(&rig.toynet->nodes[i]);
+    assert_false(is_current_after(&rig, WAIT_MS - 200000));
+    assert_true(is_current_after(&rig, 400000));
+    network_toynet_free(rig.toynet);
+}
+
+UNIT_TEST(rules_are_current_once_three_peers_have_confirmed_them)
+{
     struct rig rig;
     begin(&rig, OWN);
     join(&rig, 2, OWN);
@@ -146,18 +133,21 @@ static void rules_are_current_once_three_peers_have_confirmed_them(void **state)
     network_toynet_free(rig.toynet);
 }
 
-static void hour_of_the_remaining_peers_begins_when_a_newer_majority_leaves(void **state)
+UNIT_TEST(peers_of_the_own_release_end_a_warning_only_before_its_block)
 {
-    (void)state;
     struct rig rig;
-    begin(&rig, OWN);
-    join(&rig, 4, 5000);
-    join(&rig, 3, OWN);
-    assert_false(is_current_after(&rig, WAIT_MS / 2));
-    for (size_t i = 1; i <= 4; i++)
-        net_stop(&rig.toynet->nodes[i]);
-    assert_false(is_current_after(&rig, WAIT_MS - 200000));
-    assert_true(is_current_after(&rig, 400000));
+    begin(&rig, 0);
+    join(&rig, 3, 5000);
+    assert_int_equal(warned_after(&rig, WAIT_MS), 5000);
+    replace_peers(&rig, 0);
+    assert_int_equal(warned_after(&rig, WAIT_MS - 120000), 5000);
+    assert_int_equal(warned_after(&rig, 120000), 0);
+
+    replace_peers(&rig, 5000);
+    assert_int_equal(warned_after(&rig, WAIT_MS), 5000);
+    rig.node->chain.tip.level = 5000;
+    replace_peers(&rig, 0);
+    assert_int_equal(warned_after(&rig, WAIT_MS), 5000);
     network_toynet_free(rig.toynet);
 }
 
@@ -192,24 +182,9 @@ static uint32_t warned_on_return(size_t peers_count, bool can_follow)
     return rig.warned;
 }
 
-static void node_that_returns_after_the_change_is_warned_before_it_loses_its_peers(void **state)
+UNIT_TEST(node_that_returns_after_the_change_is_warned_before_it_loses_its_peers)
 {
-    (void)state;
     assert_int_equal(warned_on_return(3, false), 900);
     assert_int_equal(warned_on_return(2, false), 0);
     assert_int_equal(warned_on_return(3, true), 0);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(warning_needs_three_voters_that_are_a_majority_for_an_hour),
-        cmocka_unit_test(one_peer_cannot_lower_the_height_that_two_others_name),
-        cmocka_unit_test(height_of_inbound_peers_must_be_ahead_and_not_too_far),
-        cmocka_unit_test(hour_of_the_remaining_peers_begins_when_a_newer_majority_leaves),
-        cmocka_unit_test(rules_are_current_once_three_peers_have_confirmed_them),
-        cmocka_unit_test(peers_of_the_own_release_end_a_warning_only_before_its_block),
-        cmocka_unit_test(node_that_returns_after_the_change_is_warned_before_it_loses_its_peers),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,10 +1,5 @@
 // Two nodes with one identity, and what must not be taken for them.
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
-#include <cmocka.h>
-#include <sodium.h>
+#include "tests/support/unit.h"
 #include "tests/unit/dht/network/fixture.h"
 
 static bool has_twin(const struct net_node *node)
@@ -21,9 +16,8 @@ static struct net_node *add_twin(struct net_node *original)
 }
 
 // Their first records are the same bytes.
-static void twins_that_start_together_both_get_a_proof(void **state)
+UNIT_TEST(twins_that_start_together_both_get_a_proof)
 {
-    (void)state;
     struct network_toynet *toynet = network_toynet_new(1);
     net_start(net_add(toynet));
     struct net_node *original = net_add(toynet);
@@ -41,9 +35,8 @@ static void twins_that_start_together_both_get_a_proof(void **state)
 }
 
 // The peer keeps the connection that it has dialled, or the other one, by the order of the ids.
-static void twin_is_reported_to_a_node_that_its_peer_has_dialled(void **state)
+UNIT_TEST(twin_is_reported_to_a_node_that_its_peer_has_dialled)
 {
-    (void)state;
     for (uint64_t seed = 0; seed < 4; seed++) {
         struct network_toynet *toynet = network_toynet_new(seed);
         struct net_node *original = net_add(toynet), *peer = net_add(toynet);
@@ -93,9 +86,8 @@ static void make_sign(struct net_node *node)
     net_kill(asker);
 }
 
-static void faulty_peer_proves_no_twin_by_old_or_forged_records(void **state)
+UNIT_TEST(faulty_peer_proves_no_twin_by_old_or_forged_records)
 {
-    (void)state;
     struct network_toynet *toynet = lonely_toynet(2);
     struct net_node *node = &toynet->nodes[0];
     net_run(toynet, 60000);
@@ -119,9 +111,8 @@ static void faulty_peer_proves_no_twin_by_old_or_forged_records(void **state)
     network_toynet_free(toynet);
 }
 
-static void own_record_proves_no_twin_after_the_clock_was_set_back(void **state)
+UNIT_TEST(own_record_proves_no_twin_after_the_clock_was_set_back)
 {
-    (void)state;
     struct network_toynet *toynet = lonely_toynet(3);
     struct net_node *node = &toynet->nodes[0];
     node->clock_error_ms = 600000;
@@ -134,9 +125,8 @@ static void own_record_proves_no_twin_after_the_clock_was_set_back(void **state)
     network_toynet_free(toynet);
 }
 
-static void simultaneous_dials_and_crashes_prove_no_twin(void **state)
+UNIT_TEST(simultaneous_dials_and_crashes_prove_no_twin)
 {
-    (void)state;
     struct network_toynet *toynet = network_toynet_new(4);
     for (size_t i = 0; i < 6; i++) {
         struct net_node *node = net_add(toynet);
@@ -151,16 +141,4 @@ static void simultaneous_dials_and_crashes_prove_no_twin(void **state)
         net_start(&toynet->nodes[1 + i % 5]);
     }
     network_toynet_free(toynet);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(twins_that_start_together_both_get_a_proof),
-        cmocka_unit_test(twin_is_reported_to_a_node_that_its_peer_has_dialled),
-        cmocka_unit_test(faulty_peer_proves_no_twin_by_old_or_forged_records),
-        cmocka_unit_test(own_record_proves_no_twin_after_the_clock_was_set_back),
-        cmocka_unit_test(simultaneous_dials_and_crashes_prove_no_twin),
-    };
-    return sodium_init() < 0 ? 1 : cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,10 +1,6 @@
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <string.h>
-#include <cmocka.h>
 #include "tests/sim/crypto_model.h"
+#include "tests/support/unit.h"
 #include "tests/unit/dht/network/fixture.h"
 
 #define NODES       8
@@ -48,9 +44,8 @@ static void ask(struct fetcher *fetcher, const struct hash256 ids[PEER_GET_IDS_M
 }
 
 // They answer only the first ping.
-static void strangers_who_are_late_do_not_slow_answers(void **state)
+UNIT_TEST(strangers_who_are_late_do_not_slow_answers)
 {
-    (void)state;
     struct network_toynet *toynet = network_toynet_new(41);
     net_fill(toynet, NODES);
     net_run(toynet, 120000);
@@ -90,9 +85,8 @@ static void answer_ping(struct radio_peer *peer)
     net_attacker_say(peer->attacker, &choke);
 }
 
-static void peer_who_is_late_now_and_then_does_not_slow_answers(void **state)
+UNIT_TEST(peer_who_is_late_now_and_then_does_not_slow_answers)
 {
-    (void)state;
     struct network_toynet *toynet = lonely_toynet(43);
     struct net_node *node = &toynet->nodes[0];
     struct hash256 ids[PEER_GET_IDS_MAX];
@@ -110,9 +104,8 @@ static void peer_who_is_late_now_and_then_does_not_slow_answers(void **state)
 }
 
 // A peer that follows the tip and lacks a share is served before the nodes that sync.
-static void who_asks_rarely_is_answered_first(void **state)
+UNIT_TEST(who_asks_rarely_is_answered_first)
 {
-    (void)state;
     struct network_toynet *toynet = lonely_toynet(42);
     struct net_node *node = &toynet->nodes[0];
     struct hash256 ids[PEER_GET_IDS_MAX];
@@ -136,10 +129,31 @@ static void who_asks_rarely_is_answered_first(void **state)
     network_toynet_free(toynet);
 }
 
-// The sockets take each copy at once, so only a pong shows that the up-link is free.
-static void next_copy_of_a_large_block_waits_for_a_quick_pong(void **state)
+UNIT_TEST(answer_leaves_as_soon_as_the_disk_answers)
 {
-    (void)state;
+    struct network_toynet *toynet = network_toynet_new(45);
+    net_fill(toynet, 1);
+    struct net_node *node = &toynet->nodes[0];
+    struct net_attacker *peer = greeted(node);
+    const struct hash256 id = net_mine(node, false);
+    const struct peer_message request = {.type = PEER_GET_SHARES, .ids = {id.bytes, sizeof id}};
+    for (unsigned i = 0; i < 2; i++) {
+        node->chain.is_late = true;
+        net_attacker_say(peer, &request);
+        net_run(toynet, 200);
+        assert_int_equal(peer->messages[PEER_SHARES], i);
+        node->chain.is_late = false;
+        if (i == 0) // without this call, a timer repeats the read
+            network_disk_answered(node->network, toynet->now);
+        net_run(toynet, i == 0 ? 60 : 1000);
+        assert_int_equal(peer->messages[PEER_SHARES], i + 1);
+    }
+    network_toynet_free(toynet);
+}
+
+// The sockets take each copy at once, so only a pong shows that the up-link is free.
+UNIT_TEST(next_copy_of_a_large_block_waits_for_a_quick_pong)
+{
     static const uint8_t block[545000];
     struct network_toynet *toynet = lonely_toynet(46);
     struct net_node *node = &toynet->nodes[0];
@@ -161,9 +175,8 @@ static void next_copy_of_a_large_block_waits_for_a_quick_pong(void **state)
 }
 
 // A process that is about to be replaced gets no further tick.
-static void shares_wait_for_a_flush_or_the_next_tick(void **state)
+UNIT_TEST(shares_wait_for_a_flush_or_the_next_tick)
 {
-    (void)state;
     struct network_toynet *toynet = network_toynet_new(3);
     struct net_node *node = &toynet->nodes[0];
     toynet->is_crowded = true;
@@ -180,32 +193,8 @@ static void shares_wait_for_a_flush_or_the_next_tick(void **state)
     network_toynet_free(toynet);
 }
 
-static void answer_leaves_as_soon_as_the_disk_answers(void **state)
+UNIT_TEST(proven_work_is_seen_when_the_disk_answers)
 {
-    (void)state;
-    struct network_toynet *toynet = network_toynet_new(45);
-    net_fill(toynet, 1);
-    struct net_node *node = &toynet->nodes[0];
-    struct net_attacker *peer = greeted(node);
-    const struct hash256 id = net_mine(node, false);
-    const struct peer_message request = {.type = PEER_GET_SHARES, .ids = {id.bytes, sizeof id}};
-    for (unsigned i = 0; i < 2; i++) {
-        node->chain.is_late = true;
-        net_attacker_say(peer, &request);
-        net_run(toynet, 200);
-        assert_int_equal(peer->messages[PEER_SHARES], i);
-        node->chain.is_late = false;
-        if (i == 0) // without this call, a timer repeats the read
-            network_disk_answered(node->network, toynet->now);
-        net_run(toynet, i == 0 ? 60 : 1000);
-        assert_int_equal(peer->messages[PEER_SHARES], i + 1);
-    }
-    network_toynet_free(toynet);
-}
-
-static void proven_work_is_seen_when_the_disk_answers(void **state)
-{
-    (void)state;
     struct network_toynet *toynet = network_toynet_new(18);
     struct net_node *a = net_add(toynet);
     a->config.public_ipv4 = a->endpoint;
@@ -241,15 +230,6 @@ static void proven_work_is_seen_when_the_disk_answers(void **state)
 
 int main(void)
 {
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(strangers_who_are_late_do_not_slow_answers),
-        cmocka_unit_test(peer_who_is_late_now_and_then_does_not_slow_answers),
-        cmocka_unit_test(who_asks_rarely_is_answered_first),
-        cmocka_unit_test(answer_leaves_as_soon_as_the_disk_answers),
-        cmocka_unit_test(next_copy_of_a_large_block_waits_for_a_quick_pong),
-        cmocka_unit_test(shares_wait_for_a_flush_or_the_next_tick),
-        cmocka_unit_test(proven_work_is_seen_when_the_disk_answers),
-    };
     crypto_model_use(true);
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return unit_run("tests", NULL);
 }

@@ -1,3 +1,4 @@
+#include "tests/support/unit.h"
 #include "tests/unit/dht/peers/fixture.h"
 
 // Node n connects from the endpoint and commits faults until it is banned. Returns the length of
@@ -19,9 +20,8 @@ static int64_t ban_ms(struct pool *pool, unsigned n, struct endpoint endpoint)
     return longest;
 }
 
-static void ban_lasts_ten_minutes_by_address_and_by_identity(void **state)
+UNIT_TEST(ban_lasts_ten_minutes_by_address_and_by_identity)
 {
-    (void)state;
     struct pool pool;
     uint32_t evicted = 0;
     pool_open(&pool, NULL);
@@ -44,9 +44,8 @@ static void ban_lasts_ten_minutes_by_address_and_by_identity(void **state)
     pool_close(&pool);
 }
 
-static void ban_spares_the_nodes_that_were_connected_from_its_address(void **state)
+UNIT_TEST(ban_spares_the_nodes_that_were_connected_from_its_address)
 {
-    (void)state;
     struct pool pool;
     uint32_t evicted = 0;
     pool_open(&pool, NULL);
@@ -72,9 +71,8 @@ static void ban_spares_the_nodes_that_were_connected_from_its_address(void **sta
     pool_close(&pool);
 }
 
-static void attacker_has_one_try_for_each_connection_that_it_had_before_the_ban(void **state)
+UNIT_TEST(attacker_has_one_try_for_each_connection_that_it_had_before_the_ban)
 {
-    (void)state;
     struct pool pool;
     uint32_t evicted = 0;
     unsigned connected = 0, tries = 0;
@@ -98,9 +96,8 @@ static void attacker_has_one_try_for_each_connection_that_it_had_before_the_ban(
     pool_close(&pool);
 }
 
-static void ipv6_is_banned_by_64(void **state)
+UNIT_TEST(ipv6_is_banned_by_64)
 {
-    (void)state;
     struct pool pool;
     pool_open(&pool, NULL);
     ban_ms(&pool, 1, host6(1, 1, 1, 1));
@@ -111,9 +108,8 @@ static void ipv6_is_banned_by_64(void **state)
     pool_close(&pool);
 }
 
-static void bans_double_up_to_a_day_and_are_forgotten_after_two_clean_ones(void **state)
+UNIT_TEST(bans_double_up_to_a_day_and_are_forgotten_after_two_clean_ones)
 {
-    (void)state;
     struct pool pool;
     pool_open(&pool, NULL);
     struct endpoint there = host(20, 1, 1, 1);
@@ -133,9 +129,8 @@ static void bans_double_up_to_a_day_and_are_forgotten_after_two_clean_ones(void 
     pool_close(&pool);
 }
 
-static void crowded_pool_bans_by_identity_only(void **state)
+UNIT_TEST(crowded_pool_bans_by_identity_only)
 {
-    (void)state;
     struct pool pool;
     uint32_t evicted = 0;
     struct peers_config config = {.is_crowded = true};
@@ -163,9 +158,8 @@ static unsigned score_of(const struct pool *pool, uint32_t peer)
     return view.score;
 }
 
-static void score_halves_each_ten_minutes(void **state)
+UNIT_TEST(score_halves_each_ten_minutes)
 {
-    (void)state;
     struct pool pool;
     uint32_t evicted;
     pool_open(&pool, NULL);
@@ -188,9 +182,8 @@ static void score_halves_each_ten_minutes(void **state)
     pool_close(&pool);
 }
 
-static void huge_faults_do_not_overflow(void **state)
+UNIT_TEST(huge_faults_do_not_overflow)
 {
-    (void)state;
     struct pool pool;
     uint32_t evicted;
     pool_open(&pool, NULL);
@@ -200,9 +193,8 @@ static void huge_faults_do_not_overflow(void **state)
     pool_close(&pool);
 }
 
-static void reconnecting_does_not_reset_the_score(void **state)
+UNIT_TEST(reconnecting_does_not_reset_the_score)
 {
-    (void)state;
     struct pool pool;
     uint32_t evicted;
     pool_open(&pool, NULL);
@@ -223,9 +215,8 @@ static void reconnecting_does_not_reset_the_score(void **state)
     pool_close(&pool);
 }
 
-static void banned_nodes_leave_the_book_and_are_not_heard(void **state)
+UNIT_TEST(banned_nodes_leave_the_book_and_are_not_heard)
 {
-    (void)state;
     struct pool pool;
     struct peers_dial dial;
     pool_open(&pool, NULL);
@@ -245,9 +236,8 @@ static void banned_nodes_leave_the_book_and_are_not_heard(void **state)
     pool_close(&pool);
 }
 
-static void table_of_bans_is_bounded_and_the_first_to_end_goes(void **state)
+UNIT_TEST(table_of_bans_is_bounded_and_the_first_to_end_goes)
 {
-    (void)state;
     struct pool pool;
     struct ip address;
     struct mono_time until;
@@ -271,22 +261,4 @@ static void table_of_bans_is_bounded_and_the_first_to_end_goes(void **state)
     pool_wait(&pool, INT64_C(1000) * 86400 * 365);
     assert_true(peers_is_banned(pool.peers, &address, pool.now));
     pool_close(&pool);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(ban_lasts_ten_minutes_by_address_and_by_identity),
-        cmocka_unit_test(ban_spares_the_nodes_that_were_connected_from_its_address),
-        cmocka_unit_test(attacker_has_one_try_for_each_connection_that_it_had_before_the_ban),
-        cmocka_unit_test(ipv6_is_banned_by_64),
-        cmocka_unit_test(bans_double_up_to_a_day_and_are_forgotten_after_two_clean_ones),
-        cmocka_unit_test(crowded_pool_bans_by_identity_only),
-        cmocka_unit_test(score_halves_each_ten_minutes),
-        cmocka_unit_test(huge_faults_do_not_overflow),
-        cmocka_unit_test(reconnecting_does_not_reset_the_score),
-        cmocka_unit_test(banned_nodes_leave_the_book_and_are_not_heard),
-        cmocka_unit_test(table_of_bans_is_bounded_and_the_first_to_end_goes),
-    };
-    return sodium_init() < 0 ? 1 : cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,10 +1,10 @@
+#include "tests/support/unit.h"
 #include "tests/unit/dht/peers/fixture.h"
 
 #define HOUR_MS 3600000
 
-static void newest_record_holds(void **state)
+UNIT_TEST(newest_record_holds)
 {
-    (void)state;
     struct pool pool;
     struct peers_dial dial;
     pool_open(&pool, NULL);
@@ -20,9 +20,8 @@ static void newest_record_holds(void **state)
     pool_close(&pool);
 }
 
-static void own_record_is_refused(void **state)
+UNIT_TEST(own_record_is_refused)
 {
-    (void)state;
     struct pool pool;
     struct peers_config config = {.own = id_of(1)};
     pool_open(&pool, &config);
@@ -31,9 +30,8 @@ static void own_record_is_refused(void **state)
     pool_close(&pool);
 }
 
-static void expired_record_leaves(void **state)
+UNIT_TEST(expired_record_leaves)
 {
-    (void)state;
     struct pool pool;
     struct peers_dial dial;
     pool_open(&pool, NULL);
@@ -50,9 +48,8 @@ static void expired_record_leaves(void **state)
     pool_close(&pool);
 }
 
-static void node_that_has_no_endpoint_any_more_leaves(void **state)
+UNIT_TEST(node_that_has_no_endpoint_any_more_leaves)
 {
-    (void)state;
     struct pool pool;
     pool_open(&pool, NULL);
     hear_many(&pool, 1, 1);
@@ -64,9 +61,8 @@ static void node_that_has_no_endpoint_any_more_leaves(void **state)
     pool_close(&pool);
 }
 
-static void neighbourhoods_are_bounded(void **state)
+UNIT_TEST(neighbourhoods_are_bounded)
 {
-    (void)state;
     struct pool pool;
     unsigned taken = 0;
     pool_open(&pool, NULL);
@@ -86,9 +82,8 @@ static void neighbourhoods_are_bounded(void **state)
     pool_close(&pool);
 }
 
-static void crowded_pool_has_one_neighbourhood(void **state)
+UNIT_TEST(crowded_pool_has_one_neighbourhood)
 {
-    (void)state;
     struct pool pool;
     struct peers_config config = {.is_crowded = true};
     pool_open(&pool, &config);
@@ -97,9 +92,8 @@ static void crowded_pool_has_one_neighbourhood(void **state)
     pool_close(&pool);
 }
 
-static void full_book_gives_up_strangers_of_its_largest_network(void **state)
+UNIT_TEST(full_book_gives_up_strangers_of_its_largest_network)
 {
-    (void)state;
     struct pool pool;
     unsigned count = 0;
     pool_open(&pool, NULL);
@@ -119,9 +113,8 @@ static void full_book_gives_up_strangers_of_its_largest_network(void **state)
     pool_close(&pool);
 }
 
-static void failing_nodes_give_way(void **state)
+UNIT_TEST(failing_nodes_give_way)
 {
-    (void)state;
     struct pool pool;
     struct peers_dial dial;
     pool_open(&pool, NULL);
@@ -139,9 +132,8 @@ static void failing_nodes_give_way(void **state)
     pool_close(&pool);
 }
 
-static void full_book_gives_up_who_fails_before_all_others(void **state)
+UNIT_TEST(full_book_gives_up_who_fails_before_all_others)
 {
-    (void)state;
     struct pool pool;
     struct peers_dial dial;
     pool_open(&pool, NULL);
@@ -158,9 +150,8 @@ static void full_book_gives_up_who_fails_before_all_others(void **state)
     pool_close(&pool);
 }
 
-static void sample_is_random_bounded_and_well_formed(void **state)
+UNIT_TEST(sample_is_random_bounded_and_well_formed)
 {
-    (void)state;
     struct pool pool;
     struct buffer out;
     unsigned seen[40] = {0};
@@ -203,9 +194,8 @@ static size_t count_sample(struct pool *pool)
     return count;
 }
 
-static void private_addresses_are_neither_dialled_nor_told(void **state)
+UNIT_TEST(private_addresses_are_neither_dialled_nor_told)
 {
-    (void)state;
     struct pool pool;
     struct peers_dial dial;
     pool_open(&pool, NULL);
@@ -231,9 +221,8 @@ static void private_addresses_are_neither_dialled_nor_told(void **state)
     pool_close(&pool);
 }
 
-static void failing_and_expired_nodes_are_not_told(void **state)
+UNIT_TEST(failing_and_expired_nodes_are_not_told)
 {
-    (void)state;
     struct pool pool;
     struct peers_dial dial;
     pool_open(&pool, NULL);
@@ -248,9 +237,8 @@ static void failing_and_expired_nodes_are_not_told(void **state)
 }
 
 // The peer keeps its own dial, and its end of ours arrives first.
-static void node_is_told_after_two_dials_crossed(void **state)
+UNIT_TEST(node_is_told_after_two_dials_crossed)
 {
-    (void)state;
     struct pool pool;
     struct peers_dial dial;
     uint32_t peer, evicted;
@@ -264,9 +252,8 @@ static void node_is_told_after_two_dials_crossed(void **state)
     pool_close(&pool);
 }
 
-static void failed_node_is_told_again_only_when_it_answers(void **state)
+UNIT_TEST(failed_node_is_told_again_only_when_it_answers)
 {
-    (void)state;
     struct pool pool;
     struct peers_dial dial;
     uint32_t peer, evicted;
@@ -287,9 +274,8 @@ static void failed_node_is_told_again_only_when_it_answers(void **state)
     pool_close(&pool);
 }
 
-static void other_family_is_tried_after_a_failure(void **state)
+UNIT_TEST(other_family_is_tried_after_a_failure)
 {
-    (void)state;
     struct pool pool;
     struct peers_dial dial;
     pool_open(&pool, NULL);
@@ -306,9 +292,8 @@ static void other_family_is_tried_after_a_failure(void **state)
     pool_close(&pool);
 }
 
-static void other_family_is_tried_a_second_later_and_then_both_wait(void **state)
+UNIT_TEST(other_family_is_tried_a_second_later_and_then_both_wait)
 {
-    (void)state;
     static const int64_t waits_ms[] = {1000, 60000, 120000};
     struct pool pool;
     struct peers_dial dial;
@@ -327,9 +312,8 @@ static void other_family_is_tried_a_second_later_and_then_both_wait(void **state
     pool_close(&pool);
 }
 
-static void failures_at_a_replaced_address_do_not_delay_the_new_one(void **state)
+UNIT_TEST(failures_at_a_replaced_address_do_not_delay_the_new_one)
 {
-    (void)state;
     struct pool pool;
     struct peers_dial dial;
     uint32_t peer;
@@ -351,28 +335,4 @@ static void failures_at_a_replaced_address_do_not_delay_the_new_one(void **state
     pool_wait(&pool, PEERS_RETRY_MIN_MS);
     assert_true(peers_next_dial(pool.peers, pool.now, &dial));
     pool_close(&pool);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(newest_record_holds),
-        cmocka_unit_test(own_record_is_refused),
-        cmocka_unit_test(expired_record_leaves),
-        cmocka_unit_test(node_that_has_no_endpoint_any_more_leaves),
-        cmocka_unit_test(neighbourhoods_are_bounded),
-        cmocka_unit_test(crowded_pool_has_one_neighbourhood),
-        cmocka_unit_test(full_book_gives_up_strangers_of_its_largest_network),
-        cmocka_unit_test(failing_nodes_give_way),
-        cmocka_unit_test(full_book_gives_up_who_fails_before_all_others),
-        cmocka_unit_test(sample_is_random_bounded_and_well_formed),
-        cmocka_unit_test(private_addresses_are_neither_dialled_nor_told),
-        cmocka_unit_test(failing_and_expired_nodes_are_not_told),
-        cmocka_unit_test(node_is_told_after_two_dials_crossed),
-        cmocka_unit_test(failed_node_is_told_again_only_when_it_answers),
-        cmocka_unit_test(other_family_is_tried_after_a_failure),
-        cmocka_unit_test(other_family_is_tried_a_second_later_and_then_both_wait),
-        cmocka_unit_test(failures_at_a_replaced_address_do_not_delay_the_new_one),
-    };
-    return sodium_init() < 0 ? 1 : cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -3,14 +3,10 @@
 #ifndef SHOAL_TESTS_UNIT_DHT_PEERS_FIXTURE_H
 #define SHOAL_TESTS_UNIT_DHT_PEERS_FIXTURE_H
 
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
-#include <cmocka.h>
 #include "dht/peers/peers.h"
+#include "tests/support/unit.h"
 #include "tests/unit/dht/node_fixture.h"
 
 struct pool {

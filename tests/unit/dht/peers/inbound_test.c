@@ -1,3 +1,4 @@
+#include "tests/support/unit.h"
 #include "tests/unit/dht/peers/fixture.h"
 
 #define OPEN_PLACES (PEERS_INBOUND - PEERS_INBOUND_WORK)
@@ -21,9 +22,22 @@ static enum peers_admission worker_calls(struct pool *pool, unsigned n, struct e
     return peers_opened(pool->peers, &connection, pool->now, evicted);
 }
 
-static void places_for_work_are_lent_until_nodes_that_prove_it_come(void **state)
+UNIT_TEST(peer_cannot_move_to_an_address_that_is_full)
 {
-    (void)state;
+    struct pool pool;
+    uint32_t evicted = 0;
+    pool_open(&pool, NULL);
+    for (unsigned n = 0; n < 6; n++)
+        assert_int_equal(call_us(&pool, n, host(99, 1, 1, 1), &evicted), PEERS_ADMITTED);
+    assert_int_equal(call_us(&pool, 0, host(99, 1, 1, 1), &evicted), PEERS_DUPLICATE_EVICTS);
+    assert_int_equal(call_us(&pool, 6, apart(6), &evicted), PEERS_ADMITTED);
+    assert_int_equal(call_us(&pool, 6, host(99, 1, 1, 1), &evicted), PEERS_FULL);
+    assert_int_equal(call_us(&pool, 6, apart(7), &evicted), PEERS_DUPLICATE_EVICTS);
+    pool_close(&pool);
+}
+
+UNIT_TEST(places_for_work_are_lent_until_nodes_that_prove_it_come)
+{
     struct pool pool;
     uint32_t evicted = 0;
     pool_open(&pool, NULL);
@@ -38,9 +52,8 @@ static void places_for_work_are_lent_until_nodes_that_prove_it_come(void **state
     pool_close(&pool);
 }
 
-static void proof_of_work_after_the_handshake_protects(void **state)
+UNIT_TEST(proof_of_work_after_the_handshake_protects)
 {
-    (void)state;
     struct pool pool;
     uint32_t evicted = 0;
     pool_open(&pool, NULL);
@@ -52,9 +65,8 @@ static void proof_of_work_after_the_handshake_protects(void **state)
     pool_close(&pool);
 }
 
-static void held_peer_is_not_evicted(void **state)
+UNIT_TEST(held_peer_is_not_evicted)
 {
-    (void)state;
     struct pool pool;
     uint32_t evicted = 0;
     pool_open(&pool, NULL);
@@ -67,9 +79,8 @@ static void held_peer_is_not_evicted(void **state)
     pool_close(&pool);
 }
 
-static void those_without_work_never_displace_those_who_prove_it(void **state)
+UNIT_TEST(those_without_work_never_displace_those_who_prove_it)
 {
-    (void)state;
     struct pool pool;
     uint32_t evicted = 0;
     pool_open(&pool, NULL);
@@ -93,9 +104,8 @@ static size_t count_first(const struct pool *pool, uint32_t count)
     return left;
 }
 
-static void one_network_does_not_displace_others(void **state)
+UNIT_TEST(one_network_does_not_displace_others)
 {
-    (void)state;
     struct pool pool;
     uint32_t evicted = 0;
     pool_open(&pool, NULL);
@@ -109,9 +119,8 @@ static void one_network_does_not_displace_others(void **state)
     pool_close(&pool);
 }
 
-static void network_that_came_first_gives_way_to_others(void **state)
+UNIT_TEST(network_that_came_first_gives_way_to_others)
 {
-    (void)state;
     struct pool pool;
     uint32_t evicted = 0;
     pool_open(&pool, NULL);
@@ -128,9 +137,8 @@ static void network_that_came_first_gives_way_to_others(void **state)
     pool_close(&pool);
 }
 
-static void flood_from_many_networks_leaves_the_protected_ones(void **state)
+UNIT_TEST(flood_from_many_networks_leaves_the_protected_ones)
 {
-    (void)state;
     struct pool pool;
     uint32_t evicted = 0;
     pool_open(&pool, NULL);
@@ -171,9 +179,8 @@ static uint32_t first_evicted(uint64_t seed)
 }
 
 // Peers of four networks are protected, of 64; a secret key selects them at the start.
-static void protected_networks_cannot_be_foretold(void **state)
+UNIT_TEST(protected_networks_cannot_be_foretold)
 {
-    (void)state;
     unsigned is_youngest = 0;
     for (uint64_t seed = 0; seed < 100; seed++) {
         uint32_t evicted = first_evicted(seed);
@@ -184,9 +191,8 @@ static void protected_networks_cannot_be_foretold(void **state)
     assert_in_range(is_youngest, 80, 99);
 }
 
-static void work_protects_where_its_network_is_the_largest(void **state)
+UNIT_TEST(work_protects_where_its_network_is_the_largest)
 {
-    (void)state;
     struct pool pool;
     uint32_t evicted = 0;
     pool_open(&pool, NULL);
@@ -203,9 +209,8 @@ static void work_protects_where_its_network_is_the_largest(void **state)
     pool_close(&pool);
 }
 
-static void age_protects_where_its_network_is_the_largest(void **state)
+UNIT_TEST(age_protects_where_its_network_is_the_largest)
 {
-    (void)state;
     struct pool pool;
     uint32_t evicted = 0;
     pool_open(&pool, NULL);
@@ -220,9 +225,8 @@ static void age_protects_where_its_network_is_the_largest(void **state)
     pool_close(&pool);
 }
 
-static void few_places_are_all_protected(void **state)
+UNIT_TEST(few_places_are_all_protected)
 {
-    (void)state;
     struct pool pool;
     uint32_t evicted = 0;
     struct peers_config config = {.inbound_max = 4};
@@ -236,9 +240,8 @@ static void few_places_are_all_protected(void **state)
     pool_close(&pool);
 }
 
-static void crowded_pool_evicts_its_youngest(void **state)
+UNIT_TEST(crowded_pool_evicts_its_youngest)
 {
-    (void)state;
     struct pool pool;
     uint32_t evicted = 0;
     struct peers_config config = {.is_crowded = true};
@@ -263,9 +266,8 @@ static size_t count_admitted(struct pool *pool, unsigned first, struct endpoint 
     return admitted;
 }
 
-static void one_address_gets_six_places_and_its_network_twelve(void **state)
+UNIT_TEST(one_address_gets_six_places_and_its_network_twelve)
 {
-    (void)state;
     struct pool pool;
     uint32_t evicted;
     pool_open(&pool, NULL);
@@ -282,58 +284,18 @@ static void one_address_gets_six_places_and_its_network_twelve(void **state)
     pool_close(&pool);
 }
 
-static void private_address_has_no_limit(void **state)
+UNIT_TEST(private_address_has_no_limit)
 {
-    (void)state;
     struct pool pool;
     pool_open(&pool, NULL);
     assert_int_equal(count_admitted(&pool, 100, host(172, 17, 0, 1)), 20);
     pool_close(&pool);
 }
 
-static void address_in_a_crowded_pool_has_no_limit(void **state)
+UNIT_TEST(address_in_a_crowded_pool_has_no_limit)
 {
-    (void)state;
     struct pool pool;
     pool_open(&pool, &(struct peers_config){.is_crowded = true});
     assert_int_equal(count_admitted(&pool, 100, host(99, 1, 1, 1)), 20);
     pool_close(&pool);
-}
-
-static void peer_cannot_move_to_an_address_that_is_full(void **state)
-{
-    (void)state;
-    struct pool pool;
-    uint32_t evicted = 0;
-    pool_open(&pool, NULL);
-    for (unsigned n = 0; n < 6; n++)
-        assert_int_equal(call_us(&pool, n, host(99, 1, 1, 1), &evicted), PEERS_ADMITTED);
-    assert_int_equal(call_us(&pool, 0, host(99, 1, 1, 1), &evicted), PEERS_DUPLICATE_EVICTS);
-    assert_int_equal(call_us(&pool, 6, apart(6), &evicted), PEERS_ADMITTED);
-    assert_int_equal(call_us(&pool, 6, host(99, 1, 1, 1), &evicted), PEERS_FULL);
-    assert_int_equal(call_us(&pool, 6, apart(7), &evicted), PEERS_DUPLICATE_EVICTS);
-    pool_close(&pool);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(peer_cannot_move_to_an_address_that_is_full),
-        cmocka_unit_test(places_for_work_are_lent_until_nodes_that_prove_it_come),
-        cmocka_unit_test(proof_of_work_after_the_handshake_protects),
-        cmocka_unit_test(held_peer_is_not_evicted),
-        cmocka_unit_test(those_without_work_never_displace_those_who_prove_it),
-        cmocka_unit_test(one_network_does_not_displace_others),
-        cmocka_unit_test(network_that_came_first_gives_way_to_others),
-        cmocka_unit_test(flood_from_many_networks_leaves_the_protected_ones),
-        cmocka_unit_test(protected_networks_cannot_be_foretold),
-        cmocka_unit_test(work_protects_where_its_network_is_the_largest),
-        cmocka_unit_test(age_protects_where_its_network_is_the_largest),
-        cmocka_unit_test(few_places_are_all_protected),
-        cmocka_unit_test(crowded_pool_evicts_its_youngest),
-        cmocka_unit_test(one_address_gets_six_places_and_its_network_twelve),
-        cmocka_unit_test(private_address_has_no_limit),
-        cmocka_unit_test(address_in_a_crowded_pool_has_no_limit),
-    };
-    return sodium_init() < 0 ? 1 : cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,8 +1,8 @@
+#include "tests/support/unit.h"
 #include "tests/unit/dht/peers/fixture.h"
 
-static void nearest_of_24_stay_with_random_ones(void **state)
+UNIT_TEST(nearest_of_24_stay_with_random_ones)
 {
-    (void)state;
     struct pool pool;
     pool_open(&pool, NULL);
     hear_many(&pool, 0, 200);
@@ -18,9 +18,8 @@ static void nearest_of_24_stay_with_random_ones(void **state)
 
 // The numbers of the connections tell which nodes the trial measured. The nearest are the three
 // lowest.
-static void near_ones_are_the_nearest(void **state)
+UNIT_TEST(near_ones_are_the_nearest)
 {
-    (void)state;
     struct pool pool;
     bool is_tried[200] = {false};
     struct peers_dial dial;
@@ -51,9 +50,27 @@ static void near_ones_are_the_nearest(void **state)
     pool_close(&pool);
 }
 
-static void node_of_a_small_pool_keeps_all_others_as_peers(void **state)
+UNIT_TEST(fixed_peer_that_moves_during_a_dial_is_dialled_at_its_new_address)
 {
-    (void)state;
+    struct pool pool;
+    struct peers_dial dial;
+    const struct endpoint old = host(10, 0, 0, 1), new = host(10, 0, 0, 2);
+    const struct transport_key key = key_of(500);
+    pool_open(&pool, NULL);
+    assert_true(peers_add_fixed(pool.peers, &old, &key));
+    assert_true(peers_next_dial(pool.peers, pool.now, &dial));
+    assert_true(peers_add_fixed(pool.peers, &new, &key));
+    peers_failed(pool.peers, &key, pool.now);
+    assert_true(peers_next_dial(pool.peers, pool.now, &dial));
+    assert_true(endpoint_equal(&dial.endpoint, &new));
+    peers_failed(pool.peers, &key, pool.now);
+    assert_true(peers_add_fixed(pool.peers, &new, &key));
+    assert_false(peers_next_dial(pool.peers, pool.now, &dial));
+    pool_close(&pool);
+}
+
+UNIT_TEST(node_of_a_small_pool_keeps_all_others_as_peers)
+{
     for (unsigned nodes = 1; nodes <= PEERS_OUTBOUND; nodes++) {
         struct pool pool;
         pool_open(&pool, NULL);
@@ -67,9 +84,8 @@ static void node_of_a_small_pool_keeps_all_others_as_peers(void **state)
     }
 }
 
-static void outbound_peers_are_in_different_networks(void **state)
+UNIT_TEST(outbound_peers_are_in_different_networks)
 {
-    (void)state;
     struct pool pool;
     struct peers_dial dial;
     uint32_t peer = 0;
@@ -95,9 +111,8 @@ static void outbound_peers_are_in_different_networks(void **state)
     pool_close(&pool);
 }
 
-static void few_are_tried_at_once(void **state)
+UNIT_TEST(few_are_tried_at_once)
 {
-    (void)state;
     struct pool pool;
     struct peers_dial dial;
     unsigned random = 0;
@@ -120,9 +135,8 @@ static void few_are_tried_at_once(void **state)
     pool_close(&pool);
 }
 
-static void who_answers_no_ping_is_no_near_one(void **state)
+UNIT_TEST(who_answers_no_ping_is_no_near_one)
 {
-    (void)state;
     struct pool pool;
     struct peers_dial dial;
     uint32_t peer = 0;
@@ -143,9 +157,8 @@ static void who_answers_no_ping_is_no_near_one(void **state)
     pool_close(&pool);
 }
 
-static void failures_back_off_from_half_a_minute_to_an_hour(void **state)
+UNIT_TEST(failures_back_off_from_half_a_minute_to_an_hour)
 {
-    (void)state;
     static const int64_t waits_s[] = {30, 60, 120, 240, 480, 960, 1920, 3600, 3600};
     struct pool pool;
     struct peers_dial dial;
@@ -179,9 +192,8 @@ static uint32_t dialled_after(struct pool *pool, int64_t ms)
     return peer;
 }
 
-static void who_throws_us_out_at_once_has_failed(void **state)
+UNIT_TEST(who_throws_us_out_at_once_has_failed)
 {
-    (void)state;
     struct pool pool;
     struct peers_dial dial;
     uint32_t peer = 0;
@@ -201,9 +213,8 @@ static void who_throws_us_out_at_once_has_failed(void **state)
     pool_close(&pool);
 }
 
-static void failure_counts_for_the_node_that_was_dialled(void **state)
+UNIT_TEST(failure_counts_for_the_node_that_was_dialled)
 {
-    (void)state;
     struct pool pool;
     struct peers_dial dial;
     pool_open(&pool, NULL);
@@ -221,9 +232,8 @@ static void failure_counts_for_the_node_that_was_dialled(void **state)
     pool_close(&pool);
 }
 
-static void fixed_peers_come_first_and_stay(void **state)
+UNIT_TEST(fixed_peers_come_first_and_stay)
 {
-    (void)state;
     struct pool pool;
     struct peers_dial dial;
     uint32_t peer = 0;
@@ -267,26 +277,6 @@ static void fixed_peers_come_first_and_stay(void **state)
     pool_close(&pool);
 }
 
-static void fixed_peer_that_moves_during_a_dial_is_dialled_at_its_new_address(void **state)
-{
-    (void)state;
-    struct pool pool;
-    struct peers_dial dial;
-    const struct endpoint old = host(10, 0, 0, 1), new = host(10, 0, 0, 2);
-    const struct transport_key key = key_of(500);
-    pool_open(&pool, NULL);
-    assert_true(peers_add_fixed(pool.peers, &old, &key));
-    assert_true(peers_next_dial(pool.peers, pool.now, &dial));
-    assert_true(peers_add_fixed(pool.peers, &new, &key));
-    peers_failed(pool.peers, &key, pool.now);
-    assert_true(peers_next_dial(pool.peers, pool.now, &dial));
-    assert_true(endpoint_equal(&dial.endpoint, &new));
-    peers_failed(pool.peers, &key, pool.now);
-    assert_true(peers_add_fixed(pool.peers, &new, &key));
-    assert_false(peers_next_dial(pool.peers, pool.now, &dial));
-    pool_close(&pool);
-}
-
 // All outbound peers deliver this many shares, except one random peer. Returns its number.
 static uint32_t all_but_one_deliver(struct pool *pool, unsigned count, uint32_t first)
 {
@@ -304,9 +294,8 @@ static uint32_t all_but_one_deliver(struct pool *pool, unsigned count, uint32_t 
     return idle;
 }
 
-static void worst_random_one_is_rotated_every_ten_minutes(void **state)
+UNIT_TEST(worst_random_one_is_rotated_every_ten_minutes)
 {
-    (void)state;
     struct pool pool;
     uint32_t dropped;
     pool_open(&pool, NULL);
@@ -332,9 +321,8 @@ static void worst_random_one_is_rotated_every_ten_minutes(void **state)
     pool_close(&pool);
 }
 
-static void held_peers_are_dropped_only_after_their_time(void **state)
+UNIT_TEST(held_peers_are_dropped_only_after_their_time)
 {
-    (void)state;
     struct pool pool;
     pool_open(&pool, NULL);
     hear_many(&pool, 0, 100);
@@ -362,9 +350,8 @@ static uint32_t connect_inbound(struct pool *pool, unsigned n, struct endpoint e
     return pool->last_peer;
 }
 
-static void inbound_peer_is_dialled_only_as_any_known_node_would_be(void **state)
+UNIT_TEST(inbound_peer_is_dialled_only_as_any_known_node_would_be)
 {
-    (void)state;
     struct pool pool;
     struct peers_dial dial;
     pool_open(&pool, NULL);
@@ -388,9 +375,8 @@ static void inbound_peer_is_dialled_only_as_any_known_node_would_be(void **state
 }
 
 // Of twelve peers, eight stay: those that are near or delivered most in the meantime.
-static void silence_adds_random_ones_of_which_the_best_stay(void **state)
+UNIT_TEST(silence_adds_random_ones_of_which_the_best_stay)
 {
-    (void)state;
     struct pool pool;
     pool_open(&pool, NULL);
     hear_many(&pool, 0, 100);
@@ -412,9 +398,8 @@ static void silence_adds_random_ones_of_which_the_best_stay(void **state)
     pool_close(&pool);
 }
 
-static void rotated_one_rests_for_an_hour(void **state)
+UNIT_TEST(rotated_one_rests_for_an_hour)
 {
-    (void)state;
     struct pool pool;
     struct peers_dial dial;
     unsigned rotations = 0;
@@ -445,9 +430,8 @@ static void rotated_one_rests_for_an_hour(void **state)
 }
 
 // A peer is lost during the trial: the tried ones may stay, although they are not the nearest.
-static void nobody_goes_where_no_more_than_eight_are(void **state)
+UNIT_TEST(nobody_goes_where_no_more_than_eight_are)
 {
-    (void)state;
     struct pool pool;
     struct peers_dial dial;
     uint32_t peer = 0;
@@ -467,9 +451,8 @@ static void nobody_goes_where_no_more_than_eight_are(void **state)
     pool_close(&pool);
 }
 
-static void lost_near_one_is_replaced_by_the_next_nearest(void **state)
+UNIT_TEST(lost_near_one_is_replaced_by_the_next_nearest)
 {
-    (void)state;
     struct pool pool;
     pool_open(&pool, NULL);
     hear_many(&pool, 0, 35);
@@ -488,9 +471,8 @@ static void lost_near_one_is_replaced_by_the_next_nearest(void **state)
 }
 
 // As after a network split: no node answers for an hour, then one does.
-static void lost_ones_are_called_in_turns(void **state)
+UNIT_TEST(lost_ones_are_called_in_turns)
 {
-    (void)state;
     struct pool pool;
     struct peers_dial dial;
     uint32_t peers[3];
@@ -537,9 +519,8 @@ static void lost_ones_are_called_in_turns(void **state)
 }
 
 // A caller that acts only at the deadlines must become idle between events.
-static void deadlines_do_not_spin(void **state)
+UNIT_TEST(deadlines_do_not_spin)
 {
-    (void)state;
     struct pool pool;
     unsigned turns = 0;
     pool_open(&pool, NULL);
@@ -556,9 +537,8 @@ static void deadlines_do_not_spin(void **state)
     pool_close(&pool);
 }
 
-static void same_seed_dials_the_same(void **state)
+UNIT_TEST(same_seed_dials_the_same)
 {
-    (void)state;
     struct pool pools[2];
     struct peers_dial dials[2];
     for (unsigned i = 0; i < 2; i++) {
@@ -572,32 +552,4 @@ static void same_seed_dials_the_same(void **state)
     }
     pool_close(&pools[0]);
     pool_close(&pools[1]);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(nearest_of_24_stay_with_random_ones),
-        cmocka_unit_test(near_ones_are_the_nearest),
-        cmocka_unit_test(fixed_peer_that_moves_during_a_dial_is_dialled_at_its_new_address),
-        cmocka_unit_test(node_of_a_small_pool_keeps_all_others_as_peers),
-        cmocka_unit_test(outbound_peers_are_in_different_networks),
-        cmocka_unit_test(few_are_tried_at_once),
-        cmocka_unit_test(who_answers_no_ping_is_no_near_one),
-        cmocka_unit_test(failures_back_off_from_half_a_minute_to_an_hour),
-        cmocka_unit_test(who_throws_us_out_at_once_has_failed),
-        cmocka_unit_test(failure_counts_for_the_node_that_was_dialled),
-        cmocka_unit_test(fixed_peers_come_first_and_stay),
-        cmocka_unit_test(worst_random_one_is_rotated_every_ten_minutes),
-        cmocka_unit_test(held_peers_are_dropped_only_after_their_time),
-        cmocka_unit_test(inbound_peer_is_dialled_only_as_any_known_node_would_be),
-        cmocka_unit_test(silence_adds_random_ones_of_which_the_best_stay),
-        cmocka_unit_test(rotated_one_rests_for_an_hour),
-        cmocka_unit_test(nobody_goes_where_no_more_than_eight_are),
-        cmocka_unit_test(lost_near_one_is_replaced_by_the_next_nearest),
-        cmocka_unit_test(lost_ones_are_called_in_turns),
-        cmocka_unit_test(deadlines_do_not_spin),
-        cmocka_unit_test(same_seed_dials_the_same),
-    };
-    return sodium_init() < 0 ? 1 : cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,4 +1,5 @@
 // Connections: admission, duplicates, identification of peers.
+#include "tests/support/unit.h"
 #include "tests/unit/dht/peers/fixture.h"
 
 // Opens connection 1 or 2 with node n at the node under test, which dialled connection `own`.
@@ -40,9 +41,8 @@ static uint32_t kept_connection(unsigned self, uint32_t first, uint32_t second,
     return kept;
 }
 
-static void both_sides_keep_the_same_connection_in_all_orders(void **state)
+UNIT_TEST(both_sides_keep_the_same_connection_in_all_orders)
 {
-    (void)state;
     struct node_id ids[] = {id_of(1), id_of(2)};
     uint32_t expected = hash_compare(&ids[0].hash, &ids[1].hash) < 0 ? 1 : 2;
     for (unsigned self = 1; self <= 2; self++) {
@@ -55,9 +55,8 @@ static void both_sides_keep_the_same_connection_in_all_orders(void **state)
     }
 }
 
-static void duplicates_end_alike_where_the_called_one_is_not_known(void **state)
+UNIT_TEST(duplicates_end_alike_where_the_called_one_is_not_known)
 {
-    (void)state;
     // Both nodes were configured by the operators, so the caller knows a key, but no id.
     for (unsigned order = 0; order < 2; order++) {
         uint32_t kept[2];
@@ -90,9 +89,8 @@ static void duplicates_end_alike_where_the_called_one_is_not_known(void **state)
     }
 }
 
-static void newer_inbound_connection_replaces_the_older(void **state)
+UNIT_TEST(newer_inbound_connection_replaces_the_older)
 {
-    (void)state;
     struct pool pool;
     uint32_t evicted = 0;
     pool_open(&pool, NULL);
@@ -111,9 +109,8 @@ static void newer_inbound_connection_replaces_the_older(void **state)
     pool_close(&pool);
 }
 
-static void duplicates_do_not_fill_inbound_places_beyond_their_number(void **state)
+UNIT_TEST(duplicates_do_not_fill_inbound_places_beyond_their_number)
 {
-    (void)state;
     struct pool pool;
     struct peers_dial dial;
     struct peers_config config = {.inbound_max = 16};
@@ -141,9 +138,8 @@ static void duplicates_do_not_fill_inbound_places_beyond_their_number(void **sta
     pool_close(&pool);
 }
 
-static void own_node_is_known(void **state)
+UNIT_TEST(own_node_is_known)
 {
-    (void)state;
     struct pool pool;
     uint32_t evicted;
     struct peers_config config = {.own = id_of(1)};
@@ -153,9 +149,8 @@ static void own_node_is_known(void **state)
     pool_close(&pool);
 }
 
-static void who_was_called_is_known_by_the_record_it_sends(void **state)
+UNIT_TEST(who_was_called_is_known_by_the_record_it_sends)
 {
-    (void)state;
     struct pool pool;
     uint32_t evicted;
     struct peers_view view;
@@ -184,9 +179,8 @@ static void who_was_called_is_known_by_the_record_it_sends(void **state)
     pool_close(&pool);
 }
 
-static void calls_that_were_not_asked_for_are_bounded(void **state)
+UNIT_TEST(calls_that_were_not_asked_for_are_bounded)
 {
-    (void)state;
     struct pool pool;
     uint32_t evicted;
     unsigned admitted = 0;
@@ -267,24 +261,8 @@ static uint64_t random_run(uint64_t seed)
     return trace;
 }
 
-static void any_order_of_calls_keeps_the_bounds_and_is_repeatable(void **state)
+UNIT_TEST(any_order_of_calls_keeps_the_bounds_and_is_repeatable)
 {
-    (void)state;
     for (uint64_t seed = 1; seed <= 20; seed++)
         assert_true(random_run(seed) == random_run(seed));
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(both_sides_keep_the_same_connection_in_all_orders),
-        cmocka_unit_test(duplicates_end_alike_where_the_called_one_is_not_known),
-        cmocka_unit_test(newer_inbound_connection_replaces_the_older),
-        cmocka_unit_test(duplicates_do_not_fill_inbound_places_beyond_their_number),
-        cmocka_unit_test(own_node_is_known),
-        cmocka_unit_test(who_was_called_is_known_by_the_record_it_sends),
-        cmocka_unit_test(calls_that_were_not_asked_for_are_bounded),
-        cmocka_unit_test(any_order_of_calls_keeps_the_bounds_and_is_repeatable),
-    };
-    return sodium_init() < 0 ? 1 : cmocka_run_group_tests(tests, NULL, NULL);
 }

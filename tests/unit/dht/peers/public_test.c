@@ -1,11 +1,11 @@
 // The nodes that serve the miners of others, as a fall-back pool and in a list for people.
+#include "tests/support/unit.h"
 #include "tests/unit/dht/peers/fixture.h"
 
 #define NONE ((struct endpoint){.port = 0})
 
-static void node_that_serves_miners_is_found(void **state)
+UNIT_TEST(node_that_serves_miners_is_found)
 {
-    (void)state;
     struct pool pool;
     struct endpoint found, wanted = apart(51);
     pool_open(&pool, NULL);
@@ -23,9 +23,8 @@ static void node_that_serves_miners_is_found(void **state)
 }
 
 // Two nodes that call each other at once keep one connection; for the other call, the node fails.
-static void connected_node_serves_miners_after_a_failed_call(void **state)
+UNIT_TEST(connected_node_serves_miners_after_a_failed_call)
 {
-    (void)state;
     struct pool pool;
     struct peers_dial dial;
     struct endpoint found;
@@ -60,9 +59,8 @@ static void meet_public(struct pool *pool, unsigned n, struct endpoint endpoint)
     assert_int_equal(call_us(pool, n, endpoint, &evicted), PEERS_ADMITTED);
 }
 
-static void list_has_only_public_nodes_with_a_current_record(void **state)
+UNIT_TEST(list_has_only_public_nodes_with_a_current_record)
 {
-    (void)state;
     struct pool pool;
     struct public_node nodes[PEERS_PUBLIC_MAX];
     struct endpoint wanted = apart(51);
@@ -76,9 +74,8 @@ static void list_has_only_public_nodes_with_a_current_record(void **state)
     pool_close(&pool);
 }
 
-static void invented_addresses_get_few_places_and_the_last_ones(void **state)
+UNIT_TEST(invented_addresses_get_few_places_and_the_last_ones)
 {
-    (void)state;
     struct pool pool;
     struct public_node nodes[PEERS_PUBLIC_MAX];
     uint32_t evicted;
@@ -98,9 +95,8 @@ static void invented_addresses_get_few_places_and_the_last_ones(void **state)
     pool_close(&pool);
 }
 
-static void node_stays_confirmed_after_a_call_until_one_fails(void **state)
+UNIT_TEST(node_stays_confirmed_after_a_call_until_one_fails)
 {
-    (void)state;
     struct pool pool;
     struct public_node nodes[PEERS_PUBLIC_MAX];
     struct peers_dial dial;
@@ -120,9 +116,8 @@ static void node_stays_confirmed_after_a_call_until_one_fails(void **state)
 }
 
 // A connection by IPv6 confirms a node whose IPv4 address may be invented.
-static void one_network_gets_one_place_in_either_family(void **state)
+UNIT_TEST(one_network_gets_one_place_in_either_family)
 {
-    (void)state;
     struct pool pool;
     struct public_node nodes[PEERS_PUBLIC_MAX];
     uint32_t evicted;
@@ -143,9 +138,8 @@ static void assert_confirmed_at(const struct pool *pool, struct endpoint wanted)
     assert_true(nodes[0].is_confirmed && endpoint_equal(&nodes[0].endpoint, &wanted));
 }
 
-static void caller_is_listed_with_the_address_that_it_has_used(void **state)
+UNIT_TEST(caller_is_listed_with_the_address_that_it_has_used)
 {
-    (void)state;
     struct pool pool;
     struct public_node nodes[PEERS_PUBLIC_MAX];
     uint32_t evicted;
@@ -159,9 +153,8 @@ static void caller_is_listed_with_the_address_that_it_has_used(void **state)
     pool_close(&pool);
 }
 
-static void called_node_is_listed_with_the_address_that_has_answered(void **state)
+UNIT_TEST(called_node_is_listed_with_the_address_that_has_answered)
 {
-    (void)state;
     struct pool pool;
     struct peers_dial dial;
     struct buffer saved;
@@ -196,9 +189,8 @@ static void called_node_is_listed_with_the_address_that_has_answered(void **stat
 }
 
 // Otherwise a stranger could choose addresses that come first at every node.
-static void each_node_has_an_order_of_its_own(void **state)
+UNIT_TEST(each_node_has_an_order_of_its_own)
 {
-    (void)state;
     struct pool pool;
     struct public_node nodes[2][PEERS_PUBLIC_MAX];
     pool_open(&pool, NULL);
@@ -214,9 +206,8 @@ static void each_node_has_an_order_of_its_own(void **state)
     pool_close(&pool);
 }
 
-static void private_addresses_are_listed_only_in_a_crowded_pool(void **state)
+UNIT_TEST(private_addresses_are_listed_only_in_a_crowded_pool)
 {
-    (void)state;
     struct pool pool;
     struct public_node nodes[PEERS_PUBLIC_MAX];
     struct endpoint outside = host6(1, 1, 1, 1);
@@ -232,21 +223,4 @@ static void private_addresses_are_listed_only_in_a_crowded_pool(void **state)
     meet_public(&pool, 2, host(192, 168, 1, 2));
     assert_int_equal(peers_list_public(pool.peers, pool.now, nodes), 2);
     pool_close(&pool);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(node_that_serves_miners_is_found),
-        cmocka_unit_test(connected_node_serves_miners_after_a_failed_call),
-        cmocka_unit_test(list_has_only_public_nodes_with_a_current_record),
-        cmocka_unit_test(invented_addresses_get_few_places_and_the_last_ones),
-        cmocka_unit_test(node_stays_confirmed_after_a_call_until_one_fails),
-        cmocka_unit_test(one_network_gets_one_place_in_either_family),
-        cmocka_unit_test(caller_is_listed_with_the_address_that_it_has_used),
-        cmocka_unit_test(called_node_is_listed_with_the_address_that_has_answered),
-        cmocka_unit_test(each_node_has_an_order_of_its_own),
-        cmocka_unit_test(private_addresses_are_listed_only_in_a_crowded_pool),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,3 +1,4 @@
+#include "tests/support/unit.h"
 #include "tests/unit/dht/peers/fixture.h"
 
 #define NODES 12
@@ -54,9 +55,8 @@ static void save_after_run(const struct signed_nodes *nodes, int best[2], struct
     pool_close(&pool);
 }
 
-static void best_peers_of_the_last_run_are_called_first(void **state)
+UNIT_TEST(best_peers_of_the_last_run_are_called_first)
 {
-    (void)state;
     struct signed_nodes nodes;
     struct buffer saved;
     struct pool pool;
@@ -82,9 +82,8 @@ static void best_peers_of_the_last_run_are_called_first(void **state)
     pool_close(&pool);
 }
 
-static void after_a_long_sleep_only_the_best_are_left_and_told_to_nobody(void **state)
+UNIT_TEST(after_a_long_sleep_only_the_best_are_left_and_told_to_nobody)
 {
-    (void)state;
     struct signed_nodes nodes;
     struct buffer saved;
     struct buffer told;
@@ -110,9 +109,8 @@ static void after_a_long_sleep_only_the_best_are_left_and_told_to_nobody(void **
     pool_close(&pool);
 }
 
-static void damaged_bytes_change_nothing(void **state)
+UNIT_TEST(damaged_bytes_change_nothing)
 {
-    (void)state;
     struct signed_nodes nodes;
     struct buffer saved;
     struct pool pool;
@@ -142,9 +140,8 @@ static void seal(struct buffer *saved)
     memcpy(saved->data + saved->size - 8, hash, 8);
 }
 
-static void loaded_records_are_verified(void **state)
+UNIT_TEST(loaded_records_are_verified)
 {
-    (void)state;
     struct signed_nodes nodes;
     struct buffer saved;
     struct pool pool;
@@ -184,9 +181,8 @@ static void loaded_records_are_verified(void **state)
     pool_close(&pool);
 }
 
-static void who_called_us_is_not_kept_for_it(void **state)
+UNIT_TEST(who_called_us_is_not_kept_for_it)
 {
-    (void)state;
     struct signed_nodes nodes;
     struct buffer saved;
     struct pool pool;
@@ -214,16 +210,4 @@ static void who_called_us_is_not_kept_for_it(void **state)
     assert_int_equal(dial.role, PEER_ROLE_RANDOM);
     buffer_clear(&saved);
     pool_close(&pool);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(best_peers_of_the_last_run_are_called_first),
-        cmocka_unit_test(after_a_long_sleep_only_the_best_are_left_and_told_to_nobody),
-        cmocka_unit_test(damaged_bytes_change_nothing),
-        cmocka_unit_test(loaded_records_are_verified),
-        cmocka_unit_test(who_called_us_is_not_kept_for_it),
-    };
-    return sodium_init() < 0 ? 1 : cmocka_run_group_tests(tests, NULL, NULL);
 }

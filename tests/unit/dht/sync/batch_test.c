@@ -1,5 +1,6 @@
 // A batch: what it accepts, how it is added to the share-chain, and who is blamed if that fails.
 #include <errno.h>
+#include "tests/support/unit.h"
 #include "tests/unit/dht/sync/script.h"
 
 #define PENDING_MS 30000
@@ -20,7 +21,7 @@ static bool add_shares(struct batch *batch, struct peer_message message, size_t 
     return is_good;
 }
 
-static void bodies_must_be_requested_and_well_formed_and_count_once(void **state)
+UNIT_TEST(bodies_must_be_requested_and_well_formed_and_count_once, script_set_up, script_tear_down)
 {
     struct script *script = *state;
     script_fetch(script);
@@ -37,7 +38,7 @@ static void bodies_must_be_requested_and_well_formed_and_count_once(void **state
     assert_false(add_bodies(batch, message, 0));
 }
 
-static void shares_must_have_a_header_and_count_once(void **state)
+UNIT_TEST(shares_must_have_a_header_and_count_once, script_set_up, script_tear_down)
 {
     struct script *script = *state;
     size_t link;
@@ -56,7 +57,8 @@ static void shares_must_have_a_header_and_count_once(void **state)
     assert_int_equal(batch->missing_count, 1);
 }
 
-static void old_links_need_no_grains_and_a_batch_takes_the_links_that_fit(void **state)
+UNIT_TEST(old_links_need_no_grains_and_a_batch_takes_the_links_that_fit, script_set_up,
+          script_tear_down)
 {
     struct script *script = *state;
     size_t link;
@@ -78,7 +80,8 @@ static size_t side_bodies(struct script *script, uint32_t anchor)
     return batch->side_bodies_count;
 }
 
-static void side_body_is_listed_once_if_it_is_missing_and_the_budget_allows(void **state)
+UNIT_TEST(side_body_is_listed_once_if_it_is_missing_and_the_budget_allows, script_set_up,
+          script_tear_down)
 {
     struct script *script = *state;
     script_set_own(script, 5);
@@ -90,7 +93,8 @@ static void side_body_is_listed_once_if_it_is_missing_and_the_budget_allows(void
     assert_int_equal(side_bodies(script, 300), 0);
 }
 
-static void suspect_is_false_only_if_the_valid_link_shows_another_body(void **state)
+UNIT_TEST(suspect_is_false_only_if_the_valid_link_shows_another_body, script_set_up,
+          script_tear_down)
 {
     struct script *script = *state;
     const struct suspect suspect = {.link = script->ids[1]};
@@ -102,7 +106,7 @@ static void suspect_is_false_only_if_the_valid_link_shows_another_body(void **st
     assert_false(sync_suspect_is_false(&suspect, &script->chain));
 }
 
-static void false_body_of_a_peer_that_has_left_blames_no_other(void **state)
+UNIT_TEST(false_body_of_a_peer_that_has_left_blames_no_other, script_set_up, script_tear_down)
 {
     struct script *script = *state;
     script_fetch(script);
@@ -115,7 +119,7 @@ static void false_body_of_a_peer_that_has_left_blames_no_other(void **state)
     assert_false(sync_peer_has_checked(script->sync, 99, 1));
 }
 
-static void only_a_share_that_is_invalid_without_its_body_is_a_fault(void **state)
+UNIT_TEST(only_a_share_that_is_invalid_without_its_body_is_a_fault, script_set_up, script_tear_down)
 {
     struct script *script = *state;
     script_fetch(script);
@@ -133,7 +137,7 @@ static void only_a_share_that_is_invalid_without_its_body_is_a_fault(void **stat
     assert_int_equal(script->faults, 0);
 }
 
-static void large_batch_is_added_in_steps_and_its_side_bodies_once(void **state)
+UNIT_TEST(large_batch_is_added_in_steps_and_its_side_bodies_once, script_set_up, script_tear_down)
 {
     struct script *script = *state;
     script_fetch(script);
@@ -161,7 +165,8 @@ static void large_batch_is_added_in_steps_and_its_side_bodies_once(void **state)
     assert_int_equal(script->bodies_added, 1);
 }
 
-static void four_batches_are_hashed_ahead_and_the_wait_is_not_charged_to_the_supplier(void **state)
+UNIT_TEST(four_batches_are_hashed_ahead_and_the_wait_is_not_charged_to_the_supplier, script_set_up,
+          script_tear_down)
 {
     struct script *script = *state;
     script_fetch(script);
@@ -180,7 +185,8 @@ static void four_batches_are_hashed_ahead_and_the_wait_is_not_charged_to_the_sup
     assert_int_equal(script->sync->supply.since.ms, READY_POLL_MS);
 }
 
-static void each_link_that_becomes_valid_restarts_the_time_of_the_batch(void **state)
+UNIT_TEST(each_link_that_becomes_valid_restarts_the_time_of_the_batch, script_set_up,
+          script_tear_down)
 {
     struct script *script = *state;
     script_fetch(script);
@@ -212,7 +218,8 @@ static struct batch *lack_shares(struct script *script, unsigned refusals, int64
     return batch;
 }
 
-static void source_of_a_missing_share_fails_only_if_a_peer_has_denied_the_share(void **state)
+UNIT_TEST(source_of_a_missing_share_fails_only_if_a_peer_has_denied_the_share, script_set_up,
+          script_tear_down)
 {
     struct script *script = *state;
     struct batch *batch = lack_shares(script, 0, PENDING_MS);
@@ -228,7 +235,8 @@ static void source_of_a_missing_share_fails_only_if_a_peer_has_denied_the_share(
     assert_int_equal(script->faults, 0);
 }
 
-static void later_batches_start_again_only_if_the_failed_peer_sent_their_shares(void **state)
+UNIT_TEST(later_batches_start_again_only_if_the_failed_peer_sent_their_shares, script_set_up,
+          script_tear_down)
 {
     struct script *script = *state;
     script_fetch(script);
@@ -241,7 +249,7 @@ static void later_batches_start_again_only_if_the_failed_peer_sent_their_shares(
     assert_int_equal(script->forgotten, 1);
 }
 
-static void body_that_ends_inside_its_count_is_refused(void **state)
+UNIT_TEST(body_that_ends_inside_its_count_is_refused, script_set_up, script_tear_down)
 {
     struct script *script = *state;
     static const uint8_t cut[] = {2, 0, 0, 0, 0xfd, 0};
@@ -252,7 +260,7 @@ static void body_that_ends_inside_its_count_is_refused(void **state)
     assert_false(add_bodies(batch, message, 0));
 }
 
-static void shares_are_refused_before_the_batch_has_listed_any(void **state)
+UNIT_TEST(shares_are_refused_before_the_batch_has_listed_any, script_set_up, script_tear_down)
 {
     struct script *script = *state;
     script_fetch(script);
@@ -260,32 +268,9 @@ static void shares_are_refused_before_the_batch_has_listed_any(void **state)
     assert_false(add_shares(batch, script_shares(script, 1, 1), 0));
 }
 
-static void freeing_no_batch_is_allowed(void **state)
+UNIT_TEST(freeing_no_batch_is_allowed)
 {
-    (void)state;
     errno = EIO; // as in the clean-up after a failure
     sync_batch_free(NULL);
     assert_int_equal(errno, EIO);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        SCRIPTED(bodies_must_be_requested_and_well_formed_and_count_once),
-        SCRIPTED(shares_must_have_a_header_and_count_once),
-        SCRIPTED(old_links_need_no_grains_and_a_batch_takes_the_links_that_fit),
-        SCRIPTED(side_body_is_listed_once_if_it_is_missing_and_the_budget_allows),
-        SCRIPTED(suspect_is_false_only_if_the_valid_link_shows_another_body),
-        SCRIPTED(false_body_of_a_peer_that_has_left_blames_no_other),
-        SCRIPTED(only_a_share_that_is_invalid_without_its_body_is_a_fault),
-        SCRIPTED(large_batch_is_added_in_steps_and_its_side_bodies_once),
-        SCRIPTED(four_batches_are_hashed_ahead_and_the_wait_is_not_charged_to_the_supplier),
-        SCRIPTED(each_link_that_becomes_valid_restarts_the_time_of_the_batch),
-        SCRIPTED(source_of_a_missing_share_fails_only_if_a_peer_has_denied_the_share),
-        SCRIPTED(later_batches_start_again_only_if_the_failed_peer_sent_their_shares),
-        SCRIPTED(body_that_ends_inside_its_count_is_refused),
-        SCRIPTED(shares_are_refused_before_the_batch_has_listed_any),
-        cmocka_unit_test(freeing_no_batch_is_allowed),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,4 +1,5 @@
 // Which peer is asked for a batch, for the shares that are taken on trust, and for a proof.
+#include "tests/support/unit.h"
 #include "tests/unit/dht/sync/script.h"
 
 // The number of the peer that is chosen for the batch; 0 for none.
@@ -15,7 +16,7 @@ static uint32_t supplier(struct script *script)
     return script->sync->supply.peer;
 }
 
-static void peer_serves_only_the_heights_of_its_hello(void **state)
+UNIT_TEST(peer_serves_only_the_heights_of_its_hello, script_set_up, script_tear_down)
 {
     struct script *script = *state;
     script->a->claim.oldest = 10;
@@ -28,7 +29,7 @@ static void peer_serves_only_the_heights_of_its_hello(void **state)
     assert_false(sync_choice_serves(script->b, 10, 10));
 }
 
-static void late_and_avoided_peers_are_asked_last(void **state)
+UNIT_TEST(late_and_avoided_peers_are_asked_last, script_set_up, script_tear_down)
 {
     struct script *script = *state;
     script_fetch(script);
@@ -49,7 +50,8 @@ static void late_and_avoided_peers_are_asked_last(void **state)
     assert_false(sync_choice_has_free_peer(script->sync, script->now));
 }
 
-static void outbound_peer_is_preferred_after_a_failure_even_while_it_is_busy(void **state)
+UNIT_TEST(outbound_peer_is_preferred_after_a_failure_even_while_it_is_busy, script_set_up,
+          script_tear_down)
 {
     struct script *script = *state;
     script_fetch(script);
@@ -62,7 +64,8 @@ static void outbound_peer_is_preferred_after_a_failure_even_while_it_is_busy(voi
     assert_int_equal(chosen(script, batch), 0);
 }
 
-static void peer_with_a_suspect_body_still_sends_shares_but_no_peer_is_asked_twice(void **state)
+UNIT_TEST(peer_with_a_suspect_body_still_sends_shares_but_no_peer_is_asked_twice, script_set_up,
+          script_tear_down)
 {
     struct script *script = *state;
     script_fetch(script);
@@ -75,7 +78,7 @@ static void peer_with_a_suspect_body_still_sends_shares_but_no_peer_is_asked_twi
     assert_int_equal(chosen(script, batch), 2);
 }
 
-static void peer_gets_one_request_of_a_kind_until_it_has_answered(void **state)
+UNIT_TEST(peer_gets_one_request_of_a_kind_until_it_has_answered, script_set_up, script_tear_down)
 {
     struct script *script = *state;
     script_fetch(script);
@@ -95,7 +98,8 @@ static void peer_gets_one_request_of_a_kind_until_it_has_answered(void **state)
     assert_int_equal(chosen(script, batch), 1);
 }
 
-static void first_batch_goes_to_a_peer_that_has_answered_and_others_to_the_least_busy(void **state)
+UNIT_TEST(first_batch_goes_to_a_peer_that_has_answered_and_others_to_the_least_busy, script_set_up,
+          script_tear_down)
 {
     struct script *script = *state;
     script_fetch(script);
@@ -109,7 +113,8 @@ static void first_batch_goes_to_a_peer_that_has_answered_and_others_to_the_least
     assert_int_equal(chosen(script, second), 3);
 }
 
-static void single_supplier_gets_the_batches_until_the_shares_are_confirmed(void **state)
+UNIT_TEST(single_supplier_gets_the_batches_until_the_shares_are_confirmed, script_set_up,
+          script_tear_down)
 {
     struct script *script = *state;
     script_fetch(script);
@@ -125,7 +130,7 @@ static void single_supplier_gets_the_batches_until_the_shares_are_confirmed(void
     assert_int_equal(chosen(script, script_batch(script, 1, 2)), 1);
 }
 
-static void supplier_stays_until_it_is_avoided_or_lacks_the_links(void **state)
+UNIT_TEST(supplier_stays_until_it_is_avoided_or_lacks_the_links, script_set_up, script_tear_down)
 {
     struct script *script = *state;
     script_fetch(script);
@@ -146,7 +151,8 @@ static void supplier_stays_until_it_is_avoided_or_lacks_the_links(void **state)
     assert_int_equal(supplier(script), 0);
 }
 
-static void slow_supplier_is_replaced_and_the_next_one_has_twice_the_time(void **state)
+UNIT_TEST(slow_supplier_is_replaced_and_the_next_one_has_twice_the_time, script_set_up,
+          script_tear_down)
 {
     struct script *script = *state;
     script_fetch(script);
@@ -176,7 +182,8 @@ static void supply_and_end(struct script *script, bool is_contradicted)
     assert_int_equal(script->a->failed_fetches, 0);
 }
 
-static void only_the_second_contradiction_counts_against_the_supplier(void **state)
+UNIT_TEST(only_the_second_contradiction_counts_against_the_supplier, script_set_up,
+          script_tear_down)
 {
     struct script *script = *state;
     supply_and_end(script, true);
@@ -198,7 +205,8 @@ static void only_the_second_contradiction_counts_against_the_supplier(void **sta
     assert_true(script->sync->supply.link_ms <= 0);
 }
 
-static void highest_claim_is_proven_first_until_another_has_waited_ten_seconds(void **state)
+UNIT_TEST(highest_claim_is_proven_first_until_another_has_waited_ten_seconds, script_set_up,
+          script_tear_down)
 {
     struct script *script = *state;
     script->now.mono.ms++;
@@ -211,7 +219,7 @@ static void highest_claim_is_proven_first_until_another_has_waited_ten_seconds(v
     assert_ptr_equal(sync_claim_best(script->sync, script->now), script->c);
 }
 
-static void claim_waits_for_gossip_the_budget_and_its_refused_tip(void **state)
+UNIT_TEST(claim_waits_for_gossip_the_budget_and_its_refused_tip, script_set_up, script_tear_down)
 {
     struct script *script = *state;
     script_claim(script, script->b, 0);
@@ -233,7 +241,7 @@ static void claim_waits_for_gossip_the_budget_and_its_refused_tip(void **state)
     assert_int_equal(sync_claim_deadline(script->sync).ms, script_in(script, 5000).ms);
 }
 
-static void false_claim_has_fifteen_seconds_to_be_retracted(void **state)
+UNIT_TEST(false_claim_has_fifteen_seconds_to_be_retracted, script_set_up, script_tear_down)
 {
     struct script *script = *state;
     sync_claim_mark_false(script->a, &script->a->claim.work);
@@ -247,31 +255,10 @@ static void false_claim_has_fifteen_seconds_to_be_retracted(void **state)
     assert_int_equal(script->faults, 1);
 }
 
-static void proof_does_not_lower_the_claim_of_its_peer(void **state)
+UNIT_TEST(proof_does_not_lower_the_claim_of_its_peer, script_set_up, script_tear_down)
 {
     struct script *script = *state;
     script_claim(script, script->a, SCRIPT_HEIGHT + 1);
     script_fetch(script);
     assert_int_equal(script->a->claim.height, SCRIPT_HEIGHT + 1);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        SCRIPTED(peer_serves_only_the_heights_of_its_hello),
-        SCRIPTED(late_and_avoided_peers_are_asked_last),
-        SCRIPTED(outbound_peer_is_preferred_after_a_failure_even_while_it_is_busy),
-        SCRIPTED(peer_with_a_suspect_body_still_sends_shares_but_no_peer_is_asked_twice),
-        SCRIPTED(peer_gets_one_request_of_a_kind_until_it_has_answered),
-        SCRIPTED(first_batch_goes_to_a_peer_that_has_answered_and_others_to_the_least_busy),
-        SCRIPTED(single_supplier_gets_the_batches_until_the_shares_are_confirmed),
-        SCRIPTED(supplier_stays_until_it_is_avoided_or_lacks_the_links),
-        SCRIPTED(slow_supplier_is_replaced_and_the_next_one_has_twice_the_time),
-        SCRIPTED(only_the_second_contradiction_counts_against_the_supplier),
-        SCRIPTED(highest_claim_is_proven_first_until_another_has_waited_ten_seconds),
-        SCRIPTED(claim_waits_for_gossip_the_budget_and_its_refused_tip),
-        SCRIPTED(false_claim_has_fifteen_seconds_to_be_retracted),
-        SCRIPTED(proof_does_not_lower_the_claim_of_its_peer),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,9 +1,6 @@
 // Sync with peers that claim much work, stay silent, and reconnect with a new identity before this
 // counts as a fault.
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <cmocka.h>
+#include "tests/support/unit.h"
 #include "tests/unit/dht/sync/toynet.h"
 
 // Node 0 has only an engine. The first `liars` of the others are silent, the rest have the same
@@ -43,18 +40,16 @@ static void sync_while_they_come_and_go(struct sync_toynet *toynet, size_t liars
     assert_true(toynet_same_tip(toynet, 0, toynet->count - 1));
 }
 
-static void claims_of_reconnecting_peers_do_not_delay_mining(void **state)
+UNIT_TEST(claims_of_reconnecting_peers_do_not_delay_mining)
 {
-    (void)state;
     const struct toy_growth growth = {.links = 200, .grains = 10, .work = 1000};
     struct sync_toynet *toynet = crowded_toynet(5, 2, &growth);
     sync_while_they_come_and_go(toynet, 2);
     toynet_free(toynet);
 }
 
-static void outbound_peer_is_asked_before_many_inbound_ones(void **state)
+UNIT_TEST(outbound_peer_is_asked_before_many_inbound_ones)
 {
-    (void)state;
     const struct toy_growth growth = {.links = 200, .grains = 10, .work = 1000};
     struct sync_toynet *toynet = crowded_toynet(12, 10, &growth);
     sync_peer_set_outbound(toynet->nodes[0].sync, 12);
@@ -65,9 +60,8 @@ static void outbound_peer_is_asked_before_many_inbound_ones(void **state)
     toynet_free(toynet);
 }
 
-static void batches_do_not_wait_for_reconnecting_peers(void **state)
+UNIT_TEST(batches_do_not_wait_for_reconnecting_peers)
 {
-    (void)state;
     const struct toy_growth growth = {.links = 100, .grains = 1, .work = 1000};
     struct sync_toynet *toynet = crowded_toynet(12, 5, &growth);
     sync_while_they_come_and_go(toynet, 5);
@@ -75,9 +69,8 @@ static void batches_do_not_wait_for_reconnecting_peers(void **state)
 }
 
 // A peer with the honest chain that claims more work. Following its chain can take an hour.
-static void what_a_liar_proves_is_not_proven_again(void **state)
+UNIT_TEST(what_a_liar_proves_is_not_proven_again)
 {
-    (void)state;
     const struct toy_growth growth = {.links = 2000, .work = 1000};
     struct sync_toynet *toynet = crowded_toynet(4, 1, &growth);
     toynet->nodes[1].answers_left = -1;
@@ -86,15 +79,4 @@ static void what_a_liar_proves_is_not_proven_again(void **state)
     assert_int_equal(toynet->nodes[0].faults[PEER_FAULT_FALSE_CLAIM], 1);
     assert_int_equal(toynet->nodes[0].toy.proofs_begun, 1);
     toynet_free(toynet);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(claims_of_reconnecting_peers_do_not_delay_mining),
-        cmocka_unit_test(outbound_peer_is_asked_before_many_inbound_ones),
-        cmocka_unit_test(batches_do_not_wait_for_reconnecting_peers),
-        cmocka_unit_test(what_a_liar_proves_is_not_proven_again),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,5 +1,6 @@
 // Fetching from peers that are late, lack data or alter it.
 #include "dht/sync/batch.h"
+#include "tests/support/unit.h"
 #include "tests/unit/dht/sync/hostile.h"
 
 // Connects the honest peers after node 1 has been detected.
@@ -12,9 +13,8 @@ static void link_after_fault(struct sync_toynet *toynet)
         toynet_connect(toynet, 0, i);
 }
 
-static void fetch_goes_on_at_once_after_the_only_peer_has_paused(void **state)
+UNIT_TEST(fetch_goes_on_at_once_after_the_only_peer_has_paused)
 {
-    (void)state;
     struct sync_toynet *toynet = toynet_of(2);
     struct toynet_node *node = &toynet->nodes[0];
     struct toynet_node *peer = &toynet->nodes[1];
@@ -30,9 +30,8 @@ static void fetch_goes_on_at_once_after_the_only_peer_has_paused(void **state)
     toynet_free(toynet);
 }
 
-static void fetch_from_a_peer_that_stays_silent_is_given_up(void **state)
+UNIT_TEST(fetch_from_a_peer_that_stays_silent_is_given_up)
 {
-    (void)state;
     struct sync_toynet *toynet = toynet_of(2);
     connect_all(toynet);
     while (toy_tip(&toynet->nodes[0].toy).height < 20)
@@ -45,9 +44,8 @@ static void fetch_from_a_peer_that_stays_silent_is_given_up(void **state)
 }
 
 // Requests that timed out leave no room beside an open one, so the claim cannot be checked yet.
-static void claim_of_a_peer_without_room_sets_no_deadline(void **state)
+UNIT_TEST(claim_of_a_peer_without_room_sets_no_deadline)
 {
-    (void)state;
     struct sync_toynet *toynet = toynet_of(2);
     connect_all(toynet);
     assert_true(toynet_run_until(toynet, 0, SYNC_DONE, 120000));
@@ -63,9 +61,8 @@ static void claim_of_a_peer_without_room_sets_no_deadline(void **state)
     toynet_free(toynet);
 }
 
-static void peer_that_stalls_in_the_middle_is_replaced(void **state)
+UNIT_TEST(peer_that_stalls_in_the_middle_is_replaced)
 {
-    (void)state;
     struct sync_toynet *toynet = toynet_of(4);
     // Enough answers to prove its chain and for the bodies of one batch.
     toynet->nodes[1].answers_left = 4;
@@ -91,9 +88,8 @@ static enum found all_but_one_share(void *context, const struct hash256 *id, str
     return hash_equal(id, &kept_back) ? FOUND_NO : honest.share_bytes(context, id, out);
 }
 
-static void grain_that_one_leaves_out_comes_from_another(void **state)
+UNIT_TEST(grain_that_one_leaves_out_comes_from_another)
 {
-    (void)state;
     struct sync_toynet *toynet = toynet_of(3);
     toynet->nodes[1].served.share_bytes = all_but_one_share;
     connect_all(toynet);
@@ -111,9 +107,8 @@ static enum found altered_share(void *context, const struct hash256 *id, struct 
     return found;
 }
 
-static void altered_share_costs_its_sender_and_comes_from_another(void **state)
+UNIT_TEST(altered_share_costs_its_sender_and_comes_from_another)
 {
-    (void)state;
     struct sync_toynet *toynet = toynet_of(3);
     toynet->nodes[1].served.share_bytes = altered_share;
     link_after_fault(toynet);
@@ -122,9 +117,8 @@ static void altered_share_costs_its_sender_and_comes_from_another(void **state)
 }
 
 // A node that has started from a base could not check the coinbases of old shares.
-static void old_altered_share_of_a_pruned_peer_costs_nothing(void **state)
+UNIT_TEST(old_altered_share_of_a_pruned_peer_costs_nothing)
 {
-    (void)state;
     struct sync_toynet *toynet = toynet_of(3);
     struct toynet_node *carrier = &toynet->nodes[1];
     struct toynet_node *node = &toynet->nodes[0];
@@ -143,9 +137,8 @@ static void old_altered_share_of_a_pruned_peer_costs_nothing(void **state)
     toynet_free(toynet);
 }
 
-static void link_that_fails_with_most_peers_asks_for_a_start_from_the_base(void **state)
+UNIT_TEST(link_that_fails_with_most_peers_asks_for_a_start_from_the_base)
 {
-    (void)state;
     struct sync_toynet *toynet = toynet_of(4);
     for (size_t i = 1; i < 4; i++)
         toynet->nodes[i].served.share_bytes = altered_share;
@@ -155,9 +148,8 @@ static void link_that_fails_with_most_peers_asks_for_a_start_from_the_base(void 
     toynet_free(toynet);
 }
 
-static void altered_share_of_the_only_peer_is_never_taken(void **state)
+UNIT_TEST(altered_share_of_the_only_peer_is_never_taken)
 {
-    (void)state;
     struct sync_toynet *toynet = toynet_of(2);
     toynet->nodes[1].served.share_bytes = altered_share;
     connect_all(toynet);
@@ -178,9 +170,8 @@ static enum found altered_body(void *context, const struct hash256 *id, struct b
     return found;
 }
 
-static void altered_body_costs_its_sender_and_comes_from_another(void **state)
+UNIT_TEST(altered_body_costs_its_sender_and_comes_from_another)
 {
-    (void)state;
     struct sync_toynet *toynet = toynet_of(4);
     for (size_t i = 1; i < 3; i++) {
         toynet->nodes[i].served.body_bytes = altered_body;
@@ -196,9 +187,8 @@ static void altered_body_costs_its_sender_and_comes_from_another(void **state)
     toynet_free(toynet);
 }
 
-static void body_that_names_a_share_of_nobody_ends_in_giving_up(void **state)
+UNIT_TEST(body_that_names_a_share_of_nobody_ends_in_giving_up)
 {
-    (void)state;
     struct sync_toynet *toynet = toynet_of(3);
     struct toynet_node *node = &toynet->nodes[0];
     toynet->nodes[1].served.body_bytes = altered_body;
@@ -225,9 +215,8 @@ static enum found body_of_the_next_link(void *context, const struct hash256 *id,
     return honest.body_bytes(context, served, out);
 }
 
-static void true_body_in_the_wrong_place_is_a_fault(void **state)
+UNIT_TEST(true_body_in_the_wrong_place_is_a_fault)
 {
-    (void)state;
     struct sync_toynet *toynet = toynet_of(3);
     toynet->nodes[1].served.body_bytes = body_of_the_next_link;
     link_after_fault(toynet);
@@ -242,9 +231,8 @@ static enum found unasked_share(void *context, const struct hash256 *id, struct 
     return honest.share_bytes(context, &toy_link_at(context, 1)->id, out);
 }
 
-static void shares_that_were_not_asked_for_are_a_fault(void **state)
+UNIT_TEST(shares_that_were_not_asked_for_are_a_fault)
 {
-    (void)state;
     struct sync_toynet *toynet = toynet_of(3);
     toynet->nodes[1].served.share_bytes = unasked_share;
     connect_all(toynet);
@@ -255,9 +243,8 @@ static void shares_that_were_not_asked_for_are_a_fault(void **state)
     toynet_free(toynet);
 }
 
-static void answers_without_a_question_are_a_fault(void **state)
+UNIT_TEST(answers_without_a_question_are_a_fault)
 {
-    (void)state;
     struct sync_toynet *toynet = toynet_of(3);
     connect_all(toynet);
     assert_true(toynet_run_until(toynet, 0, SYNC_DONE, 60000));
@@ -273,9 +260,8 @@ static void answers_without_a_question_are_a_fault(void **state)
     toynet_free(toynet);
 }
 
-static void proven_chain_that_nobody_shows_does_not_stop_the_pool(void **state)
+UNIT_TEST(proven_chain_that_nobody_shows_does_not_stop_the_pool)
 {
-    (void)state;
     struct sync_toynet *toynet = toynet_of(4);
     toy_copy(&toynet->nodes[1].toy, &toynet->nodes[0].toy);
     toy_grow(&toynet->nodes[1].toy, &(struct toy_growth){.links = 100, .work = 1000, .salt = 4});
@@ -291,9 +277,8 @@ static void proven_chain_that_nobody_shows_does_not_stop_the_pool(void **state)
 }
 
 // Its skeletons are valid, but all its peers serve an invalid grain of link 10.
-static void chain_that_three_peers_show_to_be_invalid_is_not_followed(void **state)
+UNIT_TEST(chain_that_three_peers_show_to_be_invalid_is_not_followed)
 {
-    (void)state;
     struct sync_toynet *toynet = toynet_of(5);
     for (size_t i = 1; i < 4; i++)
         toynet->nodes[i].served.share_bytes = altered_share;
@@ -312,9 +297,8 @@ static void chain_that_three_peers_show_to_be_invalid_is_not_followed(void **sta
     toynet_free(toynet);
 }
 
-static void altered_answers_to_lacks_are_a_fault(void **state)
+UNIT_TEST(altered_answers_to_lacks_are_a_fault)
 {
-    (void)state;
     struct sync_toynet *toynet = toynet_of(3);
     struct toynet_node *node = &toynet->nodes[0];
     toy_copy(&toynet->nodes[1].toy, &node->toy);
@@ -335,9 +319,8 @@ static void altered_answers_to_lacks_are_a_fault(void **state)
 }
 
 // Gossip has brought the true body, so the link becomes valid while the batch holds a false one.
-static void suspect_body_is_compared_with_that_of_the_valid_link(void **state)
+UNIT_TEST(suspect_body_is_compared_with_that_of_the_valid_link)
 {
-    (void)state;
     struct sync_toynet *toynet = toynet_of(3);
     struct toynet_node *node = &toynet->nodes[0];
     struct toynet_node *honest = &toynet->nodes[1];
@@ -356,9 +339,8 @@ static void suspect_body_is_compared_with_that_of_the_valid_link(void **state)
     toynet_free(toynet);
 }
 
-static void true_body_that_does_not_fit_a_stored_share_costs_nothing(void **state)
+UNIT_TEST(true_body_that_does_not_fit_a_stored_share_costs_nothing)
 {
-    (void)state;
     struct sync_toynet *toynet = toynet_of(3);
     struct toynet_node *node = &toynet->nodes[0];
     const struct toy_share *link = toy_link_at(&toynet->nodes[1].toy, 10);
@@ -399,18 +381,16 @@ static uint32_t height_after_a_slow_chain(struct sync_toynet *toynet, uint32_t l
     return toy_tip(&toynet->nodes[0].toy).height;
 }
 
-static void slow_light_chain_does_not_keep_a_node_from_that_of_most_peers(void **state)
+UNIT_TEST(slow_light_chain_does_not_keep_a_node_from_that_of_most_peers)
 {
-    (void)state;
     struct sync_toynet *toynet = toynet_of(4);
     assert_int_equal(height_after_a_slow_chain(toynet, 1), 200);
     assert_true(toynet_same_tip(toynet, 0, 3));
     toynet_free(toynet);
 }
 
-static void slow_heavy_chain_is_fetched_although_most_peers_lack_it(void **state)
+UNIT_TEST(slow_heavy_chain_is_fetched_although_most_peers_lack_it)
 {
-    (void)state;
     struct sync_toynet *toynet = toynet_of(4);
     assert_in_range(height_after_a_slow_chain(toynet, 30), 1, 9999);
     assert_int_equal(toynet->nodes[0].toy.proofs_begun, 1);
@@ -418,9 +398,8 @@ static void slow_heavy_chain_is_fetched_although_most_peers_lack_it(void **state
 }
 
 // The honest peers are late, so only the faulty one has shown a failure.
-static void one_witness_of_three_causes_no_start_from_the_base(void **state)
+UNIT_TEST(one_witness_of_three_causes_no_start_from_the_base)
 {
-    (void)state;
     struct sync_toynet *toynet = toynet_of(4);
     toynet->nodes[1].served.share_bytes = altered_share;
     toynet->nodes[2].answers_left = 0;
@@ -432,9 +411,8 @@ static void one_witness_of_three_causes_no_start_from_the_base(void **state)
     toynet_free(toynet);
 }
 
-static void batch_waits_until_the_chain_is_ready_and_no_peer_is_blamed(void **state)
+UNIT_TEST(batch_waits_until_the_chain_is_ready_and_no_peer_is_blamed)
 {
-    (void)state;
     struct sync_toynet *toynet = toynet_of(3);
     struct toynet_node *node = &toynet->nodes[0];
     connect_all(toynet);
@@ -477,9 +455,8 @@ static struct sync_toynet *toynet_with_pending_tip(bool is_disk_late)
     return toynet;
 }
 
-static void link_that_stays_invalid_is_fetched_again_after_half_a_minute(void **state)
+UNIT_TEST(link_that_stays_invalid_is_fetched_again_after_half_a_minute)
 {
-    (void)state;
     struct sync_toynet *toynet = toynet_with_pending_tip(false);
     struct toynet_node *node = &toynet->nodes[0];
     node->served.add_share = toy_add_share;
@@ -490,18 +467,16 @@ static void link_that_stays_invalid_is_fetched_again_after_half_a_minute(void **
     toynet_free(toynet);
 }
 
-static void link_is_not_judged_while_it_waits_for_the_disk(void **state)
+UNIT_TEST(link_is_not_judged_while_it_waits_for_the_disk)
 {
-    (void)state;
     struct sync_toynet *toynet = toynet_with_pending_tip(true);
     toynet->nodes[0].toy.is_busy = false;
     expect_synced(toynet, PEER_FAULT_BAD_ANSWER, 0);
     toynet_free(toynet);
 }
 
-static void time_in_which_a_link_waits_for_the_disk_does_not_count(void **state)
+UNIT_TEST(time_in_which_a_link_waits_for_the_disk_does_not_count)
 {
-    (void)state;
     struct sync_toynet *toynet = toynet_with_pending_tip(false);
     struct toynet_node *node = &toynet->nodes[0];
     unsigned requests = REQUESTS(node, PEER_GET_BODIES);
@@ -520,9 +495,8 @@ static void tip_with_heavy_links(void *context, struct chain_tip *tip)
     tip->link_work = u256_from_u64(1000000);
 }
 
-static void small_lead_that_fails_with_all_peers_causes_no_start_from_the_base(void **state)
+UNIT_TEST(small_lead_that_fails_with_all_peers_causes_no_start_from_the_base)
 {
-    (void)state;
     struct sync_toynet *toynet = toynet_of(3);
     struct toynet_node *node = &toynet->nodes[0];
     node->served.tip = tip_with_heavy_links;
@@ -550,16 +524,14 @@ static size_t calls_of_stuck_with_voter(size_t voter)
     return calls;
 }
 
-static void only_voters_cause_a_start_from_the_base(void **state)
+UNIT_TEST(only_voters_cause_a_start_from_the_base)
 {
-    (void)state;
     assert_true(calls_of_stuck_with_voter(1) > 0);
     assert_int_equal(calls_of_stuck_with_voter(3), 0);
 }
 
-static void start_from_the_base_begins_at_once(void **state)
+UNIT_TEST(start_from_the_base_begins_at_once)
 {
-    (void)state;
     struct sync_toynet *toynet = toynet_of(2);
     struct toynet_node *node = &toynet->nodes[0];
     node->toy.starts_from_base = true;
@@ -581,9 +553,8 @@ static enum found body_with_a_wrong_count(void *context, const struct hash256 *i
     return found;
 }
 
-static void malformed_body_is_a_fault_at_once(void **state)
+UNIT_TEST(malformed_body_is_a_fault_at_once)
 {
-    (void)state;
     struct sync_toynet *toynet = toynet_of(2);
     struct toynet_node *node = &toynet->nodes[0];
     toynet->nodes[1].served.body_bytes = body_with_a_wrong_count;
@@ -595,9 +566,8 @@ static void malformed_body_is_a_fault_at_once(void **state)
 }
 
 // The empty links make the node expect small bodies, so one batch gets too many shares.
-static void batch_with_too_many_shares_is_fetched_in_parts(void **state)
+UNIT_TEST(batch_with_too_many_shares_is_fetched_in_parts)
 {
-    (void)state;
     struct sync_toynet *toynet = toynet_new(2);
     toynet_add_sync(toynet, 0);
     toy_grow(&toynet->nodes[1].toy, &(struct toy_growth){.links = 800, .work = 5});
@@ -623,9 +593,8 @@ static enum chain_fetch refused(struct chain_proof *proof, struct now now)
     return CHAIN_FETCH_REFUSED;
 }
 
-static void fetch_ends_if_the_chain_wants_more_links_than_were_proven(void **state)
+UNIT_TEST(fetch_ends_if_the_chain_wants_more_links_than_were_proven)
 {
-    (void)state;
     struct sync_toynet *toynet = toynet_of(2);
     toynet->nodes[0].served.proof_fetched = never_done;
     connect_all(toynet);
@@ -634,9 +603,8 @@ static void fetch_ends_if_the_chain_wants_more_links_than_were_proven(void **sta
     toynet_free(toynet);
 }
 
-static void chain_that_is_not_followed_is_ignored_for_a_minute(void **state)
+UNIT_TEST(chain_that_is_not_followed_is_ignored_for_a_minute)
 {
-    (void)state;
     struct sync_toynet *toynet = toynet_of(3);
     struct toynet_node *node = &toynet->nodes[0];
     node->served.proof_fetched = refused;
@@ -655,9 +623,8 @@ static enum found each_share_altered(void *context, const struct hash256 *id, st
     return found;
 }
 
-static void batches_whose_links_arrive_by_gossip_are_dropped(void **state)
+UNIT_TEST(batches_whose_links_arrive_by_gossip_are_dropped)
 {
-    (void)state;
     struct sync_toynet *toynet = toynet_of(2);
     struct toynet_node *node = &toynet->nodes[0];
     toy_grow(&toynet->nodes[1].toy, &(struct toy_growth){.links = 2000, .work = 5, .salt = 3});
@@ -673,9 +640,8 @@ static void batches_whose_links_arrive_by_gossip_are_dropped(void **state)
     toynet_free(toynet);
 }
 
-static void batch_is_requested_again_after_a_full_queue(void **state)
+UNIT_TEST(batch_is_requested_again_after_a_full_queue)
 {
-    (void)state;
     struct sync_toynet *toynet = toynet_of(2);
     struct toynet_node *node = &toynet->nodes[0];
     connect_all(toynet);
@@ -688,9 +654,8 @@ static void batch_is_requested_again_after_a_full_queue(void **state)
     toynet_free(toynet);
 }
 
-static void batch_that_reconnecting_peers_spoil_is_given_up_at_last(void **state)
+UNIT_TEST(batch_that_reconnecting_peers_spoil_is_given_up_at_last)
 {
-    (void)state;
     struct sync_toynet *toynet = toynet_new(3);
     struct toynet_node *node = &toynet->nodes[0];
     toynet_add_sync(toynet, 0);
@@ -721,9 +686,8 @@ static bool no_recent_work(const struct chain_proof *proof, uint32_t blocks, str
 }
 
 // The chain has more work than that of the others, but none at the coin height of their claims.
-static void slow_chain_is_outvoted_by_its_recent_work(void **state)
+UNIT_TEST(slow_chain_is_outvoted_by_its_recent_work)
 {
-    (void)state;
     struct sync_toynet *toynet = toynet_of(4);
     begin_slow_chain(toynet, 30);
     toynet->nodes[0].served.proof_work = no_recent_work;
@@ -732,9 +696,8 @@ static void slow_chain_is_outvoted_by_its_recent_work(void **state)
     toynet_free(toynet);
 }
 
-static void only_the_first_batch_grows_while_memory_is_full(void **state)
+UNIT_TEST(only_the_first_batch_grows_while_memory_is_full)
 {
-    (void)state;
     const size_t large = 8u << 20;
     struct sync_toynet *toynet = toynet_of(2);
     struct toynet_node *node = &toynet->nodes[0];
@@ -762,9 +725,8 @@ static bool anchor_on_the_last_link(const struct chain_proof *proof, const struc
     return toy_table(NULL).proof_link(proof, plain.links, id);
 }
 
-static void side_body_that_is_no_longer_awaited_costs_its_sender_nothing(void **state)
+UNIT_TEST(side_body_that_is_no_longer_awaited_costs_its_sender_nothing)
 {
-    (void)state;
     struct sync_toynet *toynet = toynet_of(2);
     struct toynet_node *node = &toynet->nodes[0];
     node->served.side_anchor = anchor_on_the_last_link;
@@ -796,9 +758,8 @@ static size_t lack_of_node_2(void *context, const struct link_lack *wanted, stru
     return wanted->kind == MISSING_SHARE ? 1 : 0;
 }
 
-static void sender_of_a_waiting_share_is_suspected_before_that_of_the_link(void **state)
+UNIT_TEST(sender_of_a_waiting_share_is_suspected_before_that_of_the_link)
 {
-    (void)state;
     struct sync_toynet *toynet = toynet_of(3);
     struct toynet_node *node = &toynet->nodes[0];
     node->served.add_share = add_all_but_the_tip;
@@ -817,9 +778,8 @@ static void sender_of_a_waiting_share_is_suspected_before_that_of_the_link(void 
     toynet_free(toynet);
 }
 
-static void body_that_does_not_fit_into_its_batch_stays_missing(void **state)
+UNIT_TEST(body_that_does_not_fit_into_its_batch_stays_missing)
 {
-    (void)state;
     static const uint8_t items[] = {1, 0, 0, 0, 0}; // one body without grains
     struct hash256 id = {{9}};
     const struct peer_message answer = {
@@ -838,9 +798,8 @@ static void body_that_does_not_fit_into_its_batch_stays_missing(void **state)
 }
 
 // A batch outlasts FAILURES_MAX failures if the share-chain waits for the daemon at that time.
-static void batch_remembers_a_bounded_number_of_suspects(void **state)
+UNIT_TEST(batch_remembers_a_bounded_number_of_suspects)
 {
-    (void)state;
     struct batch *batch = sync_batch_new(1);
     write_u8(&batch->bytes, 0);
     batch->bodies[batch->links_count++].size = 1;
@@ -852,9 +811,8 @@ static void batch_remembers_a_bounded_number_of_suspects(void **state)
 }
 
 // Without this deadline, the engine would look at the claim every millisecond.
-static void claim_of_a_peer_with_a_full_queue_waits_for_its_retry(void **state)
+UNIT_TEST(claim_of_a_peer_with_a_full_queue_waits_for_its_retry)
 {
-    (void)state;
     struct sync_toynet *toynet = toynet_of(2);
     connect_all(toynet);
     assert_true(toynet_run_until(toynet, 0, SYNC_DONE, 120000));
@@ -867,63 +825,11 @@ static void claim_of_a_peer_with_a_full_queue_waits_for_its_retry(void **state)
     toynet_free(toynet);
 }
 
-static void request_numbers_wrap_around(void **state)
+UNIT_TEST(request_numbers_wrap_around)
 {
-    (void)state;
     struct sync_toynet *toynet = toynet_of(2);
     toynet->nodes[0].sync->last_request = UINT32_MAX;
     connect_all(toynet);
     expect_synced(toynet, PEER_FAULT_BAD_ANSWER, 0);
     toynet_free(toynet);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(fetch_goes_on_at_once_after_the_only_peer_has_paused),
-        cmocka_unit_test(fetch_from_a_peer_that_stays_silent_is_given_up),
-        cmocka_unit_test(claim_of_a_peer_without_room_sets_no_deadline),
-        cmocka_unit_test(peer_that_stalls_in_the_middle_is_replaced),
-        cmocka_unit_test(grain_that_one_leaves_out_comes_from_another),
-        cmocka_unit_test(altered_share_costs_its_sender_and_comes_from_another),
-        cmocka_unit_test(old_altered_share_of_a_pruned_peer_costs_nothing),
-        cmocka_unit_test(link_that_fails_with_most_peers_asks_for_a_start_from_the_base),
-        cmocka_unit_test(altered_share_of_the_only_peer_is_never_taken),
-        cmocka_unit_test(altered_body_costs_its_sender_and_comes_from_another),
-        cmocka_unit_test(body_that_names_a_share_of_nobody_ends_in_giving_up),
-        cmocka_unit_test(true_body_in_the_wrong_place_is_a_fault),
-        cmocka_unit_test(shares_that_were_not_asked_for_are_a_fault),
-        cmocka_unit_test(answers_without_a_question_are_a_fault),
-        cmocka_unit_test(proven_chain_that_nobody_shows_does_not_stop_the_pool),
-        cmocka_unit_test(chain_that_three_peers_show_to_be_invalid_is_not_followed),
-        cmocka_unit_test(altered_answers_to_lacks_are_a_fault),
-        cmocka_unit_test(suspect_body_is_compared_with_that_of_the_valid_link),
-        cmocka_unit_test(true_body_that_does_not_fit_a_stored_share_costs_nothing),
-        cmocka_unit_test(slow_light_chain_does_not_keep_a_node_from_that_of_most_peers),
-        cmocka_unit_test(slow_heavy_chain_is_fetched_although_most_peers_lack_it),
-        cmocka_unit_test(one_witness_of_three_causes_no_start_from_the_base),
-        cmocka_unit_test(batch_waits_until_the_chain_is_ready_and_no_peer_is_blamed),
-        cmocka_unit_test(link_that_stays_invalid_is_fetched_again_after_half_a_minute),
-        cmocka_unit_test(link_is_not_judged_while_it_waits_for_the_disk),
-        cmocka_unit_test(time_in_which_a_link_waits_for_the_disk_does_not_count),
-        cmocka_unit_test(small_lead_that_fails_with_all_peers_causes_no_start_from_the_base),
-        cmocka_unit_test(only_voters_cause_a_start_from_the_base),
-        cmocka_unit_test(start_from_the_base_begins_at_once),
-        cmocka_unit_test(malformed_body_is_a_fault_at_once),
-        cmocka_unit_test(batch_with_too_many_shares_is_fetched_in_parts),
-        cmocka_unit_test(fetch_ends_if_the_chain_wants_more_links_than_were_proven),
-        cmocka_unit_test(chain_that_is_not_followed_is_ignored_for_a_minute),
-        cmocka_unit_test(batches_whose_links_arrive_by_gossip_are_dropped),
-        cmocka_unit_test(batch_is_requested_again_after_a_full_queue),
-        cmocka_unit_test(batch_that_reconnecting_peers_spoil_is_given_up_at_last),
-        cmocka_unit_test(slow_chain_is_outvoted_by_its_recent_work),
-        cmocka_unit_test(only_the_first_batch_grows_while_memory_is_full),
-        cmocka_unit_test(side_body_that_is_no_longer_awaited_costs_its_sender_nothing),
-        cmocka_unit_test(sender_of_a_waiting_share_is_suspected_before_that_of_the_link),
-        cmocka_unit_test(body_that_does_not_fit_into_its_batch_stays_missing),
-        cmocka_unit_test(batch_remembers_a_bounded_number_of_suspects),
-        cmocka_unit_test(claim_of_a_peer_with_a_full_queue_waits_for_its_retry),
-        cmocka_unit_test(request_numbers_wrap_around),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,4 +1,5 @@
 // When a fetch asks again, when it ends, and what that means for the peer that proved the chain.
+#include "tests/support/unit.h"
 #include "tests/unit/dht/sync/script.h"
 
 #define HEDGE_MS    2000
@@ -27,7 +28,8 @@ static void answer(struct script *script, struct batch *batch, struct peer_messa
     sync_fetch_answer(script->sync, script->a, &request, &message, script->now);
 }
 
-static void useless_proof_counts_against_its_peer_and_not_against_the_tip(void **state)
+UNIT_TEST(useless_proof_counts_against_its_peer_and_not_against_the_tip, script_set_up,
+          script_tear_down)
 {
     struct script *script = *state;
     script->accepted = FOUND_NO;
@@ -37,7 +39,8 @@ static void useless_proof_counts_against_its_peer_and_not_against_the_tip(void *
     assert_false(is_refused(script));
 }
 
-static void only_a_fetch_that_brought_links_clears_the_failures_of_its_prover(void **state)
+UNIT_TEST(only_a_fetch_that_brought_links_clears_the_failures_of_its_prover, script_set_up,
+          script_tear_down)
 {
     struct script *script = *state;
     script_fetch(script);
@@ -54,8 +57,8 @@ static void only_a_fetch_that_brought_links_clears_the_failures_of_its_prover(vo
     assert_int_equal(script->a->failed_fetches, 0);
 }
 
-static void second_contradiction_delays_the_prover_and_a_valid_chain_ends_the_single_supply(
-    void **state)
+UNIT_TEST(second_contradiction_delays_the_prover_and_a_valid_chain_ends_the_single_supply,
+          script_set_up, script_tear_down)
 {
     struct script *script = *state;
     const struct network_chain other = script->chain;
@@ -89,8 +92,8 @@ static bool is_stuck_with(struct script *script, unsigned mask, bool is_far_ahea
     return script->stuck > 0;
 }
 
-static void only_peers_that_claim_more_and_serve_the_batch_vote_on_a_start_from_the_base(
-    void **state)
+UNIT_TEST(only_peers_that_claim_more_and_serve_the_batch_vote_on_a_start_from_the_base,
+          script_set_up, script_tear_down)
 {
     struct script *script = *state;
     for (size_t voters = 0; voters <= 4; voters += 4) {
@@ -115,7 +118,7 @@ static void only_peers_that_claim_more_and_serve_the_batch_vote_on_a_start_from_
     assert_true(is_stuck_with(script, 6, true));
 }
 
-static void chain_beside_the_own_one_may_be_stuck_whatever_its_lead(void **state)
+UNIT_TEST(chain_beside_the_own_one_may_be_stuck_whatever_its_lead, script_set_up, script_tear_down)
 {
     struct script *script = *state;
     const struct network_chain other = script->chain;
@@ -129,7 +132,7 @@ static void chain_beside_the_own_one_may_be_stuck_whatever_its_lead(void **state
     assert_false(is_stuck_with(script, 7, false));
 }
 
-static void second_round_without_a_peer_starts_from_the_base(void **state)
+UNIT_TEST(second_round_without_a_peer_starts_from_the_base, script_set_up, script_tear_down)
 {
     struct script *script = *state;
     script_fetch(script);
@@ -160,7 +163,8 @@ static bool outvotes(struct script *script, uint32_t height, bool lacks_bodies, 
     return !goes_on_after(script, ms);
 }
 
-static void only_outbound_peers_without_the_chain_and_with_a_heavier_one_outvote_it(void **state)
+UNIT_TEST(only_outbound_peers_without_the_chain_and_with_a_heavier_one_outvote_it, script_set_up,
+          script_tear_down)
 {
     struct script *script = *state;
     assert_false(outvotes(script, SCRIPT_HEIGHT + 1, true, OUTVOTED_MS));
@@ -177,7 +181,8 @@ static void only_outbound_peers_without_the_chain_and_with_a_heavier_one_outvote
     assert_false(goes_on_after(script, OUTVOTED_MS));
 }
 
-static void chain_that_only_its_silent_prover_has_makes_way_for_another_claim(void **state)
+UNIT_TEST(chain_that_only_its_silent_prover_has_makes_way_for_another_claim, script_set_up,
+          script_tear_down)
 {
     struct script *script = *state;
     script->b->claim.oldest = script->c->claim.oldest = 2;
@@ -193,7 +198,8 @@ static void chain_that_only_its_silent_prover_has_makes_way_for_another_claim(vo
     assert_false(goes_on_after(script, 1));
 }
 
-static void first_batch_is_requested_from_three_peers_unless_one_supplies_all(void **state)
+UNIT_TEST(first_batch_is_requested_from_three_peers_unless_one_supplies_all, script_set_up,
+          script_tear_down)
 {
     struct script *script = *state;
     script_fetch(script);
@@ -213,7 +219,7 @@ static void first_batch_is_requested_from_three_peers_unless_one_supplies_all(vo
     assert_int_equal(first->requests, 3);
 }
 
-static void peer_that_a_later_request_overtakes_is_avoided(void **state)
+UNIT_TEST(peer_that_a_later_request_overtakes_is_avoided, script_set_up, script_tear_down)
 {
     struct script *script = *state;
     for (int64_t later_ms = 1; later_ms >= 0; later_ms--) {
@@ -227,7 +233,8 @@ static void peer_that_a_later_request_overtakes_is_avoided(void **state)
     }
 }
 
-static void only_an_answer_without_any_body_shows_that_a_peer_lacks_the_chain(void **state)
+UNIT_TEST(only_an_answer_without_any_body_shows_that_a_peer_lacks_the_chain, script_set_up,
+          script_tear_down)
 {
     struct script *script = *state;
     script_fetch(script);
@@ -258,7 +265,8 @@ static struct batch *deny_shares(struct script *script, uint32_t grains)
     return batch;
 }
 
-static void body_is_suspected_if_all_peers_deny_its_grain_in_the_first_round(void **state)
+UNIT_TEST(body_is_suspected_if_all_peers_deny_its_grain_in_the_first_round, script_set_up,
+          script_tear_down)
 {
     struct script *script = *state;
     for (unsigned i = 0; i < 4; i++) {
@@ -270,7 +278,7 @@ static void body_is_suspected_if_all_peers_deny_its_grain_in_the_first_round(voi
     }
 }
 
-static void side_bodies_are_charged_and_not_awaited_from_late_peers(void **state)
+UNIT_TEST(side_bodies_are_charged_and_not_awaited_from_late_peers, script_set_up, script_tear_down)
 {
     struct script *script = *state;
     script_fetch(script);
@@ -288,7 +296,8 @@ static void side_bodies_are_charged_and_not_awaited_from_late_peers(void **state
     assert_int_equal(script->sync->fetching.side_bytes_left, budget - (int64_t)script->items.size);
 }
 
-static void fetch_ends_if_its_first_batch_lacks_objects_and_the_budget_is_spent(void **state)
+UNIT_TEST(fetch_ends_if_its_first_batch_lacks_objects_and_the_budget_is_spent, script_set_up,
+          script_tear_down)
 {
     struct script *script = *state;
     script_fetch(script);
@@ -304,7 +313,8 @@ static void fetch_ends_if_its_first_batch_lacks_objects_and_the_budget_is_spent(
     assert_int_equal(sync_fetch_deadline(script->sync, script->now).ms, MONO_NEVER.ms);
 }
 
-static void batches_begin_only_while_a_peer_is_free_and_their_expected_size_fits(void **state)
+UNIT_TEST(batches_begin_only_while_a_peer_is_free_and_their_expected_size_fits, script_set_up,
+          script_tear_down)
 {
     struct script *script = *state;
     script_fetch(script);
@@ -322,7 +332,7 @@ static void batches_begin_only_while_a_peer_is_free_and_their_expected_size_fits
     assert_int_equal(script->sync->fetching.count, 1);
 }
 
-static void fetch_without_a_batch_survives_a_proof_that_ends_early(void **state)
+UNIT_TEST(fetch_without_a_batch_survives_a_proof_that_ends_early, script_set_up, script_tear_down)
 {
     struct script *script = *state;
     script_fetch(script);
@@ -333,7 +343,8 @@ static void fetch_without_a_batch_survives_a_proof_that_ends_early(void **state)
     assert_int_equal(script->sent, 0);
 }
 
-static void only_links_of_a_chain_that_is_far_ahead_prolong_a_stop_of_minting(void **state)
+UNIT_TEST(only_links_of_a_chain_that_is_far_ahead_prolong_a_stop_of_minting, script_set_up,
+          script_tear_down)
 {
     struct script *script = *state;
     for (int i = 0; i < 2; i++) {
@@ -345,28 +356,4 @@ static void only_links_of_a_chain_that_is_far_ahead_prolong_a_stop_of_minting(vo
         assert_int_equal(script->sync->fetching.count, 0);
         assert_int_equal(script->sync->lead.progress_at.ms == script->now.mono.ms, i == 1);
     }
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        SCRIPTED(useless_proof_counts_against_its_peer_and_not_against_the_tip),
-        SCRIPTED(only_a_fetch_that_brought_links_clears_the_failures_of_its_prover),
-        SCRIPTED(second_contradiction_delays_the_prover_and_a_valid_chain_ends_the_single_supply),
-        SCRIPTED(only_peers_that_claim_more_and_serve_the_batch_vote_on_a_start_from_the_base),
-        SCRIPTED(chain_beside_the_own_one_may_be_stuck_whatever_its_lead),
-        SCRIPTED(second_round_without_a_peer_starts_from_the_base),
-        SCRIPTED(only_outbound_peers_without_the_chain_and_with_a_heavier_one_outvote_it),
-        SCRIPTED(chain_that_only_its_silent_prover_has_makes_way_for_another_claim),
-        SCRIPTED(first_batch_is_requested_from_three_peers_unless_one_supplies_all),
-        SCRIPTED(peer_that_a_later_request_overtakes_is_avoided),
-        SCRIPTED(only_an_answer_without_any_body_shows_that_a_peer_lacks_the_chain),
-        SCRIPTED(body_is_suspected_if_all_peers_deny_its_grain_in_the_first_round),
-        SCRIPTED(side_bodies_are_charged_and_not_awaited_from_late_peers),
-        SCRIPTED(fetch_ends_if_its_first_batch_lacks_objects_and_the_budget_is_spent),
-        SCRIPTED(batches_begin_only_while_a_peer_is_free_and_their_expected_size_fits),
-        SCRIPTED(fetch_without_a_batch_survives_a_proof_that_ends_early),
-        SCRIPTED(only_links_of_a_chain_that_is_far_ahead_prolong_a_stop_of_minting),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

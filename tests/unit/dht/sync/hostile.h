@@ -2,11 +2,8 @@
 #ifndef SHOAL_TESTS_UNIT_DHT_SYNC_HOSTILE_H
 #define SHOAL_TESTS_UNIT_DHT_SYNC_HOSTILE_H
 
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <cmocka.h>
 #include <string.h>
+#include "tests/support/unit.h"
 #include "tests/unit/dht/sync/toynet.h"
 
 #define REQUESTS(node, type) ((node)->requests[(type) - PEER_HELLO])

@@ -1,11 +1,11 @@
 // Hostile claims and proofs: each one is detected after a limited time, and the honest chain is
 // reached.
 #include "tests/support/no_headers.h"
+#include "tests/support/unit.h"
 #include "tests/unit/dht/sync/hostile.h"
 
-static void liar_with_a_high_claim_is_found_out(void **state)
+UNIT_TEST(liar_with_a_high_claim_is_found_out)
 {
-    (void)state;
     struct sync_toynet *toynet = toynet_of(4);
     claim(toynet, 1, 1000000000);
     connect_all(toynet);
@@ -13,9 +13,8 @@ static void liar_with_a_high_claim_is_found_out(void **state)
     toynet_free(toynet);
 }
 
-static void claims_alone_do_not_end_the_state_of_being_synced(void **state)
+UNIT_TEST(claims_alone_do_not_end_the_state_of_being_synced)
 {
-    (void)state;
     struct sync_toynet *toynet = toynet_of(4);
     toy_copy(&toynet->nodes[1].toy, &toynet->nodes[0].toy);
     connect_all(toynet);
@@ -33,9 +32,8 @@ static void claims_alone_do_not_end_the_state_of_being_synced(void **state)
     toynet_free(toynet);
 }
 
-static void false_claim_counts_again_unless_it_is_retracted(void **state)
+UNIT_TEST(false_claim_counts_again_unless_it_is_retracted)
 {
-    (void)state;
     struct sync_toynet *toynet = toynet_of(4);
     struct toynet_node *node = &toynet->nodes[0];
     toy_copy(&toynet->nodes[1].toy, &node->toy);
@@ -53,9 +51,8 @@ static void false_claim_counts_again_unless_it_is_retracted(void **state)
     toynet_free(toynet);
 }
 
-static void unproven_claim_of_the_only_peer_delays_mining_by_a_minute(void **state)
+UNIT_TEST(unproven_claim_of_the_only_peer_delays_mining_by_a_minute)
 {
-    (void)state;
     struct sync_toynet *toynet = toynet_of(2);
     struct sync_stats stats;
     toy_copy(&toynet->nodes[1].toy, &toynet->nodes[0].toy);
@@ -73,9 +70,8 @@ static void unproven_claim_of_the_only_peer_delays_mining_by_a_minute(void **sta
 }
 
 // 600 easy links have less work than 200 hard ones.
-static void flood_of_light_links_is_followed_to_its_end_and_never_fetched(void **state)
+UNIT_TEST(flood_of_light_links_is_followed_to_its_end_and_never_fetched)
 {
-    (void)state;
     struct sync_toynet *toynet = toynet_of(4);
     struct toynet_node *node = &toynet->nodes[0];
     struct toynet_node *liar = &toynet->nodes[1];
@@ -94,9 +90,8 @@ static void flood_of_light_links_is_followed_to_its_end_and_never_fetched(void *
 }
 
 // An endless chain of little work is cut off.
-static void endless_flood_of_light_links_is_cut_off(void **state)
+UNIT_TEST(endless_flood_of_light_links_is_cut_off)
 {
-    (void)state;
     struct sync_toynet *toynet = toynet_of(3);
     struct toynet_node *liar = &toynet->nodes[1];
     toy_copy(&liar->toy, &toynet->nodes[0].toy);
@@ -124,9 +119,8 @@ static enum found links_that_do_not_follow(void *context, const struct locator *
     return found;
 }
 
-static void skeletons_that_do_not_follow_are_a_fault(void **state)
+UNIT_TEST(skeletons_that_do_not_follow_are_a_fault)
 {
-    (void)state;
     struct sync_toynet *toynet = toynet_of(4);
     toynet->nodes[1].served.links_after = links_that_do_not_follow;
     claim(toynet, 1, 1000000000);
@@ -143,9 +137,8 @@ static enum found links_in_drops(void *context, const struct locator *locator, s
     return honest.links_after(context, locator, 2, from, out);
 }
 
-static void skeletons_in_drops_are_a_fault(void **state)
+UNIT_TEST(skeletons_in_drops_are_a_fault)
 {
-    (void)state;
     struct sync_toynet *toynet = toynet_of(4);
     toynet->nodes[1].served.links_after = links_in_drops;
     claim(toynet, 1, 1000000000);
@@ -164,9 +157,8 @@ static enum found links_from_nowhere(void *context, const struct locator *locato
     return found;
 }
 
-static void chain_that_begins_after_no_link_of_ours_is_a_fault(void **state)
+UNIT_TEST(chain_that_begins_after_no_link_of_ours_is_a_fault)
 {
-    (void)state;
     struct sync_toynet *toynet = toynet_of(4);
     toynet->nodes[1].served.links_after = links_from_nowhere;
     claim(toynet, 1, 1000000000);
@@ -185,9 +177,8 @@ static enum found bad_headers(void *context, const struct hash256 *wanted,
     return found;
 }
 
-static void headers_that_break_the_rules_are_a_fault(void **state)
+UNIT_TEST(headers_that_break_the_rules_are_a_fault)
 {
-    (void)state;
     struct sync_toynet *toynet = toynet_of(4);
     toynet->nodes[1].served.headers_after = bad_headers;
     claim(toynet, 1, 1000000000);
@@ -196,9 +187,8 @@ static void headers_that_break_the_rules_are_a_fault(void **state)
     toynet_free(toynet);
 }
 
-static void skeletons_on_headers_that_nobody_shows_are_a_fault(void **state)
+UNIT_TEST(skeletons_on_headers_that_nobody_shows_are_a_fault)
 {
-    (void)state;
     struct sync_toynet *toynet = toynet_of(4);
     toynet->nodes[1].served.headers_after = no_headers_after;
     claim(toynet, 1, 1000000000);
@@ -207,9 +197,8 @@ static void skeletons_on_headers_that_nobody_shows_are_a_fault(void **state)
     toynet_free(toynet);
 }
 
-static void peer_whose_chain_moves_while_it_is_followed_is_not_at_fault(void **state)
+UNIT_TEST(peer_whose_chain_moves_while_it_is_followed_is_not_at_fault)
 {
-    (void)state;
     struct sync_toynet *toynet = toynet_new(2);
     struct toynet_node *node = &toynet->nodes[0];
     struct toynet_node *peer = &toynet->nodes[1];
@@ -277,21 +266,18 @@ static void expect_few_replays(uint32_t new_links)
     toynet_free(toynet);
 }
 
-static void replayed_skeletons_come_from_a_budget(void **state)
+UNIT_TEST(replayed_skeletons_come_from_a_budget)
 {
-    (void)state;
     expect_few_replays(0);
 }
 
-static void one_new_link_does_not_pay_for_replayed_skeletons(void **state)
+UNIT_TEST(one_new_link_does_not_pay_for_replayed_skeletons)
 {
-    (void)state;
     expect_few_replays(1);
 }
 
-static void invented_shares_cause_two_requests_a_second(void **state)
+UNIT_TEST(invented_shares_cause_two_requests_a_second)
 {
-    (void)state;
     struct sync_toynet *toynet = toynet_of(2);
     struct toynet_node *node = &toynet->nodes[0];
     toy_copy(&toynet->nodes[1].toy, &node->toy);
@@ -310,26 +296,4 @@ static void invented_shares_cause_two_requests_a_second(void **state)
     }
     assert_in_range(REQUESTS(node, PEER_GET_SHARES), 60, 40 + 60);
     toynet_free(toynet);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(liar_with_a_high_claim_is_found_out),
-        cmocka_unit_test(claims_alone_do_not_end_the_state_of_being_synced),
-        cmocka_unit_test(false_claim_counts_again_unless_it_is_retracted),
-        cmocka_unit_test(unproven_claim_of_the_only_peer_delays_mining_by_a_minute),
-        cmocka_unit_test(flood_of_light_links_is_followed_to_its_end_and_never_fetched),
-        cmocka_unit_test(endless_flood_of_light_links_is_cut_off),
-        cmocka_unit_test(skeletons_that_do_not_follow_are_a_fault),
-        cmocka_unit_test(skeletons_in_drops_are_a_fault),
-        cmocka_unit_test(chain_that_begins_after_no_link_of_ours_is_a_fault),
-        cmocka_unit_test(headers_that_break_the_rules_are_a_fault),
-        cmocka_unit_test(skeletons_on_headers_that_nobody_shows_are_a_fault),
-        cmocka_unit_test(peer_whose_chain_moves_while_it_is_followed_is_not_at_fault),
-        cmocka_unit_test(replayed_skeletons_come_from_a_budget),
-        cmocka_unit_test(one_new_link_does_not_pay_for_replayed_skeletons),
-        cmocka_unit_test(invented_shares_cause_two_requests_a_second),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

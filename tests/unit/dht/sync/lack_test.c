@@ -1,4 +1,5 @@
 // Answers to requests for missing objects: which of them are a fault of the peer.
+#include "tests/support/unit.h"
 #include "tests/unit/dht/sync/hostile.h"
 
 // Node 0 is synced with node 1, which then gets one more link, on a new coin header.
@@ -69,16 +70,14 @@ static unsigned faults_for_altered_share(uint32_t oldest)
     return faults;
 }
 
-static void invalid_share_is_a_fault_only_if_the_peer_has_checked_it(void **state)
+UNIT_TEST(invalid_share_is_a_fault_only_if_the_peer_has_checked_it)
 {
-    (void)state;
     assert_int_equal(faults_for_altered_share(1), 1);
     assert_int_equal(faults_for_altered_share(2), 0);
 }
 
-static void share_that_gossip_brings_before_the_answer_is_no_fault(void **state)
+UNIT_TEST(share_that_gossip_brings_before_the_answer_is_no_fault)
 {
-    (void)state;
     struct sync_toynet *toynet = toynet_one_link_behind(1);
     struct toynet_node *node = &toynet->nodes[0];
     toynet->nodes[1].latency_ms = 1000;
@@ -99,9 +98,8 @@ static enum found bad_header(void *context, const struct hash256 *wanted,
     return found;
 }
 
-static void header_is_requested_late_and_an_invalid_one_is_a_fault(void **state)
+UNIT_TEST(header_is_requested_late_and_an_invalid_one_is_a_fault)
 {
-    (void)state;
     struct sync_toynet *toynet = toynet_one_link_behind(1);
     struct toynet_node *node = &toynet->nodes[0];
     toynet->nodes[1].served.headers_after = bad_header;
@@ -140,9 +138,8 @@ static unsigned faults_for_wrong_body(size_t ids_count)
     return faults;
 }
 
-static void body_of_another_link_or_without_an_id_is_a_fault(void **state)
+UNIT_TEST(body_of_another_link_or_without_an_id_is_a_fault)
 {
-    (void)state;
     assert_int_equal(faults_for_wrong_body(1), 1);
     assert_int_equal(faults_for_wrong_body(0), 1);
 }
@@ -158,9 +155,8 @@ static void give_invented_grains(struct sync_toynet *toynet)
     }
 }
 
-static void answer_for_a_share_that_a_full_list_has_dropped_is_no_fault(void **state)
+UNIT_TEST(answer_for_a_share_that_a_full_list_has_dropped_is_no_fault)
 {
-    (void)state;
     struct sync_toynet *toynet = toynet_one_link_behind(1);
     struct toynet_node *node = &toynet->nodes[0];
     toynet->nodes[1].latency_ms = 1000;
@@ -175,9 +171,8 @@ static void answer_for_a_share_that_a_full_list_has_dropped_is_no_fault(void **s
     toynet_free(toynet);
 }
 
-static void answer_for_a_batch_is_dropped_after_the_fetch_has_ended(void **state)
+UNIT_TEST(answer_for_a_batch_is_dropped_after_the_fetch_has_ended)
 {
-    (void)state;
     struct sync_toynet *toynet = toynet_new(2);
     struct toynet_node *node = &toynet->nodes[0];
     struct sync_stats stats = {.lacking = 0};
@@ -196,17 +191,4 @@ static void answer_for_a_batch_is_dropped_after_the_fetch_has_ended(void **state
     assert_int_equal(node->toy.shares_judged, 0);
     assert_int_equal(node->faults_of[1], 0);
     toynet_free(toynet);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(invalid_share_is_a_fault_only_if_the_peer_has_checked_it),
-        cmocka_unit_test(share_that_gossip_brings_before_the_answer_is_no_fault),
-        cmocka_unit_test(header_is_requested_late_and_an_invalid_one_is_a_fault),
-        cmocka_unit_test(body_of_another_link_or_without_an_id_is_a_fault),
-        cmocka_unit_test(answer_for_a_share_that_a_full_list_has_dropped_is_no_fault),
-        cmocka_unit_test(answer_for_a_batch_is_dropped_after_the_fetch_has_ended),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,8 +1,5 @@
 // A node that is behind: when it stops minting, what it reports, and how a long proof goes on.
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <cmocka.h>
+#include "tests/support/unit.h"
 #include "tests/unit/dht/sync/toynet.h"
 
 static const struct toy_growth plain = {.links = 50, .grains = 2, .work = 1000};
@@ -42,9 +39,8 @@ static struct sync_toynet *toynet_with_lead(size_t ahead)
     return toynet;
 }
 
-static void heavy_chain_of_a_minority_stops_nothing(void **state)
+UNIT_TEST(heavy_chain_of_a_minority_stops_nothing)
 {
-    (void)state;
     struct sync_toynet *toynet = toynet_with_lead(1);
     unsigned changes = toynet->nodes[0].phase_changes;
     toynet_run(toynet, 300000);
@@ -54,9 +50,8 @@ static void heavy_chain_of_a_minority_stops_nothing(void **state)
     toynet_free(toynet);
 }
 
-static void stop_ends_after_ten_minutes_if_a_peer_has_the_own_link(void **state)
+UNIT_TEST(stop_ends_after_ten_minutes_if_a_peer_has_the_own_link)
 {
-    (void)state;
     struct sync_toynet *toynet = toynet_with_lead(2);
     // Also between the attempts to fetch it.
     for (int64_t ms = 0; ms + 10000 < SYNC_STALLED_MS; ms += 10000) {
@@ -71,9 +66,8 @@ static void stop_ends_after_ten_minutes_if_a_peer_has_the_own_link(void **state)
     toynet_free(toynet);
 }
 
-static void stop_lasts_while_no_peer_has_the_own_link(void **state)
+UNIT_TEST(stop_lasts_while_no_peer_has_the_own_link)
 {
-    (void)state;
     struct sync_toynet *toynet = toynet_with_lead(3);
     assert_true(toynet_run_until(toynet, 0, SYNC_FETCHING, 10000));
     assert_false(toynet_run_until(toynet, 0, SYNC_DONE, 3 * (int64_t)SYNC_STALLED_MS));
@@ -108,17 +102,15 @@ static void assert_proven_once(struct sync_toynet *toynet, size_t peer)
     toynet_free(toynet);
 }
 
-static void proof_goes_on_after_a_lost_answer(void **state)
+UNIT_TEST(proof_goes_on_after_a_lost_answer)
 {
-    (void)state;
     struct sync_toynet *toynet = toynet_in_mid_proof();
     toynet->nodes[1].answers_left = -1;
     assert_proven_once(toynet, 1);
 }
 
-static void proof_goes_on_with_another_peer(void **state)
+UNIT_TEST(proof_goes_on_with_another_peer)
 {
-    (void)state;
     struct sync_toynet *toynet = toynet_in_mid_proof();
     toynet_connect(toynet, 0, 2);
     toynet_disconnect(toynet, 0, 1);
@@ -133,9 +125,8 @@ static enum found accept_later(void *context, const struct chain_proof *proof,
     return found == FOUND_NO ? FOUND_LATER : found;
 }
 
-static void proof_waits_for_a_slow_disk(void **state)
+UNIT_TEST(proof_waits_for_a_slow_disk)
 {
-    (void)state;
     struct sync_toynet *toynet = toynet_in_mid_proof();
     toynet->nodes[0].served.proof_accept = accept_later;
     toynet->nodes[0].toy.refuses_proofs = true;
@@ -153,9 +144,8 @@ static enum verdict add_headers_later(void *context, uint32_t source, const uint
     return toy_table(context).add_headers(context, source, headers, count, now);
 }
 
-static void headers_that_wait_for_the_disk_are_no_fault(void **state)
+UNIT_TEST(headers_that_wait_for_the_disk_are_no_fault)
 {
-    (void)state;
     struct sync_toynet *toynet = toynet_new(2);
     toynet_add_sync(toynet, 0);
     toy_grow(&toynet->nodes[1].toy, &(struct toy_growth){.links = 100, .grains = 1, .work = 5});
@@ -169,9 +159,8 @@ static void headers_that_wait_for_the_disk_are_no_fault(void **state)
     toynet_free(toynet);
 }
 
-static void progress_grows_and_the_estimate_holds(void **state)
+UNIT_TEST(progress_grows_and_the_estimate_holds)
 {
-    (void)state;
     struct sync_toynet *toynet = toynet_new(2);
     toynet_add_sync(toynet, 0);
     toy_grow(&toynet->nodes[1].toy, &(struct toy_growth){.links = 2000, .grains = 8, .work = 5});
@@ -203,25 +192,8 @@ static bool stops_with_voter(size_t voter)
     return stops;
 }
 
-static void only_voters_stop_minting(void **state)
+UNIT_TEST(only_voters_stop_minting)
 {
-    (void)state;
     assert_true(stops_with_voter(1));
     assert_false(stops_with_voter(3));
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(heavy_chain_of_a_minority_stops_nothing),
-        cmocka_unit_test(stop_ends_after_ten_minutes_if_a_peer_has_the_own_link),
-        cmocka_unit_test(stop_lasts_while_no_peer_has_the_own_link),
-        cmocka_unit_test(proof_goes_on_after_a_lost_answer),
-        cmocka_unit_test(proof_goes_on_with_another_peer),
-        cmocka_unit_test(proof_waits_for_a_slow_disk),
-        cmocka_unit_test(headers_that_wait_for_the_disk_are_no_fault),
-        cmocka_unit_test(progress_grows_and_the_estimate_holds),
-        cmocka_unit_test(only_voters_stop_minting),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,9 +1,6 @@
 // Fetching of uncredited shares that were announced while a node was offline: from which peers, how
 // many at a time, and which of them it relays.
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <cmocka.h>
+#include "tests/support/unit.h"
 #include "tests/unit/dht/sync/toynet.h"
 
 #define REQUESTS(node, type) ((node)->requests[(type) - PEER_HELLO])
@@ -82,9 +79,8 @@ static struct sync_toynet *toynet_of(size_t count)
     return toynet;
 }
 
-static void new_node_fetches_all_once_and_relays_nothing(void **state)
+UNIT_TEST(new_node_fetches_all_once_and_relays_nothing)
 {
-    (void)state;
     struct sync_toynet *toynet = toynet_of(4);
     struct toynet_node *node = &toynet->nodes[0];
     for (size_t i = 1; i < 4; i++)
@@ -106,9 +102,8 @@ static void new_node_fetches_all_once_and_relays_nothing(void **state)
     toynet_free(toynet);
 }
 
-static void synced_node_relays_the_grains_of_a_new_peer_slowly(void **state)
+UNIT_TEST(synced_node_relays_the_grains_of_a_new_peer_slowly)
 {
-    (void)state;
     struct sync_toynet *toynet = toynet_of(3);
     struct toynet_node *node = &toynet->nodes[0];
     toynet_connect(toynet, 0, 2);
@@ -125,9 +120,8 @@ static void synced_node_relays_the_grains_of_a_new_peer_slowly(void **state)
     toynet_free(toynet);
 }
 
-static void peer_that_is_ahead_is_asked_after_its_links_are_fetched(void **state)
+UNIT_TEST(peer_that_is_ahead_is_asked_after_its_links_are_fetched)
 {
-    (void)state;
     static const struct toy_growth more = {.links = 40, .grains = 2, .work = 1000};
     struct sync_toynet *toynet = toynet_of(2);
     struct toynet_node *node = &toynet->nodes[0];
@@ -142,9 +136,8 @@ static void peer_that_is_ahead_is_asked_after_its_links_are_fetched(void **state
     toynet_free(toynet);
 }
 
-static void silent_peer_is_passed_over(void **state)
+UNIT_TEST(silent_peer_is_passed_over)
 {
-    (void)state;
     struct sync_toynet *toynet = toynet_of(3);
     struct toynet_node *node = &toynet->nodes[0];
     toynet->nodes[1].answers_left = 0;
@@ -157,9 +150,8 @@ static void silent_peer_is_passed_over(void **state)
     toynet_free(toynet);
 }
 
-static void reconnecting_peer_takes_no_turn_of_another(void **state)
+UNIT_TEST(reconnecting_peer_takes_no_turn_of_another)
 {
-    (void)state;
     struct sync_toynet *toynet = toynet_of(4);
     toynet->nodes[1].answers_left = 0;
     toynet->nodes[2].answers_left = 0;
@@ -175,9 +167,8 @@ static void reconnecting_peer_takes_no_turn_of_another(void **state)
     toynet_free(toynet);
 }
 
-static void invented_ids_cost_few_requests(void **state)
+UNIT_TEST(invented_ids_cost_few_requests)
 {
-    (void)state;
     struct sync_toynet *toynet = toynet_of(3);
     struct toynet_node *node = &toynet->nodes[0];
     toynet->nodes[1].served.loose = invented;
@@ -198,9 +189,8 @@ static enum verdict refuse(void *context, const struct share_arrival *arrival, s
     return VERDICT_INVALID;
 }
 
-static void invalid_grain_is_a_fault(void **state)
+UNIT_TEST(invalid_grain_is_a_fault)
 {
-    (void)state;
     struct sync_toynet *toynet = toynet_of(2);
     struct toynet_node *node = &toynet->nodes[0];
     node->served.add_share = refuse;
@@ -212,9 +202,8 @@ static void invalid_grain_is_a_fault(void **state)
     toynet_free(toynet);
 }
 
-static void peer_that_leaves_in_its_turn_is_forgotten(void **state)
+UNIT_TEST(peer_that_leaves_in_its_turn_is_forgotten)
 {
-    (void)state;
     struct sync_toynet *toynet = toynet_of(3);
     struct toynet_node *node = &toynet->nodes[0];
     for (size_t i = 1; i < 3; i++)
@@ -236,9 +225,8 @@ static enum found link_instead(void *context, const struct hash256 *id, struct b
     return toy_table(context).share_bytes(context, &toy_link_at(context, 1)->id, out);
 }
 
-static void unrequested_share_is_a_fault(void **state)
+UNIT_TEST(unrequested_share_is_a_fault)
 {
-    (void)state;
     struct sync_toynet *toynet = toynet_of(2);
     toynet->nodes[1].served.share_bytes = link_instead;
     add_grains(&toynet->nodes[1], 0, 5);
@@ -248,9 +236,8 @@ static void unrequested_share_is_a_fault(void **state)
     toynet_free(toynet);
 }
 
-static void turn_continues_after_a_full_queue(void **state)
+UNIT_TEST(turn_continues_after_a_full_queue)
 {
-    (void)state;
     struct sync_toynet *toynet = toynet_of(2);
     struct toynet_node *node = &toynet->nodes[0];
     add_grains(&toynet->nodes[1], 0, 5);
@@ -265,9 +252,8 @@ static void turn_continues_after_a_full_queue(void **state)
     toynet_free(toynet);
 }
 
-static void peer_that_comes_over_from_a_lighter_chain_is_asked_again(void **state)
+UNIT_TEST(peer_that_comes_over_from_a_lighter_chain_is_asked_again)
 {
-    (void)state;
     struct sync_toynet *toynet = toynet_of(2);
     struct toynet_node *node = &toynet->nodes[0];
     toynet->nodes[1].claim = (struct chain_tip){.id = {{9}}, .height = 1, .work = u256_from_u64(1)};
@@ -282,9 +268,8 @@ static void peer_that_comes_over_from_a_lighter_chain_is_asked_again(void **stat
     toynet_free(toynet);
 }
 
-static void more_bodies_than_requested_are_a_fault(void **state)
+UNIT_TEST(more_bodies_than_requested_are_a_fault)
 {
-    (void)state;
     static const uint8_t items[] = {1, 0, 0, 0, 0, 1, 0, 0, 0, 0};
     static const uint8_t ids[2 * sizeof(struct hash256)];
     struct sync_toynet *toynet = toynet_of(2);
@@ -302,23 +287,4 @@ static void more_bodies_than_requested_are_a_fault(void **state)
     toynet_run(toynet, 1000);
     assert_int_equal(node->faults[PEER_FAULT_BAD_ANSWER], 1);
     toynet_free(toynet);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(new_node_fetches_all_once_and_relays_nothing),
-        cmocka_unit_test(synced_node_relays_the_grains_of_a_new_peer_slowly),
-        cmocka_unit_test(peer_that_is_ahead_is_asked_after_its_links_are_fetched),
-        cmocka_unit_test(silent_peer_is_passed_over),
-        cmocka_unit_test(reconnecting_peer_takes_no_turn_of_another),
-        cmocka_unit_test(invented_ids_cost_few_requests),
-        cmocka_unit_test(invalid_grain_is_a_fault),
-        cmocka_unit_test(peer_that_leaves_in_its_turn_is_forgotten),
-        cmocka_unit_test(unrequested_share_is_a_fault),
-        cmocka_unit_test(turn_continues_after_a_full_queue),
-        cmocka_unit_test(peer_that_comes_over_from_a_lighter_chain_is_asked_again),
-        cmocka_unit_test(more_bodies_than_requested_are_a_fault),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,4 +1,5 @@
 // The steps of a proof, and when the node counts as synced, as far behind, or as making progress.
+#include "tests/support/unit.h"
 #include "tests/unit/dht/sync/script.h"
 
 // Makes the engine take a whole step after this time, and returns its phase.
@@ -55,7 +56,8 @@ static struct sync_stats stats_of(const struct script *script)
     return stats;
 }
 
-static void fewer_than_three_claims_are_compared_after_three_seconds_and_none_never(void **state)
+UNIT_TEST(fewer_than_three_claims_are_compared_after_three_seconds_and_none_never, script_set_up,
+          script_tear_down)
 {
     struct script *script = *state;
     script->a->has_claim = script->b->has_claim = script->c->has_claim = false;
@@ -69,7 +71,8 @@ static void fewer_than_three_claims_are_compared_after_three_seconds_and_none_ne
     assert_int_equal(phase_after(script, 0), SYNC_DONE);
 }
 
-static void claim_that_is_due_keeps_the_node_waiting_for_a_minute_at_most(void **state)
+UNIT_TEST(claim_that_is_due_keeps_the_node_waiting_for_a_minute_at_most, script_set_up,
+          script_tear_down)
 {
     struct script *script = *state;
     script_claim(script, script->b, 0);
@@ -79,7 +82,8 @@ static void claim_that_is_due_keeps_the_node_waiting_for_a_minute_at_most(void *
     assert_int_equal(phase_after(script, SYNC_UNPROVEN_MS), SYNC_DONE);
 }
 
-static void after_the_minute_the_node_waits_for_a_promising_or_a_higher_proof(void **state)
+UNIT_TEST(after_the_minute_the_node_waits_for_a_promising_or_a_higher_proof, script_set_up,
+          script_tear_down)
 {
     struct script *script = *state;
     begin(script, SCRIPT_HEIGHT);
@@ -96,7 +100,8 @@ static void after_the_minute_the_node_waits_for_a_promising_or_a_higher_proof(vo
     assert_int_equal(phase_after(script, 0), SYNC_DONE);
 }
 
-static void proof_is_promising_if_it_lacks_a_header_or_most_peers_claim_much_more(void **state)
+UNIT_TEST(proof_is_promising_if_it_lacks_a_header_or_most_peers_claim_much_more, script_set_up,
+          script_tear_down)
 {
     struct script *script = *state;
     struct proving *proving = &script->sync->proving;
@@ -116,7 +121,7 @@ static void proof_is_promising_if_it_lacks_a_header_or_most_peers_claim_much_mor
     assert_false(sync_prove_is_promising(script->sync));
 }
 
-static void answer_for_a_proof_that_has_ended_is_dropped(void **state)
+UNIT_TEST(answer_for_a_proof_that_has_ended_is_dropped, script_set_up, script_tear_down)
 {
     struct script *script = *state;
     begin(script, SCRIPT_HEIGHT);
@@ -130,7 +135,7 @@ static void answer_for_a_proof_that_has_ended_is_dropped(void **state)
     assert_int_equal(script->faults, 0);
 }
 
-static void slow_peer_is_paused_only_while_another_claim_is_due(void **state)
+UNIT_TEST(slow_peer_is_paused_only_while_another_claim_is_due, script_set_up, script_tear_down)
 {
     struct script *script = *state;
     begin(script, SCRIPT_HEIGHT);
@@ -146,7 +151,8 @@ static void slow_peer_is_paused_only_while_another_claim_is_due(void **state)
     assert_int_equal(script->sync->proving.peer, 2);
 }
 
-static void pause_after_much_progress_has_the_shortest_delay_and_keeps_the_proof(void **state)
+UNIT_TEST(pause_after_much_progress_has_the_shortest_delay_and_keeps_the_proof, script_set_up,
+          script_tear_down)
 {
     struct script *script = *state;
     for (unsigned answers = 8; answers <= 9; answers++) {
@@ -161,7 +167,7 @@ static void pause_after_much_progress_has_the_shortest_delay_and_keeps_the_proof
     }
 }
 
-static void request_for_links_is_repeated_after_a_full_queue(void **state)
+UNIT_TEST(request_for_links_is_repeated_after_a_full_queue, script_set_up, script_tear_down)
 {
     struct script *script = *state;
     begin(script, SCRIPT_HEIGHT);
@@ -175,7 +181,8 @@ static void request_for_links_is_repeated_after_a_full_queue(void **state)
     assert_int_equal(script->sent, 2);
 }
 
-static void proof_ends_at_the_claimed_link_or_with_a_short_answer_that_shows_the_work(void **state)
+UNIT_TEST(proof_ends_at_the_claimed_link_or_with_a_short_answer_that_shows_the_work, script_set_up,
+          script_tear_down)
 {
     struct script *script = *state;
     begin(script, CHAIN_SKELETONS_MAX);
@@ -195,7 +202,8 @@ static void proof_ends_at_the_claimed_link_or_with_a_short_answer_that_shows_the
     assert_int_equal(script->sync->proving.short_answers, 0);
 }
 
-static void peer_that_raises_its_claim_during_the_proof_is_not_at_fault(void **state)
+UNIT_TEST(peer_that_raises_its_claim_during_the_proof_is_not_at_fault, script_set_up,
+          script_tear_down)
 {
     struct script *script = *state;
     begin(script, 5);
@@ -205,7 +213,7 @@ static void peer_that_raises_its_claim_during_the_proof_is_not_at_fault(void **s
     assert_false(is_delayed(script));
 }
 
-static void complete_proof_waits_for_the_disk_until_a_later_step(void **state)
+UNIT_TEST(complete_proof_waits_for_the_disk_until_a_later_step, script_set_up, script_tear_down)
 {
     struct script *script = *state;
     begin(script, 5);
@@ -223,8 +231,8 @@ static void complete_proof_waits_for_the_disk_until_a_later_step(void **state)
     assert_int_equal(sync_prove_deadline(script->sync, script->now).ms, MONO_NEVER.ms);
 }
 
-static void claim_without_a_fetch_is_delayed_unless_an_intact_own_chain_has_overtaken_it(
-    void **state)
+UNIT_TEST(claim_without_a_fetch_is_delayed_unless_an_intact_own_chain_has_overtaken_it,
+          script_set_up, script_tear_down)
 {
     struct script *script = *state;
     script->accepted = FOUND_NO;
@@ -258,7 +266,7 @@ static bool goes_on_in_debt(struct script *script, uint32_t count)
     return script->sync->proving.peer != 0;
 }
 
-static void budget_for_proofs_applies_only_beside_intact_recent_work(void **state)
+UNIT_TEST(budget_for_proofs_applies_only_beside_intact_recent_work, script_set_up, script_tear_down)
 {
     struct script *script = *state;
     script_set_own(script, 10);
@@ -291,7 +299,8 @@ static unsigned faults_of_a_long_proof(struct script *script, uint32_t height)
     return script->faults;
 }
 
-static void very_long_proof_is_a_fault_only_with_less_cumulative_work(void **state)
+UNIT_TEST(very_long_proof_is_a_fault_only_with_less_cumulative_work, script_set_up,
+          script_tear_down)
 {
     struct script *script = *state;
     script_set_own(script, 10);
@@ -302,7 +311,8 @@ static void very_long_proof_is_a_fault_only_with_less_cumulative_work(void **sta
     assert_int_equal(faults_of_a_long_proof(script, 9), 1);
 }
 
-static void only_full_answers_that_raise_the_best_header_prolong_the_wait_for_a_header(void **state)
+UNIT_TEST(only_full_answers_that_raise_the_best_header_prolong_the_wait_for_a_header, script_set_up,
+          script_tear_down)
 {
     struct script *script = *state;
     script->step = CHAIN_PROOF_LACKS_HEADER;
@@ -317,7 +327,7 @@ static void only_full_answers_that_raise_the_best_header_prolong_the_wait_for_a_
     }
 }
 
-static void headers_wait_for_the_chain_but_an_empty_answer_does_not(void **state)
+UNIT_TEST(headers_wait_for_the_chain_but_an_empty_answer_does_not, script_set_up, script_tear_down)
 {
     struct script *script = *state;
     script->step = CHAIN_PROOF_LACKS_HEADER;
@@ -330,8 +340,8 @@ static void headers_wait_for_the_chain_but_an_empty_answer_does_not(void **state
     assert_int_equal(script->sync->proving.step, PROOF_HOLDS_HEADERS);
 }
 
-static void claims_are_compared_at_their_coin_height_and_a_damaged_chain_proves_its_own_link(
-    void **state)
+UNIT_TEST(claims_are_compared_at_their_coin_height_and_a_damaged_chain_proves_its_own_link,
+          script_set_up, script_tear_down)
 {
     struct script *script = *state;
     script_set_own(script, 10);
@@ -360,7 +370,7 @@ static void prove_height(struct script *script, uint32_t height)
     sync_lead_compare_proof(script->sync, script->now);
 }
 
-static void minting_stops_only_while_a_proven_chain_is_far_ahead(void **state)
+UNIT_TEST(minting_stops_only_while_a_proven_chain_is_far_ahead, script_set_up, script_tear_down)
 {
     struct script *script = *state;
     script_set_own(script, 5);
@@ -377,7 +387,8 @@ static void minting_stops_only_while_a_proven_chain_is_far_ahead(void **state)
     assert_int_equal(sync_lead_deadline(script->sync, script->now).ms, MONO_NEVER.ms);
 }
 
-static void stalled_chain_is_ignored_only_for_a_peer_on_one_of_the_last_own_links(void **state)
+UNIT_TEST(stalled_chain_is_ignored_only_for_a_peer_on_one_of_the_last_own_links, script_set_up,
+          script_tear_down)
 {
     struct script *script = *state;
     script_set_own(script, 30);
@@ -410,7 +421,7 @@ static bool count_if_catching_up(void *context, const struct hash256 *id)
     return false;
 }
 
-static void only_shares_of_a_chain_that_is_far_ahead_are_not_relayed(void **state)
+UNIT_TEST(only_shares_of_a_chain_that_is_far_ahead_are_not_relayed, script_set_up, script_tear_down)
 {
     struct script *script = *state;
     script->chain.has_link = count_if_catching_up;
@@ -426,7 +437,7 @@ static void only_shares_of_a_chain_that_is_far_ahead_are_not_relayed(void **stat
     }
 }
 
-static void proof_is_a_tenth_of_catching_up(void **state)
+UNIT_TEST(proof_is_a_tenth_of_catching_up, script_set_up, script_tear_down)
 {
     struct script *script = *state;
     begin(script, SCRIPT_HEIGHT);
@@ -447,7 +458,8 @@ static void proof_is_a_tenth_of_catching_up(void **state)
     assert_int_equal(stats_of(script).target_height, 0);
 }
 
-static void fetch_is_the_rest_and_its_estimate_starts_again_after_a_long_pause(void **state)
+UNIT_TEST(fetch_is_the_rest_and_its_estimate_starts_again_after_a_long_pause, script_set_up,
+          script_tear_down)
 {
     struct script *script = *state;
     script_fetch(script);
@@ -470,7 +482,7 @@ static void fetch_is_the_rest_and_its_estimate_starts_again_after_a_long_pause(v
     assert_true(stats_of(script).is_behind);
 }
 
-static void years_of_headers_pause_a_proof_without_a_fault(void **state)
+UNIT_TEST(years_of_headers_pause_a_proof_without_a_fault, script_set_up, script_tear_down)
 {
     struct script *script = *state;
     script->step = CHAIN_PROOF_LACKS_HEADER;
@@ -483,34 +495,4 @@ static void years_of_headers_pause_a_proof_without_a_fault(void **state)
     }
     assert_true(is_delayed(script));
     assert_int_equal(script->faults, 0);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        SCRIPTED(fewer_than_three_claims_are_compared_after_three_seconds_and_none_never),
-        SCRIPTED(claim_that_is_due_keeps_the_node_waiting_for_a_minute_at_most),
-        SCRIPTED(after_the_minute_the_node_waits_for_a_promising_or_a_higher_proof),
-        SCRIPTED(proof_is_promising_if_it_lacks_a_header_or_most_peers_claim_much_more),
-        SCRIPTED(answer_for_a_proof_that_has_ended_is_dropped),
-        SCRIPTED(slow_peer_is_paused_only_while_another_claim_is_due),
-        SCRIPTED(pause_after_much_progress_has_the_shortest_delay_and_keeps_the_proof),
-        SCRIPTED(request_for_links_is_repeated_after_a_full_queue),
-        SCRIPTED(proof_ends_at_the_claimed_link_or_with_a_short_answer_that_shows_the_work),
-        SCRIPTED(peer_that_raises_its_claim_during_the_proof_is_not_at_fault),
-        SCRIPTED(complete_proof_waits_for_the_disk_until_a_later_step),
-        SCRIPTED(claim_without_a_fetch_is_delayed_unless_an_intact_own_chain_has_overtaken_it),
-        SCRIPTED(budget_for_proofs_applies_only_beside_intact_recent_work),
-        SCRIPTED(very_long_proof_is_a_fault_only_with_less_cumulative_work),
-        SCRIPTED(only_full_answers_that_raise_the_best_header_prolong_the_wait_for_a_header),
-        SCRIPTED(headers_wait_for_the_chain_but_an_empty_answer_does_not),
-        SCRIPTED(claims_are_compared_at_their_coin_height_and_a_damaged_chain_proves_its_own_link),
-        SCRIPTED(minting_stops_only_while_a_proven_chain_is_far_ahead),
-        SCRIPTED(stalled_chain_is_ignored_only_for_a_peer_on_one_of_the_last_own_links),
-        SCRIPTED(only_shares_of_a_chain_that_is_far_ahead_are_not_relayed),
-        SCRIPTED(proof_is_a_tenth_of_catching_up),
-        SCRIPTED(fetch_is_the_rest_and_its_estimate_starts_again_after_a_long_pause),
-        SCRIPTED(years_of_headers_pause_a_proof_without_a_fault),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,5 +1,6 @@
 // Proofs that meet a slow disk, a full queue or a peer that changes its chain. None of these is a
 // fault of the peer.
+#include "tests/support/unit.h"
 #include "tests/unit/dht/sync/hostile.h"
 
 #define ANSWERS 3 // with skeletons, for a long chain
@@ -42,9 +43,8 @@ static enum found unknown_unless_late(void *context, const struct hash256 *id)
     return ((const struct toy_chain *)context)->is_disk_late ? FOUND_LATER : FOUND_NO;
 }
 
-static void start_of_a_proof_is_no_fault_until_the_disk_has_denied_the_link(void **state)
+UNIT_TEST(start_of_a_proof_is_no_fault_until_the_disk_has_denied_the_link)
 {
-    (void)state;
     struct sync_toynet *toynet = toynet_of(2);
     struct toynet_node *node = &toynet->nodes[0];
     node->served.proof_new = no_proof;
@@ -61,9 +61,8 @@ static void start_of_a_proof_is_no_fault_until_the_disk_has_denied_the_link(void
     toynet_free(toynet);
 }
 
-static void proof_that_cannot_start_at_an_own_link_is_no_fault(void **state)
+UNIT_TEST(proof_that_cannot_start_at_an_own_link_is_no_fault)
 {
-    (void)state;
     struct sync_toynet *toynet = toynet_of(2);
     struct toynet_node *node = &toynet->nodes[0];
     node->served.proof_new = no_proof;
@@ -90,34 +89,30 @@ static void expect_wait_is_not_charged(struct sync_toynet *toynet, bool *waits)
     toynet_free(toynet);
 }
 
-static void skeletons_wait_for_a_late_read(void **state)
+UNIT_TEST(skeletons_wait_for_a_late_read)
 {
-    (void)state;
     struct sync_toynet *toynet = toynet_with_long_chain(4);
     connect_all(toynet);
     expect_wait_is_not_charged(toynet, &toynet->nodes[0].toy.is_disk_late);
 }
 
-static void skeletons_wait_until_the_chain_is_ready(void **state)
+UNIT_TEST(skeletons_wait_until_the_chain_is_ready)
 {
-    (void)state;
     struct sync_toynet *toynet = toynet_with_long_chain(4);
     connect_all(toynet);
     expect_wait_is_not_charged(toynet, &toynet->nodes[0].toy.is_busy);
 }
 
-static void headers_wait_until_the_chain_is_ready(void **state)
+UNIT_TEST(headers_wait_until_the_chain_is_ready)
 {
-    (void)state;
     struct sync_toynet *toynet = toynet_with_long_chain(4);
     connect_all(toynet);
     run_until_requests(toynet, PEER_GET_HEADERS, 1);
     expect_wait_is_not_charged(toynet, &toynet->nodes[0].toy.is_busy);
 }
 
-static void request_for_headers_is_repeated_after_a_full_queue(void **state)
+UNIT_TEST(request_for_headers_is_repeated_after_a_full_queue)
 {
-    (void)state;
     struct sync_toynet *toynet = toynet_with_long_chain(2);
     struct toynet_node *node = &toynet->nodes[0];
     connect_all(toynet);
@@ -141,9 +136,8 @@ static enum verdict ignore_headers(void *context, uint32_t source, const uint8_t
     return VERDICT_IGNORED;
 }
 
-static void headers_over_a_limit_of_the_node_are_no_fault(void **state)
+UNIT_TEST(headers_over_a_limit_of_the_node_are_no_fault)
 {
-    (void)state;
     struct sync_toynet *toynet = toynet_of(2);
     struct toynet_node *node = &toynet->nodes[0];
     node->served.add_headers = ignore_headers;
@@ -162,9 +156,8 @@ static enum found links_from_the_pool(void *context, const struct locator *locat
     return toy_table(context).links_after(context, &none, count_max, from, out);
 }
 
-static void peer_that_restarts_its_proof_four_times_is_delayed(void **state)
+UNIT_TEST(peer_that_restarts_its_proof_four_times_is_delayed)
 {
-    (void)state;
     struct sync_toynet *toynet = toynet_with_long_chain(2);
     struct toynet_node *node = &toynet->nodes[0];
     toynet->nodes[1].served.links_after = links_from_the_pool;
@@ -189,9 +182,8 @@ static struct sync_toynet *toynet_with_paused_proof(const struct toy_growth *of_
     return toynet;
 }
 
-static void paused_proof_makes_way_for_another_chain_without_a_further_request(void **state)
+UNIT_TEST(paused_proof_makes_way_for_another_chain_without_a_further_request)
 {
-    (void)state;
     struct sync_toynet *toynet =
         toynet_with_paused_proof(&(struct toy_growth){.links = 100, .work = 500, .salt = 3});
     toynet_connect(toynet, 0, 2);
@@ -200,9 +192,8 @@ static void paused_proof_makes_way_for_another_chain_without_a_further_request(v
     toynet_free(toynet);
 }
 
-static void paused_proof_is_freed_when_no_peer_claims_more(void **state)
+UNIT_TEST(paused_proof_is_freed_when_no_peer_claims_more)
 {
-    (void)state;
     struct sync_toynet *toynet =
         toynet_with_paused_proof(&(struct toy_growth){.links = 0, .work = 1});
     toynet_connect(toynet, 0, 2);
@@ -211,9 +202,8 @@ static void paused_proof_is_freed_when_no_peer_claims_more(void **state)
     toynet_free(toynet);
 }
 
-static void better_proof_whose_skeletons_were_not_kept_is_repeated_at_once(void **state)
+UNIT_TEST(better_proof_whose_skeletons_were_not_kept_is_repeated_at_once)
 {
-    (void)state;
     struct sync_toynet *toynet = toynet_of(2);
     struct toynet_node *node = &toynet->nodes[0];
     node->toy.partial_proofs = 1;
@@ -241,9 +231,8 @@ static enum found links_if_pool_is_last(void *context, const struct locator *loc
     return toy_table(context).links_after(context, locator, count_max, from, out);
 }
 
-static void full_locator_makes_room_for_the_last_proven_link(void **state)
+UNIT_TEST(full_locator_makes_room_for_the_last_proven_link)
 {
-    (void)state;
     struct sync_toynet *toynet = toynet_with_long_chain(2);
     toynet->nodes[0].served.link_locator = full_locator;
     toynet->nodes[1].served.links_after = links_if_pool_is_last;
@@ -252,9 +241,8 @@ static void full_locator_makes_room_for_the_last_proven_link(void **state)
     toynet_free(toynet);
 }
 
-static void claim_of_an_own_link_needs_no_proof_whatever_its_recent_work(void **state)
+UNIT_TEST(claim_of_an_own_link_needs_no_proof_whatever_its_recent_work)
 {
-    (void)state;
     struct sync_toynet *toynet = toynet_of(2);
     struct toynet_node *node = &toynet->nodes[0];
     node->served.work_at = same_work_at;
@@ -286,18 +274,16 @@ static unsigned faults_at_the_end(struct sync_toynet *toynet)
     return faults;
 }
 
-static void claim_that_the_own_chain_overtakes_during_the_proof_is_no_fault(void **state)
+UNIT_TEST(claim_that_the_own_chain_overtakes_during_the_proof_is_no_fault)
 {
-    (void)state;
     assert_int_equal(faults_at_the_end(toynet_with_false_claim()), 1);
     struct sync_toynet *toynet = toynet_with_false_claim();
     toy_grow(&toynet->nodes[0].toy, &(struct toy_growth){.links = 1, .work = 1000, .salt = 3});
     assert_int_equal(faults_at_the_end(toynet), 0);
 }
 
-static void claim_that_is_retracted_during_the_proof_is_no_fault(void **state)
+UNIT_TEST(claim_that_is_retracted_during_the_proof_is_no_fault)
 {
-    (void)state;
     struct sync_toynet *toynet = toynet_with_false_claim();
     toynet->nodes[1].claim = (struct chain_tip){.id = toynet->nodes[1].toy.pool_id};
     toynet_hello(toynet, 1);
@@ -312,17 +298,15 @@ static bool work_is_unknown(const struct chain_proof *proof, uint32_t blocks, st
     return false;
 }
 
-static void proof_that_is_too_short_to_show_recent_work_is_no_fault(void **state)
+UNIT_TEST(proof_that_is_too_short_to_show_recent_work_is_no_fault)
 {
-    (void)state;
     struct sync_toynet *toynet = toynet_with_false_claim();
     toynet->nodes[0].served.proof_work = work_is_unknown;
     assert_int_equal(faults_at_the_end(toynet), 0);
 }
 
-static void answer_of_another_type_is_a_fault(void **state)
+UNIT_TEST(answer_of_another_type_is_a_fault)
 {
-    (void)state;
     struct sync_toynet *toynet = toynet_of(2);
     struct toynet_node *node = &toynet->nodes[0];
     connect_all(toynet);
@@ -331,28 +315,4 @@ static void answer_of_another_type_is_a_fault(void **state)
     expect_synced(toynet, PEER_FAULT_BAD_ANSWER, 1);
     assert_int_equal(REQUESTS(node, PEER_GET_LINKS), 1); // the true answer was still expected
     toynet_free(toynet);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(start_of_a_proof_is_no_fault_until_the_disk_has_denied_the_link),
-        cmocka_unit_test(proof_that_cannot_start_at_an_own_link_is_no_fault),
-        cmocka_unit_test(skeletons_wait_for_a_late_read),
-        cmocka_unit_test(skeletons_wait_until_the_chain_is_ready),
-        cmocka_unit_test(headers_wait_until_the_chain_is_ready),
-        cmocka_unit_test(request_for_headers_is_repeated_after_a_full_queue),
-        cmocka_unit_test(headers_over_a_limit_of_the_node_are_no_fault),
-        cmocka_unit_test(peer_that_restarts_its_proof_four_times_is_delayed),
-        cmocka_unit_test(paused_proof_makes_way_for_another_chain_without_a_further_request),
-        cmocka_unit_test(paused_proof_is_freed_when_no_peer_claims_more),
-        cmocka_unit_test(better_proof_whose_skeletons_were_not_kept_is_repeated_at_once),
-        cmocka_unit_test(full_locator_makes_room_for_the_last_proven_link),
-        cmocka_unit_test(claim_of_an_own_link_needs_no_proof_whatever_its_recent_work),
-        cmocka_unit_test(claim_that_the_own_chain_overtakes_during_the_proof_is_no_fault),
-        cmocka_unit_test(claim_that_is_retracted_during_the_proof_is_no_fault),
-        cmocka_unit_test(proof_that_is_too_short_to_show_recent_work_is_no_fault),
-        cmocka_unit_test(answer_of_another_type_is_a_fault),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

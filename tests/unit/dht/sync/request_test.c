@@ -1,4 +1,5 @@
 // Single requests: their limits and time-outs, and those for missing objects and loose shares.
+#include "tests/support/unit.h"
 #include "tests/unit/dht/sync/script.h"
 
 static int64_t time_out_ms(struct script *script, uint32_t bytes_ms)
@@ -19,7 +20,7 @@ static uint32_t rate_after(struct script *script, size_t bytes, int64_t ms)
     return script->a->bytes_ms;
 }
 
-static void time_out_grows_for_a_slow_peer_up_to_a_bound(void **state)
+UNIT_TEST(time_out_grows_for_a_slow_peer_up_to_a_bound, script_set_up, script_tear_down)
 {
     struct script *script = *state;
     assert_int_equal(time_out_ms(script, 0), 160);
@@ -27,7 +28,7 @@ static void time_out_grows_for_a_slow_peer_up_to_a_bound(void **state)
     assert_int_equal(time_out_ms(script, 1), 2000);
 }
 
-static void only_large_answers_measure_the_rate(void **state)
+UNIT_TEST(only_large_answers_measure_the_rate, script_set_up, script_tear_down)
 {
     struct script *script = *state;
     assert_int_equal(rate_after(script, 16383, 1), 0);
@@ -35,7 +36,7 @@ static void only_large_answers_measure_the_rate(void **state)
     assert_int_equal(rate_after(script, 19999, 0), 6500);
 }
 
-static void peer_without_room_gets_no_request(void **state)
+UNIT_TEST(peer_without_room_gets_no_request, script_set_up, script_tear_down)
 {
     struct script *script = *state;
     const struct request_spec spec = {.purpose = FOR_LOOSE_IDS};
@@ -52,7 +53,7 @@ static void peer_without_room_gets_no_request(void **state)
     assert_false(sync_request_can(&script->sync->peers[SCRIPT_PEERS], script->now));
 }
 
-static void answer_with_number_zero_matches_no_free_entry(void **state)
+UNIT_TEST(answer_with_number_zero_matches_no_free_entry, script_set_up, script_tear_down)
 {
     struct script *script = *state;
     struct sync_request request;
@@ -62,7 +63,8 @@ static void answer_with_number_zero_matches_no_free_entry(void **state)
     assert_int_equal(script->faults, 1);
 }
 
-static void time_out_makes_a_peer_silent_only_if_it_has_answered_nothing_since(void **state)
+UNIT_TEST(time_out_makes_a_peer_silent_only_if_it_has_answered_nothing_since, script_set_up,
+          script_tear_down)
 {
     struct script *script = *state;
     struct sync_request request = script_request(script, script->a, FOR_BATCH_BODIES);
@@ -115,7 +117,8 @@ static uint32_t next_asked(struct script *script)
     return script->last_peer;
 }
 
-static void source_is_asked_first_then_outbound_peers_and_silent_ones_only_if_all_are(void **state)
+UNIT_TEST(source_is_asked_first_then_outbound_peers_and_silent_ones_only_if_all_are, script_set_up,
+          script_tear_down)
 {
     struct script *script = *state;
     script->lacking_source = 2;
@@ -133,7 +136,8 @@ static void source_is_asked_first_then_outbound_peers_and_silent_ones_only_if_al
     assert_int_equal(sync_lack_worst(script->sync)->refusals, 0);
 }
 
-static void single_supplier_is_asked_first_for_the_batch_but_not_for_gossip(void **state)
+UNIT_TEST(single_supplier_is_asked_first_for_the_batch_but_not_for_gossip, script_set_up,
+          script_tear_down)
 {
     struct script *script = *state;
     script->lacking_source = 2;
@@ -148,7 +152,7 @@ static void single_supplier_is_asked_first_for_the_batch_but_not_for_gossip(void
     assert_int_equal(script->last_peer, 2);
 }
 
-static void peer_has_one_open_request_for_each_kind_and_set(void **state)
+UNIT_TEST(peer_has_one_open_request_for_each_kind_and_set, script_set_up, script_tear_down)
 {
     struct script *script = *state;
     lack(script, MISSING_SHARE, 1);
@@ -167,7 +171,7 @@ static void peer_has_one_open_request_for_each_kind_and_set(void **state)
     assert_int_equal(script->sent_to[2], 4);
 }
 
-static void share_chain_is_queried_ten_times_a_second_at_most(void **state)
+UNIT_TEST(share_chain_is_queried_ten_times_a_second_at_most, script_set_up, script_tear_down)
 {
     struct script *script = *state;
     lack(script, MISSING_SHARE, 0);
@@ -178,7 +182,8 @@ static void share_chain_is_queried_ten_times_a_second_at_most(void **state)
     assert_int_equal(sync_lack_deadline(script->sync, script->now).ms, script_in(script, 100).ms);
 }
 
-static void object_is_requested_again_only_if_it_is_due_and_still_missing(void **state)
+UNIT_TEST(object_is_requested_again_only_if_it_is_due_and_still_missing, script_set_up,
+          script_tear_down)
 {
     struct script *script = *state;
     script->is_full = true;
@@ -198,7 +203,7 @@ static void object_is_requested_again_only_if_it_is_due_and_still_missing(void *
     assert_int_equal(script->sent, 2);
 }
 
-static void object_that_is_no_longer_missing_only_awaits_its_answer(void **state)
+UNIT_TEST(object_that_is_no_longer_missing_only_awaits_its_answer, script_set_up, script_tear_down)
 {
     struct script *script = *state;
     script->lacking_source = 2;
@@ -213,7 +218,7 @@ static void object_that_is_no_longer_missing_only_awaits_its_answer(void **state
     assert_int_equal(script->sent, 1);
 }
 
-static void request_for_the_batch_keeps_to_its_budget(void **state)
+UNIT_TEST(request_for_the_batch_keeps_to_its_budget, script_set_up, script_tear_down)
 {
     struct script *script = *state;
     script->lacking_source = 2;
@@ -230,7 +235,7 @@ static void request_for_the_batch_keeps_to_its_budget(void **state)
     assert_int_equal(script->sync->fetching.side_bytes_left, 2048 - (int64_t)message.items.size);
 }
 
-static void share_that_another_peer_was_asked_for_is_a_fault(void **state)
+UNIT_TEST(share_that_another_peer_was_asked_for_is_a_fault, script_set_up, script_tear_down)
 {
     struct script *script = *state;
     lack(script, MISSING_SHARE, 1);
@@ -246,7 +251,8 @@ static void share_that_another_peer_was_asked_for_is_a_fault(void **state)
     assert_false(script->b->has_dropped_lacks);
 }
 
-static void invalid_share_for_a_batch_is_judged_by_the_height_of_the_batch(void **state)
+UNIT_TEST(invalid_share_for_a_batch_is_judged_by_the_height_of_the_batch, script_set_up,
+          script_tear_down)
 {
     struct script *script = *state;
     script_set_own(script, 50);
@@ -261,7 +267,8 @@ static void invalid_share_for_a_batch_is_judged_by_the_height_of_the_batch(void 
     assert_int_equal(script->faults, 0);
 }
 
-static void answer_for_a_batch_goes_to_the_fetched_chain_unless_it_is_outdated(void **state)
+UNIT_TEST(answer_for_a_batch_goes_to_the_fetched_chain_unless_it_is_outdated, script_set_up,
+          script_tear_down)
 {
     struct script *script = *state;
     struct network_chain other = script->chain;
@@ -279,7 +286,7 @@ static void answer_for_a_batch_goes_to_the_fetched_chain_unless_it_is_outdated(v
     }
 }
 
-static void full_answer_is_no_denial_and_an_empty_one_adds_no_header(void **state)
+UNIT_TEST(full_answer_is_no_denial_and_an_empty_one_adds_no_header, script_set_up, script_tear_down)
 {
     struct script *script = *state;
     script->lacking_source = 2;
@@ -326,8 +333,8 @@ static void list_loose(struct script *script)
                              .ids = {script->ids[200].bytes, 400 * sizeof script->ids[0]}});
 }
 
-static void loose_shares_are_requested_from_a_free_peer_on_the_own_chain_and_not_during_a_fetch(
-    void **state)
+UNIT_TEST(loose_shares_are_requested_from_a_free_peer_on_the_own_chain_and_not_during_a_fetch,
+          script_set_up, script_tear_down)
 {
     struct script *script = *state;
     become_idle(script);
@@ -349,7 +356,7 @@ static void loose_shares_are_requested_from_a_free_peer_on_the_own_chain_and_not
     assert_int_equal(sync_loose_deadline(script->sync, script->now).ms, MONO_NEVER.ms);
 }
 
-static void implausible_ids_are_not_requested(void **state)
+UNIT_TEST(implausible_ids_are_not_requested, script_set_up, script_tear_down)
 {
     struct script *script = *state;
     script->is_implausible = true;
@@ -357,7 +364,7 @@ static void implausible_ids_are_not_requested(void **state)
     assert_int_equal(script->sync->loose.count, 0);
 }
 
-static void time_out_or_a_share_without_a_header_ends_the_turn(void **state)
+UNIT_TEST(time_out_or_a_share_without_a_header_ends_the_turn, script_set_up, script_tear_down)
 {
     struct script *script = *state;
     const struct peer_message bodies = {.type = PEER_BODIES};
@@ -377,7 +384,7 @@ static void time_out_or_a_share_without_a_header_ends_the_turn(void **state)
     assert_int_equal(script->faults, 1);
 }
 
-static void peer_is_asked_again_only_when_it_leaves_a_lighter_chain(void **state)
+UNIT_TEST(peer_is_asked_again_only_when_it_leaves_a_lighter_chain, script_set_up, script_tear_down)
 {
     struct script *script = *state;
     script_set_own(script, 5);
@@ -392,7 +399,7 @@ static void peer_is_asked_again_only_when_it_leaves_a_lighter_chain(void **state
     assert_false(script->a->was_asked_for_loose);
 }
 
-static void peer_whose_queue_is_full_keeps_its_budget_of_requests(void **state)
+UNIT_TEST(peer_whose_queue_is_full_keeps_its_budget_of_requests, script_set_up, script_tear_down)
 {
     struct script *script = *state;
     script->b->full_until = MONO_NEVER;
@@ -400,33 +407,4 @@ static void peer_whose_queue_is_full_keeps_its_budget_of_requests(void **state)
     lack(script, MISSING_SHARE, 1);
     assert_int_equal(script->sent, 0);
     assert_memory_equal(&script->b->lack_requests, &before, sizeof before);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        SCRIPTED(time_out_grows_for_a_slow_peer_up_to_a_bound),
-        SCRIPTED(only_large_answers_measure_the_rate),
-        SCRIPTED(peer_without_room_gets_no_request),
-        SCRIPTED(answer_with_number_zero_matches_no_free_entry),
-        SCRIPTED(time_out_makes_a_peer_silent_only_if_it_has_answered_nothing_since),
-        SCRIPTED(source_is_asked_first_then_outbound_peers_and_silent_ones_only_if_all_are),
-        SCRIPTED(single_supplier_is_asked_first_for_the_batch_but_not_for_gossip),
-        SCRIPTED(peer_has_one_open_request_for_each_kind_and_set),
-        SCRIPTED(share_chain_is_queried_ten_times_a_second_at_most),
-        SCRIPTED(object_is_requested_again_only_if_it_is_due_and_still_missing),
-        SCRIPTED(object_that_is_no_longer_missing_only_awaits_its_answer),
-        SCRIPTED(request_for_the_batch_keeps_to_its_budget),
-        SCRIPTED(share_that_another_peer_was_asked_for_is_a_fault),
-        SCRIPTED(invalid_share_for_a_batch_is_judged_by_the_height_of_the_batch),
-        SCRIPTED(answer_for_a_batch_goes_to_the_fetched_chain_unless_it_is_outdated),
-        SCRIPTED(full_answer_is_no_denial_and_an_empty_one_adds_no_header),
-        SCRIPTED(
-            loose_shares_are_requested_from_a_free_peer_on_the_own_chain_and_not_during_a_fetch),
-        SCRIPTED(implausible_ids_are_not_requested),
-        SCRIPTED(time_out_or_a_share_without_a_header_ends_the_turn),
-        SCRIPTED(peer_is_asked_again_only_when_it_leaves_a_lighter_chain),
-        SCRIPTED(peer_whose_queue_is_full_keeps_its_budget_of_requests),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -4,12 +4,9 @@
 #ifndef SHOAL_TESTS_UNIT_DHT_SYNC_SCRIPT_H
 #define SHOAL_TESTS_UNIT_DHT_SYNC_SCRIPT_H
 
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <cmocka.h>
 #include "dht/sync/batch.h"
 #include "tests/support/seeded.h"
+#include "tests/support/unit.h"
 
 #define SCRIPT_PEERS     3   // inbound peers, numbered from 1
 #define SCRIPT_HEIGHT    100 // the height that the peers claim
@@ -58,7 +55,6 @@ struct script {
 // For cmocka: *state is a script whose own chain is empty.
 int script_set_up(void **state);
 int script_tear_down(void **state);
-#define SCRIPTED(name) cmocka_unit_test_setup_teardown(name, script_set_up, script_tear_down)
 
 struct chain_tip script_tip(const struct script *script, uint32_t height);
 void script_set_own(struct script *script, uint32_t height);

@@ -1,10 +1,7 @@
 // Sync between honest nodes: requests, their order and receivers, and the same chain everywhere in
 // the end.
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <cmocka.h>
 #include <string.h>
+#include "tests/support/unit.h"
 #include "tests/unit/dht/sync/toynet.h"
 
 #define REQUESTS(node, type) ((node)->requests[(type) - PEER_HELLO])
@@ -36,9 +33,8 @@ static unsigned all_faults(const struct toynet_node *node)
     return sum;
 }
 
-static void new_node_catches_up_from_four_peers_at_once(void **state)
+UNIT_TEST(new_node_catches_up_from_four_peers_at_once)
 {
-    (void)state;
     struct sync_toynet *toynet = toynet_of(5, &plain);
     struct toynet_node *node = &toynet->nodes[0];
     assert_int_equal(node->phase, SYNC_ALONE);
@@ -67,9 +63,8 @@ static enum verdict add_without_body(void *context, const struct share_arrival *
 }
 
 // Such as a link that was held until its time had come.
-static void link_that_comes_without_its_body_is_nobodys_fault(void **state)
+UNIT_TEST(link_that_comes_without_its_body_is_nobodys_fault)
 {
-    (void)state;
     struct sync_toynet *toynet = toynet_of(3, &plain);
     toynet->nodes[0].served.add_share = add_without_body;
     connect_all(toynet);
@@ -79,9 +74,8 @@ static void link_that_comes_without_its_body_is_nobodys_fault(void **state)
     toynet_free(toynet);
 }
 
-static void equal_tips_need_no_request(void **state)
+UNIT_TEST(equal_tips_need_no_request)
 {
-    (void)state;
     struct sync_toynet *toynet = toynet_of(4, &plain);
     struct toynet_node *node = &toynet->nodes[0];
     toy_copy(&toynet->nodes[1].toy, &node->toy);
@@ -93,9 +87,8 @@ static void equal_tips_need_no_request(void **state)
     toynet_free(toynet);
 }
 
-static void one_peer_is_waited_with_for_others(void **state)
+UNIT_TEST(one_peer_is_waited_with_for_others)
 {
-    (void)state;
     struct sync_toynet *toynet = toynet_of(2, &plain);
     connect_all(toynet);
     toynet_run(toynet, SYNC_COMPARE_MS - 100);
@@ -105,9 +98,8 @@ static void one_peer_is_waited_with_for_others(void **state)
     toynet_free(toynet);
 }
 
-static void peer_that_mined_on_since_its_hello_is_asked_at_once(void **state)
+UNIT_TEST(peer_that_mined_on_since_its_hello_is_asked_at_once)
 {
-    (void)state;
     static const struct toy_growth more = {.links = 3, .grains = 20, .work = 1000};
     static const struct toy_growth few = {.links = 12, .grains = 20, .work = 1000};
     struct sync_toynet *toynet = toynet_of(2, &few);
@@ -120,9 +112,8 @@ static void peer_that_mined_on_since_its_hello_is_asked_at_once(void **state)
     toynet_free(toynet);
 }
 
-static void nothing_is_fetched_before_it_is_proven(void **state)
+UNIT_TEST(nothing_is_fetched_before_it_is_proven)
 {
-    (void)state;
     struct toy_growth growth = {.links = 1400, .work = 5};
     struct sync_toynet *toynet = toynet_of(2, &growth);
     struct toynet_node *node = &toynet->nodes[0];
@@ -145,9 +136,8 @@ static void nothing_is_fetched_before_it_is_proven(void **state)
     toynet_free(toynet);
 }
 
-static void headers_are_asked_for_when_a_skeleton_needs_them(void **state)
+UNIT_TEST(headers_are_asked_for_when_a_skeleton_needs_them)
 {
-    (void)state;
     struct sync_toynet *toynet = toynet_of(2, &plain);
     struct toynet_node *node = &toynet->nodes[0];
     assert_int_equal(node->toy.best_header->height, 0);
@@ -158,9 +148,8 @@ static void headers_are_asked_for_when_a_skeleton_needs_them(void **state)
     toynet_free(toynet);
 }
 
-static void more_headers_than_one_answer_holds_are_fetched(void **state)
+UNIT_TEST(more_headers_than_one_answer_holds_are_fetched)
 {
-    (void)state;
     struct sync_toynet *toynet = toynet_of(2, &(struct toy_growth){.links = 3, .work = 1});
     struct toy_chain *toy = &toynet->nodes[1].toy;
     struct network_chain table = toy_table(toy);
@@ -178,9 +167,8 @@ static void more_headers_than_one_answer_holds_are_fetched(void **state)
     toynet_free(toynet);
 }
 
-static void grains_on_blocks_that_lost_are_fetched_with_their_headers(void **state)
+UNIT_TEST(grains_on_blocks_that_lost_are_fetched_with_their_headers)
 {
-    (void)state;
     struct toy_growth growth = {.links = 60, .grains = 4, .work = 9, .has_stale_headers = true};
     struct sync_toynet *toynet = toynet_of(3, &growth);
     connect_all(toynet);
@@ -191,9 +179,8 @@ static void grains_on_blocks_that_lost_are_fetched_with_their_headers(void **sta
     toynet_free(toynet);
 }
 
-static void links_that_lost_bring_their_bodies(void **state)
+UNIT_TEST(links_that_lost_bring_their_bodies)
 {
-    (void)state;
     struct toy_growth growth = {.links = 100, .grains = 6, .work = 9, .lost_every = 7};
     struct sync_toynet *toynet = toynet_of(4, &growth);
     connect_all(toynet);
@@ -204,9 +191,8 @@ static void links_that_lost_bring_their_bodies(void **state)
     toynet_free(toynet);
 }
 
-static void heavier_fork_is_switched_to_though_it_is_shorter(void **state)
+UNIT_TEST(heavier_fork_is_switched_to_though_it_is_shorter)
 {
-    (void)state;
     struct sync_toynet *toynet = toynet_of(3, &plain);
     struct toynet_node *node = &toynet->nodes[0];
     toy_copy(&toynet->nodes[1].toy, &node->toy);
@@ -224,9 +210,8 @@ static void heavier_fork_is_switched_to_though_it_is_shorter(void **state)
     toynet_free(toynet);
 }
 
-static void heavy_links_take_several_requests(void **state)
+UNIT_TEST(heavy_links_take_several_requests)
 {
-    (void)state;
     struct toy_growth growth = {.links = 8, .grains = 3000, .work = 9};
     struct sync_toynet *toynet = toynet_of(3, &growth);
     connect_all(toynet);
@@ -237,9 +222,8 @@ static void heavy_links_take_several_requests(void **state)
     toynet_free(toynet);
 }
 
-static void old_links_stay_skeletons(void **state)
+UNIT_TEST(old_links_stay_skeletons)
 {
-    (void)state;
     struct sync_toynet *toynet = toynet_of(3, &plain);
     toynet->nodes[0].toy.window = 50;
     connect_all(toynet);
@@ -250,9 +234,8 @@ static void old_links_stay_skeletons(void **state)
     toynet_free(toynet);
 }
 
-static void chain_that_policy_refuses_is_left_alone(void **state)
+UNIT_TEST(chain_that_policy_refuses_is_left_alone)
 {
-    (void)state;
     struct sync_toynet *toynet = toynet_of(4, &plain);
     toynet->nodes[0].toy.refuses_proofs = true;
     connect_all(toynet);
@@ -263,9 +246,8 @@ static void chain_that_policy_refuses_is_left_alone(void **state)
     toynet_free(toynet);
 }
 
-static void peers_that_vanish_are_replaced(void **state)
+UNIT_TEST(peers_that_vanish_are_replaced)
 {
-    (void)state;
     struct sync_toynet *toynet = toynet_of(5, &plain);
     connect_all(toynet);
     assert_true(toynet_run_until(toynet, 0, SYNC_FETCHING, 10000));
@@ -278,9 +260,8 @@ static void peers_that_vanish_are_replaced(void **state)
     toynet_free(toynet);
 }
 
-static void the_last_peer_takes_everything_with_it(void **state)
+UNIT_TEST(the_last_peer_takes_everything_with_it)
 {
-    (void)state;
     struct sync_toynet *toynet = toynet_of(2, &plain);
     struct toynet_node *node = &toynet->nodes[0];
     connect_all(toynet);
@@ -297,9 +278,8 @@ static void the_last_peer_takes_everything_with_it(void **state)
     toynet_free(toynet);
 }
 
-static void synced_node_follows_a_growing_chain_without_a_break(void **state)
+UNIT_TEST(synced_node_follows_a_growing_chain_without_a_break)
 {
-    (void)state;
     struct sync_toynet *toynet = toynet_of(4, &plain);
     struct toynet_node *node = &toynet->nodes[0];
     connect_all(toynet);
@@ -325,9 +305,8 @@ static void synced_node_follows_a_growing_chain_without_a_break(void **state)
     toynet_free(toynet);
 }
 
-static void full_connection_is_tried_again(void **state)
+UNIT_TEST(full_connection_is_tried_again)
 {
-    (void)state;
     struct sync_toynet *toynet = toynet_of(2, &plain);
     toynet->nodes[0].is_full = true;
     connect_all(toynet);
@@ -339,9 +318,8 @@ static void full_connection_is_tried_again(void **state)
     toynet_free(toynet);
 }
 
-static void slow_connections_do_not_count_as_silent(void **state)
+UNIT_TEST(slow_connections_do_not_count_as_silent)
 {
-    (void)state;
     struct sync_toynet *toynet =
         toynet_of(3, &(struct toy_growth){.links = 600, .grains = 40, .work = 7});
     toynet->nodes[1].bytes_ms = 30; // 240 kbit/s: half a batch takes ten seconds
@@ -353,9 +331,8 @@ static void slow_connections_do_not_count_as_silent(void **state)
     toynet_free(toynet);
 }
 
-static void what_is_downloaded_ahead_is_bounded(void **state)
+UNIT_TEST(what_is_downloaded_ahead_is_bounded)
 {
-    (void)state;
     struct toy_growth growth = {.links = 2400, .grains = 70, .work = 3};
     struct sync_toynet *toynet = toynet_of(3, &growth);
     struct toynet_node *node = &toynet->nodes[0];
@@ -400,9 +377,8 @@ static struct sync_toynet *toynet_of_equals(size_t count)
     return toynet;
 }
 
-static void what_a_waiting_share_lacks_is_asked_of_its_source(void **state)
+UNIT_TEST(what_a_waiting_share_lacks_is_asked_of_its_source)
 {
-    (void)state;
     struct sync_toynet *toynet = toynet_of_equals(4);
     struct toynet_node *node = &toynet->nodes[0];
     // Two links with their grains, on headers that all nodes have.
@@ -421,9 +397,8 @@ static void what_a_waiting_share_lacks_is_asked_of_its_source(void **state)
     toynet_free(toynet);
 }
 
-static void what_nobody_has_is_asked_for_ever_more_rarely(void **state)
+UNIT_TEST(what_nobody_has_is_asked_for_ever_more_rarely)
 {
-    (void)state;
     struct sync_toynet *toynet = toynet_of_equals(4);
     struct toynet_node *node = &toynet->nodes[0];
     struct toy_chain *away = &toynet->nodes[3].toy;
@@ -452,9 +427,8 @@ static void what_nobody_has_is_asked_for_ever_more_rarely(void **state)
     toynet_free(toynet);
 }
 
-static void what_is_lacking_no_more_is_forgotten(void **state)
+UNIT_TEST(what_is_lacking_no_more_is_forgotten)
 {
-    (void)state;
     struct sync_toynet *toynet = toynet_of_equals(3);
     struct toynet_node *node = &toynet->nodes[0];
     struct toy_chain other;
@@ -478,9 +452,8 @@ static void what_is_lacking_no_more_is_forgotten(void **state)
     toynet_free(toynet);
 }
 
-static void the_same_events_give_the_same_requests(void **state)
+UNIT_TEST(the_same_events_give_the_same_requests)
 {
-    (void)state;
     struct sync_toynet *toynets[2];
     struct toy_growth growth = {.links = 200, .grains = 9, .work = 9, .lost_every = 9};
     for (size_t i = 0; i < 2; i++) {
@@ -500,9 +473,8 @@ static void the_same_events_give_the_same_requests(void **state)
     toynet_free(toynets[1]);
 }
 
-static void peer_without_a_free_slot_is_refused_and_ignored(void **state)
+UNIT_TEST(peer_without_a_free_slot_is_refused_and_ignored)
 {
-    (void)state;
     struct sync_toynet *toynet = toynet_of(2, &plain);
     struct toynet_node *node = &toynet->nodes[0];
     const uint32_t extra = SYNC_PEERS_MAX + 1;
@@ -516,36 +488,4 @@ static void peer_without_a_free_slot_is_refused_and_ignored(void **state)
     assert_false(sync_peer_opened(node->sync, extra + 1, toynet_now(toynet)));
     assert_int_equal(all_faults(node), 0);
     toynet_free(toynet);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(new_node_catches_up_from_four_peers_at_once),
-        cmocka_unit_test(link_that_comes_without_its_body_is_nobodys_fault),
-        cmocka_unit_test(equal_tips_need_no_request),
-        cmocka_unit_test(one_peer_is_waited_with_for_others),
-        cmocka_unit_test(peer_that_mined_on_since_its_hello_is_asked_at_once),
-        cmocka_unit_test(nothing_is_fetched_before_it_is_proven),
-        cmocka_unit_test(headers_are_asked_for_when_a_skeleton_needs_them),
-        cmocka_unit_test(more_headers_than_one_answer_holds_are_fetched),
-        cmocka_unit_test(grains_on_blocks_that_lost_are_fetched_with_their_headers),
-        cmocka_unit_test(links_that_lost_bring_their_bodies),
-        cmocka_unit_test(heavier_fork_is_switched_to_though_it_is_shorter),
-        cmocka_unit_test(heavy_links_take_several_requests),
-        cmocka_unit_test(old_links_stay_skeletons),
-        cmocka_unit_test(chain_that_policy_refuses_is_left_alone),
-        cmocka_unit_test(peers_that_vanish_are_replaced),
-        cmocka_unit_test(the_last_peer_takes_everything_with_it),
-        cmocka_unit_test(synced_node_follows_a_growing_chain_without_a_break),
-        cmocka_unit_test(full_connection_is_tried_again),
-        cmocka_unit_test(slow_connections_do_not_count_as_silent),
-        cmocka_unit_test(what_is_downloaded_ahead_is_bounded),
-        cmocka_unit_test(what_a_waiting_share_lacks_is_asked_of_its_source),
-        cmocka_unit_test(what_nobody_has_is_asked_for_ever_more_rarely),
-        cmocka_unit_test(what_is_lacking_no_more_is_forgotten),
-        cmocka_unit_test(the_same_events_give_the_same_requests),
-        cmocka_unit_test(peer_without_a_free_slot_is_refused_and_ignored),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,12 +1,8 @@
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
-#include <cmocka.h>
 #include "dht/transport/endpoint.h"
 #include "dht/transport/transport.h"
+#include "tests/support/unit.h"
 
 static struct endpoint v4(uint8_t a, uint8_t b, uint8_t c, uint8_t d)
 {
@@ -31,9 +27,8 @@ static void must_read(struct endpoint endpoint, const char *expected)
 }
 
 // Includes the examples of RFC 5952, section 4.
-static void text_is_as_people_write_it(void **state)
+UNIT_TEST(text_is_as_people_write_it)
 {
-    (void)state;
     must_read((struct endpoint){0}, "-");
     must_read(v4(255, 254, 253, 252), "255.254.253.252:8400");
     must_read(v6((const uint16_t[8]){0x2001, 0xdb8, 0, 0, 0, 0, 0, 1}), "[2001:db8::1]:8400");
@@ -50,9 +45,8 @@ static void text_is_as_people_write_it(void **state)
     must_read(longest, "[ffff:ffff:ffff:ffff:ffff:ffff:ffff:ffff]:65535");
 }
 
-static void ipv4_mapped_address_is_the_ipv4_address(void **state)
+UNIT_TEST(ipv4_mapped_address_is_the_ipv4_address)
 {
-    (void)state;
     struct endpoint mapped = v6((const uint16_t[8]){0, 0, 0, 0, 0, 0xffff, 0xc000, 0x0201});
     struct endpoint plain = v4(192, 0, 2, 1);
     assert_true(endpoint_equal(&mapped, &plain));
@@ -66,9 +60,8 @@ static bool share(struct endpoint a, struct endpoint b, unsigned bits4, unsigned
            address_group(&b.address, bits4, bits6).value;
 }
 
-static void groups_are_the_first_bits_of_a_family(void **state)
+UNIT_TEST(groups_are_the_first_bits_of_a_family)
 {
-    (void)state;
     for (unsigned bit = 0; bit < 32; bit++) {
         uint32_t other = 0x0a010203 ^ (uint32_t)1 << (31 - bit);
         struct endpoint a = v4(10, 1, 2, 3);
@@ -91,9 +84,8 @@ static void groups_are_the_first_bits_of_a_family(void **state)
     assert_false(share(a, b, 0, 56));
 }
 
-static void shared_bytes_live_as_long_as_somebody_holds_them(void **state)
+UNIT_TEST(shared_bytes_live_as_long_as_somebody_holds_them)
 {
-    (void)state;
     struct shared_bytes *bytes = shared_bytes_new("twelve bytes", 12);
     assert_ptr_equal(shared_bytes_hold(bytes), bytes);
     shared_bytes_release(bytes);
@@ -101,15 +93,4 @@ static void shared_bytes_live_as_long_as_somebody_holds_them(void **state)
     assert_memory_equal(bytes->data, "twelve bytes", 12);
     shared_bytes_release(bytes);
     shared_bytes_release(NULL);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(text_is_as_people_write_it),
-        cmocka_unit_test(ipv4_mapped_address_is_the_ipv4_address),
-        cmocka_unit_test(groups_are_the_first_bits_of_a_family),
-        cmocka_unit_test(shared_bytes_live_as_long_as_somebody_holds_them),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

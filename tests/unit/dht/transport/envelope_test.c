@@ -1,12 +1,8 @@
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
-#include <cmocka.h>
 #include "dht/transport/envelope.h"
 #include "node/base/bytes.h"
+#include "tests/support/unit.h"
 
 #define CHECK(...) check((const uint8_t[]){__VA_ARGS__}, sizeof((const uint8_t[]){__VA_ARGS__}))
 
@@ -22,9 +18,8 @@ static size_t check(const uint8_t *data, size_t size)
     return is_right ? used : 0;
 }
 
-static void every_allowed_type_is_measured(void **state)
+UNIT_TEST(every_allowed_type_is_measured)
 {
-    (void)state;
     assert_int_equal(CHECK(0x90), 1);
     assert_int_equal(CHECK(0x95, 0x00, 0x7f, 0xe0, 0xc0, 0xc3), 6);
     assert_int_equal(CHECK(0x91, 0xcc, 1), 3);
@@ -43,9 +38,8 @@ static void every_allowed_type_is_measured(void **state)
     assert_int_equal(CHECK(0x91, 0x01, 0xff, 0xff), 2);
 }
 
-static void maps_floats_extensions_and_bare_values_are_refused(void **state)
+UNIT_TEST(maps_floats_extensions_and_bare_values_are_refused)
 {
-    (void)state;
     static const uint8_t types[] = {0x80, 0xc1, 0xc7, 0xc8, 0xc9, 0xca,
                                     0xcb, 0xd4, 0xd5, 0xd8, 0xde, 0xdf};
     for (size_t i = 0; i < sizeof types; i++)
@@ -56,16 +50,14 @@ static void maps_floats_extensions_and_bare_values_are_refused(void **state)
     assert_false(envelope_check("", 0, &(size_t){0}));
 }
 
-static void depth_of_four_is_the_most(void **state)
+UNIT_TEST(depth_of_four_is_the_most)
 {
-    (void)state;
     assert_int_equal(CHECK(0x91, 0x91, 0x91, 0x91, 0x01), 5);
     assert_int_equal(CHECK(0x91, 0x91, 0x91, 0x91, 0x90), 0);
 }
 
-static void announcing_more_than_is_there_is_refused(void **state)
+UNIT_TEST(announcing_more_than_is_there_is_refused)
 {
-    (void)state;
     assert_int_equal(CHECK(0x92, 0x01), 0);
     assert_int_equal(CHECK(0x91, 0xc4, 3, 1, 2), 0);
     assert_int_equal(CHECK(0x91, 0xc6, 0xff, 0xff, 0xff, 0xff, 0), 0);
@@ -75,9 +67,8 @@ static void announcing_more_than_is_there_is_refused(void **state)
     assert_int_equal(CHECK(0x91, 0xcd, 1), 0);
 }
 
-static void elements_of_all_arrays_together_are_bounded(void **state)
+UNIT_TEST(elements_of_all_arrays_together_are_bounded)
 {
-    (void)state;
     uint8_t data[8 + ENVELOPE_ELEMENTS_MAX] = {0x92, 0x90, 0xdc};
     size_t used;
     data[3] = (ENVELOPE_ELEMENTS_MAX - 2) >> 8;
@@ -87,9 +78,8 @@ static void elements_of_all_arrays_together_are_bounded(void **state)
     assert_false(envelope_check(data, sizeof data, &used));
 }
 
-static void elements_are_read_one_after_the_other(void **state)
+UNIT_TEST(elements_are_read_one_after_the_other)
 {
-    (void)state;
     const uint8_t message[] = {0x95, 5, 0xcd, 1, 2, 0xc4, 2, 8, 9, 0xdc, 0, 3, 1, 2, 3};
     struct reader reader = reader_init(message, sizeof message);
     uint32_t count;
@@ -109,9 +99,8 @@ static void elements_are_read_one_after_the_other(void **state)
     assert_int_equal(count, 3);
 }
 
-static void element_of_another_type_or_too_large_is_refused(void **state)
+UNIT_TEST(element_of_another_type_or_too_large_is_refused)
 {
-    (void)state;
     const uint8_t number[] = {7};
     const uint8_t nothing[] = {0xc0};
     uint32_t count;
@@ -126,18 +115,4 @@ static void element_of_another_type_or_too_large_is_refused(void **state)
     assert_false(envelope_read_array(&readers[2], &count));
     assert_false(envelope_read_uint(&readers[3], 6, &value));
     assert_false(envelope_read_bytes(&readers[4], &data, &size));
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(every_allowed_type_is_measured),
-        cmocka_unit_test(maps_floats_extensions_and_bare_values_are_refused),
-        cmocka_unit_test(depth_of_four_is_the_most),
-        cmocka_unit_test(announcing_more_than_is_there_is_refused),
-        cmocka_unit_test(elements_of_all_arrays_together_are_bounded),
-        cmocka_unit_test(elements_are_read_one_after_the_other),
-        cmocka_unit_test(element_of_another_type_or_too_large_is_refused),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,14 +1,10 @@
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
-#include <cmocka.h>
 #include <sodium.h>
 #include "dht/transport/frame.h"
 #include "dht/transport/noise.h"
 #include "node/base/encoding/hex.h"
+#include "tests/support/unit.h"
 
 #define FRAMES_COUNT 600
 
@@ -59,9 +55,8 @@ static bool open_frame(struct frame_cipher *cipher, const uint8_t *frame, uint8_
     return size < 300 && frame_open(cipher, frame + FRAME_LENGTH_SIZE, size, plain);
 }
 
-static void frames_are_those_of_another_implementation_over_two_rekeys(void **state)
+UNIT_TEST(frames_are_those_of_another_implementation_over_two_rekeys)
 {
-    (void)state;
     struct stream stream;
     uint8_t hash[32];
     char hex[65];
@@ -74,9 +69,8 @@ static void frames_are_those_of_another_implementation_over_two_rekeys(void **st
     buffer_clear(&stream.bytes);
 }
 
-static void frames_open_to_what_was_sealed_over_two_rekeys(void **state)
+UNIT_TEST(frames_open_to_what_was_sealed_over_two_rekeys)
 {
-    (void)state;
     struct stream stream;
     struct frame_cipher cipher;
     uint8_t plain[301] = {0};
@@ -94,9 +88,8 @@ static void frames_open_to_what_was_sealed_over_two_rekeys(void **state)
     buffer_clear(&stream.bytes);
 }
 
-static void keys_change_after_256_frames_and_not_before(void **state)
+UNIT_TEST(keys_change_after_256_frames_and_not_before)
 {
-    (void)state;
     struct stream stream;
     struct frame_cipher cipher;
     struct frame_cipher first;
@@ -113,9 +106,8 @@ static void keys_change_after_256_frames_and_not_before(void **state)
 }
 
 // Inserts one frame of the stream in place of another. Only the right one may be accepted.
-static void repeated_left_out_and_swapped_frames_are_refused(void **state)
+UNIT_TEST(repeated_left_out_and_swapped_frames_are_refused)
 {
-    (void)state;
     static const size_t places[] = {1, 63, 64, 65, 128, 254, 255, 256, 257, 511, 512};
     struct stream stream;
     struct frame_cipher cipher;
@@ -140,9 +132,8 @@ static void repeated_left_out_and_swapped_frames_are_refused(void **state)
     buffer_clear(&stream.bytes);
 }
 
-static void every_altered_bit_of_a_frame_is_refused(void **state)
+UNIT_TEST(every_altered_bit_of_a_frame_is_refused)
 {
-    (void)state;
     struct stream stream;
     struct frame_cipher cipher;
     uint8_t plain[301];
@@ -161,9 +152,8 @@ static void every_altered_bit_of_a_frame_is_refused(void **state)
     buffer_clear(&stream.bytes);
 }
 
-static void frame_without_room_uses_nothing_up(void **state)
+UNIT_TEST(frame_without_room_uses_nothing_up)
 {
-    (void)state;
     struct frame_cipher cipher;
     uint8_t room[FRAME_OVERHEAD + 10];
     struct buffer out;
@@ -176,9 +166,8 @@ static void frame_without_room_uses_nothing_up(void **state)
     assert_int_equal(out.size, 0);
 }
 
-static void largest_and_smallest_frame_pass(void **state)
+UNIT_TEST(largest_and_smallest_frame_pass)
 {
-    (void)state;
     static const size_t sizes[] = {0, 1, FRAME_PAYLOAD_MAX};
     uint8_t *body = calloc(1, FRAME_SIZE_MAX);
     for (unsigned i = 0; i < 3; i++) {
@@ -201,9 +190,8 @@ static void largest_and_smallest_frame_pass(void **state)
     free(body);
 }
 
-static void cipher_ends_after_its_last_frame(void **state)
+UNIT_TEST(cipher_ends_after_its_last_frame)
 {
-    (void)state;
     struct frame_cipher cipher;
     init_cipher(&cipher);
     cipher.count = FRAME_COUNT_MAX - 1;
@@ -212,19 +200,4 @@ static void cipher_ends_after_its_last_frame(void **state)
     assert_true(frame_cipher_is_used_up(&cipher));
     frame_cipher_clear(&cipher);
     assert_true(sodium_is_zero((const uint8_t *)&cipher, sizeof cipher));
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(frames_are_those_of_another_implementation_over_two_rekeys),
-        cmocka_unit_test(frames_open_to_what_was_sealed_over_two_rekeys),
-        cmocka_unit_test(keys_change_after_256_frames_and_not_before),
-        cmocka_unit_test(repeated_left_out_and_swapped_frames_are_refused),
-        cmocka_unit_test(every_altered_bit_of_a_frame_is_refused),
-        cmocka_unit_test(frame_without_room_uses_nothing_up),
-        cmocka_unit_test(largest_and_smallest_frame_pass),
-        cmocka_unit_test(cipher_ends_after_its_last_frame),
-    };
-    return sodium_init() < 0 ? 1 : cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,13 +1,8 @@
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
-#include <cmocka.h>
-#include <sodium.h>
 #include "dht/transport/half_open.h"
 #include "tests/support/seeded.h"
+#include "tests/support/unit.h"
 
 struct fixture {
     struct seeded seeded;
@@ -40,9 +35,8 @@ static enum half_open_verdict enter(struct fixture *fixture, struct ip address)
     return half_open_enter(fixture->table, &address, (struct mono_time){fixture->now_ms});
 }
 
-static void neighbourhood_has_eight_places_and_gets_them_back(void **state)
+UNIT_TEST(neighbourhood_has_eight_places_and_gets_them_back)
 {
-    (void)state;
     struct fixture fixture;
     open_table(&fixture);
     for (uint8_t i = 0; i < HALF_OPEN_GROUP_MAX; i++)
@@ -56,9 +50,8 @@ static void neighbourhood_has_eight_places_and_gets_them_back(void **state)
     close_table(&fixture);
 }
 
-static void neighbourhood_of_ipv6_is_a_48(void **state)
+UNIT_TEST(neighbourhood_of_ipv6_is_a_48)
 {
-    (void)state;
     struct fixture fixture;
     uint8_t bytes[16] = {0x20, 0x01, 0x0d, 0xb8, 0, 1};
     open_table(&fixture);
@@ -73,9 +66,8 @@ static void neighbourhood_of_ipv6_is_a_48(void **state)
     close_table(&fixture);
 }
 
-static void all_together_have_256_places(void **state)
+UNIT_TEST(all_together_have_256_places)
 {
-    (void)state;
     struct fixture fixture;
     open_table(&fixture);
     for (unsigned i = 0; i < HALF_OPEN_MAX; i++) {
@@ -90,9 +82,8 @@ static void all_together_have_256_places(void **state)
     close_table(&fixture);
 }
 
-static void address_that_comes_again_and_again_waits(void **state)
+UNIT_TEST(address_that_comes_again_and_again_waits)
 {
-    (void)state;
     struct fixture fixture;
     struct ip address = host(10, 0, 0, 1);
     open_table(&fixture);
@@ -110,9 +101,8 @@ static void address_that_comes_again_and_again_waits(void **state)
     close_table(&fixture);
 }
 
-static void all_together_come_no_faster_than_the_rate(void **state)
+UNIT_TEST(all_together_come_no_faster_than_the_rate)
 {
-    (void)state;
     struct fixture fixture;
     unsigned admitted = 0;
     open_table(&fixture);
@@ -129,9 +119,8 @@ static void all_together_come_no_faster_than_the_rate(void **state)
     close_table(&fixture);
 }
 
-static void refused_ones_use_up_no_rate(void **state)
+UNIT_TEST(refused_ones_use_up_no_rate)
 {
-    (void)state;
     struct fixture fixture;
     open_table(&fixture);
     for (uint8_t i = 0; i < HALF_OPEN_GROUP_MAX; i++)
@@ -140,17 +129,4 @@ static void refused_ones_use_up_no_rate(void **state)
         assert_int_equal(enter(&fixture, host(10, 0, 0, 200)), HALF_OPEN_GROUP_FULL);
     assert_int_equal(enter(&fixture, host(10, 9, 0, 1)), HALF_OPEN_ADMITTED);
     close_table(&fixture);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(neighbourhood_has_eight_places_and_gets_them_back),
-        cmocka_unit_test(neighbourhood_of_ipv6_is_a_48),
-        cmocka_unit_test(all_together_have_256_places),
-        cmocka_unit_test(address_that_comes_again_and_again_waits),
-        cmocka_unit_test(all_together_come_no_faster_than_the_rate),
-        cmocka_unit_test(refused_ones_use_up_no_rate),
-    };
-    return sodium_init() < 0 ? 1 : cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,10 +1,6 @@
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
-#include <cmocka.h>
+#include "tests/support/unit.h"
 #include "tests/unit/dht/transport/fixture.h"
 
 static void must_be_closed(const struct end *end, enum transport_close reason)
@@ -38,17 +34,15 @@ static void must_get_silence(struct end *caller, struct end *listener)
     end_free(listener);
 }
 
-static void node_of_another_pool_gets_no_byte(void **state)
+UNIT_TEST(node_of_another_pool_gets_no_byte)
 {
-    (void)state;
     struct end *a = end_new(1);
     a->membership.pool_id.bytes[31] ^= 1;
     must_get_silence(a, end_new(2));
 }
 
-static void node_without_the_secret_or_with_another_gets_no_byte(void **state)
+UNIT_TEST(node_without_the_secret_or_with_another_gets_no_byte)
 {
-    (void)state;
     for (unsigned i = 0; i < 3; i++) {
         struct end *a = end_new(1);
         struct end *b = end_new(2);
@@ -59,9 +53,8 @@ static void node_without_the_secret_or_with_another_gets_no_byte(void **state)
     }
 }
 
-static void caller_of_another_key_gets_no_byte(void **state)
+UNIT_TEST(caller_of_another_key_gets_no_byte)
 {
-    (void)state;
     struct end *a = end_new(1);
     struct end *b = end_new(2);
     end_listen(b);
@@ -72,9 +65,8 @@ static void caller_of_another_key_gets_no_byte(void **state)
     end_free(b);
 }
 
-static void web_browser_gets_no_byte(void **state)
+UNIT_TEST(web_browser_gets_no_byte)
 {
-    (void)state;
     static const char request[] = "GET / HTTP/1.1\r\nHost: 192.0.2.1:8400\r\nAccept: */*\r\n\r\n";
     struct end *b = end_new(2);
     end_listen(b);
@@ -105,9 +97,8 @@ static void alter_handshake(unsigned message, size_t at)
     end_free(ends[1]);
 }
 
-static void every_altered_byte_of_the_handshake_closes_in_silence(void **state)
+UNIT_TEST(every_altered_byte_of_the_handshake_closes_in_silence)
 {
-    (void)state;
     static const size_t sizes[] = {TRANSPORT_HANDSHAKE_1, TRANSPORT_HANDSHAKE_2,
                                    TRANSPORT_HANDSHAKE_3};
     for (unsigned message = 1; message <= 3; message++) {
@@ -116,9 +107,8 @@ static void every_altered_byte_of_the_handshake_closes_in_silence(void **state)
     }
 }
 
-static void handshake_cut_at_any_byte_opens_nothing(void **state)
+UNIT_TEST(handshake_cut_at_any_byte_opens_nothing)
 {
-    (void)state;
     struct end *a;
     struct end *b;
     begin(&a, &b);
@@ -169,16 +159,14 @@ static void alter_frame(size_t at)
     end_free(b);
 }
 
-static void every_altered_byte_of_a_frame_closes(void **state)
+UNIT_TEST(every_altered_byte_of_a_frame_closes)
 {
-    (void)state;
     for (size_t at = 0; at < 40 + FRAME_OVERHEAD; at++)
         alter_frame(at);
 }
 
-static void frame_cut_at_any_byte_is_not_delivered_before_its_end(void **state)
+UNIT_TEST(frame_cut_at_any_byte_is_not_delivered_before_its_end)
 {
-    (void)state;
     struct end *a;
     struct end *b;
     end_pair(&a, &b);
@@ -195,9 +183,8 @@ static void frame_cut_at_any_byte_is_not_delivered_before_its_end(void **state)
     end_free(b);
 }
 
-static void replayed_reflected_and_left_out_frames_close(void **state)
+UNIT_TEST(replayed_reflected_and_left_out_frames_close)
 {
-    (void)state;
     for (unsigned kind = 0; kind < 3; kind++) {
         struct end *a;
         struct end *b;
@@ -226,9 +213,8 @@ static void replayed_reflected_and_left_out_frames_close(void **state)
     }
 }
 
-static void replayed_handshake_opens_nothing(void **state)
+UNIT_TEST(replayed_handshake_opens_nothing)
 {
-    (void)state;
     struct end *a;
     struct end *b;
     begin(&a, &b);
@@ -252,9 +238,8 @@ static void replayed_handshake_opens_nothing(void **state)
     end_free(again);
 }
 
-static void frame_over_the_largest_closes_before_it_came(void **state)
+UNIT_TEST(frame_over_the_largest_closes_before_it_came)
 {
-    (void)state;
     struct end *b = end_new(2);
     struct raw_end raw;
     struct identity identity;
@@ -287,9 +272,8 @@ static void call_with_record(const struct node_record *record, const struct iden
     raw_call(&raw, b, caller, payload);
 }
 
-static void caller_whose_record_is_wrong_is_closed_in_silence(void **state)
+UNIT_TEST(caller_whose_record_is_wrong_is_closed_in_silence)
 {
-    (void)state;
     struct identity identity;
     struct node_record good;
     node_identity(&identity, 1);
@@ -309,9 +293,8 @@ static void caller_whose_record_is_wrong_is_closed_in_silence(void **state)
     }
 }
 
-static void somebody_elses_record_does_not_open(void **state)
+UNIT_TEST(somebody_elses_record_does_not_open)
 {
-    (void)state;
     struct identity identity;
     struct identity other;
     struct node_record record;
@@ -326,9 +309,8 @@ static void somebody_elses_record_does_not_open(void **state)
     end_free(b);
 }
 
-static void call_to_oneself_is_noticed(void **state)
+UNIT_TEST(call_to_oneself_is_noticed)
 {
-    (void)state;
     struct end *a = end_new(2);
     struct end *b = end_new(2);
     end_listen(b);
@@ -339,9 +321,8 @@ static void call_to_oneself_is_noticed(void **state)
     end_free(b);
 }
 
-static void padding_after_the_record_must_be_zeros(void **state)
+UNIT_TEST(padding_after_the_record_must_be_zeros)
 {
-    (void)state;
     struct identity identity;
     struct raw_end raw;
     struct end *b = end_new(2);
@@ -355,9 +336,8 @@ static void padding_after_the_record_must_be_zeros(void **state)
     end_free(b);
 }
 
-static void caller_with_a_useless_key_is_told_at_the_next_tick(void **state)
+UNIT_TEST(caller_with_a_useless_key_is_told_at_the_next_tick)
 {
-    (void)state;
     static const struct transport_key zero = {{0}};
     struct end *a = end_new(1);
     end_call(a, &zero);
@@ -430,9 +410,8 @@ static struct end *open_raw(struct raw_end *raw)
     return b;
 }
 
-static void every_foul_has_its_reason(void **state)
+UNIT_TEST(every_foul_has_its_reason)
 {
-    (void)state;
     uint8_t *payload = calloc(1, FRAME_PAYLOAD_MAX);
     for (size_t i = 0; i < sizeof fouls / sizeof *fouls; i++) {
         struct raw_end raw;
@@ -448,9 +427,8 @@ static void every_foul_has_its_reason(void **state)
     free(payload);
 }
 
-static void chunks_that_are_not_full_or_begin_twice_close(void **state)
+UNIT_TEST(chunks_that_are_not_full_or_begin_twice_close)
 {
-    (void)state;
     uint8_t *payload = calloc(1, FRAME_PAYLOAD_MAX);
     // A message of 16384 + 6 + 16383 + 5 bytes: two full frames, and 5 bytes in the third. These
     // are sizes of the third frame; only 5 is valid.
@@ -471,9 +449,8 @@ static void chunks_that_are_not_full_or_begin_twice_close(void **state)
     free(payload);
 }
 
-static void large_message_nobody_wants_closes_before_memory_is_taken(void **state)
+UNIT_TEST(large_message_nobody_wants_closes_before_memory_is_taken)
 {
-    (void)state;
     struct transport_stats stats;
     struct raw_end raw;
     struct end *b = open_raw(&raw);
@@ -491,9 +468,8 @@ static void large_message_nobody_wants_closes_before_memory_is_taken(void **stat
     end_free(b);
 }
 
-static void claim_of_megabytes_costs_what_has_come(void **state)
+UNIT_TEST(claim_of_megabytes_costs_what_has_come)
 {
-    (void)state;
     struct transport_stats stats;
     struct raw_end raw;
     struct end *b = open_raw(&raw);
@@ -509,28 +485,8 @@ static void claim_of_megabytes_costs_what_has_come(void **state)
     end_free(b);
 }
 
-static void flood_of_pings_makes_one_answer_wait(void **state)
+UNIT_TEST(only_the_first_right_pong_is_measured)
 {
-    (void)state;
-    struct raw_end raw;
-    struct end *b = open_raw(&raw);
-    uint8_t value[8] = {0};
-    for (unsigned i = 0; i < 1000; i++) {
-        value[0] = (uint8_t)i;
-        raw_send(&raw, b, 0, value, sizeof value);
-    }
-    struct buffer out = end_pull(b, end_now(0));
-    assert_int_equal(out.size, 2 * (FRAME_OVERHEAD + 8)); // the PONG, and its own first PING
-    assert_true(frame_open(&raw.receiver, out.data + 3, 8, out.data + 3));
-    assert_int_equal(out.data[3], 1);
-    assert_memory_equal(out.data + 4, value, sizeof value);
-    buffer_clear(&out);
-    end_free(b);
-}
-
-static void only_the_first_right_pong_is_measured(void **state)
-{
-    (void)state;
     struct raw_end raw;
     struct transport_stats stats;
     struct end *b = open_raw(&raw);
@@ -553,31 +509,20 @@ static void only_the_first_right_pong_is_measured(void **state)
     end_free(b);
 }
 
-int main(void)
+UNIT_TEST(flood_of_pings_makes_one_answer_wait)
 {
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(node_of_another_pool_gets_no_byte),
-        cmocka_unit_test(node_without_the_secret_or_with_another_gets_no_byte),
-        cmocka_unit_test(caller_of_another_key_gets_no_byte),
-        cmocka_unit_test(web_browser_gets_no_byte),
-        cmocka_unit_test(every_altered_byte_of_the_handshake_closes_in_silence),
-        cmocka_unit_test(handshake_cut_at_any_byte_opens_nothing),
-        cmocka_unit_test(every_altered_byte_of_a_frame_closes),
-        cmocka_unit_test(frame_cut_at_any_byte_is_not_delivered_before_its_end),
-        cmocka_unit_test(replayed_reflected_and_left_out_frames_close),
-        cmocka_unit_test(replayed_handshake_opens_nothing),
-        cmocka_unit_test(frame_over_the_largest_closes_before_it_came),
-        cmocka_unit_test(caller_whose_record_is_wrong_is_closed_in_silence),
-        cmocka_unit_test(somebody_elses_record_does_not_open),
-        cmocka_unit_test(call_to_oneself_is_noticed),
-        cmocka_unit_test(padding_after_the_record_must_be_zeros),
-        cmocka_unit_test(caller_with_a_useless_key_is_told_at_the_next_tick),
-        cmocka_unit_test(every_foul_has_its_reason),
-        cmocka_unit_test(chunks_that_are_not_full_or_begin_twice_close),
-        cmocka_unit_test(large_message_nobody_wants_closes_before_memory_is_taken),
-        cmocka_unit_test(claim_of_megabytes_costs_what_has_come),
-        cmocka_unit_test(only_the_first_right_pong_is_measured),
-        cmocka_unit_test(flood_of_pings_makes_one_answer_wait),
-    };
-    return sodium_init() < 0 ? 1 : cmocka_run_group_tests(tests, NULL, NULL);
+    struct raw_end raw;
+    struct end *b = open_raw(&raw);
+    uint8_t value[8] = {0};
+    for (unsigned i = 0; i < 1000; i++) {
+        value[0] = (uint8_t)i;
+        raw_send(&raw, b, 0, value, sizeof value);
+    }
+    struct buffer out = end_pull(b, end_now(0));
+    assert_int_equal(out.size, 2 * (FRAME_OVERHEAD + 8)); // the PONG, and its own first PING
+    assert_true(frame_open(&raw.receiver, out.data + 3, 8, out.data + 3));
+    assert_int_equal(out.data[3], 1);
+    assert_memory_equal(out.data + 4, value, sizeof value);
+    buffer_clear(&out);
+    end_free(b);
 }

@@ -1,10 +1,6 @@
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
-#include <cmocka.h>
+#include "tests/support/unit.h"
 #include "tests/unit/dht/node_fixture.h"
 
 // Computed by another implementation (Python with OpenSSL) from the same random bytes.
@@ -28,9 +24,8 @@ static void must_equal_hex(const void *data, size_t size, const char *hex)
     assert_memory_equal(data, expected, size);
 }
 
-static void keys_id_and_nonce_are_those_of_another_implementation(void **state)
+UNIT_TEST(keys_id_and_nonce_are_those_of_another_implementation)
 {
-    (void)state;
     struct identity identity;
     node_identity(&identity, 1);
     must_equal_hex(identity.id.hash.bytes, 32, id_hex);
@@ -40,9 +35,8 @@ static void keys_id_and_nonce_are_those_of_another_implementation(void **state)
     assert_true(identity.pow_nonce == 10546114217553072560u);
 }
 
-static void key_file_is_that_of_another_implementation_and_reads_back(void **state)
+UNIT_TEST(key_file_is_that_of_another_implementation_and_reads_back)
 {
-    (void)state;
     struct identity identity;
     struct identity read;
     uint8_t file[IDENTITY_KEY_FILE_SIZE];
@@ -54,9 +48,8 @@ static void key_file_is_that_of_another_implementation_and_reads_back(void **sta
     assert_memory_equal(&read, &identity, sizeof read);
 }
 
-static void altered_or_cut_key_file_is_refused(void **state)
+UNIT_TEST(altered_or_cut_key_file_is_refused)
 {
-    (void)state;
     struct identity identity;
     uint8_t file[IDENTITY_KEY_FILE_SIZE + 1];
     node_identity(&identity, 1);
@@ -76,9 +69,8 @@ static void altered_or_cut_key_file_is_refused(void **state)
     }
 }
 
-static void key_file_of_a_test_pool_is_refused_by_a_real_one(void **state)
+UNIT_TEST(key_file_of_a_test_pool_is_refused_by_a_real_one)
 {
-    (void)state;
     struct identity identity;
     uint8_t file[IDENTITY_KEY_FILE_SIZE];
     node_identity(&identity, 1);
@@ -88,9 +80,8 @@ static void key_file_of_a_test_pool_is_refused_by_a_real_one(void **state)
     assert_true(sodium_is_zero((const uint8_t *)&identity, sizeof identity));
 }
 
-static void search_in_slices_finds_what_one_search_finds(void **state)
+UNIT_TEST(search_in_slices_finds_what_one_search_finds)
 {
-    (void)state;
     struct seeded seeded = {1};
     struct env env = seeded_env(&seeded);
     struct identity whole;
@@ -105,9 +96,8 @@ static void search_in_slices_finds_what_one_search_finds(void **state)
     assert_memory_equal(&sliced, &whole, sizeof sliced);
 }
 
-static void puzzle_counts_exactly_the_leading_zero_bits(void **state)
+UNIT_TEST(puzzle_counts_exactly_the_leading_zero_bits)
 {
-    (void)state;
     struct identity identity;
     node_identity(&identity, 1);
     uint64_t tested = 0;
@@ -128,9 +118,8 @@ static void puzzle_counts_exactly_the_leading_zero_bits(void **state)
     assert_true(tested > 0);
 }
 
-static void signature_holds_for_its_label_message_and_key_only(void **state)
+UNIT_TEST(signature_holds_for_its_label_message_and_key_only)
 {
-    (void)state;
     struct identity a;
     struct identity b;
     uint8_t signature[SIGNATURE_SIZE];
@@ -145,9 +134,8 @@ static void signature_holds_for_its_label_message_and_key_only(void **state)
     assert_false(signature_is_valid(&a.sign_key, "label", "message", 7, signature));
 }
 
-static void clearing_leaves_no_secret(void **state)
+UNIT_TEST(clearing_leaves_no_secret)
 {
-    (void)state;
     struct identity identity;
     struct membership membership = node_membership();
     node_identity(&identity, 1);
@@ -155,19 +143,4 @@ static void clearing_leaves_no_secret(void **state)
     membership_clear(&membership);
     assert_true(sodium_is_zero((const uint8_t *)&identity, sizeof identity));
     assert_true(sodium_is_zero((const uint8_t *)&membership, sizeof membership));
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(keys_id_and_nonce_are_those_of_another_implementation),
-        cmocka_unit_test(key_file_is_that_of_another_implementation_and_reads_back),
-        cmocka_unit_test(altered_or_cut_key_file_is_refused),
-        cmocka_unit_test(key_file_of_a_test_pool_is_refused_by_a_real_one),
-        cmocka_unit_test(search_in_slices_finds_what_one_search_finds),
-        cmocka_unit_test(puzzle_counts_exactly_the_leading_zero_bits),
-        cmocka_unit_test(signature_holds_for_its_label_message_and_key_only),
-        cmocka_unit_test(clearing_leaves_no_secret),
-    };
-    return sodium_init() < 0 ? 1 : cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,13 +1,9 @@
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
-#include <cmocka.h>
 #include <sodium.h>
 #include "dht/transport/noise.h"
 #include "node/base/encoding/hex.h"
+#include "tests/support/unit.h"
 
 #define MESSAGES_MAX 6
 
@@ -192,18 +188,16 @@ static void replay_transport(const struct pair *pair, const struct vector *vecto
     }
 }
 
-static void published_vector_of_xk_passes(void **state)
+UNIT_TEST(published_vector_of_xk_passes)
 {
-    (void)state;
     struct pair pair;
     open_pair(&pair, &xk);
     replay_handshake(&pair, &xk);
     replay_transport(&pair, &xk, NOISE_RESPONDER);
 }
 
-static void published_vector_of_xkpsk0_passes(void **state)
+UNIT_TEST(published_vector_of_xkpsk0_passes)
 {
-    (void)state;
     struct pair pair;
     open_pair(&pair, &xkpsk0);
     replay_handshake(&pair, &xkpsk0);
@@ -232,9 +226,8 @@ static unsigned taken_with_altered_bit(const struct vector *vector, unsigned mes
     return NOISE_MESSAGES;
 }
 
-static void one_altered_bit_ends_the_handshake_at_that_message(void **state)
+UNIT_TEST(one_altered_bit_ends_the_handshake_at_that_message)
 {
-    (void)state;
     const struct vector *vectors[] = {&xk, &xkpsk0};
     for (unsigned v = 0; v < 2; v++) {
         for (unsigned i = 0; i < NOISE_MESSAGES; i++) {
@@ -264,9 +257,8 @@ static bool is_taken_with_size(unsigned message, size_t size)
     }
 }
 
-static void cut_or_longer_message_is_refused(void **state)
+UNIT_TEST(cut_or_longer_message_is_refused)
 {
-    (void)state;
     for (unsigned i = 0; i < NOISE_MESSAGES; i++) {
         size_t whole = strlen(xk.messages[i][1]) / 2;
         for (size_t size = 0; size <= whole + 1; size++)
@@ -274,9 +266,8 @@ static void cut_or_longer_message_is_refused(void **state)
     }
 }
 
-static void other_prologue_or_secret_fails_at_the_first_tag(void **state)
+UNIT_TEST(other_prologue_or_secret_fails_at_the_first_tag)
 {
-    (void)state;
     struct vector other = xk;
     struct pair pair;
     struct pair strangers;
@@ -300,9 +291,8 @@ static void other_prologue_or_secret_fails_at_the_first_tag(void **state)
     assert_false(noise_read(&others.sides[1], wire.data, wire.size, read.data, &read.size));
 }
 
-static void keys_that_make_every_secret_zero_are_refused(void **state)
+UNIT_TEST(keys_that_make_every_secret_zero_are_refused)
 {
-    (void)state;
     static const uint8_t zero[32] = {0};
     static const uint8_t secret[32] = {1, 2, 3};
     uint8_t room[NOISE_OVERHEAD_1];
@@ -321,9 +311,8 @@ static void keys_that_make_every_secret_zero_are_refused(void **state)
     assert_int_equal(out.size, 0);
 }
 
-static void nobody_speaks_out_of_turn(void **state)
+UNIT_TEST(nobody_speaks_out_of_turn)
 {
-    (void)state;
     struct pair pair;
     uint8_t room[512];
     size_t size;
@@ -341,9 +330,8 @@ static void nobody_speaks_out_of_turn(void **state)
     assert_false(noise_is_done(&pair.sides[NOISE_RESPONDER]));
 }
 
-static void further_keys_are_shared_and_differ_by_label(void **state)
+UNIT_TEST(further_keys_are_shared_and_differ_by_label)
 {
-    (void)state;
     struct pair pair;
     struct noise_keys split;
     uint8_t keys[2][2][32];
@@ -358,19 +346,4 @@ static void further_keys_are_shared_and_differ_by_label(void **state)
     assert_memory_not_equal(keys[0][0], keys[0][1], 32);
     assert_memory_not_equal(keys[0][0], other[0], 32);
     assert_memory_not_equal(keys[0][0], split.send, 32);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(published_vector_of_xk_passes),
-        cmocka_unit_test(published_vector_of_xkpsk0_passes),
-        cmocka_unit_test(one_altered_bit_ends_the_handshake_at_that_message),
-        cmocka_unit_test(cut_or_longer_message_is_refused),
-        cmocka_unit_test(other_prologue_or_secret_fails_at_the_first_tag),
-        cmocka_unit_test(keys_that_make_every_secret_zero_are_refused),
-        cmocka_unit_test(nobody_speaks_out_of_turn),
-        cmocka_unit_test(further_keys_are_shared_and_differ_by_label),
-    };
-    return sodium_init() < 0 ? 1 : cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,10 +1,6 @@
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
-#include <cmocka.h>
+#include "tests/support/unit.h"
 #include "tests/unit/dht/node_fixture.h"
 
 // Made by another implementation (Python with OpenSSL).
@@ -59,9 +55,8 @@ static void fill(struct node_record *record, const struct identity *identity)
     record_sign(record, identity);
 }
 
-static void records_are_those_of_another_implementation(void **state)
+UNIT_TEST(records_are_those_of_another_implementation)
 {
-    (void)state;
     struct identity identity;
     struct membership membership = node_membership();
     struct node_record record;
@@ -72,9 +67,8 @@ static void records_are_those_of_another_implementation(void **state)
     must_equal_hex(bytes, node_record_bytes(&identity, &membership, 7, bytes), bare_hex);
 }
 
-static void node_tag_is_that_of_another_implementation(void **state)
+UNIT_TEST(node_tag_is_that_of_another_implementation)
 {
-    (void)state;
     struct identity identity;
     uint8_t salt[RECORD_SALT_SIZE];
     uint8_t tag[16];
@@ -84,9 +78,8 @@ static void node_tag_is_that_of_another_implementation(void **state)
     must_equal_hex(tag, sizeof tag, node_tag_hex);
 }
 
-static void record_reads_back_as_it_was_written(void **state)
+UNIT_TEST(record_reads_back_as_it_was_written)
 {
-    (void)state;
     struct identity identity;
     struct membership membership = node_membership();
     struct node_record record;
@@ -107,9 +100,8 @@ static void record_reads_back_as_it_was_written(void **state)
     assert_true(hash_equal(&id.hash, &identity.id.hash));
 }
 
-static void every_altered_bit_is_refused(void **state)
+UNIT_TEST(every_altered_bit_is_refused)
 {
-    (void)state;
     struct identity identity;
     struct membership membership = node_membership();
     struct node_record record;
@@ -125,9 +117,8 @@ static void every_altered_bit_is_refused(void **state)
     }
 }
 
-static void every_other_length_is_malformed(void **state)
+UNIT_TEST(every_other_length_is_malformed)
 {
-    (void)state;
     struct identity identity;
     struct membership membership = node_membership();
     struct node_record record;
@@ -153,9 +144,8 @@ static enum record_verdict judge(struct node_record *record, const struct identi
     return record_verify(bytes, size, &membership, node_wall(seconds), record);
 }
 
-static void each_wrong_field_has_its_verdict(void **state)
+UNIT_TEST(each_wrong_field_has_its_verdict)
 {
-    (void)state;
     struct identity identity;
     struct node_record record;
     node_identity(&identity, 1);
@@ -180,9 +170,8 @@ static void each_wrong_field_has_its_verdict(void **state)
     assert_int_equal(judge(&record, &identity, 0), RECORD_PUZZLE_WRONG);
 }
 
-static void record_lives_from_a_slack_before_it_was_made_to_its_expiry(void **state)
+UNIT_TEST(record_lives_from_a_slack_before_it_was_made_to_its_expiry)
 {
-    (void)state;
     struct identity identity;
     struct node_record record;
     node_identity(&identity, 1);
@@ -193,9 +182,8 @@ static void record_lives_from_a_slack_before_it_was_made_to_its_expiry(void **st
     assert_int_equal(judge(&record, &identity, -RECORD_SLACK_SECONDS - 1), RECORD_EXPIRY_TOO_FAR);
 }
 
-static void unknown_flags_are_kept_and_do_no_harm(void **state)
+UNIT_TEST(unknown_flags_are_kept_and_do_no_harm)
 {
-    (void)state;
     struct identity identity;
     struct node_record record;
     node_identity(&identity, 1);
@@ -205,9 +193,8 @@ static void unknown_flags_are_kept_and_do_no_harm(void **state)
     assert_int_equal(record.flags, 0xff);
 }
 
-static void somebody_else_cannot_sign(void **state)
+UNIT_TEST(somebody_else_cannot_sign)
 {
-    (void)state;
     struct identity identity;
     struct identity other;
     struct node_record record;
@@ -215,20 +202,4 @@ static void somebody_else_cannot_sign(void **state)
     node_identity(&other, 2);
     fill(&record, &identity);
     assert_int_equal(judge(&record, &other, 0), RECORD_SIGNATURE_WRONG);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(records_are_those_of_another_implementation),
-        cmocka_unit_test(node_tag_is_that_of_another_implementation),
-        cmocka_unit_test(record_reads_back_as_it_was_written),
-        cmocka_unit_test(every_altered_bit_is_refused),
-        cmocka_unit_test(every_other_length_is_malformed),
-        cmocka_unit_test(each_wrong_field_has_its_verdict),
-        cmocka_unit_test(record_lives_from_a_slack_before_it_was_made_to_its_expiry),
-        cmocka_unit_test(unknown_flags_are_kept_and_do_no_harm),
-        cmocka_unit_test(somebody_else_cannot_sign),
-    };
-    return sodium_init() < 0 ? 1 : cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,12 +1,7 @@
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
-#include <cmocka.h>
-#include <sodium.h>
 #include <string.h>
 #include "dht/transport/stream_knock.h"
 #include "tests/support/seeded.h"
+#include "tests/support/unit.h"
 
 struct meeting {
     struct seeded seeded;
@@ -58,9 +53,8 @@ static enum stream_knock_result receive(struct meeting *meeting, size_t from, si
                                 (struct bytes_view){meeting->bytes + from, size}, &meeting->answer);
 }
 
-static void answer_brings_the_record_with_and_without_a_key_in_any_pieces(void **state)
+UNIT_TEST(answer_brings_the_record_with_and_without_a_key_in_any_pieces)
 {
-    (void)state;
     for (unsigned i = 0; i < 4; i++) {
         struct meeting meeting;
         meet(&meeting, i & 1);
@@ -75,9 +69,8 @@ static void answer_brings_the_record_with_and_without_a_key_in_any_pieces(void *
     }
 }
 
-static void other_member_cannot_pose_as_the_seed(void **state)
+UNIT_TEST(other_member_cannot_pose_as_the_seed)
 {
-    (void)state;
     struct meeting meeting;
     meet(&meeting, false);
     assert_true(knock_at(&meeting, &meeting.seed.dht_key, &meeting.other, &meeting.seed));
@@ -87,9 +80,8 @@ static void other_member_cannot_pose_as_the_seed(void **state)
     seeded_env_clear(&meeting.env);
 }
 
-static void knock_with_a_key_shows_no_other_member_of_a_private_pool(void **state)
+UNIT_TEST(knock_with_a_key_shows_no_other_member_of_a_private_pool)
 {
-    (void)state;
     struct meeting meeting;
     meet(&meeting, true);
     assert_false(knock_at(&meeting, &meeting.seed.dht_key, &meeting.other, &meeting.other));
@@ -98,9 +90,8 @@ static void knock_with_a_key_shows_no_other_member_of_a_private_pool(void **stat
     seeded_env_clear(&meeting.env);
 }
 
-static void knock_of_another_pool_or_secret_is_ignored(void **state)
+UNIT_TEST(knock_of_another_pool_or_secret_is_ignored)
 {
-    (void)state;
     struct meeting meeting;
     struct stream_knock_keys keys;
     meet(&meeting, true);
@@ -117,9 +108,8 @@ static void knock_of_another_pool_or_secret_is_ignored(void **state)
     seeded_env_clear(&meeting.env);
 }
 
-static void altered_or_longer_answer_is_invalid(void **state)
+UNIT_TEST(altered_or_longer_answer_is_invalid)
 {
-    (void)state;
     struct meeting meeting;
     meet(&meeting, false);
     assert_true(knock_at(&meeting, &unknown, &meeting.seed, &meeting.seed));
@@ -129,18 +119,4 @@ static void altered_or_longer_answer_is_invalid(void **state)
     assert_int_equal(receive(&meeting, 0, 1), STREAM_KNOCK_WAITING);
     assert_int_equal(receive(&meeting, 0, sizeof meeting.bytes), STREAM_KNOCK_INVALID);
     seeded_env_clear(&meeting.env);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(answer_brings_the_record_with_and_without_a_key_in_any_pieces),
-        cmocka_unit_test(other_member_cannot_pose_as_the_seed),
-        cmocka_unit_test(knock_with_a_key_shows_no_other_member_of_a_private_pool),
-        cmocka_unit_test(knock_of_another_pool_or_secret_is_ignored),
-        cmocka_unit_test(altered_or_longer_answer_is_invalid),
-    };
-    if (sodium_init() < 0)
-        return 1;
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

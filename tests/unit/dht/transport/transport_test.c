@@ -1,10 +1,6 @@
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
-#include <cmocka.h>
+#include "tests/support/unit.h"
 #include "tests/unit/dht/transport/fixture.h"
 
 static void fill(uint8_t *data, size_t size)
@@ -13,9 +9,8 @@ static void fill(uint8_t *data, size_t size)
         data[i] = (uint8_t)(i * i >> 3);
 }
 
-static void handshake_tells_each_side_who_the_other_is(void **state)
+UNIT_TEST(handshake_tells_each_side_who_the_other_is)
 {
-    (void)state;
     struct end *a;
     struct end *b;
     end_pair(&a, &b);
@@ -73,9 +68,8 @@ static void speak_as_the_other_implementation(struct end *a, struct end *b, cons
 
 // The literals come from another implementation (Python with OpenSSL): handshake, a ping, 600
 // messages, two rekeys, and one message in three frames.
-static void wire_is_that_of_another_implementation(void **state)
+UNIT_TEST(wire_is_that_of_another_implementation)
 {
-    (void)state;
     speak_as_the_other_implementation(
         end_new(1), end_new(2), "05e7df0b15399bb842a83556f1c6e22c275013dd6c16d658ac314738d31285e2");
     struct end *a = end_new(1);
@@ -87,9 +81,8 @@ static void wire_is_that_of_another_implementation(void **state)
         a, b, "dcb268e96e76619c29c07b90f98882b94defaaeaefe87c76e8ba194542a5d3f0");
 }
 
-static void messages_arrive_whole_and_in_order_however_bytes_are_cut(void **state)
+UNIT_TEST(messages_arrive_whole_and_in_order_however_bytes_are_cut)
 {
-    (void)state;
     static const size_t pieces[] = {1, 2, 3, 17, 400, 16404, 100000};
     static const size_t sizes[] = {0, 1, 100, 16384, 16385, 50000};
     uint8_t *data = malloc(50000);
@@ -121,9 +114,8 @@ static void messages_arrive_whole_and_in_order_however_bytes_are_cut(void **stat
     free(data);
 }
 
-static void thousands_of_frames_pass_both_ways_over_many_rekeys(void **state)
+UNIT_TEST(thousands_of_frames_pass_both_ways_over_many_rekeys)
 {
-    (void)state;
     struct end *a;
     struct end *b;
     end_pair(&a, &b);
@@ -141,9 +133,8 @@ static void thousands_of_frames_pass_both_ways_over_many_rekeys(void **state)
     end_free(b);
 }
 
-static void urgent_message_overtakes_bulk_after_one_frame(void **state)
+UNIT_TEST(urgent_message_overtakes_bulk_after_one_frame)
 {
-    (void)state;
     struct end *a;
     struct end *b;
     uint8_t *bulk = calloc(1, 100000);
@@ -171,9 +162,8 @@ static void urgent_message_overtakes_bulk_after_one_frame(void **state)
     end_free(b);
 }
 
-static void large_messages_of_all_lanes_interleave(void **state)
+UNIT_TEST(large_messages_of_all_lanes_interleave)
 {
-    (void)state;
     struct end *a;
     struct end *b;
     uint8_t *data = calloc(1, 60000);
@@ -201,9 +191,8 @@ static void large_messages_of_all_lanes_interleave(void **state)
     end_free(b);
 }
 
-static void full_queue_refuses_bulk_first_and_urgent_last(void **state)
+UNIT_TEST(full_queue_refuses_bulk_first_and_urgent_last)
 {
-    (void)state;
     static const unsigned eighths[TRANSPORT_LANES_COUNT] = {8, 7, 6, 4};
     struct end *a;
     struct end *b;
@@ -225,9 +214,8 @@ static void full_queue_refuses_bulk_first_and_urgent_last(void **state)
     end_free(b);
 }
 
-static void shared_bytes_are_not_copied(void **state)
+UNIT_TEST(shared_bytes_are_not_copied)
 {
-    (void)state;
     struct end *a;
     struct end *b;
     struct transport_stats stats;
@@ -253,9 +241,8 @@ static void shared_bytes_are_not_copied(void **state)
     end_free(b);
 }
 
-static void skipped_message_leaves_the_transport_as_it_was(void **state)
+UNIT_TEST(skipped_message_leaves_the_transport_as_it_was)
 {
-    (void)state;
     struct end *a;
     struct end *b;
     struct transport_stats before;
@@ -281,9 +268,8 @@ static void skipped_message_leaves_the_transport_as_it_was(void **state)
     end_free(b);
 }
 
-static void handshake_ends_after_six_seconds(void **state)
+UNIT_TEST(handshake_ends_after_six_seconds)
 {
-    (void)state;
     struct end *b = end_new(2);
     end_listen(b);
     assert_int_equal(transport_next_deadline(b->transport).ms, end_now(6000).mono.ms);
@@ -300,9 +286,8 @@ static void handshake_ends_after_six_seconds(void **state)
     end_free(b);
 }
 
-static void pings_measure_the_round_trip_and_keep_the_connection(void **state)
+UNIT_TEST(pings_measure_the_round_trip_and_keep_the_connection)
 {
-    (void)state;
     struct end *a;
     struct end *b;
     struct transport_stats stats;
@@ -323,9 +308,8 @@ static void pings_measure_the_round_trip_and_keep_the_connection(void **state)
     end_free(b);
 }
 
-static void late_ping_shows_how_long_it_is_held_up(void **state)
+UNIT_TEST(late_ping_shows_how_long_it_is_held_up)
 {
-    (void)state;
     struct end *a;
     struct end *b;
     end_pair(&a, &b);
@@ -353,9 +337,8 @@ static int64_t delay_of_ping(struct end *a, struct end *b, int64_t at_ms, int64_
     return transport_delay_ms(a->transport, end_now(at_ms + took_ms));
 }
 
-static void way_that_became_longer_is_no_delay_for_ever(void **state)
+UNIT_TEST(way_that_became_longer_is_no_delay_for_ever)
 {
-    (void)state;
     struct end *a;
     struct end *b;
     end_pair(&a, &b);
@@ -372,9 +355,8 @@ static void way_that_became_longer_is_no_delay_for_ever(void **state)
     end_free(b);
 }
 
-static void peer_that_answers_no_ping_is_left_after_thirty_seconds(void **state)
+UNIT_TEST(peer_that_answers_no_ping_is_left_after_thirty_seconds)
 {
-    (void)state;
     struct end *a;
     struct end *b;
     end_pair(&a, &b);
@@ -391,9 +373,8 @@ static void peer_that_answers_no_ping_is_left_after_thirty_seconds(void **state)
     end_free(b);
 }
 
-static void a_byte_a_second_is_silence(void **state)
+UNIT_TEST(a_byte_a_second_is_silence)
 {
-    (void)state;
     struct end *a;
     struct end *b;
     end_pair(&a, &b);
@@ -414,9 +395,8 @@ static void a_byte_a_second_is_silence(void **state)
     end_free(b);
 }
 
-static void whole_frames_are_no_silence_even_if_no_ping_is_answered(void **state)
+UNIT_TEST(whole_frames_are_no_silence_even_if_no_ping_is_answered)
 {
-    (void)state;
     struct end *a;
     struct end *b;
     end_pair(&a, &b);
@@ -436,9 +416,8 @@ static void whole_frames_are_no_silence_even_if_no_ping_is_answered(void **state
     end_free(b);
 }
 
-static void idle_peer_costs_little_and_half_a_frame_within_the_bar(void **state)
+UNIT_TEST(idle_peer_costs_little_and_half_a_frame_within_the_bar)
 {
-    (void)state;
     struct end *a;
     struct end *b;
     struct transport_stats stats;
@@ -461,9 +440,8 @@ static void idle_peer_costs_little_and_half_a_frame_within_the_bar(void **state)
     end_free(b);
 }
 
-static void handler_may_close_while_a_message_is_read(void **state)
+UNIT_TEST(handler_may_close_while_a_message_is_read)
 {
-    (void)state;
     struct end *a;
     struct end *b;
     uint8_t *data = calloc(1, 20000);
@@ -484,9 +462,8 @@ static void handler_may_close_while_a_message_is_read(void **state)
     free(data);
 }
 
-static void messages_queued_before_the_handshake_arrive_after_it(void **state)
+UNIT_TEST(messages_queued_before_the_handshake_arrive_after_it)
 {
-    (void)state;
     struct end *a = end_new(1);
     struct end *b = end_new(2);
     end_listen(b);
@@ -500,9 +477,8 @@ static void messages_queued_before_the_handshake_arrive_after_it(void **state)
     end_free(b);
 }
 
-static void receiving_nothing_changes_nothing(void **state)
+UNIT_TEST(receiving_nothing_changes_nothing)
 {
-    (void)state;
     struct end *a;
     struct end *b;
     end_pair(&a, &b);
@@ -516,40 +492,11 @@ static void receiving_nothing_changes_nothing(void **state)
     end_free(b);
 }
 
-static void every_reason_has_words(void **state)
+UNIT_TEST(every_reason_has_words)
 {
-    (void)state;
     for (unsigned i = 0; i < TRANSPORT_CLOSES_COUNT; i++) {
         for (unsigned k = 0; k < i; k++)
             assert_string_not_equal(transport_close_text((enum transport_close)i),
                                     transport_close_text((enum transport_close)k));
     }
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(handshake_tells_each_side_who_the_other_is),
-        cmocka_unit_test(wire_is_that_of_another_implementation),
-        cmocka_unit_test(messages_arrive_whole_and_in_order_however_bytes_are_cut),
-        cmocka_unit_test(thousands_of_frames_pass_both_ways_over_many_rekeys),
-        cmocka_unit_test(urgent_message_overtakes_bulk_after_one_frame),
-        cmocka_unit_test(large_messages_of_all_lanes_interleave),
-        cmocka_unit_test(full_queue_refuses_bulk_first_and_urgent_last),
-        cmocka_unit_test(shared_bytes_are_not_copied),
-        cmocka_unit_test(skipped_message_leaves_the_transport_as_it_was),
-        cmocka_unit_test(handshake_ends_after_six_seconds),
-        cmocka_unit_test(pings_measure_the_round_trip_and_keep_the_connection),
-        cmocka_unit_test(late_ping_shows_how_long_it_is_held_up),
-        cmocka_unit_test(way_that_became_longer_is_no_delay_for_ever),
-        cmocka_unit_test(peer_that_answers_no_ping_is_left_after_thirty_seconds),
-        cmocka_unit_test(a_byte_a_second_is_silence),
-        cmocka_unit_test(whole_frames_are_no_silence_even_if_no_ping_is_answered),
-        cmocka_unit_test(idle_peer_costs_little_and_half_a_frame_within_the_bar),
-        cmocka_unit_test(handler_may_close_while_a_message_is_read),
-        cmocka_unit_test(messages_queued_before_the_handshake_arrive_after_it),
-        cmocka_unit_test(receiving_nothing_changes_nothing),
-        cmocka_unit_test(every_reason_has_words),
-    };
-    return sodium_init() < 0 ? 1 : cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,13 +1,10 @@
 #include "node/base/bytes.h"
 
-#include <setjmp.h>
-#include <stdarg.h>
 #include <string.h>
-#include <cmocka.h>
+#include "tests/support/unit.h"
 
-static void integers_are_read_in_their_byte_order(void **state)
+UNIT_TEST(integers_are_read_in_their_byte_order)
 {
-    (void)state;
     static const uint8_t source[] = {1,  2,  3,  4,  5,  6,  7,  8,  9,  10, 11, 12, 13, 14,
                                      15, 16, 17, 18, 19, 20, 21, 22, 23, 24, 25, 26, 27};
     struct reader reader = reader_init(source, sizeof source);
@@ -20,9 +17,8 @@ static void integers_are_read_in_their_byte_order(void **state)
     assert_true(reader_is_done(&reader));
 }
 
-static void written_integers_have_their_byte_order(void **state)
+UNIT_TEST(written_integers_have_their_byte_order)
 {
-    (void)state;
     struct buffer buffer;
     buffer_init(&buffer, 100);
     write_u8(&buffer, 0x01);
@@ -37,9 +33,8 @@ static void written_integers_have_their_byte_order(void **state)
     buffer_clear(&buffer);
 }
 
-static void reading_past_the_end_fails_for_good_and_gives_zeros(void **state)
+UNIT_TEST(reading_past_the_end_fails_for_good_and_gives_zeros)
 {
-    (void)state;
     static const uint8_t source[] = {1, 2, 3, 4, 5};
     struct reader reader = reader_init(source, sizeof source);
     assert_true(read_u64(&reader) == 0);
@@ -55,9 +50,8 @@ static void reading_past_the_end_fails_for_good_and_gives_zeros(void **state)
     assert_false(reader_is_done(&reader));
 }
 
-static void failure_on_the_last_byte_is_not_done(void **state)
+UNIT_TEST(failure_on_the_last_byte_is_not_done)
 {
-    (void)state;
     static const uint8_t source[] = {1};
     struct reader reader = reader_init(source, 1);
     read_u8(&reader);
@@ -67,26 +61,23 @@ static void failure_on_the_last_byte_is_not_done(void **state)
     assert_false(reader_is_done(&reader));
 }
 
-static void trailing_bytes_are_not_done(void **state)
+UNIT_TEST(trailing_bytes_are_not_done)
 {
-    (void)state;
     struct reader reader = reader_init("abc", 3);
     read_u16(&reader);
     assert_false(reader.failed);
     assert_false(reader_is_done(&reader));
 }
 
-static void views_of_huge_sizes_do_not_wrap(void **state)
+UNIT_TEST(views_of_huge_sizes_do_not_wrap)
 {
-    (void)state;
     struct reader reader = reader_init("abc", 3);
     assert_null(read_view(&reader, SIZE_MAX));
     assert_true(reader.failed);
 }
 
-static void empty_source_gives_empty_views_only(void **state)
+UNIT_TEST(empty_source_gives_empty_views_only)
 {
-    (void)state;
     struct reader reader = reader_init(NULL, 0);
     read_view(&reader, 0);
     read_bytes(&reader, NULL, 0);
@@ -95,9 +86,8 @@ static void empty_source_gives_empty_views_only(void **state)
     assert_true(reader.failed);
 }
 
-static void varints_round_trip_in_their_shortest_form(void **state)
+UNIT_TEST(varints_round_trip_in_their_shortest_form)
 {
-    (void)state;
     static const struct {
         uint64_t value;
         size_t size;
@@ -125,9 +115,8 @@ static void varints_round_trip_in_their_shortest_form(void **state)
     }
 }
 
-static void varints_longer_than_needed_are_refused(void **state)
+UNIT_TEST(varints_longer_than_needed_are_refused)
 {
-    (void)state;
     static const uint8_t cases[][10] = {
         // size, followed by the bytes
         {3, 0xfd, 0xfc, 0x00},
@@ -144,9 +133,8 @@ static void varints_longer_than_needed_are_refused(void **state)
     }
 }
 
-static void growing_buffer_grows_to_its_cap_and_no_further(void **state)
+UNIT_TEST(growing_buffer_grows_to_its_cap_and_no_further)
 {
-    (void)state;
     struct buffer buffer;
     buffer_init(&buffer, 1000);
     for (int i = 0; i < 1000; i++)
@@ -163,9 +151,8 @@ static void growing_buffer_grows_to_its_cap_and_no_further(void **state)
     assert_null(buffer.data);
 }
 
-static void small_cap_is_kept_from_the_first_allocation(void **state)
+UNIT_TEST(small_cap_is_kept_from_the_first_allocation)
 {
-    (void)state;
     struct buffer buffer;
     buffer_init(&buffer, 3);
     assert_true(buffer_reserve(&buffer, 3));
@@ -175,9 +162,8 @@ static void small_cap_is_kept_from_the_first_allocation(void **state)
     buffer_clear(&buffer);
 }
 
-static void requests_of_huge_sizes_do_not_wrap(void **state)
+UNIT_TEST(requests_of_huge_sizes_do_not_wrap)
 {
-    (void)state;
     struct buffer buffer;
     buffer_init(&buffer, 1000);
     write_u8(&buffer, 1);
@@ -188,9 +174,8 @@ static void requests_of_huge_sizes_do_not_wrap(void **state)
     buffer_clear(&buffer);
 }
 
-static void failed_buffer_takes_nothing_until_reset(void **state)
+UNIT_TEST(failed_buffer_takes_nothing_until_reset)
 {
-    (void)state;
     uint8_t array[4];
     struct buffer buffer;
     buffer_init_fixed(&buffer, array, sizeof array);
@@ -208,9 +193,8 @@ static void failed_buffer_takes_nothing_until_reset(void **state)
     assert_int_equal(array[3], 4);
 }
 
-static void fixed_buffer_never_writes_behind_its_array(void **state)
+UNIT_TEST(fixed_buffer_never_writes_behind_its_array)
 {
-    (void)state;
     uint8_t array[16];
     memset(array, 0xee, sizeof array);
     struct buffer buffer;
@@ -235,9 +219,8 @@ static void fixed_buffer_never_writes_behind_its_array(void **state)
     assert_int_equal(buffer.capacity, 8);
 }
 
-static void formatted_text_is_appended_with_a_zero_behind_it(void **state)
+UNIT_TEST(formatted_text_is_appended_with_a_zero_behind_it)
 {
-    (void)state;
     struct buffer buffer;
     buffer_init(&buffer, 1000);
     write_text(&buffer, "a");
@@ -250,9 +233,8 @@ static void formatted_text_is_appended_with_a_zero_behind_it(void **state)
     buffer_clear(&buffer);
 }
 
-static void formatted_text_of_every_size_is_whole(void **state)
+UNIT_TEST(formatted_text_of_every_size_is_whole)
 {
-    (void)state;
     for (int size = 1; size < 300; size++) {
         struct buffer buffer;
         buffer_init(&buffer, 1000);
@@ -263,9 +245,8 @@ static void formatted_text_of_every_size_is_whole(void **state)
     }
 }
 
-static void consuming_keeps_the_rest(void **state)
+UNIT_TEST(consuming_keeps_the_rest)
 {
-    (void)state;
     struct buffer buffer;
     buffer_init(&buffer, 100);
     write_text(&buffer, "abcdef");
@@ -279,37 +260,11 @@ static void consuming_keeps_the_rest(void **state)
     buffer_clear(&buffer);
 }
 
-static void clearing_a_zeroed_buffer_is_fine(void **state)
+UNIT_TEST(clearing_a_zeroed_buffer_is_fine)
 {
-    (void)state;
     struct buffer buffer = {0};
     buffer_clear(&buffer);
     buffer_consume(&buffer, 0);
     write_u8(&buffer, 1); // its cap is 0
     assert_true(buffer.failed);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(integers_are_read_in_their_byte_order),
-        cmocka_unit_test(written_integers_have_their_byte_order),
-        cmocka_unit_test(reading_past_the_end_fails_for_good_and_gives_zeros),
-        cmocka_unit_test(failure_on_the_last_byte_is_not_done),
-        cmocka_unit_test(trailing_bytes_are_not_done),
-        cmocka_unit_test(views_of_huge_sizes_do_not_wrap),
-        cmocka_unit_test(empty_source_gives_empty_views_only),
-        cmocka_unit_test(varints_round_trip_in_their_shortest_form),
-        cmocka_unit_test(varints_longer_than_needed_are_refused),
-        cmocka_unit_test(growing_buffer_grows_to_its_cap_and_no_further),
-        cmocka_unit_test(small_cap_is_kept_from_the_first_allocation),
-        cmocka_unit_test(requests_of_huge_sizes_do_not_wrap),
-        cmocka_unit_test(failed_buffer_takes_nothing_until_reset),
-        cmocka_unit_test(fixed_buffer_never_writes_behind_its_array),
-        cmocka_unit_test(formatted_text_is_appended_with_a_zero_behind_it),
-        cmocka_unit_test(formatted_text_of_every_size_is_whole),
-        cmocka_unit_test(consuming_keeps_the_rest),
-        cmocka_unit_test(clearing_a_zeroed_buffer_is_fine),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,14 +1,11 @@
 #include "node/base/env.h"
 
-#include <setjmp.h>
-#include <stdarg.h>
 #include <string.h>
-#include <cmocka.h>
 #include "tests/support/seeded.h"
+#include "tests/support/unit.h"
 
-static void same_seed_gives_the_same_numbers(void **state)
+UNIT_TEST(same_seed_gives_the_same_numbers)
 {
-    (void)state;
     uint64_t seeds[3] = {7, 7, 8};
     struct env envs[3];
     for (int i = 0; i < 3; i++)
@@ -18,9 +15,8 @@ static void same_seed_gives_the_same_numbers(void **state)
     assert_true(env_random_u64(&envs[2]) != first);
 }
 
-static void numbers_below_a_bound_reach_every_value_equally(void **state)
+UNIT_TEST(numbers_below_a_bound_reach_every_value_equally)
 {
-    (void)state;
     uint64_t seed = 1;
     struct env env = {.random = seeded_random, .context = &seed};
     unsigned counts[7] = {0};
@@ -42,9 +38,8 @@ static void scripted_fill(void *context, void *out, size_t size)
     memcpy(out, (*next)++, 8);
 }
 
-static void draws_that_would_favour_small_results_are_drawn_again(void **state)
+UNIT_TEST(draws_that_would_favour_small_results_are_drawn_again)
 {
-    (void)state;
     // With this bound the numbers 0..2^62-1 are the surplus: 2^64 = 1 * bound + 2^62.
     const uint64_t bound = UINT64_C(3) << 62;
     const uint64_t script[] = {0, (UINT64_C(1) << 62) - 1, UINT64_C(1) << 62, UINT64_MAX};
@@ -55,9 +50,8 @@ static void draws_that_would_favour_small_results_are_drawn_again(void **state)
     assert_true(env_random_below(&env, bound) == UINT64_MAX - bound);
 }
 
-static void powers_of_two_never_draw_again(void **state)
+UNIT_TEST(powers_of_two_never_draw_again)
 {
-    (void)state;
     const uint64_t script[] = {0, 255, 256, UINT64_MAX};
     const uint64_t *next = script;
     struct env env = {.random = scripted_fill, .context = &next};
@@ -65,15 +59,4 @@ static void powers_of_two_never_draw_again(void **state)
     assert_int_equal(env_random_below(&env, 256), 255);
     assert_int_equal(env_random_below(&env, 256), 0);
     assert_int_equal(env_random_below(&env, 256), 255);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(same_seed_gives_the_same_numbers),
-        cmocka_unit_test(numbers_below_a_bound_reach_every_value_equally),
-        cmocka_unit_test(draws_that_would_favour_small_results_are_drawn_again),
-        cmocka_unit_test(powers_of_two_never_draw_again),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,13 +1,10 @@
 #include "node/base/error.h"
 
-#include <setjmp.h>
-#include <stddef.h>
 #include <string.h>
-#include <cmocka.h>
+#include "tests/support/unit.h"
 
-static void a_new_error_replaces_code_and_text(void **state)
+UNIT_TEST(a_new_error_replaces_code_and_text)
 {
-    (void)state;
     struct error error = {0};
     assert_false(error_is_set(&error));
     assert_false(error_set_code(&error, ERROR_LOGIN, "user %s is refused", "ana"));
@@ -20,9 +17,8 @@ static void a_new_error_replaces_code_and_text(void **state)
     assert_false(error_is_set(&error));
 }
 
-static void added_text_keeps_the_code(void **state)
+UNIT_TEST(added_text_keeps_the_code)
 {
-    (void)state;
     struct error error;
     error_set_code(&error, ERROR_LOGIN, "refused");
     assert_false(error_prefix(&error, "daemon %d: ", 2));
@@ -31,9 +27,8 @@ static void added_text_keeps_the_code(void **state)
     assert_int_equal(error.code, ERROR_LOGIN);
 }
 
-static void a_long_text_is_cut_between_characters(void **state)
+UNIT_TEST(a_long_text_is_cut_between_characters)
 {
-    (void)state;
     static const char fish[] = "\xf0\x9f\x90\x9f";
     char letters[ERROR_TEXT_SIZE];
     memset(letters, 'a', sizeof(letters));
@@ -45,14 +40,4 @@ static void a_long_text_is_cut_between_characters(void **state)
         error_append(&error, "%s", fish);
         assert_string_equal(error.text + size, room == 4 ? fish : "");
     }
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(a_new_error_replaces_code_and_text),
-        cmocka_unit_test(added_text_keeps_the_code),
-        cmocka_unit_test(a_long_text_is_cut_between_characters),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

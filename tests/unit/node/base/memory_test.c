@@ -1,20 +1,15 @@
 // Allocation: a failure ends the program, so it runs in a child process here.
-#include <setjmp.h>
 #include <signal.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/wait.h>
 #include <unistd.h>
-#include <cmocka.h>
 #include "node/base/memory.h"
+#include "tests/support/unit.h"
 
-static void new_memory_is_zeroed(void **state)
+UNIT_TEST(new_memory_is_zeroed)
 {
-    (void)state;
     const uint8_t zeros[64] = {0};
     uint8_t *memory = memory_new(4, 16);
     assert_memory_equal(memory, zeros, sizeof zeros);
@@ -22,9 +17,8 @@ static void new_memory_is_zeroed(void **state)
     free(memory_new(0, 16));
 }
 
-static void full_array_doubles_and_keeps_its_elements(void **state)
+UNIT_TEST(full_array_doubles_and_keeps_its_elements)
 {
-    (void)state;
     uint32_t *array = NULL;
     size_t capacity = 0;
     for (uint32_t i = 0; i < 1000; i++) {
@@ -37,9 +31,8 @@ static void full_array_doubles_and_keeps_its_elements(void **state)
     free(array);
 }
 
-static void array_whose_size_overflows_ends_the_program(void **state)
+UNIT_TEST(array_whose_size_overflows_ends_the_program)
 {
-    (void)state;
     pid_t child = fork();
     if (child == 0) {
         signal(SIGABRT, SIG_DFL);
@@ -50,14 +43,4 @@ static void array_whose_size_overflows_ends_the_program(void **state)
     int status = 0;
     assert_int_equal(waitpid(child, &status, 0), child);
     assert_true(WIFSIGNALED(status) && WTERMSIG(status) == SIGABRT);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(new_memory_is_zeroed),
-        cmocka_unit_test(full_array_doubles_and_keeps_its_elements),
-        cmocka_unit_test(array_whose_size_overflows_ends_the_program),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,20 +1,15 @@
 // Team names and their encoding in a node_tag.
 #include "node/base/team.h"
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <string.h>
-#include <cmocka.h>
+#include "tests/support/unit.h"
 
 static bool read_text(const char *text, struct team *team)
 {
     return team_from_text(text, strlen(text), team);
 }
 
-static void names_are_folded_and_nothing_else_is_a_name(void **state)
+UNIT_TEST(names_are_folded_and_nothing_else_is_a_name)
 {
-    (void)state;
     struct team team;
     assert_true(read_text("a", &team));
     assert_string_equal(team.name, "a");
@@ -33,9 +28,8 @@ static void names_are_folded_and_nothing_else_is_a_name(void **state)
     assert_false(team_from_text("a\0b", 3, &team));
 }
 
-static void tag_with_a_team_has_one_form(void **state)
+UNIT_TEST(tag_with_a_team_has_one_form)
 {
-    (void)state;
     static const uint8_t known[TEAM_TAG_SIZE] = {
         0xa1, 0xa2, 0xa3, 0xa4, 0x7e, 'r', 'e', 'd', '-', '7',
     };
@@ -65,9 +59,8 @@ static void tag_with_a_team_has_one_form(void **state)
     }
 }
 
-static void longest_name_fills_the_tag(void **state)
+UNIT_TEST(longest_name_fills_the_tag)
 {
-    (void)state;
     uint8_t tag[TEAM_TAG_SIZE] = {1, 2, 3, 4};
     struct team team, read;
     assert_true(read_text("abcdefghijk", &team));
@@ -77,9 +70,8 @@ static void longest_name_fills_the_tag(void **state)
     assert_string_equal(read.name, "abcdefghijk");
 }
 
-static void names_come_back_from_their_numbers(void **state)
+UNIT_TEST(names_come_back_from_their_numbers)
 {
-    (void)state;
     static const char *const names[] = {"",   "a",  "z",           "0",           "-",
                                         "aa", "-a", "abcdefghijk", "-----------", "99999999999"};
     for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
@@ -95,9 +87,8 @@ static void names_come_back_from_their_numbers(void **state)
     }
 }
 
-static void no_team_leaves_the_tag_alone(void **state)
+UNIT_TEST(no_team_leaves_the_tag_alone)
 {
-    (void)state;
     uint8_t tag[TEAM_TAG_SIZE], before[TEAM_TAG_SIZE];
     struct team none = {.name = ""};
     for (size_t i = 0; i < sizeof(tag); i++)
@@ -116,9 +107,8 @@ static void no_team_leaves_the_tag_alone(void **state)
     assert_false(team_from_tag(tag, &none));
 }
 
-static void tags_of_nodes_without_teams_carry_none(void **state)
+UNIT_TEST(tags_of_nodes_without_teams_carry_none)
 {
-    (void)state;
     uint64_t seed = 11;
     struct team team;
     for (size_t i = 0; i < 1000000; i++) {
@@ -129,17 +119,4 @@ static void tags_of_nodes_without_teams_carry_none(void **state)
         }
         assert_false(team_from_tag(tag, &team));
     }
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(names_are_folded_and_nothing_else_is_a_name),
-        cmocka_unit_test(tag_with_a_team_has_one_form),
-        cmocka_unit_test(longest_name_fills_the_tag),
-        cmocka_unit_test(names_come_back_from_their_numbers),
-        cmocka_unit_test(no_team_leaves_the_tag_alone),
-        cmocka_unit_test(tags_of_nodes_without_teams_carry_none),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

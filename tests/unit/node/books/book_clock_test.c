@@ -1,10 +1,6 @@
 // Which times of the machine the books follow.
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
-#include <cmocka.h>
 #include "node/books/book_clock.h"
+#include "tests/support/unit.h"
 
 #define BEGIN_S INT64_C(1700000000)
 #define HOUR_S  INT64_C(3600)
@@ -23,10 +19,9 @@ static int64_t follow(struct book_clock *clock, int64_t block_s, struct now now)
     return wall_seconds(book_clock_now(clock, now).wall) - BEGIN_S;
 }
 
-static void jump_that_blocks_do_not_confirm_is_ignored(void **state)
+UNIT_TEST(jump_that_blocks_do_not_confirm_is_ignored)
 {
     static const int64_t jumps[] = {HOUR_S, -HOUR_S, YEAR_S, -YEAR_S};
-    (void)state;
     for (size_t i = 0; i < sizeof(jumps) / sizeof(jumps[0]); i++) {
         struct book_clock clock = {.is_confirmed = false};
         assert_int_equal(follow(&clock, 0, reading(0, 0)), 0);
@@ -37,19 +32,17 @@ static void jump_that_blocks_do_not_confirm_is_ignored(void **state)
 }
 
 // The monotonic clock stands while a machine is suspended.
-static void jump_is_followed_from_the_block_that_confirms_it(void **state)
+UNIT_TEST(jump_is_followed_from_the_block_that_confirms_it)
 {
     struct book_clock clock = {.is_confirmed = false};
-    (void)state;
     assert_int_equal(follow(&clock, 0, reading(0, 0)), 0);
     assert_int_equal(follow(&clock, 600, reading(10, 8 * HOUR_S)), 10);
     assert_int_equal(follow(&clock, 8 * HOUR_S, reading(20, 8 * HOUR_S)), 8 * HOUR_S + 20);
 }
 
-static void records_age_only_as_far_as_the_blocks(void **state)
+UNIT_TEST(records_age_only_as_far_as_the_blocks)
 {
     struct book_clock clock = {.is_confirmed = false};
-    (void)state;
     book_clock_follow(&clock, 0, reading(0, YEAR_S));
     assert_int_equal(book_clock_reached(&clock, reading(0, YEAR_S)).ms, 0);
     follow(&clock, 0, reading(0, YEAR_S));
@@ -59,14 +52,4 @@ static void records_age_only_as_far_as_the_blocks(void **state)
     assert_true(book_clock_is_confirmed(&clock));
     assert_int_equal(wall_seconds(book_clock_reached(&clock, reading(YEAR_S, 0))),
                      BEGIN_S + 2 * HOUR_S);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(jump_that_blocks_do_not_confirm_is_ignored),
-        cmocka_unit_test(jump_is_followed_from_the_block_that_confirms_it),
-        cmocka_unit_test(records_age_only_as_far_as_the_blocks),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,11 +1,7 @@
 #include <math.h>
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
-#include <cmocka.h>
 #include "node/books/efficiency.h"
 #include "sharechain/store/record.h"
+#include "tests/support/unit.h"
 
 #define MINUTE INT64_C(60000)
 #define HOUR   (60 * MINUTE)
@@ -58,7 +54,7 @@ static double useful_part(struct test *test, int64_t span_ms)
     return efficiency_figures(test->own, span_ms).useful_part;
 }
 
-static void finding_begins_above_a_tenth_and_ends_well_below_it(void **state)
+UNIT_TEST(finding_begins_above_a_tenth_and_ends_well_below_it, begin, end)
 {
     struct test *test = *state;
     mine(test, 4 * HOUR, 3000, 11, COUNTED_REJECTED);
@@ -71,7 +67,7 @@ static void finding_begins_above_a_tenth_and_ends_well_below_it(void **state)
     assert_false(test->own->is_wasting);
 }
 
-static void ten_minute_blocks_need_a_tenth_of_six_hours(void **state)
+UNIT_TEST(ten_minute_blocks_need_a_tenth_of_six_hours, begin, end)
 {
     struct test *test = *state;
     test->spacing_s = 600;
@@ -81,7 +77,7 @@ static void ten_minute_blocks_need_a_tenth_of_six_hours(void **state)
     assert_true(test->own->is_wasting);
 }
 
-static void rejects_need_300_shares(void **state)
+UNIT_TEST(rejects_need_300_shares, begin, end)
 {
     struct test *test = *state;
     mine(test, 299 * INT64_C(20000), 20000, 2, COUNTED_REJECTED);
@@ -90,7 +86,7 @@ static void rejects_need_300_shares(void **state)
     assert_true(test->own->is_wasting);
 }
 
-static void late_work_needs_only_ten_shares(void **state)
+UNIT_TEST(late_work_needs_only_ten_shares, begin, end)
 {
     struct test *test = *state;
     mine(test, 90 * MINUTE, 5 * MINUTE, 2, COUNTED_LATE);
@@ -99,7 +95,7 @@ static void late_work_needs_only_ten_shares(void **state)
     assert_true(test->own->is_wasting);
 }
 
-static void one_heavy_share_among_many_light_ones_is_no_finding(void **state)
+UNIT_TEST(one_heavy_share_among_many_light_ones_is_no_finding, begin, end)
 {
     struct test *test = *state;
     mine(test, 2 * HOUR, 3000, 1, COUNTED_USEFUL);
@@ -110,7 +106,7 @@ static void one_heavy_share_among_many_light_ones_is_no_finding(void **state)
     assert_false(test->own->is_wasting);
 }
 
-static void answers_of_a_fall_back_pool_are_a_sample_of_the_work_for_it(void **state)
+UNIT_TEST(answers_of_a_fall_back_pool_are_a_sample_of_the_work_for_it, begin, end)
 {
     struct test *test = *state;
     mine(test, 2 * HOUR, 3000, 2, COUNTED_UPSTREAM);
@@ -124,7 +120,7 @@ static void answers_of_a_fall_back_pool_are_a_sample_of_the_work_for_it(void **s
     assert_float_equal(useful_part(test, EFFICIENCY_DAY_MS), 0.75, 1e-6);
 }
 
-static void late_work_is_lost_in_its_own_hours_and_leaves_after_a_day(void **state)
+UNIT_TEST(late_work_is_lost_in_its_own_hours_and_leaves_after_a_day, begin, end)
 {
     struct test *test = *state;
     mine(test, 4 * HOUR, MINUTE, 1, COUNTED_USEFUL);
@@ -137,7 +133,7 @@ static void late_work_is_lost_in_its_own_hours_and_leaves_after_a_day(void **sta
     assert_float_equal(useful_part(test, EFFICIENCY_DAY_MS), 1, 1e-6);
 }
 
-static void daemon_is_late_only_after_four_late_blocks(void **state)
+UNIT_TEST(daemon_is_late_only_after_four_late_blocks, begin, end)
 {
     struct test *test = *state;
     for (int i = 1; i <= 4; i++) {
@@ -147,7 +143,7 @@ static void daemon_is_late_only_after_four_late_blocks(void **state)
     }
 }
 
-static void counts_age_while_the_node_is_down_but_not_by_a_clock_that_was_reset(void **state)
+UNIT_TEST(counts_age_while_the_node_is_down_but_not_by_a_clock_that_was_reset, begin, end)
 {
     struct test *test = *state;
     mine(test, 2 * HOUR, 3000, 2, COUNTED_REJECTED);
@@ -163,7 +159,7 @@ static void counts_age_while_the_node_is_down_but_not_by_a_clock_that_was_reset(
     assert_int_equal(efficiency_figures(test->own, EFFICIENCY_DAY_MS).shares, 1200);
 }
 
-static void damaged_record_counts_as_none(void **state)
+UNIT_TEST(damaged_record_counts_as_none, begin, end)
 {
     struct test *test = *state;
     const uint8_t coin = COIN_OWN, cut[40] = {1, [17] = 1};
@@ -172,23 +168,4 @@ static void damaged_record_counts_as_none(void **state)
     efficiency_open(&test->book, test->book.store, test->now);
     assert_false(test->own->is_wasting);
     assert_true(isnan(useful_part(test, EFFICIENCY_DAY_MS)));
-}
-
-#define TEST(name) cmocka_unit_test_setup_teardown(name, begin, end)
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        TEST(finding_begins_above_a_tenth_and_ends_well_below_it),
-        TEST(ten_minute_blocks_need_a_tenth_of_six_hours),
-        TEST(rejects_need_300_shares),
-        TEST(late_work_needs_only_ten_shares),
-        TEST(one_heavy_share_among_many_light_ones_is_no_finding),
-        TEST(answers_of_a_fall_back_pool_are_a_sample_of_the_work_for_it),
-        TEST(late_work_is_lost_in_its_own_hours_and_leaves_after_a_day),
-        TEST(daemon_is_late_only_after_four_late_blocks),
-        TEST(counts_age_while_the_node_is_down_but_not_by_a_clock_that_was_reset),
-        TEST(damaged_record_counts_as_none),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,15 +1,10 @@
 // Takes in a store that b0f5d6d9 has put aside, with crashes, a full disk and failing reads.
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
 #include <sys/un.h>
 #include <unistd.h>
-#include <cmocka.h>
 #include "node/base/memory.h"
 #include "node/books/intake.h"
 #include "node/books/miners/work_list.h"
@@ -19,6 +14,7 @@
 #include "tests/support/hanging_store.h"
 #include "tests/support/test_folder.h"
 #include "tests/support/test_log.h"
+#include "tests/support/unit.h"
 
 #define RELEASED   SHOAL_SOURCE_DIR "/tests/released/b0f5d6d9/data"
 #define KEPT_ID    "ffdb137dee476669"
@@ -198,7 +194,7 @@ static bool has_gap(const struct fixture *fixture, struct store *store, enum gap
 }
 
 // After a crash the disk has a prefix of the puts.
-static void start_after_a_crash_at_any_put_gives_the_same_records(void **state)
+UNIT_TEST(start_after_a_crash_at_any_put_gives_the_same_records, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     const struct test_store *whole = &fixture->used;
@@ -234,7 +230,7 @@ static enum found walk_or_fail(struct store *store, const struct store_range *ra
                                                : hanging->responding->each(store, range);
 }
 
-static void failed_read_is_stated_and_made_up_at_the_next_start(void **state)
+UNIT_TEST(failed_read_is_stated_and_made_up_at_the_next_start, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     struct hanging_store hanging;
@@ -291,7 +287,7 @@ static void assert_completed_by_a_restart(struct fixture *fixture)
     buffer_clear(&payments);
 }
 
-static void full_disk_leaves_a_gap_until_the_next_start(void **state)
+UNIT_TEST(full_disk_leaves_a_gap_until_the_next_start, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     add_many_payments(fixture);
@@ -300,7 +296,7 @@ static void full_disk_leaves_a_gap_until_the_next_start(void **state)
     assert_completed_by_a_restart(fixture);
 }
 
-static void last_room_of_a_fast_disk_is_left_free(void **state)
+UNIT_TEST(last_room_of_a_fast_disk_is_left_free, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     add_many_payments(fixture);
@@ -309,7 +305,7 @@ static void last_room_of_a_fast_disk_is_left_free(void **state)
     assert_completed_by_a_restart(fixture);
 }
 
-static void large_ledger_gets_more_time_from_the_service_manager(void **state)
+UNIT_TEST(large_ledger_gets_more_time_from_the_service_manager, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     struct sockaddr_un address = {.sun_family = AF_UNIX};
@@ -326,7 +322,7 @@ static void large_ledger_gets_more_time_from_the_service_manager(void **state)
     close(manager);
 }
 
-static void live_upgrade_leaves_a_large_ledger_to_the_next_start(void **state)
+UNIT_TEST(live_upgrade_leaves_a_large_ledger_to_the_next_start, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     add_many_payments(fixture);
@@ -360,7 +356,7 @@ static bool copy_day(void *store, struct bytes_view key, struct bytes_view value
 }
 
 // The same worker has done as much again on the day of the change, in the next pool.
-static void work_of_separate_stores_is_added_once(void **state)
+UNIT_TEST(work_of_separate_stores_is_added_once, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     struct store *store = store_memory_new();
@@ -377,7 +373,7 @@ static void work_of_separate_stores_is_added_once(void **state)
     store_close(store);
 }
 
-static void store_of_an_unknown_pool_is_a_gap_and_mixes_no_coins(void **state)
+UNIT_TEST(store_of_an_unknown_pool_is_a_gap_and_mixes_no_coins, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     struct store *store = fixture->used.store;
@@ -388,10 +384,9 @@ static void store_of_an_unknown_pool_is_a_gap_and_mixes_no_coins(void **state)
 }
 
 // The numbers are stored, and a mistake would mix the amounts of two coins.
-static void each_chain_has_a_record_number_of_its_own(void **state)
+UNIT_TEST(each_chain_has_a_record_number_of_its_own)
 {
     size_t count = 0;
-    (void)state;
     for (size_t i = 0; chain_params_row(i) != NULL; i++, count++)
         assert_ptr_equal(chain_params_by_record_number(chain_params_row(i)->record_number),
                          chain_params_row(i));
@@ -403,7 +398,7 @@ static void each_chain_has_a_record_number_of_its_own(void **state)
         assert_non_null(chain_params_by_record_number(number));
 }
 
-static void store_is_opened_and_logged_once_also_in_a_live_upgrade(void **state)
+UNIT_TEST(store_is_opened_and_logged_once_also_in_a_live_upgrade, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     for (int is_live = 0; is_live < 2; is_live++) {
@@ -418,7 +413,7 @@ static void store_is_opened_and_logged_once_also_in_a_live_upgrade(void **state)
     }
 }
 
-static void start_is_refused_if_it_cannot_tell_which_stores_are_taken_in(void **state)
+UNIT_TEST(start_is_refused_if_it_cannot_tell_which_stores_are_taken_in, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     struct store *store = fixture->used.store;
@@ -453,7 +448,7 @@ static void keep_small_store(const struct fixture *fixture)
     run_shell("cd %s && mv store.mdb " KEPT_ID ".mdb", path);
 }
 
-static void stores_that_an_earlier_store_has_taken_in_count_as_taken(void **state)
+UNIT_TEST(stores_that_an_earlier_store_has_taken_in_count_as_taken, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     keep_small_store(fixture);
@@ -463,7 +458,7 @@ static void stores_that_an_earlier_store_has_taken_in_count_as_taken(void **stat
                      FOUND_YES);
 }
 
-static void store_of_an_unknown_pool_without_payments_is_no_gap_and_no_news(void **state)
+UNIT_TEST(store_of_an_unknown_pool_without_payments_is_no_gap_and_no_news, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     keep_small_store(fixture);
@@ -474,7 +469,7 @@ static void store_of_an_unknown_pool_without_payments_is_no_gap_and_no_news(void
 }
 
 // Those stores may have what this one has lost.
-static void stores_that_a_damaged_store_has_taken_in_do_not_count_as_taken(void **state)
+UNIT_TEST(stores_that_a_damaged_store_has_taken_in_do_not_count_as_taken, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     keep_small_store(fixture);
@@ -487,7 +482,7 @@ static void stores_that_a_damaged_store_has_taken_in_do_not_count_as_taken(void 
                      FOUND_NO);
 }
 
-static void repair_on_which_no_node_has_acted_is_a_gap(void **state)
+UNIT_TEST(repair_on_which_no_node_has_acted_is_a_gap, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     char path[64];
@@ -499,27 +494,4 @@ static void repair_on_which_no_node_has_acted_is_a_gap(void **state)
     run_shell("cd %s && mv store.mdb " KEPT_ID ".mdb", path);
     assert_true(start(fixture, fixture->used.store, false));
     assert_true(has_gap(fixture, fixture->used.store, GAP_DAMAGED));
-}
-
-int main(void)
-{
-#define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
-    const struct CMUnitTest tests[] = {
-        TEST(start_after_a_crash_at_any_put_gives_the_same_records),
-        TEST(failed_read_is_stated_and_made_up_at_the_next_start),
-        TEST(full_disk_leaves_a_gap_until_the_next_start),
-        TEST(last_room_of_a_fast_disk_is_left_free),
-        TEST(large_ledger_gets_more_time_from_the_service_manager),
-        TEST(live_upgrade_leaves_a_large_ledger_to_the_next_start),
-        TEST(work_of_separate_stores_is_added_once),
-        TEST(store_of_an_unknown_pool_is_a_gap_and_mixes_no_coins),
-        cmocka_unit_test(each_chain_has_a_record_number_of_its_own),
-        TEST(store_is_opened_and_logged_once_also_in_a_live_upgrade),
-        TEST(start_is_refused_if_it_cannot_tell_which_stores_are_taken_in),
-        TEST(stores_that_an_earlier_store_has_taken_in_count_as_taken),
-        TEST(store_of_an_unknown_pool_without_payments_is_no_gap_and_no_news),
-        TEST(stores_that_a_damaged_store_has_taken_in_do_not_count_as_taken),
-        TEST(repair_on_which_no_node_has_acted_is_a_gap),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,14 +1,11 @@
 // The client of the control socket, with a node that closes connections as in a live upgrade.
 #include "node/client/node_client.h"
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <unistd.h>
-#include <cmocka.h>
 #include "node/io/net/tcp.h"
 #include "tests/support/test_folder.h"
+#include "tests/support/unit.h"
 
 struct test {
     struct net_loop *loop;
@@ -74,28 +71,17 @@ static struct test ask(const char *command, unsigned unanswered)
     return test;
 }
 
-static void request_for_a_document_is_repeated_once(void **state)
+UNIT_TEST(request_for_a_document_is_repeated_once)
 {
-    (void)state;
     assert_true(ask("payees", 1).is_answered);
     struct test test = ask("payees", 2);
     assert_false(test.is_answered);
     assert_int_equal(test.requests, 2);
 }
 
-static void action_is_never_repeated(void **state)
+UNIT_TEST(action_is_never_repeated)
 {
-    (void)state;
     struct test test = ask("drain", 1);
     assert_false(test.is_answered);
     assert_int_equal(test.requests, 1);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(request_for_a_document_is_repeated_once),
-        cmocka_unit_test(action_is_never_repeated),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

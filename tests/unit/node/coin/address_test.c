@@ -4,6 +4,7 @@
 
 #include <ctype.h>
 #include "tests/support/seeded.h"
+#include "tests/support/unit.h"
 #include "tests/unit/node/coin/support.h"
 
 #define HASH_20 "751e76e8199196d454941c45d1b3a323f1433bd6"
@@ -76,9 +77,8 @@ static void assert_decodes(const char *chain, const char *address, const char *h
     assert_memory_equal(script.bytes, expected, size);
 }
 
-static void addresses_of_every_chain_and_kind_convert_both_ways(void **state)
+UNIT_TEST(addresses_of_every_chain_and_kind_convert_both_ways)
 {
-    (void)state;
     for (size_t i = 0; i < sizeof canonical / sizeof canonical[0]; i++) {
         assert_decodes(canonical[i].chain, canonical[i].address, canonical[i].script);
         struct script script = {0};
@@ -89,17 +89,8 @@ static void addresses_of_every_chain_and_kind_convert_both_ways(void **state)
     }
 }
 
-static void second_script_hash_version_of_litecoin_is_read_but_not_written(void **state)
+UNIT_TEST(only_the_form_that_litecoin_shares_with_bitcoin_is_old)
 {
-    (void)state;
-    assert_decodes("litecoin", "3CNHUhP3uyB9EUtRLsmvFUmvGdjGdkTxJw", P2SH);
-    assert_decodes("litecoin-regtest", "2N3vVYSK5XRgVSGWy21PnsRmBUywSQNdCsf", P2SH);
-    assert_decodes("devchain-scrypt", "2N3vVYSK5XRgVSGWy21PnsRmBUywSQNdCsf", P2SH);
-}
-
-static void only_the_form_that_litecoin_shares_with_bitcoin_is_old(void **state)
-{
-    (void)state;
     static const char bitcoin[] = "3CNHUhP3uyB9EUtRLsmvFUmvGdjGdkTxJw";
     static const char test[] = "2N3vVYSK5XRgVSGWy21PnsRmBUywSQNdCsf";
     const struct chain_params *params;
@@ -115,9 +106,15 @@ static void only_the_form_that_litecoin_shares_with_bitcoin_is_old(void **state)
                                          canonical[i].address, strlen(canonical[i].address)));
 }
 
-static void valid_addresses_of_bip_350_decode_where_they_can_be_paid(void **state)
+UNIT_TEST(second_script_hash_version_of_litecoin_is_read_but_not_written)
 {
-    (void)state;
+    assert_decodes("litecoin", "3CNHUhP3uyB9EUtRLsmvFUmvGdjGdkTxJw", P2SH);
+    assert_decodes("litecoin-regtest", "2N3vVYSK5XRgVSGWy21PnsRmBUywSQNdCsf", P2SH);
+    assert_decodes("devchain-scrypt", "2N3vVYSK5XRgVSGWy21PnsRmBUywSQNdCsf", P2SH);
+}
+
+UNIT_TEST(valid_addresses_of_bip_350_decode_where_they_can_be_paid)
+{
     assert_decodes("bitcoin", "BC1QW508D6QEJXTDG4Y5R3ZARVARY0C5XW7KV8F3T4", P2WPKH);
     assert_decodes("testnet4", "tb1qrp33g0q5c5txsp9arysrx4k6zdkfs4nce4xj0gdcccefvpysxf3q0sl5k7",
                    "00201863143c14c5166804bd19203356da136c985678cd4d27a1b8c6329604903262");
@@ -136,9 +133,8 @@ static void valid_addresses_of_bip_350_decode_where_they_can_be_paid(void **stat
     assert_int_equal(verdict("bitcoin", "bc1pfeessrawgf"), ADDRESS_BAD_LENGTH);
 }
 
-static void invalid_addresses_of_bip_350_are_refused_for_what_is_wrong(void **state)
+UNIT_TEST(invalid_addresses_of_bip_350_are_refused_for_what_is_wrong)
 {
-    (void)state;
     static const struct {
         const char *chain;
         const char *address;
@@ -175,9 +171,8 @@ static void invalid_addresses_of_bip_350_are_refused_for_what_is_wrong(void **st
         assert_int_equal(verdict(cases[i].chain, cases[i].address), cases[i].result);
 }
 
-static void taproot_keys_that_are_no_points_are_refused(void **state)
+UNIT_TEST(taproot_keys_that_are_no_points_are_refused)
 {
-    (void)state;
     static const char *const addresses[] = {
         // x = 0, 5: not on the curve. x = p, p + 1, 2^256 - 1: not below p, although p + 1 is
         // congruent to the x of a point.
@@ -191,9 +186,8 @@ static void taproot_keys_that_are_no_points_are_refused(void **state)
         assert_int_equal(verdict("bitcoin", addresses[i]), ADDRESS_NOT_ON_CURVE);
 }
 
-static void addresses_of_other_chains_are_told_apart_from_typing_errors(void **state)
+UNIT_TEST(addresses_of_other_chains_are_told_apart_from_typing_errors)
 {
-    (void)state;
     for (size_t i = 0; i < sizeof canonical / sizeof canonical[0]; i++) {
         bool is_test = strcmp(canonical[i].chain, "bitcoin") != 0;
         const char *foreign = is_test ? "bitcoin" : "testnet4";
@@ -208,9 +202,8 @@ static void addresses_of_other_chains_are_told_apart_from_typing_errors(void **s
                      ADDRESS_BAD_CHECKSUM);
 }
 
-static void what_is_no_address_at_all_is_refused(void **state)
+UNIT_TEST(what_is_no_address_at_all_is_refused)
 {
-    (void)state;
     assert_int_equal(verdict("bitcoin", ""), ADDRESS_EMPTY);
     assert_int_equal(verdict("bitcoin", "x"), ADDRESS_BAD_LENGTH);
     assert_int_equal(verdict("bitcoin", "worker 1"), ADDRESS_BAD_CHARACTER);
@@ -229,9 +222,8 @@ static void what_is_no_address_at_all_is_refused(void **state)
                      ADDRESS_BAD_CHARACTER);
 }
 
-static void base58_addresses_that_begin_like_bech32_are_read(void **state)
+UNIT_TEST(base58_addresses_that_begin_like_bech32_are_read)
 {
-    (void)state;
     assert_decodes("litecoin", "LTC155555555555555555555555577PWzH",
                    "76a914576284acb5b4a7d2e9464a009caaeb9a5fc62a4d88ac");
     assert_int_equal(verdict("bitcoin", "LTC155555555555555555555555577PWzH"), ADDRESS_OTHER_CHAIN);
@@ -241,18 +233,16 @@ static void base58_addresses_that_begin_like_bech32_are_read(void **state)
                      ADDRESS_BAD_CHECKSUM);
 }
 
-static void scripts_of_no_kind_have_no_address(void **state)
+UNIT_TEST(scripts_of_no_kind_have_no_address)
 {
-    (void)state;
     struct script script = {.size = 2, .bytes = {0x6a, 0x00}};
     char text[ADDRESS_SIZE_MAX];
     assert_false(address_encode(chain_params_by_name("bitcoin"), &script, text));
     assert_string_equal(text, "");
 }
 
-static void every_result_has_a_sentence_of_its_own(void **state)
+UNIT_TEST(every_result_has_a_sentence_of_its_own)
 {
-    (void)state;
     for (int i = ADDRESS_OK; i <= ADDRESS_BAD_PADDING; i++) {
         for (int j = ADDRESS_OK; j < i; j++)
             assert_string_not_equal(address_result_text((enum address_result)i),
@@ -260,9 +250,8 @@ static void every_result_has_a_sentence_of_its_own(void **state)
     }
 }
 
-static void chain_without_segwit_has_no_segwit_addresses(void **state)
+UNIT_TEST(chain_without_segwit_has_no_segwit_addresses)
 {
-    (void)state;
     const struct chain_params *dogecoin = &aux_chain_by_name("dogecoin")->params;
     const uint8_t hash[20] = {1};
     char text[ADDRESS_SIZE_MAX];
@@ -295,9 +284,8 @@ static void assert_only_chain(const struct chain_params *own, const char *text,
     assert_ptr_equal(address_find_coin(text, strlen(text)), own);
 }
 
-static void every_form_of_a_cashaddr_is_one_payee_on_one_chain(void **state)
+UNIT_TEST(every_form_of_a_cashaddr_is_one_payee_on_one_chain)
 {
-    (void)state;
     struct seeded seeded = {41};
     for (int i = 0; i < 400; i++) {
         const struct chain_params *own =
@@ -316,9 +304,8 @@ static void every_form_of_a_cashaddr_is_one_payee_on_one_chain(void **state)
     }
 }
 
-static void only_four_version_bytes_are_paid(void **state)
+UNIT_TEST(only_four_version_bytes_are_paid)
 {
-    (void)state;
     struct script script = script_p2pkh((const uint8_t[20]){7});
     char text[ADDRESS_SIZE_MAX];
     for (int version = 0; version < 256; version++) {
@@ -328,9 +315,8 @@ static void only_four_version_bytes_are_paid(void **state)
     }
 }
 
-static void cashaddr_with_a_hash_of_another_size_is_not_paid(void **state)
+UNIT_TEST(cashaddr_with_a_hash_of_another_size_is_not_paid)
 {
-    (void)state;
     char text[ADDRESS_SIZE_MAX];
     for (size_t size = 0; size <= 32; size++) {
         cashaddr_encode("bitcoincash", &(struct cashaddr){.size = 1 + size}, text, sizeof(text));
@@ -339,9 +325,8 @@ static void cashaddr_with_a_hash_of_another_size_is_not_paid(void **state)
     }
 }
 
-static void no_address_of_a_chain_without_cashaddr_is_paid_on_one_with_it(void **state)
+UNIT_TEST(no_address_of_a_chain_without_cashaddr_is_paid_on_one_with_it)
 {
-    (void)state;
     for (size_t i = 0; i < sizeof canonical / sizeof canonical[0]; i++) {
         bool is_hash = canonical[i].script[0] == '7' || canonical[i].script[0] == 'a';
         bool is_bitcoin = strcmp(canonical[i].chain, "bitcoin") == 0;
@@ -354,35 +339,10 @@ static void no_address_of_a_chain_without_cashaddr_is_paid_on_one_with_it(void *
                      ADDRESS_OTHER_CHAIN);
 }
 
-static void damaged_address_has_a_typing_error_on_both_coins(void **state)
+UNIT_TEST(damaged_address_has_a_typing_error_on_both_coins)
 {
-    (void)state;
     assert_int_equal(verdict("bitcoincash", "1BgGZ9tcN4rm9KBzDn7KprQz87SZ26SAMJ"),
                      ADDRESS_BAD_CHECKSUM);
     assert_int_equal(verdict("bitcoin", "qr6m7j9njldwwzlg9v7v53unlr4jkmx6eylep8ekg3"),
                      ADDRESS_BAD_CHECKSUM);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(addresses_of_every_chain_and_kind_convert_both_ways),
-        cmocka_unit_test(only_the_form_that_litecoin_shares_with_bitcoin_is_old),
-        cmocka_unit_test(second_script_hash_version_of_litecoin_is_read_but_not_written),
-        cmocka_unit_test(valid_addresses_of_bip_350_decode_where_they_can_be_paid),
-        cmocka_unit_test(invalid_addresses_of_bip_350_are_refused_for_what_is_wrong),
-        cmocka_unit_test(taproot_keys_that_are_no_points_are_refused),
-        cmocka_unit_test(addresses_of_other_chains_are_told_apart_from_typing_errors),
-        cmocka_unit_test(what_is_no_address_at_all_is_refused),
-        cmocka_unit_test(base58_addresses_that_begin_like_bech32_are_read),
-        cmocka_unit_test(scripts_of_no_kind_have_no_address),
-        cmocka_unit_test(every_result_has_a_sentence_of_its_own),
-        cmocka_unit_test(chain_without_segwit_has_no_segwit_addresses),
-        cmocka_unit_test(every_form_of_a_cashaddr_is_one_payee_on_one_chain),
-        cmocka_unit_test(only_four_version_bytes_are_paid),
-        cmocka_unit_test(cashaddr_with_a_hash_of_another_size_is_not_paid),
-        cmocka_unit_test(no_address_of_a_chain_without_cashaddr_is_paid_on_one_with_it),
-        cmocka_unit_test(damaged_address_has_a_typing_error_on_both_coins),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

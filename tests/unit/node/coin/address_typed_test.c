@@ -2,6 +2,7 @@
 
 #include <stdio.h>
 #include <strings.h>
+#include "tests/support/unit.h"
 #include "tests/unit/node/coin/support.h"
 
 #define SEGWIT  "bc1qw508d6qejxtdg4y5r3zarvary0c5xw7kv8f3t4"
@@ -23,9 +24,8 @@ static void assert_read(const char *text, const char *address, char separator,
     assert_string_equal(text + typed.remainder, remainder);
 }
 
-static void pasted_addresses_are_read_as_they_are_meant(void **state)
+UNIT_TEST(pasted_addresses_are_read_as_they_are_meant)
 {
-    (void)state;
     assert_read(SEGWIT, SEGWIT, '\0', "");
     assert_read(SEGWIT ".rig", SEGWIT, '.', "rig");
     assert_read(SEGWIT "/rig", SEGWIT, '.', "rig");
@@ -48,9 +48,8 @@ static void pasted_addresses_are_read_as_they_are_meant(void **state)
     assert_read(".rig", "", '.', "rig");
 }
 
-static void what_is_longer_than_any_address_stays_too_long(void **state)
+UNIT_TEST(what_is_longer_than_any_address_stays_too_long)
 {
-    (void)state;
     char text[300];
     struct address_typed typed;
     struct script script;
@@ -75,9 +74,8 @@ static void assert_explained(const char *chain, const char *text, const char *re
                     why.text[i] != '\\');
 }
 
-static void kinds_that_a_coinbase_cannot_pay_are_named(void **state)
+UNIT_TEST(kinds_that_a_coinbase_cannot_pay_are_named)
 {
-    (void)state;
     static const char q[] = "qpzry9x8gf2tvdw0s3jn54khce6mua7lqpzry9x8gf2tvdw0s3jn54khce6mua7l"
                             "qpzry9x8gf2tvdw0s3jn54khce6mua7lqpzry9x8";
     char text[200];
@@ -102,9 +100,8 @@ static void kinds_that_a_coinbase_cannot_pay_are_named(void **state)
     assert_explained("bitcoin", "", "the address is missing");
 }
 
-static void address_of_another_coin_is_named(void **state)
+UNIT_TEST(address_of_another_coin_is_named)
 {
-    (void)state;
     assert_explained("litecoin", SEGWIT, "this is a Bitcoin address");
     assert_explained("litecoin", LEGACY, "this is a Bitcoin address");
     assert_explained("bitcoin", "LVuDpNCSSj6pQ7t9Pv6d6sUkLKoqDEVUnJ", "this is a Litecoin address");
@@ -115,9 +112,8 @@ static void address_of_another_coin_is_named(void **state)
     assert_explained("bitcoin", "0x52908400098527886E0F7030069857D2E4169EE7", "Ethereum");
 }
 
-static void wrong_character_is_named(void **state)
+UNIT_TEST(wrong_character_is_named)
 {
-    (void)state;
     assert_explained("bitcoin", "1BgGZ9tcN4rm9KBzDn7KprQz87SZ26SAM0", "0, O, I or l");
     assert_explained("bitcoin", "bc1qw5o8d6qejxtdg4y5r3zarvary0c5xw7kv8f3t4", "1, b, i or o");
     assert_explained("bitcoin", "bc1qw508d6qejxtdg4y5r3z\u0430rvary0c5xw7kv8f3t4", "Cyrillic");
@@ -127,9 +123,8 @@ static void wrong_character_is_named(void **state)
 }
 
 // Every script type, with the smallest and the largest payload.
-static void kinds_that_can_be_paid_are_listed_by_coin(void **state)
+UNIT_TEST(kinds_that_can_be_paid_are_listed_by_coin)
 {
-    (void)state;
     const struct chain_params *params;
     assert_explained("bitcoin", "x", "; use a bitcoin address that begins with bc1q, bc1p, 1 or 3");
     for (size_t i = 0; (params = chain_params_row(i)) != NULL; i++) {
@@ -150,9 +145,8 @@ static void kinds_that_can_be_paid_are_listed_by_coin(void **state)
     }
 }
 
-static void private_keys_are_recognised(void **state)
+UNIT_TEST(private_keys_are_recognised)
 {
-    (void)state;
     // Published examples: BIP 32 (test vector 1) and the wiki page about the import format.
     static const char *const keys[] = {
         ("xprv9s21ZrQH143K3QTDL4LXw2F7HEK3wJUD2nW2nRk4stbPy6cq3jPPqjiChkVvvNKmPGJxWUtg6LnF5kejMRNNU"
@@ -174,9 +168,8 @@ static void private_keys_are_recognised(void **state)
     assert_false(address_typed_is_secret("", 0));
 }
 
-static void pasted_cashaddr_keeps_its_prefix(void **state)
+UNIT_TEST(pasted_cashaddr_keeps_its_prefix)
 {
-    (void)state;
     assert_read(CASH ".rig", CASH, '.', "rig");
     assert_read(CASH "?amount=0.1&label=a_b", CASH, '\0', "");
     assert_read(" \"" CASH "\" rig", CASH, '.', "rig");
@@ -192,9 +185,8 @@ static void pasted_cashaddr_keeps_its_prefix(void **state)
     assert_read("bitcoin:" BARE ".rig", "bitcoin:" BARE, '.', "rig");
 }
 
-static void cashaddr_is_named_on_other_chains(void **state)
+UNIT_TEST(cashaddr_is_named_on_other_chains)
 {
-    (void)state;
     static const char *const texts[] = {CASH,
                                         BARE,
                                         "QR6M7J9NJLDWWZLG9V7V53UNLR4JKMX6EYLEP8EKG2",
@@ -211,9 +203,8 @@ static void cashaddr_is_named_on_other_chains(void **state)
     assert_explained("bitcoin", ECASH, "this is an eCash address;");
 }
 
-static void refusal_on_bitcoin_cash_names_coin_and_reason(void **state)
+UNIT_TEST(refusal_on_bitcoin_cash_names_coin_and_reason)
 {
-    (void)state;
     static const char old_style[] = "bitcoincash:p from a Bitcoin Cash wallet";
     static const char *const cases[][2] = {
         {LEGACY, old_style},
@@ -245,9 +236,8 @@ static void refusal_on_bitcoin_cash_names_coin_and_reason(void **state)
     assert_explained("bitcoin", SEGWIT ":rig", "write a dot before a worker name");
 }
 
-static void old_form_is_looked_up_but_begins_no_mining(void **state)
+UNIT_TEST(old_form_is_looked_up_but_begins_no_mining)
 {
-    (void)state;
     static const char *const texts[] = {WRAPPED, "litecoin:" WRAPPED, " '" WRAPPED "'.rig"};
     const struct chain_params *litecoin = chain_params_by_name("litecoin");
     char present[ADDRESS_SIZE_MAX];
@@ -284,9 +274,8 @@ static void check_schemes(const struct chain_params *params, const char *own)
     }
 }
 
-static void each_chain_accepts_only_the_uri_scheme_of_its_coin(void **state)
+UNIT_TEST(each_chain_accepts_only_the_uri_scheme_of_its_coin)
 {
-    (void)state;
     const struct chain_params *params;
     for (size_t i = 0; (params = chain_params_row(i)) != NULL; i++)
         check_schemes(params, params->cashaddr_prefix != NULL ? ""
@@ -295,23 +284,4 @@ static void each_chain_accepts_only_the_uri_scheme_of_its_coin(void **state)
     assert_explained("bitcoin", "http://" SEGWIT, "before the colon is not valid");
     for (size_t i = 0; aux_chain_row(i) != NULL; i++)
         check_schemes(&aux_chain_row(i)->params, "dogecoin");
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(pasted_addresses_are_read_as_they_are_meant),
-        cmocka_unit_test(what_is_longer_than_any_address_stays_too_long),
-        cmocka_unit_test(kinds_that_a_coinbase_cannot_pay_are_named),
-        cmocka_unit_test(address_of_another_coin_is_named),
-        cmocka_unit_test(wrong_character_is_named),
-        cmocka_unit_test(kinds_that_can_be_paid_are_listed_by_coin),
-        cmocka_unit_test(private_keys_are_recognised),
-        cmocka_unit_test(pasted_cashaddr_keeps_its_prefix),
-        cmocka_unit_test(cashaddr_is_named_on_other_chains),
-        cmocka_unit_test(refusal_on_bitcoin_cash_names_coin_and_reason),
-        cmocka_unit_test(old_form_is_looked_up_but_begins_no_mining),
-        cmocka_unit_test(each_chain_accepts_only_the_uri_scheme_of_its_coin),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

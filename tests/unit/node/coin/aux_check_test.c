@@ -5,6 +5,7 @@
 #include "node/coin/header.h"
 #include "node/coin/pow/pow.h"
 #include "node/coin/pow/sha256.h"
+#include "tests/support/unit.h"
 #include "tests/unit/node/coin/support.h"
 #include "tests/unit/testnet/devchain/aux_maker.h"
 
@@ -55,9 +56,8 @@ static void assert_fault(const struct aux_spec *spec, const char *expected)
         assert_string_equal(fault, expected);
 }
 
-static void good_block_has_no_fault(void **state)
+UNIT_TEST(good_block_has_no_fault)
 {
-    (void)state;
     struct aux_spec spec = usual();
     assert_fault(&spec, NULL);
     spec.parent_branch = 0;
@@ -66,9 +66,8 @@ static void good_block_has_no_fault(void **state)
     assert_fault(&spec, NULL);
 }
 
-static void each_fault_is_named(void **state)
+UNIT_TEST(each_fault_is_named)
 {
-    (void)state;
     struct aux_spec spec = usual();
     spec.version = 0x00620004;
     assert_fault(&spec, "the version does not announce an AuxPoW");
@@ -101,9 +100,8 @@ static void each_fault_is_named(void **state)
     assert_fault(&spec, "the commitment is not that of a single chain");
 }
 
-static void proof_of_work_and_size_have_limits(void **state)
+UNIT_TEST(proof_of_work_and_size_have_limits)
 {
-    (void)state;
     struct aux_spec spec = usual();
     struct buffer block;
     struct hash256 pow;
@@ -124,9 +122,8 @@ static void proof_of_work_and_size_have_limits(void **state)
     buffer_clear(&block);
 }
 
-static void cut_block_is_malformed(void **state)
+UNIT_TEST(cut_block_is_malformed)
 {
-    (void)state;
     const struct aux_spec spec = usual();
     const struct hash256 pow = {{0}};
     struct buffer block;
@@ -138,15 +135,4 @@ static void cut_block_is_malformed(void **state)
         free(bytes);
     }
     buffer_clear(&block);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(good_block_has_no_fault),
-        cmocka_unit_test(each_fault_is_named),
-        cmocka_unit_test(proof_of_work_and_size_have_limits),
-        cmocka_unit_test(cut_block_is_malformed),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

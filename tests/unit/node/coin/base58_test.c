@@ -1,6 +1,7 @@
 #include "node/coin/base58.h"
 
 #include "tests/support/seeded.h"
+#include "tests/support/unit.h"
 #include "tests/unit/node/coin/support.h"
 
 // Payloads and texts from an independent implementation.
@@ -20,9 +21,8 @@ static const struct {
 };
 #define PAIRS_COUNT (sizeof pairs / sizeof pairs[0])
 
-static void known_payloads_and_texts_convert_both_ways(void **state)
+UNIT_TEST(known_payloads_and_texts_convert_both_ways)
 {
-    (void)state;
     for (size_t i = 0; i < PAIRS_COUNT; i++) {
         uint8_t payload[BASE58_PAYLOAD_MAX];
         uint8_t decoded[BASE58_PAYLOAD_MAX];
@@ -41,9 +41,8 @@ static enum base58_result decode(const char *text, size_t payload_size)
     return base58check_decode(text, strlen(text), payload, payload_size);
 }
 
-static void another_number_of_bytes_is_a_bad_length(void **state)
+UNIT_TEST(another_number_of_bytes_is_a_bad_length)
 {
-    (void)state;
     assert_int_equal(decode("1A1zP1eP5QGefi2DMPTfTL5SLmv7DivfNa", 20), BASE58_BAD_LENGTH);
     assert_int_equal(decode("1A1zP1eP5QGefi2DMPTfTL5SLmv7DivfNa", 22), BASE58_BAD_LENGTH);
     assert_int_equal(decode("3J98t1WpEZ73CNmQviecrnyiWrnqRhWNLy", 20), BASE58_BAD_LENGTH);
@@ -52,9 +51,8 @@ static void another_number_of_bytes_is_a_bad_length(void **state)
     assert_int_equal(decode("8qfKFDmPNA1uDdWpLJyhogk4u4W7tamJRzNL", 21), BASE58_BAD_LENGTH);
 }
 
-static void leading_ones_stand_for_as_many_zero_bytes(void **state)
+UNIT_TEST(leading_ones_stand_for_as_many_zero_bytes)
 {
-    (void)state;
     // One character more and one less than 21 zero bytes need.
     assert_int_equal(decode("11111111111111111111114oLvT2", 21), BASE58_BAD_LENGTH);
     assert_int_equal(decode("111111111111111111114oLvT2", 21), BASE58_BAD_LENGTH);
@@ -64,9 +62,8 @@ static void leading_ones_stand_for_as_many_zero_bytes(void **state)
     assert_int_equal(decode("111111111111111111111111111111111", 21), BASE58_BAD_LENGTH);
 }
 
-static void characters_that_look_alike_are_refused(void **state)
+UNIT_TEST(characters_that_look_alike_are_refused)
 {
-    (void)state;
     static const char *const texts[] = {
         "1A1zP1eP5QGefi2DMPTfTL5SLmv7DivfN0",   "1A1zP1eP5QGefi2DMPTfTL5SLmv7DivfNO",
         "1A1zP1eP5QGefi2DMPTfTL5SLmv7DivfNI",   "1A1zP1eP5QGefi2DMPTfTL5SLmv7DivfNl",
@@ -79,9 +76,8 @@ static void characters_that_look_alike_are_refused(void **state)
                      BASE58_BAD_CHARACTER);
 }
 
-static void every_changed_digit_is_noticed(void **state)
+UNIT_TEST(every_changed_digit_is_noticed)
 {
-    (void)state;
     const char *right = "3J98t1WpEZ73CNmQviecrnyiWrnqRhWNLy";
     for (size_t i = 0; i < strlen(right); i++) {
         char text[40];
@@ -92,9 +88,8 @@ static void every_changed_digit_is_noticed(void **state)
     }
 }
 
-static void random_payloads_survive_the_way_there_and_back(void **state)
+UNIT_TEST(random_payloads_survive_the_way_there_and_back)
 {
-    (void)state;
     uint64_t seed = 7;
     for (size_t round = 0; round < 3000; round++) {
         uint8_t payload[BASE58_PAYLOAD_MAX];
@@ -109,17 +104,4 @@ static void random_payloads_survive_the_way_there_and_back(void **state)
         assert_int_equal(base58check_decode(text, strlen(text), decoded, size), BASE58_OK);
         assert_memory_equal(decoded, payload, size);
     }
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(known_payloads_and_texts_convert_both_ways),
-        cmocka_unit_test(another_number_of_bytes_is_a_bad_length),
-        cmocka_unit_test(leading_ones_stand_for_as_many_zero_bytes),
-        cmocka_unit_test(characters_that_look_alike_are_refused),
-        cmocka_unit_test(every_changed_digit_is_noticed),
-        cmocka_unit_test(random_payloads_survive_the_way_there_and_back),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -2,6 +2,7 @@
 
 #include <strings.h>
 #include "tests/support/seeded.h"
+#include "tests/support/unit.h"
 #include "tests/unit/node/coin/support.h"
 
 // The lists of BIP 173 and BIP 350.
@@ -79,18 +80,16 @@ static void assert_valid(const char *text, enum bech32_variant variant)
     assert_int_equal(strcasecmp(text, again), 0);
 }
 
-static void valid_texts_of_the_bips_decode_and_encode_back(void **state)
+UNIT_TEST(valid_texts_of_the_bips_decode_and_encode_back)
 {
-    (void)state;
     for (size_t i = 0; i < sizeof valid_bech32 / sizeof valid_bech32[0]; i++)
         assert_valid(valid_bech32[i], BECH32);
     for (size_t i = 0; i < sizeof valid_bech32m / sizeof valid_bech32m[0]; i++)
         assert_valid(valid_bech32m[i], BECH32M);
 }
 
-static void invalid_texts_of_the_bips_are_refused_for_what_is_wrong(void **state)
+UNIT_TEST(invalid_texts_of_the_bips_are_refused_for_what_is_wrong)
 {
-    (void)state;
     for (size_t i = 0; i < sizeof invalid / sizeof invalid[0]; i++) {
         struct bech32 bech32;
         assert_int_equal(bech32_decode(invalid[i].text, strlen(invalid[i].text), &bech32),
@@ -98,9 +97,8 @@ static void invalid_texts_of_the_bips_are_refused_for_what_is_wrong(void **state
     }
 }
 
-static void values_and_prefix_are_found(void **state)
+UNIT_TEST(values_and_prefix_are_found)
 {
-    (void)state;
     struct bech32 bech32;
     const char *text = "ABCDEF1QPZRY9X8GF2TVDW0S3JN54KHCE6MUA7LMQQQXW";
     assert_int_equal(bech32_decode(text, strlen(text), &bech32), BECH32_OK);
@@ -110,9 +108,8 @@ static void values_and_prefix_are_found(void **state)
         assert_int_equal(bech32.values[i], i);
 }
 
-static void up_to_four_changed_characters_are_always_noticed(void **state)
+UNIT_TEST(up_to_four_changed_characters_are_always_noticed)
 {
-    (void)state;
     static const char alphabet[] = "qpzry9x8gf2tvdw0s3jn54khce6mua7l";
     const char *right = "bc1p0xlxvlhemja6c4dqv22uapctqupfhlxm9h8z3k2e72q4k9hcz7vqzk5jj0";
     size_t size = strlen(right);
@@ -132,9 +129,8 @@ static void up_to_four_changed_characters_are_always_noticed(void **state)
     }
 }
 
-static void bytes_survive_regrouping_and_padding_must_be_zero(void **state)
+UNIT_TEST(bytes_survive_regrouping_and_padding_must_be_zero)
 {
-    (void)state;
     uint64_t seed = 5;
     for (size_t size = 0; size <= 40; size++) {
         uint8_t bytes[40] = {0};
@@ -156,9 +152,8 @@ static void bytes_survive_regrouping_and_padding_must_be_zero(void **state)
     }
 }
 
-static void five_bits_left_over_are_refused(void **state)
+UNIT_TEST(five_bits_left_over_are_refused)
 {
-    (void)state;
     static const uint8_t values[] = {0, 0, 0};
     uint8_t bytes[4];
     size_t size;
@@ -167,27 +162,12 @@ static void five_bits_left_over_are_refused(void **state)
     assert_false(bech32_to_bytes(values, 3, bytes, sizeof bytes, &size));
 }
 
-static void too_long_a_text_is_not_written(void **state)
+UNIT_TEST(too_long_a_text_is_not_written)
 {
-    (void)state;
     struct bech32 bech32 = {.variant = BECH32, .prefix = "abcd", .values_count = 79};
     char text[BECH32_SIZE_MAX + 1];
     assert_true(bech32_encode(&bech32, text));
     assert_int_equal(strlen(text), BECH32_SIZE_MAX);
     bech32.values_count = 80;
     assert_false(bech32_encode(&bech32, text));
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(valid_texts_of_the_bips_decode_and_encode_back),
-        cmocka_unit_test(invalid_texts_of_the_bips_are_refused_for_what_is_wrong),
-        cmocka_unit_test(values_and_prefix_are_found),
-        cmocka_unit_test(up_to_four_changed_characters_are_always_noticed),
-        cmocka_unit_test(bytes_survive_regrouping_and_padding_must_be_zero),
-        cmocka_unit_test(five_bits_left_over_are_refused),
-        cmocka_unit_test(too_long_a_text_is_not_written),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

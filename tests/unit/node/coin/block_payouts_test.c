@@ -1,11 +1,7 @@
 // Payouts are read back from blocks as the node writes them.
 #include "node/coin/block_payouts.h"
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
-#include <cmocka.h>
 #include "node/coin/aux_block.h"
+#include "tests/support/unit.h"
 
 static void write_coinbase(int64_t height, bool is_solo, struct coinbase_output *paid, size_t count,
                            struct buffer *out)
@@ -34,9 +30,8 @@ static void assert_read(const struct buffer *block, bool is_aux, const struct co
     }
 }
 
-static void only_whole_coinbases_of_pools_have_payouts(void **state)
+UNIT_TEST(only_whole_coinbases_of_pools_have_payouts)
 {
-    (void)state;
     static struct coinbase_output paid[3], found[COINBASE_OUTPUTS_MAX];
     static const int64_t heights[] = {1, 16, 17, 128, 3132864};
     // Miners roll the bit of the version that marks an AuxPoW on another chain.
@@ -55,9 +50,8 @@ static void only_whole_coinbases_of_pools_have_payouts(void **state)
     }
 }
 
-static void largest_auxiliary_block_fits_into_the_part_that_is_read(void **state)
+UNIT_TEST(largest_auxiliary_block_fits_into_the_part_that_is_read)
 {
-    (void)state;
     static struct coinbase_output paid[COINBASE_OUTPUTS_MAX];
     const struct aux_work work = {.version = 0x620004 | AUX_VERSION_AUXPOW, .height = 5000000};
     const struct merkle_branch branch = {.count = MERKLE_BRANCH_MAX};
@@ -79,9 +73,8 @@ static void largest_auxiliary_block_fits_into_the_part_that_is_read(void **state
     buffer_clear(&block);
 }
 
-static void solo_block_has_its_tag_and_one_payout(void **state)
+UNIT_TEST(solo_block_has_its_tag_and_one_payout)
 {
-    (void)state;
     static const uint8_t header[HEADER_SIZE + 1] = {[HEADER_SIZE] = 1};
     for (size_t i = 0; i < 3; i++) {
         struct coinbase_output paid[2];
@@ -96,14 +89,4 @@ static void solo_block_has_its_tag_and_one_payout(void **state)
         assert_false(block_payouts_read_solo(block.data, block.size, true, &solo)); // no AuxPoW
         buffer_clear(&block);
     }
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(only_whole_coinbases_of_pools_have_payouts),
-        cmocka_unit_test(largest_auxiliary_block_fits_into_the_part_that_is_read),
-        cmocka_unit_test(solo_block_has_its_tag_and_one_payout),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

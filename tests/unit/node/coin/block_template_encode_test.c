@@ -1,10 +1,6 @@
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdlib.h>
-#include <cmocka.h>
 #include "node/coin/block_template.h"
+#include "tests/support/unit.h"
 
 #define WITNESS_AT 60 // offset of has_witness
 
@@ -52,9 +48,8 @@ static bool decodes(const uint8_t *bytes, size_t size)
     return is_made;
 }
 
-static void fields_have_the_documented_order(void **state)
+UNIT_TEST(fields_have_the_documented_order)
 {
-    (void)state;
     struct block_template made = largest();
     made.has_witness = false;
     made.branch.count = 0;
@@ -67,9 +62,8 @@ static void fields_have_the_documented_order(void **state)
                         26);
 }
 
-static void decoded_template_has_all_but_the_transactions(void **state)
+UNIT_TEST(decoded_template_has_all_but_the_transactions)
 {
-    (void)state;
     const struct block_template sent = largest();
     struct encoded encoded = encode(&sent);
     assert_int_equal(encoded.size, TEMPLATE_ENCODED_SIZE_MAX);
@@ -83,9 +77,8 @@ static void decoded_template_has_all_but_the_transactions(void **state)
     block_template_release(made);
 }
 
-static void malformed_bytes_are_refused(void **state)
+UNIT_TEST(malformed_bytes_are_refused)
 {
-    (void)state;
     struct block_template made = largest();
     struct encoded encoded = encode(&made);
     for (size_t size = 0; size <= encoded.size + 1; size++)
@@ -98,9 +91,8 @@ static void malformed_bytes_are_refused(void **state)
     assert_false(decodes(encoded.bytes, encoded.size));
 }
 
-static void values_that_no_daemon_sends_are_refused(void **state)
+UNIT_TEST(values_that_no_daemon_sends_are_refused)
 {
-    (void)state;
     struct block_template bad[] = {largest(), largest(), largest(), largest(), largest()};
     bad[0].height = 0;
     bad[1].min_time = bad[1].time + 1;
@@ -109,15 +101,4 @@ static void values_that_no_daemon_sends_are_refused(void **state)
     bad[4].bits = 0xff00ffff; // overflows
     for (size_t i = 0; i < sizeof(bad) / sizeof(bad[0]); i++)
         assert_false(decodes(encode(&bad[i]).bytes, TEMPLATE_ENCODED_SIZE_MAX));
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(fields_have_the_documented_order),
-        cmocka_unit_test(decoded_template_has_all_but_the_transactions),
-        cmocka_unit_test(malformed_bytes_are_refused),
-        cmocka_unit_test(values_that_no_daemon_sends_are_refused),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,13 +1,13 @@
 // Trimming a template to its limits, and writing a block from it.
 #include "node/coin/block_template.h"
 
+#include "tests/support/unit.h"
 #include "tests/unit/node/coin/support.h"
 #include "tests/unit/node/coin/template_source.h"
 #include "node/coin/tx.h"
 
-static void tight_weight_drops_the_last_transaction_and_its_fee(void **state)
+UNIT_TEST(tight_weight_drops_the_last_transaction_and_its_fee)
 {
-    (void)state;
     struct source source = usual();
     source.coinbase.weight = 4000000 - FRAME_WEIGHT - FIRST_WEIGHT - SECOND_WEIGHT;
     struct block_template *made = parse_good(&source);
@@ -29,9 +29,8 @@ static void tight_weight_drops_the_last_transaction_and_its_fee(void **state)
     block_template_release(made);
 }
 
-static void tight_sigops_drop_what_has_them_and_its_dependants(void **state)
+UNIT_TEST(tight_sigops_drop_what_has_them_and_its_dependants)
 {
-    (void)state;
     struct source source = usual();
     source.transactions = LIST_2(FIRST("'depends':[],'fee':700,'sigops':8"),
                                  SECOND("'depends':[1],'fee':300,'sigops':0"));
@@ -55,9 +54,8 @@ static void tight_sigops_drop_what_has_them_and_its_dependants(void **state)
     block_template_release(made);
 }
 
-static void limits_of_consensus_hold_where_none_are_named(void **state)
+UNIT_TEST(limits_of_consensus_hold_where_none_are_named)
 {
-    (void)state;
     struct source source = usual();
     source.weightlimit = NULL;
     source.sigoplimit = "null";
@@ -79,9 +77,8 @@ static void limits_of_consensus_hold_where_none_are_named(void **state)
 
 // As Dogecoin Core 1.14 has them: no segwit, sigops in their old unit, and a limit in bytes, which
 // is that of the weight without witnesses.
-static void template_without_segwit_has_room_for_a_megabyte(void **state)
+UNIT_TEST(template_without_segwit_has_room_for_a_megabyte)
 {
-    (void)state;
     struct source source = usual();
     source.chain = "dogecoin";
     source.version = "6422532";
@@ -106,9 +103,8 @@ static void template_without_segwit_has_room_for_a_megabyte(void **state)
     assert_refused(&source, TEMPLATE_COINBASE_LOW, "coinbasevalue");
 }
 
-static void coinbase_that_fits_no_block_is_refused(void **state)
+UNIT_TEST(coinbase_that_fits_no_block_is_refused)
 {
-    (void)state;
     struct source source = usual();
     source.coinbase.weight = 4000000 - FRAME_WEIGHT;
     struct block_template *made = parse_good(&source);
@@ -122,9 +118,8 @@ static void coinbase_that_fits_no_block_is_refused(void **state)
     assert_refused(&source, TEMPLATE_TOO_LARGE, "sigoplimit");
 }
 
-static void transactions_with_unknown_or_false_fees_cannot_be_dropped(void **state)
+UNIT_TEST(transactions_with_unknown_or_false_fees_cannot_be_dropped)
 {
-    (void)state;
     struct source source = usual();
     source.transactions =
         LIST_2(FIRST("'depends':[],'sigops':8"), SECOND("'depends':[],'fee':1001,'sigops':0"));
@@ -152,9 +147,8 @@ static struct source litecoin(void)
     return source;
 }
 
-static void extension_block_keeps_its_hogex_and_what_that_spends(void **state)
+UNIT_TEST(extension_block_keeps_its_hogex_and_what_that_spends)
 {
-    (void)state;
     struct source source = litecoin();
     struct block_template *made = parse_good(&source);
     assert_int_equal(made->txs_count, 3);
@@ -183,9 +177,8 @@ static void extension_block_keeps_its_hogex_and_what_that_spends(void **state)
     assert_refused(&source, TEMPLATE_TOO_LARGE, "weightlimit");
 }
 
-static void extension_block_must_be_there_when_its_rule_is(void **state)
+UNIT_TEST(extension_block_must_be_there_when_its_rule_is)
 {
-    (void)state;
     struct source source = litecoin();
     source.mweb = NULL;
     assert_refused(&source, TEMPLATE_MALFORMED, "mweb");
@@ -208,9 +201,8 @@ static void extension_block_must_be_there_when_its_rule_is(void **state)
     block_template_release(made);
 }
 
-static void chains_without_extension_blocks_ignore_one(void **state)
+UNIT_TEST(chains_without_extension_blocks_ignore_one)
 {
-    (void)state;
     struct source source = usual();
     source.mweb = "'c0ffee'";
     struct block_template *made = parse_good(&source);
@@ -229,9 +221,8 @@ static void assert_tx_at(struct reader *reader, const char *hex)
     assert_memory_equal(found, expected, size);
 }
 
-static void block_is_written_as_submitblock_wants_it(void **state)
+UNIT_TEST(block_is_written_as_submitblock_wants_it)
 {
-    (void)state;
     struct source source = litecoin();
     struct block_template *made = parse_good(&source);
     uint8_t header[HEADER_SIZE];
@@ -266,9 +257,8 @@ static void block_is_written_as_submitblock_wants_it(void **state)
     block_template_release(made);
 }
 
-static void block_without_witnesses_has_the_coinbase_as_it_is(void **state)
+UNIT_TEST(block_without_witnesses_has_the_coinbase_as_it_is)
 {
-    (void)state;
     struct source source = usual();
     source.rules = "[]";
     source.transactions = LIST_1(FIRST("'depends':[],'fee':1000,'sigops':8"));
@@ -296,9 +286,8 @@ static void block_without_witnesses_has_the_coinbase_as_it_is(void **state)
 }
 
 // The node declares the rule segwit to every daemon, but a Dogecoin coinbase has no commitment.
-static void chain_without_segwit_gets_no_witness_in_its_blocks(void **state)
+UNIT_TEST(chain_without_segwit_gets_no_witness_in_its_blocks)
 {
-    (void)state;
     char rule[TEMPLATE_RULE_SIZE];
     struct source source = usual();
     source.chain = "dogecoin";
@@ -315,23 +304,4 @@ static void chain_without_segwit_gets_no_witness_in_its_blocks(void **state)
     struct block_template *made = parse_good(&source);
     assert_false(made->has_witness);
     block_template_release(made);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(tight_weight_drops_the_last_transaction_and_its_fee),
-        cmocka_unit_test(tight_sigops_drop_what_has_them_and_its_dependants),
-        cmocka_unit_test(limits_of_consensus_hold_where_none_are_named),
-        cmocka_unit_test(template_without_segwit_has_room_for_a_megabyte),
-        cmocka_unit_test(coinbase_that_fits_no_block_is_refused),
-        cmocka_unit_test(transactions_with_unknown_or_false_fees_cannot_be_dropped),
-        cmocka_unit_test(extension_block_keeps_its_hogex_and_what_that_spends),
-        cmocka_unit_test(extension_block_must_be_there_when_its_rule_is),
-        cmocka_unit_test(chains_without_extension_blocks_ignore_one),
-        cmocka_unit_test(block_is_written_as_submitblock_wants_it),
-        cmocka_unit_test(block_without_witnesses_has_the_coinbase_as_it_is),
-        cmocka_unit_test(chain_without_segwit_gets_no_witness_in_its_blocks),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

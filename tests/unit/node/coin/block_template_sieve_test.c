@@ -1,6 +1,7 @@
 #include "node/coin/block_template_sieve.h"
 
 #include "node/base/limits.h"
+#include "tests/support/unit.h"
 #include "tests/unit/node/coin/support.h"
 
 #define HEAD "{\"result\":{\"capabilities\":[\"proposal\"],\"transactions\":"
@@ -30,9 +31,8 @@ static void assert_sifted(size_t room, size_t step, const char *expected)
     assert_string_equal((const char *)memory + used, expected);
 }
 
-static void overlong_list_becomes_its_summary_however_the_answer_is_split(void **state)
+UNIT_TEST(overlong_list_becomes_its_summary_however_the_answer_is_split)
 {
-    (void)state;
     for (size_t step = 1; step <= strlen(HEAD TXS TAIL); step++) {
         assert_sifted(strlen(HEAD TXS), step, HEAD TXS TAIL);
         assert_sifted(strlen(HEAD TXS) - 1, step, HEAD SUMMARY TAIL);
@@ -41,9 +41,8 @@ static void overlong_list_becomes_its_summary_however_the_answer_is_split(void *
 }
 
 // The parser's tokens for such a list would take more memory than its text.
-static void list_of_too_many_transactions_becomes_its_count(void **state)
+UNIT_TEST(list_of_too_many_transactions_becomes_its_count)
 {
-    (void)state;
     for (uint32_t count = LIMIT_TEMPLATE_TXS; count <= LIMIT_TEMPLATE_TXS + 1; count++) {
         struct template_sieve sieve = {0};
         struct buffer body;
@@ -60,9 +59,8 @@ static void list_of_too_many_transactions_becomes_its_count(void **state)
     }
 }
 
-static void fee_that_is_no_amount_gives_no_sum(void **state)
+UNIT_TEST(fee_that_is_no_amount_gives_no_sum)
 {
-    (void)state;
     static const char *const fees[] = {"",      "-1",  "1.5",  "1e3",
                                        "\"1\"", "[1]", "null", "18446744073709551617"};
     for (size_t i = 0; i < sizeof(fees) / sizeof(*fees); i++) {
@@ -75,14 +73,4 @@ static void fee_that_is_no_amount_gives_no_sum(void **state)
         assert_int_equal(sieve.fees_count, 0);
         buffer_clear(&body);
     }
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(overlong_list_becomes_its_summary_however_the_answer_is_split),
-        cmocka_unit_test(list_of_too_many_transactions_becomes_its_count),
-        cmocka_unit_test(fee_that_is_no_amount_gives_no_sum),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,6 +1,7 @@
 // Templates with sorted transactions: all are mined, or none.
 #include <stdio.h>
 #include "node/base/limits.h"
+#include "tests/support/unit.h"
 #include "tests/unit/node/coin/template_source.h"
 
 #define COINBASE_SIZE 2000
@@ -61,9 +62,8 @@ static void assert_list_mined(size_t count, size_t size, bool fits)
     buffer_clear(&list);
 }
 
-static void dependencies_sigops_and_weights_are_ignored(void **state)
+UNIT_TEST(dependencies_sigops_and_weights_are_ignored)
 {
-    (void)state;
     struct source source = sorted();
     assert_mined(&source, 1, 0);
     source.sigoplimit = source.weightlimit = "1";
@@ -81,9 +81,8 @@ static void dependencies_sigops_and_weights_are_ignored(void **state)
     block_template_release(made);
 }
 
-static void block_beyond_the_daemons_limit_is_empty(void **state)
+UNIT_TEST(block_beyond_the_daemons_limit_is_empty)
 {
-    (void)state;
     char limit[16];
     struct source source = sorted();
     source.sizelimit = limit;
@@ -119,9 +118,8 @@ static void assert_bad_fee(struct source source, enum template_result result)
     assert_refused(&source, result, "transactions[].fee");
 }
 
-static void empty_block_pays_at_most_the_value_without_the_fees(void **state)
+UNIT_TEST(empty_block_pays_at_most_the_value_without_the_fees)
 {
-    (void)state;
     assert_empty_value(oversized(LIST_1(FIRST("'fee':4500001000"))), SUBSIDY / 10);
     assert_empty_value(oversized("{'count':9,'fee':4750001000}"), SUBSIDY / 20);
     assert_bad_fee(oversized("{'count':9}"), TEMPLATE_MALFORMED);
@@ -129,24 +127,21 @@ static void empty_block_pays_at_most_the_value_without_the_fees(void **state)
     assert_bad_fee(oversized(LIST_1(FIRST("'fee':9000000000"))), TEMPLATE_COINBASE_LOW);
 }
 
-static void block_that_peers_could_not_receive_is_empty(void **state)
+UNIT_TEST(block_that_peers_could_not_receive_is_empty)
 {
-    (void)state;
     size_t room = LIMIT_TEMPLATE_BLOCK_SIZE - HEADER_SIZE - 1 - COINBASE_SIZE;
     assert_list_mined(1, room, true);
     assert_list_mined(1, room + 1, false);
 }
 
-static void block_with_too_many_transactions_is_empty(void **state)
+UNIT_TEST(block_with_too_many_transactions_is_empty)
 {
-    (void)state;
     assert_list_mined(LIMIT_TEMPLATE_TXS, 60, true);
     assert_list_mined(LIMIT_TEMPLATE_TXS + 1, 60, false);
 }
 
-static void list_that_the_sieve_has_replaced_gives_an_empty_block(void **state)
+UNIT_TEST(list_that_the_sieve_has_replaced_gives_an_empty_block)
 {
-    (void)state;
     struct source source = sorted();
     source.transactions = "{'count':40,'fee':1000}";
     assert_mined(&source, 0, 40);
@@ -154,17 +149,15 @@ static void list_that_the_sieve_has_replaced_gives_an_empty_block(void **state)
     assert_refused(&source, TEMPLATE_MALFORMED, "transactions");
 }
 
-static void transaction_with_a_witness_is_of_another_coin(void **state)
+UNIT_TEST(transaction_with_a_witness_is_of_another_coin)
 {
-    (void)state;
     struct source source = sorted();
     source.transactions = LIST_1(SECOND("'fee':1000"));
     assert_refused(&source, TEMPLATE_RULES_UNKNOWN, "transactions");
 }
 
-static void subsidy_needs_no_walk_and_survives_an_upgrade(void **state)
+UNIT_TEST(subsidy_needs_no_walk_and_survives_an_upgrade)
 {
-    (void)state;
     struct source source = sorted();
     struct block_template *made = parse_good(&source);
     struct buffer saved;
@@ -179,19 +172,4 @@ static void subsidy_needs_no_walk_and_survives_an_upgrade(void **state)
     block_template_release(made);
     block_template_release(again);
     buffer_clear(&saved);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(dependencies_sigops_and_weights_are_ignored),
-        cmocka_unit_test(block_beyond_the_daemons_limit_is_empty),
-        cmocka_unit_test(empty_block_pays_at_most_the_value_without_the_fees),
-        cmocka_unit_test(block_that_peers_could_not_receive_is_empty),
-        cmocka_unit_test(block_with_too_many_transactions_is_empty),
-        cmocka_unit_test(list_that_the_sieve_has_replaced_gives_an_empty_block),
-        cmocka_unit_test(transaction_with_a_witness_is_of_another_coin),
-        cmocka_unit_test(subsidy_needs_no_walk_and_survives_an_upgrade),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,11 +1,11 @@
 #include "node/coin/block_template.h"
 
+#include "tests/support/unit.h"
 #include "tests/unit/node/coin/support.h"
 #include "tests/unit/node/coin/template_source.h"
 
-static void fields_and_transactions_are_taken_over(void **state)
+UNIT_TEST(fields_and_transactions_are_taken_over)
 {
-    (void)state;
     struct source source = usual();
     struct block_template *made = parse_good(&source);
     struct hash256 prev = shown_hash(PREV);
@@ -29,9 +29,8 @@ static void fields_and_transactions_are_taken_over(void **state)
     block_template_release(made);
 }
 
-static void branch_and_commitment_are_over_the_transactions(void **state)
+UNIT_TEST(branch_and_commitment_are_over_the_transactions)
 {
-    (void)state;
     struct source source = usual();
     struct block_template *made = parse_good(&source);
     struct hash256 commitment = wire_hash(COMMITMENT_TWO);
@@ -47,9 +46,8 @@ static void branch_and_commitment_are_over_the_transactions(void **state)
     block_template_release(made);
 }
 
-static void empty_block_has_no_branch(void **state)
+UNIT_TEST(empty_block_has_no_branch)
 {
-    (void)state;
     struct source source = usual();
     source.transactions = "[]";
     source.coinbasevalue = "5000000000";
@@ -73,9 +71,8 @@ static bool has_witness(const char *rules, const char *commitment, const char *t
     return answer;
 }
 
-static void commitment_is_due_when_segwit_is_active(void **state)
+UNIT_TEST(commitment_is_due_when_segwit_is_active)
 {
-    (void)state;
     const char *one_tx = LIST_1(FIRST("'depends':[],'fee':1000,'sigops':8"));
     const char *commitment = "'" HEAD COMMITMENT_ONE "'";
     assert_true(has_witness("['!segwit']", commitment, one_tx));
@@ -92,9 +89,8 @@ static void commitment_is_due_when_segwit_is_active(void **state)
     assert_true(has_witness(NULL, "null", TWO_TXS));
 }
 
-static void daemon_that_commits_to_something_else_is_refused(void **state)
+UNIT_TEST(daemon_that_commits_to_something_else_is_refused)
 {
-    (void)state;
     struct source source = usual();
     source.default_witness_commitment = "'" HEAD COMMITMENT_ONE "'";
     assert_refused(&source, TEMPLATE_MALFORMED, "default_witness_commitment");
@@ -126,9 +122,8 @@ static void assert_refused_values(size_t member_offset, const char *field,
     assert_refused_values(offsetof(struct source, member), #member,                                \
                           (const char *const[]){__VA_ARGS__, NULL})
 
-static void malformed_fields_are_refused_by_name(void **state)
+UNIT_TEST(malformed_fields_are_refused_by_name)
 {
-    (void)state;
     ASSERT_REFUSED(version, "null", "'1'", "4294967296", "-2147483649", "1.5");
     ASSERT_REFUSED(previousblockhash, "null", "1", "''", "'" PREV "0'", "'0x" PREV "'");
     ASSERT_REFUSED(bits, "null", "486604799", "'1d00fff'", "'1d00ffff0'", "'00000000'",
@@ -143,9 +138,8 @@ static void malformed_fields_are_refused_by_name(void **state)
     ASSERT_REFUSED(transactions, "null", "{}", "''");
 }
 
-static void curtime_before_mintime_is_refused(void **state)
+UNIT_TEST(curtime_before_mintime_is_refused)
 {
-    (void)state;
     struct source source = usual();
     source.mintime = "1700000601";
     assert_refused(&source, TEMPLATE_MALFORMED, "mintime");
@@ -153,9 +147,8 @@ static void curtime_before_mintime_is_refused(void **state)
     block_template_release(parse_good(&source));
 }
 
-static void missing_fields_are_refused_but_for_the_optional_ones(void **state)
+UNIT_TEST(missing_fields_are_refused_but_for_the_optional_ones)
 {
-    (void)state;
     static const struct {
         size_t offset;
         bool is_optional;
@@ -185,9 +178,8 @@ static void missing_fields_are_refused_but_for_the_optional_ones(void **state)
     }
 }
 
-static void results_that_are_no_objects_are_refused(void **state)
+UNIT_TEST(results_that_are_no_objects_are_refused)
 {
-    (void)state;
     static const char *const texts[] = {"null", "[]", "'busy'", "1"};
     static const struct coinbase_needs needs = {.weight = 1000, .sigops = 8};
     for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {
@@ -202,9 +194,8 @@ static void results_that_are_no_objects_are_refused(void **state)
     }
 }
 
-static void absent_mintime_and_longpollid_have_safe_values(void **state)
+UNIT_TEST(absent_mintime_and_longpollid_have_safe_values)
 {
-    (void)state;
     struct source source = usual();
     source.mintime = NULL;
     source.longpollid = NULL;
@@ -223,9 +214,8 @@ static void absent_mintime_and_longpollid_have_safe_values(void **state)
     block_template_release(made);
 }
 
-static void negative_and_unsigned_versions_mean_the_same_bits(void **state)
+UNIT_TEST(negative_and_unsigned_versions_mean_the_same_bits)
 {
-    (void)state;
     struct source source = usual();
     source.version = "-536870912";
     struct block_template *made = parse_good(&source);
@@ -237,9 +227,8 @@ static void negative_and_unsigned_versions_mean_the_same_bits(void **state)
     block_template_release(made);
 }
 
-static void rules_that_must_be_known_and_are_not_stop_the_work(void **state)
+UNIT_TEST(rules_that_must_be_known_and_are_not_stop_the_work)
 {
-    (void)state;
     struct source source = usual();
     source.rules = "['!segwit','!signet']";
     assert_refused(&source, TEMPLATE_RULES_UNKNOWN, "rules");
@@ -253,9 +242,8 @@ static void rules_that_must_be_known_and_are_not_stop_the_work(void **state)
     block_template_release(parse_good(&source));
 }
 
-static void value_below_the_subsidy_is_another_chains(void **state)
+UNIT_TEST(value_below_the_subsidy_is_another_chains)
 {
-    (void)state;
     struct source source = usual();
     source.coinbasevalue = "4999999999";
     assert_refused(&source, TEMPLATE_COINBASE_LOW, "coinbasevalue");
@@ -268,9 +256,8 @@ static void value_below_the_subsidy_is_another_chains(void **state)
     block_template_release(parse_good(&source));
 }
 
-static void empty_template_is_a_coinbase_worth_the_subsidy(void **state)
+UNIT_TEST(empty_template_is_a_coinbase_worth_the_subsidy)
 {
-    (void)state;
     const struct header header = {
         .version = 0x20000000, .prev = shown_hash(PREV), .time = 1700000600, .bits = 0x1d00ffff};
     const uint8_t head[HEADER_SIZE] = {4, 5, 6};
@@ -299,9 +286,8 @@ static void empty_template_is_a_coinbase_worth_the_subsidy(void **state)
     block_template_release(made);
 }
 
-static void chain_with_mweb_has_no_empty_template(void **state)
+UNIT_TEST(chain_with_mweb_has_no_empty_template)
 {
-    (void)state;
     const struct header header = {.version = 0x20000000, .bits = 0x1e0fffff};
     assert_null(block_template_new_empty(chain_params_by_name("litecoin"), PACE_USUAL, &header,
                                          3000000, 0));
@@ -309,9 +295,8 @@ static void chain_with_mweb_has_no_empty_template(void **state)
                                          &header, 3000, 0));
 }
 
-static void template_lives_until_its_last_reference_is_released(void **state)
+UNIT_TEST(template_lives_until_its_last_reference_is_released)
 {
-    (void)state;
     struct source source = usual();
     struct block_template *made = parse_good(&source);
     assert_ptr_equal(block_template_hold(made), made);
@@ -326,9 +311,8 @@ static void template_lives_until_its_last_reference_is_released(void **state)
     block_template_release(NULL);
 }
 
-static void saved_template_writes_the_same_block(void **state)
+UNIT_TEST(saved_template_writes_the_same_block)
 {
-    (void)state;
     static const uint8_t header[HEADER_SIZE], coinbase[100];
     struct source source = usual();
     struct block_template *made = parse_good(&source);
@@ -366,37 +350,11 @@ static void saved_template_writes_the_same_block(void **state)
     buffer_clear(&saved);
 }
 
-static void every_result_has_a_sentence_of_its_own(void **state)
+UNIT_TEST(every_result_has_a_sentence_of_its_own)
 {
-    (void)state;
     for (int i = TEMPLATE_OK; i <= TEMPLATE_TX_BAD; i++) {
         for (int j = TEMPLATE_OK; j < i; j++)
             assert_string_not_equal(template_result_text((enum template_result)i),
                                     template_result_text((enum template_result)j));
     }
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(fields_and_transactions_are_taken_over),
-        cmocka_unit_test(branch_and_commitment_are_over_the_transactions),
-        cmocka_unit_test(empty_block_has_no_branch),
-        cmocka_unit_test(commitment_is_due_when_segwit_is_active),
-        cmocka_unit_test(daemon_that_commits_to_something_else_is_refused),
-        cmocka_unit_test(malformed_fields_are_refused_by_name),
-        cmocka_unit_test(curtime_before_mintime_is_refused),
-        cmocka_unit_test(missing_fields_are_refused_but_for_the_optional_ones),
-        cmocka_unit_test(results_that_are_no_objects_are_refused),
-        cmocka_unit_test(absent_mintime_and_longpollid_have_safe_values),
-        cmocka_unit_test(negative_and_unsigned_versions_mean_the_same_bits),
-        cmocka_unit_test(rules_that_must_be_known_and_are_not_stop_the_work),
-        cmocka_unit_test(value_below_the_subsidy_is_another_chains),
-        cmocka_unit_test(empty_template_is_a_coinbase_worth_the_subsidy),
-        cmocka_unit_test(chain_with_mweb_has_no_empty_template),
-        cmocka_unit_test(template_lives_until_its_last_reference_is_released),
-        cmocka_unit_test(saved_template_writes_the_same_block),
-        cmocka_unit_test(every_result_has_a_sentence_of_its_own),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

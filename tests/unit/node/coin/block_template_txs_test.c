@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 #include "tests/support/seeded.h"
+#include "tests/support/unit.h"
 #include "tests/unit/node/coin/support.h"
 #include "tests/unit/node/coin/entries.h"
 
@@ -48,9 +49,8 @@ static const char *trim(const struct fake *fake, const struct template_room *roo
     return out;
 }
 
-static void what_fits_stays_whole(void **state)
+UNIT_TEST(what_fits_stays_whole)
 {
-    (void)state;
     struct fake fake;
     char out[TXS_MAX + 1];
     fake_init(&fake);
@@ -65,9 +65,8 @@ static void what_fits_stays_whole(void **state)
                         "..");
 }
 
-static void weight_is_made_from_the_end(void **state)
+UNIT_TEST(weight_is_made_from_the_end)
 {
-    (void)state;
     struct fake fake;
     char out[TXS_MAX + 1];
     fake_init(&fake);
@@ -78,9 +77,8 @@ static void weight_is_made_from_the_end(void **state)
     assert_string_equal(trim(&fake, &(struct template_room){.weight = 0}, out), "......");
 }
 
-static void sigops_are_made_only_where_there_are_some(void **state)
+UNIT_TEST(sigops_are_made_only_where_there_are_some)
 {
-    (void)state;
     struct fake fake;
     char out[TXS_MAX + 1];
     fake_init(&fake);
@@ -97,9 +95,8 @@ static void sigops_are_made_only_where_there_are_some(void **state)
     assert_string_equal(trim(&fake, &room, out), "..#...");
 }
 
-static void last_transaction_stays_with_its_ancestors_where_it_must(void **state)
+UNIT_TEST(last_transaction_stays_with_its_ancestors_where_it_must)
 {
-    (void)state;
     struct fake fake;
     char out[TXS_MAX + 1];
     fake_init(&fake);
@@ -185,9 +182,8 @@ static void random_fake(uint64_t *seed, struct fake *fake)
     }
 }
 
-static void random_templates_are_trimmed_as_the_slow_way_does(void **state)
+UNIT_TEST(random_templates_are_trimmed_as_the_slow_way_does)
 {
-    (void)state;
     uint64_t seed = 11;
     size_t trimmed = 0;
     size_t impossible = 0;
@@ -230,9 +226,8 @@ static enum template_result read_list(const char *text, struct template_txs *txs
     return result;
 }
 
-static void entries_are_read_with_what_the_daemon_says_of_them(void **state)
+UNIT_TEST(entries_are_read_with_what_the_daemon_says_of_them)
 {
-    (void)state;
     struct template_txs txs;
     const char *field;
     const char *text =
@@ -263,9 +258,8 @@ static void entries_are_read_with_what_the_daemon_says_of_them(void **state)
     template_txs_clear(&txs);
 }
 
-static void bad_entries_are_refused_by_the_field_that_is_wrong(void **state)
+UNIT_TEST(bad_entries_are_refused_by_the_field_that_is_wrong)
 {
-    (void)state;
     static const struct {
         const char *text;
         enum template_result result;
@@ -324,9 +318,8 @@ static void bad_entries_are_refused_by_the_field_that_is_wrong(void **state)
     }
 }
 
-static void hogex_is_refused_where_the_chain_has_none(void **state)
+UNIT_TEST(hogex_is_refused_where_the_chain_has_none)
 {
-    (void)state;
     struct buffer quoted;
     struct template_txs txs;
     const char *field;
@@ -352,9 +345,8 @@ static void write_list(size_t count, const char *entry, struct buffer *text)
     assert_false(text->failed);
 }
 
-static void most_transactions_are_read_and_one_more_is_too_large(void **state)
+UNIT_TEST(most_transactions_are_read_and_one_more_is_too_large)
 {
-    (void)state;
     static const char entry[] = ENTRY(BLOCK_1_COINBASE, "'depends':[],'sigops':0");
     for (size_t over = 0; over < 2; over++) {
         struct buffer text;
@@ -367,20 +359,4 @@ static void most_transactions_are_read_and_one_more_is_too_large(void **state)
         template_txs_clear(&txs);
         buffer_clear(&text);
     }
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(what_fits_stays_whole),
-        cmocka_unit_test(weight_is_made_from_the_end),
-        cmocka_unit_test(sigops_are_made_only_where_there_are_some),
-        cmocka_unit_test(last_transaction_stays_with_its_ancestors_where_it_must),
-        cmocka_unit_test(random_templates_are_trimmed_as_the_slow_way_does),
-        cmocka_unit_test(entries_are_read_with_what_the_daemon_says_of_them),
-        cmocka_unit_test(bad_entries_are_refused_by_the_field_that_is_wrong),
-        cmocka_unit_test(hogex_is_refused_where_the_chain_has_none),
-        cmocka_unit_test(most_transactions_are_read_and_one_more_is_too_large),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

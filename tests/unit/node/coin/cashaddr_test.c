@@ -2,6 +2,7 @@
 
 #include "node/coin/bech32.h"
 #include "tests/support/seeded.h"
+#include "tests/support/unit.h"
 #include "tests/unit/node/coin/support.h"
 
 #define PREFIX    "bitcoincash"
@@ -14,9 +15,8 @@ static enum cashaddr_result verdict(const char *text)
     return cashaddr_decode(PREFIX, text, strlen(text), &cashaddr);
 }
 
-static void example_of_the_specification_converts_both_ways(void **state)
+UNIT_TEST(example_of_the_specification_converts_both_ways)
 {
-    (void)state;
     struct cashaddr expected, read;
     char text[TEXT_SIZE];
     expected.size = unhex("00f5bf48b397dae70be82b3cca4793f8eb2b6cdac9", expected.payload, 21);
@@ -27,9 +27,8 @@ static void example_of_the_specification_converts_both_ways(void **state)
     assert_memory_equal(read.payload, expected.payload, expected.size);
 }
 
-static void payloads_of_every_size_read_back(void **state)
+UNIT_TEST(payloads_of_every_size_read_back)
 {
-    (void)state;
     struct seeded seeded = {1};
     for (size_t size = 1; size <= CASHADDR_PAYLOAD_MAX; size++) {
         struct cashaddr written = {.size = size}, read;
@@ -42,9 +41,8 @@ static void payloads_of_every_size_read_back(void **state)
     }
 }
 
-static void up_to_five_wrong_characters_are_detected(void **state)
+UNIT_TEST(up_to_five_wrong_characters_are_detected)
 {
-    (void)state;
     struct seeded seeded = {2};
     for (int round = 0; round < 5000; round++) {
         char text[] = BARE;
@@ -56,9 +54,8 @@ static void up_to_five_wrong_characters_are_detected(void **state)
     }
 }
 
-static void malformed_texts_are_refused_for_what_is_wrong(void **state)
+UNIT_TEST(malformed_texts_are_refused_for_what_is_wrong)
 {
-    (void)state;
     assert_int_equal(verdict("bchreg:" BARE), CASHADDR_OTHER_PREFIX);
     assert_int_equal(verdict(":" BARE), CASHADDR_OTHER_PREFIX);
     assert_int_equal(verdict(PREFIX "x:" BARE), CASHADDR_OTHER_PREFIX);
@@ -74,23 +71,10 @@ static void malformed_texts_are_refused_for_what_is_wrong(void **state)
     assert_int_equal(verdict(text), CASHADDR_BAD_LENGTH);
 }
 
-static void shape_needs_length_alphabet_and_type(void **state)
+UNIT_TEST(shape_needs_length_alphabet_and_type)
 {
-    (void)state;
     assert_true(cashaddr_has_shape("rr6m7j9njldwwzlg9v7v53unlr4jkmx6eylep8ekg2", 42));
     assert_false(cashaddr_has_shape("yr6m7j9njldwwzlg9v7v53unlr4jkmx6eylep8ekg2", 42));
     assert_false(cashaddr_has_shape("qr6m7j9njldwwzlg9v7v53unlr4jkmx6eylep8ekgb", 42));
     assert_false(cashaddr_has_shape(BARE, 41));
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(example_of_the_specification_converts_both_ways),
-        cmocka_unit_test(payloads_of_every_size_read_back),
-        cmocka_unit_test(up_to_five_wrong_characters_are_detected),
-        cmocka_unit_test(malformed_texts_are_refused_for_what_is_wrong),
-        cmocka_unit_test(shape_needs_length_alphabet_and_type),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

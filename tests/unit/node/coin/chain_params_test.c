@@ -2,11 +2,11 @@
 
 #include "node/coin/address.h"
 #include "node/coin/chain_names.h"
+#include "tests/support/unit.h"
 #include "tests/unit/node/coin/support.h"
 
-static void rows_are_found_by_their_names_and_codes(void **state)
+UNIT_TEST(rows_are_found_by_their_names_and_codes)
 {
-    (void)state;
     static const struct {
         const char *name;
         unsigned code;
@@ -24,9 +24,8 @@ static void rows_are_found_by_their_names_and_codes(void **state)
     assert_null(chain_params_row(9));
 }
 
-static void unknown_names_and_codes_find_nothing(void **state)
+UNIT_TEST(unknown_names_and_codes_find_nothing)
 {
-    (void)state;
     assert_null(chain_params_by_name(""));
     assert_null(chain_params_by_name("Bitcoin"));
     assert_null(chain_params_by_name("bitcoin "));
@@ -36,9 +35,8 @@ static void unknown_names_and_codes_find_nothing(void **state)
     assert_null(chain_params_by_code(64 + 256));
 }
 
-static void every_row_names_a_daemon_and_a_chain_of_it(void **state)
+UNIT_TEST(every_row_names_a_daemon_and_a_chain_of_it)
 {
-    (void)state;
     for (size_t i = 0; chain_params_row(i) != NULL; i++) {
         const struct chain_params *row = chain_params_row(i);
         assert_non_null(row->daemon_name);
@@ -61,9 +59,8 @@ static void assert_row_is_complete(const struct chain_params *row, enum chain_ch
     assert_non_null(strstr(chain_names_of(choice).text, row->name)); // the list is not cut
 }
 
-static void every_row_has_what_messages_need(void **state)
+UNIT_TEST(every_row_has_what_messages_need)
 {
-    (void)state;
     const struct chain_params *chain;
     for (size_t i = 0; (chain = chain_params_row(i)) != NULL; i++) {
         assert_row_is_complete(chain, CHAINS_ALL);
@@ -77,9 +74,8 @@ static void every_row_has_what_messages_need(void **state)
 }
 
 // The reason for a refusal comes from a search of all rows, and some have no bech32 prefix.
-static void every_row_refuses_a_wrong_address(void **state)
+UNIT_TEST(every_row_refuses_a_wrong_address)
 {
-    (void)state;
     static const char *const texts[] = {"x", "zz1wrong", "1111111111111111111111111111111111"};
     const struct chain_params *chain;
     struct script script;
@@ -90,9 +86,8 @@ static void every_row_refuses_a_wrong_address(void **state)
     }
 }
 
-static void names_of_chains_are_listed(void **state)
+UNIT_TEST(names_of_chains_are_listed)
 {
-    (void)state;
     assert_string_equal(chain_names_of(CHAINS_AUX).text,
                         "dogecoin, dogecoin-regtest or devchain-aux");
     assert_string_equal(chain_names_of(CHAINS_REACHING_BEFORE).text, "litecoin");
@@ -104,9 +99,8 @@ static uint32_t retarget(const char *chain, uint32_t bits, int64_t first_time, i
     return chain_retarget_bits(chain_params_by_name(chain), bits, first_time, last_time);
 }
 
-static void retargets_of_bitcoins_history_are_met(void **state)
+UNIT_TEST(retargets_of_bitcoins_history_are_met)
 {
-    (void)state;
     // Blocks 32256 (the first change), 2016 (limited by the easiest bits), 68544 (the largest
     // increase).
     assert_int_equal(retarget("bitcoin", 0x1d00ffff, 1261130161, 1262152739), 0x1d00d86a);
@@ -115,9 +109,8 @@ static void retargets_of_bitcoins_history_are_met(void **state)
     assert_int_equal(retarget("testnet4", 0x1c387f6f, 1263163443, 1269211443), 0x1d00e1fd);
 }
 
-static void timespan_is_clamped_to_a_quarter_and_four_times(void **state)
+UNIT_TEST(timespan_is_clamped_to_a_quarter_and_four_times)
 {
-    (void)state;
     int64_t timespan = 2016 * 600;
     uint32_t easier = retarget("bitcoin", 0x1b0404cb, 0, timespan * 4);
     uint32_t harder = retarget("bitcoin", 0x1b0404cb, 0, timespan / 4);
@@ -130,9 +123,8 @@ static void timespan_is_clamped_to_a_quarter_and_four_times(void **state)
     assert_int_not_equal(retarget("bitcoin", 0x1b0404cb, 0, timespan * 4 - 700), easier);
 }
 
-static void litecoin_retargets_whose_product_needs_257_bits(void **state)
+UNIT_TEST(litecoin_retargets_whose_product_needs_257_bits)
 {
-    (void)state;
     int64_t timespan = 2016 * 150;
     assert_int_equal(retarget("litecoin", 0x1e0fffff, 0, timespan), 0x1e0fffff);
     // Products of 257 bits; truncated to 256 they would give 1e08850c and 1e0884fc.
@@ -143,9 +135,8 @@ static void litecoin_retargets_whose_product_needs_257_bits(void **state)
     assert_int_equal(retarget("litecoin", 0x1e055555, 0, timespan / 4), 0x1e015555);
 }
 
-static void subsidy_halves_until_nothing_is_left(void **state)
+UNIT_TEST(subsidy_halves_until_nothing_is_left)
 {
-    (void)state;
     const struct chain_params *bitcoin = chain_params_by_name("bitcoin");
     const struct chain_params *litecoin = chain_params_by_name("litecoin");
     const struct chain_params *regtest = chain_params_by_name("regtest");
@@ -160,21 +151,4 @@ static void subsidy_halves_until_nothing_is_left(void **state)
     // On many processors a shift by 64 or more would return the whole subsidy.
     assert_int_equal(chain_subsidy(bitcoin, PACE_USUAL, 64 * 210000), 0);
     assert_int_equal(chain_subsidy(bitcoin, PACE_USUAL, INT64_MAX), 0);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(rows_are_found_by_their_names_and_codes),
-        cmocka_unit_test(unknown_names_and_codes_find_nothing),
-        cmocka_unit_test(every_row_names_a_daemon_and_a_chain_of_it),
-        cmocka_unit_test(every_row_has_what_messages_need),
-        cmocka_unit_test(every_row_refuses_a_wrong_address),
-        cmocka_unit_test(names_of_chains_are_listed),
-        cmocka_unit_test(retargets_of_bitcoins_history_are_met),
-        cmocka_unit_test(timespan_is_clamped_to_a_quarter_and_four_times),
-        cmocka_unit_test(litecoin_retargets_whose_product_needs_257_bits),
-        cmocka_unit_test(subsidy_halves_until_nothing_is_left),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

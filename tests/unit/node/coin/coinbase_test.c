@@ -1,5 +1,6 @@
 #include "node/coin/coinbase.h"
 
+#include "tests/support/unit.h"
 #include "tests/unit/node/coin/support.h"
 #include "node/coin/tx.h"
 
@@ -123,9 +124,8 @@ static void prepare(const struct coinbase_case *source, struct prepared *out)
     unhex(source->extranonce, out->extranonce, sizeof out->extranonce);
 }
 
-static void prefix_and_tail_make_the_published_coinbases(void **state)
+UNIT_TEST(prefix_and_tail_make_the_published_coinbases)
 {
-    (void)state;
     for (size_t i = 0; i < CASES_COUNT; i++) {
         struct prepared prepared;
         uint8_t expected[600];
@@ -145,9 +145,8 @@ static void prefix_and_tail_make_the_published_coinbases(void **state)
     }
 }
 
-static void txids_come_from_the_state_of_the_prefix(void **state)
+UNIT_TEST(txids_come_from_the_state_of_the_prefix)
 {
-    (void)state;
     for (size_t i = 0; i < CASES_COUNT; i++) {
         struct prepared prepared;
         struct buffer bytes;
@@ -168,9 +167,8 @@ static void txids_come_from_the_state_of_the_prefix(void **state)
     }
 }
 
-static void height_is_pushed_as_bip_34_has_it(void **state)
+UNIT_TEST(height_is_pushed_as_bip_34_has_it)
 {
-    (void)state;
     static const struct {
         int64_t height;
         const char *push;
@@ -202,9 +200,8 @@ static void height_is_pushed_as_bip_34_has_it(void **state)
     }
 }
 
-static void largest_coinbase_keeps_to_its_bounds(void **state)
+UNIT_TEST(largest_coinbase_keeps_to_its_bounds)
 {
-    (void)state;
     static struct coinbase_output outputs[COINBASE_OUTPUTS_MAX];
     static const struct hash256 hash;
     static const uint8_t aux[COINBASE_AUX_SIZE];
@@ -238,9 +235,8 @@ static void largest_coinbase_keeps_to_its_bounds(void **state)
     buffer_clear(&out);
 }
 
-static void too_small_a_buffer_fails_and_is_not_overrun(void **state)
+UNIT_TEST(too_small_a_buffer_fails_and_is_not_overrun)
 {
-    (void)state;
     struct prepared prepared;
     uint8_t bytes[64];
     struct buffer out;
@@ -249,16 +245,4 @@ static void too_small_a_buffer_fails_and_is_not_overrun(void **state)
     coinbase_write_prefix(&prepared.spec, &out);
     assert_true(out.failed);
     assert_true(out.size <= sizeof bytes);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(prefix_and_tail_make_the_published_coinbases),
-        cmocka_unit_test(txids_come_from_the_state_of_the_prefix),
-        cmocka_unit_test(height_is_pushed_as_bip_34_has_it),
-        cmocka_unit_test(largest_coinbase_keeps_to_its_bounds),
-        cmocka_unit_test(too_small_a_buffer_fails_and_is_not_overrun),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

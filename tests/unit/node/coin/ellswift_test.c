@@ -1,6 +1,7 @@
 #include "node/coin/curve.h"
 
 #include "tests/support/seeded.h"
+#include "tests/support/unit.h"
 #include "tests/unit/node/coin/ellswift_vectors.h"
 #include "tests/unit/node/coin/support.h"
 
@@ -21,9 +22,8 @@ static void assert_x_is(const struct curve_x *x, const char *hex)
     assert_string_equal(text, hex);
 }
 
-static void bip324_keys_decode_to_their_x(void **state)
+UNIT_TEST(bip324_keys_decode_to_their_x)
 {
-    (void)state;
     for (size_t i = 0; i < COUNT(decode_vectors); i++) {
         struct ellswift key = unhex_key(decode_vectors[i]);
         struct curve_x x;
@@ -50,9 +50,8 @@ static void fill_chosen(void *context, void *out, size_t size)
         memcpy(out, chosen->calls == 1 ? chosen->u : &chosen->choice, size);
 }
 
-static void bip324_inverses_encode_x(void **state)
+UNIT_TEST(bip324_inverses_encode_x)
 {
-    (void)state;
     for (size_t i = 0; i < COUNT(encode_vectors) * 8; i++) {
         const char *const *vector = encode_vectors[i / 8];
         struct chosen chosen = {.choice = (uint8_t)(i % 8), .seed = i};
@@ -73,9 +72,8 @@ static void bip324_inverses_encode_x(void **state)
     }
 }
 
-static void bip324_shared_secrets_are_equal(void **state)
+UNIT_TEST(bip324_shared_secrets_are_equal)
 {
-    (void)state;
     for (size_t i = 0; i < COUNT(shared_vectors); i++) {
         const struct shared_vector *vector = &shared_vectors[i];
         struct ellswift ours = unhex_key(vector->ours);
@@ -98,9 +96,8 @@ static void bip324_shared_secrets_are_equal(void **state)
     }
 }
 
-static void random_keys_return_from_their_encoding(void **state)
+UNIT_TEST(random_keys_return_from_their_encoding)
 {
-    (void)state;
     uint64_t seed = 324;
     struct env env = {.random = seeded_random, .context = &seed};
     for (size_t i = 0; i < 200; i++) {
@@ -119,9 +116,8 @@ static void random_keys_return_from_their_encoding(void **state)
     }
 }
 
-static void invalid_secrets_and_points_fail(void **state)
+UNIT_TEST(invalid_secrets_and_points_fail)
 {
-    (void)state;
     uint8_t secret[CURVE_SECRET_SIZE] = {0};
     struct curve_x x;
     assert_false(curve_public(secret, &x));
@@ -134,9 +130,8 @@ static void invalid_secrets_and_points_fail(void **state)
 }
 
 // Vector 0 of BIP 340.
-static void bip340_signature_is_made_and_verified(void **state)
+UNIT_TEST(bip340_signature_is_made_and_verified)
 {
-    (void)state;
     uint8_t secret[CURVE_SECRET_SIZE] = {[31] = 3};
     uint8_t signature[CURVE_SIGNATURE_SIZE];
     uint8_t expected[CURVE_SIGNATURE_SIZE];
@@ -156,17 +151,4 @@ static void bip340_signature_is_made_and_verified(void **state)
     assert_false(curve_verify(&key, &message, signature));
     memset(secret, 0, sizeof secret);
     assert_false(curve_sign(secret, &message, (uint8_t[32]){0}, signature));
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(bip324_keys_decode_to_their_x),
-        cmocka_unit_test(bip324_inverses_encode_x),
-        cmocka_unit_test(bip324_shared_secrets_are_equal),
-        cmocka_unit_test(random_keys_return_from_their_encoding),
-        cmocka_unit_test(invalid_secrets_and_points_fail),
-        cmocka_unit_test(bip340_signature_is_made_and_verified),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

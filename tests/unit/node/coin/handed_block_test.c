@@ -2,6 +2,7 @@
 #include "node/coin/handed_block.h"
 
 #include <stdio.h>
+#include "tests/support/unit.h"
 #include "tests/unit/node/coin/support.h"
 
 #define ZEROS "0000000000000000000000000000000000000000000000000000000000000000"
@@ -32,9 +33,8 @@ static void assert_completed(const struct handed_block *block, const char *hex)
     assert_memory_equal(bytes, expected, whole.size);
 }
 
-static void block_gets_the_transactions_of_the_template(void **state)
+UNIT_TEST(block_gets_the_transactions_of_the_template)
 {
-    (void)state;
     struct handed_block block;
     const struct hash256 txid = shown_hash(BLOCK_1_COINBASE_TXID);
     assert_true(decode(HEAD BLOCK_1_COINBASE, COIN_OWN, &block));
@@ -44,9 +44,8 @@ static void block_gets_the_transactions_of_the_template(void **state)
     assert_completed(&block, HEAD "02" BLOCK_1_COINBASE HOGEX_TX "01abcd");
 }
 
-static void auxiliary_block_is_proven_by_its_parent(void **state)
+UNIT_TEST(auxiliary_block_is_proven_by_its_parent)
 {
-    (void)state;
     struct handed_block block;
     struct header parent;
     const struct hash256 txid = shown_hash(FIRST_PAYMENT_TXID);
@@ -57,9 +56,8 @@ static void auxiliary_block_is_proven_by_its_parent(void **state)
     assert_completed(&block, HEAD AUX_POW(BLOCK_1_COINBASE) "02" FIRST_PAYMENT HOGEX_TX "01abcd");
 }
 
-static void missing_and_trailing_bytes_are_refused(void **state)
+UNIT_TEST(missing_and_trailing_bytes_are_refused)
 {
-    (void)state;
     static const char *const whole[] = {[COIN_OWN] = HEAD BLOCK_1_COINBASE "00",
                                         [COIN_AUX] =
                                             HEAD AUX_POW(BLOCK_1_COINBASE) BLOCK_1_COINBASE "00"};
@@ -72,9 +70,8 @@ static void missing_and_trailing_bytes_are_refused(void **state)
     }
 }
 
-static void bytes_that_no_txid_covers_are_refused(void **state)
+UNIT_TEST(bytes_that_no_txid_covers_are_refused)
 {
-    (void)state;
     struct handed_block block;
     assert_false(decode(HEAD BIP143_TX, COIN_OWN, &block));
     assert_false(decode(HEAD HOGEX_TX, COIN_OWN, &block));
@@ -83,15 +80,4 @@ static void bytes_that_no_txid_covers_are_refused(void **state)
     char hex[2000];
     snprintf(hex, sizeof(hex), HEAD "%.8s0008%s00" AUX_POW("") BLOCK_1_COINBASE, plain, plain + 8);
     assert_false(decode(hex, COIN_AUX, &block));
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(block_gets_the_transactions_of_the_template),
-        cmocka_unit_test(auxiliary_block_is_proven_by_its_parent),
-        cmocka_unit_test(missing_and_trailing_bytes_are_refused),
-        cmocka_unit_test(bytes_that_no_txid_covers_are_refused),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

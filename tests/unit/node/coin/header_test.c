@@ -1,6 +1,7 @@
 #include "node/coin/header.h"
 
 #include "node/coin/pow/sha256.h"
+#include "tests/support/unit.h"
 #include "tests/unit/node/coin/support.h"
 
 static const char genesis[] =
@@ -12,9 +13,8 @@ static const char block_1[] =
     "680e1fee14677ba1a3c3540bf7b1cdb606e857233e0e61bc6649ffff001d01e36299";
 static const char block_1_id[] = "00000000839a8e6886ab5951d76f411475428afc90947ee320161bbf18eb6048";
 
-static void genesis_and_block_1_have_their_known_ids(void **state)
+UNIT_TEST(genesis_and_block_1_have_their_known_ids)
 {
-    (void)state;
     uint8_t bytes[HEADER_SIZE];
     struct hash256 id;
     unhex(genesis, bytes, sizeof bytes);
@@ -27,9 +27,8 @@ static void genesis_and_block_1_have_their_known_ids(void **state)
     assert_hash_equal(&id, &expected);
 }
 
-static void fields_of_block_1_are_found(void **state)
+UNIT_TEST(fields_of_block_1_are_found)
 {
-    (void)state;
     uint8_t bytes[HEADER_SIZE];
     struct header header;
     unhex(block_1, bytes, sizeof bytes);
@@ -44,9 +43,8 @@ static void fields_of_block_1_are_found(void **state)
     assert_int_equal(header.nonce, 2573394689);
 }
 
-static void encoding_gives_back_every_byte(void **state)
+UNIT_TEST(encoding_gives_back_every_byte)
 {
-    (void)state;
     uint8_t bytes[HEADER_SIZE];
     uint8_t again[HEADER_SIZE];
     struct header header;
@@ -57,9 +55,8 @@ static void encoding_gives_back_every_byte(void **state)
     assert_memory_equal(bytes, again, sizeof bytes);
 }
 
-static void large_trees_have_the_root_of_hashing_pair_by_pair(void **state)
+UNIT_TEST(large_trees_have_the_root_of_hashing_pair_by_pair)
 {
-    (void)state;
     static const size_t counts[] = {127, 128, 129, 255, 256, 257, 383, 384, 385, 4003};
     static struct hash256 nodes[4004];
     for (size_t n = 0; n < sizeof counts / sizeof counts[0]; n++) {
@@ -78,15 +75,4 @@ static void large_trees_have_the_root_of_hashing_pair_by_pair(void **state)
         assert_hash_equal(&root, nodes);
         assert_hash_equal(&by_branch, nodes);
     }
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(genesis_and_block_1_have_their_known_ids),
-        cmocka_unit_test(fields_of_block_1_are_found),
-        cmocka_unit_test(encoding_gives_back_every_byte),
-        cmocka_unit_test(large_trees_have_the_root_of_hashing_pair_by_pair),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

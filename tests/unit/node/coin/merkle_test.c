@@ -1,6 +1,7 @@
 #include "node/coin/header.h"
 
 #include "tests/support/seeded.h"
+#include "tests/support/unit.h"
 #include "tests/unit/node/coin/support.h"
 #include "node/coin/pow/sha256.h"
 
@@ -40,9 +41,8 @@ static void assert_root(const char *const *txids, size_t count, const char *root
     assert_hash_equal(&found, &expected);
 }
 
-static void roots_of_real_blocks_are_met(void **state)
+UNIT_TEST(roots_of_real_blocks_are_met)
 {
-    (void)state;
     // Bitcoin's blocks 1, 170 and 100000.
     static const char *const block_1[] = {BLOCK_1_COINBASE_TXID};
     static const char *const block_170[] = {
@@ -58,9 +58,8 @@ static void roots_of_real_blocks_are_met(void **state)
                 "f3e94742aca4b5ef85488dc37c06c3282295ffec960994b2c0d5ac2a25a95766");
 }
 
-static void branch_and_root_agree_with_the_levels_for_every_count(void **state)
+UNIT_TEST(branch_and_root_agree_with_the_levels_for_every_count)
 {
-    (void)state;
     static struct hash256 leaves[LEAVES_MAX];
     uint64_t seed = 1;
     seeded_random(&seed, leaves, sizeof leaves);
@@ -76,9 +75,8 @@ static void branch_and_root_agree_with_the_levels_for_every_count(void **state)
     }
 }
 
-static void branch_is_as_deep_as_the_tree(void **state)
+UNIT_TEST(branch_is_as_deep_as_the_tree)
 {
-    (void)state;
     static const size_t counts[][2] = {{0, 0}, {1, 1}, {2, 2}, {3, 2}, {4, 3}, {7, 3}, {8, 4}};
     static struct hash256 leaves[8];
     for (size_t i = 0; i < sizeof counts / sizeof counts[0]; i++) {
@@ -88,9 +86,8 @@ static void branch_is_as_deep_as_the_tree(void **state)
     }
 }
 
-static void largest_tree_fits_and_one_leaf_more_does_not(void **state)
+UNIT_TEST(largest_tree_fits_and_one_leaf_more_does_not)
 {
-    (void)state;
     size_t most = ((size_t)1 << MERKLE_BRANCH_MAX) - 1;
     struct hash256 *leaves = test_calloc(most + 1, sizeof *leaves);
     struct merkle_branch branch;
@@ -98,15 +95,4 @@ static void largest_tree_fits_and_one_leaf_more_does_not(void **state)
     assert_int_equal(branch.count, MERKLE_BRANCH_MAX);
     assert_false(merkle_branch_build(leaves, most + 1, &branch));
     test_free(leaves);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(roots_of_real_blocks_are_met),
-        cmocka_unit_test(branch_and_root_agree_with_the_levels_for_every_count),
-        cmocka_unit_test(branch_is_as_deep_as_the_tree),
-        cmocka_unit_test(largest_tree_fits_and_one_leaf_more_does_not),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,10 +1,10 @@
 #include "node/coin/pace.h"
 
+#include "tests/support/unit.h"
 #include "tests/unit/node/coin/support.h"
 
-static void ten_fast_blocks_share_a_level(void **state)
+UNIT_TEST(ten_fast_blocks_share_a_level)
 {
-    (void)state;
     const struct pace pace = {.fast_above = 100};
     static const struct {
         int64_t height, ticks, level, blocks;
@@ -19,9 +19,8 @@ static void ten_fast_blocks_share_a_level(void **state)
 }
 
 // Callers subtract depths from young chains, so heights below zero must work, too.
-static void levels_and_ticks_lead_back_to_their_heights(void **state)
+UNIT_TEST(levels_and_ticks_lead_back_to_their_heights)
 {
-    (void)state;
     for (struct pace pace = PACE_USUAL; pace.fast_above < 13; pace.fast_above++) {
         for (int64_t height = -5; height < 50; height++) {
             struct level level = pace_level(pace, height);
@@ -32,13 +31,4 @@ static void levels_and_ticks_lead_back_to_their_heights(void **state)
             assert_int_equal(pace_height_at(pace, pace_ticks(pace, height) + 1), height + 1);
         }
     }
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(ten_fast_blocks_share_a_level),
-        cmocka_unit_test(levels_and_ticks_lead_back_to_their_heights),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,11 +1,7 @@
 // The coin and the currency of prices, as exports and their names state them.
 #include "node/coin/prices.h"
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <string.h>
-#include <cmocka.h>
+#include "tests/support/unit.h"
 
 #define PAIR(pair) "unix,date,symbol,open,close\n1798243200,2026-12-26 00:00:00," pair ",1,90\n"
 
@@ -29,7 +25,7 @@ static void assert_cases(const struct price_case *cases, size_t count, bool is_v
     }
 }
 
-static void prices_of_another_coin_are_refused_with_its_name(void **state)
+UNIT_TEST(prices_of_another_coin_are_refused_with_its_name)
 {
     static const struct price_case cases[] = {
         {"bitcoincash", "Bitstamp_BTCUSD_d.csv", "90", "for BCH mention BTC in the name"},
@@ -50,11 +46,10 @@ static void prices_of_another_coin_are_refused_with_its_name(void **state)
         {"litecoin", "", "date,price_btc\n2026-12-26,1", "mention BTC"},
         {"regtest", "LTCUSD.csv", "90", "mention LTC"},
     };
-    (void)state;
     assert_cases(cases, sizeof(cases) / sizeof(cases[0]), false);
 }
 
-static void prices_of_the_coin_have_the_currency_that_they_name(void **state)
+UNIT_TEST(prices_of_the_coin_have_the_currency_that_they_name)
 {
     static const struct price_case cases[] = {
         {"bitcoin", "Bitstamp_BTCUSD_d.csv", PAIR("BTC/USD"), "USD"},
@@ -75,15 +70,5 @@ static void prices_of_the_coin_have_the_currency_that_they_name(void **state)
         {"litecoin", "", "date,price_btc,close_usd\n2026-12-26,0.001,90", "USD"},
         {"regtest", "BTCEUR.csv", "90", "EUR"},
     };
-    (void)state;
     assert_cases(cases, sizeof(cases) / sizeof(cases[0]), true);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(prices_of_another_coin_are_refused_with_its_name),
-        cmocka_unit_test(prices_of_the_coin_have_the_currency_that_they_name),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

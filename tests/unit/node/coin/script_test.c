@@ -1,5 +1,6 @@
 #include "node/coin/script.h"
 
+#include "tests/support/unit.h"
 #include "tests/unit/node/coin/support.h"
 
 #define HASH_20 "751e76e8199196d454941c45d1b3a323f1433bd6"
@@ -14,9 +15,8 @@ static const struct {
     {SCRIPT_P2TR, "5120" HASH_32},
 };
 
-static void five_kinds_are_known(void **state)
+UNIT_TEST(five_kinds_are_known)
 {
-    (void)state;
     for (size_t i = 0; i < 5; i++) {
         uint8_t bytes[64];
         size_t size = unhex(kinds[i].hex, bytes, sizeof bytes);
@@ -28,9 +28,8 @@ static void five_kinds_are_known(void **state)
     }
 }
 
-static void every_changed_opcode_and_size_is_another_script(void **state)
+UNIT_TEST(every_changed_opcode_and_size_is_another_script)
 {
-    (void)state;
     for (size_t i = 0; i < 5; i++) {
         uint8_t bytes[64] = {0};
         struct script script;
@@ -48,9 +47,8 @@ static void every_changed_opcode_and_size_is_another_script(void **state)
     assert_int_equal(script_kind(NULL, 0), SCRIPT_OTHER);
 }
 
-static void tails_of_the_old_kinds_are_looked_at(void **state)
+UNIT_TEST(tails_of_the_old_kinds_are_looked_at)
 {
-    (void)state;
     uint8_t bytes[64];
     size_t size = unhex("76a914" HASH_20 "88ad", bytes, sizeof bytes);
     assert_int_equal(script_kind(bytes, size), SCRIPT_OTHER);
@@ -62,9 +60,8 @@ static void tails_of_the_old_kinds_are_looked_at(void **state)
     assert_int_equal(script_kind(bytes, size), SCRIPT_OTHER);
 }
 
-static void what_nobody_can_be_paid_to_is_other(void **state)
+UNIT_TEST(what_nobody_can_be_paid_to_is_other)
 {
-    (void)state;
     static const char *const others[] = {
         "6a0548656c6c6f",    // OP_RETURN
         "51024e73",          // pay to anchor
@@ -81,9 +78,8 @@ static void what_nobody_can_be_paid_to_is_other(void **state)
     }
 }
 
-static void scripts_built_from_hashes_hold_them(void **state)
+UNIT_TEST(scripts_built_from_hashes_hold_them)
 {
-    (void)state;
     uint8_t hash[20];
     uint8_t program[40] = {0};
     unhex(HASH_20, hash, sizeof hash);
@@ -111,9 +107,8 @@ static void scripts_built_from_hashes_hold_them(void **state)
     assert_int_equal(size, 0);
 }
 
-static void unused_bytes_are_zero_so_that_scripts_compare_as_structs(void **state)
+UNIT_TEST(unused_bytes_are_zero_so_that_scripts_compare_as_structs)
 {
-    (void)state;
     struct script long_then_short;
     struct script short_alone;
     uint8_t bytes[64];
@@ -132,9 +127,8 @@ static struct script raw(const char *hex)
     return script;
 }
 
-static void order_is_bytewise_and_a_prefix_comes_first(void **state)
+UNIT_TEST(order_is_bytewise_and_a_prefix_comes_first)
 {
-    (void)state;
     const struct script ascending[] = {raw(""),   raw("00"), raw("0000"), raw("0001"), raw("0100"),
                                        raw("7f"), raw("80"), raw("80ff"), raw("ff")};
     const int count = sizeof ascending / sizeof ascending[0];
@@ -147,9 +141,8 @@ static void order_is_bytewise_and_a_prefix_comes_first(void **state)
     }
 }
 
-static void workers_differ_by_script_and_name(void **state)
+UNIT_TEST(workers_differ_by_script_and_name)
 {
-    (void)state;
     struct script first, second;
     uint8_t bytes[64];
     assert_true(script_from_bytes(&first, bytes, unhex(kinds[2].hex, bytes, sizeof bytes)));
@@ -172,9 +165,8 @@ static bool is_loaded(void (*field)(struct codec *, const char *, struct script 
     return codec_is_done(&codec);
 }
 
-static void saved_script_is_payable_and_empty_only_where_that_is_allowed(void **state)
+UNIT_TEST(saved_script_is_payable_and_empty_only_where_that_is_allowed)
 {
-    (void)state;
     const struct bytes_view payable = {(const uint8_t[23]){22, 0x00, 20}, 23};
     const struct bytes_view other = {(const uint8_t[]){1, 0x6a}, 2};
     const struct bytes_view empty = {(const uint8_t[]){0}, 1};
@@ -184,20 +176,4 @@ static void saved_script_is_payable_and_empty_only_where_that_is_allowed(void **
     assert_true(is_loaded(codec_script_or_none, payable));
     assert_false(is_loaded(codec_script_or_none, other));
     assert_true(is_loaded(codec_script_or_none, empty));
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(five_kinds_are_known),
-        cmocka_unit_test(every_changed_opcode_and_size_is_another_script),
-        cmocka_unit_test(tails_of_the_old_kinds_are_looked_at),
-        cmocka_unit_test(what_nobody_can_be_paid_to_is_other),
-        cmocka_unit_test(scripts_built_from_hashes_hold_them),
-        cmocka_unit_test(unused_bytes_are_zero_so_that_scripts_compare_as_structs),
-        cmocka_unit_test(order_is_bytewise_and_a_prefix_comes_first),
-        cmocka_unit_test(workers_differ_by_script_and_name),
-        cmocka_unit_test(saved_script_is_payable_and_empty_only_where_that_is_allowed),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

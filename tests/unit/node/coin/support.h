@@ -2,14 +2,10 @@
 #ifndef SHOAL_TESTS_UNIT_NODE_COIN_SUPPORT_H
 #define SHOAL_TESTS_UNIT_NODE_COIN_SUPPORT_H
 
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <string.h>
-#include <cmocka.h>
 #include "node/base/encoding/hash.h"
 #include "node/base/encoding/hex.h"
+#include "tests/support/unit.h"
 
 // Decodes a hex literal and returns the number of bytes.
 static inline size_t unhex(const char *hex, uint8_t *out, size_t capacity)

@@ -1,5 +1,6 @@
 #include "node/coin/tx.h"
 
+#include "tests/support/unit.h"
 #include "tests/unit/node/coin/support.h"
 
 #define TX_SIZE_MAX 1000
@@ -31,9 +32,8 @@ static bool hex_is_readable(const char *hex)
     return is_readable(bytes, size);
 }
 
-static void legacy_transaction_is_summed_up(void **state)
+UNIT_TEST(legacy_transaction_is_summed_up)
 {
-    (void)state;
     uint8_t bytes[TX_SIZE_MAX];
     struct tx_summary summary;
     read_whole(FIRST_PAYMENT, bytes, &summary);
@@ -49,9 +49,8 @@ static void legacy_transaction_is_summed_up(void **state)
     assert_int_equal(tx_weight(&summary), 1100);
 }
 
-static void witness_transaction_has_two_ids_and_two_sizes(void **state)
+UNIT_TEST(witness_transaction_has_two_ids_and_two_sizes)
 {
-    (void)state;
     uint8_t bytes[TX_SIZE_MAX];
     struct tx_summary summary;
     read_whole(BIP143_TX, bytes, &summary);
@@ -67,9 +66,8 @@ static void witness_transaction_has_two_ids_and_two_sizes(void **state)
     assert_int_equal(tx_weight(&summary), 3 * 233 + 343);
 }
 
-static void hogex_has_the_id_and_weight_that_litecoin_says(void **state)
+UNIT_TEST(hogex_has_the_id_and_weight_that_litecoin_says)
 {
-    (void)state;
     uint8_t bytes[TX_SIZE_MAX];
     struct tx_summary summary;
     read_whole(HOGEX_TX, bytes, &summary);
@@ -81,9 +79,8 @@ static void hogex_has_the_id_and_weight_that_litecoin_says(void **state)
     assert_int_equal(tx_weight(&summary), 376);
 }
 
-static void outputs_are_found_by_index(void **state)
+UNIT_TEST(outputs_are_found_by_index)
 {
-    (void)state;
     uint8_t bytes[TX_SIZE_MAX];
     struct tx_summary summary;
     struct tx_output output;
@@ -104,9 +101,8 @@ static void outputs_are_found_by_index(void **state)
     assert_int_equal(output.script_size, 67);
 }
 
-static void every_truncation_is_refused(void **state)
+UNIT_TEST(every_truncation_is_refused)
 {
-    (void)state;
     static const char *const all[] = {FIRST_PAYMENT, BIP143_TX, HOGEX_TX, BLOCK_1_COINBASE};
     for (size_t i = 0; i < sizeof all / sizeof all[0]; i++) {
         uint8_t bytes[TX_SIZE_MAX];
@@ -118,9 +114,8 @@ static void every_truncation_is_refused(void **state)
     assert_false(is_readable(NULL, 0));
 }
 
-static void transactions_in_a_row_are_read_one_by_one(void **state)
+UNIT_TEST(transactions_in_a_row_are_read_one_by_one)
 {
-    (void)state;
     uint8_t bytes[2 * TX_SIZE_MAX];
     size_t first = unhex(BIP143_TX, bytes, TX_SIZE_MAX);
     size_t second = unhex(FIRST_PAYMENT, bytes + first, TX_SIZE_MAX);
@@ -142,9 +137,8 @@ static void transactions_in_a_row_are_read_one_by_one(void **state)
 #define OUTPUT     "000000000000000000"
 #define HUGE_COUNT "ffffffffffffffffff"
 
-static void forms_that_no_daemon_writes_are_refused(void **state)
+UNIT_TEST(forms_that_no_daemon_writes_are_refused)
 {
-    (void)state;
     assert_true(hex_is_readable(TX("", "01" INPUT, "01" OUTPUT, "")));
     assert_true(hex_is_readable(TX("0001", "01" INPUT, "01" OUTPUT, "0100")));
     // No inputs, no outputs, neither.
@@ -165,9 +159,8 @@ static void forms_that_no_daemon_writes_are_refused(void **state)
     assert_false(hex_is_readable(TX("", "fd0100" INPUT, "01" OUTPUT, "")));
 }
 
-static void witness_and_mweb_together_are_weighed_without_mweb(void **state)
+UNIT_TEST(witness_and_mweb_together_are_weighed_without_mweb)
 {
-    (void)state;
     uint8_t bytes[TX_SIZE_MAX];
     struct tx_summary with_both;
     struct tx_summary with_witness;
@@ -179,9 +172,8 @@ static void witness_and_mweb_together_are_weighed_without_mweb(void **state)
     assert_int_equal(with_both.size, with_witness.size + 1);
 }
 
-static void counts_beyond_the_bytes_are_refused(void **state)
+UNIT_TEST(counts_beyond_the_bytes_are_refused)
 {
-    (void)state;
     assert_false(hex_is_readable(TX("", HUGE_COUNT INPUT, "01" OUTPUT, "")));
     assert_false(hex_is_readable(TX("", "feffffffff" INPUT, "01" OUTPUT, "")));
     assert_false(hex_is_readable(TX("", "02" INPUT, "01" OUTPUT, "")));
@@ -189,20 +181,4 @@ static void counts_beyond_the_bytes_are_refused(void **state)
     assert_false(hex_is_readable(TX("", "01" INPUT, "010000000000000000" HUGE_COUNT, "")));
     assert_false(hex_is_readable(TX("0001", "01" INPUT, "01" OUTPUT, HUGE_COUNT "00")));
     assert_false(hex_is_readable(TX("0001", "01" INPUT, "01" OUTPUT, "01" HUGE_COUNT)));
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(legacy_transaction_is_summed_up),
-        cmocka_unit_test(witness_transaction_has_two_ids_and_two_sizes),
-        cmocka_unit_test(hogex_has_the_id_and_weight_that_litecoin_says),
-        cmocka_unit_test(outputs_are_found_by_index),
-        cmocka_unit_test(every_truncation_is_refused),
-        cmocka_unit_test(transactions_in_a_row_are_read_one_by_one),
-        cmocka_unit_test(forms_that_no_daemon_writes_are_refused),
-        cmocka_unit_test(witness_and_mweb_together_are_weighed_without_mweb),
-        cmocka_unit_test(counts_beyond_the_bytes_are_refused),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

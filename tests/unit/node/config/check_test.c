@@ -1,16 +1,12 @@
 // Structured values: URLs, addresses, seeds, secrets, switches. All valid forms and, for the keys
 // of the network, all kinds of invalid ones.
 #include "node/config/check.h"
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
-#include <cmocka.h>
+#include "tests/support/unit.h"
 
 #define KEY "0123456789abcdef0123456789abcdef0123456789ABCDEF0123456789ABCDEF"
 
@@ -82,7 +78,7 @@ static const struct {
     {"peer-outbound", "17", "must be 1 to 16"},
 };
 
-static void wrong_value_is_refused_with_key_source_and_value(void **state)
+UNIT_TEST(wrong_value_is_refused_with_key_source_and_value, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     for (size_t i = 0; i < sizeof(wrong_values) / sizeof(wrong_values[0]); i++) {
@@ -97,7 +93,7 @@ static void wrong_value_is_refused_with_key_source_and_value(void **state)
     }
 }
 
-static void urls_and_addresses_of_all_forms_are_taken(void **state)
+UNIT_TEST(urls_and_addresses_of_all_forms_are_taken, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     static const char *const urls[] = {
@@ -112,36 +108,7 @@ static void urls_and_addresses_of_all_forms_are_taken(void **state)
         assert_true(READ(fixture, REQUIRED, "--stratum-listen", addresses[i]));
 }
 
-static void lists_and_numbers_are_read_as_in_settings(void **state)
-{
-    struct fixture *fixture = *state;
-    const struct config *config = &fixture->config;
-    assert_true(READ(fixture, REQUIRED, "--seed", "--seed a.example b/" KEY, "--upstream-url",
-                     "a:1 b:2", "--http-host", "a.example b.example", "--stratum-connections",
-                     "1,005", "--stratum-shares-per-minute", "1,500"));
-    assert_string_equal(config->seed.items[0], "a.example:8400");
-    assert_string_equal(config->seed.items[1], "b:8400/" KEY);
-    assert_string_equal(config->upstream_url.items[1], "b:2");
-    assert_string_equal(config->http_host.items[1], "b.example");
-    assert_int_equal(config->stratum_connections, 1005);
-    assert_true(config->stratum_shares_per_minute == 1.5);
-}
-
-static void user_at_fall_back_pools_is_checked(void **state)
-{
-    struct fixture *fixture = *state;
-    assert_true(READ(fixture, REQUIRED, "--upstream-user", "{worker}-{address}"));
-    assert_true(READ(fixture, REQUIRED, "--upstream-user", "me.rig"));
-    assert_false(READ(fixture, REQUIRED, "--upstream-user", "{adress}.{worker}"));
-    assert_says(fixture, "only {address}, {worker}, {doge} and {options} are replaced");
-    assert_false(READ(fixture, REQUIRED, "--upstream-user", ""));
-    assert_says(fixture, "upstream-user: empty");
-    assert_true(READ(fixture, REQUIRED, "--upstream-password", "a{7}{,doge={doge},{options}"));
-    assert_false(READ(fixture, REQUIRED, "--upstream-password", "hunter2,{dodge}"));
-    assert_says(fixture, "upstream-password: has unknown text in braces");
-}
-
-static void password_that_breaks_a_url_is_told_and_not_shown(void **state)
+UNIT_TEST(password_that_breaks_a_url_is_told_and_not_shown, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     static const char *const urls[] = {"http://ana:se#cret@127.0.0.1:8332",
@@ -155,7 +122,7 @@ static void password_that_breaks_a_url_is_told_and_not_shown(void **state)
     assert_true(READ(fixture, "--pool", "p", "--daemon", "http://127.0.0.1:8332/wallet/ana@home"));
 }
 
-static void seeds_and_addresses_of_nodes_of_all_forms_are_taken(void **state)
+UNIT_TEST(seeds_and_addresses_of_nodes_of_all_forms_are_taken, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     static const char *const seeds[] = {"h:1/" KEY, "203.0.113.5:8400/" KEY, "[::1]:65535/" KEY,
@@ -170,9 +137,69 @@ static void seeds_and_addresses_of_nodes_of_all_forms_are_taken(void **state)
     assert_int_equal(fixture->config.peer_listen.count, 0);
 }
 
-static void seed_is_taken_apart(void **state)
+UNIT_TEST(lists_and_numbers_are_read_as_in_settings, set_up, tear_down)
 {
-    (void)state;
+    struct fixture *fixture = *state;
+    const struct config *config = &fixture->config;
+    assert_true(READ(fixture, REQUIRED, "--seed", "--seed a.example b/" KEY, "--upstream-url",
+                     "a:1 b:2", "--http-host", "a.example b.example", "--stratum-connections",
+                     "1,005", "--stratum-shares-per-minute", "1,500"));
+    assert_string_equal(config->seed.items[0], "a.example:8400");
+    assert_string_equal(config->seed.items[1], "b:8400/" KEY);
+    assert_string_equal(config->upstream_url.items[1], "b:2");
+    assert_string_equal(config->http_host.items[1], "b.example");
+    assert_int_equal(config->stratum_connections, 1005);
+    assert_true(config->stratum_shares_per_minute == 1.5);
+}
+
+UNIT_TEST(user_at_fall_back_pools_is_checked, set_up, tear_down)
+{
+    struct fixture *fixture = *state;
+    assert_true(READ(fixture, REQUIRED, "--upstream-user", "{worker}-{address}"));
+    assert_true(READ(fixture, REQUIRED, "--upstream-user", "me.rig"));
+    assert_false(READ(fixture, REQUIRED, "--upstream-user", "{adress}.{worker}"));
+    assert_says(fixture, "only {address}, {worker}, {doge} and {options} are replaced");
+    assert_false(READ(fixture, REQUIRED, "--upstream-user", ""));
+    assert_says(fixture, "upstream-user: empty");
+    assert_true(READ(fixture, REQUIRED, "--upstream-password", "a{7}{,doge={doge},{options}"));
+    assert_false(READ(fixture, REQUIRED, "--upstream-password", "hunter2,{dodge}"));
+    assert_says(fixture, "upstream-password: has unknown text in braces");
+}
+
+UNIT_TEST(address_for_miners_may_lack_host_or_port)
+{
+    static const struct {
+        const char *text, *host;
+        uint16_t port;
+    } good[] = {{"", "", 0},
+                {"pool.example.org", "pool.example.org", 0},
+                {"192.0.2.1:3358", "192.0.2.1", 3358},
+                {":3358", "", 3358},
+                {"3358", "", 3358},
+                {"[2001:db8::1]", "2001:db8::1", 0},
+                {"[2001:db8::1]:3", "2001:db8::1", 3}};
+    static const char *const bad[][2] = {{"stratum+tcp://host:1", "no valid host"},
+                                         {"host:", "no valid port"},
+                                         {"70000", "no valid port"},
+                                         {"2001:db8::1", "needs brackets"},
+                                         {"<b>:1", "no valid host"},
+                                         {"0.0.0.0:3333", "to listen on"}};
+    char host[CONFIG_HOST_SIZE];
+    uint16_t port;
+    struct error wrong;
+    for (size_t i = 0; i < sizeof(good) / sizeof(good[0]); i++) {
+        assert_true(host_port_parse_partly(good[i].text, host, &port, &wrong));
+        assert_string_equal(host, good[i].host);
+        assert_int_equal(port, good[i].port);
+    }
+    for (size_t i = 0; i < sizeof(bad) / sizeof(bad[0]); i++) {
+        assert_false(host_port_parse_partly(bad[i][0], host, &port, &wrong));
+        assert_non_null(strstr(wrong.text, bad[i][1]));
+    }
+}
+
+UNIT_TEST(seed_is_taken_apart, set_up, tear_down)
+{
     struct seed_name seed;
     struct error wrong;
     assert_true(seed_name_parse("[2001:db8::6]:8402", &seed, &wrong));
@@ -193,7 +220,7 @@ static void seed_is_taken_apart(void **state)
     assert_true(seed_name_parse(text, &seed, &wrong));
 }
 
-static void wrong_url_is_refused_without_its_password(void **state)
+UNIT_TEST(wrong_url_is_refused_without_its_password, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     static const char *const cases[][3] = {
@@ -208,7 +235,7 @@ static void wrong_url_is_refused_without_its_password(void **state)
     }
 }
 
-static void secret_of_another_size_is_refused_and_never_shown(void **state)
+UNIT_TEST(secret_of_another_size_is_refused_and_never_shown, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     static const char zeros[] = "0000000000000000000000000000000000000000000000000000000000000000";
@@ -230,7 +257,7 @@ static void secret_of_another_size_is_refused_and_never_shown(void **state)
     buffer_clear(&values);
 }
 
-static void password_of_a_url_in_a_flag_is_a_warning(void **state)
+UNIT_TEST(password_of_a_url_in_a_flag_is_a_warning, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     assert_true(READ(fixture, "--pool", "p", "--daemon", "http://ana:x@host"));
@@ -241,7 +268,7 @@ static void password_of_a_url_in_a_flag_is_a_warning(void **state)
     assert_int_equal(fixture->config.warnings.count, 0);
 }
 
-static void secret_in_a_file_that_others_can_read_is_a_warning(void **state)
+UNIT_TEST(secret_in_a_file_that_others_can_read_is_a_warning, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     static const char text[] = "pool = p\ndaemon = http://a\nsecret = " KEY "\n";
@@ -257,22 +284,7 @@ static void secret_in_a_file_that_others_can_read_is_a_warning(void **state)
     assert_non_null(strstr(fixture->config.warnings.items[0].text, "chmod o="));
 }
 
-static void switch_needs_no_value_as_a_flag(void **state)
-{
-    struct fixture *fixture = *state;
-    assert_true(READ(fixture, "--first-node", REQUIRED, "--peer-entry"));
-    assert_true(fixture->config.is_first_node);
-    assert_true(fixture->config.peer_entry);
-    assert_true(READ(fixture, REQUIRED, "--first-node", "0", "--upnp=0"));
-    assert_false(fixture->config.is_first_node);
-    assert_false(fixture->config.upnp);
-    assert_false(READ(fixture, REQUIRED, "--first-node", "please"));
-    assert_says(fixture, "first-node: \"please\" (flag --first-node) must be 0 or 1");
-    assert_false(READ(fixture, REQUIRED, "--first-node", "--first-node"));
-    assert_says(fixture, "first-node: set twice");
-}
-
-static void no_in_front_of_a_switch_turns_it_off(void **state)
+UNIT_TEST(no_in_front_of_a_switch_turns_it_off, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     assert_true(READ(fixture, REQUIRED, "--no-upnp", "--no-http-public"));
@@ -286,7 +298,7 @@ static void no_in_front_of_a_switch_turns_it_off(void **state)
     assert_says(fixture, "no-log-level: unknown setting (flag)");
 }
 
-static void port_alone_listens_on_all_addresses(void **state)
+UNIT_TEST(port_alone_listens_on_all_addresses, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     const struct config *config = &fixture->config;
@@ -299,7 +311,7 @@ static void port_alone_listens_on_all_addresses(void **state)
     assert_string_equal(config->stratum_listen.items[2], "[::]:3333");
 }
 
-static void certificate_and_key_come_together(void **state)
+UNIT_TEST(certificate_and_key_come_together, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     assert_false(READ(fixture, REQUIRED, "--http-tls-cert", "c"));
@@ -309,7 +321,7 @@ static void certificate_and_key_come_together(void **state)
     assert_true(READ(fixture, REQUIRED, "--http-tls-key", "k", "--http-listen", ""));
 }
 
-static void dashboard_at_a_public_address_needs_tls_or_http_plain(void **state)
+UNIT_TEST(dashboard_at_a_public_address_needs_tls_or_http_plain, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     assert_false(READ(fixture, REQUIRED, "--http-listen", "203.0.113.5:8080"));
@@ -329,69 +341,17 @@ static void dashboard_at_a_public_address_needs_tls_or_http_plain(void **state)
     assert_true(READ(fixture, REQUIRED, "--http-listen", ""));
 }
 
-static void address_for_miners_may_lack_host_or_port(void **state)
+UNIT_TEST(switch_needs_no_value_as_a_flag, set_up, tear_down)
 {
-    static const struct {
-        const char *text, *host;
-        uint16_t port;
-    } good[] = {{"", "", 0},
-                {"pool.example.org", "pool.example.org", 0},
-                {"192.0.2.1:3358", "192.0.2.1", 3358},
-                {":3358", "", 3358},
-                {"3358", "", 3358},
-                {"[2001:db8::1]", "2001:db8::1", 0},
-                {"[2001:db8::1]:3", "2001:db8::1", 3}};
-    static const char *const bad[][2] = {{"stratum+tcp://host:1", "no valid host"},
-                                         {"host:", "no valid port"},
-                                         {"70000", "no valid port"},
-                                         {"2001:db8::1", "needs brackets"},
-                                         {"<b>:1", "no valid host"},
-                                         {"0.0.0.0:3333", "to listen on"}};
-    char host[CONFIG_HOST_SIZE];
-    uint16_t port;
-    struct error wrong;
-    (void)state;
-    for (size_t i = 0; i < sizeof(good) / sizeof(good[0]); i++) {
-        assert_true(host_port_parse_partly(good[i].text, host, &port, &wrong));
-        assert_string_equal(host, good[i].host);
-        assert_int_equal(port, good[i].port);
-    }
-    for (size_t i = 0; i < sizeof(bad) / sizeof(bad[0]); i++) {
-        assert_false(host_port_parse_partly(bad[i][0], host, &port, &wrong));
-        assert_non_null(strstr(wrong.text, bad[i][1]));
-    }
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test_setup_teardown(wrong_value_is_refused_with_key_source_and_value, set_up,
-                                        tear_down),
-        cmocka_unit_test_setup_teardown(urls_and_addresses_of_all_forms_are_taken, set_up,
-                                        tear_down),
-        cmocka_unit_test_setup_teardown(password_that_breaks_a_url_is_told_and_not_shown, set_up,
-                                        tear_down),
-        cmocka_unit_test_setup_teardown(seeds_and_addresses_of_nodes_of_all_forms_are_taken, set_up,
-                                        tear_down),
-        cmocka_unit_test_setup_teardown(lists_and_numbers_are_read_as_in_settings, set_up,
-                                        tear_down),
-        cmocka_unit_test_setup_teardown(user_at_fall_back_pools_is_checked, set_up, tear_down),
-        cmocka_unit_test(address_for_miners_may_lack_host_or_port),
-        cmocka_unit_test_setup_teardown(seed_is_taken_apart, set_up, tear_down),
-        cmocka_unit_test_setup_teardown(wrong_url_is_refused_without_its_password, set_up,
-                                        tear_down),
-        cmocka_unit_test_setup_teardown(secret_of_another_size_is_refused_and_never_shown, set_up,
-                                        tear_down),
-        cmocka_unit_test_setup_teardown(password_of_a_url_in_a_flag_is_a_warning, set_up,
-                                        tear_down),
-        cmocka_unit_test_setup_teardown(secret_in_a_file_that_others_can_read_is_a_warning, set_up,
-                                        tear_down),
-        cmocka_unit_test_setup_teardown(no_in_front_of_a_switch_turns_it_off, set_up, tear_down),
-        cmocka_unit_test_setup_teardown(port_alone_listens_on_all_addresses, set_up, tear_down),
-        cmocka_unit_test_setup_teardown(certificate_and_key_come_together, set_up, tear_down),
-        cmocka_unit_test_setup_teardown(dashboard_at_a_public_address_needs_tls_or_http_plain,
-                                        set_up, tear_down),
-        cmocka_unit_test_setup_teardown(switch_needs_no_value_as_a_flag, set_up, tear_down),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    struct fixture *fixture = *state;
+    assert_true(READ(fixture, "--first-node", REQUIRED, "--peer-entry"));
+    assert_true(fixture->config.is_first_node);
+    assert_true(fixture->config.peer_entry);
+    assert_true(READ(fixture, REQUIRED, "--first-node", "0", "--upnp=0"));
+    assert_false(fixture->config.is_first_node);
+    assert_false(fixture->config.upnp);
+    assert_false(READ(fixture, REQUIRED, "--first-node", "please"));
+    assert_says(fixture, "first-node: \"please\" (flag --first-node) must be 0 or 1");
+    assert_false(READ(fixture, REQUIRED, "--first-node", "--first-node"));
+    assert_says(fixture, "first-node: set twice");
 }

@@ -1,22 +1,18 @@
 // The configuration: layers, old names, valid and invalid values of every kind.
 #include "node/config/config.h"
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
-#include <cmocka.h>
 #include "node/config/table.h"
 #include "tests/support/test_folder.h"
+#include "tests/support/unit.h"
 #include "tests/unit/node/config/fixture.h"
 
 #define KEY "0123456789abcdef0123456789abcdef0123456789ABCDEF0123456789ABCDEF"
 
-static void defaults_hold_where_nothing_is_said(void **state)
+UNIT_TEST(defaults_hold_where_nothing_is_said, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     assert_true(READ(fixture, REQUIRED));
@@ -37,7 +33,7 @@ static void defaults_hold_where_nothing_is_said(void **state)
     assert_int_equal(config->warnings.count, 0);
 }
 
-static void file_gives_way_to_environment_and_that_to_flags(void **state)
+UNIT_TEST(file_gives_way_to_environment_and_that_to_flags, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     write_file(fixture, "pool = from-file\n[log]\nlevel = warn\nformat = json\n"
@@ -57,7 +53,7 @@ static void file_gives_way_to_environment_and_that_to_flags(void **state)
 }
 
 // The answers of the first start in a browser.
-static void setup_file_in_the_data_directory_gives_way_to_all_others(void **state)
+UNIT_TEST(setup_file_in_the_data_directory_gives_way_to_all_others, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     const struct test_folder folder = test_folder_new();
@@ -80,7 +76,7 @@ static void setup_file_in_the_data_directory_gives_way_to_all_others(void **stat
     test_folder_remove(&folder);
 }
 
-static void file_may_be_named_by_the_environment(void **state)
+UNIT_TEST(file_may_be_named_by_the_environment, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     write_file(fixture, "pool = p\ndaemon = http://a\n");
@@ -91,7 +87,7 @@ static void file_may_be_named_by_the_environment(void **state)
     assert_string_equal(fixture->config.daemon.urls.items[0], "http://a");
 }
 
-static void list_of_a_later_layer_replaces_the_earlier_one(void **state)
+UNIT_TEST(list_of_a_later_layer_replaces_the_earlier_one, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     write_file(fixture, "pool = p\ndaemon = http://a, http://b\ndaemon = http://c\n");
@@ -190,7 +186,7 @@ static void assert_only_difference(const struct config *a, const struct config *
     }
 }
 
-static void every_key_can_be_set_in_every_layer(void **state)
+UNIT_TEST(every_key_can_be_set_in_every_layer, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     struct config *before = malloc(sizeof(*before));
@@ -235,7 +231,7 @@ static void every_key_can_be_set_in_every_layer(void **state)
     free(before);
 }
 
-static void required_keys_are_asked_for(void **state)
+UNIT_TEST(required_keys_are_asked_for, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     assert_true(READ(fixture, "--pool", "p"));
@@ -247,7 +243,7 @@ static void required_keys_are_asked_for(void **state)
     assert_true(config_read_partly(0, NULL, &fixture->config, &fixture->error));
 }
 
-static void unknown_key_is_refused_with_the_nearest_known_one(void **state)
+UNIT_TEST(unknown_key_is_refused_with_the_nearest_known_one, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     assert_false(READ(fixture, REQUIRED, "--stratum-listn", "x"));
@@ -262,7 +258,7 @@ static void unknown_key_is_refused_with_the_nearest_known_one(void **state)
     assert_says(fixture, "\"level\" in [log]");
 }
 
-static void words_of_miners_lead_to_their_settings(void **state)
+UNIT_TEST(words_of_miners_lead_to_their_settings, set_up, tear_down)
 {
     static const char *const files[][2] = {
         {"split = 90\n", "upstream-share"},
@@ -280,7 +276,7 @@ static void words_of_miners_lead_to_their_settings(void **state)
     }
 }
 
-static void unknown_variable_is_a_warning(void **state)
+UNIT_TEST(unknown_variable_is_a_warning, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     setenv("SHOAL_LOG_LEVLE", "debug", 1);
@@ -353,7 +349,7 @@ static const struct {
     {"log-format", "xml", "must be text or json"},
 };
 
-static void wrong_value_is_refused_with_key_source_value_and_range(void **state)
+UNIT_TEST(wrong_value_is_refused_with_key_source_value_and_range, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     for (size_t i = 0; i < sizeof(wrong_values) / sizeof(wrong_values[0]); i++) {
@@ -373,7 +369,7 @@ static void wrong_value_is_refused_with_key_source_value_and_range(void **state)
     }
 }
 
-static void value_that_does_not_fit_is_refused(void **state)
+UNIT_TEST(value_that_does_not_fit_is_refused, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     char *text = malloc(2000);
@@ -395,7 +391,7 @@ static void value_that_does_not_fit_is_refused(void **state)
     free(text);
 }
 
-static void secrets_are_not_repeated_in_messages_nor_in_the_values(void **state)
+UNIT_TEST(secrets_are_not_repeated_in_messages_nor_in_the_values, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     char password[400];
@@ -417,7 +413,7 @@ static void secrets_are_not_repeated_in_messages_nor_in_the_values(void **state)
     buffer_clear(&values);
 }
 
-static void key_given_twice_is_refused_unless_it_is_a_list(void **state)
+UNIT_TEST(key_given_twice_is_refused_unless_it_is_a_list, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     assert_false(READ(fixture, REQUIRED, "--log-level", "info", "--log-level=warn"));
@@ -428,7 +424,7 @@ static void key_given_twice_is_refused_unless_it_is_a_list(void **state)
     assert_says(fixture, ":2)");
 }
 
-static void argument_that_is_no_flag_or_has_no_value_is_refused(void **state)
+UNIT_TEST(argument_that_is_no_flag_or_has_no_value_is_refused, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     assert_false(READ(fixture, REQUIRED, "listen"));
@@ -439,7 +435,7 @@ static void argument_that_is_no_flag_or_has_no_value_is_refused(void **state)
     assert_says(fixture, "log-level: value missing; must be error");
 }
 
-static void home_stands_for_itself_in_paths(void **state)
+UNIT_TEST(home_stands_for_itself_in_paths, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     assert_true(READ(fixture, REQUIRED, "--data", "~/chain"));
@@ -451,7 +447,7 @@ static void home_stands_for_itself_in_paths(void **state)
     setenv("HOME", "/home/somebody", 1);
 }
 
-static void values_written_are_read_back_the_same(void **state)
+UNIT_TEST(values_written_are_read_back_the_same, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     assert_true(READ(fixture, "--pool", "/a b #1/p", "--data", "'\"d\"'", "--daemon",
@@ -476,7 +472,7 @@ static void values_written_are_read_back_the_same(void **state)
 }
 
 // A backup of a node contains them, for a node on another machine.
-static void values_for_another_data_directory_have_secrets_and_no_relative_paths(void **state)
+UNIT_TEST(values_for_another_data_directory_have_secrets_and_no_relative_paths, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     char here[1024], cookie[1100];
@@ -513,7 +509,7 @@ static void count_key(void *context, const char *key)
     snprintf(seen + size, 128 - size, "%s ", key);
 }
 
-static void comparison_names_the_keys_that_differ(void **state)
+UNIT_TEST(comparison_names_the_keys_that_differ, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     struct config *first = malloc(sizeof(*first));
@@ -526,7 +522,7 @@ static void comparison_names_the_keys_that_differ(void **state)
     free(first);
 }
 
-static void old_name_works_in_every_layer(void **state)
+UNIT_TEST(old_name_works_in_every_layer, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     assert_true(READ(fixture, REQUIRED, "--found"));
@@ -546,7 +542,7 @@ static void old_name_works_in_every_layer(void **state)
     assert_says(fixture, "first-node: set twice");
 }
 
-static void only_the_new_name_is_printed(void **state)
+UNIT_TEST(only_the_new_name_is_printed, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     struct buffer text;
@@ -565,7 +561,7 @@ static void only_the_new_name_is_printed(void **state)
     assert_string_equal(config_row_key(config_row_find("pool")), "pool");
 }
 
-static void collector_url_is_completed_as_people_bring_it(void **state)
+UNIT_TEST(collector_url_is_completed_as_people_bring_it, set_up, tear_down)
 {
     static const char *const cases[][2] = {
         {"http://otel:4318", "http://otel:4318/v1/traces"},
@@ -587,7 +583,7 @@ static void collector_url_is_completed_as_people_bring_it(void **state)
     }
 }
 
-static void wrong_collector_url_is_refused_with_the_cause(void **state)
+UNIT_TEST(wrong_collector_url_is_refused_with_the_cause, set_up, tear_down)
 {
     static const char *const cases[][2] = {
         {"grpc://otel:4317", "is for OTLP over gRPC"},
@@ -605,7 +601,7 @@ static void wrong_collector_url_is_refused_with_the_cause(void **state)
     }
 }
 
-static void collector_url_is_shown_unless_it_may_have_a_secret(void **state)
+UNIT_TEST(collector_url_is_shown_unless_it_may_have_a_secret, set_up, tear_down)
 {
     static const char *const cases[][2] = {{"http://otel/v1/traces", "http://otel/v1/traces"},
                                            {"http://7:hush@otel/v1/traces", "***"},
@@ -622,48 +618,4 @@ static void collector_url_is_shown_unless_it_may_have_a_secret(void **state)
         config_row_write_whole(config_row_find("otlp-url"), &fixture->config, &out);
         assert_string_equal(whole, cases[i][0]);
     }
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test_setup_teardown(defaults_hold_where_nothing_is_said, set_up, tear_down),
-        cmocka_unit_test_setup_teardown(file_gives_way_to_environment_and_that_to_flags, set_up,
-                                        tear_down),
-        cmocka_unit_test_setup_teardown(setup_file_in_the_data_directory_gives_way_to_all_others,
-                                        set_up, tear_down),
-        cmocka_unit_test_setup_teardown(file_may_be_named_by_the_environment, set_up, tear_down),
-        cmocka_unit_test_setup_teardown(list_of_a_later_layer_replaces_the_earlier_one, set_up,
-                                        tear_down),
-        cmocka_unit_test_setup_teardown(every_key_can_be_set_in_every_layer, set_up, tear_down),
-        cmocka_unit_test_setup_teardown(required_keys_are_asked_for, set_up, tear_down),
-        cmocka_unit_test_setup_teardown(unknown_key_is_refused_with_the_nearest_known_one, set_up,
-                                        tear_down),
-        cmocka_unit_test_setup_teardown(words_of_miners_lead_to_their_settings, set_up, tear_down),
-        cmocka_unit_test_setup_teardown(unknown_variable_is_a_warning, set_up, tear_down),
-        cmocka_unit_test_setup_teardown(wrong_value_is_refused_with_key_source_value_and_range,
-                                        set_up, tear_down),
-        cmocka_unit_test_setup_teardown(value_that_does_not_fit_is_refused, set_up, tear_down),
-        cmocka_unit_test_setup_teardown(secrets_are_not_repeated_in_messages_nor_in_the_values,
-                                        set_up, tear_down),
-        cmocka_unit_test_setup_teardown(key_given_twice_is_refused_unless_it_is_a_list, set_up,
-                                        tear_down),
-        cmocka_unit_test_setup_teardown(argument_that_is_no_flag_or_has_no_value_is_refused, set_up,
-                                        tear_down),
-        cmocka_unit_test_setup_teardown(home_stands_for_itself_in_paths, set_up, tear_down),
-        cmocka_unit_test_setup_teardown(values_written_are_read_back_the_same, set_up, tear_down),
-        cmocka_unit_test_setup_teardown(
-            values_for_another_data_directory_have_secrets_and_no_relative_paths, set_up,
-            tear_down),
-        cmocka_unit_test_setup_teardown(comparison_names_the_keys_that_differ, set_up, tear_down),
-        cmocka_unit_test_setup_teardown(old_name_works_in_every_layer, set_up, tear_down),
-        cmocka_unit_test_setup_teardown(only_the_new_name_is_printed, set_up, tear_down),
-        cmocka_unit_test_setup_teardown(collector_url_is_completed_as_people_bring_it, set_up,
-                                        tear_down),
-        cmocka_unit_test_setup_teardown(wrong_collector_url_is_refused_with_the_cause, set_up,
-                                        tear_down),
-        cmocka_unit_test_setup_teardown(collector_url_is_shown_unless_it_may_have_a_secret, set_up,
-                                        tear_down),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

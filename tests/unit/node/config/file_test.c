@@ -1,16 +1,12 @@
 // The INI file: syntax, encodings and errors.
 #include "node/config/config.h"
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
-#include <cmocka.h>
 #include "tests/support/test_folder.h"
+#include "tests/support/unit.h"
 #include "tests/unit/node/config/fixture.h"
 
 static void assert_file_fails(struct fixture *fixture, const char *text, const char *says)
@@ -21,7 +17,7 @@ static void assert_file_fails(struct fixture *fixture, const char *text, const c
     assert_says(fixture, fixture->path);
 }
 
-static void bad_line_of_the_file_is_named(void **state)
+UNIT_TEST(bad_line_of_the_file_is_named, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     assert_file_fails(fixture, "pool = p\nnonsense\n", ":2: the line is neither \"key = value\"");
@@ -38,7 +34,7 @@ static void bad_line_of_the_file_is_named(void **state)
     assert_file_fails(fixture, line, ":1) is too long");
 }
 
-static void indented_line_is_a_key_and_no_continuation(void **state)
+UNIT_TEST(indented_line_is_a_key_and_no_continuation, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     write_file(fixture,
@@ -50,7 +46,7 @@ static void indented_line_is_a_key_and_no_continuation(void **state)
     assert_int_equal(fixture->config.log_level, LOG_WARN);
 }
 
-static void key_in_its_section_can_have_its_full_name(void **state)
+UNIT_TEST(key_in_its_section_can_have_its_full_name, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     write_file(fixture, "pool = p\ndaemon = http://a\n[daemon]\ndaemon-user = ana\npassword = x\n"
@@ -60,7 +56,7 @@ static void key_in_its_section_can_have_its_full_name(void **state)
     assert_int_equal(fixture->config.log_level, LOG_WARN);
 }
 
-static void whole_name_is_valid_below_any_section(void **state)
+UNIT_TEST(whole_name_is_valid_below_any_section, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     const struct config *config = &fixture->config;
@@ -75,7 +71,7 @@ static void whole_name_is_valid_below_any_section(void **state)
     assert_non_null(strstr(config->warnings.items[0].text, "below [aux] sets aux-coin-price"));
 }
 
-static void key_below_the_wrong_section_gets_its_whole_name(void **state)
+UNIT_TEST(key_below_the_wrong_section_gets_its_whole_name, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     assert_file_fails(fixture, "[aux]\nuser = a\n", "did you mean \"aux-daemon-user\"?");
@@ -89,7 +85,7 @@ static void key_below_the_wrong_section_gets_its_whole_name(void **state)
     assert_file_fails(fixture, "[test]\nupnp = 0\n", "[test] is not a section");
 }
 
-static void written_file_has_no_empty_section_and_reads_back(void **state)
+UNIT_TEST(written_file_has_no_empty_section_and_reads_back, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     struct buffer out;
@@ -105,7 +101,7 @@ static void written_file_has_no_empty_section_and_reads_back(void **state)
     assert_int_equal(fixture->config.log_level, LOG_WARN);
 }
 
-static void mixed_currencies_start_with_a_warning(void **state)
+UNIT_TEST(mixed_currencies_start_with_a_warning, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     const struct config *config = &fixture->config;
@@ -125,7 +121,7 @@ static void mixed_currencies_start_with_a_warning(void **state)
     assert_string_equal(config->currency, "EUR");
 }
 
-static void number_with_three_decimals_is_refused_unless_the_node_has_run_before(void **state)
+UNIT_TEST(number_with_three_decimals_is_refused_unless_the_node_has_run_before, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     const struct test_folder folder = test_folder_new();
@@ -148,7 +144,7 @@ static void number_with_three_decimals_is_refused_unless_the_node_has_run_before
         strstr(fixture->config.warnings.items[0].text, "is ignored, because it is ambiguous"));
 }
 
-static void new_node_refuses_a_mail_address(void **state)
+UNIT_TEST(new_node_refuses_a_mail_address, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     assert_false(READ(fixture, REQUIRED, "--notify", "ntfy.sh/a, ana@example.org"));
@@ -164,7 +160,7 @@ static void put_file(const char *folder, const char *name, const struct buffer *
     fclose(file);
 }
 
-static void paths_inside_the_data_directory_follow_its_move(void **state)
+UNIT_TEST(paths_inside_the_data_directory_follow_its_move, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     const struct test_folder folder = test_folder_new();
@@ -189,7 +185,7 @@ static void paths_inside_the_data_directory_follow_its_move(void **state)
     test_folder_remove(&folder);
 }
 
-static void only_the_file_sets_a_program(void **state)
+UNIT_TEST(only_the_file_sets_a_program, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     const struct test_folder folder = test_folder_new();
@@ -218,7 +214,7 @@ static void only_the_file_sets_a_program(void **state)
     assert_says(fixture, "setup.conf:2); set it in the configuration file");
 }
 
-static void semicolon_inside_of_a_value_belongs_to_it(void **state)
+UNIT_TEST(semicolon_inside_of_a_value_belongs_to_it, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     write_file(fixture, "pool = p\ndaemon = http://a\n[daemon]\nuser = ana\npassword = a;b#c=d\n");
@@ -239,7 +235,7 @@ static void assert_is_as_typed(struct fixture *fixture)
     assert_int_equal(config->stratum_connections_per_address, 7);
 }
 
-static void file_means_the_same_however_it_is_typed(void **state)
+UNIT_TEST(file_means_the_same_however_it_is_typed, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     static const char *const files[] = {
@@ -255,7 +251,7 @@ static void file_means_the_same_however_it_is_typed(void **state)
     }
 }
 
-static void file_in_utf16_is_read(void **state)
+UNIT_TEST(file_in_utf16_is_read, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     static const char text[] = "pool = p\r\ndaemon = http://a\r\n";
@@ -273,7 +269,7 @@ static void file_in_utf16_is_read(void **state)
     }
 }
 
-static void variables_and_flags_lose_their_quotes_too(void **state)
+UNIT_TEST(variables_and_flags_lose_their_quotes_too, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     setenv("SHOAL_DAEMON_PASSWORD", "\" a\"b \"\r", 1);
@@ -290,7 +286,7 @@ static void variables_and_flags_lose_their_quotes_too(void **state)
     assert_int_equal(fixture->config.stratum_connections, 7);
 }
 
-static void unreadable_file_of_certificates_is_a_warning(void **state)
+UNIT_TEST(unreadable_file_of_certificates_is_a_warning, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     setenv("SSL_CERT_FILE", "/nowhere/own.pem", 1);
@@ -301,7 +297,7 @@ static void unreadable_file_of_certificates_is_a_warning(void **state)
         strstr(fixture->config.warnings.items[0].text, "\"/nowhere/own.pem\": No such"));
 }
 
-static void file_that_cannot_be_read_is_named(void **state)
+UNIT_TEST(file_that_cannot_be_read_is_named, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     assert_false(READ(fixture, "--config", "/nowhere/shoal.conf"));
@@ -310,7 +306,7 @@ static void file_that_cannot_be_read_is_named(void **state)
     assert_says(fixture, "Is a directory");
 }
 
-static void file_larger_than_any_configuration_is_refused(void **state)
+UNIT_TEST(file_larger_than_any_configuration_is_refused, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     char *text = malloc(LIMIT_CONFIG_FILE_SIZE + 64);
@@ -321,7 +317,7 @@ static void file_larger_than_any_configuration_is_refused(void **state)
     free(text);
 }
 
-static void password_in_a_file_that_all_can_read_is_a_warning(void **state)
+UNIT_TEST(password_in_a_file_that_all_can_read_is_a_warning, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     write_file(fixture, "pool = p\ndaemon = http://a\n[daemon]\npassword = x\n");
@@ -337,7 +333,7 @@ static void password_in_a_file_that_all_can_read_is_a_warning(void **state)
     assert_int_equal(fixture->config.warnings.count, 1);
 }
 
-static void setting_of_the_daemons_own_file_says_what_to_write_instead(void **state)
+UNIT_TEST(setting_of_the_daemons_own_file_says_what_to_write_instead, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     static const char *const sections[] = {"", "[daemon]\n", "[aux]\n", "[log]\n", "[main]\n"};
@@ -385,7 +381,7 @@ static void setting_of_the_daemons_own_file_says_what_to_write_instead(void **st
     assert_null(strstr(fixture->config.warnings.items[0].text, "hunter"));
 }
 
-static void setting_of_the_daemon_is_explained_in_flags_and_variables(void **state)
+UNIT_TEST(setting_of_the_daemon_is_explained_in_flags_and_variables, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     assert_false(READ(fixture, REQUIRED, "--aux-rpcuser", "ada"));
@@ -399,46 +395,4 @@ static void setting_of_the_daemon_is_explained_in_flags_and_variables(void **sta
     unsetenv("SHOAL_DAEMON_RPC_PORT");
     assert_true(is_read);
     assert_non_null(strstr(fixture->config.warnings.items[0].text, "http://HOST:PORT"));
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test_setup_teardown(bad_line_of_the_file_is_named, set_up, tear_down),
-        cmocka_unit_test_setup_teardown(indented_line_is_a_key_and_no_continuation, set_up,
-                                        tear_down),
-        cmocka_unit_test_setup_teardown(key_in_its_section_can_have_its_full_name, set_up,
-                                        tear_down),
-        cmocka_unit_test_setup_teardown(whole_name_is_valid_below_any_section, set_up, tear_down),
-        cmocka_unit_test_setup_teardown(key_below_the_wrong_section_gets_its_whole_name, set_up,
-                                        tear_down),
-        cmocka_unit_test_setup_teardown(written_file_has_no_empty_section_and_reads_back, set_up,
-                                        tear_down),
-        cmocka_unit_test_setup_teardown(mixed_currencies_start_with_a_warning, set_up, tear_down),
-        cmocka_unit_test_setup_teardown(
-            number_with_three_decimals_is_refused_unless_the_node_has_run_before, set_up,
-            tear_down),
-        cmocka_unit_test_setup_teardown(new_node_refuses_a_mail_address, set_up, tear_down),
-        cmocka_unit_test_setup_teardown(paths_inside_the_data_directory_follow_its_move, set_up,
-                                        tear_down),
-        cmocka_unit_test_setup_teardown(only_the_file_sets_a_program, set_up, tear_down),
-        cmocka_unit_test_setup_teardown(semicolon_inside_of_a_value_belongs_to_it, set_up,
-                                        tear_down),
-        cmocka_unit_test_setup_teardown(file_means_the_same_however_it_is_typed, set_up, tear_down),
-        cmocka_unit_test_setup_teardown(file_in_utf16_is_read, set_up, tear_down),
-        cmocka_unit_test_setup_teardown(variables_and_flags_lose_their_quotes_too, set_up,
-                                        tear_down),
-        cmocka_unit_test_setup_teardown(unreadable_file_of_certificates_is_a_warning, set_up,
-                                        tear_down),
-        cmocka_unit_test_setup_teardown(file_that_cannot_be_read_is_named, set_up, tear_down),
-        cmocka_unit_test_setup_teardown(file_larger_than_any_configuration_is_refused, set_up,
-                                        tear_down),
-        cmocka_unit_test_setup_teardown(password_in_a_file_that_all_can_read_is_a_warning, set_up,
-                                        tear_down),
-        cmocka_unit_test_setup_teardown(setting_of_the_daemons_own_file_says_what_to_write_instead,
-                                        set_up, tear_down),
-        cmocka_unit_test_setup_teardown(setting_of_the_daemon_is_explained_in_flags_and_variables,
-                                        set_up, tear_down),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -2,17 +2,13 @@
 #ifndef SHOAL_TESTS_UNIT_NODE_CONFIG_FIXTURE_H
 #define SHOAL_TESTS_UNIT_NODE_CONFIG_FIXTURE_H
 
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
-#include <cmocka.h>
 #include "node/config/config.h"
+#include "tests/support/unit.h"
 
 struct fixture {
     struct config config;

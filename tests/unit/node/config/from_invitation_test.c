@@ -1,4 +1,5 @@
 // An invitation as the value of `pool`: what it sets, and where it does not appear.
+#include "tests/support/unit.h"
 #include "tests/unit/node/config/fixture.h"
 #include "node/config/values/invitation.h"
 #include "tests/unit/node/config/values/invitation_sample.h"
@@ -25,7 +26,7 @@ static void assert_keeps_the_secret(const char *text)
     assert_null(strstr(text, SAMPLE_SECRET));
 }
 
-static void flag_environment_and_file_take_an_invitation(void **state)
+UNIT_TEST(flag_environment_and_file_take_an_invitation, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     char sentence[4000];
@@ -56,7 +57,7 @@ static void flag_environment_and_file_take_an_invitation(void **state)
     assert_int_equal(fixture->config.seed.count, 0);
 }
 
-static void invitation_may_be_saved_in_a_file_but_not_in_a_pool_file(void **state)
+UNIT_TEST(invitation_may_be_saved_in_a_file_but_not_in_a_pool_file, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     write_file(fixture, "\ufeffOur pool:\r\n" SAMPLE "\r\n");
@@ -72,7 +73,7 @@ static void invitation_may_be_saved_in_a_file_but_not_in_a_pool_file(void **stat
     assert_string_equal(fixture->config.secret, "");
 }
 
-static void seeds_add_up_rendezvous_0_wins_and_another_secret_is_refused(void **state)
+UNIT_TEST(seeds_add_up_rendezvous_0_wins_and_another_secret_is_refused, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     write_file(fixture, "rendezvous = 0\nseed = a.example:1\nsecret = " SAMPLE_SECRET "\n");
@@ -86,7 +87,7 @@ static void seeds_add_up_rendezvous_0_wins_and_another_secret_is_refused(void **
     assert_keeps_the_secret(fixture->error.text);
 }
 
-static void only_an_invitation_without_a_secret_is_shown(void **state)
+UNIT_TEST(only_an_invitation_without_a_secret_is_shown, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     struct buffer text;
@@ -108,7 +109,7 @@ static void only_an_invitation_without_a_secret_is_shown(void **state)
     buffer_clear(&text);
 }
 
-static void errors_name_the_cause_and_repeat_nothing(void **state)
+UNIT_TEST(errors_name_the_cause_and_repeat_nothing, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     const char *tail = sample + SAMPLE_SECRET_AT;
@@ -127,18 +128,4 @@ static void errors_name_the_cause_and_repeat_nothing(void **state)
     assert_false(READ(fixture, DAEMON, "--config", fixture->path));
     assert_says(fixture, "as one line");
     assert_keeps_the_secret(fixture->error.text);
-}
-
-#define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        TEST(flag_environment_and_file_take_an_invitation),
-        TEST(invitation_may_be_saved_in_a_file_but_not_in_a_pool_file),
-        TEST(seeds_add_up_rendezvous_0_wins_and_another_secret_is_refused),
-        TEST(only_an_invitation_without_a_secret_is_shown),
-        TEST(errors_name_the_cause_and_repeat_nothing),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

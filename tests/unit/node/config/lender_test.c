@@ -1,6 +1,7 @@
 // The key `lender`, as people paste it.
 #include "node/config/check.h"
 #include "node/config/values/invitation_text.h"
+#include "tests/support/unit.h"
 #include "tests/unit/node/config/fixture.h"
 #include "tests/unit/node/config/values/invitation_sample.h"
 
@@ -17,7 +18,7 @@ static void write_invitation_with_maker(const char *id, char text[INVITATION_TEX
     assert_true(invitation_encode(&invitation, text));
 }
 
-static void every_form_gives_the_same_key(void **state)
+UNIT_TEST(every_form_gives_the_same_key, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     char invitation[INVITATION_TEXT_SIZE];
@@ -42,7 +43,7 @@ static void every_form_gives_the_same_key(void **state)
     }
 }
 
-static void invitations_and_ids_mix_but_nothing_is_guessed(void **state)
+UNIT_TEST(invitations_and_ids_mix_but_nothing_is_guessed, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     struct config_list *lenders = &fixture->config.lender;
@@ -61,7 +62,7 @@ static void invitations_and_ids_mix_but_nothing_is_guessed(void **state)
     assert_false(config_read_lenders(text, lenders, &fixture->error));
 }
 
-static void joining_trusts_neither_seed_nor_maker(void **state)
+UNIT_TEST(joining_trusts_neither_seed_nor_maker, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     char invitation[INVITATION_TEXT_SIZE];
@@ -71,7 +72,7 @@ static void joining_trusts_neither_seed_nor_maker(void **state)
     assert_int_equal(fixture->config.lender.count, 0);
 }
 
-static void text_without_a_key_is_refused_with_the_cause(void **state)
+UNIT_TEST(text_without_a_key_is_refused_with_the_cause, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     static const char *const cases[][2] = {
@@ -91,7 +92,7 @@ static void text_without_a_key_is_refused_with_the_cause(void **state)
     }
 }
 
-static void ninth_key_is_refused(void **state)
+UNIT_TEST(ninth_key_is_refused, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     char key[] = KEY;
@@ -99,18 +100,4 @@ static void ninth_key_is_refused(void **state)
         assert_true(config_read_lenders(key, &fixture->config.lender, &fixture->error));
     assert_false(config_read_lenders(key, &fixture->config.lender, &fixture->error));
     assert_says(fixture, "more than 8");
-}
-
-#define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        TEST(every_form_gives_the_same_key),
-        TEST(invitations_and_ids_mix_but_nothing_is_guessed),
-        TEST(joining_trusts_neither_seed_nor_maker),
-        TEST(text_without_a_key_is_refused_with_the_cause),
-        TEST(ninth_key_is_refused),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,19 +1,45 @@
 // URLs of daemons and seeds, as people type and paste them into a page.
 #include "node/config/typed.h"
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdio.h>
-#include <cmocka.h>
+#include "tests/support/unit.h"
 
 #define KEY   "0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef"
 #define SEED1 "pool.example:8400/" KEY
 #define SEED2 "[2001:db8::1]:8400/" KEY
 
-static void url_gets_its_scheme_and_the_credentials(void **state)
+UNIT_TEST(pool_is_read_as_a_device_shows_it)
 {
-    (void)state;
+    static const struct {
+        const char *text, *port, *pool;
+    } cases[] = {
+        {" old.example ", "3333", "old.example:3333"},
+        {"old.example:3333", "3333", "old.example:3333"},
+        {"old.example:", ":3333", "old.example:3333"},
+        {"old.example\r\n3333", "", "old.example:3333"},
+        {"\"old.example\", Port: 3333", "", "old.example:3333"},
+        {"stratum+tcp:// old.example : 3333", "", "stratum+tcp://old.example:3333"},
+        {"stratum+ssl: //old.example/#xnsub", "443", "stratum+ssl://old.example:443/#xnsub"},
+        {"[::1]", "3333", "[::1]:3333"},
+    };
+    struct config_list pools;
+    struct error problem;
+    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+        assert_true(typed_pools(cases[i].text, cases[i].port, &pools, &problem));
+        assert_int_equal(pools.count, 1);
+        assert_string_equal(pools.items[0], cases[i].pool);
+    }
+    assert_true(typed_pools("a 1, pool\n10.0.0.2 2", "", &pools, &problem));
+    assert_int_equal(pools.count, 3);
+    assert_string_equal(pools.items[2], "10.0.0.2:2");
+    assert_true(typed_pools("tcp://", "1", &pools, &problem));
+    assert_false(typed_pools("old.example:3333", "333", &pools, &problem));
+    assert_non_null(strstr(problem.text, "another port than 333."));
+    assert_false(typed_pools("old.example", "x", &pools, &problem));
+    assert_false(typed_pools("a b c d e f g h i", "", &pools, &problem));
+}
+
+UNIT_TEST(url_gets_its_scheme_and_the_credentials)
+{
     static const struct {
         const char *typed, *user, *password, *url; // url: NULL if it is refused
     } cases[] = {
@@ -37,9 +63,8 @@ static void url_gets_its_scheme_and_the_credentials(void **state)
     }
 }
 
-static void seeds_are_found_in_pasted_text(void **state)
+UNIT_TEST(seeds_are_found_in_pasted_text)
 {
-    (void)state;
     struct config_list seeds;
     struct error problem;
     assert_true(typed_seeds("--seed=\"" SEED1 "\"\r\nseed = " SEED2, &seeds, &problem));
@@ -52,46 +77,4 @@ static void seeds_are_found_in_pasted_text(void **state)
     assert_int_equal(seeds.count, 1);
     assert_string_equal(seeds.items[0], SEED1);
     assert_false(typed_seeds("pool.example:8400/abc", &seeds, &problem));
-}
-
-static void pool_is_read_as_a_device_shows_it(void **state)
-{
-    static const struct {
-        const char *text, *port, *pool;
-    } cases[] = {
-        {" old.example ", "3333", "old.example:3333"},
-        {"old.example:3333", "3333", "old.example:3333"},
-        {"old.example:", ":3333", "old.example:3333"},
-        {"old.example\r\n3333", "", "old.example:3333"},
-        {"\"old.example\", Port: 3333", "", "old.example:3333"},
-        {"stratum+tcp:// old.example : 3333", "", "stratum+tcp://old.example:3333"},
-        {"stratum+ssl: //old.example/#xnsub", "443", "stratum+ssl://old.example:443/#xnsub"},
-        {"[::1]", "3333", "[::1]:3333"},
-    };
-    struct config_list pools;
-    struct error problem;
-    (void)state;
-    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
-        assert_true(typed_pools(cases[i].text, cases[i].port, &pools, &problem));
-        assert_int_equal(pools.count, 1);
-        assert_string_equal(pools.items[0], cases[i].pool);
-    }
-    assert_true(typed_pools("a 1, pool\n10.0.0.2 2", "", &pools, &problem));
-    assert_int_equal(pools.count, 3);
-    assert_string_equal(pools.items[2], "10.0.0.2:2");
-    assert_true(typed_pools("tcp://", "1", &pools, &problem));
-    assert_false(typed_pools("old.example:3333", "333", &pools, &problem));
-    assert_non_null(strstr(problem.text, "another port than 333."));
-    assert_false(typed_pools("old.example", "x", &pools, &problem));
-    assert_false(typed_pools("a b c d e f g h i", "", &pools, &problem));
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(pool_is_read_as_a_device_shows_it),
-        cmocka_unit_test(url_gets_its_scheme_and_the_credentials),
-        cmocka_unit_test(seeds_are_found_in_pasted_text),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,16 +1,12 @@
 // Named time zones from the system's tzdata, compared with the C library.
 #include "node/io/zone_file.h"
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <time.h>
-#include <cmocka.h>
 #include "node/base/text/calendar.h"
 #include "node/config/values/text_file.h"
+#include "tests/support/unit.h"
 
 #define DATABASE "/usr/share/zoneinfo"
 #define DAY_S    INT64_C(86400)
@@ -49,9 +45,8 @@ static void compare_years(const struct zone *zone, int64_t first_year, int64_t e
 }
 
 // Files list changes up to 2037 or 2087 at most; the rule of their footer gives the later ones.
-static void every_zone_agrees_with_the_c_library_also_after_its_last_change(void **state)
+UNIT_TEST(every_zone_agrees_with_the_c_library_also_after_its_last_change)
 {
-    (void)state;
     FILE *table = fopen(DATABASE "/zone1970.tab", "re");
     char line[400];
     size_t count = 0;
@@ -73,7 +68,7 @@ static void every_zone_agrees_with_the_c_library_also_after_its_last_change(void
     assert_true(count > 300);
 }
 
-static void name_is_read_in_any_letter_case_and_an_offset_as_before(void **state)
+UNIT_TEST(name_is_read_in_any_letter_case_and_an_offset_as_before)
 {
     static const char *const cases[][2] = {
         {"europe/LONDON", "Europe/London"},
@@ -83,7 +78,6 @@ static void name_is_read_in_any_letter_case_and_an_offset_as_before(void **state
         {"utc", "UTC"},
         {"+0530", "UTC+05:30"},
     };
-    (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         struct zone zone;
         read_zone(cases[i][0], &zone);
@@ -99,7 +93,7 @@ static void assert_refused(const char *name, const char *reason)
         fail_msg("%s", name);
 }
 
-static void name_is_never_a_path(void **state)
+UNIT_TEST(name_is_never_a_path)
 {
     static const char *const names[] = {
         DATABASE "/Europe/London",
@@ -116,14 +110,12 @@ static void name_is_never_a_path(void **state)
         "Europe/Atlantis",
         "+15",
     };
-    (void)state;
     for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++)
         assert_refused(names[i], "not a known time zone");
 }
 
-static void missing_database_is_named_and_offsets_still_work(void **state)
+UNIT_TEST(missing_database_is_named_and_offsets_still_work)
 {
-    (void)state;
     struct zone zone;
     setenv("TZDIR", DATABASE "/none", 1);
     assert_refused("Europe/London", "install the package tzdata");
@@ -132,9 +124,8 @@ static void missing_database_is_named_and_offsets_still_work(void **state)
     assert_int_equal(zone_offset(&zone, 0), 3600);
 }
 
-static void shortened_file_is_refused(void **state)
+UNIT_TEST(shortened_file_is_refused)
 {
-    (void)state;
     struct buffer file;
     struct zone zone;
     struct error wrong;
@@ -148,13 +139,6 @@ static void shortened_file_is_refused(void **state)
 
 int main(void)
 {
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(every_zone_agrees_with_the_c_library_also_after_its_last_change),
-        cmocka_unit_test(name_is_read_in_any_letter_case_and_an_offset_as_before),
-        cmocka_unit_test(name_is_never_a_path),
-        cmocka_unit_test(missing_database_is_named_and_offsets_still_work),
-        cmocka_unit_test(shortened_file_is_refused),
-    };
     unsetenv("TZDIR");
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return unit_run("tests", NULL);
 }

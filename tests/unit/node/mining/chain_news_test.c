@@ -1,14 +1,10 @@
 // What the operator reads in the log while the node catches up, and after a deep fork.
 #include "node/mining/chain_news.h"
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <string.h>
-#include <cmocka.h>
 #include "node/base/telemetry/log.h"
 #include "tests/support/test_log.h"
+#include "tests/support/unit.h"
 
 struct told {
     struct test_log lines;
@@ -28,9 +24,8 @@ static void look(struct chain_news *watch, struct swarm_progress progress, int64
     chain_news_look(watch, &progress, (struct now){.mono = {1000 * seconds}});
 }
 
-static void progress_is_logged_every_ten_seconds_unless_it_is_brief(void **state)
+UNIT_TEST(progress_is_logged_every_ten_seconds_unless_it_is_brief)
 {
-    (void)state;
     struct told told = {.events_count = 0};
     struct node_core core = {
         .log = test_log_new(&told.lines, LOG_INFO), .publish = note_event, .context = &told};
@@ -48,9 +43,8 @@ static void progress_is_logged_every_ten_seconds_unless_it_is_brief(void **state
     log_free(core.log);
 }
 
-static void each_deep_fork_is_reported_once(void **state)
+UNIT_TEST(each_deep_fork_is_reported_once)
 {
-    (void)state;
     struct told told = {.events_count = 0};
     struct node_core core = {
         .log = test_log_new(&told.lines, LOG_INFO), .publish = note_event, .context = &told};
@@ -70,13 +64,4 @@ static void each_deep_fork_is_reported_once(void **state)
     assert_int_equal(told.events_count, 3);
     assert_int_equal(told.event.kind, EVENT_CHAIN_REPLACED);
     log_free(core.log);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(progress_is_logged_every_ten_seconds_unless_it_is_brief),
-        cmocka_unit_test(each_deep_fork_is_reported_once),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

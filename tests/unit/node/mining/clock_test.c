@@ -1,12 +1,8 @@
 // What the coin's blocks, the pool and peers say about this machine's clock.
 #include "node/mining/clock.h"
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <string.h>
-#include <cmocka.h>
 #include "node/coin/block_template.h"
+#include "tests/support/unit.h"
 #include "tests/unit/node/node_fixture.h"
 
 #define HOUR  3600
@@ -37,9 +33,8 @@ static const struct clock_view *judge(struct test *test, int64_t off_s)
     return &test->view;
 }
 
-static void clock_that_is_right_is_left_alone(void **state)
+UNIT_TEST(clock_that_is_right_is_left_alone)
 {
-    (void)state;
     struct test test = begin();
     assert_int_equal(judge(&test, 0)->ahead_s, 0);
     assert_string_equal(test.view.text, "");
@@ -47,9 +42,8 @@ static void clock_that_is_right_is_left_alone(void **state)
     assert_int_equal(judge(&test, -HOUR / 2)->ahead_s, 0); // work is credited all the same
 }
 
-static void clock_behind_the_blocks_ends_work_until_it_is_set(void **state)
+UNIT_TEST(clock_behind_the_blocks_ends_work_until_it_is_set)
 {
-    (void)state;
     struct test test = begin();
     assert_true(judge(&test, -3 * HOUR)->is_refused);
     assert_string_equal(test.view.text, "this machine's clock is at least 2 h 0 min behind");
@@ -60,9 +54,8 @@ static void clock_behind_the_blocks_ends_work_until_it_is_set(void **state)
 }
 
 // Blocks that come late must not let miners in again, to send them away with the next block.
-static void what_a_block_has_proven_holds_while_no_other_comes(void **state)
+UNIT_TEST(what_a_block_has_proven_holds_while_no_other_comes)
 {
-    (void)state;
     struct test test = begin();
     test.evidence.median_time = RIGHT - HOUR / 2; // many came in the last hour
     assert_true(judge(&test, -HOUR)->is_refused);
@@ -72,18 +65,16 @@ static void what_a_block_has_proven_holds_while_no_other_comes(void **state)
     assert_false(judge(&test, 0)->is_refused);
 }
 
-static void peers_say_by_how_much_the_clock_is_behind(void **state)
+UNIT_TEST(peers_say_by_how_much_the_clock_is_behind)
 {
-    (void)state;
     struct test test = begin();
     test.evidence.ahead_of_peers_s = -3 * HOUR;
     assert_true(judge(&test, -3 * HOUR)->is_refused);
     assert_string_equal(test.view.text, "this machine's clock is about 3 h 0 min behind");
 }
 
-static void peers_alone_end_no_work(void **state)
+UNIT_TEST(peers_alone_end_no_work)
 {
-    (void)state;
     struct test test = begin();
     static const int64_t lies_s[] = {-9 * HOUR, -600, 600, 9 * HOUR};
     for (size_t i = 0; i < sizeof lies_s / sizeof *lies_s; i++) {
@@ -93,9 +84,8 @@ static void peers_alone_end_no_work(void **state)
     }
 }
 
-static void clock_hours_ahead_ends_work_where_blocks_agree_with_peers(void **state)
+UNIT_TEST(clock_hours_ahead_ends_work_where_blocks_agree_with_peers)
 {
-    (void)state;
     struct test test = begin();
     test.evidence.ahead_of_peers_s = 3 * HOUR;
     assert_true(judge(&test, 3 * HOUR)->is_refused);
@@ -104,9 +94,8 @@ static void clock_hours_ahead_ends_work_where_blocks_agree_with_peers(void **sta
     assert_false(judge(&test, 0)->is_refused);
 }
 
-static void node_that_cannot_join_is_told_of_its_clock(void **state)
+UNIT_TEST(node_that_cannot_join_is_told_of_its_clock)
 {
-    (void)state;
     struct test test = begin();
     test.evidence.is_held_back = true;
     assert_false(judge(&test, 0)->is_refused); // that is said elsewhere
@@ -117,9 +106,8 @@ static void node_that_cannot_join_is_told_of_its_clock(void **state)
 }
 
 // On testnet4 most blocks of an hour may be dated ahead.
-static void blocks_that_cost_little_prove_little(void **state)
+UNIT_TEST(blocks_that_cost_little_prove_little)
 {
-    (void)state;
     struct test test = begin();
     test.evidence.chain = chain_params_by_name("testnet4");
     test.evidence.median_time = RIGHT + HOUR;
@@ -127,9 +115,8 @@ static void blocks_that_cost_little_prove_little(void **state)
     assert_true(judge(&test, -2 * HOUR)->is_refused);
 }
 
-static void blocks_with_asert_prove_as_much_as_those_of_bitcoin(void **state)
+UNIT_TEST(blocks_with_asert_prove_as_much_as_those_of_bitcoin)
 {
-    (void)state;
     struct test test = begin();
     test.evidence.chain = chain_params_by_name("bitcoincash");
     test.evidence.median_time = RIGHT + HOUR;
@@ -137,9 +124,8 @@ static void blocks_with_asert_prove_as_much_as_those_of_bitcoin(void **state)
 }
 
 // The file may come from a machine whose clock was ahead: its time comes.
-static void pool_that_has_not_begun_is_waited_for(void **state)
+UNIT_TEST(pool_that_has_not_begun_is_waited_for)
 {
-    (void)state;
     struct test test = begin();
     test.evidence.pool_time = RIGHT + 600;
     assert_true(judge(&test, 0)->is_refused);
@@ -148,9 +134,8 @@ static void pool_that_has_not_begun_is_waited_for(void **state)
     assert_false(judge(&test, 0)->is_refused);
 }
 
-static void verdict_ends_when_the_daemon_leaves_the_blocks_that_caused_it(void **state)
+UNIT_TEST(verdict_ends_when_the_daemon_leaves_the_blocks_that_caused_it)
 {
-    (void)state;
     struct test test = begin();
     test.evidence.median_time = RIGHT + HOUR;
     assert_true(judge(&test, 0)->is_refused);
@@ -160,9 +145,8 @@ static void verdict_ends_when_the_daemon_leaves_the_blocks_that_caused_it(void *
     assert_false(judge(&test, 0)->is_refused);
 }
 
-static void verdict_ends_three_hours_after_the_last_blocks_that_were_dated_ahead(void **state)
+UNIT_TEST(verdict_ends_three_hours_after_the_last_blocks_that_were_dated_ahead)
 {
-    (void)state;
     struct test test = begin();
     test.evidence.median_time = RIGHT + 600;
     assert_true(judge(&test, 0)->is_refused);
@@ -171,9 +155,8 @@ static void verdict_ends_three_hours_after_the_last_blocks_that_were_dated_ahead
     assert_false(judge(&test, 0)->is_refused);
 }
 
-static void headers_that_the_daemon_lacks_prove_nothing(void **state)
+UNIT_TEST(headers_that_the_daemon_lacks_prove_nothing)
 {
-    (void)state;
     struct node_fixture fixture;
     struct clock_view view;
     node_fixture_open(&fixture);
@@ -196,9 +179,8 @@ static void headers_that_the_daemon_lacks_prove_nothing(void **state)
     node_fixture_close(&fixture);
 }
 
-static void times_of_a_lender_prove_nothing(void **state)
+UNIT_TEST(times_of_a_lender_prove_nothing)
 {
-    (void)state;
     struct node_fixture fixture;
     node_fixture_open(&fixture);
     node_fixture_add_blocks(&fixture, 3);
@@ -210,9 +192,8 @@ static void times_of_a_lender_prove_nothing(void **state)
     node_fixture_close(&fixture);
 }
 
-static void lender_cannot_hide_the_headers_that_show_a_wrong_clock(void **state)
+UNIT_TEST(lender_cannot_hide_the_headers_that_show_a_wrong_clock)
 {
-    (void)state;
     struct node_fixture fixture;
     struct clock_view view;
     node_fixture_open(&fixture);
@@ -228,9 +209,8 @@ static void lender_cannot_hide_the_headers_that_show_a_wrong_clock(void **state)
     node_fixture_close(&fixture);
 }
 
-static void peers_stop_no_solo_work(void **state)
+UNIT_TEST(peers_stop_no_solo_work)
 {
-    (void)state;
     struct test test = begin();
     test.evidence.is_held_back = test.evidence.is_solo = true;
     test.evidence.ahead_of_peers_s = 5 * HOUR;
@@ -239,9 +219,8 @@ static void peers_stop_no_solo_work(void **state)
     assert_true(judge(&test, -3 * HOUR)->is_refused); // the blocks still do
 }
 
-static void few_peers_give_a_hint_only_to_a_node_that_cannot_join(void **state)
+UNIT_TEST(few_peers_give_a_hint_only_to_a_node_that_cannot_join)
 {
-    (void)state;
     struct test test = begin();
     test.evidence.ahead_of_few_s = -1200;
     assert_string_equal(judge(&test, 0)->hint, "");
@@ -264,9 +243,8 @@ static struct test begin_fast(int64_t median_ahead_s)
     return test;
 }
 
-static void fast_blocks_that_are_dated_ahead_do_not_stop_a_right_clock(void **state)
+UNIT_TEST(fast_blocks_that_are_dated_ahead_do_not_stop_a_right_clock)
 {
-    (void)state;
     struct test test = begin_fast(720);
     assert_false(judge(&test, 0)->is_refused);
     assert_true(judge(&test, -61)->is_refused);
@@ -274,18 +252,16 @@ static void fast_blocks_that_are_dated_ahead_do_not_stop_a_right_clock(void **st
     assert_false(judge(&test, 0)->is_refused);
 }
 
-static void clock_that_would_spoil_fast_blocks_ends_work(void **state)
+UNIT_TEST(clock_that_would_spoil_fast_blocks_ends_work)
 {
-    (void)state;
     struct test test = begin_fast(-300);
     test.evidence.ahead_of_peers_s = 721;
     assert_false(judge(&test, 0)->is_refused); // the blocks contradict the peers
     assert_true(judge(&test, 721)->is_refused);
 }
 
-static void time_of_an_unknown_block_is_five_real_intervals_after_the_median(void **state)
+UNIT_TEST(time_of_an_unknown_block_is_five_real_intervals_after_the_median)
 {
-    (void)state;
     struct node_fixture fixture;
     node_fixture_open(&fixture);
     const struct chain_params *own = fixture.pool.chain;
@@ -297,31 +273,4 @@ static void time_of_an_unknown_block_is_five_real_intervals_after_the_median(voi
     assert_int_equal(clock_block_time(&fixture.node.mining.clock, &newest), fast_time + 300);
     fixture.pool.chain = own;
     node_fixture_close(&fixture);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(clock_that_is_right_is_left_alone),
-        cmocka_unit_test(clock_behind_the_blocks_ends_work_until_it_is_set),
-        cmocka_unit_test(what_a_block_has_proven_holds_while_no_other_comes),
-        cmocka_unit_test(peers_say_by_how_much_the_clock_is_behind),
-        cmocka_unit_test(peers_alone_end_no_work),
-        cmocka_unit_test(clock_hours_ahead_ends_work_where_blocks_agree_with_peers),
-        cmocka_unit_test(node_that_cannot_join_is_told_of_its_clock),
-        cmocka_unit_test(blocks_that_cost_little_prove_little),
-        cmocka_unit_test(blocks_with_asert_prove_as_much_as_those_of_bitcoin),
-        cmocka_unit_test(pool_that_has_not_begun_is_waited_for),
-        cmocka_unit_test(verdict_ends_when_the_daemon_leaves_the_blocks_that_caused_it),
-        cmocka_unit_test(verdict_ends_three_hours_after_the_last_blocks_that_were_dated_ahead),
-        cmocka_unit_test(headers_that_the_daemon_lacks_prove_nothing),
-        cmocka_unit_test(times_of_a_lender_prove_nothing),
-        cmocka_unit_test(lender_cannot_hide_the_headers_that_show_a_wrong_clock),
-        cmocka_unit_test(peers_stop_no_solo_work),
-        cmocka_unit_test(few_peers_give_a_hint_only_to_a_node_that_cannot_join),
-        cmocka_unit_test(fast_blocks_that_are_dated_ahead_do_not_stop_a_right_clock),
-        cmocka_unit_test(clock_that_would_spoil_fast_blocks_ends_work),
-        cmocka_unit_test(time_of_an_unknown_block_is_five_real_intervals_after_the_median),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,13 +1,9 @@
 // The loss that renews a rest. After all nodes have rested, a miner with x times their hashrate can
 // erase their first x windows (`sim --scenario return`).
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
-#include <cmocka.h>
 #include "node/mining/credit_watch.h"
 #include "sharechain/pool/built_in.h"
 #include "tests/support/share_maker.h"
+#include "tests/support/unit.h"
 
 static bool rests_again(const char *name, double erased_windows)
 {
@@ -37,25 +33,14 @@ static bool rests_again(const char *name, double erased_windows)
     return is_resting;
 }
 
-static void quarter_of_all_hashrate_renews_no_rest_even_with_luck(void **state)
+UNIT_TEST(quarter_of_all_hashrate_renews_no_rest_even_with_luck)
 {
-    (void)state;
     assert_false(rests_again("bitcoincash", 1.25 / 3));
     assert_false(rests_again("litecoin", 1.25 / 3));
 }
 
-static void larger_loss_renews_the_rest(void **state)
+UNIT_TEST(larger_loss_renews_the_rest)
 {
-    (void)state;
     assert_true(rests_again("bitcoincash", 0.43));
     assert_true(rests_again("litecoin", 0.43));
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(quarter_of_all_hashrate_renews_no_rest_even_with_luck),
-        cmocka_unit_test(larger_loss_renews_the_rest),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,12 +1,8 @@
 // The rules of the credit watch, on real share-chains. A share is lost by adding it to a side chain
 // that the watch no longer follows when it judges.
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
-#include <cmocka.h>
 #include "node/mining/credit_watch.h"
 #include "tests/support/share_maker.h"
+#include "tests/support/unit.h"
 
 #define WINDOW_SLOTS INT64_C(168)
 
@@ -93,7 +89,7 @@ static size_t ripe(const struct screening_test *test)
     return credit_watch_figures(&test->watch, CREDIT_OWNER).samples;
 }
 
-static void strike_needs_three_lost_samples_however_old(void **state)
+UNIT_TEST(strike_needs_three_lost_samples_however_old, set_up, tear_down)
 {
     struct screening_test *test = *state;
     mine(test, test->side, 2);
@@ -104,7 +100,7 @@ static void strike_needs_three_lost_samples_however_old(void **state)
     assert_int_equal(ripe(test), 0);
 }
 
-static void strike_needs_a_twentieth_of_the_newest_samples(void **state)
+UNIT_TEST(strike_needs_a_twentieth_of_the_newest_samples, set_up, tear_down)
 {
     struct screening_test *test = *state;
     mine(test, test->best, 300);
@@ -115,7 +111,7 @@ static void strike_needs_a_twentieth_of_the_newest_samples(void **state)
     assert_int_equal(test->warnings, 1);
 }
 
-static void strike_is_counted_only_beyond_chance_and_told_once(void **state)
+UNIT_TEST(strike_is_counted_only_beyond_chance_and_told_once, set_up, tear_down)
 {
     struct screening_test *test = *state;
     mine(test, test->best, 300);
@@ -129,7 +125,7 @@ static void strike_is_counted_only_beyond_chance_and_told_once(void **state)
     assert_int_equal(test->warnings, 2);
 }
 
-static void warning_ends_after_a_window_without_a_further_loss(void **state)
+UNIT_TEST(warning_ends_after_a_window_without_a_further_loss, set_up, tear_down)
 {
     struct screening_test *test = *state;
     mine(test, test->best, 20);
@@ -166,18 +162,18 @@ static void lose_at_random(struct screening_test *test, int64_t heavy_every)
     assert_in_range(test->warnings, 10, 52);
 }
 
-static void random_loss_just_below_the_limit_causes_no_rest_in_a_year(void **state)
+UNIT_TEST(random_loss_just_below_the_limit_causes_no_rest_in_a_year, set_up, tear_down)
 {
     lose_at_random(*state, 1);
 }
 
-static void nor_does_it_if_a_few_slots_have_most_of_the_work(void **state)
+UNIT_TEST(nor_does_it_if_a_few_slots_have_most_of_the_work, set_up, tear_down)
 {
     lose_at_random(*state, 12);
 }
 
 // The newest 168 samples alone could not tell this loss from chance.
-static void even_loss_of_a_twelfth_causes_a_rest(void **state)
+UNIT_TEST(even_loss_of_a_twelfth_causes_a_rest, set_up, tear_down)
 {
     struct screening_test *test = *state;
     const struct hash256 ids[] = {find(test, test->best, MAKER_LINK),
@@ -188,7 +184,7 @@ static void even_loss_of_a_twelfth_causes_a_rest(void **state)
     }
 }
 
-static void merged_samples_do_not_hide_a_later_loss(void **state)
+UNIT_TEST(merged_samples_do_not_hide_a_later_loss, set_up, tear_down)
 {
     struct screening_test *test = *state;
     const struct hash256 ids[] = {find(test, test->best, MAKER_LINK),
@@ -204,7 +200,7 @@ static void merged_samples_do_not_hide_a_later_loss(void **state)
 }
 
 // The slow loss fills the set with lost samples. New ones must not merely replace these.
-static void nor_do_they_if_the_loss_never_falls_below_the_limit(void **state)
+UNIT_TEST(nor_do_they_if_the_loss_never_falls_below_the_limit, set_up, tear_down)
 {
     struct screening_test *test = *state;
     const struct hash256 ids[] = {find(test, test->best, MAKER_LINK),
@@ -218,7 +214,7 @@ static void nor_do_they_if_the_loss_never_falls_below_the_limit(void **state)
     }
 }
 
-static void light_losses_do_not_crowd_out_the_heavy_ones(void **state)
+UNIT_TEST(light_losses_do_not_crowd_out_the_heavy_ones, set_up, tear_down)
 {
     struct screening_test *test = *state;
     struct credit_set *set = &test->watch.sets[CREDIT_OWNER];
@@ -233,7 +229,7 @@ static void light_losses_do_not_crowd_out_the_heavy_ones(void **state)
     }
 }
 
-static void share_that_can_still_be_credited_is_not_ripe(void **state)
+UNIT_TEST(share_that_can_still_be_credited_is_not_ripe, set_up, tear_down)
 {
     struct screening_test *test = *state;
     find(test, test->best, MAKER_GRAIN);
@@ -243,7 +239,7 @@ static void share_that_can_still_be_credited_is_not_ripe(void **state)
     assert_int_equal(ripe(test), 2);
 }
 
-static void sample_that_was_not_judged_within_a_window_is_dropped(void **state)
+UNIT_TEST(sample_that_was_not_judged_within_a_window_is_dropped, set_up, tear_down)
 {
     struct screening_test *test = *state;
     find(test, test->side, MAKER_LINK);
@@ -254,7 +250,7 @@ static void sample_that_was_not_judged_within_a_window_is_dropped(void **state)
     assert_int_equal(test->watch.sets[CREDIT_OWNER].count, 0);
 }
 
-static void each_share_of_a_slot_is_drawn_alike(void **state)
+UNIT_TEST(each_share_of_a_slot_is_drawn_alike, set_up, tear_down)
 {
     struct screening_test *test = *state;
     struct credit_set *set = &test->watch.sets[CREDIT_OWNER];
@@ -273,7 +269,7 @@ static void each_share_of_a_slot_is_drawn_alike(void **state)
         assert_in_range(drawn[i], 880, 1120);
 }
 
-static void rests_grow_and_strikes_are_forgiven(void **state)
+UNIT_TEST(rests_grow_and_strikes_are_forgiven, set_up, tear_down)
 {
     static const int64_t windows[] = {1, 4, 13, 13};
     struct screening_test *test = *state;
@@ -296,7 +292,7 @@ static void rests_grow_and_strikes_are_forgiven(void **state)
     assert_int_equal(test->watch.count, 0);
 }
 
-static void record_keeps_the_samples_and_a_cut_one_leaves_the_watch_empty(void **state)
+UNIT_TEST(record_keeps_the_samples_and_a_cut_one_leaves_the_watch_empty, set_up, tear_down)
 {
     struct screening_test *test = *state;
     struct buffer record;
@@ -313,28 +309,4 @@ static void record_keeps_the_samples_and_a_cut_one_leaves_the_watch_empty(void *
     buffer_clear(&record);
     mine(test, test->side, 1);
     assert_true(credit_watch_is_resting(&test->watch));
-}
-
-#define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        TEST(strike_needs_three_lost_samples_however_old),
-        TEST(strike_needs_a_twentieth_of_the_newest_samples),
-        TEST(strike_is_counted_only_beyond_chance_and_told_once),
-        TEST(warning_ends_after_a_window_without_a_further_loss),
-        TEST(random_loss_just_below_the_limit_causes_no_rest_in_a_year),
-        TEST(nor_does_it_if_a_few_slots_have_most_of_the_work),
-        TEST(even_loss_of_a_twelfth_causes_a_rest),
-        TEST(merged_samples_do_not_hide_a_later_loss),
-        TEST(nor_do_they_if_the_loss_never_falls_below_the_limit),
-        TEST(light_losses_do_not_crowd_out_the_heavy_ones),
-        TEST(share_that_can_still_be_credited_is_not_ripe),
-        TEST(sample_that_was_not_judged_within_a_window_is_dropped),
-        TEST(each_share_of_a_slot_is_drawn_alike),
-        TEST(rests_grow_and_strikes_are_forgiven),
-        TEST(record_keeps_the_samples_and_a_cut_one_leaves_the_watch_empty),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

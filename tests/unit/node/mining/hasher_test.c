@@ -1,18 +1,14 @@
 // Slow proofs of work: headers go to worker threads in batches, and each share gets the verdict on
 // its own hash.
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <cmocka.h>
 #include "node/base/env.h"
 #include "node/coin/pow/target.h"
 #include "node/mining/hasher.h"
 #include "tests/support/idle_node.h"
 #include "tests/support/deaf_stratum.h"
+#include "tests/support/unit.h"
 
 #define SHARES 300
 #define USER   "rltc1qw508d6qejxtdg4y5r3zarvary0c5xw7k693xs3"
@@ -126,9 +122,8 @@ static int compare(const void *a, const void *b)
     return (*left > *right) - (*left < *right);
 }
 
-static void each_share_of_a_burst_is_judged_by_its_own_hash(void **state)
+UNIT_TEST(each_share_of_a_burst_is_judged_by_its_own_hash)
 {
-    (void)state;
     struct test *test = calloc(1, sizeof(*test));
     assert_non_null(test);
     open_node(test);
@@ -140,12 +135,4 @@ static void each_share_of_a_burst_is_judged_by_its_own_hash(void **state)
     assert_memory_equal(test->expected, test->judged, sizeof(test->judged));
     close_node(test);
     free(test);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(each_share_of_a_burst_is_judged_by_its_own_hash),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,10 +1,6 @@
 // The promises of plan_choose, for all values of all facts.
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
-#include <cmocka.h>
 #include "node/mining/plan.h"
+#include "tests/support/unit.h"
 
 #define COIN_CASES ((DAEMON_OFFER_GOOD + 1) * (PEERS_OFFER_AHEAD + 1) * 32)
 #define STOPS      5 // any of these stops all jobs, so one at a time is enough
@@ -100,9 +96,8 @@ static void check(struct work_facts facts)
 
 // The facts of the node and of both coins have three billion combinations. So this takes all of
 // each two of these groups, while the third group runs through its own.
-static void miners_get_only_allowed_work_and_a_pool_before_they_are_disconnected(void **state)
+UNIT_TEST(miners_get_only_allowed_work_and_a_pool_before_they_are_disconnected)
 {
-    (void)state;
     for (unsigned coin = 0; coin < COIN_CASES; coin++) {
         for (unsigned node = 0; node < NODE_CASES; node++) {
             unsigned other = (coin + node * STRIDE) % COIN_CASES;
@@ -114,9 +109,8 @@ static void miners_get_only_allowed_work_and_a_pool_before_they_are_disconnected
     }
 }
 
-static void expired_template_serves_only_until_the_peers_have_had_their_chance(void **state)
+UNIT_TEST(expired_template_serves_only_until_the_peers_have_had_their_chance)
 {
-    (void)state;
     static const enum work_source sources[] = {[PEERS_OFFER_FORBIDDEN] = WORK_SOURCE_NONE,
                                                [PEERS_OFFER_UNTRIED] = WORK_SOURCE_DAEMON,
                                                [PEERS_OFFER_NONE] = WORK_SOURCE_NONE,
@@ -129,9 +123,8 @@ static void expired_template_serves_only_until_the_peers_have_had_their_chance(v
     }
 }
 
-static void lender_that_is_as_far_behind_as_the_daemon_is_no_way_out(void **state)
+UNIT_TEST(lender_that_is_as_far_behind_as_the_daemon_is_no_way_out)
 {
-    (void)state;
     const struct work_facts facts = {
         .coins = {{.daemon = DAEMON_OFFER_BEHIND, .peers = PEERS_OFFER_LEVEL}},
         .pools = POOLS_OFFER_USABLE};
@@ -140,9 +133,8 @@ static void lender_that_is_as_far_behind_as_the_daemon_is_no_way_out(void **stat
     assert_int_equal(plan.supply[STRATUM_ONE_COIN], SUPPLY_RESERVE);
 }
 
-static void lagging_daemon_yields_only_to_a_higher_template(void **state)
+UNIT_TEST(lagging_daemon_yields_only_to_a_higher_template)
 {
-    (void)state;
     for (enum peers_offer peers = 0; peers <= PEERS_OFFER_AHEAD; peers++) {
         const struct work_facts facts = {
             .coins = {{.daemon = DAEMON_OFFER_GOOD, .peers = peers, .has_late_blocks = true}},
@@ -157,9 +149,8 @@ static void lagging_daemon_yields_only_to_a_higher_template(void **state)
     }
 }
 
-static void resting_node_makes_no_jobs_for_the_pool(void **state)
+UNIT_TEST(resting_node_makes_no_jobs_for_the_pool)
 {
-    (void)state;
     struct work_facts facts = {.coins = {{.daemon = DAEMON_OFFER_GOOD}},
                                .pools = POOLS_OFFER_USABLE,
                                .is_built_in = true,
@@ -176,16 +167,4 @@ static void resting_node_makes_no_jobs_for_the_pool(void **state)
     assert_true(plan.jobs == WORK_JOBS_NONE && plan.reason == REASON_NOT_CREDITED &&
                 plan.is_lasting);
     assert_int_equal(plan.supply[STRATUM_ONE_COIN], SUPPLY_FALL_BACK);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(miners_get_only_allowed_work_and_a_pool_before_they_are_disconnected),
-        cmocka_unit_test(expired_template_serves_only_until_the_peers_have_had_their_chance),
-        cmocka_unit_test(lender_that_is_as_far_behind_as_the_daemon_is_no_way_out),
-        cmocka_unit_test(lagging_daemon_yields_only_to_a_higher_template),
-        cmocka_unit_test(resting_node_makes_no_jobs_for_the_pool),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,11 +1,9 @@
 // The traces of the stopwatch, with a clock that moves between its stages. metrics/metrics_test.c
 // has the histograms.
 #include "node/mining/stopwatch.h"
-#include <setjmp.h>
-#include <stdarg.h>
 #include <stdlib.h>
-#include <cmocka.h>
 #include "node/mining/core.h"
+#include "tests/support/unit.h"
 #include "tests/unit/node/node_fixture.h"
 
 #define TRACES_MAX 16
@@ -79,7 +77,7 @@ static void relay(struct timed *timed)
     stopwatch_share_relayed(&timed->watch, owed, PEERS);
 }
 
-static void block_that_overtakes_another_ends_its_trace(void **state)
+UNIT_TEST(block_that_overtakes_another_ends_its_trace, set_up, tear_down)
 {
     struct timed *timed = *state;
     stopwatch_tip_seen(at(timed, 10));
@@ -104,7 +102,7 @@ static void block_that_overtakes_another_ends_its_trace(void **state)
     }
 }
 
-static void found_block_waits_for_the_last_peer_that_stays(void **state)
+UNIT_TEST(found_block_waits_for_the_last_peer_that_stays, set_up, tear_down)
 {
     struct timed *timed = *state;
     find(timed, 10, 1, true);
@@ -128,7 +126,7 @@ static void found_block_waits_for_the_last_peer_that_stays(void **state)
     assert_int_equal(trace->answers[1].at_ns, 0);
 }
 
-static void relay_of_another_share_is_no_part_of_a_trace(void **state)
+UNIT_TEST(relay_of_another_share_is_no_part_of_a_trace, set_up, tear_down)
 {
     struct timed *timed = *state;
     find(timed, 10, 1, true); // while the node has no network
@@ -147,7 +145,7 @@ static void relay_of_another_share_is_no_part_of_a_trace(void **state)
     }
 }
 
-static void oldest_of_too_many_found_blocks_ends_early(void **state)
+UNIT_TEST(oldest_of_too_many_found_blocks_ends_early, set_up, tear_down)
 {
     struct timed *timed = *state;
     for (uint8_t i = 1; i <= STOPWATCH_FINDS_MAX + 1; i++)
@@ -157,19 +155,4 @@ static void oldest_of_too_many_found_blocks_ends_early(void **state)
     assert_int_equal(timed->traces[0].ended_ns, 10 * (STOPWATCH_FINDS_MAX + 1));
     stopwatch_turn_ended(at(timed, 1000 + STOPWATCH_FIND_MS * UINT64_C(1000000)), 0);
     assert_int_equal(timed->count, STOPWATCH_FINDS_MAX + 1);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test_setup_teardown(block_that_overtakes_another_ends_its_trace, set_up,
-                                        tear_down),
-        cmocka_unit_test_setup_teardown(found_block_waits_for_the_last_peer_that_stays, set_up,
-                                        tear_down),
-        cmocka_unit_test_setup_teardown(relay_of_another_share_is_no_part_of_a_trace, set_up,
-                                        tear_down),
-        cmocka_unit_test_setup_teardown(oldest_of_too_many_found_blocks_ends_early, set_up,
-                                        tear_down),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,9 +1,6 @@
 // Which series of old tips show a wrong clock or a late daemon.
 #include "node/mining/tip_ages.h"
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <cmocka.h>
+#include "tests/support/unit.h"
 
 #define START_S INT64_C(1800000000)
 
@@ -31,9 +28,8 @@ static enum tips_state arrive(struct followed_chain *chain, int count, int64_t e
     return chain->ages.state;
 }
 
-static void ten_old_tips_in_a_row_count_until_a_current_one_arrives(void **state)
+UNIT_TEST(ten_old_tips_in_a_row_count_until_a_current_one_arrives)
 {
-    (void)state;
     struct followed_chain chain = {0};
     assert_int_equal(look(&chain, 3000), TIPS_UNDECIDED);
     assert_int_equal(arrive(&chain, 9, 60, 601), TIPS_UNDECIDED);
@@ -44,16 +40,14 @@ static void ten_old_tips_in_a_row_count_until_a_current_one_arrives(void **state
     assert_int_equal(arrive(&chain, 1, 60, 120), TIPS_CURRENT);
 }
 
-static void rare_blocks_of_old_jobs_are_current(void **state)
+UNIT_TEST(rare_blocks_of_old_jobs_are_current)
 {
-    (void)state;
     struct followed_chain chain = {0};
     assert_int_equal(arrive(&chain, 30, 3600, 180), TIPS_CURRENT);
 }
 
-static void daemon_that_catches_up_is_not_late(void **state)
+UNIT_TEST(daemon_that_catches_up_is_not_late)
 {
-    (void)state;
     for (int64_t every_s = 0; every_s < 300; every_s += 20) {
         struct followed_chain chain = {0};
         for (int64_t age_s = 86400; age_s > 0; age_s -= 600 - every_s)
@@ -61,24 +55,12 @@ static void daemon_that_catches_up_is_not_late(void **state)
     }
 }
 
-static void changes_between_known_tips_are_no_arrivals(void **state)
+UNIT_TEST(changes_between_known_tips_are_no_arrivals)
 {
-    (void)state;
     struct followed_chain chain = {0};
     arrive(&chain, 5, 60, 0);
     for (int i = 0; i < 20; i++) {
         chain.height -= 2;
         assert_int_equal(arrive(&chain, 2, 60, 1000), TIPS_CURRENT);
     }
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(ten_old_tips_in_a_row_count_until_a_current_one_arrives),
-        cmocka_unit_test(rare_blocks_of_old_jobs_are_current),
-        cmocka_unit_test(daemon_that_catches_up_is_not_late),
-        cmocka_unit_test(changes_between_known_tips_are_no_arrivals),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

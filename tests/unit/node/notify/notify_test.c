@@ -4,6 +4,7 @@
 #include "node/notify/receivers/outbox.h"
 #include "node/base/encoding/hex.h"
 #include "node/event.h"
+#include "tests/support/unit.h"
 #include "tests/unit/node/notify/small_farm.h"
 
 // The number of waiting messages after the event, and the first of them.
@@ -36,9 +37,8 @@ static size_t apply(const struct event *event, struct notify_message *first)
     return queue.waiting;
 }
 
-static void only_changes_of_the_chain_are_reported_at_once(void **state)
+UNIT_TEST(only_changes_of_the_chain_are_reported_at_once)
 {
-    (void)state;
     static struct notify_message message;
     assert_int_equal(
         apply(&(struct event){.kind = EVENT_DEEP_FORK, .fork = {400, 0.37, 1000}}, &message), 1);
@@ -48,12 +48,4 @@ static void only_changes_of_the_chain_are_reported_at_once(void **state)
     assert_int_equal(apply(&(struct event){.kind = EVENT_CHAIN_REPLACED}, &message), 1);
     assert_string_equal(message.kind->name, "chain_replaced");
     assert_int_equal(apply(&(struct event){.kind = EVENT_TEMPLATE}, &message), 0);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(only_changes_of_the_chain_are_reported_at_once),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -2,6 +2,7 @@
 #include "node/notify/receivers/outbox.h"
 #include "node/notify/detectors/detectors.h"
 #include "node/base/encoding/hex.h"
+#include "tests/support/unit.h"
 #include "tests/unit/node/notify/small_farm.h"
 
 #define KIND_AT 16 // after version, receiver and topic
@@ -46,9 +47,8 @@ static struct waiting_message load_message(uint8_t kind)
     return waiting;
 }
 
-static void waiting_message_is_read_whole(void **state)
+UNIT_TEST(waiting_message_is_read_whole)
 {
-    (void)state;
     const struct waiting_message waiting = load_message(5);
     const struct notify_message *message = &waiting.message;
     assert_int_equal(waiting.number, 1700000000000);
@@ -65,9 +65,8 @@ static void waiting_message_is_read_whole(void **state)
     assert_int_equal(message->height, 77);
 }
 
-static void numbers_of_kinds_keep_their_meaning(void **state)
+UNIT_TEST(numbers_of_kinds_keep_their_meaning)
 {
-    (void)state;
     struct buffer names;
     buffer_init(&names, 1000);
     for (uint8_t i = 0; i < 15; i++)
@@ -80,9 +79,8 @@ static void numbers_of_kinds_keep_their_meaning(void **state)
     buffer_clear(&names);
 }
 
-static void codes_of_problems_stay(void **state)
+UNIT_TEST(codes_of_problems_stay)
 {
-    (void)state;
     char codes[] = "stopping disk clock daemon aux_daemon daemon_behind aux_daemon_behind "
                    "daemon_fork no_lender aux_no_lender "
                    "work_refused aux_work_refused headers daemon_slow drained proxy "
@@ -142,9 +140,8 @@ static void restart(struct farm *farm, struct detectors **detectors)
     buffer_clear(&record);
 }
 
-static void what_was_reported_is_not_repeated_and_its_end_is_news(void **state)
+UNIT_TEST(what_was_reported_is_not_repeated_and_its_end_is_news)
 {
-    (void)state;
     static struct farm farm;
     uint8_t record[sizeof(watches_record) / 2];
     from_hex(watches_record, record, sizeof(record));
@@ -183,12 +180,6 @@ static void what_was_reported_is_not_repeated_and_its_end_is_news(void **state)
 
 int main(void)
 {
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(waiting_message_is_read_whole),
-        cmocka_unit_test(numbers_of_kinds_keep_their_meaning),
-        cmocka_unit_test(codes_of_problems_stay),
-        cmocka_unit_test(what_was_reported_is_not_repeated_and_its_end_is_news),
-    };
     setenv("TZ", "UTC", 1); // the hour of the summary
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return unit_run("tests", NULL);
 }

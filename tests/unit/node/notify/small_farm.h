@@ -2,20 +2,16 @@
 #ifndef SHOAL_TESTS_UNIT_NODE_NOTIFY_SMALL_FARM_H
 #define SHOAL_TESTS_UNIT_NODE_NOTIFY_SMALL_FARM_H
 
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <cmocka.h>
 #include "node/books/miners/worker_trend.h"
 #include "node/notify/messages/event.h"
 #include "node/notify/detectors/look.h"
 #include "node/view/money/news.h"
 #include "node/view/problems/problems.h"
 #include "tests/support/share_maker.h"
+#include "tests/support/unit.h"
 
 #define FARM_MAX    4200 // more workers than a single turn can visit
 #define MINUTE_MS   (INT64_C(60) * 1000)

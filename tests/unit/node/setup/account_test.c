@@ -1,17 +1,13 @@
 // The operator's account of the first start, in the files of a data directory.
 #include "node/setup/account.h"
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
-#include <cmocka.h>
 #include "node/api/accounts/password.h"
 #include "node/base/json/json.h"
 #include "tests/support/test_folder.h"
+#include "tests/support/unit.h"
 
 // Whether accounts.json has one account, with this name and password.
 static bool has_only(const char *data, const char *name, const char *password)
@@ -35,13 +31,12 @@ static bool has_only(const char *data, const char *name, const char *password)
     return is_named && job.is_right;
 }
 
-static void repeated_attempt_sets_the_new_password(void **state)
+UNIT_TEST(repeated_attempt_sets_the_new_password)
 {
     const struct test_folder folder = test_folder_new();
     const char *data = folder.path;
     struct error error;
     bool exists;
-    (void)state;
     assert_true(setup_account_exists(data, NULL, &exists, &error));
     assert_false(exists);
     assert_true(setup_account_set(data, "admin", "first password", &error));
@@ -53,12 +48,4 @@ static void repeated_attempt_sets_the_new_password(void **state)
     assert_true(setup_account_exists(data, "other", &exists, &error));
     assert_false(exists);
     test_folder_remove(&folder);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(repeated_attempt_sets_the_new_password),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

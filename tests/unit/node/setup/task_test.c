@@ -1,9 +1,10 @@
 // The proxy in the tasks of the first start.
 #include "node/setup/task.h"
 #include "tests/support/test_folder.h"
+#include "tests/support/unit.h"
 #include "tests/unit/node/config/fixture.h"
 
-static void proxy_that_an_empty_flag_would_override_is_refused(void **state)
+UNIT_TEST(proxy_that_an_empty_flag_would_override_is_refused, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     const struct test_folder folder = test_folder_new();
@@ -21,13 +22,4 @@ static void proxy_that_an_empty_flag_would_override_is_refused(void **state)
     assert_non_null(strstr(text, "started with the flag --proxy"));
     setup_task_free(task);
     test_folder_remove(&folder);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test_setup_teardown(proxy_that_an_empty_flag_would_override_is_refused, set_up,
-                                        tear_down),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

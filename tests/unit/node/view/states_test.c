@@ -3,10 +3,12 @@
 #include "node/view/work/chain.h"
 #include "node/view/money/earnings.h"
 #include "node/view/node/network.h"
+#include "tests/support/unit.h"
 #include "tests/unit/node/node_fixture.h"
 #include "tests/unit/sharechain/history_fixture.h"
 
-static void node_that_is_alone_promises_no_more_payments_than_solo(void **state)
+UNIT_TEST(node_that_is_alone_promises_no_more_payments_than_solo, node_fixture_set_up,
+          node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     const struct miner_view miner = {.payout = maker_script(1), .figures.hashrates[RATE_1H] = 1e-9};
@@ -17,7 +19,8 @@ static void node_that_is_alone_promises_no_more_payments_than_solo(void **state)
     assert_true(view_earnings(fixture->node.view, &miner, 0).times_solo == 1);
 }
 
-static void outlook_names_the_reason_why_a_block_pays_only_its_finder(void **state)
+UNIT_TEST(outlook_names_the_reason_why_a_block_pays_only_its_finder, node_fixture_set_up,
+          node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     const struct script payout = maker_script(1);
@@ -28,7 +31,8 @@ static void outlook_names_the_reason_why_a_block_pays_only_its_finder(void **sta
     assert_non_null(strstr(view_outlook(fixture->node.view, &payout).explanation, "no work"));
 }
 
-static void part_of_the_window_does_not_count_while_blocks_pay_only_their_finder(void **state)
+UNIT_TEST(part_of_the_window_does_not_count_while_blocks_pay_only_their_finder, node_fixture_set_up,
+          node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     struct miner_view miner = {.payout = maker_script(1)};
@@ -40,7 +44,8 @@ static void part_of_the_window_does_not_count_while_blocks_pay_only_their_finder
     assert_true(view_earnings(fixture->node.view, &miner, 0.5).payment.work_part < 0.001);
 }
 
-static void drained_node_names_that_as_the_reason_of_its_stop(void **state)
+UNIT_TEST(drained_node_names_that_as_the_reason_of_its_stop, node_fixture_set_up,
+          node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     struct view_sharechain chain;
@@ -50,7 +55,8 @@ static void drained_node_names_that_as_the_reason_of_its_stop(void **state)
     assert_non_null(strstr(chain.problem.text, "drained"));
 }
 
-static void links_aside_are_counted_from_the_root_of_a_pruned_chain(void **state)
+UNIT_TEST(links_aside_are_counted_from_the_root_of_a_pruned_chain, node_fixture_set_up,
+          node_fixture_tear_down)
 {
     struct idle_node *node = &((struct node_fixture *)*state)->node;
     struct view_sharechain chain;
@@ -70,19 +76,4 @@ static void links_aside_are_counted_from_the_root_of_a_pruned_chain(void **state
     assert_int_equal(chain.links_aside, 1);
     node->core.sharechain = node->sharechain;
     pair_close(&pair);
-}
-
-#define TEST(name)                                                                                 \
-    cmocka_unit_test_setup_teardown(name, node_fixture_set_up, node_fixture_tear_down)
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        TEST(node_that_is_alone_promises_no_more_payments_than_solo),
-        TEST(outlook_names_the_reason_why_a_block_pays_only_its_finder),
-        TEST(part_of_the_window_does_not_count_while_blocks_pay_only_their_finder),
-        TEST(drained_node_names_that_as_the_reason_of_its_stop),
-        TEST(links_aside_are_counted_from_the_root_of_a_pruned_chain),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

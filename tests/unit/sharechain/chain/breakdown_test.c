@@ -1,10 +1,6 @@
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
-#include <cmocka.h>
 #include "sharechain/chain/breakdown.h"
 #include "tests/support/share_maker.h"
+#include "tests/support/unit.h"
 
 // A link of this miner, and then a block.
 static struct hash256 mine(struct sharechain *chain, uint32_t miner)
@@ -25,7 +21,7 @@ static struct hash256 mine(struct sharechain *chain, uint32_t miner)
     return made.id;
 }
 
-static void tally_in_steps_equals_the_window_while_new_miners_arrive(void **state)
+UNIT_TEST(tally_in_steps_equals_the_window_while_new_miners_arrive)
 {
     struct pool pool;
     struct env env;
@@ -34,7 +30,6 @@ static void tally_in_steps_equals_the_window_while_new_miners_arrive(void **stat
     struct breakdown_tally tally = {.coin = COIN_OWN};
     struct breakdown made;
     struct window_view window;
-    (void)state;
     maker_pool(&pool, 30, 8);
     maker_env_init(&env, &random, 1);
     struct sharechain *chain = sharechain_new(&env, &pool, store, NULL);
@@ -61,12 +56,4 @@ static void tally_in_steps_equals_the_window_while_new_miners_arrive(void **stat
     sharechain_free(chain);
     store_close(store);
     maker_env_clear(&env);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(tally_in_steps_equals_the_window_while_new_miners_arrive),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -4,6 +4,7 @@
 #include "node/base/encoding/codec.h"
 #include "node/mining/chain_port/state.h"
 #include "sharechain/state.h"
+#include "tests/support/unit.h"
 #include "tests/unit/sharechain/history_fixture.h"
 
 #define FAST_AFTER_S 33000 // from the pool's start to T: long enough to prune
@@ -115,12 +116,11 @@ static void assert_claim(const struct port_node *node, const int64_t *levels)
 }
 
 // U lies in turn within the recent work, the epoch and each window of the base, and below it.
-static void base_and_recent_work_count_levels_wherever_u_lies(void **state)
+UNIT_TEST(base_and_recent_work_count_levels_wherever_u_lies)
 {
     static int64_t levels[LINKS_MAX];
     static const uint32_t steps[] = {33, 77, 61, 70, 249};
     struct pair pair;
-    (void)state;
     open_pair(&pair, FAST_AFTER_S);
     int64_t u = activate(&pair);
     port_node_tidy(&pair.a, pair.clock_s);
@@ -142,11 +142,10 @@ static void base_and_recent_work_count_levels_wherever_u_lies(void **state)
 }
 
 // Links are pruned 64 at a time.
-static void pruning_keeps_the_base_by_levels(void **state)
+UNIT_TEST(pruning_keeps_the_base_by_levels)
 {
     static int64_t levels[LINKS_MAX];
     struct pair pair;
-    (void)state;
     open_pair(&pair, FAST_AFTER_S / 3);
     int64_t u = activate(&pair);
     add_links(&pair, 4 * MARGIN + 200, 1);
@@ -192,14 +191,13 @@ static bool skeleton_follows(struct pair *pair, unsigned doublings)
     return skeleton_walk_step(&walk, &skeleton, &header_pow_checked);
 }
 
-static void skeletons_are_eased_by_levels(void **state)
+UNIT_TEST(skeletons_are_eased_by_levels)
 {
     static const struct {
         int64_t above_u;
         unsigned doublings;
     } cases[] = {{6, 0}, {7, 0}, {50, 0}, {51, 1}, {60, 1}, {61, 2}};
     struct pair pair;
-    (void)state;
     open_pair(&pair, 1000);
     int64_t u = activate(&pair);
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
@@ -211,10 +209,9 @@ static void skeletons_are_eased_by_levels(void **state)
 }
 
 // The links first follow a branch that stays before T, then a longer one that has passed it.
-static void each_tip_has_the_level_of_its_own_branch(void **state)
+UNIT_TEST(each_tip_has_the_level_of_its_own_branch)
 {
     struct pair pair;
-    (void)state;
     open_pair(&pair, 3000);
     add_links(&pair, 12, 1);
     const struct header_node *fork = best_of(&pair.a);
@@ -237,10 +234,9 @@ static void each_tip_has_the_level_of_its_own_branch(void **state)
     pair_close(&pair);
 }
 
-static void daemon_sets_c_until_it_is_144_levels_behind(void **state)
+UNIT_TEST(daemon_sets_c_until_it_is_144_levels_behind)
 {
     struct pair pair;
-    (void)state;
     open_pair(&pair, 1000);
     int64_t u = activate(&pair);
     add_blocks(&pair, 15);
@@ -255,10 +251,9 @@ static void daemon_sets_c_until_it_is_144_levels_behind(void **state)
 }
 
 // Every link of this pool is a block.
-static void relayed_block_is_old_after_two_blocks_of_the_same_level(void **state)
+UNIT_TEST(relayed_block_is_old_after_two_blocks_of_the_same_level)
 {
     struct pair pair;
-    (void)state;
     open_pair(&pair, 1000);
     activate(&pair);
     add_links(&pair, 21, 1);
@@ -270,10 +265,9 @@ static void relayed_block_is_old_after_two_blocks_of_the_same_level(void **state
     pair_close(&pair);
 }
 
-static void window_by_work_has_the_k_of_the_header_that_gives_its_bits(void **state)
+UNIT_TEST(window_by_work_has_the_k_of_the_header_that_gives_its_bits)
 {
     struct pair pair;
-    (void)state;
     open_pair(&pair, 1000);
     struct u256 slow = sharechain_window_wanted(pair.a.chain, best_of(&pair.a));
     add_blocks(&pair, 2016 - activate(&pair));
@@ -290,10 +284,9 @@ static bool is_always_full(const struct store *store)
     return true;
 }
 
-static void chain_is_dead_after_two_windows_of_levels(void **state)
+UNIT_TEST(chain_is_dead_after_two_windows_of_levels)
 {
     struct pair pair;
-    (void)state;
     open_pair(&pair, 1000);
     activate(&pair);
     pair_learn(&pair, &pair.a, &pair.b);
@@ -346,10 +339,9 @@ static bool mint_survives(struct pair *pair, bool has_pace)
     return true;
 }
 
-static void restored_mint_has_the_coinbase_that_its_prev_requires(void **state)
+UNIT_TEST(restored_mint_has_the_coinbase_that_its_prev_requires)
 {
     struct pair pair;
-    (void)state;
     open_pair(&pair, 1000);
     assert_true(mint_survives(&pair, false));
     activate(&pair);
@@ -378,9 +370,8 @@ struct payout_plan *__wrap_payout_plan_new(const struct payout_spec *spec,
 }
 // NOLINTEND(bugprone-reserved-identifier, readability-identifier-naming)
 
-static void restart_draws_once_for_each_level(void **state)
+UNIT_TEST(restart_draws_once_for_each_level)
 {
-    (void)state;
     struct pair pair;
     open_pair(&pair, 3000);
     activate(&pair);
@@ -398,9 +389,8 @@ static void restart_draws_once_for_each_level(void **state)
     pair_close(&pair);
 }
 
-static void grain_that_is_two_hours_late_needs_no_new_draw(void **state)
+UNIT_TEST(grain_that_is_two_hours_late_needs_no_new_draw)
 {
-    (void)state;
     struct pair pair;
     open_pair(&pair, 3000);
     activate(&pair);
@@ -411,22 +401,4 @@ static void grain_that_is_two_hours_late_needs_no_new_draw(void **state)
     assert_int_equal(*draws(), 0);
     made_share_clear(&late);
     pair_close(&pair);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(base_and_recent_work_count_levels_wherever_u_lies),
-        cmocka_unit_test(pruning_keeps_the_base_by_levels),
-        cmocka_unit_test(skeletons_are_eased_by_levels),
-        cmocka_unit_test(each_tip_has_the_level_of_its_own_branch),
-        cmocka_unit_test(daemon_sets_c_until_it_is_144_levels_behind),
-        cmocka_unit_test(relayed_block_is_old_after_two_blocks_of_the_same_level),
-        cmocka_unit_test(window_by_work_has_the_k_of_the_header_that_gives_its_bits),
-        cmocka_unit_test(chain_is_dead_after_two_windows_of_levels),
-        cmocka_unit_test(restored_mint_has_the_coinbase_that_its_prev_requires),
-        cmocka_unit_test(restart_draws_once_for_each_level),
-        cmocka_unit_test(grain_that_is_two_hours_late_needs_no_new_draw),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

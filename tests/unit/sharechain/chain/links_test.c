@@ -1,15 +1,11 @@
 // Walks along skip pointers must find the same links as walks from link to link. The trees include
 // tips that go down, because the heavier of two branches of the coin's chain can be the shorter
 // one.
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
-#include <cmocka.h>
 #include "sharechain/state.h"
 #include "tests/support/share_maker.h"
+#include "tests/support/unit.h"
 
 #define LINKS 600
 
@@ -93,9 +89,8 @@ static uint32_t walk_window(const struct tree *tree, const struct link *epoch)
     return next->height + 1;
 }
 
-static void skips_find_what_steps_find(void **state)
+UNIT_TEST(skips_find_what_steps_find)
 {
-    (void)state;
     for (uint64_t seed = 1; seed <= 10; seed++) {
         struct tree tree;
         tree_open(&tree, seed);
@@ -116,9 +111,8 @@ static void skips_find_what_steps_find(void **state)
     }
 }
 
-static void window_ends_where_the_protocol_ends_it(void **state)
+UNIT_TEST(window_ends_where_the_protocol_ends_it)
 {
-    (void)state;
     size_t ended_by_blocks = 0;
     for (uint64_t seed = 1; seed <= 10; seed++) {
         struct tree tree;
@@ -134,13 +128,4 @@ static void window_ends_where_the_protocol_ends_it(void **state)
         tree_close(&tree);
     }
     assert_in_range(ended_by_blocks, 500, 5500); // both ends occur
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(skips_find_what_steps_find),
-        cmocka_unit_test(window_ends_where_the_protocol_ends_it),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

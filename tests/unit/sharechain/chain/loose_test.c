@@ -1,11 +1,7 @@
 // The list of loose shares, when the best link changes between branches of very different heights.
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
-#include <cmocka.h>
 #include "sharechain/sharechain.h"
 #include "tests/support/share_maker.h"
+#include "tests/support/unit.h"
 
 #define SPACING_S  30
 #define LONG_LINKS 1500
@@ -128,7 +124,7 @@ static size_t assert_included(struct islands *islands, const struct hash256 *id)
     return body.count;
 }
 
-static void shares_of_a_higher_branch_expire(void **state)
+UNIT_TEST(shares_of_a_higher_branch_expire, open_islands, close_islands)
 {
     struct islands *islands = *state;
     uint32_t reach = islands->pool.horizon + history_margin(&islands->pool);
@@ -148,7 +144,7 @@ static void shares_of_a_higher_branch_expire(void **state)
     assert_int_equal(count_loose(islands), 1);
 }
 
-static void expired_grains_are_included_after_a_flip_back(void **state)
+UNIT_TEST(expired_grains_are_included_after_a_flip_back, open_islands, close_islands)
 {
     struct islands *islands = *state;
     grow_to(islands, &islands->high, LONG_LINKS);
@@ -164,7 +160,7 @@ static void expired_grains_are_included_after_a_flip_back(void **state)
     }
 }
 
-static void grain_of_a_lower_branch_is_included_once_that_wins(void **state)
+UNIT_TEST(grain_of_a_lower_branch_is_included_once_that_wins, open_islands, close_islands)
 {
     struct islands *islands = *state;
     grow_to(islands, &islands->high, LONG_LINKS);
@@ -175,16 +171,4 @@ static void grain_of_a_lower_branch_is_included_once_that_wins(void **state)
     assert_included(islands, &grain);
     restart(islands);
     assert_included(islands, &grain);
-}
-
-#define ISLANDS_TEST(test) cmocka_unit_test_setup_teardown(test, open_islands, close_islands)
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        ISLANDS_TEST(shares_of_a_higher_branch_expire),
-        ISLANDS_TEST(expired_grains_are_included_after_a_flip_back),
-        ISLANDS_TEST(grain_of_a_lower_branch_is_included_once_that_wins),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,10 +1,6 @@
 // The times of new work, and its restore in another process.
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
-#include <cmocka.h>
 #include "tests/support/share_maker.h"
+#include "tests/support/unit.h"
 
 #define SPACING_S 10
 #define DAY_S     86400
@@ -25,9 +21,8 @@ static void mine_link(struct sharechain *chain, int64_t clock_s)
 
 // Otherwise all new links would be siblings until the clock has caught up, and after six blocks
 // their work would not be credited.
-static void chain_goes_on_when_a_clock_that_was_a_day_ahead_is_set(void **state)
+UNIT_TEST(chain_goes_on_when_a_clock_that_was_a_day_ahead_is_set)
 {
-    (void)state;
     struct pool pool;
     struct maker_random random;
     struct env env;
@@ -61,9 +56,8 @@ static void assert_mints_link(struct sharechain *chain, int64_t clock_s, uint32_
     mint_release(mint);
 }
 
-static void mint_at_the_limit_of_the_clock_lasts_for_one_second(void **state)
+UNIT_TEST(mint_at_the_limit_of_the_clock_lasts_for_one_second)
 {
-    (void)state;
     struct pool pool;
     struct maker_random random;
     struct env env;
@@ -96,9 +90,8 @@ static void add_header(struct header_chain *headers, uint32_t time)
 }
 
 // bitcoind refuses earlier ones as "time-timewarp-attack".
-static void first_block_of_a_testnet4_period_is_at_most_ten_minutes_before_its_parent(void **state)
+UNIT_TEST(first_block_of_a_testnet4_period_is_at_most_ten_minutes_before_its_parent)
 {
-    (void)state;
     struct pool pool;
     struct maker_random random;
     struct env env;
@@ -152,9 +145,8 @@ static bool is_restored(struct sharechain *from, struct sharechain *to, bool is_
 }
 
 // Without its anchor or its block, the payouts are unknown. Solo work needs neither.
-static void mint_is_restored_only_whole_and_with_what_its_payouts_need(void **state)
+UNIT_TEST(mint_is_restored_only_whole_and_with_what_its_payouts_need)
 {
-    (void)state;
     struct pool pool;
     struct maker_random random;
     struct env env;
@@ -178,15 +170,4 @@ static void mint_is_restored_only_whole_and_with_what_its_payouts_need(void **st
     sharechain_free(with_link);
     sharechain_free(with_block);
     maker_env_clear(&env);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(chain_goes_on_when_a_clock_that_was_a_day_ahead_is_set),
-        cmocka_unit_test(mint_at_the_limit_of_the_clock_lasts_for_one_second),
-        cmocka_unit_test(first_block_of_a_testnet4_period_is_at_most_ten_minutes_before_its_parent),
-        cmocka_unit_test(mint_is_restored_only_whole_and_with_what_its_payouts_need),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

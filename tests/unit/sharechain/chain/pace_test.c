@@ -2,6 +2,7 @@
 #include <stdlib.h>
 #include "node/coin/header.h"
 #include "sharechain/state.h"
+#include "tests/support/unit.h"
 #include "tests/unit/sharechain/history_fixture.h"
 
 #define WAITING_STEPS 50
@@ -59,7 +60,7 @@ static void hasher_finish(struct hasher *hasher, struct port_node *node, size_t 
     }
 }
 
-static void sync_waits_for_each_hash_and_computes_none_itself(void **state)
+TWO_VERSIONS_TEST(sync_waits_for_each_hash_and_computes_none_itself, 1, 3)
 {
     struct pair pair;
     size_t waits = 0;
@@ -86,7 +87,7 @@ static void sync_waits_for_each_hash_and_computes_none_itself(void **state)
 }
 
 // The results are kept in a ring.
-static void jobs_in_progress_are_bounded_and_results_stay_apart(void **state)
+VERSION_TEST(jobs_in_progress_are_bounded_and_results_stay_apart, 3)
 {
     struct pair pair;
     uint8_t header[HEADER_SIZE] = {0};
@@ -134,7 +135,7 @@ static void lag(struct pair *pair)
     assert_int_equal(progress_of(&pair->b), progress);
 }
 
-static void sync_pauses_while_the_store_has_much_pending(void **state)
+TWO_VERSIONS_TEST(sync_pauses_while_the_store_has_much_pending, 1, 3)
 {
     struct pair pair;
     pair_open(&pair, state, 3);
@@ -151,16 +152,4 @@ static void sync_pauses_while_the_store_has_much_pending(void **state)
     assert_int_equal(pair.b.chain->home->generation_last, 1);
     port_assert_equal(&pair.a, &pair.b);
     pair_close(&pair);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        IN_VERSION(sync_waits_for_each_hash_and_computes_none_itself, 1),
-        IN_VERSION(sync_waits_for_each_hash_and_computes_none_itself, 3),
-        IN_VERSION(jobs_in_progress_are_bounded_and_results_stay_apart, 3),
-        IN_VERSION(sync_pauses_while_the_store_has_much_pending, 1),
-        IN_VERSION(sync_pauses_while_the_store_has_much_pending, 3),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,14 +1,10 @@
 // Locators, headers and skeletons as peers request them.
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
-#include <cmocka.h>
 #include "node/coin/pow/pow.h"
 #include "tests/support/raw_store.h"
 #include "tests/support/share_maker.h"
+#include "tests/support/unit.h"
 
 struct scene {
     struct pool pool;
@@ -98,9 +94,8 @@ static uint32_t height_of(const struct scene *scene, const struct hash256 *id)
     return view.height;
 }
 
-static void locator_is_dense_at_the_tip_and_ends_at_link_0(void **state)
+UNIT_TEST(locator_is_dense_at_the_tip_and_ends_at_link_0)
 {
-    (void)state;
     struct scene scene;
     struct hash256 ids[64];
     scene_open(&scene, 1);
@@ -124,9 +119,8 @@ static void locator_is_dense_at_the_tip_and_ends_at_link_0(void **state)
     scene_close(&scene);
 }
 
-static void headers_come_after_the_newest_that_is_known(void **state)
+UNIT_TEST(headers_come_after_the_newest_that_is_known)
 {
-    (void)state;
     struct scene scene;
     scene_open(&scene, 2);
     const struct header_node *nodes[31];
@@ -155,9 +149,8 @@ static void headers_come_after_the_newest_that_is_known(void **state)
     scene_close(&scene);
 }
 
-static void headers_of_a_branch_that_lost_are_served(void **state)
+UNIT_TEST(headers_of_a_branch_that_lost_are_served)
 {
-    (void)state;
     struct scene scene;
     scene_open(&scene, 3);
     const struct header_node *common = add_block(&scene, best_header(&scene));
@@ -211,9 +204,8 @@ static void assert_walk_is_at_tip(const struct scene *scene, const struct skelet
     assert_int_equal(walk->height, tip.height);
 }
 
-static void skeletons_lead_from_any_link_to_the_tip(void **state)
+UNIT_TEST(skeletons_lead_from_any_link_to_the_tip)
 {
-    (void)state;
     struct scene scene;
     scene_open(&scene, 4);
     add_links(&scene, 150);
@@ -250,9 +242,8 @@ static bool note_key(void *context, const void *key, size_t key_size, const void
     return true;
 }
 
-static void lost_skeletons_are_made_again(void **state)
+UNIT_TEST(lost_skeletons_are_made_again)
 {
-    (void)state;
     struct scene scene;
     scene_open(&scene, 5);
     add_links(&scene, 100);
@@ -271,9 +262,8 @@ static void lost_skeletons_are_made_again(void **state)
     scene_close(&scene);
 }
 
-static void skeletons_stop_where_the_room_ends(void **state)
+UNIT_TEST(skeletons_stop_where_the_room_ends)
 {
-    (void)state;
     struct scene scene;
     scene_open(&scene, 6);
     add_links(&scene, 20);
@@ -291,9 +281,8 @@ static void skeletons_stop_where_the_room_ends(void **state)
     scene_close(&scene);
 }
 
-static void credits_count_as_work_only_for_a_while(void **state)
+UNIT_TEST(credits_count_as_work_only_for_a_while)
 {
-    (void)state;
     struct scene scene;
     scene_open(&scene, 7);
     add_links(&scene, 50);
@@ -304,18 +293,4 @@ static void credits_count_as_work_only_for_a_while(void **state)
     assert_false(sharechain_is_credited(scene.chain, &view.id, 20));
     assert_false(sharechain_is_credited(scene.chain, &unknown, 100));
     scene_close(&scene);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(locator_is_dense_at_the_tip_and_ends_at_link_0),
-        cmocka_unit_test(headers_come_after_the_newest_that_is_known),
-        cmocka_unit_test(headers_of_a_branch_that_lost_are_served),
-        cmocka_unit_test(skeletons_lead_from_any_link_to_the_tip),
-        cmocka_unit_test(lost_skeletons_are_made_again),
-        cmocka_unit_test(skeletons_stop_where_the_room_ends),
-        cmocka_unit_test(credits_count_as_work_only_for_a_while),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

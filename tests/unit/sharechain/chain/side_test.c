@@ -2,6 +2,7 @@
 #include <string.h>
 #include "node/mining/chain_port/state.h"
 #include "sharechain/state.h"
+#include "tests/support/unit.h"
 #include "tests/unit/sharechain/history_fixture.h"
 
 #define INVENTED_MAX 4000
@@ -58,7 +59,7 @@ static void count_share(void *context, uint8_t *bytes, size_t size)
     *sum += size;
 }
 
-static void invented_anchors_do_not_keep_a_node_from_the_other_peer(void **state)
+VERSION_TEST(invented_anchors_do_not_keep_a_node_from_the_other_peer, 3)
 {
     struct pair pair;
     pair_open(&pair, state, 1);
@@ -80,7 +81,7 @@ static void invented_anchors_do_not_keep_a_node_from_the_other_peer(void **state
     pair_close(&pair);
 }
 
-static void each_proven_link_pays_for_32_kib_beside_it(void **state)
+VERSION_TEST(each_proven_link_pays_for_32_kib_beside_it, 3)
 {
     struct pair pair;
     size_t bytes = 0;
@@ -118,7 +119,7 @@ static void lose_a_race(struct pair *pair)
     made_share_clear(&late);
 }
 
-static void bodies_of_lost_links_come_with_their_batch(void **state)
+TWO_VERSIONS_TEST(bodies_of_lost_links_come_with_their_batch, 2, 3)
 {
     struct pair pair;
     pair_open(&pair, state, 3);
@@ -163,7 +164,7 @@ static void spoil_and_slow_down(void *context, uint8_t *bytes, size_t size)
     share_encode(&share, &out);
 }
 
-static void slow_single_supplier_is_replaced(void **state)
+VERSION_TEST(slow_single_supplier_is_replaced, 3)
 {
     struct pair pair;
     struct port_node scout;
@@ -182,16 +183,4 @@ static void slow_single_supplier_is_replaced(void **state)
     port_assert_equal(&pair.a, &pair.b);
     assert_true(supplied.shares[0] > 0 && supplied.shares[1] > supplied.shares[0]);
     pair_close(&pair);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        IN_VERSION(invented_anchors_do_not_keep_a_node_from_the_other_peer, 3),
-        IN_VERSION(each_proven_link_pays_for_32_kib_beside_it, 3),
-        IN_VERSION(bodies_of_lost_links_come_with_their_batch, 2),
-        IN_VERSION(bodies_of_lost_links_come_with_their_batch, 3),
-        IN_VERSION(slow_single_supplier_is_replaced, 3),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

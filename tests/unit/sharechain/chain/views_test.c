@@ -1,6 +1,7 @@
 // The share-chain's views of its shares: pages, weights, and the shares that a link credits.
 #include <string.h>
 #include "tests/support/hanging_store.h"
+#include "tests/support/unit.h"
 #include "tests/unit/sharechain/history_fixture.h"
 
 #define LOOSE      3
@@ -64,7 +65,9 @@ static void browse_all(const struct scene *scene, const struct script *script, s
     } while (wanted.from != 0);
 }
 
-static void pages_of_any_size_show_each_share_once_and_the_newest_first(void **state)
+UNIT_GROUP(set_up, tear_down);
+
+UNIT_TEST(pages_of_any_size_show_each_share_once_and_the_newest_first)
 {
     struct scene *scene = *state;
     struct seen all, paged;
@@ -92,7 +95,7 @@ static void add_credit(void *context, const struct script *script, const struct 
         *(struct u256 *)context = u256_add(context, weight);
 }
 
-static void script_gets_its_own_shares_and_weights(void **state)
+UNIT_TEST(script_gets_its_own_shares_and_weights)
 {
     struct scene *scene = *state;
     const struct script script = maker_script(1), other = maker_script(2),
@@ -132,7 +135,7 @@ static void count_credited(void *context, const struct credited_share *share)
     ++*(size_t *)context;
 }
 
-static void only_a_valid_link_has_shares_and_only_a_known_share_a_payout(void **state)
+UNIT_TEST(only_a_valid_link_has_shares_and_only_a_known_share_a_payout)
 {
     struct scene *scene = *state;
     struct coinbase_output outputs[COINBASE_OUTPUTS_MAX];
@@ -159,7 +162,7 @@ static void only_a_valid_link_has_shares_and_only_a_known_share_a_payout(void **
     assert_int_equal(sharechain_aux_block(scene->chain, &tip, &txs, &block), FOUND_NO);
 }
 
-static void any_late_read_makes_the_shares_of_a_link_late(void **state)
+UNIT_TEST(any_late_read_makes_the_shares_of_a_link_late)
 {
     struct scene *scene = *state;
     struct store *store = scene->pair.a.store;
@@ -184,7 +187,7 @@ static void any_late_read_makes_the_shares_of_a_link_late(void **state)
     hanging_store_respond(&hanging, store);
 }
 
-static void blocks_are_listed_by_their_coin_and_loose_ids_are_cut_at_the_oldest(void **state)
+UNIT_TEST(blocks_are_listed_by_their_coin_and_loose_ids_are_cut_at_the_oldest)
 {
     struct scene *scene = *state;
     struct hash256 ids[LOOSE], last[1];
@@ -196,7 +199,7 @@ static void blocks_are_listed_by_their_coin_and_loose_ids_are_cut_at_the_oldest(
     assert_true(hash_equal(&last[0], &ids[LOOSE - 1]));
 }
 
-static void daemon_that_is_far_behind_does_not_set_the_cut(void **state)
+UNIT_TEST(daemon_that_is_far_behind_does_not_set_the_cut)
 {
     struct scene *scene = *state;
     struct port_node *node = &scene->pair.b;
@@ -211,17 +214,4 @@ static void daemon_that_is_far_behind_does_not_set_the_cut(void **state)
     assert_int_equal(sharechain_coin_height(node->chain), 199);
     sharechain_set_daemon_tip(node->chain, header_node_ancestor(best, 1));
     assert_int_equal(sharechain_coin_height(node->chain), 200);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(pages_of_any_size_show_each_share_once_and_the_newest_first),
-        cmocka_unit_test(script_gets_its_own_shares_and_weights),
-        cmocka_unit_test(only_a_valid_link_has_shares_and_only_a_known_share_a_payout),
-        cmocka_unit_test(any_late_read_makes_the_shares_of_a_link_late),
-        cmocka_unit_test(blocks_are_listed_by_their_coin_and_loose_ids_are_cut_at_the_oldest),
-        cmocka_unit_test(daemon_that_is_far_behind_does_not_set_the_cut),
-    };
-    return cmocka_run_group_tests(tests, set_up, tear_down);
 }

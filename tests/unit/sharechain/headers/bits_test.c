@@ -1,17 +1,29 @@
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <string.h>
-#include <cmocka.h>
 #include "sharechain/headers/chain.h"
+#include "tests/support/unit.h"
 #include "tests/unit/sharechain/headers/fixture.h"
 
 #define PERIOD 2016
 
-static void bits_change_every_2016_blocks_by_the_time_they_took(void **state)
+UNIT_TEST(version_3_has_no_median_near_the_anchor_but_a_time_for_daemons)
 {
-    (void)state;
+    struct fixture f;
+    open_chain(&f, "bitcoin", PERIOD, 0x1c123456);
+    f.pool.version = 3;
+    header_chain_free(f.chain);
+    f.chain = header_chain_new(&f.env, &f.pool, NULL);
+    const struct header_node *node = extend(&f, header_chain_anchor(f.chain), START - 100);
+    assert_int_equal(header_chain_time_min(f.chain, node), START + 1);
+    node = extend_by(&f, node, 8, 600);
+    assert_int_equal(node->median_time, 0);
+    assert_int_equal(header_chain_time_min(f.chain, node), START - 100 + 4 * 600 + 1);
+    node = extend_by(&f, node, 1, 600);
+    assert_int_equal(node->median_time, START - 100 + 4 * 600);
+    close_chain(&f);
+}
+
+UNIT_TEST(bits_change_every_2016_blocks_by_the_time_they_took)
+{
     struct fixture f;
     open_chain(&f, "bitcoin", PERIOD, 0x1c123456);
     const struct header_node *first = header_chain_anchor(f.chain);
@@ -33,9 +45,8 @@ static void bits_change_every_2016_blocks_by_the_time_they_took(void **state)
     close_chain(&f);
 }
 
-static void litecoin_retarget_reaches_the_block_before_the_period(void **state)
+UNIT_TEST(litecoin_retarget_reaches_the_block_before_the_period)
 {
-    (void)state;
     struct fixture f;
     open_chain(&f, "litecoin", PERIOD, 0x1d123456);
     f.pool.anchor_prev_time = START - 40000;
@@ -52,9 +63,8 @@ static void litecoin_retarget_reaches_the_block_before_the_period(void **state)
     close_chain(&f);
 }
 
-static void litecoin_first_period_measures_from_height_0(void **state)
+UNIT_TEST(litecoin_first_period_measures_from_height_0)
 {
-    (void)state;
     struct fixture f;
     open_chain(&f, "litecoin", 0, 0x1d123456);
     const struct header_node *last = extend_by(&f, header_chain_anchor(f.chain), PERIOD - 1, 130);
@@ -63,9 +73,8 @@ static void litecoin_first_period_measures_from_height_0(void **state)
     close_chain(&f);
 }
 
-static void testnet4_block_after_twenty_minutes_may_be_easy(void **state)
+UNIT_TEST(testnet4_block_after_twenty_minutes_may_be_easy)
 {
-    (void)state;
     struct fixture f;
     open_chain(&f, "testnet4", PERIOD, 0x1c123456);
     const struct header_node *node = extend_by(&f, header_chain_anchor(f.chain), 20, 600);
@@ -80,9 +89,8 @@ static void testnet4_block_after_twenty_minutes_may_be_easy(void **state)
     close_chain(&f);
 }
 
-static void testnet4_exceptions_end_with_their_period(void **state)
+UNIT_TEST(testnet4_exceptions_end_with_their_period)
 {
-    (void)state;
     struct fixture f;
     open_chain(&f, "testnet4", PERIOD, 0x1c7fff80);
     const struct header_node *node = extend_by(&f, header_chain_anchor(f.chain), PERIOD - 1, 500);
@@ -108,9 +116,8 @@ static void testnet4_exceptions_end_with_their_period(void **state)
     close_chain(&f);
 }
 
-static void testnet4_retarget_scales_the_first_bits_of_the_period(void **state)
+UNIT_TEST(testnet4_retarget_scales_the_first_bits_of_the_period)
 {
-    (void)state;
     struct fixture f;
     open_chain(&f, "testnet4", PERIOD, 0x1c123456);
     const struct header_node *last = extend_by(&f, header_chain_anchor(f.chain), PERIOD - 2, 400);
@@ -120,49 +127,6 @@ static void testnet4_retarget_scales_the_first_bits_of_the_period(void **state)
     // A retarget has no exception for late blocks.
     assert_int_equal(header_chain_required_bits(f.chain, last, last->time + 1), due);
     assert_int_equal(header_chain_required_bits(f.chain, last, last->time + 5000), due);
-    close_chain(&f);
-}
-
-static void test_chains_never_change_their_bits(void **state)
-{
-    (void)state;
-    static const struct {
-        const char *chain;
-        uint32_t anchor_bits;
-        uint32_t due;
-    } rows[] = {
-        {"regtest", 0x207fffff, 0x207fffff},
-        {"regtest", 0x1d00ffff, 0x207fffff}, // the anchor header is checked no further
-        {"litecoin-regtest", 0x207fffff, 0x207fffff},
-        {"devchain", 0x1f123456, 0x1f123456},
-        {"devchain-scrypt", 0x1e0fffff, 0x1e0fffff},
-    };
-    for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
-        struct fixture f;
-        open_chain(&f, rows[i].chain, 0, rows[i].anchor_bits);
-        const struct header_node *last = extend_by(&f, header_chain_anchor(f.chain), PERIOD - 1, 7);
-        assert_int_equal(header_chain_required_bits(f.chain, last, last->time + 99999),
-                         rows[i].due);
-        assert_int_equal(header_chain_plain_bits(f.chain, last), rows[i].due);
-        close_chain(&f);
-    }
-}
-
-static void version_3_has_no_median_near_the_anchor_but_a_time_for_daemons(void **state)
-{
-    (void)state;
-    struct fixture f;
-    open_chain(&f, "bitcoin", PERIOD, 0x1c123456);
-    f.pool.version = 3;
-    header_chain_free(f.chain);
-    f.chain = header_chain_new(&f.env, &f.pool, NULL);
-    const struct header_node *node = extend(&f, header_chain_anchor(f.chain), START - 100);
-    assert_int_equal(header_chain_time_min(f.chain, node), START + 1);
-    node = extend_by(&f, node, 8, 600);
-    assert_int_equal(node->median_time, 0);
-    assert_int_equal(header_chain_time_min(f.chain, node), START - 100 + 4 * 600 + 1);
-    node = extend_by(&f, node, 1, 600);
-    assert_int_equal(node->median_time, START - 100 + 4 * 600);
     close_chain(&f);
 }
 
@@ -186,9 +150,8 @@ static void assert_time_limits(const char *chain, uint32_t bits, size_t period, 
     close_chain(&f);
 }
 
-static void first_and_last_header_of_a_period_have_time_limits_on_bitcoins_chains(void **state)
+UNIT_TEST(first_and_last_header_of_a_period_have_time_limits_on_bitcoins_chains)
 {
-    (void)state;
     assert_time_limits("bitcoin", 0x1c123456, PERIOD, true);
     assert_time_limits("regtest", 0x207fffff, 144, true);
     assert_time_limits("litecoin-regtest", 0x207fffff, PERIOD, false);
@@ -196,18 +159,26 @@ static void first_and_last_header_of_a_period_have_time_limits_on_bitcoins_chain
     assert_time_limits("bitcoincash-regtest", 0x207fffff, 144, false);
 }
 
-int main(void)
+UNIT_TEST(test_chains_never_change_their_bits)
 {
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(version_3_has_no_median_near_the_anchor_but_a_time_for_daemons),
-        cmocka_unit_test(bits_change_every_2016_blocks_by_the_time_they_took),
-        cmocka_unit_test(litecoin_retarget_reaches_the_block_before_the_period),
-        cmocka_unit_test(litecoin_first_period_measures_from_height_0),
-        cmocka_unit_test(testnet4_block_after_twenty_minutes_may_be_easy),
-        cmocka_unit_test(testnet4_exceptions_end_with_their_period),
-        cmocka_unit_test(testnet4_retarget_scales_the_first_bits_of_the_period),
-        cmocka_unit_test(first_and_last_header_of_a_period_have_time_limits_on_bitcoins_chains),
-        cmocka_unit_test(test_chains_never_change_their_bits),
+    static const struct {
+        const char *chain;
+        uint32_t anchor_bits;
+        uint32_t due;
+    } rows[] = {
+        {"regtest", 0x207fffff, 0x207fffff},
+        {"regtest", 0x1d00ffff, 0x207fffff}, // the anchor header is checked no further
+        {"litecoin-regtest", 0x207fffff, 0x207fffff},
+        {"devchain", 0x1f123456, 0x1f123456},
+        {"devchain-scrypt", 0x1e0fffff, 0x1e0fffff},
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
+        struct fixture f;
+        open_chain(&f, rows[i].chain, 0, rows[i].anchor_bits);
+        const struct header_node *last = extend_by(&f, header_chain_anchor(f.chain), PERIOD - 1, 7);
+        assert_int_equal(header_chain_required_bits(f.chain, last, last->time + 99999),
+                         rows[i].due);
+        assert_int_equal(header_chain_plain_bits(f.chain, last), rows[i].due);
+        close_chain(&f);
+    }
 }

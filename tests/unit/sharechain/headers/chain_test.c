@@ -1,19 +1,14 @@
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
-#include <cmocka.h>
 #include "node/base/encoding/hex.h"
 #include "node/coin/pow/target.h"
 #include "sharechain/headers/chain.h"
 #include "tests/support/header_counts.h"
+#include "tests/support/unit.h"
 #include "tests/unit/sharechain/headers/fixture.h"
 
-static void real_blocks_of_bitcoin_are_good(void **state)
+UNIT_TEST(real_blocks_of_bitcoin_are_good)
 {
-    (void)state;
     static const char *const blocks[] = {
         "0100000000000000000000000000000000000000000000000000000000000000000000003ba3edfd7a7b12b27a"
         "c7"
@@ -65,9 +60,8 @@ static void header_with(uint8_t bytes[HEADER_SIZE], const struct hash256 *anchor
     pow_memory_free(memory);
 }
 
-static void scrypt_chain_takes_scrypt_and_not_the_id(void **state)
+UNIT_TEST(scrypt_chain_takes_scrypt_and_not_the_id)
 {
-    (void)state;
     struct fixture f;
     uint8_t bytes[HEADER_SIZE];
     struct hash256 pow;
@@ -80,9 +74,8 @@ static void scrypt_chain_takes_scrypt_and_not_the_id(void **state)
     close_chain(&f);
 }
 
-static void proof_of_work_that_the_caller_knows_is_taken(void **state)
+UNIT_TEST(proof_of_work_that_the_caller_knows_is_taken)
 {
-    (void)state;
     struct fixture f;
     uint8_t bytes[HEADER_SIZE];
     struct hash256 pow;
@@ -156,9 +149,8 @@ static void shuffle(struct seeded *seeded, size_t *order, size_t count)
     }
 }
 
-static void verdicts_do_not_depend_on_the_order_of_arrival(void **state)
+UNIT_TEST(verdicts_do_not_depend_on_the_order_of_arrival)
 {
-    (void)state;
     struct seeded seeded = {11};
     size_t seen[3] = {0};
     for (int round = 0; round < 20; round++) {
@@ -193,9 +185,8 @@ static void verdicts_do_not_depend_on_the_order_of_arrival(void **state)
                 seen[VERDICT_UNKNOWN] > 100);
 }
 
-static void long_line_of_waiting_headers_becomes_good_at_once(void **state)
+UNIT_TEST(long_line_of_waiting_headers_becomes_good_at_once)
 {
-    (void)state;
     static uint8_t bytes[HEADER_CHAIN_WAITING_MAX + 1][HEADER_SIZE];
     struct fixture f;
     open_chain(&f, "devchain", 0, 0x207fffff);
@@ -213,9 +204,8 @@ static void long_line_of_waiting_headers_becomes_good_at_once(void **state)
     close_chain(&f);
 }
 
-static void long_line_of_waiting_headers_becomes_invalid_at_once(void **state)
+UNIT_TEST(long_line_of_waiting_headers_becomes_invalid_at_once)
 {
-    (void)state;
     static uint8_t bytes[HEADER_CHAIN_WAITING_MAX + 1][HEADER_SIZE];
     static struct hash256 ids[HEADER_CHAIN_WAITING_MAX + 1];
     struct fixture f;
@@ -236,9 +226,8 @@ static void long_line_of_waiting_headers_becomes_invalid_at_once(void **state)
     close_chain(&f);
 }
 
-static void oldest_waiting_header_is_dropped_first(void **state)
+UNIT_TEST(oldest_waiting_header_is_dropped_first)
 {
-    (void)state;
     struct fixture f;
     uint8_t parent[HEADER_SIZE];
     uint8_t bytes[HEADER_SIZE];
@@ -262,9 +251,8 @@ static void oldest_waiting_header_is_dropped_first(void **state)
     close_chain(&f);
 }
 
-static void header_that_waits_is_counted_once(void **state)
+UNIT_TEST(header_that_waits_is_counted_once)
 {
-    (void)state;
     struct fixture f;
     uint8_t bytes[HEADER_SIZE];
     struct hash256 nobody = {{7}};
@@ -276,9 +264,8 @@ static void header_that_waits_is_counted_once(void **state)
     close_chain(&f);
 }
 
-static void forgotten_invalid_header_is_judged_again(void **state)
+UNIT_TEST(forgotten_invalid_header_is_judged_again)
 {
-    (void)state;
     struct fixture f;
     uint8_t first[HEADER_SIZE];
     uint8_t bytes[HEADER_SIZE];
@@ -299,9 +286,8 @@ static void forgotten_invalid_header_is_judged_again(void **state)
     close_chain(&f);
 }
 
-static void time_must_pass_the_median_of_eleven(void **state)
+UNIT_TEST(time_must_pass_the_median_of_eleven)
 {
-    (void)state;
     struct fixture f;
     struct seeded seeded = {5};
     open_chain(&f, "devchain", 0, 0x207fffff);
@@ -328,9 +314,8 @@ static void time_must_pass_the_median_of_eleven(void **state)
     close_chain(&f);
 }
 
-static void ancestors_are_found_in_logarithmic_steps(void **state)
+UNIT_TEST(ancestors_are_found_in_logarithmic_steps)
 {
-    (void)state;
     struct fixture f;
     open_chain(&f, "devchain", 4032, 0x207fffff);
     const struct header_node *tip = extend_by(&f, header_chain_anchor(f.chain), 5000, 1);
@@ -346,9 +331,8 @@ static void ancestors_are_found_in_logarithmic_steps(void **state)
     close_chain(&f);
 }
 
-static void anchor_is_good_and_has_no_work(void **state)
+UNIT_TEST(anchor_is_good_and_has_no_work)
 {
-    (void)state;
     struct fixture f;
     open_chain(&f, "devchain", 2016, 0x207fffff);
     const struct header_node *anchor = header_chain_anchor(f.chain);
@@ -363,9 +347,8 @@ static void anchor_is_good_and_has_no_work(void **state)
     close_chain(&f);
 }
 
-static void header_that_waits_is_kept_once_and_all_stay_without_a_store(void **state)
+UNIT_TEST(header_that_waits_is_kept_once_and_all_stay_without_a_store)
 {
-    (void)state;
     struct fixture fixture;
     uint8_t parent[HEADER_SIZE], child[HEADER_SIZE];
     open_chain(&fixture, "regtest", 0, 0x207fffff);
@@ -384,9 +367,8 @@ static void header_that_waits_is_kept_once_and_all_stay_without_a_store(void **s
     close_chain(&fixture);
 }
 
-static void headers_of_a_side_branch_follow_the_last_one_that_the_peer_has(void **state)
+UNIT_TEST(headers_of_a_side_branch_follow_the_last_one_that_the_peer_has)
 {
-    (void)state;
     struct fixture fixture;
     struct buffer out;
     open_chain(&fixture, "regtest", 0, 0x207fffff);
@@ -407,25 +389,4 @@ static void headers_of_a_side_branch_follow_the_last_one_that_the_peer_has(void 
     assert_int_equal(header_chain_is_on_branch(fixture.chain, side, -1, &side->id), FOUND_NO);
     buffer_clear(&out);
     close_chain(&fixture);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(real_blocks_of_bitcoin_are_good),
-        cmocka_unit_test(scrypt_chain_takes_scrypt_and_not_the_id),
-        cmocka_unit_test(proof_of_work_that_the_caller_knows_is_taken),
-        cmocka_unit_test(verdicts_do_not_depend_on_the_order_of_arrival),
-        cmocka_unit_test(long_line_of_waiting_headers_becomes_good_at_once),
-        cmocka_unit_test(long_line_of_waiting_headers_becomes_invalid_at_once),
-        cmocka_unit_test(oldest_waiting_header_is_dropped_first),
-        cmocka_unit_test(header_that_waits_is_counted_once),
-        cmocka_unit_test(forgotten_invalid_header_is_judged_again),
-        cmocka_unit_test(time_must_pass_the_median_of_eleven),
-        cmocka_unit_test(ancestors_are_found_in_logarithmic_steps),
-        cmocka_unit_test(anchor_is_good_and_has_no_work),
-        cmocka_unit_test(header_that_waits_is_kept_once_and_all_stay_without_a_store),
-        cmocka_unit_test(headers_of_a_side_branch_follow_the_last_one_that_the_peer_has),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,4 +1,4 @@
-// A header chain for tests, for any coin, that counts its events. Include it after cmocka.h.
+// A header chain for tests, for any coin, that counts its events. Include it after unit.h.
 #ifndef SHOAL_TESTS_UNIT_SHARECHAIN_HEADERS_FIXTURE_H
 #define SHOAL_TESTS_UNIT_SHARECHAIN_HEADERS_FIXTURE_H
 

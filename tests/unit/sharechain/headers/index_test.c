@@ -1,13 +1,10 @@
 // The index of headers with heights outside it, and with pages that the store has damaged.
 #include "sharechain/headers/index.h"
 
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <cmocka.h>
 #include <errno.h>
 #include <string.h>
 #include "tests/support/seeded.h"
+#include "tests/support/unit.h"
 
 #define ANCHOR HEADER_PAGE_HEIGHTS
 
@@ -43,9 +40,8 @@ static void close_index(struct indexed *indexed)
     seeded_env_clear(&indexed->env);
 }
 
-static void header_is_found_only_from_the_lowest_height_on(void **state)
+UNIT_TEST(header_is_found_only_from_the_lowest_height_on)
 {
-    (void)state;
     struct indexed indexed;
     struct header_ref ref = ref_at(ANCHOR + 5);
     open_index(&indexed);
@@ -65,9 +61,8 @@ static bool restores(const struct indexed *indexed, uint32_t number, const uint8
     return header_index_restore(indexed->index, number, (struct bytes_view){bytes, size});
 }
 
-static void page_must_be_whole_sorted_of_this_index_and_the_next_one(void **state)
+UNIT_TEST(page_must_be_whole_sorted_of_this_index_and_the_next_one)
 {
-    (void)state;
     struct indexed indexed;
     struct buffer page;
     uint32_t number;
@@ -96,20 +91,9 @@ static void page_must_be_whole_sorted_of_this_index_and_the_next_one(void **stat
     close_index(&indexed);
 }
 
-static void freeing_no_index_is_allowed(void **state)
+UNIT_TEST(freeing_no_index_is_allowed)
 {
-    (void)state;
     errno = EIO; // as in the clean-up after a failure
     header_index_free(NULL);
     assert_int_equal(errno, EIO);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(header_is_found_only_from_the_lowest_height_on),
-        cmocka_unit_test(page_must_be_whole_sorted_of_this_index_and_the_next_one),
-        cmocka_unit_test(freeing_no_index_is_allowed),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

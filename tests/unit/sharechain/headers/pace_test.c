@@ -1,10 +1,6 @@
 // Headers across the change to fast blocks: in memory, in the store, and from earlier releases.
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
-#include <cmocka.h>
 #include "sharechain/headers/state.h"
+#include "tests/support/unit.h"
 #include "tests/unit/sharechain/headers/fixture.h"
 
 #define BITS      0x1804dafe
@@ -64,9 +60,8 @@ static void assert_stored(const struct scene *scene, const struct header_node *n
     assert_int_equal(u256_compare(&stored.chainwork, &node->chainwork), 0);
 }
 
-static void record_keeps_the_pace_of_its_own_branch(void **state)
+UNIT_TEST(record_keeps_the_pace_of_its_own_branch)
 {
-    (void)state;
     struct scene scene;
     scene_open(&scene, "bitcoincash", FAST_TIME);
     const struct header_node *slow = best_of(&scene);
@@ -78,9 +73,8 @@ static void record_keeps_the_pace_of_its_own_branch(void **state)
     scene_close(&scene);
 }
 
-static void recent_levels_stay_in_memory_and_a_restart_resumes_below_them(void **state)
+UNIT_TEST(recent_levels_stay_in_memory_and_a_restart_resumes_below_them)
 {
-    (void)state;
     struct scene scene;
     const int64_t recent = HEADER_CHAIN_RECENT * FAST_BLOCKS_PER_LEVEL;
     scene_open(&scene, "bitcoincash", FAST_TIME);
@@ -100,9 +94,8 @@ static void recent_levels_stay_in_memory_and_a_restart_resumes_below_them(void *
 }
 
 // Regtest keeps its bits, so an earlier release follows it, also into saved pages of the index.
-static void good_headers_of_an_earlier_release_get_their_pace_once(void **state)
+UNIT_TEST(good_headers_of_an_earlier_release_get_their_pace_once)
 {
-    (void)state;
     struct scene scene;
     scene_open(&scene, "bitcoincash-regtest", 0);
     extend_by(&scene.f, best_of(&scene), 6501, 60);
@@ -114,9 +107,8 @@ static void good_headers_of_an_earlier_release_get_their_pace_once(void **state)
     scene_close(&scene);
 }
 
-static void slow_headers_of_an_earlier_release_end_at_the_activation(void **state)
+UNIT_TEST(slow_headers_of_an_earlier_release_end_at_the_activation)
 {
-    (void)state;
     struct scene scene;
     scene_open(&scene, "bitcoincash", 0);
     const struct hash256 slow = extend_by(&scene.f, best_of(&scene), 2, 600)->id;
@@ -131,9 +123,8 @@ static void slow_headers_of_an_earlier_release_end_at_the_activation(void **stat
     scene_close(&scene);
 }
 
-static void lead_counts_the_work_of_levels(void **state)
+UNIT_TEST(lead_counts_the_work_of_levels)
 {
-    (void)state;
     struct scene scene;
     scene_open(&scene, "bitcoincash", FAST_TIME);
     extend_by(&scene.f, best_of(&scene), 1, 600);
@@ -143,16 +134,4 @@ static void lead_counts_the_work_of_levels(void **state)
         assert_true(header_node_leads(extend_by(&scene.f, tip, 21, 60), tip, 2));
     }
     scene_close(&scene);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(record_keeps_the_pace_of_its_own_branch),
-        cmocka_unit_test(recent_levels_stay_in_memory_and_a_restart_resumes_below_them),
-        cmocka_unit_test(good_headers_of_an_earlier_release_get_their_pace_once),
-        cmocka_unit_test(slow_headers_of_an_earlier_release_end_at_the_activation),
-        cmocka_unit_test(lead_counts_the_work_of_levels),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,15 +1,11 @@
 // Old coin headers: they leave memory, come back on demand, are served, and are repaired.
 #include <limits.h>
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdlib.h>
-#include <cmocka.h>
 #include "node/base/memory.h"
 #include "sharechain/headers/state.h"
 #include "tests/support/hanging_store.h"
 #include "tests/support/header_counts.h"
+#include "tests/support/unit.h"
 #include "tests/unit/sharechain/headers/fixture.h"
 
 #define ANCHOR     2016
@@ -120,9 +116,8 @@ static void assert_whole(struct scene *scene)
     assert_int_equal(has, LENGTH);
 }
 
-static void old_header_returns_only_on_demand(void **state)
+UNIT_TEST(old_header_returns_only_on_demand)
 {
-    (void)state;
     struct scene *scene = scene_new();
     struct header_chain *chain = scene->f.chain;
     const struct hash256 *old = &scene->nodes[100].id;
@@ -147,9 +142,8 @@ static void old_header_returns_only_on_demand(void **state)
     scene_free(scene);
 }
 
-static void id_that_resembles_an_old_one_is_no_damage(void **state)
+UNIT_TEST(id_that_resembles_an_old_one_is_no_damage)
 {
-    (void)state;
     struct scene *scene = scene_new();
     struct hash256 id = scene->nodes[100].id;
     id.bytes[20] ^= 1;
@@ -159,9 +153,8 @@ static void id_that_resembles_an_old_one_is_no_damage(void **state)
     scene_free(scene);
 }
 
-static void restart_reads_only_recent_headers_and_serves_all(void **state)
+UNIT_TEST(restart_reads_only_recent_headers_and_serves_all)
 {
-    (void)state;
     struct scene *scene = scene_new();
     restart(scene);
     struct header_chain *chain = scene->f.chain;
@@ -187,9 +180,8 @@ static void remove_page(struct scene *scene, uint8_t number)
     store_remove(scene->store, STORE_META, key, sizeof(key));
 }
 
-static void records_of_older_releases_are_completed_once(void **state)
+UNIT_TEST(records_of_older_releases_are_completed_once)
 {
-    (void)state;
     struct scene *scene = scene_new();
     for (size_t i = 1; i <= LENGTH; i++)
         rewrite(scene, i, HEADER_SIZE);
@@ -204,9 +196,8 @@ static void records_of_older_releases_are_completed_once(void **state)
     scene_free(scene);
 }
 
-static void missing_page_of_the_index_is_rebuilt(void **state)
+UNIT_TEST(missing_page_of_the_index_is_rebuilt)
 {
-    (void)state;
     struct scene *scene = scene_new();
     remove_page(scene, 1);
     restart(scene);
@@ -217,9 +208,8 @@ static void missing_page_of_the_index_is_rebuilt(void **state)
     scene_free(scene);
 }
 
-static void damaged_old_headers_are_requested_and_repaired(void **state)
+UNIT_TEST(damaged_old_headers_are_requested_and_repaired)
 {
-    (void)state;
     struct scene *scene = scene_new();
     struct scene *peer = scene_new();
     struct hash256 id;
@@ -243,9 +233,8 @@ static void damaged_old_headers_are_requested_and_repaired(void **state)
     scene_free(scene);
 }
 
-static void chain_ends_before_a_damaged_header_that_a_restart_needs(void **state)
+UNIT_TEST(chain_ends_before_a_damaged_header_that_a_restart_needs)
 {
-    (void)state;
     static const size_t damaged[] = {3 * 2016 - 5, 3 * 2016 - 1, 3 * 2016, 8000};
     for (size_t n = 0; n < sizeof(damaged) / sizeof(damaged[0]); n++) {
         struct scene *scene = scene_new();
@@ -263,9 +252,8 @@ static void chain_ends_before_a_damaged_header_that_a_restart_needs(void **state
     }
 }
 
-static void stale_header_that_arrives_late_is_kept_and_served(void **state)
+UNIT_TEST(stale_header_that_arrives_late_is_kept_and_served)
 {
-    (void)state;
     struct scene *scene = scene_new();
     const struct header_node *parent = recall(scene->f.chain, &scene->nodes[50].id);
     struct header_node stale = *extend(&scene->f, parent, parent->time + 7);
@@ -282,9 +270,8 @@ static void stale_header_that_arrives_late_is_kept_and_served(void **state)
     scene_free(scene);
 }
 
-static void fork_far_below_the_memory_becomes_the_best_chain(void **state)
+UNIT_TEST(fork_far_below_the_memory_becomes_the_best_chain)
 {
-    (void)state;
     struct scene *scene = scene_new();
     struct header_chain *chain = scene->f.chain;
     struct hash256 old_id = scene->nodes[200].id;
@@ -336,9 +323,8 @@ static void finish_upkeep(struct scene *scene)
     }
 }
 
-static void deep_reorganisation_resumes_after_late_reads(void **state)
+UNIT_TEST(deep_reorganisation_resumes_after_late_reads)
 {
-    (void)state;
     struct scene *scene = scene_new();
     struct hanging_store hanging;
     struct hash256 lost;
@@ -359,9 +345,8 @@ static void deep_reorganisation_resumes_after_late_reads(void **state)
     scene_free(scene);
 }
 
-static void reorganisations_that_interrupt_each_other_do_not_mix_branches(void **state)
+UNIT_TEST(reorganisations_that_interrupt_each_other_do_not_mix_branches)
 {
-    (void)state;
     struct scene *scene = scene_new();
     struct header_chain *chain = scene->f.chain;
     struct hanging_store hanging;
@@ -381,9 +366,8 @@ static void reorganisations_that_interrupt_each_other_do_not_mix_branches(void *
 
 // The store returns headers by height, so the lead changes between the two branches again and
 // again.
-static void restart_with_a_deep_fork_follows_the_best_branch_once(void **state)
+UNIT_TEST(restart_with_a_deep_fork_follows_the_best_branch_once)
 {
-    (void)state;
     struct scene *scene = scene_new();
     struct hanging_store counting;
     add_rival(scene);
@@ -399,9 +383,8 @@ static void restart_with_a_deep_fork_follows_the_best_branch_once(void **state)
     scene_free(scene);
 }
 
-static void any_failed_read_fails_the_load_and_delays_an_answer(void **state)
+UNIT_TEST(any_failed_read_fails_the_load_and_delays_an_answer)
 {
-    (void)state;
     struct scene *scene = scene_new();
     struct hanging_store hanging;
     struct hash256 id;
@@ -434,9 +417,8 @@ static void any_failed_read_fails_the_load_and_delays_an_answer(void **state)
     scene_free(scene);
 }
 
-static void side_branch_below_the_memory_is_read_from_the_store_or_waits_for_it(void **state)
+UNIT_TEST(side_branch_below_the_memory_is_read_from_the_store_or_waits_for_it)
 {
-    (void)state;
     struct scene *scene = scene_new();
     struct header_chain *chain = scene->f.chain;
     struct hanging_store hanging;
@@ -463,9 +445,8 @@ static void side_branch_below_the_memory_is_read_from_the_store_or_waits_for_it(
 }
 
 // Peers can name any old header.
-static void recalled_headers_are_limited_until_the_next_sweep(void **state)
+UNIT_TEST(recalled_headers_are_limited_until_the_next_sweep)
 {
-    (void)state;
     struct scene *scene = scene_new();
     struct header_chain *chain = scene->f.chain;
     const struct header_node *tip;
@@ -477,9 +458,8 @@ static void recalled_headers_are_limited_until_the_next_sweep(void **state)
     scene_free(scene);
 }
 
-static void record_that_is_too_long_or_of_another_header_counts_as_lost(void **state)
+UNIT_TEST(record_that_is_too_long_or_of_another_header_counts_as_lost)
 {
-    (void)state;
     static const struct {
         size_t from, size; // the header whose record is copied, and the size of the copy
     } cases[] = {{300, HEADER_SIZE + 16 + 33}, {400, 1000}, {1, HEADER_SIZE + 16 + 32}};
@@ -497,9 +477,8 @@ static void record_that_is_too_long_or_of_another_header_counts_as_lost(void **s
     scene_free(scene);
 }
 
-static void record_that_is_too_long_ends_an_answer(void **state)
+UNIT_TEST(record_that_is_too_long_ends_an_answer)
 {
-    (void)state;
     struct scene *scene = scene_new();
     const struct header_ref ref = header_ref_of(&scene->nodes[500]);
     uint8_t bytes[HEADER_KEY_SIZE];
@@ -516,9 +495,8 @@ static void record_that_is_too_long_ends_an_answer(void **state)
 }
 
 // No event would end its wait, because its parent does not arrive again.
-static void header_whose_known_parent_has_a_damaged_ancestor_does_not_wait(void **state)
+UNIT_TEST(header_whose_known_parent_has_a_damaged_ancestor_does_not_wait)
 {
-    (void)state;
     struct scene *scene = scene_new();
     const struct header_node *parent = &scene->nodes[500];
     uint8_t bytes[HEADER_SIZE];
@@ -529,9 +507,8 @@ static void header_whose_known_parent_has_a_damaged_ancestor_does_not_wait(void 
     scene_free(scene);
 }
 
-static void chain_without_a_store_reads_no_record(void **state)
+UNIT_TEST(chain_without_a_store_reads_no_record)
 {
-    (void)state;
     struct fixture f;
     struct header_node node;
     struct buffer out;
@@ -544,9 +521,8 @@ static void chain_without_a_store_reads_no_record(void **state)
     close_chain(&f);
 }
 
-static void answer_that_has_failed_gets_no_headers(void **state)
+UNIT_TEST(answer_that_has_failed_gets_no_headers)
 {
-    (void)state;
     struct fixture f;
     struct buffer out;
     open_chain(&f, "litecoin", ANCHOR, BITS);
@@ -574,9 +550,8 @@ static void add_second_child_after_the_first(void *context, const struct header_
                          VERDICT_VALID);
 }
 
-static void waiting_header_that_an_event_adds_becomes_good_only_once(void **state)
+UNIT_TEST(waiting_header_that_an_event_adds_becomes_good_only_once)
 {
-    (void)state;
     struct family family = {.good_count = 0};
     struct hash256 parent;
     open_chain(&family.f, "litecoin", ANCHOR, BITS);
@@ -592,32 +567,4 @@ static void waiting_header_that_an_event_adds_becomes_good_only_once(void **stat
     assert_int_equal(header_chain_add(chain, family.headers[0], &best_pow), VERDICT_VALID);
     assert_int_equal(family.good_count, 3);
     close_chain(&family.f);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(old_header_returns_only_on_demand),
-        cmocka_unit_test(id_that_resembles_an_old_one_is_no_damage),
-        cmocka_unit_test(restart_reads_only_recent_headers_and_serves_all),
-        cmocka_unit_test(records_of_older_releases_are_completed_once),
-        cmocka_unit_test(missing_page_of_the_index_is_rebuilt),
-        cmocka_unit_test(damaged_old_headers_are_requested_and_repaired),
-        cmocka_unit_test(chain_ends_before_a_damaged_header_that_a_restart_needs),
-        cmocka_unit_test(stale_header_that_arrives_late_is_kept_and_served),
-        cmocka_unit_test(fork_far_below_the_memory_becomes_the_best_chain),
-        cmocka_unit_test(deep_reorganisation_resumes_after_late_reads),
-        cmocka_unit_test(reorganisations_that_interrupt_each_other_do_not_mix_branches),
-        cmocka_unit_test(restart_with_a_deep_fork_follows_the_best_branch_once),
-        cmocka_unit_test(any_failed_read_fails_the_load_and_delays_an_answer),
-        cmocka_unit_test(side_branch_below_the_memory_is_read_from_the_store_or_waits_for_it),
-        cmocka_unit_test(recalled_headers_are_limited_until_the_next_sweep),
-        cmocka_unit_test(record_that_is_too_long_or_of_another_header_counts_as_lost),
-        cmocka_unit_test(record_that_is_too_long_ends_an_answer),
-        cmocka_unit_test(header_whose_known_parent_has_a_damaged_ancestor_does_not_wait),
-        cmocka_unit_test(chain_without_a_store_reads_no_record),
-        cmocka_unit_test(answer_that_has_failed_gets_no_headers),
-        cmocka_unit_test(waiting_header_that_an_event_adds_becomes_good_only_once),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

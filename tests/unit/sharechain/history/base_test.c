@@ -1,5 +1,6 @@
 // History in version 3 (protocol section 9): the base, what is kept, and recent work.
 #include "sharechain/state.h"
+#include "tests/support/unit.h"
 #include "tests/unit/sharechain/history_fixture.h"
 
 #define HEIGHTS_MAX 4096
@@ -45,7 +46,7 @@ static struct chain_tip hello_of(const struct port_node *node)
     return tip;
 }
 
-static void new_node_starts_at_the_base_also_from_one_that_has_just_joined(void **state)
+VERSION_TEST(new_node_starts_at_the_base_also_from_one_that_has_just_joined, 3)
 {
     static struct tips tips;
     struct pair pair;
@@ -71,7 +72,7 @@ static void new_node_starts_at_the_base_also_from_one_that_has_just_joined(void 
     pair_close(&pair);
 }
 
-static void proof_that_does_not_reach_the_base_is_not_followed(void **state)
+VERSION_TEST(proof_that_does_not_reach_the_base_is_not_followed, 3)
 {
     struct pair pair;
     struct hash256 from;
@@ -109,7 +110,7 @@ static void proof_that_does_not_reach_the_base_is_not_followed(void **state)
 }
 
 // The chain of a pool that has had a link every second for seventy years.
-static void huge_link_height_changes_nothing(void **state)
+VERSION_TEST(huge_link_height_changes_nothing, 3)
 {
     const uint32_t height = (1U << 31) - 1000;
     struct pair pair;
@@ -139,7 +140,7 @@ static size_t chain_records(const struct port_node *node)
 }
 
 // Links are pruned 64 at a time.
-static void pruning_keeps_an_earlier_base_and_the_store_does_not_grow(void **state)
+VERSION_TEST(pruning_keeps_an_earlier_base_and_the_store_does_not_grow, 3)
 {
     static struct tips tips;
     struct pair pair;
@@ -209,7 +210,7 @@ static void give_links(struct port_node *from, struct port_node *to, uint32_t co
 }
 
 // No link arrives: a block alone makes the work of the heavy branch too old.
-static void best_link_changes_when_only_the_cut_moves(void **state)
+TWO_VERSIONS_TEST(best_link_changes_when_only_the_cut_moves, 1, 3)
 {
     struct pair pair;
     pair_open(&pair, state, 6);
@@ -237,7 +238,7 @@ static void best_link_changes_when_only_the_cut_moves(void **state)
     pair_close(&pair);
 }
 
-static void sync_follows_recent_work_in_a_fork_older_than_the_window(void **state)
+VERSION_TEST(sync_follows_recent_work_in_a_fork_older_than_the_window, 3)
 {
     struct pair pair;
     struct link_view heavy, recent;
@@ -258,7 +259,7 @@ static void sync_follows_recent_work_in_a_fork_older_than_the_window(void **stat
     pair_close(&pair);
 }
 
-static void deep_fork_is_counted(void **state)
+VERSION_TEST(deep_fork_is_counted, 3)
 {
     struct pair pair;
     pair_open(&pair, state, 8);
@@ -276,19 +277,4 @@ static void deep_fork_is_counted(void **state)
     assert_int_equal(stats_of(&pair.b).deep_forks, 0);
     port_assert_equal(&pair.a, &pair.b);
     pair_close(&pair);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        IN_VERSION(new_node_starts_at_the_base_also_from_one_that_has_just_joined, 3),
-        IN_VERSION(proof_that_does_not_reach_the_base_is_not_followed, 3),
-        IN_VERSION(huge_link_height_changes_nothing, 3),
-        IN_VERSION(pruning_keeps_an_earlier_base_and_the_store_does_not_grow, 3),
-        IN_VERSION(best_link_changes_when_only_the_cut_moves, 1),
-        IN_VERSION(best_link_changes_when_only_the_cut_moves, 3),
-        IN_VERSION(sync_follows_recent_work_in_a_fork_older_than_the_window, 3),
-        IN_VERSION(deep_fork_is_counted, 3),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -3,9 +3,10 @@
 #include <string.h>
 #include "sharechain/state.h"
 #include "tests/support/hanging_store.h"
+#include "tests/support/unit.h"
 #include "tests/unit/sharechain/history_fixture.h"
 
-static void new_node_starts_late_and_goes_on_like_any_other(void **state)
+EACH_VERSION_TEST(new_node_starts_late_and_goes_on_like_any_other)
 {
     struct pair pair;
     pair_open(&pair, state, 1);
@@ -33,7 +34,7 @@ static void new_node_starts_late_and_goes_on_like_any_other(void **state)
 }
 
 // In versions 1 and 2 its old links are in three segments then, and are served as one chain.
-static void node_that_was_away_for_long_begins_anew(void **state)
+TWO_VERSIONS_TEST(node_that_was_away_for_long_begins_anew, 1, 3)
 {
     struct pair pair;
     pair_open(&pair, state, 2);
@@ -76,7 +77,7 @@ static void fill_segments(struct sharechain *chain)
 }
 
 // With no room for another segment, the node fetches all skeletons again.
-static void node_that_was_away_very_often_begins_anew_all_the_same(void **state)
+VERSION_TEST(node_that_was_away_very_often_begins_anew_all_the_same, 1)
 {
     struct pair pair;
     pair_open(&pair, state, 10);
@@ -96,7 +97,7 @@ static void node_that_was_away_very_often_begins_anew_all_the_same(void **state)
 }
 
 // Versions 1 and 2: the other chain needs the skeletons of the own links.
-static void replacement_waits_for_skeletons_that_cannot_be_read(void **state)
+VERSION_TEST(replacement_waits_for_skeletons_that_cannot_be_read, 1)
 {
     struct pair pair;
     struct hanging_store hanging;
@@ -145,7 +146,7 @@ static void check_late_grain(uint8_t version, const struct port_growth *before)
     pair_close(&pair);
 }
 
-static void late_grain_is_judged_after_a_late_start(void **state)
+TWO_VERSIONS_TEST(late_grain_is_judged_after_a_late_start, 1, 3)
 {
     struct port_growth growth = {
         .links = 100, .grains = 4, .seconds = 30, .block_links = 11, .scripts = 9};
@@ -156,7 +157,7 @@ static void late_grain_is_judged_after_a_late_start(void **state)
     check_late_grain(*(const uint8_t *)*state, &growth);
 }
 
-static void interrupted_fetch_goes_on_with_the_next_peer(void **state)
+TWO_VERSIONS_TEST(interrupted_fetch_goes_on_with_the_next_peer, 2, 3)
 {
     struct pair pair;
     pair_open(&pair, state, 3);
@@ -181,7 +182,7 @@ static void interrupted_fetch_goes_on_with_the_next_peer(void **state)
     pair_close(&pair);
 }
 
-static void restart_keeps_an_unfinished_chain_and_the_fetch_goes_on(void **state)
+TWO_VERSIONS_TEST(restart_keeps_an_unfinished_chain_and_the_fetch_goes_on, 1, 3)
 {
     struct pair pair;
     uint8_t bytes[SKELETON_SIZE_MAX];
@@ -215,7 +216,7 @@ static void restart_keeps_an_unfinished_chain_and_the_fetch_goes_on(void **state
     pair_close(&pair);
 }
 
-static void unfinished_chain_is_removed_after_a_day_in_spite_of_restarts(void **state)
+TWO_VERSIONS_TEST(unfinished_chain_is_removed_after_a_day_in_spite_of_restarts, 1, 3)
 {
     struct pair pair;
     pair_open(&pair, state, 15);
@@ -288,7 +289,7 @@ static void lie_about_trusted_links(struct pair *pair, struct liar *liar)
     pair->sync.context = liar;
 }
 
-static void stolen_grains_are_found_out_and_fetched_again(void **state)
+TWO_VERSIONS_TEST(stolen_grains_are_found_out_and_fetched_again, 2, 3)
 {
     struct pair pair;
     struct liar liar;
@@ -310,7 +311,7 @@ static void stolen_grains_are_found_out_and_fetched_again(void **state)
 // The data of the first peer contradicts the correct shares of later ones. A pruned peer is never
 // penalised for old shares, so in version 1 the peers have all links. In version 3 a node would
 // then fetch them all, and take nothing on trust.
-static void honest_peer_is_not_penalised_for_the_lies_of_another(void **state)
+TWO_VERSIONS_TEST(honest_peer_is_not_penalised_for_the_lies_of_another, 1, 3)
 {
     struct pair pair;
     struct liar liar;
@@ -335,7 +336,7 @@ static void honest_peer_is_not_penalised_for_the_lies_of_another(void **state)
     pair_close(&pair);
 }
 
-static void restart_does_not_confirm_what_was_accepted_on_trust(void **state)
+VERSION_TEST(restart_does_not_confirm_what_was_accepted_on_trust, 3)
 {
     struct pair pair;
     struct liar liar;
@@ -370,23 +371,6 @@ static void alter_body_root(void *context, uint8_t *bytes, size_t size)
     liar->lies++;
 }
 
-static void altered_link_differs_from_its_skeleton_and_comes_from_another_peer(void **state)
-{
-    struct pair pair;
-    struct liar liar;
-    pair_open(&pair, state, 16);
-    pair_grow_far(&pair, &pair.a);
-    lie_about_trusted_links(&pair, &liar);
-    pair.sync.meddle = alter_body_root;
-    pair.sync.second = &pair.a;
-    assert_true(port_sync_run(&pair.sync));
-    assert_int_equal(liar.lies, 1);
-    assert_int_equal(pair.sync.faults, 0);
-    assert_int_equal(pair.b.chain->home->generation_last, 1);
-    port_assert_equal(&pair.a, &pair.b);
-    pair_close(&pair);
-}
-
 // The first peer always lies. In the first attempt both do, because either may be asked.
 static void lie_as_one_of_two(void *context, uint8_t *bytes, size_t size)
 {
@@ -401,7 +385,7 @@ static void lie_as_one_of_two(void *context, uint8_t *bytes, size_t size)
         lie(liar, bytes, size);
 }
 
-static void after_a_contradiction_one_peer_after_the_other_is_trusted(void **state)
+TWO_VERSIONS_TEST(after_a_contradiction_one_peer_after_the_other_is_trusted, 1, 3)
 {
     struct pair pair;
     struct liar liar;
@@ -420,7 +404,24 @@ static void after_a_contradiction_one_peer_after_the_other_is_trusted(void **sta
     pair_close(&pair);
 }
 
-static void shares_after_the_trusted_ones_are_all_checked(void **state)
+VERSION_TEST(altered_link_differs_from_its_skeleton_and_comes_from_another_peer, 3)
+{
+    struct pair pair;
+    struct liar liar;
+    pair_open(&pair, state, 16);
+    pair_grow_far(&pair, &pair.a);
+    lie_about_trusted_links(&pair, &liar);
+    pair.sync.meddle = alter_body_root;
+    pair.sync.second = &pair.a;
+    assert_true(port_sync_run(&pair.sync));
+    assert_int_equal(liar.lies, 1);
+    assert_int_equal(pair.sync.faults, 0);
+    assert_int_equal(pair.b.chain->home->generation_last, 1);
+    port_assert_equal(&pair.a, &pair.b);
+    pair_close(&pair);
+}
+
+TWO_VERSIONS_TEST(shares_after_the_trusted_ones_are_all_checked, 1, 3)
 {
     struct pair pair;
     pair_open(&pair, state, 5);
@@ -440,7 +441,7 @@ static void shares_after_the_trusted_ones_are_all_checked(void **state)
 }
 
 // Any peer can make them without work, from the shares of others.
-static void forged_coinbases_do_not_put_a_new_chain_in_doubt(void **state)
+TWO_VERSIONS_TEST(forged_coinbases_do_not_put_a_new_chain_in_doubt, 2, 3)
 {
     struct pair pair;
     pair_open(&pair, state, 17);
@@ -462,7 +463,7 @@ static void forged_coinbases_do_not_put_a_new_chain_in_doubt(void **state)
 }
 
 // A share whose coinbase cannot be checked is accepted only as part of the proven chain.
-static void trust_ends_when_the_proven_chain_is_here(void **state)
+TWO_VERSIONS_TEST(trust_ends_when_the_proven_chain_is_here, 1, 3)
 {
     struct pair pair;
     pair_open(&pair, state, 8);
@@ -500,7 +501,7 @@ static void spoil(void *context, uint8_t *bytes, size_t size)
     liar->lies++;
 }
 
-static void altered_copies_spoil_no_id_while_much_is_taken_on_trust(void **state)
+TWO_VERSIONS_TEST(altered_copies_spoil_no_id_while_much_is_taken_on_trust, 1, 3)
 {
     struct pair pair;
     pair_open(&pair, state, 9);
@@ -521,7 +522,7 @@ static void prove_most(struct pair *pair)
         assert_true(port_sync_step(&pair->sync));
 }
 
-static void proof_that_is_not_followed_leaves_nothing(void **state)
+VERSION_TEST(proof_that_is_not_followed_leaves_nothing, 1)
 {
     struct pair pair;
     pair_open(&pair, state, 6);
@@ -540,9 +541,8 @@ static void proof_that_is_not_followed_leaves_nothing(void **state)
     pair_close(&pair);
 }
 
-static void links_of_little_credit_are_fetched_from_further_back(void **state)
+UNIT_TEST(links_of_little_credit_are_fetched_from_further_back)
 {
-    (void)state;
     struct pair pair;
     struct pool pool;
     port_pool_window(&pool, 4500000);
@@ -557,42 +557,4 @@ static void links_of_little_credit_are_fetched_from_further_back(void **state)
     pair_learn(&pair, &pair.a, &pair.b);
     port_assert_clean(&pair.b, pair.clock_s);
     pair_close(&pair);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        IN_EACH_VERSION(new_node_starts_late_and_goes_on_like_any_other),
-        IN_VERSION(node_that_was_away_for_long_begins_anew, 1),
-        IN_VERSION(node_that_was_away_for_long_begins_anew, 3),
-        IN_VERSION(node_that_was_away_very_often_begins_anew_all_the_same, 1),
-        IN_VERSION(replacement_waits_for_skeletons_that_cannot_be_read, 1),
-        IN_VERSION(late_grain_is_judged_after_a_late_start, 1),
-        IN_VERSION(late_grain_is_judged_after_a_late_start, 3),
-        IN_VERSION(interrupted_fetch_goes_on_with_the_next_peer, 2),
-        IN_VERSION(interrupted_fetch_goes_on_with_the_next_peer, 3),
-        IN_VERSION(restart_keeps_an_unfinished_chain_and_the_fetch_goes_on, 1),
-        IN_VERSION(restart_keeps_an_unfinished_chain_and_the_fetch_goes_on, 3),
-        IN_VERSION(unfinished_chain_is_removed_after_a_day_in_spite_of_restarts, 1),
-        IN_VERSION(unfinished_chain_is_removed_after_a_day_in_spite_of_restarts, 3),
-        IN_VERSION(stolen_grains_are_found_out_and_fetched_again, 2),
-        IN_VERSION(stolen_grains_are_found_out_and_fetched_again, 3),
-        IN_VERSION(honest_peer_is_not_penalised_for_the_lies_of_another, 1),
-        IN_VERSION(honest_peer_is_not_penalised_for_the_lies_of_another, 3),
-        IN_VERSION(restart_does_not_confirm_what_was_accepted_on_trust, 3),
-        IN_VERSION(after_a_contradiction_one_peer_after_the_other_is_trusted, 1),
-        IN_VERSION(after_a_contradiction_one_peer_after_the_other_is_trusted, 3),
-        IN_VERSION(altered_link_differs_from_its_skeleton_and_comes_from_another_peer, 3),
-        IN_VERSION(shares_after_the_trusted_ones_are_all_checked, 1),
-        IN_VERSION(shares_after_the_trusted_ones_are_all_checked, 3),
-        IN_VERSION(forged_coinbases_do_not_put_a_new_chain_in_doubt, 2),
-        IN_VERSION(forged_coinbases_do_not_put_a_new_chain_in_doubt, 3),
-        IN_VERSION(trust_ends_when_the_proven_chain_is_here, 1),
-        IN_VERSION(trust_ends_when_the_proven_chain_is_here, 3),
-        IN_VERSION(altered_copies_spoil_no_id_while_much_is_taken_on_trust, 1),
-        IN_VERSION(altered_copies_spoil_no_id_while_much_is_taken_on_trust, 3),
-        IN_VERSION(proof_that_is_not_followed_leaves_nothing, 1),
-        cmocka_unit_test(links_of_little_credit_are_fetched_from_further_back),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -3,6 +3,7 @@
 #include "node/mining/chain_port/state.h"
 #include "sharechain/state.h"
 #include "tests/support/hanging_store.h"
+#include "tests/support/unit.h"
 #include "tests/unit/sharechain/history_fixture.h"
 
 #define CACHED 4096 // reads
@@ -99,7 +100,7 @@ static void grow_and_learn(struct pair *pair, bool is_far)
     port_assert_clean(&pair->b, pair->clock_s);
 }
 
-static void nodes_sync_serve_prune_and_agree(void **state)
+TWO_VERSIONS_TEST(nodes_sync_serve_prune_and_agree, 2, 3)
 {
     struct pair pair;
     pair_open(&pair, state, 1);
@@ -139,7 +140,7 @@ static void alter_body_root(void *context, uint8_t *bytes, size_t size)
     forger->lies++;
 }
 
-static void altered_link_whose_skeleton_is_late_comes_from_another_peer(void **state)
+VERSION_TEST(altered_link_whose_skeleton_is_late_comes_from_another_peer, 3)
 {
     struct pair pair;
     struct slow_disk disk;
@@ -160,7 +161,7 @@ static void altered_link_whose_skeleton_is_late_comes_from_another_peer(void **s
     pair_close(&pair);
 }
 
-static void link_whose_body_arrives_after_a_restart_waits_for_its_share(void **state)
+VERSION_TEST(link_whose_body_arrives_after_a_restart_waits_for_its_share, 3)
 {
     struct pair pair;
     struct hanging_store hanging;
@@ -189,7 +190,7 @@ static void link_whose_body_arrives_after_a_restart_waits_for_its_share(void **s
     pair_close(&pair);
 }
 
-static void pruning_asks_a_silent_disk_once_a_second_and_continues(void **state)
+VERSION_TEST(pruning_asks_a_silent_disk_once_a_second_and_continues, 3)
 {
     struct pair pair;
     struct hanging_store hanging;
@@ -227,7 +228,7 @@ static enum found each_but_one(struct store *store, const struct store_range *ra
     return disk->late_count-- == 0 ? FOUND_LATER : disk->quick->each(store, range);
 }
 
-static void any_failed_read_refuses_the_load_and_changes_nothing(void **state)
+VERSION_TEST(any_failed_read_refuses_the_load_and_changes_nothing, 3)
 {
     struct pair pair;
     struct slow_disk disk;
@@ -248,17 +249,4 @@ static void any_failed_read_refuses_the_load_and_changes_nothing(void **state)
     }
     speed_up(&disk, &pair.a);
     pair_close(&pair);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        IN_VERSION(nodes_sync_serve_prune_and_agree, 2),
-        IN_VERSION(nodes_sync_serve_prune_and_agree, 3),
-        IN_VERSION(altered_link_whose_skeleton_is_late_comes_from_another_peer, 3),
-        IN_VERSION(link_whose_body_arrives_after_a_restart_waits_for_its_share, 3),
-        IN_VERSION(pruning_asks_a_silent_disk_once_a_second_and_continues, 3),
-        IN_VERSION(any_failed_read_refuses_the_load_and_changes_nothing, 3),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

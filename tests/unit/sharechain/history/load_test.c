@@ -5,6 +5,7 @@
 #include "sharechain/headers/state.h"
 #include "sharechain/state.h"
 #include "tests/support/hanging_store.h"
+#include "tests/support/unit.h"
 #include "tests/unit/sharechain/history_fixture.h"
 
 #define ROOT_TIP_AT 40 // in the record of the root
@@ -30,7 +31,7 @@ static struct bytes_view first_bytes(const struct buffer *value, size_t size)
     return (struct bytes_view){value->data, size};
 }
 
-static void share_that_is_cut_short_is_reported_and_fetched_again(void **state)
+VERSION_TEST(share_that_is_cut_short_is_reported_and_fetched_again, 3)
 {
     static const size_t sizes[] = {10, 100};
     struct pair pair;
@@ -52,7 +53,7 @@ static void share_that_is_cut_short_is_reported_and_fetched_again(void **state)
 }
 
 // The body and the skeleton of a link have the number of its first record.
-static void second_record_of_a_share_is_removed(void **state)
+VERSION_TEST(second_record_of_a_share_is_removed, 3)
 {
     struct pair pair;
     uint8_t bytes[RECORD_KEY_SIZE];
@@ -70,7 +71,7 @@ static void second_record_of_a_share_is_removed(void **state)
     pair_close(&pair);
 }
 
-static void header_that_is_cut_short_is_reported_and_skipped(void **state)
+VERSION_TEST(header_that_is_cut_short_is_reported_and_skipped, 3)
 {
     struct pair pair;
     uint8_t key[STORE_KEY_SIZE_MAX];
@@ -86,7 +87,7 @@ static void header_that_is_cut_short_is_reported_and_skipped(void **state)
 }
 
 // The index of ids shares its table with the skeletons, whose keys begin with a serial number.
-static void unfinished_proof_is_removed_without_an_id_that_resembles_its_keys(void **state)
+VERSION_TEST(unfinished_proof_is_removed_without_an_id_that_resembles_its_keys, 1)
 {
     struct pair pair;
     struct buffer list;
@@ -122,7 +123,7 @@ static void open_with_other_chain(struct pair *pair, void **state)
     assert_int_equal(sharechain_tip_height(sharechain_other(pair->b.chain)), 6);
 }
 
-static void failed_read_of_either_chain_refuses_the_load(void **state)
+TWO_VERSIONS_TEST(failed_read_of_either_chain_refuses_the_load, 1, 3)
 {
     struct pair pair;
     struct hanging_store hanging = {.late_count = 1};
@@ -144,7 +145,7 @@ static void failed_read_of_either_chain_refuses_the_load(void **state)
     pair_close(&pair);
 }
 
-static void other_chain_whose_record_names_another_root_is_removed(void **state)
+VERSION_TEST(other_chain_whose_record_names_another_root_is_removed, 3)
 {
     struct pair pair;
     open_with_other_chain(&pair, state);
@@ -162,7 +163,7 @@ static void other_chain_whose_record_names_another_root_is_removed(void **state)
 }
 
 // Version 1 must serve all skeletons for ever, so the root cannot pass one that is lost.
-static void pruning_stops_at_a_skeleton_that_cannot_be_rebuilt(void **state)
+VERSION_TEST(pruning_stops_at_a_skeleton_that_cannot_be_rebuilt, 1)
 {
     struct pair pair;
     uint8_t bytes[RECORD_KEY_SIZE];
@@ -213,119 +214,6 @@ static uint32_t root_with(struct port_node *node, enum record_kind kind, struct 
     return height;
 }
 
-static void root_with_a_wrong_record_is_not_used(void **state)
-{
-    struct port_node *node = &((struct pair *)*state)->a;
-    struct buffer root = value_of(node, RECORD_ROOT, RECORD_NO_KEY);
-    assert_int_equal(root_with(node, RECORD_ROOT, RECORD_NO_KEY, first_bytes(&root, root.size - 1)),
-                     0);
-    root.data[ROOT_TIP_AT] ^= 1;
-    assert_int_equal(root_with(node, RECORD_ROOT, RECORD_NO_KEY, first_bytes(&root, root.size)), 0);
-    buffer_clear(&root);
-}
-
-static void root_with_a_wrong_skeleton_is_not_used(void **state)
-{
-    struct port_node *node = &((struct pair *)*state)->a;
-    uint8_t bytes[RECORD_KEY_SIZE];
-    uint32_t height = sharechain_root_height(node->chain);
-    struct buffer earlier = value_of(node, RECORD_OLD_LINK, key_of(bytes, 0, height - 1));
-    const struct bytes_view key = key_of(bytes, 0, height);
-    struct buffer own = value_of(node, RECORD_OLD_LINK, key);
-    assert_int_equal(root_with(node, RECORD_OLD_LINK, key, first_bytes(&earlier, earlier.size)), 0);
-    write_u8(&own, 0);
-    assert_int_equal(root_with(node, RECORD_OLD_LINK, key, first_bytes(&own, own.size)), 0);
-    buffer_clear(&earlier);
-    buffer_clear(&own);
-}
-
-static void index_entry_that_leads_to_no_such_link_is_not_believed(void **state)
-{
-    struct port_node *node = &((struct pair *)*state)->a;
-    struct hash256 id;
-    const struct bytes_view key = {id.bytes, sizeof id.bytes};
-    static const uint8_t heights[][4] = {{0, 0, 0, 0}, {0, 0, 0, 2}, {1, 0, 0, 0}, {0, 0, 0, 1}};
-    assert_int_equal(old_id(node->chain, 1, &id), FOUND_YES);
-    for (size_t i = 0; i < 4; i++) {
-        record_put(node->store, RECORD_OLD_LINK, key, (struct bytes_view){heights[i], 4});
-        assert_int_equal(sharechain_is_old_link(node->chain, &id), found_if(i == 3));
-    }
-    uint32_t height = UINT32_MAX;
-    record_put(node->store, RECORD_OLD_LINK, key, (struct bytes_view){heights[3], 3});
-    assert_int_equal(old_height(node->chain, &id, &height), FOUND_NO);
-    assert_int_equal(height, UINT32_MAX);
-}
-
-static void skeleton_that_is_cut_short_has_no_id(void **state)
-{
-    struct port_node *node = &((struct pair *)*state)->a;
-    struct hash256 id;
-    uint8_t bytes[RECORD_KEY_SIZE];
-    const struct bytes_view key = key_of(bytes, 0, 1);
-    struct buffer value = value_of(node, RECORD_OLD_LINK, key);
-    record_put(node->store, RECORD_OLD_LINK, key, first_bytes(&value, HEADER_SIZE));
-    assert_int_equal(old_id(node->chain, 1, &id), FOUND_NO);
-    record_put(node->store, RECORD_OLD_LINK, key, first_bytes(&value, value.size));
-    buffer_clear(&value);
-}
-
-// A few shares without their anchor are normal after pruning. An invalid one is not.
-static void one_invalid_share_of_a_pruned_chain_is_reported(void **state)
-{
-    struct port_node *node = &((struct pair *)*state)->a;
-    uint8_t bytes[RECORD_KEY_SIZE];
-    const struct bytes_view key = key_of(bytes, 0, node->chain->best->entry->record);
-    struct buffer value = value_of(node, RECORD_SHARE, key);
-    size_t reports = node->damage_reports;
-    assert_int_equal(root_with(node, RECORD_SHARE, key, first_bytes(&value, value.size - 1)),
-                     sharechain_root_height(node->chain));
-    assert_int_equal(node->damage_reports, reports + 1);
-    buffer_clear(&value);
-}
-
-// The own skeleton of the same height decides whether an entry of the index stays.
-static void removal_of_a_proof_waits_for_a_late_skeleton(void **state)
-{
-    struct pair *pair = *state;
-    struct port_node *node = &pair->a;
-    struct hanging_store hanging;
-    struct buffer list;
-    size_t count = port_node_entries(node, STORE_OLD_LINKS);
-    buffer_init(&list, SIZE_MAX);
-    assert_int_equal(sharechain_skeletons_from(node->chain, port_node_height(node), 1, &list),
-                     FOUND_YES);
-    uint32_t serial = sharechain_proof_begin(node->chain);
-    sharechain_proof_put(node->chain, serial, 1,
-                         &(struct bytes_view){list.data + 2, list.size - 2});
-    sharechain_proof_end(node->chain, serial);
-    hanging_store_hang_from(&hanging, node->store, 0);
-    sharechain_tidy(node->chain, 0);
-    hanging_store_respond(&hanging, node->store);
-    assert_true(hanging.late_count > 0);
-    port_node_tidy(node, pair->clock_s);
-    assert_int_equal(port_node_entries(node, STORE_OLD_LINKS), count);
-    buffer_clear(&list);
-}
-
-static void hand_over_of_skeletons_waits_while_the_pruned_common_link_is_late(void **state)
-{
-    struct port_node *node = &((struct pair *)*state)->a;
-    struct chain_home *home = node->chain->home;
-    struct hanging_store hanging;
-    const struct sharechain_start start = {.from = tip_of(node)};
-    assert_int_equal(sharechain_other_begin(node->chain, &start), FOUND_YES);
-    home->common_height = 2; // as if pruning had passed it since
-    assert_int_equal(old_id(node->chain, 2, &home->common), FOUND_YES);
-    store_end_start(node->store);
-    hanging_store_hang(&hanging, node->store);
-    beside_hand_over(node->chain);
-    hanging_store_respond(&hanging, node->store);
-    assert_true(beside_awaits_skeletons(home));
-    beside_hand_over(node->chain);
-    assert_true(home->other != NULL && !beside_awaits_skeletons(home));
-    sharechain_other_discard(node->chain);
-}
-
 static void count_share(void *count, const struct credited_share *share)
 {
     (void)share;
@@ -333,7 +221,7 @@ static void count_share(void *count, const struct credited_share *share)
 }
 
 // The books must not take a part of a link's shares for all of them.
-static void list_of_shares_fails_if_the_record_of_a_grain_is_cut_short(void **state)
+VERSION_TEST(list_of_shares_fails_if_the_record_of_a_grain_is_cut_short, 1)
 {
     struct pair pair;
     uint8_t bytes[RECORD_KEY_SIZE];
@@ -361,7 +249,7 @@ static void list_of_shares_fails_if_the_record_of_a_grain_is_cut_short(void **st
     pair_close(&pair);
 }
 
-static void record_of_the_pool_that_is_cut_short_refuses_the_load(void **state)
+VERSION_TEST(record_of_the_pool_that_is_cut_short_refuses_the_load, 1)
 {
     struct pair pair;
     struct error error = {0};
@@ -376,7 +264,7 @@ static void record_of_the_pool_that_is_cut_short_refuses_the_load(void **state)
 }
 
 // The hash of an own share's bytes is computed from its record, when a copy arrives.
-static void copy_of_a_share_whose_record_is_late_is_not_added_twice(void **state)
+VERSION_TEST(copy_of_a_share_whose_record_is_late_is_not_added_twice, 1)
 {
     struct pair pair;
     struct hanging_store hanging;
@@ -413,7 +301,7 @@ enum found __wrap_header_chain_read(const struct header_chain *chain, const stru
 // NOLINTEND(bugprone-reserved-identifier, readability-identifier-naming)
 
 // Lost records are removed, and these are intact.
-static void share_whose_header_is_late_refuses_the_load_and_is_not_lost(void **state)
+VERSION_TEST(share_whose_header_is_late_refuses_the_load_and_is_not_lost, 1)
 {
     struct pair pair;
     struct error error = {0};
@@ -429,7 +317,7 @@ static void share_whose_header_is_late_refuses_the_load_and_is_not_lost(void **s
 }
 
 // Versions 1 and 2: a chain that continues the own one takes its skeletons below the common link.
-static void other_chain_is_discarded_if_the_own_one_cannot_supply_its_skeletons(void **state)
+VERSION_TEST(other_chain_is_discarded_if_the_own_one_cannot_supply_its_skeletons, 1)
 {
     enum { INTACT, DAMAGED, OTHER_BRANCH, CASES };
     for (int i = 0; i < CASES; i++) {
@@ -453,7 +341,122 @@ static void other_chain_is_discarded_if_the_own_one_cannot_supply_its_skeletons(
     }
 }
 
-static void other_chain_needs_a_link_after_its_root_and_continues_no_damaged_one(void **state)
+UNIT_GROUP(open_pruned, close_pruned);
+
+UNIT_TEST(root_with_a_wrong_record_is_not_used)
+{
+    struct port_node *node = &((struct pair *)*state)->a;
+    struct buffer root = value_of(node, RECORD_ROOT, RECORD_NO_KEY);
+    assert_int_equal(root_with(node, RECORD_ROOT, RECORD_NO_KEY, first_bytes(&root, root.size - 1)),
+                     0);
+    root.data[ROOT_TIP_AT] ^= 1;
+    assert_int_equal(root_with(node, RECORD_ROOT, RECORD_NO_KEY, first_bytes(&root, root.size)), 0);
+    buffer_clear(&root);
+}
+
+UNIT_TEST(root_with_a_wrong_skeleton_is_not_used)
+{
+    struct port_node *node = &((struct pair *)*state)->a;
+    uint8_t bytes[RECORD_KEY_SIZE];
+    uint32_t height = sharechain_root_height(node->chain);
+    struct buffer earlier = value_of(node, RECORD_OLD_LINK, key_of(bytes, 0, height - 1));
+    const struct bytes_view key = key_of(bytes, 0, height);
+    struct buffer own = value_of(node, RECORD_OLD_LINK, key);
+    assert_int_equal(root_with(node, RECORD_OLD_LINK, key, first_bytes(&earlier, earlier.size)), 0);
+    write_u8(&own, 0);
+    assert_int_equal(root_with(node, RECORD_OLD_LINK, key, first_bytes(&own, own.size)), 0);
+    buffer_clear(&earlier);
+    buffer_clear(&own);
+}
+
+UNIT_TEST(index_entry_that_leads_to_no_such_link_is_not_believed)
+{
+    struct port_node *node = &((struct pair *)*state)->a;
+    struct hash256 id;
+    const struct bytes_view key = {id.bytes, sizeof id.bytes};
+    static const uint8_t heights[][4] = {{0, 0, 0, 0}, {0, 0, 0, 2}, {1, 0, 0, 0}, {0, 0, 0, 1}};
+    assert_int_equal(old_id(node->chain, 1, &id), FOUND_YES);
+    for (size_t i = 0; i < 4; i++) {
+        record_put(node->store, RECORD_OLD_LINK, key, (struct bytes_view){heights[i], 4});
+        assert_int_equal(sharechain_is_old_link(node->chain, &id), found_if(i == 3));
+    }
+    uint32_t height = UINT32_MAX;
+    record_put(node->store, RECORD_OLD_LINK, key, (struct bytes_view){heights[3], 3});
+    assert_int_equal(old_height(node->chain, &id, &height), FOUND_NO);
+    assert_int_equal(height, UINT32_MAX);
+}
+
+UNIT_TEST(skeleton_that_is_cut_short_has_no_id)
+{
+    struct port_node *node = &((struct pair *)*state)->a;
+    struct hash256 id;
+    uint8_t bytes[RECORD_KEY_SIZE];
+    const struct bytes_view key = key_of(bytes, 0, 1);
+    struct buffer value = value_of(node, RECORD_OLD_LINK, key);
+    record_put(node->store, RECORD_OLD_LINK, key, first_bytes(&value, HEADER_SIZE));
+    assert_int_equal(old_id(node->chain, 1, &id), FOUND_NO);
+    record_put(node->store, RECORD_OLD_LINK, key, first_bytes(&value, value.size));
+    buffer_clear(&value);
+}
+
+// A few shares without their anchor are normal after pruning. An invalid one is not.
+UNIT_TEST(one_invalid_share_of_a_pruned_chain_is_reported)
+{
+    struct port_node *node = &((struct pair *)*state)->a;
+    uint8_t bytes[RECORD_KEY_SIZE];
+    const struct bytes_view key = key_of(bytes, 0, node->chain->best->entry->record);
+    struct buffer value = value_of(node, RECORD_SHARE, key);
+    size_t reports = node->damage_reports;
+    assert_int_equal(root_with(node, RECORD_SHARE, key, first_bytes(&value, value.size - 1)),
+                     sharechain_root_height(node->chain));
+    assert_int_equal(node->damage_reports, reports + 1);
+    buffer_clear(&value);
+}
+
+// The own skeleton of the same height decides whether an entry of the index stays.
+UNIT_TEST(removal_of_a_proof_waits_for_a_late_skeleton)
+{
+    struct pair *pair = *state;
+    struct port_node *node = &pair->a;
+    struct hanging_store hanging;
+    struct buffer list;
+    size_t count = port_node_entries(node, STORE_OLD_LINKS);
+    buffer_init(&list, SIZE_MAX);
+    assert_int_equal(sharechain_skeletons_from(node->chain, port_node_height(node), 1, &list),
+                     FOUND_YES);
+    uint32_t serial = sharechain_proof_begin(node->chain);
+    sharechain_proof_put(node->chain, serial, 1,
+                         &(struct bytes_view){list.data + 2, list.size - 2});
+    sharechain_proof_end(node->chain, serial);
+    hanging_store_hang_from(&hanging, node->store, 0);
+    sharechain_tidy(node->chain, 0);
+    hanging_store_respond(&hanging, node->store);
+    assert_true(hanging.late_count > 0);
+    port_node_tidy(node, pair->clock_s);
+    assert_int_equal(port_node_entries(node, STORE_OLD_LINKS), count);
+    buffer_clear(&list);
+}
+
+UNIT_TEST(hand_over_of_skeletons_waits_while_the_pruned_common_link_is_late)
+{
+    struct port_node *node = &((struct pair *)*state)->a;
+    struct chain_home *home = node->chain->home;
+    struct hanging_store hanging;
+    const struct sharechain_start start = {.from = tip_of(node)};
+    assert_int_equal(sharechain_other_begin(node->chain, &start), FOUND_YES);
+    home->common_height = 2; // as if pruning had passed it since
+    assert_int_equal(old_id(node->chain, 2, &home->common), FOUND_YES);
+    store_end_start(node->store);
+    hanging_store_hang(&hanging, node->store);
+    beside_hand_over(node->chain);
+    hanging_store_respond(&hanging, node->store);
+    assert_true(beside_awaits_skeletons(home));
+    beside_hand_over(node->chain);
+    assert_true(home->other != NULL && !beside_awaits_skeletons(home));
+    sharechain_other_discard(node->chain);
+}
+
+VERSION_TEST(other_chain_needs_a_link_after_its_root_and_continues_no_damaged_one, 1)
 {
     struct pair pair;
     struct trail trail = {.count = 0};
@@ -472,7 +475,7 @@ static void other_chain_needs_a_link_after_its_root_and_continues_no_damaged_one
     pair_close(&pair);
 }
 
-static void other_chain_whose_record_names_no_skeletons_is_removed(void **state)
+VERSION_TEST(other_chain_whose_record_names_no_skeletons_is_removed, 3)
 {
     struct pair pair;
     open_with_other_chain(&pair, state);
@@ -497,7 +500,7 @@ static struct skeleton put_proven(struct pair *pair, size_t cut)
     return skeleton;
 }
 
-static void only_a_whole_skeleton_of_the_proven_links_refutes_a_link(void **state)
+VERSION_TEST(only_a_whole_skeleton_of_the_proven_links_refutes_a_link, 1)
 {
     struct pair pair;
     pair_open(&pair, state, 1);
@@ -514,7 +517,7 @@ static void only_a_whole_skeleton_of_the_proven_links_refutes_a_link(void **stat
     pair_close(&pair);
 }
 
-static void root_without_a_record_and_a_link_left_of_a_side_branch_are_no_damage(void **state)
+VERSION_TEST(root_without_a_record_and_a_link_left_of_a_side_branch_are_no_damage, 1)
 {
     struct pair pair;
     uint8_t bytes[RECORD_KEY_SIZE];
@@ -534,7 +537,7 @@ static void root_without_a_record_and_a_link_left_of_a_side_branch_are_no_damage
     pair_close(&pair);
 }
 
-static void window_of_the_link_below_the_root_is_not_whole(void **state)
+VERSION_TEST(window_of_the_link_below_the_root_is_not_whole, 1)
 {
     struct pair pair;
     pair_open(&pair, state, 1);
@@ -552,7 +555,7 @@ static void count_announced(void *count, const struct new_share *share)
     ++*(unsigned *)count;
 }
 
-static void link_whose_share_is_lost_or_cut_short_is_not_announced(void **state)
+VERSION_TEST(link_whose_share_is_lost_or_cut_short_is_not_announced, 1)
 {
     struct pair pair;
     unsigned count = 0;
@@ -576,7 +579,7 @@ static void link_whose_share_is_lost_or_cut_short_is_not_announced(void **state)
     pair_close(&pair);
 }
 
-static void chain_whose_newest_window_is_not_whole_is_not_pruned_by_work(void **state)
+VERSION_TEST(chain_whose_newest_window_is_not_whole_is_not_pruned_by_work, 1)
 {
     struct pair pair;
     pair_open(&pair, state, 1);
@@ -600,9 +603,8 @@ static void open_with_horizon(struct pair *pair, uint16_t horizon)
     pair_open_with(pair, &pool, 1);
 }
 
-static void chain_is_not_pruned_while_the_window_of_late_grains_is_not_whole(void **state)
+UNIT_TEST(chain_is_not_pruned_while_the_window_of_late_grains_is_not_whole)
 {
-    (void)state;
     struct pair pair;
     open_with_horizon(&pair, 100);
     pair_grow(&pair, &pair.a, 900);
@@ -616,9 +618,8 @@ static void chain_is_not_pruned_while_the_window_of_late_grains_is_not_whole(voi
 }
 
 // An entry holds the distance to the link that credits it in one byte.
-static void grain_that_is_credited_far_above_its_anchor_becomes_loose_again(void **state)
+UNIT_TEST(grain_that_is_credited_far_above_its_anchor_becomes_loose_again)
 {
-    (void)state;
     struct pair pair;
     struct port_growth growth = {.links = UINT8_MAX + 5, .seconds = 30, .scripts = 1};
     open_with_horizon(&pair, 300);
@@ -635,43 +636,4 @@ static void grain_that_is_credited_far_above_its_anchor_becomes_loose_again(void
     assert_int_not_equal(entry->loose_index, LOOSE_NONE);
     made_share_clear(&grain);
     pair_close(&pair);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        IN_VERSION(share_that_is_cut_short_is_reported_and_fetched_again, 3),
-        IN_VERSION(second_record_of_a_share_is_removed, 3),
-        IN_VERSION(header_that_is_cut_short_is_reported_and_skipped, 3),
-        IN_VERSION(unfinished_proof_is_removed_without_an_id_that_resembles_its_keys, 1),
-        IN_VERSION(failed_read_of_either_chain_refuses_the_load, 1),
-        IN_VERSION(failed_read_of_either_chain_refuses_the_load, 3),
-        IN_VERSION(other_chain_whose_record_names_another_root_is_removed, 3),
-        IN_VERSION(pruning_stops_at_a_skeleton_that_cannot_be_rebuilt, 1),
-        IN_VERSION(list_of_shares_fails_if_the_record_of_a_grain_is_cut_short, 1),
-        IN_VERSION(record_of_the_pool_that_is_cut_short_refuses_the_load, 1),
-        IN_VERSION(copy_of_a_share_whose_record_is_late_is_not_added_twice, 1),
-        IN_VERSION(share_whose_header_is_late_refuses_the_load_and_is_not_lost, 1),
-        IN_VERSION(other_chain_is_discarded_if_the_own_one_cannot_supply_its_skeletons, 1),
-    };
-    const struct CMUnitTest pruned[] = {
-        cmocka_unit_test(root_with_a_wrong_record_is_not_used),
-        cmocka_unit_test(root_with_a_wrong_skeleton_is_not_used),
-        cmocka_unit_test(index_entry_that_leads_to_no_such_link_is_not_believed),
-        cmocka_unit_test(skeleton_that_is_cut_short_has_no_id),
-        cmocka_unit_test(one_invalid_share_of_a_pruned_chain_is_reported),
-        cmocka_unit_test(removal_of_a_proof_waits_for_a_late_skeleton),
-        cmocka_unit_test(hand_over_of_skeletons_waits_while_the_pruned_common_link_is_late),
-        IN_VERSION(other_chain_needs_a_link_after_its_root_and_continues_no_damaged_one, 1),
-        IN_VERSION(other_chain_whose_record_names_no_skeletons_is_removed, 3),
-        IN_VERSION(only_a_whole_skeleton_of_the_proven_links_refutes_a_link, 1),
-        IN_VERSION(root_without_a_record_and_a_link_left_of_a_side_branch_are_no_damage, 1),
-        IN_VERSION(window_of_the_link_below_the_root_is_not_whole, 1),
-        IN_VERSION(link_whose_share_is_lost_or_cut_short_is_not_announced, 1),
-        IN_VERSION(chain_whose_newest_window_is_not_whole_is_not_pruned_by_work, 1),
-        cmocka_unit_test(chain_is_not_pruned_while_the_window_of_late_grains_is_not_whole),
-        cmocka_unit_test(grain_that_is_credited_far_above_its_anchor_becomes_loose_again),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL) +
-           cmocka_run_group_tests(pruned, open_pruned, close_pruned);
 }

@@ -1,6 +1,7 @@
 // What a proof may cost a node that has a chain, and when the node starts from the base again.
 #include "node/mining/chain_port/state.h"
 #include "sharechain/state.h"
+#include "tests/support/unit.h"
 #include "tests/unit/sharechain/history_fixture.h"
 
 #define LONG_LINKS 2200 // more skeletons than a proof keeps in memory
@@ -49,9 +50,8 @@ static enum found links_from_the_oldest(void *context, const struct locator *loc
     return sharechain_skeletons_from(port->chain, height + 1, count_max, out);
 }
 
-static void lighter_chain_is_not_written_to_the_store(void **state)
+UNIT_TEST(lighter_chain_is_not_written_to_the_store)
 {
-    (void)state;
     struct pair pair;
     const struct port_growth fast = {.links = 30, .seconds = 1, .scripts = 1};
     open_pool(&pair, 20);
@@ -67,9 +67,8 @@ static void lighter_chain_is_not_written_to_the_store(void **state)
     pair_close(&pair);
 }
 
-static void one_link_on_top_of_the_own_chain_is_fetched_alone(void **state)
+UNIT_TEST(one_link_on_top_of_the_own_chain_is_fetched_alone)
 {
-    (void)state;
     struct pair pair;
     open_pool(&pair, 6);
     pair_grow_far(&pair, &pair.a);
@@ -85,9 +84,8 @@ static void one_link_on_top_of_the_own_chain_is_fetched_alone(void **state)
     pair_close(&pair);
 }
 
-static void long_heavier_chain_is_proven_again_and_replaces_the_own_one(void **state)
+UNIT_TEST(long_heavier_chain_is_proven_again_and_replaces_the_own_one)
 {
-    (void)state;
     struct pair pair;
     open_pool(&pair, 20);
     grow_long(&pair, &pair.a, 2 * LONG_LINKS);
@@ -114,9 +112,8 @@ static enum found last_links_only(void *context, const struct locator *locator, 
     return sharechain_skeletons_from(port->chain, link.height + 1, count_max, out);
 }
 
-static void proof_that_is_too_short_does_not_bar_its_tip(void **state)
+UNIT_TEST(proof_that_is_too_short_does_not_bar_its_tip)
 {
-    (void)state;
     struct pair pair;
     open_pool(&pair, 6);
     pair_grow(&pair, &pair.a, 30);
@@ -149,9 +146,8 @@ static void alter_extranonce(void *context, uint8_t *bytes, size_t size)
     carrier->altered++;
 }
 
-static void returning_node_starts_from_the_base_if_its_peers_carry_an_altered_share(void **state)
+UNIT_TEST(returning_node_starts_from_the_base_if_its_peers_carry_an_altered_share)
 {
-    (void)state;
     struct pair pair;
     struct port_node joined;
     open_pool(&pair, 20);
@@ -176,9 +172,8 @@ static void returning_node_starts_from_the_base_if_its_peers_carry_an_altered_sh
 }
 
 // Memory has only the headers from the oldest link's tip on, and the last 2016.
-static void grain_on_a_header_below_every_link_is_fetched(void **state)
+UNIT_TEST(grain_on_a_header_below_every_link_is_fetched)
 {
-    (void)state;
     struct pair pair = {.clock_s = 0};
     struct pool_error error;
     port_pool_version(&pair.pool, 3);
@@ -209,9 +204,8 @@ static void grain_on_a_header_below_every_link_is_fetched(void **state)
     pair_close(&pair);
 }
 
-static void start_from_the_base_is_called_off_when_gossip_brings_the_link(void **state)
+UNIT_TEST(start_from_the_base_is_called_off_when_gossip_brings_the_link)
 {
-    (void)state;
     struct pair pair;
     struct hash256 ids[CHAIN_LOCATOR_MAX];
     struct chain_proof_state proven;
@@ -249,7 +243,7 @@ static enum found no_links(void *context, const struct locator *locator, size_t 
     return FOUND_NO;
 }
 
-static void proof_without_a_new_link_does_not_discard_a_partly_fetched_chain(void **state)
+TWO_VERSIONS_TEST(proof_without_a_new_link_does_not_discard_a_partly_fetched_chain, 2, 3)
 {
     struct pair pair;
     pair_open(&pair, state, 7);
@@ -266,20 +260,4 @@ static void proof_without_a_new_link_does_not_discard_a_partly_fetched_chain(voi
     assert_true(port_node_height(&pair.b) > 0);
     assert_int_equal(pair.b.chain->home->generation_last, 1);
     pair_close(&pair);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(lighter_chain_is_not_written_to_the_store),
-        cmocka_unit_test(one_link_on_top_of_the_own_chain_is_fetched_alone),
-        cmocka_unit_test(long_heavier_chain_is_proven_again_and_replaces_the_own_one),
-        cmocka_unit_test(proof_that_is_too_short_does_not_bar_its_tip),
-        cmocka_unit_test(returning_node_starts_from_the_base_if_its_peers_carry_an_altered_share),
-        cmocka_unit_test(grain_on_a_header_below_every_link_is_fetched),
-        cmocka_unit_test(start_from_the_base_is_called_off_when_gossip_brings_the_link),
-        IN_VERSION(proof_without_a_new_link_does_not_discard_a_partly_fetched_chain, 2),
-        IN_VERSION(proof_without_a_new_link_does_not_discard_a_partly_fetched_chain, 3),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,12 +1,8 @@
 // Pruning: a node that removes old links must agree with one that keeps everything.
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
-#include <cmocka.h>
 #include "tests/support/hanging_store.h"
+#include "tests/support/unit.h"
 #include "tests/unit/node/mining/chain_port/fixture.h"
 
 struct pair {
@@ -103,25 +99,22 @@ static void prune_and_agree(const struct pool *pool)
     pair_close(&pair);
 }
 
-static void pruned_chain_agrees_with_one_that_keeps_all(void **state)
+UNIT_TEST(pruned_chain_agrees_with_one_that_keeps_all)
 {
-    (void)state;
     struct pool pool;
     port_pool(&pool);
     prune_and_agree(&pool);
 }
 
-static void pruned_chain_agrees_on_both_coins(void **state)
+UNIT_TEST(pruned_chain_agrees_on_both_coins)
 {
-    (void)state;
     struct pool pool;
     port_pool_aux(&pool);
     prune_and_agree(&pool);
 }
 
-static void disk_that_hangs_only_delays_pruning(void **state)
+UNIT_TEST(disk_that_hangs_only_delays_pruning)
 {
-    (void)state;
     struct pair pair;
     size_t delayed = 0;
     pair_open(&pair, 6);
@@ -143,9 +136,8 @@ static void disk_that_hangs_only_delays_pruning(void **state)
 
 // Grains of an abandoned link can be credited again, even if its body cannot be read meanwhile. A
 // restart finds them all.
-static void disk_that_hangs_during_a_reorganisation_costs_no_credit(void **state)
+UNIT_TEST(disk_that_hangs_during_a_reorganisation_costs_no_credit)
 {
-    (void)state;
     struct pair pair;
     pair_open(&pair, 7);
     for (size_t i = 0; i < 20; i++) {
@@ -171,9 +163,8 @@ static void disk_that_hangs_during_a_reorganisation_costs_no_credit(void **state
     pair_close(&pair);
 }
 
-static void pruned_store_gives_the_same_state_again(void **state)
+UNIT_TEST(pruned_store_gives_the_same_state_again)
 {
-    (void)state;
     struct pair pair;
     pair_open(&pair, 2);
     for (size_t i = 0; i < 100; i++) {
@@ -198,9 +189,8 @@ static void pruned_store_gives_the_same_state_again(void **state)
 }
 
 // If a window is shorter than the horizon, a late grain is paid by a window that ended long before.
-static void late_grain_is_judged_after_a_restart(void **state)
+UNIT_TEST(late_grain_is_judged_after_a_restart)
 {
-    (void)state;
     struct pair pair;
     struct pool pool;
     port_pool_window(&pool, 100000);
@@ -231,9 +221,8 @@ static void late_grain_is_judged_after_a_restart(void **state)
     pair_close(&pair);
 }
 
-static void work_of_one_call_is_bounded(void **state)
+UNIT_TEST(work_of_one_call_is_bounded)
 {
-    (void)state;
     struct pair pair;
     pair_open(&pair, 3);
     assert_int_equal(sharechain_prune(pair.keeper.chain, 100), 0);
@@ -256,9 +245,8 @@ static void work_of_one_call_is_bounded(void **state)
 }
 
 // kill -9 during a removal: the new root is written first, obsolete data is removed after it.
-static void interrupted_removal_is_finished_at_the_next_start(void **state)
+UNIT_TEST(interrupted_removal_is_finished_at_the_next_start)
 {
-    (void)state;
     struct pair pair;
     pair_open(&pair, 4);
     grow(&pair, &pair.keeper, 650);
@@ -282,9 +270,8 @@ static void interrupted_removal_is_finished_at_the_next_start(void **state)
     pair_close(&pair);
 }
 
-static void store_that_cannot_be_read_is_left_as_it_is(void **state)
+UNIT_TEST(store_that_cannot_be_read_is_left_as_it_is)
 {
-    (void)state;
     struct pair pair;
     pair_open(&pair, 10);
     grow(&pair, &pair.keeper, 650);
@@ -307,9 +294,8 @@ static void store_that_cannot_be_read_is_left_as_it_is(void **state)
     pair_close(&pair);
 }
 
-static void links_below_the_root_are_served_as_skeletons_and_not_taken(void **state)
+UNIT_TEST(links_below_the_root_are_served_as_skeletons_and_not_taken)
 {
-    (void)state;
     struct pair pair;
     pair_open(&pair, 5);
     grow(&pair, &pair.keeper, 20);
@@ -350,9 +336,8 @@ static void links_below_the_root_are_served_as_skeletons_and_not_taken(void **st
     pair_close(&pair);
 }
 
-static void copies_that_wait_for_what_is_gone_are_dropped(void **state)
+UNIT_TEST(copies_that_wait_for_what_is_gone_are_dropped)
 {
-    (void)state;
     struct pair pair;
     pair_open(&pair, 8);
     grow(&pair, &pair.keeper, 20);
@@ -380,22 +365,4 @@ static void copies_that_wait_for_what_is_gone_are_dropped(void **state)
     sharechain_counts(node->chain, &counts);
     assert_int_equal(counts.waiting, 0);
     pair_close(&pair);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(pruned_chain_agrees_with_one_that_keeps_all),
-        cmocka_unit_test(pruned_chain_agrees_on_both_coins),
-        cmocka_unit_test(disk_that_hangs_only_delays_pruning),
-        cmocka_unit_test(disk_that_hangs_during_a_reorganisation_costs_no_credit),
-        cmocka_unit_test(pruned_store_gives_the_same_state_again),
-        cmocka_unit_test(late_grain_is_judged_after_a_restart),
-        cmocka_unit_test(work_of_one_call_is_bounded),
-        cmocka_unit_test(interrupted_removal_is_finished_at_the_next_start),
-        cmocka_unit_test(store_that_cannot_be_read_is_left_as_it_is),
-        cmocka_unit_test(links_below_the_root_are_served_as_skeletons_and_not_taken),
-        cmocka_unit_test(copies_that_wait_for_what_is_gone_are_dropped),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

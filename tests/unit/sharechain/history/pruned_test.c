@@ -1,5 +1,6 @@
 // Queries that reach the root of a pruned chain, or below it.
 #include "tests/support/hanging_store.h"
+#include "tests/support/unit.h"
 #include "tests/unit/sharechain/history_fixture.h"
 
 // The node `a` has pruned its chain, of version 1.
@@ -34,7 +35,9 @@ static int tear_down(void **state)
     return 0;
 }
 
-static void link_0_is_known_to_the_network_but_no_share_builds_on_it(void **state)
+UNIT_GROUP(set_up, tear_down);
+
+UNIT_TEST(link_0_is_known_to_the_network_but_no_share_builds_on_it)
 {
     struct scene *scene = *state;
     struct port_node *node = &scene->pair.a;
@@ -46,7 +49,7 @@ static void link_0_is_known_to_the_network_but_no_share_builds_on_it(void **stat
     made_share_clear(&made);
 }
 
-static void root_has_no_weight_just_as_it_has_no_credits(void **state)
+UNIT_TEST(root_has_no_weight_just_as_it_has_no_credits)
 {
     const struct scene *scene = *state;
     struct link_view next;
@@ -70,7 +73,7 @@ static void refuse_weight(void *context, const struct script *script, const stru
     fail();
 }
 
-static void pages_end_at_the_root_and_a_window_that_reaches_below_it_is_not_shown(void **state)
+UNIT_TEST(pages_end_at_the_root_and_a_window_that_reaches_below_it_is_not_shown)
 {
     struct scene *scene = *state;
     const struct share_browse all = {.count_max = SIZE_MAX};
@@ -89,7 +92,7 @@ static void pages_end_at_the_root_and_a_window_that_reaches_below_it_is_not_show
     assert_true(u256_is_zero(&weights.window));
 }
 
-static void list_of_blocks_has_no_pruned_share(void **state)
+UNIT_TEST(list_of_blocks_has_no_pruned_share)
 {
     struct scene *scene = *state;
     struct hash256 id;
@@ -100,7 +103,7 @@ static void list_of_blocks_has_no_pruned_share(void **state)
     assert_true(count > 0);
 }
 
-static void late_id_of_a_locator_is_not_passed_over(void **state)
+UNIT_TEST(late_id_of_a_locator_is_not_passed_over)
 {
     struct scene *scene = *state;
     const struct hash256 ids[] = {scene->first, {{1}}, tip_of(&scene->pair.a)};
@@ -116,7 +119,7 @@ static void late_id_of_a_locator_is_not_passed_over(void **state)
     }
 }
 
-static void late_skeleton_delays_the_pruning(void **state)
+UNIT_TEST(late_skeleton_delays_the_pruning)
 {
     struct scene *scene = *state;
     struct hanging_store hanging;
@@ -128,7 +131,7 @@ static void late_skeleton_delays_the_pruning(void **state)
     assert_int_equal(sharechain_prune(scene->chain, 10), 10);
 }
 
-static void no_work_is_minted_on_a_window_that_was_pruned(void **state)
+UNIT_TEST(no_work_is_minted_on_a_window_that_was_pruned)
 {
     struct scene *scene = *state;
     struct link_view low;
@@ -146,7 +149,7 @@ static void add_weight(void *context, const struct script *script, const struct 
     *(struct u256 *)context = u256_add(context, weight);
 }
 
-static void weights_of_a_window_that_is_pruned_do_not_enter_the_next_one(void **state)
+UNIT_TEST(weights_of_a_window_that_is_pruned_do_not_enter_the_next_one)
 {
     struct scene *scene = *state;
     struct link_view link;
@@ -165,19 +168,4 @@ static void weights_of_a_window_that_is_pruned_do_not_enter_the_next_one(void **
     sum = u256_from_u64(0);
     assert_true(sharechain_window_weights(scene->chain, &link.id, COIN_OWN, add_weight, &sum));
     assert_memory_equal(&sum, &window.sum, sizeof sum);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(link_0_is_known_to_the_network_but_no_share_builds_on_it),
-        cmocka_unit_test(root_has_no_weight_just_as_it_has_no_credits),
-        cmocka_unit_test(pages_end_at_the_root_and_a_window_that_reaches_below_it_is_not_shown),
-        cmocka_unit_test(list_of_blocks_has_no_pruned_share),
-        cmocka_unit_test(late_id_of_a_locator_is_not_passed_over),
-        cmocka_unit_test(late_skeleton_delays_the_pruning),
-        cmocka_unit_test(no_work_is_minted_on_a_window_that_was_pruned),
-        cmocka_unit_test(weights_of_a_window_that_is_pruned_do_not_enter_the_next_one),
-    };
-    return cmocka_run_group_tests(tests, set_up, tear_down);
 }

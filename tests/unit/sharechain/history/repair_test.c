@@ -1,6 +1,7 @@
 // The store loses one record. The node must end on its peer's chain, and blame no peer.
 #include <string.h>
 #include "sharechain/state.h"
+#include "tests/support/unit.h"
 #include "tests/unit/sharechain/history_fixture.h"
 
 #define BELOW_TIP 100 // links: a new node needs all records of this one
@@ -145,18 +146,18 @@ static void check_each_loss(void **state, bool is_at_start)
     pair_close(&pair);
 }
 
-static void record_that_is_missing_at_the_start_is_fetched_again(void **state)
+TWO_VERSIONS_TEST(record_that_is_missing_at_the_start_is_fetched_again, 1, 3)
 {
     check_each_loss(state, true);
 }
 
-static void record_that_is_lost_while_running_is_fetched_again(void **state)
+TWO_VERSIONS_TEST(record_that_is_lost_while_running_is_fetched_again, 2, 3)
 {
     check_each_loss(state, false);
 }
 
 // Its records are of the first generation, and its chain begins at link 0.
-static void young_chain_is_repaired_too(void **state)
+TWO_VERSIONS_TEST(young_chain_is_repaired_too, 1, 3)
 {
     struct pair pair;
     pair_open(&pair, state, 2);
@@ -178,7 +179,7 @@ static void young_chain_is_repaired_too(void **state)
     pair_close(&pair);
 }
 
-static void node_that_has_pruned_by_itself_is_repaired_too(void **state)
+TWO_VERSIONS_TEST(node_that_has_pruned_by_itself_is_repaired_too, 1, 3)
 {
     struct pair pair;
     pair_open(&pair, state, 3);
@@ -197,7 +198,7 @@ static void node_that_has_pruned_by_itself_is_repaired_too(void **state)
 
 // The link that credits the lost grain is a valid share, with the records of a link. They must go
 // with it, also if it never becomes a link again.
-static void records_of_a_link_that_lost_its_grain_go_with_the_chain(void **state)
+VERSION_TEST(records_of_a_link_that_lost_its_grain_go_with_the_chain, 3)
 {
     struct pair pair;
     pair_open(&pair, state, 5);
@@ -213,7 +214,7 @@ static void records_of_a_link_that_lost_its_grain_go_with_the_chain(void **state
 }
 
 // The pool goes on during the repair, and the node follows it on its damaged chain.
-static void damaged_chain_that_grows_during_the_repair_is_replaced(void **state)
+TWO_VERSIONS_TEST(damaged_chain_that_grows_during_the_repair_is_replaced, 1, 3)
 {
     struct pair pair;
     pair_open(&pair, state, 4);
@@ -238,22 +239,4 @@ static void damaged_chain_that_grows_during_the_repair_is_replaced(void **state)
     assert_repaired(&pair, &pair.b, 1);
     made_share_clear(&link);
     pair_close(&pair);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        IN_VERSION(record_that_is_missing_at_the_start_is_fetched_again, 1),
-        IN_VERSION(record_that_is_missing_at_the_start_is_fetched_again, 3),
-        IN_VERSION(record_that_is_lost_while_running_is_fetched_again, 2),
-        IN_VERSION(record_that_is_lost_while_running_is_fetched_again, 3),
-        IN_VERSION(young_chain_is_repaired_too, 1),
-        IN_VERSION(young_chain_is_repaired_too, 3),
-        IN_VERSION(node_that_has_pruned_by_itself_is_repaired_too, 1),
-        IN_VERSION(node_that_has_pruned_by_itself_is_repaired_too, 3),
-        IN_VERSION(records_of_a_link_that_lost_its_grain_go_with_the_chain, 3),
-        IN_VERSION(damaged_chain_that_grows_during_the_repair_is_replaced, 1),
-        IN_VERSION(damaged_chain_that_grows_during_the_repair_is_replaced, 3),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,6 +1,7 @@
 // When another chain replaces the own one, and what a kill leaves of both.
 #include "node/mining/chain_port/state.h"
 #include "sharechain/state.h"
+#include "tests/support/unit.h"
 #include "tests/unit/sharechain/history_fixture.h"
 #include "tests/unit/sharechain/killed_store.h"
 
@@ -36,7 +37,7 @@ static void assert_kept(const struct pair *pair, struct port_node *node, const s
     pair_assert_serves(pair, node);
 }
 
-static void fork_below_the_root_replaces_the_chain_if_the_daemon_agrees(void **state)
+EACH_VERSION_TEST(fork_below_the_root_replaces_the_chain_if_the_daemon_agrees)
 {
     struct pair pair;
     pair_open(&pair, state, 1);
@@ -73,7 +74,7 @@ static void fetch_all_but_the_last_link(struct pair *pair)
     pair->sync.links_max = 0;
 }
 
-static void nothing_is_deleted_before_the_last_link_is_valid(void **state)
+TWO_VERSIONS_TEST(nothing_is_deleted_before_the_last_link_is_valid, 1, 3)
 {
     struct pair pair;
     pair_open(&pair, state, 2);
@@ -90,7 +91,7 @@ static void nothing_is_deleted_before_the_last_link_is_valid(void **state)
     pair_close(&pair);
 }
 
-static void last_link_must_not_be_ahead_of_the_clock(void **state)
+VERSION_TEST(last_link_must_not_be_ahead_of_the_clock, 3)
 {
     struct pair pair;
     pair_open(&pair, state, 3);
@@ -108,7 +109,7 @@ static void last_link_must_not_be_ahead_of_the_clock(void **state)
     pair_close(&pair);
 }
 
-static void own_chain_that_gains_more_work_during_the_fetch_stays(void **state)
+TWO_VERSIONS_TEST(own_chain_that_gains_more_work_during_the_fetch_stays, 1, 3)
 {
     struct pair pair;
     pair_open(&pair, state, 4);
@@ -134,7 +135,7 @@ static void own_chain_that_gains_more_work_during_the_fetch_stays(void **state)
     pair_close(&pair);
 }
 
-static void chain_is_not_replaced_while_another_process_reads_the_store(void **state)
+VERSION_TEST(chain_is_not_replaced_while_another_process_reads_the_store, 3)
 {
     struct pair pair;
     pair_open(&pair, state, 5);
@@ -166,7 +167,7 @@ static uint64_t note_flush(struct store *store)
     return watched->flushed;
 }
 
-static void replacement_is_flushed_at_once(void **state)
+VERSION_TEST(replacement_is_flushed_at_once, 3)
 {
     struct pair pair;
     pair_open(&pair, state, 8);
@@ -186,7 +187,7 @@ static void fetch_some(struct pair *pair, uint32_t links)
 }
 
 // A live upgrade: the successor loads the store, and later what b has added to it.
-static void successor_continues_the_other_chain(void **state)
+VERSION_TEST(successor_continues_the_other_chain, 3)
 {
     struct pair pair;
     pair_open(&pair, state, 9);
@@ -246,7 +247,7 @@ static void open_with_dead_chain(struct pair *pair, void **state, uint64_t seed)
     port_node_tidy(&pair->a, pair->clock_s);
 }
 
-static void dead_chain_makes_room_on_a_full_disk(void **state)
+TWO_VERSIONS_TEST(dead_chain_makes_room_on_a_full_disk, 1, 3)
 {
     struct pair pair;
     struct store_kind kind;
@@ -285,7 +286,7 @@ static void dead_chain_makes_room_on_a_full_disk(void **state)
 }
 
 // Headers from a peer prove nothing about the age of the own chain: they can be cheap.
-static void chain_is_not_dead_unless_the_daemon_has_the_newer_blocks(void **state)
+VERSION_TEST(chain_is_not_dead_unless_the_daemon_has_the_newer_blocks, 3)
 {
     struct pair pair;
     struct store_kind kind;
@@ -317,7 +318,7 @@ static void chain_is_not_dead_unless_the_daemon_has_the_newer_blocks(void **stat
     pair_close(&pair);
 }
 
-static void live_chain_stays_on_a_full_disk(void **state)
+VERSION_TEST(live_chain_stays_on_a_full_disk, 3)
 {
     struct pair pair;
     struct store_kind kind;
@@ -367,7 +368,7 @@ static uint64_t last_put_at(const struct course *course, uint64_t point)
     return course->replaced + (course->ended - course->replaced) * (point - 5) / 4;
 }
 
-static void kill_at_any_point_leaves_one_whole_chain(void **state)
+TWO_VERSIONS_TEST(kill_at_any_point_leaves_one_whole_chain, 1, 3)
 {
     struct pair pair;
     pair_open(&pair, state, 6);
@@ -397,7 +398,7 @@ static void kill_at_any_point_leaves_one_whole_chain(void **state)
 }
 
 // The other chain is discarded, and the node is killed while it removes the records.
-static void kill_during_the_removal_of_another_chain_leaves_nothing_of_it(void **state)
+TWO_VERSIONS_TEST(kill_during_the_removal_of_another_chain_leaves_nothing_of_it, 1, 3)
 {
     struct pair pair;
     pair_open(&pair, state, 7);
@@ -421,28 +422,4 @@ static void kill_during_the_removal_of_another_chain_leaves_nothing_of_it(void *
     }
     pair_learn(&pair, &pair.a, &pair.b);
     pair_close(&pair);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        IN_EACH_VERSION(fork_below_the_root_replaces_the_chain_if_the_daemon_agrees),
-        IN_VERSION(nothing_is_deleted_before_the_last_link_is_valid, 1),
-        IN_VERSION(nothing_is_deleted_before_the_last_link_is_valid, 3),
-        IN_VERSION(last_link_must_not_be_ahead_of_the_clock, 3),
-        IN_VERSION(own_chain_that_gains_more_work_during_the_fetch_stays, 1),
-        IN_VERSION(own_chain_that_gains_more_work_during_the_fetch_stays, 3),
-        IN_VERSION(chain_is_not_replaced_while_another_process_reads_the_store, 3),
-        IN_VERSION(replacement_is_flushed_at_once, 3),
-        IN_VERSION(successor_continues_the_other_chain, 3),
-        IN_VERSION(dead_chain_makes_room_on_a_full_disk, 1),
-        IN_VERSION(dead_chain_makes_room_on_a_full_disk, 3),
-        IN_VERSION(chain_is_not_dead_unless_the_daemon_has_the_newer_blocks, 3),
-        IN_VERSION(live_chain_stays_on_a_full_disk, 3),
-        IN_VERSION(kill_at_any_point_leaves_one_whole_chain, 1),
-        IN_VERSION(kill_at_any_point_leaves_one_whole_chain, 3),
-        IN_VERSION(kill_during_the_removal_of_another_chain_leaves_nothing_of_it, 1),
-        IN_VERSION(kill_during_the_removal_of_another_chain_leaves_nothing_of_it, 3),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

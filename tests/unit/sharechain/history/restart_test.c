@@ -1,17 +1,13 @@
 // A node that is killed again and again between any two puts, prunes, and sometimes loses its disk
 // must agree with a node that keeps running and keeps everything. A seed determines races, late
 // grains and small windows: `sharechain_history_restart_test FIRST COUNT` tries others.
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <cmocka.h>
 #include "node/coin/pow/sha256.h"
 #include "tests/support/raw_store.h"
 #include "tests/support/seeded.h"
+#include "tests/support/unit.h"
 #include "tests/unit/node/mining/chain_port/fixture.h"
 #include "tests/unit/sharechain/killed_store.h"
 
@@ -303,16 +299,14 @@ static void play(uint64_t seed, const struct test_folder *folder)
     pair_close(&pair);
 }
 
-static void killed_node_agrees_with_one_that_never_ended(void **state)
+UNIT_TEST(killed_node_agrees_with_one_that_never_ended)
 {
-    (void)state;
     for (uint64_t seed = 1; seed <= 3; seed++)
         play(seed, NULL);
 }
 
-static void killed_node_with_a_disk_agrees_too(void **state)
+UNIT_TEST(killed_node_with_a_disk_agrees_too)
 {
-    (void)state;
     struct test_folder folder = test_folder_new();
     play(4, &folder);
     test_folder_remove(&folder);
@@ -320,12 +314,8 @@ static void killed_node_with_a_disk_agrees_too(void **state)
 
 int main(int argc, char **argv)
 {
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(killed_node_agrees_with_one_that_never_ended),
-        cmocka_unit_test(killed_node_with_a_disk_agrees_too),
-    };
     if (argc < 3)
-        return cmocka_run_group_tests(tests, NULL, NULL);
+        return unit_run("tests", NULL);
     uint64_t first = strtoull(argv[1], NULL, 10);
     for (uint64_t seed = first; seed < first + strtoull(argv[2], NULL, 10); seed++) {
         printf("seed %llu\n", (unsigned long long)seed);

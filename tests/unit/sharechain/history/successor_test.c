@@ -1,10 +1,6 @@
 // A second process continues with the share-chain of a running one: it reads the store while the
 // first still adds to it.
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
-#include <cmocka.h>
+#include "tests/support/unit.h"
 #include "tests/unit/node/mining/chain_port/fixture.h"
 
 struct pair {
@@ -42,10 +38,9 @@ static void pair_close(struct pair *pair)
     port_node_close(&pair->old);
 }
 
-static void successor_adds_what_was_stored_meanwhile(void **state)
+UNIT_TEST(successor_adds_what_was_stored_meanwhile)
 {
     struct pair pair;
-    (void)state;
     port_pool_window(&pair.pool, 100000);
     pair_open(&pair);
     uint32_t root = sharechain_root_height(pair.old.chain);
@@ -86,10 +81,9 @@ static void assert_same_shares(const struct mint *a, const struct mint *b, uint3
 }
 
 // A miner still sends shares for jobs of the old process.
-static void successor_makes_the_same_shares(void **state)
+UNIT_TEST(successor_makes_the_same_shares)
 {
     struct pair pair;
-    (void)state;
     for (unsigned version = 1; version <= 2; version++) {
         if (version == 1)
             port_pool_window(&pair.pool, 100000);
@@ -127,13 +121,4 @@ static void successor_makes_the_same_shares(void **state)
         buffer_clear(&saved);
         pair_close(&pair);
     }
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(successor_adds_what_was_stored_meanwhile),
-        cmocka_unit_test(successor_makes_the_same_shares),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,14 +1,10 @@
 // Reading the canonical form of a pool.
 #include "sharechain/pool/canonical.h"
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <cmocka.h>
 #include "sharechain/pool/built_in.h"
+#include "tests/support/unit.h"
 
 static size_t write_pool(const struct pool *pool, uint8_t bytes[256])
 {
@@ -18,9 +14,8 @@ static size_t write_pool(const struct pool *pool, uint8_t bytes[256])
     return out.size;
 }
 
-static void pool_of_each_version_is_read_back_with_its_id_and_no_other_size(void **state)
+UNIT_TEST(pool_of_each_version_is_read_back_with_its_id_and_no_other_size)
 {
-    (void)state;
     struct pool pool, again;
     struct pool_error error;
     uint8_t bytes[256] = {0};
@@ -38,9 +33,8 @@ static void pool_of_each_version_is_read_back_with_its_id_and_no_other_size(void
     }
 }
 
-static void wrong_value_is_refused_with_its_key(void **state)
+UNIT_TEST(wrong_value_is_refused_with_its_key)
 {
-    (void)state;
     static const struct {
         size_t at;
         uint8_t value;
@@ -66,13 +60,4 @@ static void wrong_value_is_refused_with_its_key(void **state)
         assert_string_equal(error.key, cases[i].key);
         assert_non_null(strstr(error.cause.text, cases[i].text));
     }
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(pool_of_each_version_is_read_back_with_its_id_and_no_other_size),
-        cmocka_unit_test(wrong_value_is_refused_with_its_key),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

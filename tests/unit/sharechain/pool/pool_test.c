@@ -1,14 +1,10 @@
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <string.h>
-#include <cmocka.h>
 #include "node/base/encoding/hex.h"
 #include "node/base/limits.h"
 #include "sharechain/pool/pool.h"
 #include "tests/support/seeded.h"
+#include "tests/support/unit.h"
 
 #define HEADER_HEX                                                                                 \
     "0100000000000000000000000000000000000000000000000000000000000000000000003ba3edfd7a7b12b27ac7" \
@@ -40,9 +36,8 @@ static struct pool parsed(const char *text)
     return pool;
 }
 
-static void required_keys_suffice_and_give_the_known_pool_id(void **state)
+UNIT_TEST(required_keys_suffice_and_give_the_known_pool_id)
 {
-    (void)state;
     char hex[65];
     struct pool pool = parsed(REQUIRED);
     hash_to_hex(&pool.id, hex);
@@ -53,9 +48,8 @@ static void required_keys_suffice_and_give_the_known_pool_id(void **state)
     assert_string_equal(hex, "6850d0c62e1937d3d2e787ff3abd7be8b09b1282b9ac84336df2d33dd152b799");
 }
 
-static void canonical_form_is_every_key_in_order(void **state)
+UNIT_TEST(canonical_form_is_every_key_in_order)
 {
-    (void)state;
     uint8_t bytes[256];
     char hex[513];
     struct buffer out;
@@ -67,9 +61,8 @@ static void canonical_form_is_every_key_in_order(void **state)
                              "300050c300000000000000f153650000000000000000" HEADER_HEX);
 }
 
-static void layout_of_the_file_does_not_change_the_pool(void **state)
+UNIT_TEST(layout_of_the_file_does_not_change_the_pool)
 {
-    (void)state;
     struct pool plain = parsed(REQUIRED);
     struct pool other =
         parsed("# made by hand\r\n\r\n\tanchor_header\t=\t" HEADER_HEX "  # from 0\r\n"
@@ -78,9 +71,8 @@ static void layout_of_the_file_does_not_change_the_pool(void **state)
     assert_true(hash_equal(&plain.id, &other.id));
 }
 
-static void file_written_for_people_reads_back(void **state)
+UNIT_TEST(file_written_for_people_reads_back)
 {
-    (void)state;
     static const char *const chains[] = {"bitcoin",        "testnet4",         "regtest",
                                          "litecoin",       "litecoin-regtest", "devchain",
                                          "devchain-scrypt"};
@@ -110,9 +102,8 @@ static void file_written_for_people_reads_back(void **state)
     }
 }
 
-static void every_required_key_is_missed(void **state)
+UNIT_TEST(every_required_key_is_missed)
 {
-    (void)state;
     static const char *const keys[] = {"name",         "chain",         "easiest_bits",
                                        "genesis_time", "anchor_height", "anchor_header"};
     for (size_t i = 0; i < sizeof(keys) / sizeof(keys[0]); i++) {
@@ -126,9 +117,8 @@ static void every_required_key_is_missed(void **state)
     assert_refused("", 0, "name");
 }
 
-static void fault_is_reported_with_its_line_and_key(void **state)
+UNIT_TEST(fault_is_reported_with_its_line_and_key)
 {
-    (void)state;
     assert_refused(REQUIRED "\nhorizon = 0\n", 8, "horizon");
     assert_refused(REQUIRED "# c\r\nhorizon\r\n", 8, "");
     assert_refused(REQUIRED "stale_grace = 2\n", 7, "stale_grace");
@@ -139,9 +129,8 @@ static void fault_is_reported_with_its_line_and_key(void **state)
     assert_refused(REQUIRED "id = 5\n", 7, "id");
 }
 
-static void number_has_one_form_only(void **state)
+UNIT_TEST(number_has_one_form_only)
 {
-    (void)state;
     static const char *const wrong[] = {
         "",    "0x3c",  "-1",         "+60", "060", "60.0", "6 0", "2,000",
         "60s", "65596", "4294967536", "1e3", "=60", "\r60", "٦٠",  "18446744073709551856"};
@@ -152,9 +141,8 @@ static void number_has_one_form_only(void **state)
     }
 }
 
-static void key_that_may_be_0_still_needs_its_digit(void **state)
+UNIT_TEST(key_that_may_be_0_still_needs_its_digit)
 {
-    (void)state;
     static const char *const wrong[] = {"", "00", "-0", "01", "0 0", "o"};
     for (size_t i = 0; i < sizeof(wrong) / sizeof(wrong[0]); i++) {
         char text[1024];
@@ -164,9 +152,8 @@ static void key_that_may_be_0_still_needs_its_digit(void **state)
     assert_int_equal(parsed(REQUIRED "inclusion_fee_bp = 0\n").inclusion_fee_bp, 0);
 }
 
-static void overlong_keys_and_values_are_refused(void **state)
+UNIT_TEST(overlong_keys_and_values_are_refused)
 {
-    (void)state;
     for (int length = 20; length < 400; length++) {
         char text[2048];
         snprintf(text, sizeof(text), "%shorizon = %0*d\n", REQUIRED, length, 7);
@@ -185,9 +172,8 @@ static void append_utf16(struct buffer *out, const char *text, bool is_big)
         write_u16(out, (uint16_t)(is_big ? *text << 8 : *text));
 }
 
-static void file_saved_by_any_editor_is_the_same_pool(void **state)
+UNIT_TEST(file_saved_by_any_editor_is_the_same_pool)
 {
-    (void)state;
     static const char crlf[] = "name = dev\r\nchain = devchain\r\neasiest_bits = 207fffff\r\n"
                                "genesis_time = 1700000000\r\nanchor_height = 0\r\n"
                                "anchor_header = " HEADER_HEX "\r\n";
@@ -211,9 +197,8 @@ static void file_saved_by_any_editor_is_the_same_pool(void **state)
     }
 }
 
-static void message_says_what_to_write_and_names_odd_characters(void **state)
+UNIT_TEST(message_says_what_to_write_and_names_odd_characters)
 {
-    (void)state;
     struct pool pool;
     struct pool_error error;
     assert_false(parse(REQUIRED "Link-Spacing = 30\n", &pool, &error));
@@ -224,9 +209,8 @@ static void message_says_what_to_write_and_names_odd_characters(void **state)
 }
 
 // A second copy of the ranges, to detect mistakes in the table.
-static void every_number_has_both_ends_of_its_range(void **state)
+UNIT_TEST(every_number_has_both_ends_of_its_range)
 {
-    (void)state;
     static const struct {
         const char *key;
         uint64_t min;
@@ -266,9 +250,8 @@ static void every_number_has_both_ends_of_its_range(void **state)
     }
 }
 
-static void easiest_bits_are_canonical_and_at_most_two_to_the_255(void **state)
+UNIT_TEST(easiest_bits_are_canonical_and_at_most_two_to_the_255)
 {
-    (void)state;
     static const char *const wrong[] = {"00000000",  "1dffffff", "ff123456", "1e0000ff",
                                         "21008001",  "207FFFFF", "07fffff",  "0207fffff",
                                         "545259519", "2100ffff"};
@@ -281,9 +264,8 @@ static void easiest_bits_are_canonical_and_at_most_two_to_the_255(void **state)
     assert_true(pool_set(&pool, "easiest_bits", "01010000", &error));
 }
 
-static void name_is_1_to_32_of_its_alphabet(void **state)
+UNIT_TEST(name_is_1_to_32_of_its_alphabet)
 {
-    (void)state;
     static const char *const wrong[] = {
         "", "Main", "a b", "a_b", "é", "a.b", "aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa"};
     struct pool pool = parsed(REQUIRED);
@@ -296,9 +278,8 @@ static void name_is_1_to_32_of_its_alphabet(void **state)
     assert_string_equal(pool.name, "az-09");
 }
 
-static void anchor_is_a_whole_header_at_the_begin_of_a_period(void **state)
+UNIT_TEST(anchor_is_a_whole_header_at_the_begin_of_a_period)
 {
-    (void)state;
     struct pool pool = parsed(REQUIRED);
     struct pool_error error;
     char reversed[] = "00000000" HEADER_HEX;
@@ -312,9 +293,8 @@ static void anchor_is_a_whole_header_at_the_begin_of_a_period(void **state)
     assert_true(pool_set(&pool, "anchor_header", HEADER_HEX, &error));
 }
 
-static void time_before_the_anchor_is_for_litecoin_above_height_0(void **state)
+UNIT_TEST(time_before_the_anchor_is_for_litecoin_above_height_0)
 {
-    (void)state;
     struct pool pool = parsed(REQUIRED);
     struct pool_error error;
     pool.anchor_prev_time = 5;
@@ -329,9 +309,8 @@ static void time_before_the_anchor_is_for_litecoin_above_height_0(void **state)
     assert_string_equal(error.key, "anchor_prev_time");
 }
 
-static void bitcoin_cash_needs_version_3_and_an_anchor_after_its_last_fork(void **state)
+UNIT_TEST(bitcoin_cash_needs_version_3_and_an_anchor_after_its_last_fork)
 {
-    (void)state;
     struct pool pool = parsed(REQUIRED);
     struct pool_error error;
     pool.chain = chain_params_by_name("bitcoincash");
@@ -347,9 +326,8 @@ static void bitcoin_cash_needs_version_3_and_an_anchor_after_its_last_fork(void 
     assert_true(pool_finish(&pool, &error));
 }
 
-static void pool_made_in_memory_is_checked_as_a_file_is(void **state)
+UNIT_TEST(pool_made_in_memory_is_checked_as_a_file_is)
 {
-    (void)state;
     struct pool pool;
     struct pool_error error;
     pool_defaults(&pool);
@@ -367,9 +345,8 @@ static void pool_made_in_memory_is_checked_as_a_file_is(void **state)
     assert_string_equal(error.key, "chain");
 }
 
-static void every_key_changes_the_pool_id(void **state)
+UNIT_TEST(every_key_changes_the_pool_id)
 {
-    (void)state;
     static const char *const changed[][2] = {
         {"name", "dev2"},
         {"chain", "regtest"},
@@ -397,9 +374,8 @@ static void every_key_changes_the_pool_id(void **state)
     }
 }
 
-static void messages_show_foreign_bytes_as_question_marks(void **state)
+UNIT_TEST(messages_show_foreign_bytes_as_question_marks)
 {
-    (void)state;
     static const char text[] = "na\x1b[2Jme\x07 = x\n";
     struct seeded seeded = {2};
     struct pool pool;
@@ -416,9 +392,8 @@ static void messages_show_foreign_bytes_as_question_marks(void **state)
     }
 }
 
-static void zero_byte_hides_nothing(void **state)
+UNIT_TEST(zero_byte_hides_nothing)
 {
-    (void)state;
     static const char text[] = REQUIRED "horizon = 240\0 = 5\n";
     static const char key[] = REQUIRED "horizon\0x = 240\n";
     struct pool pool;
@@ -428,9 +403,8 @@ static void zero_byte_hides_nothing(void **state)
     assert_false(pool_parse(key, sizeof(key) - 1, &pool, &error));
 }
 
-static void file_cut_anywhere_is_refused(void **state)
+UNIT_TEST(file_cut_anywhere_is_refused)
 {
-    (void)state;
     struct pool pool;
     struct pool_error error;
     // Only the newline after the last line may be missing.
@@ -439,9 +413,8 @@ static void file_cut_anywhere_is_refused(void **state)
     assert_true(pool_parse(REQUIRED, strlen(REQUIRED) - 1, &pool, &error));
 }
 
-static void oversized_file_is_refused(void **state)
+UNIT_TEST(oversized_file_is_refused)
 {
-    (void)state;
     static char text[LIMIT_POOL_FILE_SIZE + 1];
     struct pool pool;
     struct pool_error error;
@@ -451,9 +424,8 @@ static void oversized_file_is_refused(void **state)
     assert_false(pool_parse(text, sizeof(text), &pool, &error));
 }
 
-static void table_of_keys_is_complete_for_help(void **state)
+UNIT_TEST(table_of_keys_is_complete_for_help)
 {
-    (void)state;
     struct pool pool = parsed(REQUIRED);
     struct pool_key_info info;
     size_t count = 0;
@@ -466,9 +438,8 @@ static void table_of_keys_is_complete_for_help(void **state)
     assert_false(pool_get(&pool, "pool_id", (char[4]){0}, 4));
 }
 
-static void refusal_names_its_cause_and_the_valid_values(void **state)
+UNIT_TEST(refusal_names_its_cause_and_the_valid_values)
 {
-    (void)state;
     static const struct {
         const char *text, *words;
     } cases[] = {
@@ -496,36 +467,4 @@ static void refusal_names_its_cause_and_the_valid_values(void **state)
     assert_true(pool_set(&pool, "aux_chain", "dogecoin", &error));
     assert_false(pool_finish(&pool, &error));
     assert_non_null(strstr(error.cause.text, "needs version = 2"));
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(required_keys_suffice_and_give_the_known_pool_id),
-        cmocka_unit_test(canonical_form_is_every_key_in_order),
-        cmocka_unit_test(layout_of_the_file_does_not_change_the_pool),
-        cmocka_unit_test(file_written_for_people_reads_back),
-        cmocka_unit_test(every_required_key_is_missed),
-        cmocka_unit_test(fault_is_reported_with_its_line_and_key),
-        cmocka_unit_test(number_has_one_form_only),
-        cmocka_unit_test(key_that_may_be_0_still_needs_its_digit),
-        cmocka_unit_test(overlong_keys_and_values_are_refused),
-        cmocka_unit_test(file_saved_by_any_editor_is_the_same_pool),
-        cmocka_unit_test(message_says_what_to_write_and_names_odd_characters),
-        cmocka_unit_test(every_number_has_both_ends_of_its_range),
-        cmocka_unit_test(easiest_bits_are_canonical_and_at_most_two_to_the_255),
-        cmocka_unit_test(name_is_1_to_32_of_its_alphabet),
-        cmocka_unit_test(anchor_is_a_whole_header_at_the_begin_of_a_period),
-        cmocka_unit_test(time_before_the_anchor_is_for_litecoin_above_height_0),
-        cmocka_unit_test(bitcoin_cash_needs_version_3_and_an_anchor_after_its_last_fork),
-        cmocka_unit_test(pool_made_in_memory_is_checked_as_a_file_is),
-        cmocka_unit_test(every_key_changes_the_pool_id),
-        cmocka_unit_test(messages_show_foreign_bytes_as_question_marks),
-        cmocka_unit_test(zero_byte_hides_nothing),
-        cmocka_unit_test(file_cut_anywhere_is_refused),
-        cmocka_unit_test(oversized_file_is_refused),
-        cmocka_unit_test(table_of_keys_is_complete_for_help),
-        cmocka_unit_test(refusal_names_its_cause_and_the_valid_values),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

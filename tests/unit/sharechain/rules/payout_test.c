@@ -1,13 +1,9 @@
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
-#include <cmocka.h>
 #include "node/coin/pow/sha256.h"
 #include "sharechain/rules/payout.h"
 #include "tests/support/seeded.h"
+#include "tests/support/unit.h"
 
 #define PAYEES_MAX  200
 #define OUTPUTS_MAX 64
@@ -286,9 +282,8 @@ static void assert_same_outputs(const struct coinbase_output *a, const struct co
     }
 }
 
-static void split_equals_a_naive_reading_of_the_page(void **state)
+UNIT_TEST(split_equals_a_naive_reading_of_the_page)
 {
-    (void)state;
     static struct naive naive;
     static struct payout_weight weights[PAYEES_MAX];
     struct seeded seeded = {1};
@@ -316,9 +311,8 @@ static void split_equals_a_naive_reading_of_the_page(void **state)
         assert_true(branches[branch] >= 20);
 }
 
-static void outputs_always_add_up_to_the_coinbase_value(void **state)
+UNIT_TEST(outputs_always_add_up_to_the_coinbase_value)
 {
-    (void)state;
     static struct payout_weight weights[PAYEES_MAX];
     struct seeded seeded = {2};
     for (int round = 0; round < 1000; round++) {
@@ -340,9 +334,8 @@ static void outputs_always_add_up_to_the_coinbase_value(void **state)
     }
 }
 
-static void nobody_is_listed_twice(void **state)
+UNIT_TEST(nobody_is_listed_twice)
 {
-    (void)state;
     static struct payout_weight weights[PAYEES_MAX];
     struct seeded seeded = {3};
     for (int round = 0; round < 300; round++) {
@@ -360,9 +353,8 @@ static void nobody_is_listed_twice(void **state)
     }
 }
 
-static void no_planned_output_is_under_the_minimum(void **state)
+UNIT_TEST(no_planned_output_is_under_the_minimum)
 {
-    (void)state;
     static struct payout_weight weights[PAYEES_MAX];
     struct seeded seeded = {4};
     for (int round = 0; round < 500; round++) {
@@ -383,9 +375,8 @@ static void no_planned_output_is_under_the_minimum(void **state)
     }
 }
 
-static void order_of_the_window_does_not_matter(void **state)
+UNIT_TEST(order_of_the_window_does_not_matter)
 {
-    (void)state;
     static struct payout_weight weights[PAYEES_MAX];
     struct seeded seeded = {5};
     for (int round = 0; round < 100; round++) {
@@ -411,9 +402,8 @@ static void order_of_the_window_does_not_matter(void **state)
     }
 }
 
-static void weights_of_any_size_split_as_their_leading_bits(void **state)
+UNIT_TEST(weights_of_any_size_split_as_their_leading_bits)
 {
-    (void)state;
     struct seeded seeded = {6};
     struct payout_weight weights[50];
     struct payout_weight lifted[50];
@@ -436,9 +426,8 @@ static void weights_of_any_size_split_as_their_leading_bits(void **state)
     payout_plan_release(other);
 }
 
-static void fees_change_amounts_but_no_decision(void **state)
+UNIT_TEST(fees_change_amounts_but_no_decision)
 {
-    (void)state;
     static struct payout_weight weights[PAYEES_MAX];
     struct seeded seeded = {7};
     for (int round = 0; round < 100; round++) {
@@ -497,18 +486,16 @@ static void assert_expected_pay(const struct payout_weight *weights, size_t coun
     }
 }
 
-static void expected_pay_is_the_entitlement_when_outputs_are_few(void **state)
+UNIT_TEST(expected_pay_is_the_entitlement_when_outputs_are_few)
 {
-    (void)state;
     struct payout_weight weights[20];
     for (uint64_t i = 0; i < 20; i++)
         weights[i] = weight_of(i, 1000 / (i + 1));
     assert_expected_pay(weights, 20, spec_of(5, 50000), PAYOUT_SAMPLED);
 }
 
-static void expected_pay_is_the_entitlement_when_the_rest_is_dust(void **state)
+UNIT_TEST(expected_pay_is_the_entitlement_when_the_rest_is_dust)
 {
-    (void)state;
     struct payout_weight weights[8] = {weight_of(0, 60000), weight_of(1, 39000)};
     for (uint64_t i = 2; i < 8; i++)
         weights[i] = weight_of(i, 100 + 20 * i);
@@ -517,9 +504,8 @@ static void expected_pay_is_the_entitlement_when_the_rest_is_dust(void **state)
     assert_expected_pay(weights, 8, spec_of(48, COIN), PAYOUT_REMAINDER_MISS);
 }
 
-static void expected_pay_is_the_entitlement_when_one_takes_all(void **state)
+UNIT_TEST(expected_pay_is_the_entitlement_when_one_takes_all)
 {
-    (void)state;
     struct payout_weight weights[4] = {weight_of(0, 10), weight_of(1, 20), weight_of(2, 30),
                                        weight_of(3, 40)};
     assert_expected_pay(weights, 4, spec_of(48, 51 * (uint64_t)COIN), PAYOUT_ONE_WINNER);
@@ -549,9 +535,8 @@ static void assert_chances(const struct payout_weight weights[4], struct payout_
         assert_true(surplus[i] > -TOLERANCE && surplus[i] < TOLERANCE);
 }
 
-static void explained_chance_is_the_frequency_of_an_output_in_each_branch(void **state)
+UNIT_TEST(explained_chance_is_the_frequency_of_an_output_in_each_branch)
 {
-    (void)state;
     struct payout_weight weights[4] = {weight_of(0, 88), weight_of(1, 5), weight_of(2, 4),
                                        weight_of(3, 3)};
     for (size_t i = 0; i < 4; i++)
@@ -562,9 +547,8 @@ static void explained_chance_is_the_frequency_of_an_output_in_each_branch(void *
     assert_chances(weights, spec_of(4, 99 * (uint64_t)COIN));
 }
 
-static void empty_window_pays_the_own_script_everything(void **state)
+UNIT_TEST(empty_window_pays_the_own_script_everything)
 {
-    (void)state;
     struct payout_weight zeros[2] = {weight_of(0, 0), weight_of(1, 0)};
     struct payout_spec spec = spec_of(48, 50000);
     struct script own = script_number(7);
@@ -580,9 +564,8 @@ static void empty_window_pays_the_own_script_everything(void **state)
     }
 }
 
-static void held_plan_outlives_its_first_owner(void **state)
+UNIT_TEST(held_plan_outlives_its_first_owner)
 {
-    (void)state;
     struct payout_weight weights[1] = {weight_of(0, 1)};
     struct payout_spec spec = spec_of(48, 50000);
     struct coinbase_output output;
@@ -595,9 +578,8 @@ static void held_plan_outlives_its_first_owner(void **state)
     payout_plan_release(NULL);
 }
 
-static void subsidy_of_zero_draws_one_winner(void **state)
+UNIT_TEST(subsidy_of_zero_draws_one_winner)
 {
-    (void)state;
     struct payout_weight weights[3] = {weight_of(0, 1), weight_of(1, 1), weight_of(2, 1)};
     struct payout_spec spec = spec_of(48, 50000);
     struct coinbase_output output;
@@ -607,25 +589,4 @@ static void subsidy_of_zero_draws_one_winner(void **state)
     payout_plan_outputs(plan, 1000, NULL, &output);
     assert_int_equal(output.amount, 1000);
     payout_plan_release(plan);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(split_equals_a_naive_reading_of_the_page),
-        cmocka_unit_test(outputs_always_add_up_to_the_coinbase_value),
-        cmocka_unit_test(nobody_is_listed_twice),
-        cmocka_unit_test(no_planned_output_is_under_the_minimum),
-        cmocka_unit_test(order_of_the_window_does_not_matter),
-        cmocka_unit_test(weights_of_any_size_split_as_their_leading_bits),
-        cmocka_unit_test(fees_change_amounts_but_no_decision),
-        cmocka_unit_test(expected_pay_is_the_entitlement_when_outputs_are_few),
-        cmocka_unit_test(expected_pay_is_the_entitlement_when_the_rest_is_dust),
-        cmocka_unit_test(expected_pay_is_the_entitlement_when_one_takes_all),
-        cmocka_unit_test(explained_chance_is_the_frequency_of_an_output_in_each_branch),
-        cmocka_unit_test(empty_window_pays_the_own_script_everything),
-        cmocka_unit_test(held_plan_outlives_its_first_owner),
-        cmocka_unit_test(subsidy_of_zero_draws_one_winner),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,12 +1,8 @@
 #include <math.h>
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
-#include <cmocka.h>
 #include "node/coin/pow/target.h"
 #include "sharechain/rules/retarget.h"
 #include "tests/support/seeded.h"
+#include "tests/support/unit.h"
 
 #define START 1700000000u
 
@@ -27,27 +23,24 @@ static struct u256 target_after(const struct pool *pool, uint32_t bits, uint32_t
     return target;
 }
 
-static void link_on_time_keeps_its_bits(void **state)
+UNIT_TEST(link_on_time_keeps_its_bits)
 {
-    (void)state;
     struct pool pool = pool_of(30, 600, 0x207fffff);
     assert_int_equal(retarget_x(&pool, START + 30, START), 0);
     assert_int_equal(retarget_link_bits(&pool, 0x1b0404cb, START + 30, START), 0x1b0404cb);
     assert_int_equal(retarget_link_bits(&pool, 0x207fffff, START + 30, START), 0x207fffff);
 }
 
-static void one_half_life_late_doubles_the_target_and_early_halves_it(void **state)
+UNIT_TEST(one_half_life_late_doubles_the_target_and_early_halves_it)
 {
-    (void)state;
     struct pool pool = pool_of(3600, 1200, 0x207fffff);
     assert_int_equal(retarget_link_bits(&pool, 0x1b040000, START + 4800, START), 0x1b080000);
     assert_int_equal(retarget_link_bits(&pool, 0x1b040000, START + 2400, START), 0x1b020000);
     assert_int_equal(retarget_link_bits(&pool, 0x1b040000, START + 1200, START), 0x1b010000);
 }
 
-static void more_than_four_half_lives_count_as_four(void **state)
+UNIT_TEST(more_than_four_half_lives_count_as_four)
 {
-    (void)state;
     struct pool pool = pool_of(30, 600, 0x207fffff);
     uint32_t at_four = retarget_link_bits(&pool, 0x1b0404cb, START + 2400, START);
     assert_int_equal(retarget_link_bits(&pool, 0x1b0404cb, START + 2401, START), at_four);
@@ -55,9 +48,8 @@ static void more_than_four_half_lives_count_as_four(void **state)
     assert_int_not_equal(retarget_link_bits(&pool, 0x1b0404cb, START + 2399, START), at_four);
 }
 
-static void target_never_gets_easier_than_the_pool_allows(void **state)
+UNIT_TEST(target_never_gets_easier_than_the_pool_allows)
 {
-    (void)state;
     struct pool pool = pool_of(30, 60, 0x1b0404cb);
     assert_int_equal(retarget_link_bits(&pool, 0x1b0404cb, START + 31, START), 0x1b0404cb);
     assert_int_equal(retarget_link_bits(&pool, 0x1b0404cb, START + 240, START), 0x1b0404cb);
@@ -69,9 +61,8 @@ static void target_never_gets_easier_than_the_pool_allows(void **state)
     assert_int_equal(retarget_link_bits(&pool, 0x207fffff, START + 1, START), 0x1600ffff);
 }
 
-static void target_never_falls_under_one(void **state)
+UNIT_TEST(target_never_falls_under_one)
 {
-    (void)state;
     struct pool pool = pool_of(3600, 60, 0x207fffff);
     assert_int_equal(retarget_link_bits(&pool, 0x01010000, START + 1, START), 0x01010000);
     assert_int_equal(retarget_link_bits(&pool, 0x207fffff, START + 1, START), 0x190817df);
@@ -80,17 +71,15 @@ static void target_never_falls_under_one(void **state)
     assert_int_equal(retarget_link_bits(&pool, 0x207fffff, 0, UINT32_MAX), 0x01010000);
 }
 
-static void x_is_floored_for_early_links(void **state)
+UNIT_TEST(x_is_floored_for_early_links)
 {
-    (void)state;
     struct pool pool = pool_of(30, 600, 0x207fffff);
     assert_int_equal(retarget_x(&pool, START + 1, START), -3168); // -3167.57
     assert_int_equal(retarget_x(&pool, START + 31, START), 109);  // 109.2
 }
 
-static void later_link_never_has_a_harder_child(void **state)
+UNIT_TEST(later_link_never_has_a_harder_child)
 {
-    (void)state;
     struct seeded seeded = {1};
     for (int round = 0; round < 200; round++) {
         uint32_t spacing = 1 + (uint32_t)seeded_below(&seeded, 3600);
@@ -108,9 +97,8 @@ static void later_link_never_has_a_harder_child(void **state)
 
 // 2^(x / 65536) by the C library. The polynomial is within 2^-13 of it, and compact keeps at least
 // 15 bits.
-static void target_follows_the_exponential(void **state)
+UNIT_TEST(target_follows_the_exponential)
 {
-    (void)state;
     struct seeded seeded = {2};
     for (int round = 0; round < 2000; round++) {
         uint32_t spacing = 1 + (uint32_t)seeded_below(&seeded, 3600);
@@ -127,9 +115,8 @@ static void target_follows_the_exponential(void **state)
     }
 }
 
-static void grain_target_is_the_link_target_times_grains_per_link(void **state)
+UNIT_TEST(grain_target_is_the_link_target_times_grains_per_link)
 {
-    (void)state;
     struct pool pool = pool_of(30, 600, 0x207fffff);
     struct u256 link = u256_from_u64(1000);
     struct u256 grain;
@@ -141,9 +128,8 @@ static void grain_target_is_the_link_target_times_grains_per_link(void **state)
     assert_false(retarget_grain_target(&pool, &link, 255, &grain));
 }
 
-static void grain_target_is_at_most_two_to_the_255(void **state)
+UNIT_TEST(grain_target_is_at_most_two_to_the_255)
 {
-    (void)state;
     struct pool pool = pool_of(30, 600, 0x207fffff);
     struct u256 one = u256_from_u64(1);
     struct u256 cap = u256_shift_left(&one, 255);
@@ -159,21 +145,4 @@ static void grain_target_is_at_most_two_to_the_255(void **state)
     assert_true(retarget_grain_target(&pool, &cap, 0, &grain));
     assert_int_equal(u256_compare(&grain, &cap), 0);
     assert_false(retarget_grain_target(&pool, &cap, 1, &grain));
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(link_on_time_keeps_its_bits),
-        cmocka_unit_test(one_half_life_late_doubles_the_target_and_early_halves_it),
-        cmocka_unit_test(more_than_four_half_lives_count_as_four),
-        cmocka_unit_test(target_never_gets_easier_than_the_pool_allows),
-        cmocka_unit_test(target_never_falls_under_one),
-        cmocka_unit_test(x_is_floored_for_early_links),
-        cmocka_unit_test(later_link_never_has_a_harder_child),
-        cmocka_unit_test(target_follows_the_exponential),
-        cmocka_unit_test(grain_target_is_the_link_target_times_grains_per_link),
-        cmocka_unit_test(grain_target_is_at_most_two_to_the_255),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,13 +1,9 @@
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
-#include <cmocka.h>
 #include "node/base/encoding/hex.h"
 #include "sharechain/rules/share.h"
 #include "tests/support/seeded.h"
+#include "tests/support/unit.h"
 
 // A share from another implementation, with its ids.
 static const struct chain_params segwit_chain = {.bech32_prefix = "bc"};
@@ -88,9 +84,8 @@ static size_t encode(const struct share *share, uint8_t bytes[SHARE_SIZE_MAX])
     return out.size;
 }
 
-static void share_of_another_implementation_is_read(void **state)
+UNIT_TEST(share_of_another_implementation_is_read)
 {
-    (void)state;
     uint8_t bytes[220];
     struct share share;
     struct hash256 id;
@@ -109,9 +104,8 @@ static void share_of_another_implementation_is_read(void **state)
     assert_false(share.info.has_aux);
 }
 
-static void share_survives_encoding(void **state)
+UNIT_TEST(share_survives_encoding)
 {
-    (void)state;
     struct seeded seeded = {1};
     for (int round = 0; round < 300; round++) {
         uint8_t bytes[SHARE_SIZE_MAX];
@@ -128,9 +122,8 @@ static void share_survives_encoding(void **state)
     }
 }
 
-static void share_cut_anywhere_or_longer_is_refused(void **state)
+UNIT_TEST(share_cut_anywhere_or_longer_is_refused)
 {
-    (void)state;
     struct seeded seeded = {2};
     for (int round = 0; round < 20; round++) {
         uint8_t bytes[SHARE_SIZE_MAX + 1] = {0};
@@ -144,9 +137,8 @@ static void share_cut_anywhere_or_longer_is_refused(void **state)
 }
 
 // Each object has one encoding: accepted bytes must encode to the same bytes again.
-static void altered_share_is_refused_or_has_its_one_form(void **state)
+UNIT_TEST(altered_share_is_refused_or_has_its_one_form)
 {
-    (void)state;
     struct seeded seeded = {3};
     size_t refused = 0;
     for (int round = 0; round < 3000; round++) {
@@ -175,9 +167,8 @@ static bool decodes_with(const struct share *share)
     return share_decode(&version_1, bytes, size, &again);
 }
 
-static void link_bits_that_are_not_canonical_are_refused(void **state)
+UNIT_TEST(link_bits_that_are_not_canonical_are_refused)
 {
-    (void)state;
     static const uint32_t wrong[] = {0,          0x00123456, 0x1d800001, 0x04923456, 0xff123456,
                                      0x2200ffff, 0x01003456, 0x1e0000ff, 0x1d007fff, 0x04000012};
     struct seeded seeded = {4};
@@ -190,9 +181,8 @@ static void link_bits_that_are_not_canonical_are_refused(void **state)
     assert_true(decodes_with(&share));
 }
 
-static void script_that_is_none_of_the_five_is_refused(void **state)
+UNIT_TEST(script_that_is_none_of_the_five_is_refused)
 {
-    (void)state;
     struct seeded seeded = {5};
     struct share share = any_share(&seeded);
     static const struct script wrong[] = {
@@ -213,9 +203,8 @@ static void script_that_is_none_of_the_five_is_refused(void **state)
     }
 }
 
-static void aux_without_its_magic_is_refused(void **state)
+UNIT_TEST(aux_without_its_magic_is_refused)
 {
-    (void)state;
     struct seeded seeded = {6};
     struct share share = any_share(&seeded);
     share.info.has_aux = true;
@@ -226,9 +215,8 @@ static void aux_without_its_magic_is_refused(void **state)
 }
 
 // A share ends with aux and its length of one byte.
-static void aux_of_another_length_is_refused(void **state)
+UNIT_TEST(aux_of_another_length_is_refused)
 {
-    (void)state;
     struct seeded seeded = {9};
     uint8_t bytes[SHARE_SIZE_MAX + 256];
     struct share share = any_share(&seeded);
@@ -245,9 +233,8 @@ static void aux_of_another_length_is_refused(void **state)
     }
 }
 
-static void script_longer_than_any_is_refused(void **state)
+UNIT_TEST(script_longer_than_any_is_refused)
 {
-    (void)state;
     struct seeded seeded = {10};
     uint8_t bytes[SHARE_SIZE_MAX];
     struct share_info info = any_share(&seeded).info;
@@ -265,9 +252,8 @@ static void script_longer_than_any_is_refused(void **state)
     }
 }
 
-static void version_and_witness_flag_have_no_other_values(void **state)
+UNIT_TEST(version_and_witness_flag_have_no_other_values)
 {
-    (void)state;
     struct seeded seeded = {7};
     uint8_t bytes[SHARE_SIZE_MAX];
     struct share share = any_share(&seeded);
@@ -293,9 +279,8 @@ static int compare_ids(const void *a, const void *b)
     return hash_compare(a, b);
 }
 
-static void body_lists_its_ids_and_finds_each(void **state)
+UNIT_TEST(body_lists_its_ids_and_finds_each)
 {
-    (void)state;
     static struct hash256 ids[300];
     struct seeded seeded = {8};
     for (size_t count = 0; count <= 300; count += 50) {
@@ -323,9 +308,8 @@ static void body_lists_its_ids_and_finds_each(void **state)
     }
 }
 
-static void body_that_does_not_ascend_is_refused(void **state)
+UNIT_TEST(body_that_does_not_ascend_is_refused)
 {
-    (void)state;
     struct hash256 ids[3] = {{{1}}, {{2}}, {{3}}};
     static const size_t orders[][3] = {{0, 2, 1}, {1, 0, 2}, {0, 0, 1}, {0, 1, 1}, {2, 1, 0}};
     for (size_t i = 0; i < sizeof(orders) / sizeof(orders[0]); i++) {
@@ -339,9 +323,8 @@ static void body_that_does_not_ascend_is_refused(void **state)
     }
 }
 
-static void ids_ascend_bytewise_not_as_numbers(void **state)
+UNIT_TEST(ids_ascend_bytewise_not_as_numbers)
 {
-    (void)state;
     struct hash256 ids[2] = {{{0}}, {{0}}};
     uint8_t bytes[100];
     struct buffer out;
@@ -353,34 +336,12 @@ static void ids_ascend_bytewise_not_as_numbers(void **state)
     assert_true(body_decode(out.data, out.size, 16, &body));
 }
 
-static void empty_body_has_the_known_root(void **state)
+UNIT_TEST(empty_body_has_the_known_root)
 {
-    (void)state;
     static const uint8_t empty[1] = {0};
     struct hash256 root;
     char hex[65];
     body_root(empty, sizeof(empty), &root);
     hash_to_hex(&root, hex);
     assert_string_equal(hex, "619427014acb10a1e316ab61f677185c09b157e215f927fdf7600c2a21e5f37b");
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(share_of_another_implementation_is_read),
-        cmocka_unit_test(share_survives_encoding),
-        cmocka_unit_test(share_cut_anywhere_or_longer_is_refused),
-        cmocka_unit_test(altered_share_is_refused_or_has_its_one_form),
-        cmocka_unit_test(link_bits_that_are_not_canonical_are_refused),
-        cmocka_unit_test(script_that_is_none_of_the_five_is_refused),
-        cmocka_unit_test(aux_without_its_magic_is_refused),
-        cmocka_unit_test(aux_of_another_length_is_refused),
-        cmocka_unit_test(script_longer_than_any_is_refused),
-        cmocka_unit_test(version_and_witness_flag_have_no_other_values),
-        cmocka_unit_test(body_lists_its_ids_and_finds_each),
-        cmocka_unit_test(body_that_does_not_ascend_is_refused),
-        cmocka_unit_test(ids_ascend_bytewise_not_as_numbers),
-        cmocka_unit_test(empty_body_has_the_known_root),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

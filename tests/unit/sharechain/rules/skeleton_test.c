@@ -1,14 +1,10 @@
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
-#include <cmocka.h>
 #include "node/coin/pow/target.h"
 #include "sharechain/rules/retarget.h"
 #include "sharechain/rules/skeleton.h"
 #include "tests/support/seeded.h"
+#include "tests/support/unit.h"
 
 #define START        1700000000u
 #define BYTES_MAX    2048
@@ -141,9 +137,8 @@ static size_t encode(const struct skeleton *skeleton, uint8_t bytes[BYTES_MAX])
     return out.size;
 }
 
-static void skeleton_survives_encoding_for_coinbases_of_every_length(void **state)
+UNIT_TEST(skeleton_survives_encoding_for_coinbases_of_every_length)
 {
-    (void)state;
     struct seeded seeded = {1};
     bool is_seen[SKELETON_REMAINDER_MAX + 1] = {false};
     size_t lengths = 0;
@@ -165,9 +160,8 @@ static void skeleton_survives_encoding_for_coinbases_of_every_length(void **stat
     assert_int_equal(lengths, 64);
 }
 
-static void height_is_that_of_the_coinbase(void **state)
+UNIT_TEST(height_is_that_of_the_coinbase)
 {
-    (void)state;
     static const int64_t heights[] = {1, 16, 17, 840000, (int64_t)1 << 32};
     struct seeded seeded = {2};
     for (size_t i = 0; i < sizeof(heights) / sizeof(heights[0]); i++) {
@@ -178,9 +172,8 @@ static void height_is_that_of_the_coinbase(void **state)
     }
 }
 
-static void skeleton_cut_anywhere_or_longer_is_refused(void **state)
+UNIT_TEST(skeleton_cut_anywhere_or_longer_is_refused)
 {
-    (void)state;
     struct seeded seeded = {3};
     for (int round = 0; round < 10; round++) {
         struct skeleton skeleton;
@@ -196,9 +189,8 @@ static void skeleton_cut_anywhere_or_longer_is_refused(void **state)
 
 // The merkle root or the id depends on every field of the header, so no change can keep the link's
 // id.
-static void only_header_fields_outside_the_merkle_root_can_be_altered(void **state)
+UNIT_TEST(only_header_fields_outside_the_merkle_root_can_be_altered)
 {
-    (void)state;
     struct seeded seeded = {4};
     for (int round = 0; round < 5; round++) {
         struct skeleton skeleton;
@@ -248,9 +240,8 @@ static size_t write_cut(struct seeded *seeded, const struct buffer *coinbase, si
     return remainder;
 }
 
-static void coinbase_is_cut_at_one_place_only(void **state)
+UNIT_TEST(coinbase_is_cut_at_one_place_only)
 {
-    (void)state;
     struct seeded seeded = {5};
     struct share_info info = any_info(&seeded);
     size_t accepted = 0;
@@ -342,9 +333,8 @@ static void open_links(struct chain *chain)
     aim(chain, tip);
 }
 
-static void right_links_are_followed(void **state)
+UNIT_TEST(right_links_are_followed)
 {
-    (void)state;
     struct chain chain;
     struct hash256 id;
     open_links(&chain);
@@ -364,9 +354,8 @@ static void right_links_are_followed(void **state)
     close_pool(&chain.f);
 }
 
-static void info_that_does_not_follow_is_refused(void **state)
+UNIT_TEST(info_that_does_not_follow_is_refused)
 {
-    (void)state;
     struct chain chain;
     open_links(&chain);
     const struct share_info right = chain.info;
@@ -386,9 +375,8 @@ static void info_that_does_not_follow_is_refused(void **state)
     close_pool(&chain.f);
 }
 
-static void grain_shift_under_the_link_target_is_refused(void **state)
+UNIT_TEST(grain_shift_under_the_link_target_is_refused)
 {
-    (void)state;
     struct chain chain;
     open_links(&chain);
     chain.info.grain_shift = 7; // 120 >> 7 is nothing
@@ -398,9 +386,8 @@ static void grain_shift_under_the_link_target_is_refused(void **state)
     close_pool(&chain.f);
 }
 
-static void work_on_a_stale_block_is_refused(void **state)
+UNIT_TEST(work_on_a_stale_block_is_refused)
 {
-    (void)state;
     struct chain chain;
     open_links(&chain);
     aim(&chain, chain.stale);
@@ -421,9 +408,8 @@ static void work_on_a_stale_block_is_refused(void **state)
     close_pool(&chain.f);
 }
 
-static void locktime_must_be_the_height_of_prev(void **state)
+UNIT_TEST(locktime_must_be_the_height_of_prev)
 {
-    (void)state;
     struct chain chain;
     open_links(&chain);
     chain.height--;
@@ -435,9 +421,8 @@ static void locktime_must_be_the_height_of_prev(void **state)
     close_pool(&chain.f);
 }
 
-static void header_bits_and_time_follow_the_coin(void **state)
+UNIT_TEST(header_bits_and_time_follow_the_coin)
 {
-    (void)state;
     struct chain chain;
     open_links(&chain);
     chain.header.bits--;
@@ -455,9 +440,8 @@ static void header_bits_and_time_follow_the_coin(void **state)
     close_pool(&chain.f);
 }
 
-static void proof_of_work_must_meet_the_link_target(void **state)
+UNIT_TEST(proof_of_work_must_meet_the_link_target)
 {
-    (void)state;
     struct chain chain;
     struct u256 target;
     struct u256 one = u256_from_u64(1);
@@ -470,23 +454,4 @@ static void proof_of_work_must_meet_the_link_target(void **state)
     u256_to_bytes_le(&target, pow.bytes);
     assert_true(step_with(&chain, &pow));
     close_pool(&chain.f);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(skeleton_survives_encoding_for_coinbases_of_every_length),
-        cmocka_unit_test(height_is_that_of_the_coinbase),
-        cmocka_unit_test(skeleton_cut_anywhere_or_longer_is_refused),
-        cmocka_unit_test(only_header_fields_outside_the_merkle_root_can_be_altered),
-        cmocka_unit_test(coinbase_is_cut_at_one_place_only),
-        cmocka_unit_test(right_links_are_followed),
-        cmocka_unit_test(info_that_does_not_follow_is_refused),
-        cmocka_unit_test(grain_shift_under_the_link_target_is_refused),
-        cmocka_unit_test(work_on_a_stale_block_is_refused),
-        cmocka_unit_test(locktime_must_be_the_height_of_prev),
-        cmocka_unit_test(header_bits_and_time_follow_the_coin),
-        cmocka_unit_test(proof_of_work_must_meet_the_link_target),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

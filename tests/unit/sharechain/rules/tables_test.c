@@ -3,6 +3,7 @@
 #include <string.h>
 #include "node/base/limits.h"
 #include "sharechain/state.h"
+#include "tests/support/unit.h"
 #include "tests/unit/sharechain/history_fixture.h"
 
 // Taproot: too long to be its own key. The scripts differ only in their last bytes.
@@ -21,7 +22,7 @@ static uint32_t hold(struct sharechain *chain, struct script script)
 }
 
 // Credits name a script by its index, so a wrong one pays another miner.
-static void index_of_a_script_is_reused_only_after_its_last_use(void **state)
+VERSION_TEST(index_of_a_script_is_reused_only_after_its_last_use, 1)
 {
     struct pair pair;
     pair_open(&pair, state, 1);
@@ -41,7 +42,7 @@ static void index_of_a_script_is_reused_only_after_its_last_use(void **state)
     pair_close(&pair);
 }
 
-static void own_bodies_stay_even_above_the_limit_of_all_sources(void **state)
+VERSION_TEST(own_bodies_stay_even_above_the_limit_of_all_sources, 1)
 {
     static const uint8_t bodies[][1 + 32] = {{1, 1}, {1, 2}};
     struct pair pair;
@@ -59,7 +60,7 @@ static void own_bodies_stay_even_above_the_limit_of_all_sources(void **state)
     pair_close(&pair);
 }
 
-static void reader_of_blocks_that_is_behind_pruning_continues_at_the_oldest_one(void **state)
+VERSION_TEST(reader_of_blocks_that_is_behind_pruning_continues_at_the_oldest_one, 1)
 {
     struct pair pair;
     struct hash256 oldest, next;
@@ -74,7 +75,7 @@ static void reader_of_blocks_that_is_behind_pruning_continues_at_the_oldest_one(
     pair_close(&pair);
 }
 
-static void window_of_more_work_than_a_number_holds_takes_all_links(void **state)
+VERSION_TEST(window_of_more_work_than_a_number_holds_takes_all_links, 1)
 {
     struct pair pair;
     pair_open(&pair, state, 1);
@@ -84,15 +85,4 @@ static void window_of_more_work_than_a_number_holds_takes_all_links(void **state
     const struct u256 wanted = sharechain_window_wanted(pair.a.chain, &tip), most = u256_max();
     assert_int_equal(u256_compare(&wanted, &most), 0);
     pair_close(&pair);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        IN_VERSION(index_of_a_script_is_reused_only_after_its_last_use, 1),
-        IN_VERSION(own_bodies_stay_even_above_the_limit_of_all_sources, 1),
-        IN_VERSION(reader_of_blocks_that_is_behind_pruning_continues_at_the_oldest_one, 1),
-        IN_VERSION(window_of_more_work_than_a_number_holds_takes_all_links, 1),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

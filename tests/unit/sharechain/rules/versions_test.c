@@ -1,13 +1,9 @@
 // The rules in which version 3 differs from version 2, as a node that mints follows them.
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdlib.h>
-#include <cmocka.h>
 #include "node/coin/pow/target.h"
 #include "sharechain/rules/retarget.h"
 #include "tests/support/share_maker.h"
+#include "tests/support/unit.h"
 
 #define SPACING_S 62 // a link after two seconds halves the target
 #define HORIZON   4
@@ -94,9 +90,8 @@ static void open_before_a_pause(struct node *node, uint8_t version)
     add_blocks(node, 5);
 }
 
-static void each_block_of_a_pause_doubles_the_targets_of_new_work(void **state)
+UNIT_TEST(each_block_of_a_pause_doubles_the_targets_of_new_work)
 {
-    (void)state;
     static const uint8_t shifts_max[] = {4, 4, 4, 3, 2, 1, 0, 0, 0}; // grains end at 2^255
     struct node node;
     open_before_a_pause(&node, 3);
@@ -119,9 +114,8 @@ static void each_block_of_a_pause_doubles_the_targets_of_new_work(void **state)
     node_close(&node);
 }
 
-static void link_after_a_pause_counts_and_retargets_by_its_own_bits(void **state)
+UNIT_TEST(link_after_a_pause_counts_and_retargets_by_its_own_bits)
 {
-    (void)state;
     for (uint8_t version = 2; version <= 3; version++) {
         struct node node;
         struct link_view before, after;
@@ -146,9 +140,8 @@ static void link_after_a_pause_counts_and_retargets_by_its_own_bits(void **state
 }
 
 // Bits hold at most 23 bits of a target, so doubling them one by one is exact up to the limit.
-static void easing_by_any_number_of_blocks_equals_repeated_doubling(void **state)
+UNIT_TEST(easing_by_any_number_of_blocks_equals_repeated_doubling)
 {
-    (void)state;
     const struct pool pool = {.version = 3, .easiest_bits = 0x21008000};
     const struct u256 one = u256_from_u64(1), easiest = u256_shift_left(&one, 255);
     for (unsigned exponent = 0; exponent <= 240; exponent += 5) {
@@ -167,9 +160,8 @@ static void easing_by_any_number_of_blocks_equals_repeated_doubling(void **state
     }
 }
 
-static void work_passed_to_a_new_process_still_commits_to_the_pool(void **state)
+UNIT_TEST(work_passed_to_a_new_process_still_commits_to_the_pool)
 {
-    (void)state;
     struct node node;
     struct buffer saved;
     node_open(&node, 3, 1);
@@ -228,23 +220,10 @@ static enum verdict follow_side_branch(uint8_t version, uint32_t fork)
     return verdict;
 }
 
-static void long_side_branch_is_left_out_and_in_version_3_invalid(void **state)
+UNIT_TEST(long_side_branch_is_left_out_and_in_version_3_invalid)
 {
-    (void)state;
     assert_int_equal(follow_side_branch(1, 1), VERDICT_VALID);
     assert_int_equal(follow_side_branch(2, 3), VERDICT_VALID);
     assert_int_equal(follow_side_branch(3, 0), VERDICT_INVALID);
     assert_int_equal(follow_side_branch(3, 3), VERDICT_INVALID);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(each_block_of_a_pause_doubles_the_targets_of_new_work),
-        cmocka_unit_test(link_after_a_pause_counts_and_retargets_by_its_own_bits),
-        cmocka_unit_test(easing_by_any_number_of_blocks_equals_repeated_doubling),
-        cmocka_unit_test(work_passed_to_a_new_process_still_commits_to_the_pool),
-        cmocka_unit_test(long_side_branch_is_left_out_and_in_version_3_invalid),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -2,10 +2,7 @@
 // small disk. This file replaces the C library functions that sync and report free space.
 #include "sharechain/store/store.h"
 
-#include <stdarg.h>
 #include <stdatomic.h>
-#include <setjmp.h>
-#include <cmocka.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <stdlib.h>
@@ -17,6 +14,7 @@
 #include "sharechain/store/copy.h"
 #include "sharechain/store/lmdb_committer.h"
 #include "tests/support/raw_store.h"
+#include "tests/support/unit.h"
 #include "tests/unit/sharechain/store/sample.h"
 
 #define OLD_END    5000  // records of 3 MB: several steps
@@ -109,37 +107,7 @@ static int commit_one(struct lmdb_committer *file, enum store_table table, uint8
     return result;
 }
 
-static void commit_notes_that_the_disk_is_nearly_full(void **state)
-{
-    struct lmdb_committer *file = open_file(*state);
-    for (uint8_t i = 0; i < 3; i++) {
-        disk()->is_small = i == 1;
-        assert_int_equal(commit_one(file, STORE_META, i, false), 0);
-        assert_int_equal(lmdb_committer_is_nearly_full(file), i == 1);
-    }
-    lmdb_committer_close(file);
-}
-
-// Does all chores in a process that ends at its nth sync. Returns false if there were fewer.
-static bool crashes_at(const struct sample *sample, long nth)
-{
-    int status = 0;
-    pid_t child = fork();
-    if (child == 0) {
-        disk()->syncs_until_crash = nth;
-        struct lmdb_committer *file = open_file(sample);
-        if (file == NULL || commit_one(file, STORE_META, 1, true) != 0)
-            _exit(1);
-        while (lmdb_committer_has_chore(file))
-            lmdb_committer_do_chore(file);
-        _exit(0);
-    }
-    assert_int_equal(waitpid(child, &status, 0), child);
-    assert_true(WIFEXITED(status) && (WEXITSTATUS(status) == 0 || WEXITSTATUS(status) == CRASHED));
-    return WEXITSTATUS(status) == CRASHED;
-}
-
-static void store_of_schema_1_that_is_only_read_stays_as_it_is(void **state)
+UNIT_TEST(store_of_schema_1_that_is_only_read_stays_as_it_is, set_up, sample_tear_down)
 {
     struct sample *sample = *state;
     sample_write_old(sample, 0, OLD_END, 1);
@@ -152,7 +120,7 @@ static void store_of_schema_1_that_is_only_read_stays_as_it_is(void **state)
     buffer_clear(&after);
 }
 
-static void schema_0_is_refused(void **state)
+UNIT_TEST(schema_0_is_refused, set_up, sample_tear_down)
 {
     struct sample *sample = *state;
     sample_write_old(sample, 0, 10, 0);
@@ -160,7 +128,7 @@ static void schema_0_is_refused(void **state)
     assert_non_null(strstr(sample->error.text, "format that this version does not support"));
 }
 
-static void migration_needs_no_second_file_and_adds_all_checksums(void **state)
+UNIT_TEST(migration_needs_no_second_file_and_adds_all_checksums, set_up, sample_tear_down)
 {
     struct sample *sample = *state;
     disk()->is_small = true;
@@ -189,7 +157,26 @@ static void migration_needs_no_second_file_and_adds_all_checksums(void **state)
     buffer_clear(&file);
 }
 
-static void migration_survives_a_crash_at_every_sync(void **state)
+// Does all chores in a process that ends at its nth sync. Returns false if there were fewer.
+static bool crashes_at(const struct sample *sample, long nth)
+{
+    int status = 0;
+    pid_t child = fork();
+    if (child == 0) {
+        disk()->syncs_until_crash = nth;
+        struct lmdb_committer *file = open_file(sample);
+        if (file == NULL || commit_one(file, STORE_META, 1, true) != 0)
+            _exit(1);
+        while (lmdb_committer_has_chore(file))
+            lmdb_committer_do_chore(file);
+        _exit(0);
+    }
+    assert_int_equal(waitpid(child, &status, 0), child);
+    assert_true(WIFEXITED(status) && (WEXITSTATUS(status) == 0 || WEXITSTATUS(status) == CRASHED));
+    return WEXITSTATUS(status) == CRASHED;
+}
+
+UNIT_TEST(migration_survives_a_crash_at_every_sync, set_up, sample_tear_down)
 {
     struct sample *sample = *state;
     long nth = 1;
@@ -204,7 +191,7 @@ static void migration_survives_a_crash_at_every_sync(void **state)
     assert_true(nth > 5);
 }
 
-static void first_commit_raises_the_schema_for_older_programs(void **state)
+UNIT_TEST(first_commit_raises_the_schema_for_older_programs, set_up, sample_tear_down)
 {
     struct sample *sample = *state;
     sample_write_old(sample, 0, OLD_END, 1);
@@ -213,6 +200,17 @@ static void first_commit_raises_the_schema_for_older_programs(void **state)
     lmdb_committer_close(file);
     sample_open(sample);
     assert_int_equal(store_read_schema(sample->store), STORE_SCHEMA);
+}
+
+UNIT_TEST(commit_notes_that_the_disk_is_nearly_full, set_up, sample_tear_down)
+{
+    struct lmdb_committer *file = open_file(*state);
+    for (uint8_t i = 0; i < 3; i++) {
+        disk()->is_small = i == 1;
+        assert_int_equal(commit_one(file, STORE_META, i, false), 0);
+        assert_int_equal(lmdb_committer_is_nearly_full(file), i == 1);
+    }
+    lmdb_committer_close(file);
 }
 
 static void make_mostly_free(struct sample *sample)
@@ -225,7 +223,7 @@ static void make_mostly_free(struct sample *sample)
     disk()->is_small = false;
 }
 
-static void running_store_is_compacted_once_the_disk_has_room(void **state)
+UNIT_TEST(running_store_is_compacted_once_the_disk_has_room, set_up, sample_tear_down)
 {
     struct sample *sample = *state;
     make_mostly_free(sample);
@@ -247,7 +245,7 @@ static void running_store_is_compacted_once_the_disk_has_room(void **state)
     check_closed(sample, LARGE_KEPT, LARGE_END + 100);
 }
 
-static void commits_between_the_steps_of_a_compaction_are_kept(void **state)
+UNIT_TEST(commits_between_the_steps_of_a_compaction_are_kept, set_up, sample_tear_down)
 {
     struct sample *sample = *state;
     struct store_notice notice;
@@ -277,7 +275,7 @@ static void commits_between_the_steps_of_a_compaction_are_kept(void **state)
     }
 }
 
-static void compaction_gives_way_when_the_disk_fills_up(void **state)
+UNIT_TEST(compaction_gives_way_when_the_disk_fills_up, set_up, sample_tear_down)
 {
     struct sample *sample = *state;
     make_mostly_free(sample);
@@ -295,7 +293,7 @@ static void compaction_gives_way_when_the_disk_fills_up(void **state)
     check_closed(sample, LARGE_KEPT, LARGE_END);
 }
 
-static void compaction_survives_a_crash_at_every_sync(void **state)
+UNIT_TEST(compaction_survives_a_crash_at_every_sync, set_up, sample_tear_down)
 {
     struct sample *sample = *state;
     make_mostly_free(sample);
@@ -308,7 +306,7 @@ static void compaction_survives_a_crash_at_every_sync(void **state)
     assert_true(nth > 5);
 }
 
-static void rescue_survives_a_crash_and_names_the_space_that_it_needs(void **state)
+UNIT_TEST(rescue_survives_a_crash_and_names_the_space_that_it_needs, set_up, sample_tear_down)
 {
     struct sample *sample = *state;
     sample_write_old(sample, 0, OLD_END, 1);
@@ -336,7 +334,7 @@ static struct lmdb_committer *begin_compaction(const struct sample *sample)
     return file;
 }
 
-static void compaction_ends_at_a_stop_and_when_its_file_misses_a_commit(void **state)
+UNIT_TEST(compaction_ends_at_a_stop_and_when_its_file_misses_a_commit, set_up, sample_tear_down)
 {
     struct sample *sample = *state;
     make_mostly_free(sample);
@@ -352,45 +350,6 @@ static void compaction_ends_at_a_stop_and_when_its_file_misses_a_commit(void **s
     assert_false(lmdb_committer_has_chore(file));
     free(first->next);
     free(first);
-    lmdb_committer_close(file);
-}
-
-static void compaction_is_no_lack_of_room_and_does_not_hide_a_lost_commit(void **state)
-{
-    struct sample *sample = *state;
-    static const uint8_t zeros[256];
-    struct store_notice notice;
-    make_mostly_free(sample);
-    struct lmdb_committer *file = begin_compaction(sample);
-    disk()->is_small = true;
-    assert_int_equal(commit_one(file, STORE_META, 1, true), 0);
-    assert_false(lmdb_committer_is_nearly_full(file));
-    disk()->is_small = false;
-    int fd = open(sample->path, O_WRONLY);
-    assert_int_equal(write(fd, zeros, sizeof zeros), sizeof zeros); // the first meta page
-    close(fd);
-    lmdb_committer_do_chore(file);
-    assert_true(lmdb_committer_next_notice(file, &notice));
-    assert_int_equal(notice.kind, STORE_REPAIRED);
-    lmdb_committer_close(file);
-}
-
-// Space behind the last page counts as free, and costs the test nothing.
-static void large_file_is_compacted_only_if_a_third_is_free(void **state)
-{
-    struct sample *sample = *state;
-    const size_t used = 70u << 20;
-    uint8_t *value = calloc(1, used);
-    struct store_entry *entry = store_entry_new(STORE_BLOCKS, "k", 1, value, used);
-    struct lmdb_committer *file = open_file(sample);
-    assert_int_equal(lmdb_committer_commit(file, entry, entry), 0);
-    free(entry);
-    free(value);
-    for (size_t free_mb = 33; free_mb <= 37; free_mb += 4) {
-        assert_int_equal(truncate(sample->path, (off_t)(used + (free_mb << 20))), 0);
-        assert_int_equal(commit_one(file, STORE_META, 1, false), 0);
-        assert_int_equal(lmdb_committer_has_chore(file), free_mb > 35);
-    }
     lmdb_committer_close(file);
 }
 
@@ -411,7 +370,7 @@ static void read_table(struct lmdb_committer *file, enum store_table table)
     buffer_clear(&range.entries);
 }
 
-static void record_that_is_damaged_behind_a_sweep_gets_another_one(void **state)
+UNIT_TEST(record_that_is_damaged_behind_a_sweep_gets_another_one, set_up, sample_tear_down)
 {
     struct sample *sample = *state;
     sample_open(sample);
@@ -433,7 +392,7 @@ static void record_that_is_damaged_behind_a_sweep_gets_another_one(void **state)
     close(fd);
 }
 
-static void small_file_is_not_compacted_although_it_is_mostly_free(void **state)
+UNIT_TEST(small_file_is_not_compacted_although_it_is_mostly_free, set_up, sample_tear_down)
 {
     struct sample *sample = *state;
     sample_open(sample);
@@ -445,6 +404,45 @@ static void small_file_is_not_compacted_although_it_is_mostly_free(void **state)
     assert_int_equal(commit_one(file, STORE_META, 1, false), 0);
     assert_false(lmdb_committer_has_chore(file));
     assert_true(size_of(sample, "store.mdb") > 1 << 20);
+    lmdb_committer_close(file);
+}
+
+UNIT_TEST(compaction_is_no_lack_of_room_and_does_not_hide_a_lost_commit, set_up, sample_tear_down)
+{
+    struct sample *sample = *state;
+    static const uint8_t zeros[256];
+    struct store_notice notice;
+    make_mostly_free(sample);
+    struct lmdb_committer *file = begin_compaction(sample);
+    disk()->is_small = true;
+    assert_int_equal(commit_one(file, STORE_META, 1, true), 0);
+    assert_false(lmdb_committer_is_nearly_full(file));
+    disk()->is_small = false;
+    int fd = open(sample->path, O_WRONLY);
+    assert_int_equal(write(fd, zeros, sizeof zeros), sizeof zeros); // the first meta page
+    close(fd);
+    lmdb_committer_do_chore(file);
+    assert_true(lmdb_committer_next_notice(file, &notice));
+    assert_int_equal(notice.kind, STORE_REPAIRED);
+    lmdb_committer_close(file);
+}
+
+// Space behind the last page counts as free, and costs the test nothing.
+UNIT_TEST(large_file_is_compacted_only_if_a_third_is_free, set_up, sample_tear_down)
+{
+    struct sample *sample = *state;
+    const size_t used = 70u << 20;
+    uint8_t *value = calloc(1, used);
+    struct store_entry *entry = store_entry_new(STORE_BLOCKS, "k", 1, value, used);
+    struct lmdb_committer *file = open_file(sample);
+    assert_int_equal(lmdb_committer_commit(file, entry, entry), 0);
+    free(entry);
+    free(value);
+    for (size_t free_mb = 33; free_mb <= 37; free_mb += 4) {
+        assert_int_equal(truncate(sample->path, (off_t)(used + (free_mb << 20))), 0);
+        assert_int_equal(commit_one(file, STORE_META, 1, false), 0);
+        assert_int_equal(lmdb_committer_has_chore(file), free_mb > 35);
+    }
     lmdb_committer_close(file);
 }
 
@@ -466,14 +464,14 @@ static unsigned steps_of_a_migration(struct sample *sample, bool has_failed_comm
     return steps;
 }
 
-static void sweep_continues_where_it_was_after_a_failed_commit(void **state)
+UNIT_TEST(sweep_continues_where_it_was_after_a_failed_commit, set_up, sample_tear_down)
 {
     unsigned steps = steps_of_a_migration(*state, false);
     assert_true(steps > 2);
     assert_int_equal(steps_of_a_migration(*state, true), steps);
 }
 
-static void compaction_leaves_out_a_damaged_record_and_reports_it(void **state)
+UNIT_TEST(compaction_leaves_out_a_damaged_record_and_reports_it, set_up, sample_tear_down)
 {
     struct sample *sample = *state;
     struct store_notice notice;
@@ -495,53 +493,7 @@ static void compaction_leaves_out_a_damaged_record_and_reports_it(void **state)
     assert_int_equal(sample_marks(sample->store), 1 << STORE_SHARES);
 }
 
-static void crash_at_any_sync_of_a_repair_leaves_the_damage_or_its_mark(void **state)
-{
-    struct sample *sample = *state;
-    sample_open(sample);
-    sample_put(sample->store, 0, OLD_END);
-    sample_close(sample);
-    flip_record(sample, 48 + STORE_BLOCKS);
-    struct buffer file = sample_read_file(sample);
-    for (int is_rescue = 0; is_rescue <= 1; is_rescue++) {
-        file.data[16] ^= (uint8_t)is_rescue; // LMDB's magic number
-        bool has_crashed = true;
-        for (long nth = 1; has_crashed; nth++) {
-            sample_write_file(sample, file.data, file.size);
-            has_crashed = crashes_at(sample, nth);
-            sample_open(sample);
-            assert_in_range(sample_marks(sample->store), 1, UINT8_MAX);
-            assert_true((sample_marks(sample->store) & 1 << STORE_BLOCKS) != 0);
-            sample_close(sample);
-        }
-    }
-    buffer_clear(&file);
-}
-
-static void rescue_without_a_loss_leaves_a_mark_that_survives_the_next_repair(void **state)
-{
-    struct sample *sample = *state;
-    struct buffer value = {.size = 0};
-    sample_open(sample);
-    sample_put(sample->store, 0, 100);
-    sample_close(sample);
-    for (int tables = 0; tables <= 1 << STORE_SHARES; tables += 1 << STORE_SHARES) {
-        if (tables != 0)
-            flip_record(sample, 48 + STORE_SHARES);
-        struct buffer file = sample_read_file(sample);
-        size_t page = (size_t)sysconf(_SC_PAGESIZE);
-        file.data[sample_find(&file, 48 + STORE_BODIES) / page * page + 3] ^= 1; // its number
-        sample_write_file(sample, file.data, file.size);
-        buffer_clear(&file);
-        sample_open(sample);
-        assert_int_equal(sample_marks(sample->store), tables);
-        assert_true(
-            raw_get(sample->store, STORE_META, STORE_DAMAGE_KEY, sizeof STORE_DAMAGE_KEY, &value));
-        sample_close(sample);
-    }
-}
-
-static void repair_keeps_an_older_schema_until_the_first_put(void **state)
+UNIT_TEST(repair_keeps_an_older_schema_until_the_first_put, set_up, sample_tear_down)
 {
     struct sample *sample = *state;
     const struct store_lmdb_options older = {.path = sample->folder.path, .schema = 3};
@@ -565,12 +517,59 @@ static void repair_keeps_an_older_schema_until_the_first_put(void **state)
     assert_int_equal(store_read_schema(sample->store), STORE_SCHEMA);
 }
 
-static void copy_of_schema_1_has_the_first_schema_with_checksums(void **state)
+UNIT_TEST(copy_of_schema_1_has_the_first_schema_with_checksums, set_up, sample_tear_down)
 {
     struct sample *sample = *state;
     const struct store_lmdb_options older = {.path = sample->folder.path, .schema = 1};
     sample->store = store_lmdb_open(&older, &sample->error);
     assert_int_equal(store_read_schema(sample->store), 2);
+}
+
+UNIT_TEST(crash_at_any_sync_of_a_repair_leaves_the_damage_or_its_mark, set_up, sample_tear_down)
+{
+    struct sample *sample = *state;
+    sample_open(sample);
+    sample_put(sample->store, 0, OLD_END);
+    sample_close(sample);
+    flip_record(sample, 48 + STORE_BLOCKS);
+    struct buffer file = sample_read_file(sample);
+    for (int is_rescue = 0; is_rescue <= 1; is_rescue++) {
+        file.data[16] ^= (uint8_t)is_rescue; // LMDB's magic number
+        bool has_crashed = true;
+        for (long nth = 1; has_crashed; nth++) {
+            sample_write_file(sample, file.data, file.size);
+            has_crashed = crashes_at(sample, nth);
+            sample_open(sample);
+            assert_in_range(sample_marks(sample->store), 1, UINT8_MAX);
+            assert_true((sample_marks(sample->store) & 1 << STORE_BLOCKS) != 0);
+            sample_close(sample);
+        }
+    }
+    buffer_clear(&file);
+}
+
+UNIT_TEST(rescue_without_a_loss_leaves_a_mark_that_survives_the_next_repair, set_up,
+          sample_tear_down)
+{
+    struct sample *sample = *state;
+    struct buffer value = {.size = 0};
+    sample_open(sample);
+    sample_put(sample->store, 0, 100);
+    sample_close(sample);
+    for (int tables = 0; tables <= 1 << STORE_SHARES; tables += 1 << STORE_SHARES) {
+        if (tables != 0)
+            flip_record(sample, 48 + STORE_SHARES);
+        struct buffer file = sample_read_file(sample);
+        size_t page = (size_t)sysconf(_SC_PAGESIZE);
+        file.data[sample_find(&file, 48 + STORE_BODIES) / page * page + 3] ^= 1; // its number
+        sample_write_file(sample, file.data, file.size);
+        buffer_clear(&file);
+        sample_open(sample);
+        assert_int_equal(sample_marks(sample->store), tables);
+        assert_true(
+            raw_get(sample->store, STORE_META, STORE_DAMAGE_KEY, sizeof STORE_DAMAGE_KEY, &value));
+        sample_close(sample);
+    }
 }
 
 // Applies the next part, and returns whether more follow.
@@ -585,7 +584,7 @@ static bool copy_part(struct store_copy *copy, struct store *target)
     return state == STORE_COPY_MORE;
 }
 
-static void copy_has_a_mark_whether_it_or_a_sweep_meets_the_damage_first(void **state)
+UNIT_TEST(copy_has_a_mark_whether_it_or_a_sweep_meets_the_damage_first, set_up, sample_tear_down)
 {
     struct sample *sample = *state;
     for (int is_swept = 0; is_swept <= 1; is_swept++) {
@@ -612,7 +611,7 @@ static void copy_has_a_mark_whether_it_or_a_sweep_meets_the_damage_first(void **
     }
 }
 
-static void compaction_whose_file_is_gone_leaves_the_old_one_in_use(void **state)
+UNIT_TEST(compaction_whose_file_is_gone_leaves_the_old_one_in_use, set_up, sample_tear_down)
 {
     struct sample *sample = *state;
     char path[TEST_PATH_SIZE];
@@ -626,37 +625,4 @@ static void compaction_whose_file_is_gone_leaves_the_old_one_in_use(void **state
     lmdb_committer_close(file);
     sample_open(sample);
     assert_true(sample_has(sample->store, LARGE_END - 1));
-}
-
-#define WITH_SAMPLE(name) cmocka_unit_test_setup_teardown(name, set_up, sample_tear_down)
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        WITH_SAMPLE(store_of_schema_1_that_is_only_read_stays_as_it_is),
-        WITH_SAMPLE(schema_0_is_refused),
-        WITH_SAMPLE(migration_needs_no_second_file_and_adds_all_checksums),
-        WITH_SAMPLE(migration_survives_a_crash_at_every_sync),
-        WITH_SAMPLE(first_commit_raises_the_schema_for_older_programs),
-        WITH_SAMPLE(commit_notes_that_the_disk_is_nearly_full),
-        WITH_SAMPLE(running_store_is_compacted_once_the_disk_has_room),
-        WITH_SAMPLE(commits_between_the_steps_of_a_compaction_are_kept),
-        WITH_SAMPLE(compaction_gives_way_when_the_disk_fills_up),
-        WITH_SAMPLE(compaction_survives_a_crash_at_every_sync),
-        WITH_SAMPLE(rescue_survives_a_crash_and_names_the_space_that_it_needs),
-        WITH_SAMPLE(compaction_ends_at_a_stop_and_when_its_file_misses_a_commit),
-        WITH_SAMPLE(record_that_is_damaged_behind_a_sweep_gets_another_one),
-        WITH_SAMPLE(small_file_is_not_compacted_although_it_is_mostly_free),
-        WITH_SAMPLE(compaction_is_no_lack_of_room_and_does_not_hide_a_lost_commit),
-        WITH_SAMPLE(large_file_is_compacted_only_if_a_third_is_free),
-        WITH_SAMPLE(sweep_continues_where_it_was_after_a_failed_commit),
-        WITH_SAMPLE(compaction_leaves_out_a_damaged_record_and_reports_it),
-        WITH_SAMPLE(repair_keeps_an_older_schema_until_the_first_put),
-        WITH_SAMPLE(copy_of_schema_1_has_the_first_schema_with_checksums),
-        WITH_SAMPLE(crash_at_any_sync_of_a_repair_leaves_the_damage_or_its_mark),
-        WITH_SAMPLE(rescue_without_a_loss_leaves_a_mark_that_survives_the_next_repair),
-        WITH_SAMPLE(copy_has_a_mark_whether_it_or_a_sweep_meets_the_damage_first),
-        WITH_SAMPLE(compaction_whose_file_is_gone_leaves_the_old_one_in_use),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

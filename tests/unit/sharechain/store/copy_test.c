@@ -2,16 +2,14 @@
 #include "sharechain/store/copy.h"
 
 #include <fcntl.h>
-#include <setjmp.h>
-#include <stdarg.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
-#include <cmocka.h>
 #include "tests/support/raw_store.h"
 #include "tests/support/seeded.h"
 #include "tests/support/settle.h"
 #include "tests/support/test_folder.h"
+#include "tests/support/unit.h"
 
 #define KEYS           2000u
 #define VALUE_SIZE_MAX 2000u
@@ -121,64 +119,8 @@ static void copy_meanwhile(struct test *test, struct store *out, size_t changes)
     store_copy_end(copy);
 }
 
-static void copy_is_the_state_of_its_end(void **state)
-{
-    struct test *test = *state;
-    static const size_t changes[] = {0, 50, 2500}; // the last are several parts long
-    change(test, PUTS_BEFORE);
-    for (size_t i = 0; i < sizeof changes / sizeof changes[0]; i++) {
-        struct store *copy = store_memory_new();
-        copy_meanwhile(test, copy, changes[i]);
-        assert_same_content(copy, test->model);
-        store_close(copy);
-    }
-}
-
-static void copy_has_the_puts_that_waited_for_their_commit(void **state)
-{
-    struct test *test = *state;
-    struct store *copy = store_memory_new();
-    struct store_copy *source;
-    struct buffer part;
-    buffer_init(&part, SIZE_MAX);
-    store_put(test->store, STORE_META, "late", 4, "", 0);
-    source = store_copy_begin(test->store);
-    assert_int_equal(store_copy_next(source, &part), STORE_COPY_LAST);
-    assert_true(store_copy_apply(copy, part.data, part.size));
-    assert_true(raw_get(copy, STORE_META, "late", 4, &part));
-    buffer_clear(&part);
-    store_copy_end(source);
-    store_close(copy);
-}
-
-static void copy_has_the_puts_and_removals_that_the_disk_does_not_take(void **state)
-{
-    struct test *test = *state;
-    struct store *copy = store_memory_new();
-    change(test, PUTS_BEFORE);
-    store_hold(test->store, true);
-    change(test, PUTS_BEFORE);
-    copy_meanwhile(test, copy, 0);
-    assert_true(store_pending_bytes(test->store) > 3u << 20); // several parts
-    assert_same_content(copy, test->model);
-    store_close(copy);
-}
-
-static void one_copy_at_a_time(void **state)
-{
-    struct test *test = *state;
-    assert_null(store_copy_begin(test->model));
-    struct store_copy *copy = store_copy_begin(test->store);
-    assert_non_null(copy);
-    assert_null(store_copy_begin(test->store));
-    store_copy_end(copy);
-    copy = store_copy_begin(test->store);
-    assert_non_null(copy);
-    store_copy_end(copy);
-}
-
 // A large node saves all its histories just before a backup.
-static void puts_before_a_copy_do_not_count_as_changes_during_it(void **state)
+UNIT_TEST(puts_before_a_copy_do_not_count_as_changes_during_it, set_up, tear_down)
 {
     struct test *test = *state;
     static const uint8_t value[1 << 20];
@@ -196,7 +138,63 @@ static void puts_before_a_copy_do_not_count_as_changes_during_it(void **state)
     store_copy_end(copy);
 }
 
-static void damaged_part_is_refused(void **state)
+UNIT_TEST(copy_is_the_state_of_its_end, set_up, tear_down)
+{
+    struct test *test = *state;
+    static const size_t changes[] = {0, 50, 2500}; // the last are several parts long
+    change(test, PUTS_BEFORE);
+    for (size_t i = 0; i < sizeof changes / sizeof changes[0]; i++) {
+        struct store *copy = store_memory_new();
+        copy_meanwhile(test, copy, changes[i]);
+        assert_same_content(copy, test->model);
+        store_close(copy);
+    }
+}
+
+UNIT_TEST(copy_has_the_puts_that_waited_for_their_commit, set_up, tear_down)
+{
+    struct test *test = *state;
+    struct store *copy = store_memory_new();
+    struct store_copy *source;
+    struct buffer part;
+    buffer_init(&part, SIZE_MAX);
+    store_put(test->store, STORE_META, "late", 4, "", 0);
+    source = store_copy_begin(test->store);
+    assert_int_equal(store_copy_next(source, &part), STORE_COPY_LAST);
+    assert_true(store_copy_apply(copy, part.data, part.size));
+    assert_true(raw_get(copy, STORE_META, "late", 4, &part));
+    buffer_clear(&part);
+    store_copy_end(source);
+    store_close(copy);
+}
+
+UNIT_TEST(copy_has_the_puts_and_removals_that_the_disk_does_not_take, set_up, tear_down)
+{
+    struct test *test = *state;
+    struct store *copy = store_memory_new();
+    change(test, PUTS_BEFORE);
+    store_hold(test->store, true);
+    change(test, PUTS_BEFORE);
+    copy_meanwhile(test, copy, 0);
+    assert_true(store_pending_bytes(test->store) > 3u << 20); // several parts
+    assert_same_content(copy, test->model);
+    store_close(copy);
+}
+
+UNIT_TEST(one_copy_at_a_time, set_up, tear_down)
+{
+    struct test *test = *state;
+    assert_null(store_copy_begin(test->model));
+    struct store_copy *copy = store_copy_begin(test->store);
+    assert_non_null(copy);
+    assert_null(store_copy_begin(test->store));
+    store_copy_end(copy);
+    copy = store_copy_begin(test->store);
+    assert_non_null(copy);
+    store_copy_end(copy);
+}
+
+UNIT_TEST(damaged_part_is_refused, set_up, tear_down)
 {
     struct test *test = *state;
     static const uint8_t cut[] = {0, 0, 1, 9}, no_table[] = {200, 0, 1, 0, 0, 0, 0, 0, 0, 0, 0, 7},
@@ -212,7 +210,7 @@ static void damaged_part_is_refused(void **state)
     assert_false(store_copy_apply(test->model, no_seal, sizeof no_seal - 1));
 }
 
-static void file_that_is_cut_short_is_not_intact(void **state)
+UNIT_TEST(file_that_is_cut_short_is_not_intact, set_up, tear_down)
 {
     struct test *test = *state;
     char path[TEST_PATH_SIZE];
@@ -227,21 +225,4 @@ static void file_that_is_cut_short_is_not_intact(void **state)
     close(file);
     unlink(path);
     test->store = open_at(test->folder.path);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test_setup_teardown(puts_before_a_copy_do_not_count_as_changes_during_it,
-                                        set_up, tear_down),
-        cmocka_unit_test_setup_teardown(copy_is_the_state_of_its_end, set_up, tear_down),
-        cmocka_unit_test_setup_teardown(copy_has_the_puts_that_waited_for_their_commit, set_up,
-                                        tear_down),
-        cmocka_unit_test_setup_teardown(copy_has_the_puts_and_removals_that_the_disk_does_not_take,
-                                        set_up, tear_down),
-        cmocka_unit_test_setup_teardown(one_copy_at_a_time, set_up, tear_down),
-        cmocka_unit_test_setup_teardown(damaged_part_is_refused, set_up, tear_down),
-        cmocka_unit_test_setup_teardown(file_that_is_cut_short_is_not_intact, set_up, tear_down),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -2,14 +2,12 @@
 // the damage once, and can be written afterwards.
 #include "sharechain/store/store.h"
 
-#include <stdarg.h>
-#include <setjmp.h>
-#include <cmocka.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 #include "sharechain/store/lmdb_checksum.h"
 #include "tests/support/seeded.h"
+#include "tests/support/unit.h"
 #include "tests/unit/sharechain/store/sample.h"
 
 #define FIRST       80 // the records below were removed
@@ -81,9 +79,8 @@ static void write_flipped(const struct sample *sample, const struct buffer *file
     file->data[bit / 8] ^= (uint8_t)(1u << bit % 8);
 }
 
-static void checksum_is_fixed_and_covers_table_key_and_value(void **state)
+UNIT_TEST(checksum_is_fixed_and_covers_table_key_and_value)
 {
-    (void)state;
     uint8_t bytes[80];
     for (size_t i = 0; i < sizeof bytes; i++)
         bytes[i] = (uint8_t)i;
@@ -102,7 +99,7 @@ static void checksum_is_fixed_and_covers_table_key_and_value(void **state)
 
 // The checks must accept all that LMDB writes: splits, merges, emptied tables, large values that
 // are replaced within one commit, and long lists of free pages.
-static void intact_file_is_never_reported(void **state)
+UNIT_TEST(intact_file_is_never_reported, sample_set_up, sample_tear_down)
 {
     static const uint8_t value[300000] = {0};
     struct sample *sample = *state;
@@ -130,7 +127,7 @@ static void intact_file_is_never_reported(void **state)
     }
 }
 
-static void damaged_record_is_absent_and_reported_once(void **state)
+UNIT_TEST(damaged_record_is_absent_and_reported_once, sample_set_up, sample_tear_down)
 {
     struct sample *sample = *state;
     struct buffer file = make_file(sample);
@@ -156,7 +153,7 @@ static void damaged_record_is_absent_and_reported_once(void **state)
 
 // Most bytes of a file are values, so this aims at LMDB's own: meta pages, the headers and slots at
 // the start of each page, and the nodes at its end. The environment can ask for more runs.
-static void flipped_bit_in_a_structure_loses_one_record_at_most(void **state)
+UNIT_TEST(flipped_bit_in_a_structure_loses_one_record_at_most, sample_set_up, sample_tear_down)
 {
     struct sample *sample = *state;
     struct buffer file = make_file(sample);
@@ -202,7 +199,7 @@ static void assert_read_fails(struct sample *sample, uint32_t record)
 
 // Both tables have the same keys, so only the checksums and the use of a page by two tables show
 // it.
-static void page_number_that_leads_into_another_table_loses_nothing(void **state)
+UNIT_TEST(page_number_that_leads_into_another_table_loses_nothing, sample_set_up, sample_tear_down)
 {
     struct sample *sample = *state;
     for (size_t is_running = 0; is_running < 2; is_running++) {
@@ -234,7 +231,7 @@ static void page_number_that_leads_into_another_table_loses_nothing(void **state
     }
 }
 
-static void zeroed_page_loses_only_its_own_records(void **state)
+UNIT_TEST(zeroed_page_loses_only_its_own_records, sample_set_up, sample_tear_down)
 {
     struct sample *sample = *state;
     struct buffer file = make_file(sample), damaged = sample_read_file(sample);
@@ -253,7 +250,7 @@ static void zeroed_page_loses_only_its_own_records(void **state)
     buffer_clear(&damaged);
 }
 
-static void shortened_file_keeps_the_records_before_the_cut(void **state)
+UNIT_TEST(shortened_file_keeps_the_records_before_the_cut, sample_set_up, sample_tear_down)
 {
     struct sample *sample = *state;
     sample_open(sample);
@@ -276,7 +273,7 @@ static void shortened_file_keeps_the_records_before_the_cut(void **state)
     buffer_clear(&file);
 }
 
-static void file_without_any_record_is_refused_and_left_alone(void **state)
+UNIT_TEST(file_without_any_record_is_refused_and_left_alone, sample_set_up, sample_tear_down)
 {
     struct sample *sample = *state;
     struct buffer file = make_file(sample);
@@ -292,7 +289,7 @@ static void file_without_any_record_is_refused_and_left_alone(void **state)
     buffer_clear(&file);
 }
 
-static void record_damaged_while_running_is_absent_and_reported_once(void **state)
+UNIT_TEST(record_damaged_while_running_is_absent_and_reported_once, sample_set_up, sample_tear_down)
 {
     struct sample *sample = *state;
     struct buffer file = make_file(sample);
@@ -310,7 +307,8 @@ static void break_leaf(const struct sample *sample, const struct buffer *file, u
     write_flipped(sample, file, 8 * (sample_find(file, record) / PAGE * PAGE + 17) + 7);
 }
 
-static void read_of_a_page_damaged_while_running_is_refused_until_the_rescue(void **state)
+UNIT_TEST(read_of_a_page_damaged_while_running_is_refused_until_the_rescue, sample_set_up,
+          sample_tear_down)
 {
     struct sample *sample = *state;
     struct buffer file = make_file(sample);
@@ -322,7 +320,7 @@ static void read_of_a_page_damaged_while_running_is_refused_until_the_rescue(voi
     buffer_clear(&file);
 }
 
-static void commit_to_a_file_damaged_while_running_rescues_it_first(void **state)
+UNIT_TEST(commit_to_a_file_damaged_while_running_rescues_it_first, sample_set_up, sample_tear_down)
 {
     struct sample *sample = *state;
     struct buffer file = make_file(sample);
@@ -341,7 +339,8 @@ static void commit_to_a_file_damaged_while_running_rescues_it_first(void **state
     buffer_clear(&file);
 }
 
-static void successor_repairs_records_after_the_takeover_and_refuses_broken_pages(void **state)
+UNIT_TEST(successor_repairs_records_after_the_takeover_and_refuses_broken_pages, sample_set_up,
+          sample_tear_down)
 {
     struct sample *sample = *state;
     struct buffer file = make_file(sample);
@@ -363,7 +362,7 @@ static void successor_repairs_records_after_the_takeover_and_refuses_broken_page
     buffer_clear(&file);
 }
 
-static void damaged_page_of_schema_1_loses_only_its_own_records(void **state)
+UNIT_TEST(damaged_page_of_schema_1_loses_only_its_own_records, sample_set_up, sample_tear_down)
 {
     struct sample *sample = *state;
     sample_write_old(sample, FIRST, END, 1);
@@ -371,26 +370,4 @@ static void damaged_page_of_schema_1_loses_only_its_own_records(void **state)
     break_leaf(sample, &file, SHARE);
     assert_in_range(count_lost(sample), 1, IN_LEAF_MAX);
     buffer_clear(&file);
-}
-
-#define WITH_SAMPLE(name) cmocka_unit_test_setup_teardown(name, sample_set_up, sample_tear_down)
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(checksum_is_fixed_and_covers_table_key_and_value),
-        WITH_SAMPLE(intact_file_is_never_reported),
-        WITH_SAMPLE(damaged_record_is_absent_and_reported_once),
-        WITH_SAMPLE(flipped_bit_in_a_structure_loses_one_record_at_most),
-        WITH_SAMPLE(page_number_that_leads_into_another_table_loses_nothing),
-        WITH_SAMPLE(zeroed_page_loses_only_its_own_records),
-        WITH_SAMPLE(shortened_file_keeps_the_records_before_the_cut),
-        WITH_SAMPLE(file_without_any_record_is_refused_and_left_alone),
-        WITH_SAMPLE(record_damaged_while_running_is_absent_and_reported_once),
-        WITH_SAMPLE(read_of_a_page_damaged_while_running_is_refused_until_the_rescue),
-        WITH_SAMPLE(commit_to_a_file_damaged_while_running_rescues_it_first),
-        WITH_SAMPLE(successor_repairs_records_after_the_takeover_and_refuses_broken_pages),
-        WITH_SAMPLE(damaged_page_of_schema_1_loses_only_its_own_records),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

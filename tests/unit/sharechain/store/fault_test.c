@@ -6,10 +6,7 @@
 
 #include <errno.h>
 #include <fcntl.h>
-#include <stdarg.h>
 #include <stdatomic.h>
-#include <setjmp.h>
-#include <cmocka.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/mman.h>
@@ -20,6 +17,7 @@
 #include "tests/support/raw_store.h"
 #include "tests/support/settle.h"
 #include "tests/support/test_folder.h"
+#include "tests/support/unit.h"
 
 #define ROOTS_SIZE 8192 // LMDB's two root pages are the first of the file
 
@@ -299,9 +297,8 @@ static bool run_with_fault(enum fault_kind kind, int error, long nth, long count
     return has_failed;
 }
 
-static void nth_failing_write_or_sync_loses_nothing(void **state)
+UNIT_TEST(nth_failing_write_or_sync_loses_nothing, set_up, tear_down)
 {
-    (void)state;
     static const struct {
         enum fault_kind kind;
         int error;
@@ -378,22 +375,22 @@ static void check_full_or_broken(const struct test_folder *folder, int error,
     store_close(store);
 }
 
-static void full_disk_is_said_and_ends_when_there_is_room(void **state)
+UNIT_TEST(full_disk_is_said_and_ends_when_there_is_room, set_up, tear_down)
 {
     check_full_or_broken(*state, ENOSPC, STORE_DISK_FULL, "free some space");
 }
 
-static void full_quota_counts_as_full_disk(void **state)
+UNIT_TEST(full_quota_counts_as_full_disk, set_up, tear_down)
 {
     check_full_or_broken(*state, EDQUOT, STORE_DISK_FULL, "free some space");
 }
 
-static void failing_disk_is_said_and_ends_when_it_works_again(void **state)
+UNIT_TEST(failing_disk_is_said_and_ends_when_it_works_again, set_up, tear_down)
 {
     check_full_or_broken(*state, EIO, STORE_DISK_ERROR, "check the disk");
 }
 
-static void older_put_on_disk_does_not_hide_a_newer_one_that_is_not(void **state)
+UNIT_TEST(older_put_on_disk_does_not_hide_a_newer_one_that_is_not, set_up, tear_down)
 {
     struct store *store = open_in(*state);
     // Put enough other entries first, so that the older put is released only after the newer one
@@ -416,7 +413,7 @@ static void older_put_on_disk_does_not_hide_a_newer_one_that_is_not(void **state
 
 // The disk fills up during a burst of several batches, later in each run, and in the last run not
 // at all.
-static void pending_bytes_are_those_of_the_puts_that_are_not_durable(void **state)
+UNIT_TEST(pending_bytes_are_those_of_the_puts_that_are_not_durable, set_up, tear_down)
 {
     const struct test_folder *folder = *state;
     enum { COUNT = 9000, SIZE = 1000 };
@@ -441,7 +438,7 @@ static void pending_bytes_are_those_of_the_puts_that_are_not_durable(void **stat
 }
 
 // Writing the root page fails and the file system becomes read-only, as ext4 does after an error.
-static void disk_that_goes_read_only_stays_readable(void **state)
+UNIT_TEST(disk_that_goes_read_only_stays_readable, set_up, tear_down)
 {
     const struct test_folder *folder = *state;
     struct store *store = open_in(folder);
@@ -474,7 +471,7 @@ static void disk_that_goes_read_only_stays_readable(void **state)
     store_close(store);
 }
 
-static void disk_that_vanishes_leaves_the_puts_and_says_what_it_cannot_read(void **state)
+UNIT_TEST(disk_that_vanishes_leaves_the_puts_and_says_what_it_cannot_read, set_up, tear_down)
 {
     const struct test_folder *folder = *state;
     struct store *store = open_in(folder);
@@ -504,7 +501,7 @@ static void disk_that_vanishes_leaves_the_puts_and_says_what_it_cannot_read(void
     store_close(store);
 }
 
-static void map_that_cannot_grow_is_said_and_tried_again(void **state)
+UNIT_TEST(map_that_cannot_grow_is_said_and_tried_again, set_up, tear_down)
 {
     const struct test_folder *folder = *state;
     if (!HAS_MAP_FAULTS)
@@ -534,9 +531,8 @@ static void map_that_cannot_grow_is_said_and_tried_again(void **state)
     test_free(large);
 }
 
-static void nth_failure_while_making_a_store_is_said_and_leaves_nothing_behind(void **state)
+UNIT_TEST(nth_failure_while_making_a_store_is_said_and_leaves_nothing_behind, set_up, tear_down)
 {
-    (void)state;
     long nth = 0;
     for (bool has_failed = true; has_failed; nth++) {
         struct test_folder folder = test_folder_new();
@@ -558,7 +554,7 @@ static void nth_failure_while_making_a_store_is_said_and_leaves_nothing_behind(v
     assert_true(nth > 5); // first root, pages, sync, root, name of the file
 }
 
-static void store_opens_and_reads_on_a_full_disk(void **state)
+UNIT_TEST(store_opens_and_reads_on_a_full_disk, set_up, tear_down)
 {
     const struct test_folder *folder = *state;
     struct store *store = open_in(folder);
@@ -576,23 +572,4 @@ static void store_opens_and_reads_on_a_full_disk(void **state)
     store = open_in(folder);
     assert_true(holds_history(store, 150));
     store_close(store);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-#define WITH_FOLDER(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
-        WITH_FOLDER(nth_failing_write_or_sync_loses_nothing),
-        WITH_FOLDER(full_disk_is_said_and_ends_when_there_is_room),
-        WITH_FOLDER(full_quota_counts_as_full_disk),
-        WITH_FOLDER(failing_disk_is_said_and_ends_when_it_works_again),
-        WITH_FOLDER(older_put_on_disk_does_not_hide_a_newer_one_that_is_not),
-        WITH_FOLDER(pending_bytes_are_those_of_the_puts_that_are_not_durable),
-        WITH_FOLDER(disk_that_goes_read_only_stays_readable),
-        WITH_FOLDER(disk_that_vanishes_leaves_the_puts_and_says_what_it_cannot_read),
-        WITH_FOLDER(map_that_cannot_grow_is_said_and_tried_again),
-        WITH_FOLDER(nth_failure_while_making_a_store_is_said_and_leaves_nothing_behind),
-        WITH_FOLDER(store_opens_and_reads_on_a_full_disk),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

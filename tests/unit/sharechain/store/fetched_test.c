@@ -1,10 +1,8 @@
 // The ranges that the reader thread has fetched. Keys have one letter.
 #include "sharechain/store/lmdb_fetched.h"
 
-#include <setjmp.h>
-#include <stdarg.h>
-#include <cmocka.h>
 #include <stdlib.h>
+#include "tests/support/unit.h"
 
 static void add(struct lmdb_fetched *fetched, const char first_and_end[2], uint64_t sequence,
                 size_t size)
@@ -39,9 +37,8 @@ static void forget(struct lmdb_fetched *fetched, const char *key, uint64_t seque
     free(entry);
 }
 
-static void range_that_overlaps_others_takes_no_key_away(void **state)
+UNIT_TEST(range_that_overlaps_others_takes_no_key_away)
 {
-    (void)state;
     struct lmdb_fetched *fetched = lmdb_fetched_new();
     add(fetched, "ac", 1, 0);
     add(fetched, "de", 2, 0);
@@ -54,9 +51,8 @@ static void range_that_overlaps_others_takes_no_key_away(void **state)
     lmdb_fetched_free(fetched);
 }
 
-static void range_without_a_put_that_left_memory_is_dropped(void **state)
+UNIT_TEST(range_without_a_put_that_left_memory_is_dropped)
 {
-    (void)state;
     struct lmdb_fetched *fetched = lmdb_fetched_new();
     add(fetched, "ac", 1, 0);
     add(fetched, "ce", 3, 0);
@@ -68,9 +64,8 @@ static void range_without_a_put_that_left_memory_is_dropped(void **state)
     lmdb_fetched_free(fetched);
 }
 
-static void least_recently_used_range_makes_room_and_the_last_one_stays(void **state)
+UNIT_TEST(least_recently_used_range_makes_room_and_the_last_one_stays)
 {
-    (void)state;
     struct lmdb_fetched *fetched = lmdb_fetched_new();
     add(fetched, "ab", 1, 8u << 20);
     add(fetched, "bc", 2, 8u << 20);
@@ -80,14 +75,4 @@ static void least_recently_used_range_makes_room_and_the_last_one_stays(void **s
     add(fetched, "de", 4, 64u << 20);
     expect(fetched, "---4----");
     lmdb_fetched_free(fetched);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(range_that_overlaps_others_takes_no_key_away),
-        cmocka_unit_test(range_without_a_put_that_left_memory_is_dropped),
-        cmocka_unit_test(least_recently_used_range_makes_room_and_the_last_one_stays),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -2,13 +2,11 @@
 // reports the library's version.
 #include "sharechain/store/store.h"
 
-#include <stdarg.h>
-#include <setjmp.h>
-#include <cmocka.h>
 #include <lmdb.h>
 #include <string.h>
 #include <unistd.h>
 #include "sharechain/store/lmdb_library.h"
+#include "tests/support/unit.h"
 #include "tests/unit/sharechain/store/sample.h"
 
 #define END  40
@@ -54,7 +52,8 @@ static void assert_refused(struct sample *sample, const struct buffer *file, con
     buffer_clear(&after);
 }
 
-static void library_1_0_and_its_previews_are_refused_and_change_nothing(void **state)
+UNIT_TEST(library_1_0_and_its_previews_are_refused_and_change_nothing, sample_set_up,
+          sample_tear_down)
 {
     struct sample *sample = *state;
     *version() = (struct version){1, 0, 0};
@@ -72,7 +71,7 @@ static void library_1_0_and_its_previews_are_refused_and_change_nothing(void **s
     buffer_clear(&file);
 }
 
-static void file_of_another_format_is_refused_with_its_name(void **state)
+UNIT_TEST(file_of_another_format_is_refused_with_its_name, sample_set_up, sample_tear_down)
 {
     static const struct {
         size_t header_size; // of a page
@@ -92,7 +91,7 @@ static void file_of_another_format_is_refused_with_its_name(void **state)
     buffer_clear(&file);
 }
 
-static void flipped_bits_in_both_data_versions_are_damage(void **state)
+UNIT_TEST(flipped_bits_in_both_data_versions_are_damage, sample_set_up, sample_tear_down)
 {
     struct sample *sample = *state;
     struct buffer file = make_file(sample);
@@ -105,11 +104,9 @@ static void flipped_bits_in_both_data_versions_are_damage(void **state)
     buffer_clear(&file);
 }
 
-static void only_the_library_0_9_is_accepted(void **state)
+UNIT_TEST(only_the_library_0_9_is_accepted, sample_set_up, sample_tear_down)
 {
-
     struct error error = {0};
-    (void)state;
     *version() = (struct version){1, 9, 0};
     assert_false(lmdb_library_check_version(&error));
     *version() = (struct version){0, 10, 0};
@@ -117,12 +114,10 @@ static void only_the_library_0_9_is_accepted(void **state)
     *version() = (struct version){0, 9, 24};
 }
 
-static void complaints_of_the_library_about_the_file_are_damage(void **state)
+UNIT_TEST(complaints_of_the_library_about_the_file_are_damage, sample_set_up, sample_tear_down)
 {
-
     static const int results[] = {MDB_INVALID, MDB_CORRUPTED, MDB_PAGE_NOTFOUND, MDB_NOTFOUND,
                                   MDB_INCOMPATIBLE};
-    (void)state;
     for (size_t i = 0; i < sizeof results / sizeof results[0]; i++)
         assert_true(lmdb_result_is_damage(results[i]));
     assert_false(lmdb_result_is_damage(MDB_MAP_FULL));
@@ -136,10 +131,8 @@ static enum lmdb_record kind_of(enum store_table table, const char *key, size_t 
     return lmdb_checksum_check(table, is_sealed, &item);
 }
 
-static void seal_and_schema_are_known_by_their_table_and_whole_key(void **state)
+UNIT_TEST(seal_and_schema_are_known_by_their_table_and_whole_key, sample_set_up, sample_tear_down)
 {
-
-    (void)state;
     assert_int_equal(kind_of(STORE_META, LMDB_SEAL_KEY, 0, true), LMDB_RECORD_SEAL);
     assert_int_equal(kind_of(STORE_META, STORE_SCHEMA_KEY, 4, true), LMDB_RECORD_SCHEMA);
     assert_int_equal(kind_of(STORE_META, LMDB_SEAL_KEY "2", 0, true), LMDB_RECORD_DAMAGED);
@@ -148,19 +141,4 @@ static void seal_and_schema_are_known_by_their_table_and_whole_key(void **state)
     assert_int_equal(kind_of(STORE_SHARES, STORE_SCHEMA_KEY, 4, true), LMDB_RECORD_DAMAGED);
     assert_int_equal(kind_of(STORE_META, "sche", 4, true), LMDB_RECORD_DAMAGED);
     assert_int_equal(kind_of(STORE_META, "sche", 4, false), LMDB_RECORD_OLD);
-}
-
-#define WITH_SAMPLE(name) cmocka_unit_test_setup_teardown(name, sample_set_up, sample_tear_down)
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        WITH_SAMPLE(library_1_0_and_its_previews_are_refused_and_change_nothing),
-        WITH_SAMPLE(file_of_another_format_is_refused_with_its_name),
-        WITH_SAMPLE(flipped_bits_in_both_data_versions_are_damage),
-        WITH_SAMPLE(only_the_library_0_9_is_accepted),
-        WITH_SAMPLE(complaints_of_the_library_about_the_file_are_damage),
-        WITH_SAMPLE(seal_and_schema_are_known_by_their_table_and_whole_key),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

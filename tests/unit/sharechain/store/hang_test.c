@@ -8,10 +8,7 @@
 #include <pthread.h>
 #include <sched.h>
 #include <semaphore.h>
-#include <stdarg.h>
 #include <stdatomic.h>
-#include <setjmp.h>
-#include <cmocka.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
@@ -20,6 +17,7 @@
 #include "sharechain/store/copy.h"
 #include "tests/support/count_entry.h"
 #include "tests/support/test_folder.h"
+#include "tests/support/unit.h"
 
 #define SETTLE_MS  30000
 #define VALUE_SIZE 600
@@ -259,7 +257,7 @@ static int tear_down(void **state)
     return 0;
 }
 
-static void latest_puts_are_read_while_the_disk_hangs(void **state)
+UNIT_TEST(latest_puts_are_read_while_the_disk_hangs, set_up, tear_down)
 {
     struct disk *disk = *state;
     put(disk->store, 5001, 1, VALUE_SIZE);
@@ -272,7 +270,7 @@ static void latest_puts_are_read_while_the_disk_hangs(void **state)
     respond();
 }
 
-static void other_reads_are_late_and_all_arrive_when_the_disk_responds(void **state)
+UNIT_TEST(other_reads_are_late_and_all_arrive_when_the_disk_responds, set_up, tear_down)
 {
     struct disk *disk = *state;
     hang();
@@ -293,7 +291,7 @@ static void other_reads_are_late_and_all_arrive_when_the_disk_responds(void **st
     respond();
 }
 
-static void cached_pages_are_read_at_once_while_another_read_hangs(void **state)
+UNIT_TEST(cached_pages_are_read_at_once_while_another_read_hangs, set_up, tear_down)
 {
     struct disk *disk = *state;
     hang();
@@ -307,7 +305,7 @@ static void cached_pages_are_read_at_once_while_another_read_hangs(void **state)
     respond();
 }
 
-static void store_is_silent_while_a_read_has_no_answer(void **state)
+UNIT_TEST(store_is_silent_while_a_read_has_no_answer, set_up, tear_down)
 {
     struct disk *disk = *state;
     open_store(disk, 1);
@@ -322,7 +320,7 @@ static void store_is_silent_while_a_read_has_no_answer(void **state)
     assert_int_equal(get(disk->store, 100), 100);
 }
 
-static void store_is_not_silent_while_a_slow_disk_answers_page_by_page(void **state)
+UNIT_TEST(store_is_not_silent_while_a_slow_disk_answers_page_by_page, set_up, tear_down)
 {
     struct disk *disk = *state;
     unsigned silent_pages = 0;
@@ -343,34 +341,6 @@ static void store_is_not_silent_while_a_slow_disk_answers_page_by_page(void **st
     assert_true(is_silent_at_last);
 }
 
-static void cached_read_does_not_end_the_silence_of_a_hanging_disk(void **state)
-{
-    struct disk *disk = *state;
-    hang();
-    assert_int_equal(get(disk->store, 100), LATE);
-    kernel()->skipped_us += 10 * SETTLE_MS * UINT64_C(1000);
-    kernel()->cached_of_8 = 8;
-    int cached = get(disk->store, 1);
-    bool is_silent = store_is_silent(disk->store);
-    respond();
-    await_answers(disk);
-    assert_int_equal(cached, 1);
-    assert_true(is_silent);
-}
-
-// The caller is the event loop. This test hangs if it waits.
-static void backup_begins_and_ends_while_a_read_hangs(void **state)
-{
-    struct disk *disk = *state;
-    slow_down();
-    assert_int_equal(get(disk->store, 100), LATE);
-    await_question();
-    struct store_copy *copy = store_copy_begin(disk->store);
-    assert_non_null(copy);
-    store_copy_end(copy);
-    speed_up();
-}
-
 // The loop's pages leave its cache when a commit needs nothing but the reader's turn.
 static void await_commit_on_disk(struct disk *disk)
 {
@@ -384,7 +354,7 @@ static void await_commit_on_disk(struct disk *disk)
 }
 
 // Miners wait for the commit. Each seek has a leaf of its own.
-static void commit_does_not_wait_for_the_queue_of_late_reads(void **state)
+UNIT_TEST(commit_does_not_wait_for_the_queue_of_late_reads, set_up, tear_down)
 {
     struct disk *disk = *state;
     unsigned pages = 0;
@@ -401,7 +371,7 @@ static void commit_does_not_wait_for_the_queue_of_late_reads(void **state)
 }
 
 // A new time of access is a write, for which even a read with RWF_NOWAIT waits.
-static void read_leaves_the_time_of_access(void **state)
+UNIT_TEST(read_leaves_the_time_of_access, set_up, tear_down)
 {
     struct disk *disk = *state;
     const struct timespec times[2] = {{.tv_sec = 1}, {.tv_nsec = UTIME_OMIT}};
@@ -413,107 +383,6 @@ static void read_leaves_the_time_of_access(void **state)
     assert_int_equal(get(disk->store, 100), 100);
     assert_int_equal(stat(path, &file), 0);
     assert_int_equal(file.st_atime, 1);
-}
-
-static void failing_reads_make_the_store_silent_and_wake_only_once(void **state)
-{
-    struct disk *disk = *state;
-    kernel()->error = EIO;
-    assert_int_equal(get(disk->store, 100), LATE);
-    await_wake(disk);
-    assert_true(store_is_silent(disk->store));
-    for (size_t until = kernel()->bytes + 3 * PAGE; kernel()->bytes < until;)
-        assert_int_equal(get(disk->store, 100), LATE);
-    assert_int_equal(sem_trywait(&disk->wakes), -1);
-    kernel()->error = 0;
-    while (get(disk->store, 100) == LATE)
-        sched_yield();
-    assert_int_equal(get(disk->store, 100), 100);
-}
-
-// Each caller begins anew after a late read, as a document does.
-static void callers_with_many_seeks_and_long_walks_all_get_further(void **state)
-{
-    struct disk *disk = *state;
-    for (unsigned attempts = 0;; attempts++) {
-        unsigned seeks = 0, late_gets = 0;
-        while (seeks < 300 && walk(disk->store, COUNT - 13 * seeks, 0, 1) != LATE)
-            seeks++;
-        for (unsigned i = 0; i < 1000; i++) // more than the queue holds
-            late_gets += get(disk->store, 5000 + 60 * i) == LATE ? 1 : 0;
-        if (walk(disk->store, 0, 0, 0) != LATE && seeks == 300 && late_gets == 0)
-            return;
-        assert_in_range(attempts, 0, 300);
-        await_answers(disk);
-    }
-}
-
-static void seek_reads_only_its_leaf(void **state)
-{
-    struct disk *disk = *state;
-    for (unsigned cached = 0; cached <= 8; cached += 8) {
-        open_store(disk, 0);
-        kernel()->cached_of_8 = cached;
-        kernel()->bytes = 0;
-        for (unsigned i = 1; i < COUNT; i += 40) {
-            while (walk(disk->store, i, i % 80 == 1 ? 0 : 8, i % 80 == 1 ? 1 : 0) == LATE)
-                await_answers(disk);
-        }
-        assert_in_range(kernel()->bytes, 1, 115 * PAGE);
-    }
-}
-
-// A read that began before a put must not hide it, even when memory has dropped the put.
-static void late_read_does_not_hide_a_newer_value(void **state)
-{
-    struct disk *disk = *state;
-    assert_int_equal(get(disk->store, 100), LATE);
-    await_answers(disk);
-    put(disk->store, 100, 77, 70000); // too large to stay in memory
-    commit(disk);
-    while (get(disk->store, 100) == LATE)
-        sched_yield();
-    assert_int_equal(get(disk->store, 100), 77);
-}
-
-// The end of such a range needs a carry. The prefix here is that of the record 0x01ff alone.
-static void walk_with_a_prefix_that_ends_in_255_finds_its_records(void **state)
-{
-    struct disk *disk = *state;
-    kernel()->cached_of_8 = 8;
-    assert_true(walk(disk->store, 0x01ff, sizeof(struct key), 0) > 0);
-}
-
-static void late_reads_of_one_key_in_two_tables_are_both_fetched(void **state)
-{
-    struct disk *disk = *state;
-    size_t visits = 0;
-    const struct key key = key_of(100);
-    const struct store_range other = {.table = STORE_HEADERS,
-                                      .from = key.bytes,
-                                      .from_size = sizeof key,
-                                      .visitor = count_entry,
-                                      .context = &visits};
-    store_put(disk->store, STORE_HEADERS, key.bytes, sizeof key, "v", 1);
-    commit(disk);
-    open_store(disk, 10 * SETTLE_MS);
-    hang();
-    assert_int_equal(walk(disk->store, 100, 0, 1), LATE);
-    assert_int_equal(store_each(disk->store, &other), FOUND_LATER);
-    respond();
-    await_answers(disk);
-    assert_int_equal(store_each(disk->store, &other), FOUND_YES);
-    assert_int_equal(visits, 1);
-}
-
-static void result_of_a_late_read_is_dropped_after_a_minute_without_use(void **state)
-{
-    struct disk *disk = *state;
-    assert_int_equal(get(disk->store, 100), LATE);
-    await_answers(disk);
-    assert_int_equal(get(disk->store, 100), 100);
-    kernel()->skipped_us += 61 * UINT64_C(1000000);
-    assert_int_equal(get(disk->store, 100), LATE);
 }
 
 static unsigned draw(uint64_t *random, unsigned count)
@@ -563,17 +432,147 @@ static void compare_with_memory_store(struct disk *disk, bool awaits_commits)
     store_close(stores[1]);
 }
 
-static void any_mix_of_late_reads_and_commits_gives_the_results_of_the_memory_store(void **state)
-{
-    compare_with_memory_store(*state, true);
-}
-
-static void reads_during_commits_give_the_results_of_the_memory_store(void **state)
+UNIT_TEST(reads_during_commits_give_the_results_of_the_memory_store, set_up, tear_down)
 {
     compare_with_memory_store(*state, false);
 }
 
-static void repeated_late_read_leaves_room_for_others(void **state)
+// The caller is the event loop. This test hangs if it waits.
+UNIT_TEST(backup_begins_and_ends_while_a_read_hangs, set_up, tear_down)
+{
+    struct disk *disk = *state;
+    slow_down();
+    assert_int_equal(get(disk->store, 100), LATE);
+    await_question();
+    struct store_copy *copy = store_copy_begin(disk->store);
+    assert_non_null(copy);
+    store_copy_end(copy);
+    speed_up();
+}
+
+UNIT_TEST(failing_reads_make_the_store_silent_and_wake_only_once, set_up, tear_down)
+{
+    struct disk *disk = *state;
+    kernel()->error = EIO;
+    assert_int_equal(get(disk->store, 100), LATE);
+    await_wake(disk);
+    assert_true(store_is_silent(disk->store));
+    for (size_t until = kernel()->bytes + 3 * PAGE; kernel()->bytes < until;)
+        assert_int_equal(get(disk->store, 100), LATE);
+    assert_int_equal(sem_trywait(&disk->wakes), -1);
+    kernel()->error = 0;
+    while (get(disk->store, 100) == LATE)
+        sched_yield();
+    assert_int_equal(get(disk->store, 100), 100);
+}
+
+// Each caller begins anew after a late read, as a document does.
+UNIT_TEST(callers_with_many_seeks_and_long_walks_all_get_further, set_up, tear_down)
+{
+    struct disk *disk = *state;
+    for (unsigned attempts = 0;; attempts++) {
+        unsigned seeks = 0, late_gets = 0;
+        while (seeks < 300 && walk(disk->store, COUNT - 13 * seeks, 0, 1) != LATE)
+            seeks++;
+        for (unsigned i = 0; i < 1000; i++) // more than the queue holds
+            late_gets += get(disk->store, 5000 + 60 * i) == LATE ? 1 : 0;
+        if (walk(disk->store, 0, 0, 0) != LATE && seeks == 300 && late_gets == 0)
+            return;
+        assert_in_range(attempts, 0, 300);
+        await_answers(disk);
+    }
+}
+
+UNIT_TEST(seek_reads_only_its_leaf, set_up, tear_down)
+{
+    struct disk *disk = *state;
+    for (unsigned cached = 0; cached <= 8; cached += 8) {
+        open_store(disk, 0);
+        kernel()->cached_of_8 = cached;
+        kernel()->bytes = 0;
+        for (unsigned i = 1; i < COUNT; i += 40) {
+            while (walk(disk->store, i, i % 80 == 1 ? 0 : 8, i % 80 == 1 ? 1 : 0) == LATE)
+                await_answers(disk);
+        }
+        assert_in_range(kernel()->bytes, 1, 115 * PAGE);
+    }
+}
+
+// A read that began before a put must not hide it, even when memory has dropped the put.
+UNIT_TEST(late_read_does_not_hide_a_newer_value, set_up, tear_down)
+{
+    struct disk *disk = *state;
+    assert_int_equal(get(disk->store, 100), LATE);
+    await_answers(disk);
+    put(disk->store, 100, 77, 70000); // too large to stay in memory
+    commit(disk);
+    while (get(disk->store, 100) == LATE)
+        sched_yield();
+    assert_int_equal(get(disk->store, 100), 77);
+}
+
+UNIT_TEST(any_mix_of_late_reads_and_commits_gives_the_results_of_the_memory_store, set_up,
+          tear_down)
+{
+    compare_with_memory_store(*state, true);
+}
+
+// The end of such a range needs a carry. The prefix here is that of the record 0x01ff alone.
+UNIT_TEST(walk_with_a_prefix_that_ends_in_255_finds_its_records, set_up, tear_down)
+{
+    struct disk *disk = *state;
+    kernel()->cached_of_8 = 8;
+    assert_true(walk(disk->store, 0x01ff, sizeof(struct key), 0) > 0);
+}
+
+UNIT_TEST(late_reads_of_one_key_in_two_tables_are_both_fetched, set_up, tear_down)
+{
+    struct disk *disk = *state;
+    size_t visits = 0;
+    const struct key key = key_of(100);
+    const struct store_range other = {.table = STORE_HEADERS,
+                                      .from = key.bytes,
+                                      .from_size = sizeof key,
+                                      .visitor = count_entry,
+                                      .context = &visits};
+    store_put(disk->store, STORE_HEADERS, key.bytes, sizeof key, "v", 1);
+    commit(disk);
+    open_store(disk, 10 * SETTLE_MS);
+    hang();
+    assert_int_equal(walk(disk->store, 100, 0, 1), LATE);
+    assert_int_equal(store_each(disk->store, &other), FOUND_LATER);
+    respond();
+    await_answers(disk);
+    assert_int_equal(store_each(disk->store, &other), FOUND_YES);
+    assert_int_equal(visits, 1);
+}
+
+UNIT_TEST(result_of_a_late_read_is_dropped_after_a_minute_without_use, set_up, tear_down)
+{
+    struct disk *disk = *state;
+    assert_int_equal(get(disk->store, 100), LATE);
+    await_answers(disk);
+    assert_int_equal(get(disk->store, 100), 100);
+    kernel()->skipped_us += 61 * UINT64_C(1000000);
+    assert_int_equal(get(disk->store, 100), LATE);
+}
+
+UNIT_TEST(cached_read_does_not_end_the_silence_of_a_hanging_disk, set_up, tear_down)
+{
+    struct disk *disk = *state;
+    hang();
+    assert_int_equal(get(disk->store, 100), LATE);
+    kernel()->skipped_us += 10 * SETTLE_MS * UINT64_C(1000);
+    kernel()->cached_of_8 = 8;
+    int cached = get(disk->store, 1);
+    bool is_silent = store_is_silent(disk->store);
+    respond();
+    await_answers(disk);
+    assert_int_equal(cached, 1);
+    assert_true(is_silent);
+}
+
+UNIT_TEST(repeated_late_read_leaves_room_for_others, set_up, tear_down)
 {
     struct disk *disk = *state;
     open_store(disk, 10 * SETTLE_MS);
@@ -586,7 +585,7 @@ static void repeated_late_read_leaves_room_for_others(void **state)
     assert_int_not_equal(get(disk->store, 3000), LATE);
 }
 
-static void large_put_leaves_memory_once_it_is_on_disk(void **state)
+UNIT_TEST(large_put_leaves_memory_once_it_is_on_disk, set_up, tear_down)
 {
     struct disk *disk = *state;
     static const uint8_t value[65 << 10];
@@ -602,10 +601,8 @@ static void large_put_leaves_memory_once_it_is_on_disk(void **state)
     assert_int_equal(found, FOUND_LATER);
 }
 
-#define WITH_DISK(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
-
 // The key has the size of a number, but its table is not numbered.
-static void late_read_in_another_table_fetches_no_neighbours(void **state)
+UNIT_TEST(late_read_in_another_table_fetches_no_neighbours, set_up, tear_down)
 {
     struct disk *disk = *state;
     struct buffer out;
@@ -623,32 +620,4 @@ static void late_read_in_another_table_fetches_no_neighbours(void **state)
         await_answers(disk);
     }
     buffer_clear(&out);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        WITH_DISK(latest_puts_are_read_while_the_disk_hangs),
-        WITH_DISK(other_reads_are_late_and_all_arrive_when_the_disk_responds),
-        WITH_DISK(cached_pages_are_read_at_once_while_another_read_hangs),
-        WITH_DISK(store_is_silent_while_a_read_has_no_answer),
-        WITH_DISK(store_is_not_silent_while_a_slow_disk_answers_page_by_page),
-        WITH_DISK(commit_does_not_wait_for_the_queue_of_late_reads),
-        WITH_DISK(read_leaves_the_time_of_access),
-        WITH_DISK(reads_during_commits_give_the_results_of_the_memory_store),
-        WITH_DISK(backup_begins_and_ends_while_a_read_hangs),
-        WITH_DISK(failing_reads_make_the_store_silent_and_wake_only_once),
-        WITH_DISK(callers_with_many_seeks_and_long_walks_all_get_further),
-        WITH_DISK(seek_reads_only_its_leaf),
-        WITH_DISK(late_read_does_not_hide_a_newer_value),
-        WITH_DISK(any_mix_of_late_reads_and_commits_gives_the_results_of_the_memory_store),
-        WITH_DISK(walk_with_a_prefix_that_ends_in_255_finds_its_records),
-        WITH_DISK(late_reads_of_one_key_in_two_tables_are_both_fetched),
-        WITH_DISK(result_of_a_late_read_is_dropped_after_a_minute_without_use),
-        WITH_DISK(cached_read_does_not_end_the_silence_of_a_hanging_disk),
-        WITH_DISK(repeated_late_read_leaves_room_for_others),
-        WITH_DISK(large_put_leaves_memory_once_it_is_on_disk),
-        WITH_DISK(late_read_in_another_table_fetches_no_neighbours),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -3,14 +3,10 @@
 #include "sharechain/store/lmdb_library.h"
 #include <errno.h>
 #include <lmdb.h>
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
-#include <cmocka.h>
 #include "tests/support/test_folder.h"
+#include "tests/support/unit.h"
 
 // The next transaction fails to begin with this error; 0: it begins.
 static int *begin_error(void)
@@ -31,9 +27,8 @@ int __wrap_mdb_txn_begin(MDB_env *env, MDB_txn *parent, unsigned flags, MDB_txn 
 }
 // NOLINTEND(bugprone-reserved-identifier, readability-identifier-naming)
 
-static void transaction_that_cannot_begin_gives_its_reason_and_closes_the_file(void **state)
+UNIT_TEST(transaction_that_cannot_begin_gives_its_reason_and_closes_the_file)
 {
-    (void)state;
     struct test_folder folder = test_folder_new();
     char path[TEST_PATH_SIZE];
     struct lmdb_env env;
@@ -51,12 +46,4 @@ static void transaction_that_cannot_begin_gives_its_reason_and_closes_the_file(v
     lmdb_library_close(&env);
     free(entry);
     test_folder_remove(&folder);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(transaction_that_cannot_begin_gives_its_reason_and_closes_the_file),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

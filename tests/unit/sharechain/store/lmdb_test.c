@@ -2,9 +2,6 @@
 // store_test.c tests the common behaviour; fault_test.c and tests/e2e test failing disks.
 #include "sharechain/store/store.h"
 
-#include <stdarg.h>
-#include <setjmp.h>
-#include <cmocka.h>
 #include <fcntl.h>
 #include <limits.h>
 #include <lmdb.h>
@@ -18,6 +15,7 @@
 #include "tests/support/raw_store.h"
 #include "tests/support/settle.h"
 #include "tests/support/test_folder.h"
+#include "tests/support/unit.h"
 
 static int set_up(void **state)
 {
@@ -82,7 +80,7 @@ static bool has_number(struct store *store, enum store_table table, unsigned n, 
     return is_right;
 }
 
-static void everything_is_there_after_opening_again(void **state)
+UNIT_TEST(everything_is_there_after_opening_again, set_up, tear_down)
 {
     struct store *store = open_in(*state);
     for (unsigned n = 0; n < 1000; n++)
@@ -104,7 +102,7 @@ static mode_t mode_of(const char *path)
     return stat_of_it.st_mode & 0777;
 }
 
-static void folder_and_files_are_for_their_owner_only(void **state)
+UNIT_TEST(folder_and_files_are_for_their_owner_only, set_up, tear_down)
 {
     const struct test_folder *parent = *state;
     struct test_folder folder;
@@ -119,7 +117,7 @@ static void folder_and_files_are_for_their_owner_only(void **state)
     test_folder_remove(&folder);
 }
 
-static void second_opener_is_refused_until_the_first_closes(void **state)
+UNIT_TEST(second_opener_is_refused_until_the_first_closes, set_up, tear_down)
 {
     const struct test_folder *folder = *state;
     struct store *store = open_in(folder);
@@ -134,7 +132,7 @@ static void second_opener_is_refused_until_the_first_closes(void **state)
     store_close(store);
 }
 
-static void folder_that_cannot_be_made_is_named(void **state)
+UNIT_TEST(folder_that_cannot_be_made_is_named, set_up, tear_down)
 {
     const struct test_folder *folder = *state;
     char path[TEST_PATH_SIZE];
@@ -142,7 +140,7 @@ static void folder_that_cannot_be_made_is_named(void **state)
     assert_refused(path, "No such file or directory", "create it manually");
 }
 
-static void file_in_place_of_the_folder_is_named(void **state)
+UNIT_TEST(file_in_place_of_the_folder_is_named, set_up, tear_down)
 {
     char path[TEST_PATH_SIZE];
     test_folder_file(*state, "store.new", path);
@@ -162,7 +160,7 @@ static void write_file(const struct test_folder *folder, const char *name, int b
     assert_int_equal(fclose(file), 0);
 }
 
-static void file_of_something_else_is_refused_and_left_alone(void **state)
+UNIT_TEST(file_of_something_else_is_refused_and_left_alone, set_up, tear_down)
 {
     const struct test_folder *folder = *state;
     char path[TEST_PATH_SIZE];
@@ -177,7 +175,7 @@ static void file_of_something_else_is_refused_and_left_alone(void **state)
 }
 
 // A file may be shorter or longer than LMDB's last page. That is not damage.
-static void longer_file_is_no_damage(void **state)
+UNIT_TEST(longer_file_is_no_damage, set_up, tear_down)
 {
     const struct test_folder *folder = *state;
     store_close(open_in(folder));
@@ -214,7 +212,7 @@ static void set_schema(const struct test_folder *folder, uint32_t schema, size_t
     mdb_env_close(env);
 }
 
-static void newer_schema_is_refused_and_kept(void **state)
+UNIT_TEST(newer_schema_is_refused_and_kept, set_up, tear_down)
 {
     const struct test_folder *folder = *state;
     struct store *store = open_in(folder);
@@ -231,7 +229,7 @@ static void newer_schema_is_refused_and_kept(void **state)
 }
 
 // A backup only reads. The new process of a live upgrade puts records before it may fail.
-static void schema_2_is_intact_and_stays_until_the_first_commit(void **state)
+UNIT_TEST(schema_2_is_intact_and_stays_until_the_first_commit, set_up, tear_down)
 {
     const struct test_folder *folder = *state;
     struct store_notice notice;
@@ -260,7 +258,7 @@ static void schema_2_is_intact_and_stays_until_the_first_commit(void **state)
     store_close(store);
 }
 
-static void missing_or_malformed_schema_is_repaired(void **state)
+UNIT_TEST(missing_or_malformed_schema_is_repaired, set_up, tear_down)
 {
     const struct test_folder *folder = *state;
     static const struct {
@@ -281,7 +279,7 @@ static void missing_or_malformed_schema_is_repaired(void **state)
     store_close(store);
 }
 
-static void leftovers_of_an_interrupted_start_do_not_matter(void **state)
+UNIT_TEST(leftovers_of_an_interrupted_start_do_not_matter, set_up, tear_down)
 {
     const struct test_folder *folder = *state;
     write_file(folder, "store.new", 'x', 5000);
@@ -295,7 +293,7 @@ static void leftovers_of_an_interrupted_start_do_not_matter(void **state)
 }
 
 // The map grows from 128 KiB to 32 MiB while the loop reads continuously.
-static void map_grows_under_a_reader(void **state)
+UNIT_TEST(map_grows_under_a_reader, set_up, tear_down)
 {
     const struct test_folder *folder = *state;
     struct error error;
@@ -340,7 +338,7 @@ static long mapped_file_kb(void)
     return kb;
 }
 
-static void what_was_looked_at_does_not_stay_in_memory(void **state)
+UNIT_TEST(what_was_looked_at_does_not_stay_in_memory, set_up, tear_down)
 {
     enum { COUNT = 8000, VALUE = 8000, ROUNDS = 8 }; // 64 MB
     struct store *store = open_in(*state);
@@ -362,7 +360,7 @@ static void what_was_looked_at_does_not_stay_in_memory(void **state)
     store_close(store);
 }
 
-static void one_value_larger_than_the_map_makes_it_grow_more_than_once(void **state)
+UNIT_TEST(one_value_larger_than_the_map_makes_it_grow_more_than_once, set_up, tear_down)
 {
     const struct test_folder *folder = *state;
     struct error error;
@@ -427,7 +425,7 @@ static void await_durable(struct store *store, struct alarm *alarm, uint64_t seq
     }
 }
 
-static void commit_after_the_delay_wakes_the_loop_without_being_asked(void **state)
+UNIT_TEST(commit_after_the_delay_wakes_the_loop_without_being_asked, set_up, tear_down)
 {
     struct alarm alarm;
     struct store *store = open_with_alarm(*state, &alarm, 1);
@@ -439,7 +437,7 @@ static void commit_after_the_delay_wakes_the_loop_without_being_asked(void **sta
     store_close(store);
 }
 
-static void puts_wait_for_a_flush_and_share_its_commit(void **state)
+UNIT_TEST(puts_wait_for_a_flush_and_share_its_commit, set_up, tear_down)
 {
     struct alarm alarm;
     struct store_commit commit;
@@ -457,7 +455,7 @@ static void puts_wait_for_a_flush_and_share_its_commit(void **state)
     store_close(store);
 }
 
-static void many_bytes_or_many_removals_do_not_wait_for_the_delay(void **state)
+UNIT_TEST(many_bytes_or_many_removals_do_not_wait_for_the_delay, set_up, tear_down)
 {
     struct alarm alarm;
     struct store *store = open_with_alarm(*state, &alarm, UINT_MAX);
@@ -470,7 +468,7 @@ static void many_bytes_or_many_removals_do_not_wait_for_the_delay(void **state)
     store_close(store);
 }
 
-static void every_commit_is_told_once(void **state)
+UNIT_TEST(every_commit_is_told_once, set_up, tear_down)
 {
     const struct test_folder *folder = *state;
     struct error error;
@@ -500,7 +498,7 @@ static void every_commit_is_told_once(void **state)
     store_close(store);
 }
 
-static void closing_writes_what_was_just_put(void **state)
+UNIT_TEST(closing_writes_what_was_just_put, set_up, tear_down)
 {
     struct store *store = open_in(*state);
     for (unsigned n = 0; n < 20000; n++)
@@ -510,31 +508,4 @@ static void closing_writes_what_was_just_put(void **state)
     for (unsigned n = 0; n < 20000; n++)
         assert_true(has_number(store, STORE_SHARES, n, 300));
     store_close(store);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-#define WITH_FOLDER(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
-        WITH_FOLDER(everything_is_there_after_opening_again),
-        WITH_FOLDER(folder_and_files_are_for_their_owner_only),
-        WITH_FOLDER(second_opener_is_refused_until_the_first_closes),
-        WITH_FOLDER(folder_that_cannot_be_made_is_named),
-        WITH_FOLDER(file_in_place_of_the_folder_is_named),
-        WITH_FOLDER(file_of_something_else_is_refused_and_left_alone),
-        WITH_FOLDER(longer_file_is_no_damage),
-        WITH_FOLDER(newer_schema_is_refused_and_kept),
-        WITH_FOLDER(schema_2_is_intact_and_stays_until_the_first_commit),
-        WITH_FOLDER(missing_or_malformed_schema_is_repaired),
-        WITH_FOLDER(leftovers_of_an_interrupted_start_do_not_matter),
-        WITH_FOLDER(map_grows_under_a_reader),
-        WITH_FOLDER(what_was_looked_at_does_not_stay_in_memory),
-        WITH_FOLDER(one_value_larger_than_the_map_makes_it_grow_more_than_once),
-        WITH_FOLDER(commit_after_the_delay_wakes_the_loop_without_being_asked),
-        WITH_FOLDER(puts_wait_for_a_flush_and_share_its_commit),
-        WITH_FOLDER(many_bytes_or_many_removals_do_not_wait_for_the_delay),
-        WITH_FOLDER(every_commit_is_told_once),
-        WITH_FOLDER(closing_writes_what_was_just_put),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -3,11 +3,9 @@
 // MIDDLE on.
 #include "sharechain/store/store.h"
 
-#include <stdarg.h>
-#include <setjmp.h>
-#include <cmocka.h>
 #include <string.h>
 #include <unistd.h>
+#include "tests/support/unit.h"
 #include "tests/unit/sharechain/store/sample.h"
 
 #define FIRST  8
@@ -92,7 +90,7 @@ static enum outcome open_damaged(struct sample *sample, const struct history *hi
     return is_warned ? LOST_WITH_WARNING : LOST_SILENTLY;
 }
 
-static void erased_meta_page_is_reported_as_a_possible_loss(void **state)
+UNIT_TEST(erased_meta_page_is_reported_as_a_possible_loss, sample_set_up, sample_tear_down)
 {
     for (unsigned run = 0; run < 8; run++) {
         struct history history = make_history(*state, run % 2);
@@ -105,7 +103,7 @@ static void erased_meta_page_is_reported_as_a_possible_loss(void **state)
 
 // A flipped bit can turn the number into that of two commits before, so that LMDB takes the other
 // page without a complaint.
-static void flipped_bit_in_the_number_of_the_commit_loses_nothing(void **state)
+UNIT_TEST(flipped_bit_in_the_number_of_the_commit_loses_nothing, sample_set_up, sample_tear_down)
 {
     for (unsigned earlier = 0; earlier < 4; earlier++) {
         struct history history = make_history(*state, earlier);
@@ -118,7 +116,7 @@ static void flipped_bit_in_the_number_of_the_commit_loses_nothing(void **state)
     }
 }
 
-static void root_that_leads_to_an_earlier_commit_is_reported(void **state)
+UNIT_TEST(root_that_leads_to_an_earlier_commit_is_reported, sample_set_up, sample_tear_down)
 {
     struct history history = make_history(*state, 3);
     uint8_t whole[META_SIZE];
@@ -133,7 +131,7 @@ static void root_that_leads_to_an_earlier_commit_is_reported(void **state)
 
 // A commit whose meta page is torn was never reported as durable, so it may vanish silently. The
 // one before it was.
-static void meta_page_torn_at_any_place_leaves_a_whole_commit(void **state)
+UNIT_TEST(meta_page_torn_at_any_place_leaves_a_whole_commit, sample_set_up, sample_tear_down)
 {
     struct history history = make_history(*state, 3);
     uint8_t whole[META_SIZE];
@@ -150,7 +148,7 @@ static void meta_page_torn_at_any_place_leaves_a_whole_commit(void **state)
     buffer_clear(&history.file);
 }
 
-static void commit_that_the_disk_drops_while_running_is_reported(void **state)
+UNIT_TEST(commit_that_the_disk_drops_while_running_is_reported, sample_set_up, sample_tear_down)
 {
     struct sample *sample = *state;
     struct history history = make_history(sample, 1);
@@ -161,18 +159,4 @@ static void commit_that_the_disk_drops_while_running_is_reported(void **state)
     assert_true(store_settle(sample->store, SETTLE_MS));
     assert_true(has_warned(sample));
     buffer_clear(&history.file);
-}
-
-#define WITH_SAMPLE(name) cmocka_unit_test_setup_teardown(name, sample_set_up, sample_tear_down)
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        WITH_SAMPLE(erased_meta_page_is_reported_as_a_possible_loss),
-        WITH_SAMPLE(flipped_bit_in_the_number_of_the_commit_loses_nothing),
-        WITH_SAMPLE(root_that_leads_to_an_earlier_commit_is_reported),
-        WITH_SAMPLE(meta_page_torn_at_any_place_leaves_a_whole_commit),
-        WITH_SAMPLE(commit_that_the_disk_drops_while_running_is_reported),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

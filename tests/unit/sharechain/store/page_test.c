@@ -3,13 +3,11 @@
 #include "sharechain/store/lmdb_format.h"
 
 #include <errno.h>
-#include <stdarg.h>
-#include <setjmp.h>
-#include <cmocka.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
 #include <unistd.h>
+#include "tests/support/unit.h"
 
 #define PAGE  4096
 #define PAGES 12 // of the file; the last two are behind the end of the snapshot
@@ -120,7 +118,7 @@ static bool is_valid(struct file *file, uint64_t root, unsigned height)
     return result == 0;
 }
 
-static void page_must_lie_within_the_snapshot_and_have_the_kind_of_its_height(void **state)
+UNIT_TEST(page_must_lie_within_the_snapshot_and_have_the_kind_of_its_height, set_up, tear_down)
 {
     struct file *file = *state;
     for (uint64_t number = 0; number < PAGES; number++) {
@@ -134,7 +132,7 @@ static void page_must_lie_within_the_snapshot_and_have_the_kind_of_its_height(vo
     assert_false(is_valid(file, ROOT, 1));
 }
 
-static void nodes_must_be_aligned_and_lie_in_their_part_of_the_page(void **state)
+UNIT_TEST(nodes_must_be_aligned_and_lie_in_their_part_of_the_page, set_up, tear_down)
 {
     struct file *file = *state;
     for (size_t offset = 100; offset <= PAGE - 11; offset += PAGE - 111) {
@@ -153,7 +151,7 @@ static void nodes_must_be_aligned_and_lie_in_their_part_of_the_page(void **state
     assert_false(is_valid(file, ROOT, 1));
 }
 
-static void keys_must_have_an_allowed_size_and_differ(void **state)
+UNIT_TEST(keys_must_have_an_allowed_size_and_differ, set_up, tear_down)
 {
     struct file *file = *state;
     char key[STORE_KEY_SIZE_MAX + 2] = "";
@@ -171,7 +169,7 @@ static void keys_must_have_an_allowed_size_and_differ(void **state)
     assert_false(is_valid(file, ROOT, 1));
 }
 
-static void pages_of_a_value_must_lie_within_the_snapshot(void **state)
+UNIT_TEST(pages_of_a_value_must_lie_within_the_snapshot, set_up, tear_down)
 {
     struct file *file = *state;
     for (uint64_t number = 1; number < PAGES; number++) {
@@ -194,7 +192,7 @@ static void make_tree(struct file *file, const char *low_key, const char *high_k
     new_leaf(file, 6, high_key);
 }
 
-static void leaf_must_keep_to_the_bounds_of_all_its_ancestors(void **state)
+UNIT_TEST(leaf_must_keep_to_the_bounds_of_all_its_ancestors, set_up, tear_down)
 {
     struct file *file = *state;
     make_tree(file, "a", "m");
@@ -208,7 +206,7 @@ static void leaf_must_keep_to_the_bounds_of_all_its_ancestors(void **state)
     assert_false(is_valid(file, ROOT, 3));
 }
 
-static void cached_page_is_checked_against_each_claim(void **state)
+UNIT_TEST(cached_page_is_checked_against_each_claim, set_up, tear_down)
 {
     struct file *file = *state;
     make_tree(file, "a", "m");
@@ -220,7 +218,7 @@ static void cached_page_is_checked_against_each_claim(void **state)
     assert_false(is_valid(file, 3, 1));
 }
 
-static void only_a_check_of_the_whole_file_goes_on_behind_damage(void **state)
+UNIT_TEST(only_a_check_of_the_whole_file_goes_on_behind_damage, set_up, tear_down)
 {
     struct file *file = *state;
     uint8_t marks[2] = {0};
@@ -231,7 +229,7 @@ static void only_a_check_of_the_whole_file_goes_on_behind_damage(void **state)
     assert_int_equal(file->visited, 1);
 }
 
-static void visitor_ends_a_walk_and_a_search(void **state)
+UNIT_TEST(visitor_ends_a_walk_and_a_search, set_up, tear_down)
 {
     struct file *file = *state;
     add_node(new_leaf(file, ROOT, "a"), "b", 0);
@@ -243,7 +241,7 @@ static void visitor_ends_a_walk_and_a_search(void **state)
     assert_int_equal(file->visited, 1);
 }
 
-static void search_finds_a_record_if_one_end_of_the_free_space_is_intact(void **state)
+UNIT_TEST(search_finds_a_record_if_one_end_of_the_free_space_is_intact, set_up, tear_down)
 {
     struct file *file = *state;
     for (size_t end = SLOTS_END; end <= NODES; end += 2) {
@@ -254,7 +252,7 @@ static void search_finds_a_record_if_one_end_of_the_free_space_is_intact(void **
     }
 }
 
-static void unknown_tree_and_failed_snapshot_are_neither_read_nor_written(void **state)
+UNIT_TEST(unknown_tree_and_failed_snapshot_are_neither_read_nor_written, set_up, tear_down)
 {
     struct file *file = *state;
     const struct lmdb_walk walk = {.visitor = count, .context = file};
@@ -270,7 +268,7 @@ static void unknown_tree_and_failed_snapshot_are_neither_read_nor_written(void *
     free(entry);
 }
 
-static void only_pages_of_the_snapshot_are_marked_and_each_once(void **state)
+UNIT_TEST(only_pages_of_the_snapshot_are_marked_and_each_once, set_up, tear_down)
 {
     struct file *file = *state;
     uint8_t marks[4] = {0};
@@ -280,32 +278,4 @@ static void only_pages_of_the_snapshot_are_marked_and_each_once(void **state)
     assert_false(lmdb_pages_mark(pages, marks, pages->count - 1, 2));
     assert_true(lmdb_pages_mark(pages, marks, 3, 1));
     assert_false(lmdb_pages_mark(pages, marks, 3, 2));
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test_setup_teardown(
-            page_must_lie_within_the_snapshot_and_have_the_kind_of_its_height, set_up, tear_down),
-        cmocka_unit_test_setup_teardown(nodes_must_be_aligned_and_lie_in_their_part_of_the_page,
-                                        set_up, tear_down),
-        cmocka_unit_test_setup_teardown(keys_must_have_an_allowed_size_and_differ, set_up,
-                                        tear_down),
-        cmocka_unit_test_setup_teardown(pages_of_a_value_must_lie_within_the_snapshot, set_up,
-                                        tear_down),
-        cmocka_unit_test_setup_teardown(leaf_must_keep_to_the_bounds_of_all_its_ancestors, set_up,
-                                        tear_down),
-        cmocka_unit_test_setup_teardown(cached_page_is_checked_against_each_claim, set_up,
-                                        tear_down),
-        cmocka_unit_test_setup_teardown(only_a_check_of_the_whole_file_goes_on_behind_damage,
-                                        set_up, tear_down),
-        cmocka_unit_test_setup_teardown(visitor_ends_a_walk_and_a_search, set_up, tear_down),
-        cmocka_unit_test_setup_teardown(
-            search_finds_a_record_if_one_end_of_the_free_space_is_intact, set_up, tear_down),
-        cmocka_unit_test_setup_teardown(
-            unknown_tree_and_failed_snapshot_are_neither_read_nor_written, set_up, tear_down),
-        cmocka_unit_test_setup_teardown(only_pages_of_the_snapshot_are_marked_and_each_once, set_up,
-                                        tear_down),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,12 +1,9 @@
 #include "sharechain/store/lmdb_read_ahead.h"
 
-#include <stdarg.h>
-#include <stddef.h>
-#include <setjmp.h>
-#include <cmocka.h>
 #include <errno.h>
 #include <sys/mman.h>
 #include <unistd.h>
+#include "tests/support/unit.h"
 #include "tests/unit/sharechain/store/sample.h"
 
 #define MIB ((off_t)1 << 20)
@@ -68,7 +65,7 @@ static void read_file_of(off_t size, struct machine given)
     close(fd);
 }
 
-static void store_is_read_once_in_order_when_it_opens(void **state)
+UNIT_TEST(store_is_read_once_in_order_when_it_opens, sample_set_up, sample_tear_down)
 {
     struct sample *sample = *state;
     sample_open(sample);
@@ -82,45 +79,28 @@ static void store_is_read_once_in_order_when_it_opens(void **state)
     buffer_clear(&file);
 }
 
-static void file_is_read_in_large_pieces(void **state)
+UNIT_TEST(file_is_read_in_large_pieces)
 {
-    (void)state;
     read_file_of(20 * MIB + 4096, (struct machine){.memory_bytes = 32 * MIB});
     assert_int_equal(machine()->read_bytes, 20 * MIB + 4096);
     assert_true(machine()->reads <= 21);
 }
 
-static void no_more_is_read_than_memory_can_cache(void **state)
+UNIT_TEST(no_more_is_read_than_memory_can_cache)
 {
-    (void)state;
     read_file_of(64 * MIB, (struct machine){.memory_bytes = 16 * MIB});
     assert_in_range(machine()->read_bytes, 8 * MIB, 15 * MIB);
 }
 
-static void one_unreadable_sector_is_skipped(void **state)
+UNIT_TEST(one_unreadable_sector_is_skipped)
 {
-    (void)state;
     read_file_of(20 * MIB, (struct machine){.bad_from = MIB + 4096, .bad_until = MIB + 8192});
     assert_int_equal(machine()->errors, 1);
     assert_int_equal(machine()->read_until, 20 * MIB);
 }
 
-static void failing_disk_is_tried_only_a_few_times(void **state)
+UNIT_TEST(failing_disk_is_tried_only_a_few_times)
 {
-    (void)state;
     read_file_of(64 * MIB, (struct machine){.bad_from = MIB + 4096, .bad_until = 64 * MIB});
     assert_int_equal(machine()->errors, 3);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test_setup_teardown(store_is_read_once_in_order_when_it_opens, sample_set_up,
-                                        sample_tear_down),
-        cmocka_unit_test(file_is_read_in_large_pieces),
-        cmocka_unit_test(no_more_is_read_than_memory_can_cache),
-        cmocka_unit_test(one_unreadable_sector_is_skipped),
-        cmocka_unit_test(failing_disk_is_tried_only_a_few_times),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

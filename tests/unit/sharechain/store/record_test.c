@@ -1,10 +1,7 @@
 // Records by their kind, on the memory store.
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <cmocka.h>
 #include <string.h>
 #include "sharechain/store/record.h"
+#include "tests/support/unit.h"
 
 static struct bytes_view text(const char *string)
 {
@@ -31,9 +28,8 @@ static void expect_keys(struct store *store, struct record_walk walk, const char
     buffer_clear(&seen);
 }
 
-static void no_kind_sees_the_records_of_another(void **state)
+UNIT_TEST(no_kind_sees_the_records_of_another)
 {
-    (void)state;
     struct store *store = store_memory_new();
     for (unsigned kind = 0; kind < RECORD_KINDS_COUNT; kind++) {
         expect_keys(store, (struct record_walk){.kind = kind}, "");
@@ -44,9 +40,8 @@ static void no_kind_sees_the_records_of_another(void **state)
     store_close(store);
 }
 
-static void walk_keeps_to_prefix_beginning_and_count(void **state)
+UNIT_TEST(walk_keeps_to_prefix_beginning_and_count)
 {
-    (void)state;
     static const char *const keys[] = {"a1", "b1", "b2", "b3", "c1"};
     struct store *store = store_memory_new();
     for (size_t i = 0; i < sizeof(keys) / sizeof(keys[0]); i++)
@@ -97,9 +92,8 @@ static bool expect_next(void *context, struct bytes_view key, struct bytes_view 
     return true;
 }
 
-static void late_walk_goes_on_behind_its_last_record_but_only_during_the_start(void **state)
+UNIT_TEST(late_walk_goes_on_behind_its_last_record_but_only_during_the_start)
 {
-    (void)state;
     struct store *store = store_memory_new();
     struct trickle trickle = {.kind = *store->kind, .memory = store->kind};
     uint8_t next = 0;
@@ -118,24 +112,12 @@ static void late_walk_goes_on_behind_its_last_record_but_only_during_the_start(v
     store_close(store);
 }
 
-static void store_in_memory_has_no_news_and_never_waits(void **state)
+UNIT_TEST(store_in_memory_has_no_news_and_never_waits)
 {
-    (void)state;
     struct store *store = store_memory_new();
     struct store_commit commit;
     struct store_notice notice;
     assert_false(store_next_commit(store, &commit) || store_next_notice(store, &notice));
     assert_true(store_hold(store, true) && store_reread(store));
     store_close(store);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(no_kind_sees_the_records_of_another),
-        cmocka_unit_test(walk_keeps_to_prefix_beginning_and_count),
-        cmocka_unit_test(late_walk_goes_on_behind_its_last_record_but_only_during_the_start),
-        cmocka_unit_test(store_in_memory_has_no_news_and_never_waits),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -2,9 +2,6 @@
 // damage_test.c has damage at random places.
 #include "sharechain/store/store.h"
 
-#include <stdarg.h>
-#include <setjmp.h>
-#include <cmocka.h>
 #include <fcntl.h>
 #include <stdlib.h>
 #include <string.h>
@@ -13,6 +10,7 @@
 #include "sharechain/store/lmdb_damage.h"
 #include "sharechain/store/lmdb_snapshot.h"
 #include "tests/support/raw_store.h"
+#include "tests/support/unit.h"
 #include "tests/unit/sharechain/store/sample.h"
 
 #define END   400
@@ -137,7 +135,7 @@ static void lose_free_pages_and_a_leaf(struct sample *sample)
     assert_non_null(strstr(sample_await_notice(sample, STORE_REPAIRED).lost, "shares: "));
 }
 
-static void rescue_prefers_the_record_of_the_tree_to_an_old_copy(void **state)
+UNIT_TEST(rescue_prefers_the_record_of_the_tree_to_an_old_copy, sample_set_up, sample_tear_down)
 {
     struct sample *sample = *state;
     open_filled(sample);
@@ -148,7 +146,7 @@ static void rescue_prefers_the_record_of_the_tree_to_an_old_copy(void **state)
     assert_int_equal(value_of_k(sample->store, STORE_SHARES), 'n');
 }
 
-static void removed_record_of_an_intact_table_does_not_return(void **state)
+UNIT_TEST(removed_record_of_an_intact_table_does_not_return, sample_set_up, sample_tear_down)
 {
     struct sample *sample = *state;
     open_filled(sample);
@@ -159,24 +157,8 @@ static void removed_record_of_an_intact_table_does_not_return(void **state)
     assert_int_equal(value_of_k(sample->store, STORE_BLOCKS), 0);
 }
 
-// LMDB leaves the slot and the node of the last record of a leaf in its free space.
-static void removed_record_in_the_free_space_of_a_leaf_does_not_return(void **state)
-{
-    struct sample *sample = *state;
-    open_filled(sample);
-    store_put(sample->store, STORE_SHARES, "k", 1, "o", 1);
-    assert_true(store_settle(sample->store, SETTLE_MS));
-    store_remove(sample->store, STORE_SHARES, "k", 1);
-    struct image image = close_and_read(sample);
-    memset(root_of(&image, STORE_SHARES), 0, PAGE);
-    save(sample, &image);
-    sample_open(sample);
-    assert_int_equal(sample_count(sample->store, 0, END), END);
-    assert_int_equal(value_of_k(sample->store, STORE_SHARES), 0);
-}
-
 // A crash has left the pages of a commit without its meta page.
-static void records_of_an_unfinished_commit_are_not_rescued(void **state)
+UNIT_TEST(records_of_an_unfinished_commit_are_not_rescued, sample_set_up, sample_tear_down)
 {
     struct sample *sample = *state;
     open_filled(sample);
@@ -192,7 +174,8 @@ static void records_of_an_unfinished_commit_are_not_rescued(void **state)
     assert_int_equal(sample_count(sample->store, END, 2 * END), 0);
 }
 
-static void rescue_of_several_megabytes_keeps_all_leaves_of_a_lost_root(void **state)
+UNIT_TEST(rescue_of_several_megabytes_keeps_all_leaves_of_a_lost_root, sample_set_up,
+          sample_tear_down)
 {
     struct sample *sample = *state;
     sample_open(sample);
@@ -205,7 +188,7 @@ static void rescue_of_several_megabytes_keeps_all_leaves_of_a_lost_root(void **s
     assert_int_equal(sample_count(sample->store, 0, 20 * END), 20 * END);
 }
 
-static void store_without_records_is_rescued_by_its_schema(void **state)
+UNIT_TEST(store_without_records_is_rescued_by_its_schema, sample_set_up, sample_tear_down)
 {
     struct sample *sample = *state;
     sample_open(sample);
@@ -223,7 +206,7 @@ struct fault {
     int64_t difference;
 };
 
-static void each_wrong_number_in_a_structure_is_found(void **state)
+UNIT_TEST(each_wrong_number_in_a_structure_is_found, sample_set_up, sample_tear_down)
 {
     struct sample *sample = *state;
     open_filled(sample);
@@ -281,7 +264,7 @@ static int check_put(const struct sample *sample, struct image *image, const uin
 }
 
 // Besides the leaf of the key, LMDB may read its neighbours, its large values and the last leaf.
-static void commit_checks_all_pages_that_lmdb_may_read_and_no_others(void **state)
+UNIT_TEST(commit_checks_all_pages_that_lmdb_may_read_and_no_others, sample_set_up, sample_tear_down)
 {
     struct sample *sample = *state;
     sample_open(sample);
@@ -304,7 +287,8 @@ static void commit_checks_all_pages_that_lmdb_may_read_and_no_others(void **stat
     buffer_clear(&image.file);
 }
 
-static void file_with_a_damaged_record_or_an_unknown_schema_is_not_intact(void **state)
+UNIT_TEST(file_with_a_damaged_record_or_an_unknown_schema_is_not_intact, sample_set_up,
+          sample_tear_down)
 {
     struct sample *sample = *state;
     open_filled(sample);
@@ -321,7 +305,7 @@ static void file_with_a_damaged_record_or_an_unknown_schema_is_not_intact(void *
 }
 
 // The leaf is valid in itself, so its records would silently stand in for those of the lost one.
-static void branch_that_leads_to_a_cached_leaf_fails_the_read(void **state)
+UNIT_TEST(branch_that_leads_to_a_cached_leaf_fails_the_read, sample_set_up, sample_tear_down)
 {
     struct sample *sample = *state;
     open_filled(sample);
@@ -344,7 +328,8 @@ static void branch_that_leads_to_a_cached_leaf_fails_the_read(void **state)
 }
 
 // A read sees only wrong checksums there. A sweep would remove the records of the other table.
-static void table_that_leads_to_the_leaf_of_another_is_rescued_and_not_swept(void **state)
+UNIT_TEST(table_that_leads_to_the_leaf_of_another_is_rescued_and_not_swept, sample_set_up,
+          sample_tear_down)
 {
     struct sample *sample = *state;
     struct error error = {0};
@@ -367,6 +352,23 @@ static void table_that_leads_to_the_leaf_of_another_is_rescued_and_not_swept(voi
     assert_int_equal(sample_count(sample->store, 0, END), 2);
 }
 
+// LMDB leaves the slot and the node of the last record of a leaf in its free space.
+UNIT_TEST(removed_record_in_the_free_space_of_a_leaf_does_not_return, sample_set_up,
+          sample_tear_down)
+{
+    struct sample *sample = *state;
+    open_filled(sample);
+    store_put(sample->store, STORE_SHARES, "k", 1, "o", 1);
+    assert_true(store_settle(sample->store, SETTLE_MS));
+    store_remove(sample->store, STORE_SHARES, "k", 1);
+    struct image image = close_and_read(sample);
+    memset(root_of(&image, STORE_SHARES), 0, PAGE);
+    save(sample, &image);
+    sample_open(sample);
+    assert_int_equal(sample_count(sample->store, 0, END), END);
+    assert_int_equal(value_of_k(sample->store, STORE_SHARES), 0);
+}
+
 // Whether the snapshot is damaged after this is added to a number of the image.
 static bool is_damaged_by(const struct sample *sample, struct image *image, uint8_t *bytes,
                           size_t size, int64_t difference)
@@ -380,7 +382,8 @@ static bool is_damaged_by(const struct sample *sample, struct image *image, uint
     return snapshot.is_damaged;
 }
 
-static void wrong_number_in_a_meta_page_or_a_table_keeps_lmdb_from_the_file(void **state)
+UNIT_TEST(wrong_number_in_a_meta_page_or_a_table_keeps_lmdb_from_the_file, sample_set_up,
+          sample_tear_down)
 {
     struct sample *sample = *state;
     open_filled(sample);
@@ -402,7 +405,7 @@ static void wrong_number_in_a_meta_page_or_a_table_keeps_lmdb_from_the_file(void
     buffer_clear(&image.file);
 }
 
-static void free_page_outside_the_file_is_damage(void **state)
+UNIT_TEST(free_page_outside_the_file_is_damage, sample_set_up, sample_tear_down)
 {
     struct sample *sample = *state;
     open_filled(sample);
@@ -413,7 +416,8 @@ static void free_page_outside_the_file_is_damage(void **state)
     assert_false(is_intact(sample));
 }
 
-static void loss_of_any_table_that_peers_cannot_supply_is_named_as_such(void **state)
+UNIT_TEST(loss_of_any_table_that_peers_cannot_supply_is_named_as_such, sample_set_up,
+          sample_tear_down)
 {
     struct sample *sample = *state;
     struct store_notice notice;
@@ -429,27 +433,4 @@ static void loss_of_any_table_that_peers_cannot_supply_is_named_as_such(void **s
     lmdb_damage_describe(&(struct lmdb_loss){.records = {[STORE_SHARES] = 3, [STORE_BLOCKS] = 1}},
                          &notice);
     assert_string_equal(notice.lost, "shares: 3, found blocks: 1");
-}
-
-#define WITH_SAMPLE(name) cmocka_unit_test_setup_teardown(name, sample_set_up, sample_tear_down)
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        WITH_SAMPLE(rescue_prefers_the_record_of_the_tree_to_an_old_copy),
-        WITH_SAMPLE(removed_record_of_an_intact_table_does_not_return),
-        WITH_SAMPLE(records_of_an_unfinished_commit_are_not_rescued),
-        WITH_SAMPLE(rescue_of_several_megabytes_keeps_all_leaves_of_a_lost_root),
-        WITH_SAMPLE(store_without_records_is_rescued_by_its_schema),
-        WITH_SAMPLE(each_wrong_number_in_a_structure_is_found),
-        WITH_SAMPLE(commit_checks_all_pages_that_lmdb_may_read_and_no_others),
-        WITH_SAMPLE(file_with_a_damaged_record_or_an_unknown_schema_is_not_intact),
-        WITH_SAMPLE(branch_that_leads_to_a_cached_leaf_fails_the_read),
-        WITH_SAMPLE(table_that_leads_to_the_leaf_of_another_is_rescued_and_not_swept),
-        WITH_SAMPLE(removed_record_in_the_free_space_of_a_leaf_does_not_return),
-        WITH_SAMPLE(wrong_number_in_a_meta_page_or_a_table_keeps_lmdb_from_the_file),
-        WITH_SAMPLE(free_page_outside_the_file_is_damage),
-        WITH_SAMPLE(loss_of_any_table_that_peers_cannot_supply_is_named_as_such),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,8 +1,5 @@
 #include "tests/unit/sharechain/store/sample.h"
 
-#include <stdarg.h>
-#include <setjmp.h>
-#include <cmocka.h>
 #include <fcntl.h>
 #include <limits.h>
 #include <lmdb.h>
@@ -11,6 +8,7 @@
 #include "sharechain/store/record.h"
 #include "tests/support/raw_store.h"
 #include "tests/support/seeded.h"
+#include "tests/support/unit.h"
 
 #define VALUE_SIZE_MAX 6000
 #define UNIQUE_SIZE    16 // the first bytes of a value

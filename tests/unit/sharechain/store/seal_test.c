@@ -2,15 +2,13 @@
 // records "checksums" and "schema". Records of schema 1 must not pass for damaged ones either.
 #include "sharechain/store/store.h"
 
-#include <stdarg.h>
-#include <setjmp.h>
-#include <cmocka.h>
 #include <lmdb.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 #include "sharechain/store/lmdb_checksum.h"
 #include "tests/support/seeded.h"
+#include "tests/support/unit.h"
 #include "tests/unit/sharechain/store/sample.h"
 
 #define END         120
@@ -95,7 +93,7 @@ static size_t draw_bit_of_mark(const struct buffer *file, struct seeded *seeded)
 }
 
 // The environment can ask for more runs.
-static void two_flipped_bits_never_make_a_damaged_record_valid(void **state)
+UNIT_TEST(two_flipped_bits_never_make_a_damaged_record_valid, sample_set_up, sample_tear_down)
 {
     struct sample *sample = *state;
     struct buffer file = make_file(sample, 0, END);
@@ -124,7 +122,8 @@ static void two_flipped_bits_never_make_a_damaged_record_valid(void **state)
     buffer_clear(&file);
 }
 
-static void overwritten_record_is_damaged_whatever_has_hidden_the_seal(void **state)
+UNIT_TEST(overwritten_record_is_damaged_whatever_has_hidden_the_seal, sample_set_up,
+          sample_tear_down)
 {
     struct sample *sample = *state;
     for (size_t run = 0; run < 6; run++) {
@@ -144,7 +143,7 @@ static void overwritten_record_is_damaged_whatever_has_hidden_the_seal(void **st
     }
 }
 
-static void seal_damaged_while_running_is_written_again(void **state)
+UNIT_TEST(seal_damaged_while_running_is_written_again, sample_set_up, sample_tear_down)
 {
     struct sample *sample = *state;
     struct buffer file = make_file(sample, 0, END);
@@ -186,7 +185,8 @@ static struct buffer make_half_migrated(struct sample *sample, uint32_t first_ol
     return sample_read_file(sample);
 }
 
-static void half_migrated_store_opens_whole_also_with_a_damaged_meta_page(void **state)
+UNIT_TEST(half_migrated_store_opens_whole_also_with_a_damaged_meta_page, sample_set_up,
+          sample_tear_down)
 {
     static const uint32_t firsts_old[] = {0, 1, END / 2, END - 1, END};
     for (size_t i = 0; i < sizeof firsts_old / sizeof firsts_old[0]; i++) {
@@ -198,7 +198,8 @@ static void half_migrated_store_opens_whole_also_with_a_damaged_meta_page(void *
     }
 }
 
-static void flipped_bit_in_a_migrated_record_is_damage_before_the_seal_too(void **state)
+UNIT_TEST(flipped_bit_in_a_migrated_record_is_damage_before_the_seal_too, sample_set_up,
+          sample_tear_down)
 {
     struct buffer file = make_half_migrated(*state, END - 1);
     flip(&file, 8 * sample_find(&file, SHARE));
@@ -206,9 +207,9 @@ static void flipped_bit_in_a_migrated_record_is_damage_before_the_seal_too(void 
     buffer_clear(&file);
 }
 
-static void changed_byte_of_key_value_or_checksum_is_damage_without_the_seal(void **state)
+UNIT_TEST(changed_byte_of_key_value_or_checksum_is_damage_without_the_seal, sample_set_up,
+          sample_tear_down)
 {
-    (void)state;
     struct seeded seeded = {9};
     uint8_t bytes[128];
     for (size_t size = 1; size + LMDB_CHECKSUM_SIZE <= sizeof bytes; size += 7) {
@@ -230,7 +231,8 @@ static void changed_byte_of_key_value_or_checksum_is_damage_without_the_seal(voi
     }
 }
 
-static void store_of_schema_1_keeps_its_records_without_the_page_of_the_schema(void **state)
+UNIT_TEST(store_of_schema_1_keeps_its_records_without_the_page_of_the_schema, sample_set_up,
+          sample_tear_down)
 {
     struct sample *sample = *state;
     sample_write_old(sample, 0, END, 1);
@@ -238,20 +240,4 @@ static void store_of_schema_1_keeps_its_records_without_the_page_of_the_schema(v
     memset(file.data + find_key(&file, STORE_SCHEMA_KEY) / PAGE * PAGE, 0, PAGE);
     assert_in_range(count_after_repair(sample, &file), END * 7 / 8, END);
     buffer_clear(&file);
-}
-
-#define WITH_SAMPLE(name) cmocka_unit_test_setup_teardown(name, sample_set_up, sample_tear_down)
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        WITH_SAMPLE(two_flipped_bits_never_make_a_damaged_record_valid),
-        WITH_SAMPLE(overwritten_record_is_damaged_whatever_has_hidden_the_seal),
-        WITH_SAMPLE(seal_damaged_while_running_is_written_again),
-        WITH_SAMPLE(half_migrated_store_opens_whole_also_with_a_damaged_meta_page),
-        WITH_SAMPLE(flipped_bit_in_a_migrated_record_is_damage_before_the_seal_too),
-        WITH_SAMPLE(changed_byte_of_key_value_or_checksum_is_damage_without_the_seal),
-        WITH_SAMPLE(store_of_schema_1_keeps_its_records_without_the_page_of_the_schema),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -5,9 +5,6 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <sched.h>
-#include <stdarg.h>
-#include <setjmp.h>
-#include <cmocka.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/stat.h>
@@ -16,6 +13,7 @@
 #include "sharechain/store/lmdb_committer.h"
 #include "sharechain/store/lmdb_library.h"
 #include "sharechain/store/lmdb_snapshot.h"
+#include "tests/support/unit.h"
 #include "tests/unit/sharechain/store/fake_system.h"
 #include "tests/unit/sharechain/store/sample.h"
 
@@ -88,7 +86,7 @@ static int commit_share(struct lmdb_committer *committer)
     return result;
 }
 
-static void start_survives_any_unreadable_page_but_a_meta_page(void **state)
+UNIT_TEST(start_survives_any_unreadable_page_but_a_meta_page, set_up, sample_tear_down)
 {
     struct sample *sample = *state;
     struct buffer file = sample_read_file(sample);
@@ -112,7 +110,7 @@ static void start_survives_any_unreadable_page_but_a_meta_page(void **state)
     buffer_clear(&file);
 }
 
-static void commit_that_needs_an_unreadable_page_rescues_the_file(void **state)
+UNIT_TEST(commit_that_needs_an_unreadable_page_rescues_the_file, set_up, sample_tear_down)
 {
     struct sample *sample = *state;
     sample_open(sample);
@@ -122,7 +120,7 @@ static void commit_that_needs_an_unreadable_page_rescues_the_file(void **state)
     expect_rescue(sample, STORE_SHARES, STORE_KEPT_NAME, inode);
 }
 
-static void late_read_of_an_unreadable_page_leads_to_a_rescue(void **state)
+UNIT_TEST(late_read_of_an_unreadable_page_leads_to_a_rescue, set_up, sample_tear_down)
 {
     struct sample *sample = *state;
     sample_open(sample);
@@ -135,7 +133,7 @@ static void late_read_of_an_unreadable_page_leads_to_a_rescue(void **state)
     expect_rescue(sample, STORE_BLOCKS, STORE_KEPT_NAME, inode);
 }
 
-static void first_and_latest_old_file_are_kept(void **state)
+UNIT_TEST(first_and_latest_old_file_are_kept, set_up, sample_tear_down)
 {
     struct sample *sample = *state;
     uint64_t first = 0;
@@ -150,7 +148,7 @@ static void first_and_latest_old_file_are_kept(void **state)
     }
 }
 
-static void file_is_replaced_only_when_it_is_kept_and_is_kept_only_once(void **state)
+UNIT_TEST(file_is_replaced_only_when_it_is_kept_and_is_kept_only_once, set_up, sample_tear_down)
 {
     struct sample *sample = *state;
     uint64_t inode = fail_record(sample, SHARE);
@@ -165,7 +163,7 @@ static void file_is_replaced_only_when_it_is_kept_and_is_kept_only_once(void **s
     assert_int_equal(inode_of(sample, STORE_KEPT_LATER_NAME), 0);
 }
 
-static void read_that_fails_once_is_no_damage(void **state)
+UNIT_TEST(read_that_fails_once_is_no_damage, set_up, sample_tear_down)
 {
     struct lmdb_committer *committer = open_committer(*state);
     fake_system()->read_error = EIO;
@@ -175,7 +173,8 @@ static void read_that_fails_once_is_no_damage(void **state)
     lmdb_committer_close(committer);
 }
 
-static void disk_that_is_gone_causes_no_rescue_although_its_meta_pages_are_cached(void **state)
+UNIT_TEST(disk_that_is_gone_causes_no_rescue_although_its_meta_pages_are_cached, set_up,
+          sample_tear_down)
 {
     struct sample *sample = *state;
     struct store_notice notice;
@@ -191,7 +190,8 @@ static void disk_that_is_gone_causes_no_rescue_although_its_meta_pages_are_cache
     lmdb_committer_close(committer);
 }
 
-static void file_with_many_unreadable_pages_stays_and_is_tried_every_ten_minutes(void **state)
+UNIT_TEST(file_with_many_unreadable_pages_stays_and_is_tried_every_ten_minutes, set_up,
+          sample_tear_down)
 {
     struct sample *sample = *state;
     struct store_notice notice;
@@ -214,7 +214,8 @@ static void file_with_many_unreadable_pages_stays_and_is_tried_every_ten_minutes
     lmdb_committer_close(committer);
 }
 
-static void error_that_has_passed_needs_no_room_and_is_checked_once_a_minute(void **state)
+UNIT_TEST(error_that_has_passed_needs_no_room_and_is_checked_once_a_minute, set_up,
+          sample_tear_down)
 {
     struct store_notice notice;
     struct lmdb_committer *committer = open_committer(*state);
@@ -234,7 +235,7 @@ static void error_that_has_passed_needs_no_room_and_is_checked_once_a_minute(voi
     lmdb_committer_close(committer);
 }
 
-static void rescue_that_fails_after_its_copy_is_repeated_after_a_minute(void **state)
+UNIT_TEST(rescue_that_fails_after_its_copy_is_repeated_after_a_minute, set_up, sample_tear_down)
 {
     struct lmdb_committer *committer = open_committer(*state);
     fail_record(*state, SHARE);
@@ -248,7 +249,8 @@ static void rescue_that_fails_after_its_copy_is_repeated_after_a_minute(void **s
 }
 
 // The renames fail from one on, which leaves the names as a crash at that point does.
-static void file_system_without_links_keeps_the_file_wherever_the_rescue_ends(void **state)
+UNIT_TEST(file_system_without_links_keeps_the_file_wherever_the_rescue_ends, set_up,
+          sample_tear_down)
 {
     struct sample *sample = *state;
     struct buffer file = sample_read_file(sample);
@@ -273,7 +275,8 @@ static void file_system_without_links_keeps_the_file_wherever_the_rescue_ends(vo
     buffer_clear(&file);
 }
 
-static void running_store_gets_its_name_back_after_a_failed_rescue_without_links(void **state)
+UNIT_TEST(running_store_gets_its_name_back_after_a_failed_rescue_without_links, set_up,
+          sample_tear_down)
 {
     struct lmdb_committer *committer = open_committer(*state);
     uint64_t inode = fail_record(*state, SHARE);
@@ -302,7 +305,7 @@ static bool copy_file(const struct sample *sample)
     return is_copied;
 }
 
-static void copy_of_a_file_leaves_out_a_few_unreadable_pages(void **state)
+UNIT_TEST(copy_of_a_file_leaves_out_a_few_unreadable_pages, set_up, sample_tear_down)
 {
     struct sample *sample = *state;
     fail_bytes(sample, 20 * PAGE, (20 + 2 * LMDB_UNREADABLE_MAX) * PAGE);
@@ -362,7 +365,7 @@ static void expect_counted_loss(struct lmdb_committer *committer, uint32_t min, 
     assert_string_equal(loss.text, text);
 }
 
-static void copy_counts_the_records_of_a_leaf_and_those_behind_a_branch(void **state)
+UNIT_TEST(copy_counts_the_records_of_a_leaf_and_those_behind_a_branch, set_up, sample_tear_down)
 {
     struct sample *sample = *state;
     struct lmdb_committer *committer = open_committer(sample);
@@ -380,7 +383,7 @@ static void copy_counts_the_records_of_a_leaf_and_those_behind_a_branch(void **s
     lmdb_committer_close(committer);
 }
 
-static void copy_claims_no_count_for_a_table_that_changes_meanwhile(void **state)
+UNIT_TEST(copy_claims_no_count_for_a_table_that_changes_meanwhile, set_up, sample_tear_down)
 {
     uint32_t missing;
     struct lmdb_committer *committer = open_committer(*state);
@@ -391,7 +394,7 @@ static void copy_claims_no_count_for_a_table_that_changes_meanwhile(void **state
 }
 
 // The copy has passed the key of the mark, and has not reached the page.
-static void copy_has_the_mark_of_a_rescue_between_its_parts(void **state)
+UNIT_TEST(copy_has_the_mark_of_a_rescue_between_its_parts, set_up, sample_tear_down)
 {
     uint32_t missing;
     struct lmdb_committer *committer = open_committer(*state);
@@ -399,29 +402,4 @@ static void copy_has_the_mark_of_a_rescue_between_its_parts(void **state)
     assert_int_equal(copy_store(committer, STORE_HEADERS, &missing).pages, 0);
     assert_in_range(missing, 1, END / 32);
     lmdb_committer_close(committer);
-}
-
-#define WITH_SAMPLE(name) cmocka_unit_test_setup_teardown(name, set_up, sample_tear_down)
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        WITH_SAMPLE(start_survives_any_unreadable_page_but_a_meta_page),
-        WITH_SAMPLE(commit_that_needs_an_unreadable_page_rescues_the_file),
-        WITH_SAMPLE(late_read_of_an_unreadable_page_leads_to_a_rescue),
-        WITH_SAMPLE(first_and_latest_old_file_are_kept),
-        WITH_SAMPLE(file_is_replaced_only_when_it_is_kept_and_is_kept_only_once),
-        WITH_SAMPLE(read_that_fails_once_is_no_damage),
-        WITH_SAMPLE(disk_that_is_gone_causes_no_rescue_although_its_meta_pages_are_cached),
-        WITH_SAMPLE(file_with_many_unreadable_pages_stays_and_is_tried_every_ten_minutes),
-        WITH_SAMPLE(error_that_has_passed_needs_no_room_and_is_checked_once_a_minute),
-        WITH_SAMPLE(rescue_that_fails_after_its_copy_is_repeated_after_a_minute),
-        WITH_SAMPLE(file_system_without_links_keeps_the_file_wherever_the_rescue_ends),
-        WITH_SAMPLE(running_store_gets_its_name_back_after_a_failed_rescue_without_links),
-        WITH_SAMPLE(copy_of_a_file_leaves_out_a_few_unreadable_pages),
-        WITH_SAMPLE(copy_counts_the_records_of_a_leaf_and_those_behind_a_branch),
-        WITH_SAMPLE(copy_claims_no_count_for_a_table_that_changes_meanwhile),
-        WITH_SAMPLE(copy_has_the_mark_of_a_rescue_between_its_parts),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,13 +1,11 @@
 #include "sharechain/store/sorted_map.h"
 
-#include <stdarg.h>
 #include <stdbool.h>
-#include <setjmp.h>
-#include <cmocka.h>
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include "tests/support/unit.h"
 
 // An item consists of its key: size, then bytes.
 struct item {
@@ -36,9 +34,8 @@ static size_t count_items(const struct sorted_map *map)
     return count;
 }
 
-static void key_is_found_until_it_is_removed(void **state)
+UNIT_TEST(key_is_found_until_it_is_removed)
 {
-    (void)state;
     struct sorted_map *map = sorted_map_new();
     struct item a = item_of("a"), b = item_of("b");
     assert_null(sorted_map_find(map, "a", 1));
@@ -55,9 +52,8 @@ static void key_is_found_until_it_is_removed(void **state)
     sorted_map_free(map);
 }
 
-static void replaced_item_takes_its_key_with_it(void **state)
+UNIT_TEST(replaced_item_takes_its_key_with_it)
 {
-    (void)state;
     struct sorted_map *map = sorted_map_new();
     struct item old = item_of("key"), new = item_of("key");
     assert_null(set(map, &old));
@@ -68,9 +64,8 @@ static void replaced_item_takes_its_key_with_it(void **state)
     sorted_map_free(map);
 }
 
-static void order_is_that_of_bytes_with_shorter_keys_first(void **state)
+UNIT_TEST(order_is_that_of_bytes_with_shorter_keys_first)
 {
-    (void)state;
     struct sorted_map *map = sorted_map_new();
     struct item items[] = {item_of("b"),  item_of("ab"), item_of("\xff"),
                            item_of("aa"), item_of("a"),  item_of("\x7f")};
@@ -90,9 +85,8 @@ static void order_is_that_of_bytes_with_shorter_keys_first(void **state)
     sorted_map_free(map);
 }
 
-static void seek_finds_the_first_key_that_is_not_smaller(void **state)
+UNIT_TEST(seek_finds_the_first_key_that_is_not_smaller)
 {
-    (void)state;
     struct sorted_map *map = sorted_map_new();
     struct item b = item_of("b"), d = item_of("d");
     set(map, &b);
@@ -111,9 +105,8 @@ static uint64_t next_random(uint64_t *state)
 }
 
 // Compares with an array indexed by the key.
-static void many_changes_leave_what_a_plain_array_holds(void **state)
+UNIT_TEST(many_changes_leave_what_a_plain_array_holds)
 {
-    (void)state;
     enum { KEYS = 3000 };
     struct item *items = calloc(KEYS, sizeof *items);
     bool *is_in = calloc(KEYS, sizeof *is_in);
@@ -146,23 +139,9 @@ static void many_changes_leave_what_a_plain_array_holds(void **state)
     free(is_in);
 }
 
-static void freeing_no_map_is_allowed(void **state)
+UNIT_TEST(freeing_no_map_is_allowed)
 {
-    (void)state;
     errno = EIO; // as in the clean-up after a failure
     sorted_map_free(NULL);
     assert_int_equal(errno, EIO);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(key_is_found_until_it_is_removed),
-        cmocka_unit_test(replaced_item_takes_its_key_with_it),
-        cmocka_unit_test(order_is_that_of_bytes_with_shorter_keys_first),
-        cmocka_unit_test(seek_finds_the_first_key_that_is_not_smaller),
-        cmocka_unit_test(many_changes_leave_what_a_plain_array_holds),
-        cmocka_unit_test(freeing_no_map_is_allowed),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,18 +1,14 @@
 // A store that another process continues to use (node/mining/upgrade). Here, both are in one
 // process.
 #include <limits.h>
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
-#include <cmocka.h>
 #include "sharechain/store/store.h"
 #include "tests/support/raw_store.h"
 #include "tests/support/settle.h"
 #include "tests/support/test_folder.h"
+#include "tests/support/unit.h"
 
 static int set_up(void **state)
 {
@@ -66,7 +62,7 @@ static long holder_of(const struct store *store)
     return strtol(text, NULL, 10);
 }
 
-static void store_passes_to_a_successor(void **state)
+UNIT_TEST(store_passes_to_a_successor, set_up, tear_down)
 {
     const struct test_folder *folder = *state;
     struct store *old = open_in(folder, 0);
@@ -109,7 +105,7 @@ static void store_passes_to_a_successor(void **state)
     assert_true(store_close(again));
 }
 
-static void successor_that_fails_changes_nothing(void **state)
+UNIT_TEST(successor_that_fails_changes_nothing, set_up, tear_down)
 {
     const struct test_folder *folder = *state;
     struct store *old = open_in(folder, 0);
@@ -126,7 +122,7 @@ static void successor_that_fails_changes_nothing(void **state)
     assert_true(store_close(old));
 }
 
-static void lock_of_another_folder_is_refused(void **state)
+UNIT_TEST(lock_of_another_folder_is_refused, set_up, tear_down)
 {
     struct store *running = open_in(*state, 0);
     struct test_folder other = test_folder_new();
@@ -137,7 +133,7 @@ static void lock_of_another_folder_is_refused(void **state)
     test_folder_remove(&other);
 }
 
-static void lock_is_refused_in_a_folder_that_no_node_has_used(void **state)
+UNIT_TEST(lock_is_refused_in_a_folder_that_no_node_has_used, set_up, tear_down)
 {
     struct store *running = open_in(*state, 0);
     struct test_folder other = test_folder_new();
@@ -146,7 +142,7 @@ static void lock_is_refused_in_a_folder_that_no_node_has_used(void **state)
     test_folder_remove(&other);
 }
 
-static void lock_that_is_a_pipe_or_is_not_open_is_refused(void **state)
+UNIT_TEST(lock_that_is_a_pipe_or_is_not_open_is_refused, set_up, tear_down)
 {
     int ends[2];
     assert_true(store_close(open_in(*state, 0)));
@@ -154,18 +150,4 @@ static void lock_that_is_a_pipe_or_is_not_open_is_refused(void **state)
     assert_null(try_to_open(*state, ends[0]));
     close(ends[1]);
     assert_null(try_to_open(*state, INT_MAX));
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test_setup_teardown(store_passes_to_a_successor, set_up, tear_down),
-        cmocka_unit_test_setup_teardown(successor_that_fails_changes_nothing, set_up, tear_down),
-        cmocka_unit_test_setup_teardown(lock_of_another_folder_is_refused, set_up, tear_down),
-        cmocka_unit_test_setup_teardown(lock_is_refused_in_a_folder_that_no_node_has_used, set_up,
-                                        tear_down),
-        cmocka_unit_test_setup_teardown(lock_that_is_a_pipe_or_is_not_open_is_refused, set_up,
-                                        tear_down),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

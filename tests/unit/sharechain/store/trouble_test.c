@@ -7,9 +7,6 @@
 #include <malloc.h>
 #include <pthread.h>
 #include <sched.h>
-#include <stdarg.h>
-#include <setjmp.h>
-#include <cmocka.h>
 #include <stdlib.h>
 #include <stdio.h>
 #include <string.h>
@@ -23,6 +20,7 @@
 #include "sharechain/store/lmdb_lock.h"
 #include "sharechain/store/lmdb_reader.h"
 #include "sharechain/store/lmdb_writer.h"
+#include "tests/support/unit.h"
 #include "tests/unit/sharechain/store/fake_system.h"
 #include "tests/unit/sharechain/store/sample.h"
 
@@ -88,7 +86,8 @@ static int commit_one(struct lmdb_committer *committer)
     return result;
 }
 
-static void commit_that_hangs_is_reported_and_finishes_when_the_disk_responds(void **state)
+UNIT_TEST(commit_that_hangs_is_reported_and_finishes_when_the_disk_responds, set_up,
+          sample_tear_down)
 {
     struct sample *sample = *state;
     sample_open(sample);
@@ -163,14 +162,14 @@ static bool close_during_late_read(struct sample *sample)
            !sample_try_to_open(sample, 0);
 }
 
-static void stop_does_not_wait_for_a_hanging_disk_and_leaves_the_file_open(void **state)
+UNIT_TEST(stop_does_not_wait_for_a_hanging_disk_and_leaves_the_file_open, set_up, sample_tear_down)
 {
     expect_in_child(*state, close_during_commit);
     expect_in_child(*state, close_during_read_of_a_copy);
     expect_in_child(*state, close_during_late_read);
 }
 
-static void repair_says_that_it_needs_space_and_then_that_it_runs(void **state)
+UNIT_TEST(repair_says_that_it_needs_space_and_then_that_it_runs, set_up, sample_tear_down)
 {
     struct sample *sample = *state;
     struct error error = {0};
@@ -191,7 +190,7 @@ static void repair_says_that_it_needs_space_and_then_that_it_runs(void **state)
     assert_int_equal(sample_count(sample->store, 0, END), END);
 }
 
-static void file_that_is_overwritten_while_running_is_beyond_repair(void **state)
+UNIT_TEST(file_that_is_overwritten_while_running_is_beyond_repair, set_up, sample_tear_down)
 {
     struct sample *sample = *state;
     static const uint8_t zeros[65536];
@@ -203,7 +202,7 @@ static void file_that_is_overwritten_while_running_is_beyond_repair(void **state
     store_hold(sample->store, true); // so that the stop does not wait for the put
 }
 
-static void failed_rename_keeps_the_damaged_file_for_the_next_attempt(void **state)
+UNIT_TEST(failed_rename_keeps_the_damaged_file_for_the_next_attempt, set_up, sample_tear_down)
 {
     struct sample *sample = *state;
     break_leaf(sample);
@@ -217,7 +216,7 @@ static void failed_rename_keeps_the_damaged_file_for_the_next_attempt(void **sta
 }
 
 // A page that the disk fails to deliver once is not damaged. A rescue must not go on without it.
-static void failed_read_at_any_point_of_a_rescue_loses_no_record(void **state)
+UNIT_TEST(failed_read_at_any_point_of_a_rescue_loses_no_record, set_up, sample_tear_down)
 {
     struct sample *sample = *state;
     break_leaf(sample);
@@ -239,7 +238,7 @@ static void failed_read_at_any_point_of_a_rescue_loses_no_record(void **state)
     buffer_clear(&file);
 }
 
-static void interrupted_read_is_repeated(void **state)
+UNIT_TEST(interrupted_read_is_repeated, set_up, sample_tear_down)
 {
     struct sample *sample = *state;
     fake_system()->read_error = EINTR;
@@ -248,7 +247,7 @@ static void interrupted_read_is_repeated(void **state)
     assert_int_equal(fake_system()->read_error, 0);
 }
 
-static void failed_chore_is_repeated_after_ten_minutes(void **state)
+UNIT_TEST(failed_chore_is_repeated_after_ten_minutes, set_up, sample_tear_down)
 {
     struct lmdb_committer *committer = open_committer(*state, 0);
     break_leaf(*state);
@@ -262,7 +261,7 @@ static void failed_chore_is_repeated_after_ten_minutes(void **state)
     lmdb_committer_close(committer);
 }
 
-static void commit_rescues_first_although_its_own_pages_are_intact(void **state)
+UNIT_TEST(commit_rescues_first_although_its_own_pages_are_intact, set_up, sample_tear_down)
 {
     struct lmdb_committer *committer = open_committer(*state, 0);
     break_leaf(*state);
@@ -272,7 +271,7 @@ static void commit_rescues_first_although_its_own_pages_are_intact(void **state)
     lmdb_committer_close(committer);
 }
 
-static void damage_that_is_read_during_its_rescue_causes_no_second_one(void **state)
+UNIT_TEST(damage_that_is_read_during_its_rescue_causes_no_second_one, set_up, sample_tear_down)
 {
     struct lmdb_committer *committer = open_committer(*state, 0);
     break_leaf(*state);
@@ -285,45 +284,7 @@ static void damage_that_is_read_during_its_rescue_causes_no_second_one(void **st
     lmdb_committer_close(committer);
 }
 
-static void directory_is_synced_once_for_each_file_that_gets_commits(void **state)
-{
-    struct lmdb_committer *committer = open_committer(*state, 0);
-    fake_system()->directory_syncs = 0;
-    assert_int_equal(commit_one(committer), 0);
-    assert_int_equal(commit_one(committer), 0);
-    assert_int_equal(fake_system()->directory_syncs, 1);
-    break_leaf(*state);
-    assert_false(fake_system_read_shares(lmdb_committer_view(committer)));
-    assert_int_equal(commit_one(committer), 0);
-    assert_int_equal(fake_system()->directory_syncs, 2);
-    lmdb_committer_close(committer);
-}
-
-static void await_idle_waits(unsigned count)
-{
-    while (fake_system()->idle_waits < count)
-        sched_yield();
-}
-
-// Another process may be reading the file, or own it already.
-static void held_store_does_not_repair(void **state)
-{
-    struct sample *sample = *state;
-    struct store_notice notice;
-    fake_system()->idle_waits = 0;
-    sample_open(sample);
-    await_idle_waits(2); // the writer and the reader
-    assert_true(store_hold(sample->store, true));
-    await_idle_waits(3);
-    break_leaf(sample);
-    assert_int_equal(sample_get(sample->store, SHARE), FOUND_LATER);
-    await_idle_waits(4);
-    assert_false(store_next_notice(sample->store, &notice));
-    store_hold(sample->store, false);
-    sample_await_notice(sample, STORE_REPAIRED);
-}
-
-static void file_system_that_reports_no_size_is_not_full(void **state)
+UNIT_TEST(file_system_that_reports_no_size_is_not_full, set_up, sample_tear_down)
 {
     struct sample *sample = *state;
     fake_system()->is_small = fake_system()->has_no_size = true;
@@ -332,7 +293,7 @@ static void file_system_that_reports_no_size_is_not_full(void **state)
     assert_int_equal(sample_count(sample->store, 0, END), END);
 }
 
-static void failed_commit_on_a_full_disk_counts_as_nearly_full(void **state)
+UNIT_TEST(failed_commit_on_a_full_disk_counts_as_nearly_full, set_up, sample_tear_down)
 {
     struct lmdb_committer *committer = open_committer(*state, 0);
     fake_system()->sync_error = EFBIG;
@@ -342,7 +303,7 @@ static void failed_commit_on_a_full_disk_counts_as_nearly_full(void **state)
 }
 
 // Before the takeover, the file may be that of a compaction in the running process.
-static void successor_removes_a_new_file_only_at_its_first_commit(void **state)
+UNIT_TEST(successor_removes_a_new_file_only_at_its_first_commit, set_up, sample_tear_down)
 {
     struct sample *sample = *state;
     char path[TEST_PATH_SIZE];
@@ -356,7 +317,7 @@ static void successor_removes_a_new_file_only_at_its_first_commit(void **state)
     lmdb_committer_close(successor);
 }
 
-static void reread_of_a_file_that_is_gone_fails(void **state)
+UNIT_TEST(reread_of_a_file_that_is_gone_fails, set_up, sample_tear_down)
 {
     struct sample *sample = *state;
     assert_true(sample_try_to_open(sample, STORE_READ_ONLY));
@@ -364,7 +325,7 @@ static void reread_of_a_file_that_is_gone_fails(void **state)
     assert_false(store_reread(sample->store));
 }
 
-static void thread_that_cannot_start_refuses_the_store_and_frees_its_lock(void **state)
+UNIT_TEST(thread_that_cannot_start_refuses_the_store_and_frees_its_lock, set_up, sample_tear_down)
 {
     struct sample *sample = *state;
     for (unsigned nth = 1; nth <= 2; nth++) {
@@ -375,7 +336,7 @@ static void thread_that_cannot_start_refuses_the_store_and_frees_its_lock(void *
     sample_open(sample);
 }
 
-static void lock_that_cannot_be_taken_is_named(void **state)
+UNIT_TEST(lock_that_cannot_be_taken_is_named, set_up, sample_tear_down)
 {
     struct sample *sample = *state;
     char path[TEST_PATH_SIZE];
@@ -387,6 +348,12 @@ static void lock_that_cannot_be_taken_is_named(void **state)
     assert_false(sample_try_to_open(sample, 0));
     assert_int_equal(rmdir(path), 0);
     assert_non_null(strstr(sample->error.text, "must be able to write to the directory"));
+}
+
+static void await_idle_waits(unsigned count)
+{
+    while (fake_system()->idle_waits < count)
+        sched_yield();
 }
 
 // Reads parts until one has content or ends the copy. Counts the empty ones before it.
@@ -413,7 +380,8 @@ static unsigned count_empty_parts(struct store *store)
     return count;
 }
 
-static void copy_waits_a_limited_time_and_only_for_puts_that_can_be_committed(void **state)
+UNIT_TEST(copy_waits_a_limited_time_and_only_for_puts_that_can_be_committed, set_up,
+          sample_tear_down)
 {
     struct sample *sample = *state;
     sample_open(sample);
@@ -432,7 +400,7 @@ static void copy_waits_a_limited_time_and_only_for_puts_that_can_be_committed(vo
     assert_in_range(count_empty_parts(sample->store), 0, 1);
 }
 
-static void copy_fails_if_a_read_does_or_the_store_is_closed(void **state)
+UNIT_TEST(copy_fails_if_a_read_does_or_the_store_is_closed, set_up, sample_tear_down)
 {
     struct sample *sample = *state;
     unsigned empty_parts;
@@ -448,7 +416,7 @@ static void copy_fails_if_a_read_does_or_the_store_is_closed(void **state)
     store_copy_end(copy);
 }
 
-static void copy_fails_if_its_waiting_puts_end_with_the_store(void **state)
+UNIT_TEST(copy_fails_if_its_waiting_puts_end_with_the_store, set_up, sample_tear_down)
 {
     struct sample *sample = *state;
     static const uint8_t value[1 << 20];
@@ -477,7 +445,7 @@ static void take_all(struct lmdb_view *view, struct store *target)
 }
 
 // Each put is freed as soon as the store may do that.
-static void commit_of_some_waiting_puts_does_not_undo_later_ones_in_a_copy(void **state)
+UNIT_TEST(commit_of_some_waiting_puts_does_not_undo_later_ones_in_a_copy, set_up, sample_tear_down)
 {
     struct lmdb_committer *committer = open_committer(*state, 0);
     struct lmdb_view *view = lmdb_committer_view(committer);
@@ -506,7 +474,7 @@ static void commit_of_some_waiting_puts_does_not_undo_later_ones_in_a_copy(void 
     lmdb_committer_close(committer);
 }
 
-static void copy_that_misses_commits_between_two_parts_is_given_up(void **state)
+UNIT_TEST(copy_that_misses_commits_between_two_parts_is_given_up, set_up, sample_tear_down)
 {
     struct sample *sample = *state;
     static const uint8_t value[1 << 20];
@@ -523,6 +491,38 @@ static void copy_that_misses_commits_between_two_parts_is_given_up(void **state)
     store_copy_end(copy);
 }
 
+UNIT_TEST(directory_is_synced_once_for_each_file_that_gets_commits, set_up, sample_tear_down)
+{
+    struct lmdb_committer *committer = open_committer(*state, 0);
+    fake_system()->directory_syncs = 0;
+    assert_int_equal(commit_one(committer), 0);
+    assert_int_equal(commit_one(committer), 0);
+    assert_int_equal(fake_system()->directory_syncs, 1);
+    break_leaf(*state);
+    assert_false(fake_system_read_shares(lmdb_committer_view(committer)));
+    assert_int_equal(commit_one(committer), 0);
+    assert_int_equal(fake_system()->directory_syncs, 2);
+    lmdb_committer_close(committer);
+}
+
+// Another process may be reading the file, or own it already.
+UNIT_TEST(held_store_does_not_repair, set_up, sample_tear_down)
+{
+    struct sample *sample = *state;
+    struct store_notice notice;
+    fake_system()->idle_waits = 0;
+    sample_open(sample);
+    await_idle_waits(2); // the writer and the reader
+    assert_true(store_hold(sample->store, true));
+    await_idle_waits(3);
+    break_leaf(sample);
+    assert_int_equal(sample_get(sample->store, SHARE), FOUND_LATER);
+    await_idle_waits(4);
+    assert_false(store_next_notice(sample->store, &notice));
+    store_hold(sample->store, false);
+    sample_await_notice(sample, STORE_REPAIRED);
+}
+
 static void fail_read(long number)
 {
     fake_system()->reads_until_error = number;
@@ -535,7 +535,7 @@ static bool has_read_failed(void)
     return atomic_exchange(&fake_system()->read_error, 0) == 0;
 }
 
-static void failed_read_at_any_point_of_a_check_is_no_damage_and_no_pass(void **state)
+UNIT_TEST(failed_read_at_any_point_of_a_check_is_no_damage_and_no_pass, set_up, sample_tear_down)
 {
     struct sample *sample = *state;
     int file = open(sample->path, O_RDONLY);
@@ -559,7 +559,7 @@ static void failed_read_at_any_point_of_a_check_is_no_damage_and_no_pass(void **
     close(file);
 }
 
-static void failed_read_at_any_point_of_a_sweep_does_not_end_it(void **state)
+UNIT_TEST(failed_read_at_any_point_of_a_sweep_does_not_end_it, set_up, sample_tear_down)
 {
     struct sample *sample = *state;
     struct buffer file = sample_read_file(sample);
@@ -586,7 +586,7 @@ static void failed_read_at_any_point_of_a_sweep_does_not_end_it(void **state)
     buffer_clear(&file);
 }
 
-static void store_of_schema_1_is_migrated_only_after_a_commit_has_succeeded(void **state)
+UNIT_TEST(store_of_schema_1_is_migrated_only_after_a_commit_has_succeeded, set_up, sample_tear_down)
 {
     struct sample *sample = *state;
     assert_int_equal(unlink(sample->path), 0);
@@ -611,7 +611,7 @@ static size_t count_descriptors(void)
     return count;
 }
 
-static void no_descriptor_outlives_a_store_whose_file_was_replaced(void **state)
+UNIT_TEST(no_descriptor_outlives_a_store_whose_file_was_replaced, set_up, sample_tear_down)
 {
     struct sample *sample = *state;
     size_t before = count_descriptors();
@@ -621,7 +621,8 @@ static void no_descriptor_outlives_a_store_whose_file_was_replaced(void **state)
     assert_int_equal(count_descriptors(), before);
 }
 
-static void read_only_store_takes_no_lock_and_a_new_directory_is_made_durable(void **state)
+UNIT_TEST(read_only_store_takes_no_lock_and_a_new_directory_is_made_durable, set_up,
+          sample_tear_down)
 {
     struct sample *sample = *state;
     char path[TEST_PATH_SIZE];
@@ -661,13 +662,13 @@ static bool stop_hanging_threads(struct sample *sample)
     return is_late && !lmdb_writer_stop(writer, 1) && !lmdb_reader_stop(reader, 1);
 }
 
-static void threads_that_hang_keep_their_memory(void **state)
+UNIT_TEST(threads_that_hang_keep_their_memory, set_up, sample_tear_down)
 {
     struct sample *sample = *state;
     expect_in_child(sample, stop_hanging_threads);
 }
 
-static void commit_is_limited_in_bytes_and_in_entries(void **state)
+UNIT_TEST(commit_is_limited_in_bytes_and_in_entries, set_up, sample_tear_down)
 {
     struct sample *sample = *state;
     static const uint8_t value[1 << 20];
@@ -698,7 +699,8 @@ static bool read_during_walk(void *context, const void *key, size_t key_size, co
     return false;
 }
 
-static void put_that_reaches_the_disk_during_a_walk_stays_in_memory_until_its_end(void **state)
+UNIT_TEST(put_that_reaches_the_disk_during_a_walk_stays_in_memory_until_its_end, set_up,
+          sample_tear_down)
 {
     struct sample *sample = *state;
     static const uint8_t value[100000]; // too large to stay as a recent put
@@ -714,7 +716,8 @@ static void put_that_reaches_the_disk_during_a_walk_stays_in_memory_until_its_en
     mallopt(M_PERTURB, 0);
 }
 
-static void copy_carries_removals_in_parts_of_limited_size_until_it_has_caught_up(void **state)
+UNIT_TEST(copy_carries_removals_in_parts_of_limited_size_until_it_has_caught_up, set_up,
+          sample_tear_down)
 {
     struct sample *sample = *state;
     static const uint8_t value[1 << 20];
@@ -749,42 +752,6 @@ static void copy_carries_removals_in_parts_of_limited_size_until_it_has_caught_u
     store_close(target);
 }
 
-static void file_that_cannot_be_read_is_not_compacted(void **state)
-{
-    const struct sample *sample = *state;
-    struct lmdb_committer *committer = open_committer(sample, 0);
-    assert_int_equal(truncate(sample->path, 64 << 20), 0); // nearly all of it is free
-    assert_int_equal(commit_one(committer), 0);
-    assert_true(lmdb_committer_has_chore(committer));
-    fake_system()->read_error = EIO;
-    assert_int_equal(commit_one(committer), EIO);
-    assert_false(lmdb_committer_has_chore(committer));
-    lmdb_committer_close(committer);
-}
-
-// The new directory takes the last descriptor that the process may have.
-static void parent_that_cannot_be_opened_is_not_synced(void **state)
-{
-    const struct sample *sample = *state;
-    char path[TEST_PATH_SIZE];
-    struct error error = {0};
-    struct rlimit limit;
-    const struct store_lmdb_options options = {.path =
-                                                   test_folder_file(&sample->folder, "new", path)};
-    int lowest = open(sample->path, O_RDONLY);
-    assert_int_equal(close(lowest), 0);
-    assert_int_equal(getrlimit(RLIMIT_NOFILE, &limit), 0);
-    fake_system()->directory_syncs = 0;
-    (void)setrlimit(RLIMIT_NOFILE, &(struct rlimit){(rlim_t)lowest + 1, limit.rlim_max});
-    struct lmdb_committer *committer = lmdb_committer_open(&options, &error);
-    assert_int_equal(setrlimit(RLIMIT_NOFILE, &limit), 0);
-    assert_null(committer);
-    assert_int_equal(fake_system()->directory_syncs, 0);
-    assert_int_equal(rmdir(path), 0);
-}
-
-#define WITH_SAMPLE(name) cmocka_unit_test_setup_teardown(name, set_up, sample_tear_down)
-
 static struct stat status_of(const struct sample *sample)
 {
     struct stat status;
@@ -792,7 +759,8 @@ static struct stat status_of(const struct sample *sample)
     return status;
 }
 
-static void io_error_counts_as_a_full_disk_only_if_a_write_past_the_end_shows_it(void **state)
+UNIT_TEST(io_error_counts_as_a_full_disk_only_if_a_write_past_the_end_shows_it, set_up,
+          sample_tear_down)
 {
     static const struct {
         int sync, probe, truncate, result;
@@ -818,7 +786,7 @@ static void io_error_counts_as_a_full_disk_only_if_a_write_past_the_end_shows_it
     assert_int_equal(sample_count(sample->store, 0, END), END);
 }
 
-static void file_system_that_cannot_be_asked_does_not_prevent_a_rescue(void **state)
+UNIT_TEST(file_system_that_cannot_be_asked_does_not_prevent_a_rescue, set_up, sample_tear_down)
 {
     struct sample *sample = *state;
     break_leaf(sample);
@@ -828,7 +796,8 @@ static void file_system_that_cannot_be_asked_does_not_prevent_a_rescue(void **st
     assert_int_equal(sample_count(sample->store, 0, END), END);
 }
 
-static void new_file_that_the_readers_cannot_open_does_not_replace_the_old_one(void **state)
+UNIT_TEST(new_file_that_the_readers_cannot_open_does_not_replace_the_old_one, set_up,
+          sample_tear_down)
 {
     struct sample *sample = *state;
     break_leaf(sample);
@@ -843,7 +812,7 @@ static void new_file_that_the_readers_cannot_open_does_not_replace_the_old_one(v
     assert_int_equal(sample_count(sample->store, 0, END), END);
 }
 
-static void failed_reread_leaves_the_records_readable(void **state)
+UNIT_TEST(failed_reread_leaves_the_records_readable, set_up, sample_tear_down)
 {
     struct sample *sample = *state;
     assert_true(sample_try_to_open(sample, STORE_READ_ONLY));
@@ -852,7 +821,7 @@ static void failed_reread_leaves_the_records_readable(void **state)
     assert_int_equal(sample_count(sample->store, 0, END), END);
 }
 
-static void rescue_of_several_commits_fails_if_any_one_of_them_does(void **state)
+UNIT_TEST(rescue_of_several_commits_fails_if_any_one_of_them_does, set_up, sample_tear_down)
 {
     struct sample *sample = *state;
     static const uint8_t value[600000];
@@ -869,7 +838,7 @@ static void rescue_of_several_commits_fails_if_any_one_of_them_does(void **state
     assert_true(nth > 3); // the new file, and two commits to it
 }
 
-static void file_that_cannot_be_read_to_its_end_is_not_intact(void **state)
+UNIT_TEST(file_that_cannot_be_read_to_its_end_is_not_intact, set_up, sample_tear_down)
 {
     const struct sample *sample = *state;
     int file = open(sample->path, O_RDONLY);
@@ -883,49 +852,36 @@ static void file_that_cannot_be_read_to_its_end_is_not_intact(void **state)
     close(file);
 }
 
-int main(void)
+UNIT_TEST(file_that_cannot_be_read_is_not_compacted, set_up, sample_tear_down)
 {
-    const struct CMUnitTest tests[] = {
-        WITH_SAMPLE(commit_that_hangs_is_reported_and_finishes_when_the_disk_responds),
-        WITH_SAMPLE(stop_does_not_wait_for_a_hanging_disk_and_leaves_the_file_open),
-        WITH_SAMPLE(repair_says_that_it_needs_space_and_then_that_it_runs),
-        WITH_SAMPLE(file_that_is_overwritten_while_running_is_beyond_repair),
-        WITH_SAMPLE(failed_rename_keeps_the_damaged_file_for_the_next_attempt),
-        WITH_SAMPLE(failed_read_at_any_point_of_a_rescue_loses_no_record),
-        WITH_SAMPLE(interrupted_read_is_repeated),
-        WITH_SAMPLE(failed_chore_is_repeated_after_ten_minutes),
-        WITH_SAMPLE(commit_rescues_first_although_its_own_pages_are_intact),
-        WITH_SAMPLE(damage_that_is_read_during_its_rescue_causes_no_second_one),
-        WITH_SAMPLE(file_system_that_reports_no_size_is_not_full),
-        WITH_SAMPLE(failed_commit_on_a_full_disk_counts_as_nearly_full),
-        WITH_SAMPLE(successor_removes_a_new_file_only_at_its_first_commit),
-        WITH_SAMPLE(reread_of_a_file_that_is_gone_fails),
-        WITH_SAMPLE(thread_that_cannot_start_refuses_the_store_and_frees_its_lock),
-        WITH_SAMPLE(lock_that_cannot_be_taken_is_named),
-        WITH_SAMPLE(copy_waits_a_limited_time_and_only_for_puts_that_can_be_committed),
-        WITH_SAMPLE(copy_fails_if_a_read_does_or_the_store_is_closed),
-        WITH_SAMPLE(copy_fails_if_its_waiting_puts_end_with_the_store),
-        WITH_SAMPLE(commit_of_some_waiting_puts_does_not_undo_later_ones_in_a_copy),
-        WITH_SAMPLE(copy_that_misses_commits_between_two_parts_is_given_up),
-        WITH_SAMPLE(directory_is_synced_once_for_each_file_that_gets_commits),
-        WITH_SAMPLE(held_store_does_not_repair),
-        WITH_SAMPLE(failed_read_at_any_point_of_a_check_is_no_damage_and_no_pass),
-        WITH_SAMPLE(failed_read_at_any_point_of_a_sweep_does_not_end_it),
-        WITH_SAMPLE(store_of_schema_1_is_migrated_only_after_a_commit_has_succeeded),
-        WITH_SAMPLE(no_descriptor_outlives_a_store_whose_file_was_replaced),
-        WITH_SAMPLE(read_only_store_takes_no_lock_and_a_new_directory_is_made_durable),
-        WITH_SAMPLE(threads_that_hang_keep_their_memory),
-        WITH_SAMPLE(commit_is_limited_in_bytes_and_in_entries),
-        WITH_SAMPLE(put_that_reaches_the_disk_during_a_walk_stays_in_memory_until_its_end),
-        WITH_SAMPLE(copy_carries_removals_in_parts_of_limited_size_until_it_has_caught_up),
-        WITH_SAMPLE(io_error_counts_as_a_full_disk_only_if_a_write_past_the_end_shows_it),
-        WITH_SAMPLE(file_system_that_cannot_be_asked_does_not_prevent_a_rescue),
-        WITH_SAMPLE(new_file_that_the_readers_cannot_open_does_not_replace_the_old_one),
-        WITH_SAMPLE(failed_reread_leaves_the_records_readable),
-        WITH_SAMPLE(rescue_of_several_commits_fails_if_any_one_of_them_does),
-        WITH_SAMPLE(file_that_cannot_be_read_to_its_end_is_not_intact),
-        WITH_SAMPLE(file_that_cannot_be_read_is_not_compacted),
-        WITH_SAMPLE(parent_that_cannot_be_opened_is_not_synced),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    const struct sample *sample = *state;
+    struct lmdb_committer *committer = open_committer(sample, 0);
+    assert_int_equal(truncate(sample->path, 64 << 20), 0); // nearly all of it is free
+    assert_int_equal(commit_one(committer), 0);
+    assert_true(lmdb_committer_has_chore(committer));
+    fake_system()->read_error = EIO;
+    assert_int_equal(commit_one(committer), EIO);
+    assert_false(lmdb_committer_has_chore(committer));
+    lmdb_committer_close(committer);
+}
+
+// The new directory takes the last descriptor that the process may have.
+UNIT_TEST(parent_that_cannot_be_opened_is_not_synced, set_up, sample_tear_down)
+{
+    const struct sample *sample = *state;
+    char path[TEST_PATH_SIZE];
+    struct error error = {0};
+    struct rlimit limit;
+    const struct store_lmdb_options options = {.path =
+                                                   test_folder_file(&sample->folder, "new", path)};
+    int lowest = open(sample->path, O_RDONLY);
+    assert_int_equal(close(lowest), 0);
+    assert_int_equal(getrlimit(RLIMIT_NOFILE, &limit), 0);
+    fake_system()->directory_syncs = 0;
+    (void)setrlimit(RLIMIT_NOFILE, &(struct rlimit){(rlim_t)lowest + 1, limit.rlim_max});
+    struct lmdb_committer *committer = lmdb_committer_open(&options, &error);
+    assert_int_equal(setrlimit(RLIMIT_NOFILE, &limit), 0);
+    assert_null(committer);
+    assert_int_equal(fake_system()->directory_syncs, 0);
+    assert_int_equal(rmdir(path), 0);
 }

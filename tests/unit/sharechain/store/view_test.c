@@ -4,14 +4,12 @@
 // are written, and its root is not.
 #include "sharechain/store/lmdb_committer.h"
 
-#include <stdarg.h>
-#include <setjmp.h>
-#include <cmocka.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 #include "tests/support/seeded.h"
 #include "tests/support/test_folder.h"
+#include "tests/support/unit.h"
 
 #define KEYS           100
 #define VALUE_SIZE_MAX 2400 // the largest have pages of their own; all together fit into one range
@@ -108,9 +106,8 @@ static void commit(struct fixture *fixture)
     }
 }
 
-static void reader_sees_the_last_commit_until_the_next_is_whole(void **state)
+UNIT_TEST(reader_sees_the_last_commit_until_the_next_is_whole)
 {
-    (void)state;
     struct test_folder folder = test_folder_new();
     struct error error = {0};
     struct lmdb_committer *file = lmdb_committer_open(
@@ -125,12 +122,4 @@ static void reader_sees_the_last_commit_until_the_next_is_whole(void **state)
     fixture()->file = NULL;
     lmdb_committer_close(file);
     test_folder_remove(&folder);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(reader_sees_the_last_commit_until_the_next_is_whole),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

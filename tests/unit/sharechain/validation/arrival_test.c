@@ -5,6 +5,7 @@
 #include "sharechain/history/stored_pool.h"
 #include "sharechain/store/record.h"
 #include "tests/support/hanging_store.h"
+#include "tests/support/unit.h"
 #include "tests/unit/sharechain/history_fixture.h"
 
 #define VALUE_MAX (UINT64_C(1) << 53)
@@ -61,9 +62,8 @@ static void expect_full_check(struct pair *pair, struct mint *mint, struct mint 
     mint_release(other);
 }
 
-static void only_a_share_with_the_coinbase_of_a_proven_mint_skips_the_check(void **state)
+UNIT_TEST(only_a_share_with_the_coinbase_of_a_proven_mint_skips_the_check)
 {
-    (void)state;
     struct pair pair;
     uint8_t header[HEADER_SIZE];
     open_with(&pair, 80);
@@ -89,9 +89,8 @@ static void only_a_share_with_the_coinbase_of_a_proven_mint_skips_the_check(void
     pair_close(&pair);
 }
 
-static void solo_coinbase_is_always_checked(void **state)
+UNIT_TEST(solo_coinbase_is_always_checked)
 {
-    (void)state;
     struct pair pair;
     open_with(&pair, 0);
     struct mint *mint = mint_of(&pair.a, spec_of(&pair, &pair.a));
@@ -103,9 +102,8 @@ static void solo_coinbase_is_always_checked(void **state)
     pair_close(&pair);
 }
 
-static void mint_for_a_node_alone_pays_its_finder_and_credits_no_grain(void **state)
+UNIT_TEST(mint_for_a_node_alone_pays_its_finder_and_credits_no_grain)
 {
-    (void)state;
     struct pair pair;
     open_with(&pair, 80);
     struct mint_spec spec = spec_of(&pair, &pair.a);
@@ -119,9 +117,8 @@ static void mint_for_a_node_alone_pays_its_finder_and_credits_no_grain(void **st
     pair_close(&pair);
 }
 
-static void values_of_both_templates_are_bounded(void **state)
+UNIT_TEST(values_of_both_templates_are_bounded)
 {
-    (void)state;
     struct pool pool;
     struct aux_chain aux_chain;
     struct port_node node;
@@ -142,9 +139,8 @@ static void values_of_both_templates_are_bounded(void **state)
     port_node_close(&node);
 }
 
-static void header_time_of_testnet4_stays_on_its_side_of_the_twenty_minutes(void **state)
+UNIT_TEST(header_time_of_testnet4_stays_on_its_side_of_the_twenty_minutes)
 {
-    (void)state;
     struct pool pool;
     struct port_node node;
     port_pool(&pool);
@@ -161,9 +157,8 @@ static void header_time_of_testnet4_stays_on_its_side_of_the_twenty_minutes(void
     port_node_close(&node);
 }
 
-static void node_whose_daemon_lacks_a_block_mints_on_the_best_side_branch(void **state)
+UNIT_TEST(node_whose_daemon_lacks_a_block_mints_on_the_best_side_branch)
 {
-    (void)state;
     struct pair pair;
     uint8_t header[HEADER_SIZE];
     struct made_share links[4];
@@ -203,9 +198,8 @@ static size_t waiting_bytes(const struct port_node *node)
     return counts.waiting_bytes;
 }
 
-static void large_body_without_its_link_is_kept_only_for_a_proven_chain(void **state)
+UNIT_TEST(large_body_without_its_link_is_kept_only_for_a_proven_chain)
 {
-    (void)state;
     struct pair pair;
     struct buffer body;
     struct hash256 ids[1000] = {{{0}}};
@@ -222,9 +216,8 @@ static void large_body_without_its_link_is_kept_only_for_a_proven_chain(void **s
     pair_close(&pair);
 }
 
-static void share_on_an_invalid_header_or_on_a_grain_is_invalid_at_once(void **state)
+UNIT_TEST(share_on_an_invalid_header_or_on_a_grain_is_invalid_at_once)
 {
-    (void)state;
     struct pair pair;
     uint8_t header[HEADER_SIZE];
     struct share share;
@@ -254,9 +247,8 @@ static void share_on_an_invalid_header_or_on_a_grain_is_invalid_at_once(void **s
     pair_close(&pair);
 }
 
-static void headers_of_the_daemon_end_at_an_invalid_one(void **state)
+UNIT_TEST(headers_of_the_daemon_end_at_an_invalid_one)
 {
-    (void)state;
     struct pair pair;
     uint8_t headers[2][HEADER_SIZE];
     open_with(&pair, 0);
@@ -268,9 +260,8 @@ static void headers_of_the_daemon_end_at_an_invalid_one(void **state)
     pair_close(&pair);
 }
 
-static void chain_without_a_store_stores_and_prunes_nothing(void **state)
+UNIT_TEST(chain_without_a_store_stores_and_prunes_nothing)
 {
-    (void)state;
     struct pair pair;
     struct error error = {0};
     struct buffer out;
@@ -291,9 +282,8 @@ static void chain_without_a_store_stores_and_prunes_nothing(void **state)
     pair_close(&pair);
 }
 
-static void other_chain_needs_its_root_and_a_known_link_to_continue(void **state)
+UNIT_TEST(other_chain_needs_its_root_and_a_known_link_to_continue)
 {
-    (void)state;
     struct pair pair;
     const struct trail trail = {.count = 0};
     open_with(&pair, 0);
@@ -304,9 +294,8 @@ static void other_chain_needs_its_root_and_a_known_link_to_continue(void **state
     pair_close(&pair);
 }
 
-static void missing_body_of_a_link_is_damage_and_that_of_a_grain_is_not(void **state)
+UNIT_TEST(missing_body_of_a_link_is_damage_and_that_of_a_grain_is_not)
 {
-    (void)state;
     struct pair pair;
     open_with(&pair, 0);
     struct made_share grain = pair_make(&pair, &pair.a, MAKER_GRAIN);
@@ -323,9 +312,8 @@ static void missing_body_of_a_link_is_damage_and_that_of_a_grain_is_not(void **s
     pair_close(&pair);
 }
 
-static void malformed_records_do_not_stop_the_start(void **state)
+UNIT_TEST(malformed_records_do_not_stop_the_start)
 {
-    (void)state;
     static const enum record_kind kinds[] = {RECORD_ROOT,  RECORD_OTHER_CHAIN, RECORD_PROOF,
                                              RECORD_SHARE, RECORD_HEADER,      RECORD_HEADER_INDEX};
     const uint8_t key[8] = {[7] = 99};
@@ -352,9 +340,8 @@ static void malformed_records_do_not_stop_the_start(void **state)
     pair_close(&pair);
 }
 
-static void any_failed_read_fails_the_load_of_newer_records(void **state)
+UNIT_TEST(any_failed_read_fails_the_load_of_newer_records)
 {
-    (void)state;
     struct pair pair;
     struct hanging_store hanging;
     open_with(&pair, 0);
@@ -371,9 +358,8 @@ static void any_failed_read_fails_the_load_of_newer_records(void **state)
     pair_close(&pair);
 }
 
-static void link_that_lost_is_neither_credited_nor_common_with_a_peer(void **state)
+UNIT_TEST(link_that_lost_is_neither_credited_nor_common_with_a_peer)
 {
-    (void)state;
     struct pair pair;
     struct share_view view;
     struct hash256 id;
@@ -393,9 +379,8 @@ static void link_that_lost_is_neither_credited_nor_common_with_a_peer(void **sta
     pair_close(&pair);
 }
 
-static void id_of_a_share_that_breaks_a_rule_is_no_link_for_good(void **state)
+UNIT_TEST(id_of_a_share_that_breaks_a_rule_is_no_link_for_good)
 {
-    (void)state;
     struct pair pair;
     struct made_share made;
     bool misses_link = true;
@@ -424,9 +409,8 @@ static size_t count_lacking(struct pair *pair, const struct hash256 *link, enum 
     return sharechain_link_lacking(pair->b.chain, &wanted, ids, sources, count_max);
 }
 
-static void lists_of_missing_objects_keep_to_their_kind_and_their_limit(void **state)
+UNIT_TEST(lists_of_missing_objects_keep_to_their_kind_and_their_limit)
 {
-    (void)state;
     struct pair pair;
     open_with(&pair, 0);
     pair_learn(&pair, &pair.a, &pair.b);
@@ -453,9 +437,8 @@ static void lists_of_missing_objects_keep_to_their_kind_and_their_limit(void **s
     pair_close(&pair);
 }
 
-static void all_sources_together_lose_the_objects_of_the_largest_and_never_the_own(void **state)
+UNIT_TEST(all_sources_together_lose_the_objects_of_the_largest_and_never_the_own)
 {
-    (void)state;
     enum { IDS = 4000, SIZE = 3 + 32 * IDS };
     struct pair pair;
     struct pool pool;
@@ -503,9 +486,8 @@ static bool begins_walk(struct pair *pair, const struct skeleton *skeleton,
     return skeleton_walk_step(walk, skeleton, &header_pow_checked);
 }
 
-static void walk_from_anywhere_checks_what_it_can(void **state)
+UNIT_TEST(walk_from_anywhere_checks_what_it_can)
 {
-    (void)state;
     for (uint8_t version = 1; version <= 3; version += 2) {
         struct pair pair;
         struct pool pool;
@@ -525,9 +507,8 @@ static void walk_from_anywhere_checks_what_it_can(void **state)
     }
 }
 
-static void empty_trail_has_neither_base_nor_work(void **state)
+UNIT_TEST(empty_trail_has_neither_base_nor_work)
 {
-    (void)state;
     struct trail trail = {.count = 0};
     struct pool pool;
     struct u256 work;
@@ -552,9 +533,8 @@ static bool decodes_with(const struct pool *pool, struct share share, struct scr
     return share_decode(pool, bytes, out.size, &share);
 }
 
-static void scripts_of_a_share_must_be_payable_on_their_chain(void **state)
+UNIT_TEST(scripts_of_a_share_must_be_payable_on_their_chain)
 {
-    (void)state;
     struct pool pool;
     const struct script none = {.size = 0}, junk = {.size = 1, .bytes = {0x51}};
     const struct share share = {.header = {7}, .info = {.version = 2, .link_bits = 0x1d00ffff}};
@@ -610,9 +590,8 @@ static enum verdict add_with_aux(struct pair *pair, struct mint *mint, uint8_t c
     return verdict;
 }
 
-static void own_commitment_of_a_miner_makes_another_coinbase(void **state)
+UNIT_TEST(own_commitment_of_a_miner_makes_another_coinbase)
 {
-    (void)state;
     struct pair pair;
     open_with(&pair, 80);
     struct mint *mint = mint_of(&pair.a, spec_of(&pair, &pair.a));
@@ -637,9 +616,8 @@ static void assert_id_rises(void *context, const struct share_view *share)
     listed->count++;
 }
 
-static void loose_shares_without_records_are_listed_by_id(void **state)
+UNIT_TEST(loose_shares_without_records_are_listed_by_id)
 {
-    (void)state;
     struct pair pair;
     struct error error = {0};
     struct listed listed = {.count = 0};
@@ -661,34 +639,4 @@ static void loose_shares_without_records_are_listed_by_id(void **state)
     assert_int_equal(listed.count, 6);
     sharechain_free(chain);
     pair_close(&pair);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(only_a_share_with_the_coinbase_of_a_proven_mint_skips_the_check),
-        cmocka_unit_test(solo_coinbase_is_always_checked),
-        cmocka_unit_test(mint_for_a_node_alone_pays_its_finder_and_credits_no_grain),
-        cmocka_unit_test(values_of_both_templates_are_bounded),
-        cmocka_unit_test(header_time_of_testnet4_stays_on_its_side_of_the_twenty_minutes),
-        cmocka_unit_test(node_whose_daemon_lacks_a_block_mints_on_the_best_side_branch),
-        cmocka_unit_test(large_body_without_its_link_is_kept_only_for_a_proven_chain),
-        cmocka_unit_test(share_on_an_invalid_header_or_on_a_grain_is_invalid_at_once),
-        cmocka_unit_test(headers_of_the_daemon_end_at_an_invalid_one),
-        cmocka_unit_test(chain_without_a_store_stores_and_prunes_nothing),
-        cmocka_unit_test(other_chain_needs_its_root_and_a_known_link_to_continue),
-        cmocka_unit_test(missing_body_of_a_link_is_damage_and_that_of_a_grain_is_not),
-        cmocka_unit_test(malformed_records_do_not_stop_the_start),
-        cmocka_unit_test(any_failed_read_fails_the_load_of_newer_records),
-        cmocka_unit_test(link_that_lost_is_neither_credited_nor_common_with_a_peer),
-        cmocka_unit_test(id_of_a_share_that_breaks_a_rule_is_no_link_for_good),
-        cmocka_unit_test(lists_of_missing_objects_keep_to_their_kind_and_their_limit),
-        cmocka_unit_test(all_sources_together_lose_the_objects_of_the_largest_and_never_the_own),
-        cmocka_unit_test(walk_from_anywhere_checks_what_it_can),
-        cmocka_unit_test(empty_trail_has_neither_base_nor_work),
-        cmocka_unit_test(scripts_of_a_share_must_be_payable_on_their_chain),
-        cmocka_unit_test(own_commitment_of_a_miner_makes_another_coinbase),
-        cmocka_unit_test(loose_shares_without_records_are_listed_by_id),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

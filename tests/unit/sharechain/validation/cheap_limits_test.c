@@ -2,6 +2,7 @@
 #include <string.h>
 #include "node/coin/header.h"
 #include "sharechain/state.h"
+#include "tests/support/unit.h"
 #include "tests/unit/sharechain/history_fixture.h"
 
 #define HARD_BITS    0x1b00ffff
@@ -47,7 +48,7 @@ static struct sharechain *open_without_budget(struct pair *pair, void **state)
     return chain;
 }
 
-static void current_share_of_any_size_is_kept_and_leaves_no_debt(void **state)
+VERSION_TEST(current_share_of_any_size_is_kept_and_leaves_no_debt, 3)
 {
     struct pair pair;
     struct sharechain *chain = open_without_budget(&pair, state);
@@ -57,7 +58,7 @@ static void current_share_of_any_size_is_kept_and_leaves_no_debt(void **state)
     pair_close(&pair);
 }
 
-static void grain_shift_earns_bytes_up_to_a_limit(void **state)
+VERSION_TEST(grain_shift_earns_bytes_up_to_a_limit, 3)
 {
     struct pair pair;
     struct sharechain *chain = open_without_budget(&pair, state);
@@ -68,7 +69,7 @@ static void grain_shift_earns_bytes_up_to_a_limit(void **state)
     pair_close(&pair);
 }
 
-static void block_is_kept_unless_it_has_the_minimum_difficulty_of_testnet4(void **state)
+VERSION_TEST(block_is_kept_unless_it_has_the_minimum_difficulty_of_testnet4, 3)
 {
     struct pair pair;
     struct sharechain *chain = open_without_budget(&pair, state);
@@ -83,7 +84,7 @@ static void block_is_kept_unless_it_has_the_minimum_difficulty_of_testnet4(void 
     pair_close(&pair);
 }
 
-static void stored_link_needs_no_budget(void **state)
+VERSION_TEST(stored_link_needs_no_budget, 3)
 {
     struct pair pair;
     struct sharechain *chain = open_without_budget(&pair, state);
@@ -101,7 +102,7 @@ static enum share_outlook outlook_of(struct sharechain *chain, const struct shar
     return sharechain_share_outlook(chain, &arrival);
 }
 
-static void grain_on_an_unknown_block_or_a_detached_anchor_is_doubtful(void **state)
+VERSION_TEST(grain_on_an_unknown_block_or_a_detached_anchor_is_doubtful, 3)
 {
     struct pair pair;
     uint8_t header[HEADER_SIZE];
@@ -120,16 +121,4 @@ static void grain_on_an_unknown_block_or_a_detached_anchor_is_doubtful(void **st
     assert_int_equal(outlook_of(chain, &share), SHARE_DOUBTFUL);
     assert_false(is_kept(chain, offer));
     pair_close(&pair);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        IN_VERSION(current_share_of_any_size_is_kept_and_leaves_no_debt, 3),
-        IN_VERSION(grain_shift_earns_bytes_up_to_a_limit, 3),
-        IN_VERSION(block_is_kept_unless_it_has_the_minimum_difficulty_of_testnet4, 3),
-        IN_VERSION(stored_link_needs_no_budget, 3),
-        IN_VERSION(grain_on_an_unknown_block_or_a_detached_anchor_is_doubtful, 3),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

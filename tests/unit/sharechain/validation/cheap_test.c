@@ -4,6 +4,7 @@
 #include "node/coin/header.h"
 #include "node/mining/chain_port/state.h"
 #include "sharechain/state.h"
+#include "tests/support/unit.h"
 #include "tests/unit/sharechain/history_fixture.h"
 
 #define FLOOD 4000 // shares: more than twice the common budget
@@ -82,9 +83,8 @@ static size_t flood(struct pair *pair, const struct mint *mint, enum maker_want 
     return kept;
 }
 
-static void cheap_grains_come_from_a_budget_that_links_refill(void **state)
+UNIT_TEST(cheap_grains_come_from_a_budget_that_links_refill)
 {
-    (void)state;
     struct pair pair;
     struct mint *cheap = open_with_cheap_mint(&pair);
     assert_in_range(flood(&pair, cheap, MAKER_GRAIN, FLOOD), 500, FLOOD / 2);
@@ -99,9 +99,8 @@ static void cheap_grains_come_from_a_budget_that_links_refill(void **state)
 }
 
 // Links of one second show that the target is far too easy. A faulty miner does not slow down.
-static void current_shares_of_a_surge_are_limited_for_each_link(void **state)
+UNIT_TEST(current_shares_of_a_surge_are_limited_for_each_link)
 {
-    (void)state;
     struct pair pair;
     open_pool(&pair);
     struct mint *mint = mint_of(&pair, &pair.a);
@@ -121,9 +120,8 @@ static void current_shares_of_a_surge_are_limited_for_each_link(void **state)
     pair_close(&pair);
 }
 
-static void side_branch_saves_no_bytes_in_a_surge(void **state)
+UNIT_TEST(side_branch_saves_no_bytes_in_a_surge)
 {
-    (void)state;
     struct pair pair;
     open_pool(&pair);
     struct made_share link = pair_make(&pair, &pair.b, MAKER_LINK);
@@ -141,9 +139,8 @@ static void side_branch_saves_no_bytes_in_a_surge(void **state)
 
 // Eight links in 80 seconds are mere luck, about once in 150 links. After a link that is 60 seconds
 // ahead of the clock, their times are only 20 seconds apart.
-static void link_ahead_of_the_clock_starts_no_surge(void **state)
+UNIT_TEST(link_ahead_of_the_clock_starts_no_surge)
 {
-    (void)state;
     struct pair pair;
     struct mint *cheap = open_with_cheap_mint(&pair);
     grow(&pair, &pair.a, 20, 30);
@@ -160,9 +157,8 @@ static void link_ahead_of_the_clock_starts_no_surge(void **state)
 }
 
 // A large site has left, and the surge lasts until the smaller miners find a link.
-static void cheap_grains_do_not_use_up_the_bytes_of_a_surge(void **state)
+UNIT_TEST(cheap_grains_do_not_use_up_the_bytes_of_a_surge)
 {
-    (void)state;
     struct pair pair;
     struct mint *cheap = open_with_cheap_mint(&pair);
     grow(&pair, &pair.a, 60, 1);
@@ -179,9 +175,8 @@ static void count_announced(void *context, const struct new_share *share)
     *(size_t *)context += !share->is_fetched;
 }
 
-static void link_whose_body_comes_with_a_proven_chain_is_not_announced(void **state)
+UNIT_TEST(link_whose_body_comes_with_a_proven_chain_is_not_announced)
 {
-    (void)state;
     struct pair pair;
     size_t announced = 0;
     open_pool(&pair);
@@ -201,9 +196,8 @@ static void link_whose_body_comes_with_a_proven_chain_is_not_announced(void **st
 }
 
 // A body takes several times the bytes of a share, and may arrive long after it.
-static void bodies_of_cheap_links_are_paid_too(void **state)
+UNIT_TEST(bodies_of_cheap_links_are_paid_too)
 {
-    (void)state;
     struct pair pair;
     struct made_share links[100];
     struct mint *cheap = open_with_cheap_mint(&pair);
@@ -235,9 +229,8 @@ static void bodies_of_cheap_links_are_paid_too(void **state)
     pair_close(&pair);
 }
 
-static void cheap_grains_do_not_take_the_places_of_current_ones(void **state)
+UNIT_TEST(cheap_grains_do_not_take_the_places_of_current_ones)
 {
-    (void)state;
     struct pair pair;
     struct hash256 ids[40];
     struct body body;
@@ -260,9 +253,8 @@ static void cheap_grains_do_not_take_the_places_of_current_ones(void **state)
     pair_close(&pair);
 }
 
-static void dropped_grain_is_taken_when_the_next_best_link_credits_it(void **state)
+UNIT_TEST(dropped_grain_is_taken_when_the_next_best_link_credits_it)
 {
-    (void)state;
     struct pair pair;
     struct hash256 id;
     uint32_t source;
@@ -293,9 +285,8 @@ static void dropped_grain_is_taken_when_the_next_best_link_credits_it(void **sta
 }
 
 // A tenth of the pool is cut off for 45 minutes, and a faulty peer has used up the common budget.
-static void short_partition_keeps_its_credit(void **state)
+UNIT_TEST(short_partition_keeps_its_credit)
 {
-    (void)state;
     struct pair pair;
     struct hash256 ids[400];
     struct link_view fork, tip;
@@ -334,9 +325,8 @@ static void short_partition_keeps_its_credit(void **state)
 }
 
 // Shares whose bodies do not exist are valid grains, and links credit them.
-static void missing_bodies_do_not_keep_a_new_node_from_a_lost_link(void **state)
+UNIT_TEST(missing_bodies_do_not_keep_a_new_node_from_a_lost_link)
 {
-    (void)state;
     struct pair pair;
     struct port_node fresh;
     open_pool(&pair);
@@ -367,9 +357,8 @@ static void missing_bodies_do_not_keep_a_new_node_from_a_lost_link(void **state)
     pair_close(&pair);
 }
 
-static void only_the_newest_candidates_wait_for_their_grains(void **state)
+UNIT_TEST(only_the_newest_candidates_wait_for_their_grains)
 {
-    (void)state;
     struct pair pair;
     struct hash256 ids[64] = {{{0}}};
     struct made_share *links = calloc(3 * YOUNG_CANDIDATES_MAX, sizeof(*links));
@@ -401,9 +390,8 @@ static void only_the_newest_candidates_wait_for_their_grains(void **state)
 }
 
 // The outlook decides whether a slow proof of work is computed at all.
-static void dropped_share_is_known_without_its_hash(void **state)
+UNIT_TEST(dropped_share_is_known_without_its_hash)
 {
-    (void)state;
     struct pair pair;
     struct share share;
     struct mint *cheap = open_with_cheap_mint(&pair);
@@ -419,9 +407,8 @@ static void dropped_share_is_known_without_its_hash(void **state)
     pair_close(&pair);
 }
 
-static void dropped_share_is_not_hashed_again(void **state)
+UNIT_TEST(dropped_share_is_not_hashed_again)
 {
-    (void)state;
     struct pair pair;
     struct mint *cheap = open_with_cheap_mint(&pair);
     struct made_share made = share_of(&pair, cheap, MAKER_GRAIN);
@@ -444,7 +431,7 @@ static void dropped_share_is_not_hashed_again(void **state)
 }
 
 // Its coinbase cannot be checked, so it waits without a penalty, whatever its hash is.
-static void share_on_an_anchor_beyond_the_history_is_doubtful(void **state)
+VERSION_TEST(share_on_an_anchor_beyond_the_history_is_doubtful, 3)
 {
     struct pair pair;
     struct share share;
@@ -470,9 +457,8 @@ static void share_on_an_anchor_beyond_the_history_is_doubtful(void **state)
     pair_close(&pair);
 }
 
-static void link_that_is_overtaken_does_not_pay_for_its_cheap_grain(void **state)
+UNIT_TEST(link_that_is_overtaken_does_not_pay_for_its_cheap_grain)
 {
-    (void)state;
     struct pair pair;
     struct mint *cheap = open_with_cheap_mint(&pair);
     pair_learn(&pair, &pair.a, &pair.b);
@@ -486,27 +472,4 @@ static void link_that_is_overtaken_does_not_pay_for_its_cheap_grain(void **state
     made_share_clear(&link);
     mint_release(cheap);
     pair_close(&pair);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(cheap_grains_come_from_a_budget_that_links_refill),
-        cmocka_unit_test(current_shares_of_a_surge_are_limited_for_each_link),
-        cmocka_unit_test(side_branch_saves_no_bytes_in_a_surge),
-        cmocka_unit_test(link_ahead_of_the_clock_starts_no_surge),
-        cmocka_unit_test(cheap_grains_do_not_use_up_the_bytes_of_a_surge),
-        cmocka_unit_test(link_whose_body_comes_with_a_proven_chain_is_not_announced),
-        cmocka_unit_test(bodies_of_cheap_links_are_paid_too),
-        cmocka_unit_test(cheap_grains_do_not_take_the_places_of_current_ones),
-        cmocka_unit_test(dropped_grain_is_taken_when_the_next_best_link_credits_it),
-        cmocka_unit_test(short_partition_keeps_its_credit),
-        cmocka_unit_test(missing_bodies_do_not_keep_a_new_node_from_a_lost_link),
-        cmocka_unit_test(only_the_newest_candidates_wait_for_their_grains),
-        cmocka_unit_test(dropped_share_is_known_without_its_hash),
-        cmocka_unit_test(dropped_share_is_not_hashed_again),
-        IN_VERSION(share_on_an_anchor_beyond_the_history_is_doubtful, 3),
-        cmocka_unit_test(link_that_is_overtaken_does_not_pay_for_its_cheap_grain),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,12 +1,8 @@
 // Coin headers through the share-chain: long runs from the daemon, and the request for a lost one.
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <string.h>
-#include <cmocka.h>
 #include "node/coin/pow/target.h"
 #include "tests/support/share_maker.h"
+#include "tests/support/unit.h"
 
 #define RUN 12
 
@@ -63,18 +59,16 @@ static int64_t add_run(enum chain_code code, size_t count, size_t bad)
     return height;
 }
 
-static void only_the_end_of_a_long_scrypt_run_is_hashed(void **state)
+UNIT_TEST(only_the_end_of_a_long_scrypt_run_is_hashed)
 {
-    (void)state;
     assert_int_equal(add_run(CHAIN_DEVCHAIN_SCRYPT, RUN, 3), RUN);
     assert_int_equal(add_run(CHAIN_DEVCHAIN_SCRYPT, RUN, RUN - 1), RUN - 1);
     assert_int_equal(add_run(CHAIN_DEVCHAIN_SCRYPT, 8, 3), 3);
     assert_int_equal(add_run(CHAIN_DEVCHAIN, RUN, 3), 3);
 }
 
-static void damaged_old_header_delays_answers_and_is_requested(void **state)
+UNIT_TEST(damaged_old_header_delays_answers_and_is_requested)
 {
-    (void)state;
     struct scene scene;
     scene_open(&scene, CHAIN_DEVCHAIN);
     struct header_chain *headers = sharechain_headers(scene.chain);
@@ -105,13 +99,4 @@ static void damaged_old_header_delays_answers_and_is_requested(void **state)
     assert_int_equal(out.size, 10 * HEADER_SIZE);
     buffer_clear(&out);
     scene_close(&scene);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(only_the_end_of_a_long_scrypt_run_is_hashed),
-        cmocka_unit_test(damaged_old_header_delays_answers_and_is_requested),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

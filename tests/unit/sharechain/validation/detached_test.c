@@ -2,6 +2,7 @@
 // help to wake the pool are kept.
 #include "node/coin/header.h"
 #include "node/coin/pow/target.h"
+#include "tests/support/unit.h"
 #include "tests/unit/sharechain/history_fixture.h"
 
 #define BLOCK_BITS 0x1f3fffff // one hash in 1024 is a block
@@ -76,7 +77,7 @@ static bool is_kept(struct pair *pair, const struct mint *mint, enum maker_want 
     return is_there;
 }
 
-static void detached_grain_is_dropped_in_version_3(void **state)
+TWO_VERSIONS_TEST(detached_grain_is_dropped_in_version_3, 1, 3)
 {
     struct pair pair;
     open_pool(&pair, state);
@@ -86,7 +87,7 @@ static void detached_grain_is_dropped_in_version_3(void **state)
     pair_close(&pair);
 }
 
-static void links_that_wake_the_pool_are_kept_down_to_half_the_work(void **state)
+VERSION_TEST(links_that_wake_the_pool_are_kept_down_to_half_the_work, 3)
 {
     struct pair pair;
     open_pool(&pair, state);
@@ -106,7 +107,7 @@ static void links_that_wake_the_pool_are_kept_down_to_half_the_work(void **state
     pair_close(&pair);
 }
 
-static void cheap_share_of_an_own_miner_is_kept(void **state)
+VERSION_TEST(cheap_share_of_an_own_miner_is_kept, 3)
 {
     struct pair pair;
     open_pool(&pair, state);
@@ -119,7 +120,7 @@ static void cheap_share_of_an_own_miner_is_kept(void **state)
     pair_close(&pair);
 }
 
-static void dropped_link_is_fetched_only_as_part_of_a_proven_chain(void **state)
+VERSION_TEST(dropped_link_is_fetched_only_as_part_of_a_proven_chain, 3)
 {
     struct pair pair;
     struct hash256 id;
@@ -143,16 +144,4 @@ static void dropped_link_is_fetched_only_as_part_of_a_proven_chain(void **state)
     mint_release(rival);
     mint_release(cheap);
     pair_close(&pair);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        IN_VERSION(detached_grain_is_dropped_in_version_3, 1),
-        IN_VERSION(detached_grain_is_dropped_in_version_3, 3),
-        IN_VERSION(links_that_wake_the_pool_are_kept_down_to_half_the_work, 3),
-        IN_VERSION(cheap_share_of_an_own_miner_is_kept, 3),
-        IN_VERSION(dropped_link_is_fetched_only_as_part_of_a_proven_chain, 3),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

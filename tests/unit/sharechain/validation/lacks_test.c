@@ -1,13 +1,9 @@
 // Missing objects that waiting objects refer to: which are returned, in which order, and that none
 // is left out.
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
-#include <cmocka.h>
 #include "tests/support/share_maker.h"
+#include "tests/support/unit.h"
 
 #define PROVEN 1000 // sources from here on send a proven chain
 
@@ -65,9 +61,8 @@ static void add_invented(struct scene *scene, uint32_t source, uint8_t count)
         add_altered(scene, &(struct hash256){{i, (uint8_t)source, 1}}, source);
 }
 
-static void no_source_displaces_what_another_lacks(void **state)
+UNIT_TEST(no_source_displaces_what_another_lacks)
 {
-    (void)state;
     struct scene scene;
     struct hash256 ids[16];
     uint32_t sources[16];
@@ -88,9 +83,8 @@ static void no_source_displaces_what_another_lacks(void **state)
     scene_close(&scene);
 }
 
-static void proven_chain_has_a_list_of_its_own(void **state)
+UNIT_TEST(proven_chain_has_a_list_of_its_own)
 {
-    (void)state;
     struct scene scene;
     struct hash256 ids[4];
     uint32_t sources[4];
@@ -110,9 +104,8 @@ static void proven_chain_has_a_list_of_its_own(void **state)
     scene_close(&scene);
 }
 
-static void altered_copy_does_not_hide_what_is_missing(void **state)
+UNIT_TEST(altered_copy_does_not_hide_what_is_missing)
 {
-    (void)state;
     struct scene scene;
     scene_open(&scene, 2);
     // An object waits for the test share, and a peer sends an altered copy of it that waits itself.
@@ -130,9 +123,8 @@ static void altered_copy_does_not_hide_what_is_missing(void **state)
     scene_close(&scene);
 }
 
-static void nothing_is_lacking_at_first(void **state)
+UNIT_TEST(nothing_is_lacking_at_first)
 {
-    (void)state;
     struct scene scene;
     scene_open(&scene, 3);
     struct hash256 id;
@@ -141,15 +133,4 @@ static void nothing_is_lacking_at_first(void **state)
     assert_int_equal(sharechain_lacking(scene.chain, MISSING_BODY, &id, &source, 1), 0);
     assert_int_equal(sharechain_lacking(scene.chain, MISSING_HEADER, &id, &source, 1), 0);
     scene_close(&scene);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(no_source_displaces_what_another_lacks),
-        cmocka_unit_test(proven_chain_has_a_list_of_its_own),
-        cmocka_unit_test(altered_copy_does_not_hide_what_is_missing),
-        cmocka_unit_test(nothing_is_lacking_at_first),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

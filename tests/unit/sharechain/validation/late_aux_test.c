@@ -1,10 +1,6 @@
 // Which grains count as dropped when a link includes them too late for auxiliary credit.
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
-#include <cmocka.h>
 #include "tests/support/share_maker.h"
+#include "tests/support/unit.h"
 
 #define LATE_BLOCKS    6
 #define DOUBLING_LINKS 25 // a second apart, they more than double the work of a link
@@ -60,31 +56,18 @@ static enum share_credit late_credit(unsigned before, unsigned without)
     return credit;
 }
 
-static void pool_below_its_easiest_target_drops_no_grain_by_rare_links(void **state)
+UNIT_TEST(pool_below_its_easiest_target_drops_no_grain_by_rare_links)
 {
-    (void)state;
     assert_int_equal(late_credit(1, 0), SHARE_CREDIT_FULL);
     assert_int_equal(late_credit(1, 1), SHARE_CREDIT_FULL);
 }
 
-static void grain_that_two_links_leave_out_is_dropped(void **state)
+UNIT_TEST(grain_that_two_links_leave_out_is_dropped)
 {
-    (void)state;
     assert_int_equal(late_credit(1, 2), SHARE_CREDIT_NO_AUX);
 }
 
-static void pause_at_a_raised_target_is_no_excuse(void **state)
+UNIT_TEST(pause_at_a_raised_target_is_no_excuse)
 {
-    (void)state;
     assert_int_equal(late_credit(DOUBLING_LINKS, 0), SHARE_CREDIT_NO_AUX);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(pool_below_its_easiest_target_drops_no_grain_by_rare_links),
-        cmocka_unit_test(grain_that_two_links_leave_out_is_dropped),
-        cmocka_unit_test(pause_at_a_raised_target_is_no_excuse),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,14 +1,10 @@
 // Credits of links whose grains are not requested: after a pruned start, and when the store of a
 // pruned chain is loaded.
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
-#include <cmocka.h>
 #include "sharechain/state.h"
 #include "tests/support/share_maker.h"
+#include "tests/support/unit.h"
 
 struct node {
     struct maker_random random;
@@ -69,9 +65,8 @@ static void find_race(struct node *node, struct made_share race[2])
     race[1] = lost;
 }
 
-static void grain_that_came_late_is_credited_by_each_link_of_a_race(void **state)
+UNIT_TEST(grain_that_came_late_is_credited_by_each_link_of_a_race)
 {
-    (void)state;
     struct pool pool;
     struct node whole, loser, late;
     maker_pool(&pool, 10, 4);
@@ -105,9 +100,8 @@ static void grain_that_came_late_is_credited_by_each_link_of_a_race(void **state
 }
 
 // Twenty siblings credit it at each of three heights, and arrive in mixed order.
-static void links_that_credit_a_grain_are_listed_by_height(void **state)
+UNIT_TEST(links_that_credit_a_grain_are_listed_by_height)
 {
-    (void)state;
     struct pool pool;
     struct node nodes[3], all;
     struct made_share first[2], made;
@@ -147,13 +141,4 @@ static void links_that_credit_a_grain_are_listed_by_height(void **state)
     for (size_t n = 0; n < 3; n++)
         node_close(&nodes[n]);
     node_close(&all);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(grain_that_came_late_is_credited_by_each_link_of_a_race),
-        cmocka_unit_test(links_that_credit_a_grain_are_listed_by_height),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,5 +1,6 @@
 // A store of a release without fast blocks, whose node has mined on after they began.
 #include "sharechain/state.h"
+#include "tests/support/unit.h"
 #include "tests/unit/sharechain/history_fixture.h"
 
 static const struct port_growth block = {
@@ -26,9 +27,8 @@ static uint32_t open_earlier(struct pair *pair, struct chain_params *params)
     return fast_time;
 }
 
-static void late_update_keeps_all_credits_from_before_and_follows_its_peers(void **state)
+UNIT_TEST(late_update_keeps_all_credits_from_before_and_follows_its_peers)
 {
-    (void)state;
     struct pair pair;
     struct chain_params params;
     params.fast_time = open_earlier(&pair, &params);
@@ -47,9 +47,8 @@ static void late_update_keeps_all_credits_from_before_and_follows_its_peers(void
     pair_close(&pair);
 }
 
-static void lost_share_from_before_is_still_damage(void **state)
+UNIT_TEST(lost_share_from_before_is_still_damage)
 {
-    (void)state;
     struct pair pair;
     struct chain_params params;
     params.fast_time = open_earlier(&pair, &params);
@@ -59,9 +58,8 @@ static void lost_share_from_before_is_still_damage(void **state)
     pair_close(&pair);
 }
 
-static void crash_before_the_removal_is_no_damage(void **state)
+UNIT_TEST(crash_before_the_removal_is_no_damage)
 {
-    (void)state;
     struct pair pair;
     struct chain_params params;
     params.fast_time = open_earlier(&pair, &params);
@@ -91,9 +89,8 @@ static struct hash256 add_at_both(struct pair *pair, const struct header_node *p
     return id;
 }
 
-static void lost_share_that_follows_outdated_ones_is_damage(void **state)
+UNIT_TEST(lost_share_that_follows_outdated_ones_is_damage)
 {
-    (void)state;
     struct pair pair;
     struct chain_params params;
     uint32_t fast_time = open_earlier(&pair, &params);
@@ -107,9 +104,8 @@ static void lost_share_that_follows_outdated_ones_is_damage(void **state)
     pair_close(&pair);
 }
 
-static void slow_links_above_an_outdated_grain_are_no_damage(void **state)
+UNIT_TEST(slow_links_above_an_outdated_grain_are_no_damage)
 {
-    (void)state;
     struct pair pair;
     struct chain_params params;
     uint32_t fast_time = open_earlier(&pair, &params);
@@ -124,16 +120,4 @@ static void slow_links_above_an_outdated_grain_are_no_damage(void **state)
     assert_tip(&pair.b, &tip);
     assert_int_equal(pair.b.damage_reports, 0);
     pair_close(&pair);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(late_update_keeps_all_credits_from_before_and_follows_its_peers),
-        cmocka_unit_test(lost_share_from_before_is_still_damage),
-        cmocka_unit_test(crash_before_the_removal_is_no_damage),
-        cmocka_unit_test(lost_share_that_follows_outdated_ones_is_damage),
-        cmocka_unit_test(slow_links_above_an_outdated_grain_are_no_damage),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,17 +1,13 @@
 // Shares of the node's own mint skip some checks. Two chains that receive the same shares, one with
 // the short check and one with the full one, must always give the same verdicts, whatever a miner
 // rolled and whatever error occurs before a mint is proven.
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
-#include <cmocka.h>
 #include "node/coin/header.h"
 #include "node/coin/pow/sha256.h"
 #include "node/coin/pow/target.h"
 #include "tests/support/share_maker.h"
+#include "tests/support/unit.h"
 
 #define MINTS           1500
 #define SHARES_EACH     12
@@ -263,9 +259,8 @@ static void compare_ways(enum form form)
     pair_close(&pair);
 }
 
-static void own_and_others_way_give_the_same_verdicts(void **state)
+UNIT_TEST(own_and_others_way_give_the_same_verdicts)
 {
-    (void)state;
     for (enum form form = 0; form < FORMS_COUNT; form++)
         compare_ways(form);
 }
@@ -308,9 +303,8 @@ static void spoil(struct share *share)
     share->extranonce[5] ^= 1;
 }
 
-static void wrong_coinbase_is_found_out_until_a_mint_is_proven(void **state)
+UNIT_TEST(wrong_coinbase_is_found_out_until_a_mint_is_proven)
 {
-    (void)state;
     struct pair pair;
     pair_open(&pair, 12, WITH_AUX_CHAIN);
     struct mint *mint = shared_mint(&pair);
@@ -326,9 +320,8 @@ static void wrong_coinbase_is_found_out_until_a_mint_is_proven(void **state)
     pair_close(&pair);
 }
 
-static void wrong_coinbase_of_a_link_is_always_found_out(void **state)
+UNIT_TEST(wrong_coinbase_of_a_link_is_always_found_out)
 {
-    (void)state;
     struct pair pair;
     pair_open(&pair, 13, WITH_AUX_CHAIN);
     struct mint *mint = shared_mint(&pair);
@@ -344,9 +337,8 @@ static void wrong_coinbase_of_a_link_is_always_found_out(void **state)
 }
 
 // A share that is assigned to the wrong mint must not pass.
-static void share_of_another_coinbase_is_not_taken_for_the_mints(void **state)
+UNIT_TEST(share_of_another_coinbase_is_not_taken_for_the_mints)
 {
-    (void)state;
     struct pair pair;
     pair_open(&pair, 14, WITH_AUX_CHAIN);
     struct mint *mint = shared_mint(&pair);
@@ -361,9 +353,8 @@ static void share_of_another_coinbase_is_not_taken_for_the_mints(void **state)
     pair_close(&pair);
 }
 
-static void copies_of_own_shares_that_come_back_are_judged_by_their_bytes(void **state)
+UNIT_TEST(copies_of_own_shares_that_come_back_are_judged_by_their_bytes)
 {
-    (void)state;
     struct pair pair;
     pair_open(&pair, 15, WITH_AUX_CHAIN);
     struct mint *mint = shared_mint(&pair);
@@ -380,16 +371,4 @@ static void copies_of_own_shares_that_come_back_are_judged_by_their_bytes(void *
     assert_int_equal(counts.waiting, 0);
     mint_release(mint);
     pair_close(&pair);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(own_and_others_way_give_the_same_verdicts),
-        cmocka_unit_test(wrong_coinbase_is_found_out_until_a_mint_is_proven),
-        cmocka_unit_test(wrong_coinbase_of_a_link_is_always_found_out),
-        cmocka_unit_test(share_of_another_coinbase_is_not_taken_for_the_mints),
-        cmocka_unit_test(copies_of_own_shares_that_come_back_are_judged_by_their_bytes),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,12 +1,9 @@
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
-#include <cmocka.h>
 #include "node/base/telemetry/log.h"
 #include "stratum/admission/ban.h"
 #include "tests/support/seeded.h"
+#include "tests/support/unit.h"
 
 static const struct env test_env = {.random = seeded_constant};
 static const struct stratum_network lan = {{IP_V4, {192, 168}}, 16};
@@ -34,9 +31,8 @@ static bool offend(struct ban_table *table, struct ip peer, enum ban_offence off
     return is_ban;
 }
 
-static void score_fills_up_to_a_ban_and_the_ban_ends(void **state)
+UNIT_TEST(score_fills_up_to_a_ban_and_the_ban_ends)
 {
-    (void)state;
     struct ban_table *table = ban_table_new(&test_env, &test_config);
     struct ip peer = ipv4(203, 0, 113, 1);
     assert_false(offend(table, peer, BAN_SHARE_INVALID, 99, start));
@@ -52,9 +48,8 @@ static void score_fills_up_to_a_ban_and_the_ban_ends(void **state)
     ban_table_free(table);
 }
 
-static void score_fades_and_good_shares_take_it_away(void **state)
+UNIT_TEST(score_fades_and_good_shares_take_it_away)
 {
-    (void)state;
     struct ban_table *table = ban_table_new(&test_env, &test_config);
     struct ip peer = ipv4(203, 0, 113, 1);
     assert_false(offend(table, peer, BAN_SHARE_INVALID, 99, start));
@@ -69,9 +64,8 @@ static void score_fades_and_good_shares_take_it_away(void **state)
     ban_table_free(table);
 }
 
-static void ipv6_is_banned_by_64_and_ipv4_by_address(void **state)
+UNIT_TEST(ipv6_is_banned_by_64_and_ipv4_by_address)
 {
-    (void)state;
     struct ban_table *table = ban_table_new(&test_env, &test_config);
     struct ip same = ipv6(1, 99);
     struct ip other = ipv6(2, 1);
@@ -88,9 +82,8 @@ static void ipv6_is_banned_by_64_and_ipv4_by_address(void **state)
     ban_table_free(table);
 }
 
-static void loopback_and_trusted_networks_are_never_banned(void **state)
+UNIT_TEST(loopback_and_trusted_networks_are_never_banned)
 {
-    (void)state;
     struct ban_table *table = ban_table_new(&test_env, &test_config);
     struct ip loopback6 = {.family = IP_V6, .bytes = {[15] = 1}};
     const struct ip peers[] = {
@@ -114,9 +107,8 @@ static void loopback_and_trusted_networks_are_never_banned(void **state)
     ban_table_free(table);
 }
 
-static void ban_of_an_operator_counts_for_trusted_networks_until_it_is_lifted(void **state)
+UNIT_TEST(ban_of_an_operator_counts_for_trusted_networks_until_it_is_lifted)
 {
-    (void)state;
     struct ban_table *table = ban_table_new(&test_env, &test_config);
     const struct ip peers[] = {ipv4(127, 0, 0, 1), ipv4(192, 168, 0, 1), ipv6(1, 1)};
     struct mono_time until = {start.ms + 5000};
@@ -132,9 +124,8 @@ static void ban_of_an_operator_counts_for_trusted_networks_until_it_is_lifted(vo
     ban_table_free(table);
 }
 
-static void offences_do_not_shorten_the_ban_of_an_operator(void **state)
+UNIT_TEST(offences_do_not_shorten_the_ban_of_an_operator)
 {
-    (void)state;
     struct ban_table *table = ban_table_new(&test_env, &test_config);
     struct ip peer = ipv4(203, 0, 113, 1);
     struct mono_time later = {start.ms + 2 * test_config.ban_ms};
@@ -144,9 +135,8 @@ static void offences_do_not_shorten_the_ban_of_an_operator(void **state)
     ban_table_free(table);
 }
 
-static void bans_are_listed_whoever_made_them(void **state)
+UNIT_TEST(bans_are_listed_whoever_made_them)
 {
-    (void)state;
     struct ban_table *table = ban_table_new(&test_env, &test_config);
     struct ip earned = ipv4(203, 0, 113, 1), ordered = ipv6(1, 7), found;
     struct mono_time until;
@@ -166,9 +156,8 @@ static void bans_are_listed_whoever_made_them(void **state)
     ban_table_free(table);
 }
 
-static void sessions_of_an_address_are_counted(void **state)
+UNIT_TEST(sessions_of_an_address_are_counted)
 {
-    (void)state;
     struct ban_table *table = ban_table_new(&test_env, &test_config);
     struct ip first = ipv6(1, 1);
     struct ip second = ipv6(1, 2);
@@ -185,9 +174,8 @@ static void sessions_of_an_address_are_counted(void **state)
     ban_table_free(table);
 }
 
-static void search_for_bans_passes_no_connected_address(void **state)
+UNIT_TEST(search_for_bans_passes_no_connected_address)
 {
-    (void)state;
     struct ban_table *table = ban_table_new(&test_env, &test_config);
     struct ip peer, found;
     struct mono_time until;
@@ -206,9 +194,8 @@ static void search_for_bans_passes_no_connected_address(void **state)
     ban_table_free(table);
 }
 
-static void refused_user_waits_longer_each_time(void **state)
+UNIT_TEST(refused_user_waits_longer_each_time)
 {
-    (void)state;
     struct ban_table *table = ban_table_new(&test_env, &test_config);
     struct mono_time now = start;
     int64_t wanted = 3000;
@@ -235,9 +222,8 @@ static struct ban_table *table_full_of_bans(void)
 }
 
 // A walk would find the place of the ban that has ended.
-static void table_full_of_bans_is_walked_once_a_second(void **state)
+UNIT_TEST(table_full_of_bans_is_walked_once_a_second)
 {
-    (void)state;
     struct ban_table *table = table_full_of_bans();
     struct ip lifted = ipv4(10, 0, 0, 0), peer = ipv4(198, 51, 100, 1);
     assert_true(ban_lift(table, &lifted, start));
@@ -249,9 +235,8 @@ static void table_full_of_bans_is_walked_once_a_second(void **state)
     ban_table_free(table);
 }
 
-static void table_full_of_bans_takes_one_of_an_operator(void **state)
+UNIT_TEST(table_full_of_bans_takes_one_of_an_operator)
 {
-    (void)state;
     struct ban_table *table = table_full_of_bans();
     struct ip peer = ipv4(198, 51, 100, 1);
     assert_false(offend(table, peer, BAN_FLOOD, 2, start)); // no room
@@ -260,9 +245,8 @@ static void table_full_of_bans_takes_one_of_an_operator(void **state)
     ban_table_free(table);
 }
 
-static void flood_of_addresses_does_not_displace_a_ban(void **state)
+UNIT_TEST(flood_of_addresses_does_not_displace_a_ban)
 {
-    (void)state;
     struct ban_table *table = ban_table_new(&test_env, &test_config);
     struct ip banned = ipv4(198, 51, 100, 1);
     assert_true(offend(table, banned, BAN_FLOOD, 2, start));
@@ -275,9 +259,8 @@ static void flood_of_addresses_does_not_displace_a_ban(void **state)
     ban_table_free(table);
 }
 
-static void connected_addresses_leave_the_table_free_for_others(void **state)
+UNIT_TEST(connected_addresses_leave_the_table_free_for_others)
 {
-    (void)state;
     struct ban_table *table = ban_table_new(&test_env, &test_config);
     for (uint32_t i = 0; i < 20000; i++) {
         struct ip peer = ipv4(10, 0, (uint8_t)(i >> 8), (uint8_t)i);
@@ -286,25 +269,4 @@ static void connected_addresses_leave_the_table_free_for_others(void **state)
     assert_int_equal(ban_user_backoff_ms(table, "typo", start), 3000);
     assert_true(offend(table, ipv4(198, 51, 100, 1), BAN_FLOOD, 2, start));
     ban_table_free(table);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(score_fills_up_to_a_ban_and_the_ban_ends),
-        cmocka_unit_test(score_fades_and_good_shares_take_it_away),
-        cmocka_unit_test(ipv6_is_banned_by_64_and_ipv4_by_address),
-        cmocka_unit_test(loopback_and_trusted_networks_are_never_banned),
-        cmocka_unit_test(ban_of_an_operator_counts_for_trusted_networks_until_it_is_lifted),
-        cmocka_unit_test(offences_do_not_shorten_the_ban_of_an_operator),
-        cmocka_unit_test(bans_are_listed_whoever_made_them),
-        cmocka_unit_test(sessions_of_an_address_are_counted),
-        cmocka_unit_test(search_for_bans_passes_no_connected_address),
-        cmocka_unit_test(refused_user_waits_longer_each_time),
-        cmocka_unit_test(table_full_of_bans_is_walked_once_a_second),
-        cmocka_unit_test(table_full_of_bans_takes_one_of_an_operator),
-        cmocka_unit_test(flood_of_addresses_does_not_displace_a_ban),
-        cmocka_unit_test(connected_addresses_leave_the_table_free_for_others),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,12 +1,10 @@
 // Refused devices: the limits of their jobs, the remedy that they are told, and whether they change
 // to their backup pool. Each model has the retry logic of one firmware.
 #include <math.h>
-#include <setjmp.h>
-#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <cmocka.h>
+#include "tests/support/unit.h"
 #include "tests/unit/stratum/rig_v2.h"
 
 #define BITAXE_2_14  "bitaxe/BM1370/v2.14.2"
@@ -130,9 +128,8 @@ static bool bitaxe_returns(struct device *device)
     return has_early_result || strstr(text, "\"error\":[") == NULL;
 }
 
-static void bitaxe_fails_over_while_the_coinbase_is_too_large(void **state)
+UNIT_TEST(bitaxe_fails_over_while_the_coinbase_is_too_large)
 {
-    (void)state;
     static const char *const agents[] = {BITAXE_2_14, "bitaxe/BM1370/v2.15.0", BITAXE_2_16};
     for (size_t i = 0; i < sizeof(agents) / sizeof(agents[0]); i++) {
         struct device device = {pool_with(TOO_LARGE), agents[i], RIG_ADDRESS, 0, 0};
@@ -147,9 +144,8 @@ static void bitaxe_fails_over_while_the_coinbase_is_too_large(void **state)
 }
 
 // The node cannot tell a solo miner from others before its login.
-static void bitaxe_that_mines_solo_is_served_beside_a_large_coinbase(void **state)
+UNIT_TEST(bitaxe_that_mines_solo_is_served_beside_a_large_coinbase)
 {
-    (void)state;
     struct device device = {pool_with(TOO_LARGE), BITAXE_2_16, RIG_ADDRESS "+solo", 0, 0};
     assert_true(bitaxe_returns(&device));
     device.user = RIG_ADDRESS;
@@ -166,9 +162,8 @@ static void bitaxe_that_mines_solo_is_served_beside_a_large_coinbase(void **stat
     rig_free(device.rig);
 }
 
-static void bitaxe_fails_over_while_its_user_name_is_wrong(void **state)
+UNIT_TEST(bitaxe_fails_over_while_its_user_name_is_wrong)
 {
-    (void)state;
     static const char *const agents[] = {BITAXE_2_14, BITAXE_2_16, "LuckyMiner/BM1366/1.2.0"};
     for (size_t i = 0; i < sizeof(agents) / sizeof(agents[0]); i++) {
         struct device device = {pool_with(200), agents[i], TYPING_ERROR, 0, 0};
@@ -182,9 +177,8 @@ static void bitaxe_fails_over_while_its_user_name_is_wrong(void **state)
 }
 
 // Each refusal of a name doubles the time for which its connection stays open.
-static void miner_that_is_refused_after_its_login_is_closed_within_seconds(void **state)
+UNIT_TEST(miner_that_is_refused_after_its_login_is_closed_within_seconds)
 {
-    (void)state;
     struct device device = {pool_with(200), "Antminer S19/x", RIG_ADDRESS, 0, 0};
     for (uint8_t block = 0x22; block < 0x2a; block += 2) {
         rig_work_sized(device.rig, block, true, 200, FULL_BLOCK);
@@ -220,9 +214,8 @@ static bool nerdqaxe_fails_over(struct device *device, const char *told)
     return silent >= 19;
 }
 
-static void nerdqaxe_fails_over_while_it_is_refused(void **state)
+UNIT_TEST(nerdqaxe_fails_over_while_it_is_refused)
 {
-    (void)state;
     static const char *const agents[] = {NERDQAXE, "Q1370/BM1370/v1.0.38", "Q1373/BM1373/v1.1"};
     for (size_t i = 0; i < sizeof(agents) / sizeof(agents[0]); i++) {
         struct device device = {pool_with(3000), agents[i], RIG_ADDRESS, 0, 0};
@@ -238,9 +231,8 @@ static void nerdqaxe_fails_over_while_it_is_refused(void **state)
     rig_free(device.rig);
 }
 
-static void client_that_waits_for_each_answer_receives_it(void **state)
+UNIT_TEST(client_that_waits_for_each_answer_receives_it)
 {
-    (void)state;
     struct device device = {pool_with(3000), NERDQAXE, RIG_ADDRESS, 0, 0};
     begin(&device);
     subscribe(&device);
@@ -258,9 +250,8 @@ static void client_that_waits_for_each_answer_receives_it(void **state)
 }
 
 // A part of the answers would end in the middle of a line.
-static void client_whose_withheld_answers_overflow_is_disconnected(void **state)
+UNIT_TEST(client_whose_withheld_answers_overflow_is_disconnected)
 {
-    (void)state;
     struct device device = {pool_with(3000), NERDQAXE, RIG_ADDRESS, 0, 0};
     begin(&device);
     subscribe(&device);
@@ -273,9 +264,8 @@ static void client_whose_withheld_answers_overflow_is_disconnected(void **state)
     rig_free(device.rig);
 }
 
-static void line_for_a_bitaxe_fits_its_buffer(void **state)
+UNIT_TEST(line_for_a_bitaxe_fits_its_buffer)
 {
-    (void)state;
     for (size_t branches = FULL_BLOCK; branches <= 14; branches++) {
         struct rig *rig = pool_with(200);
         struct device device = {rig, .session = rig_miner_open(rig, BITAXE_2_16).session};
@@ -371,18 +361,16 @@ static void assert_served_up_to_its_buffer(const struct v2_device *device, size_
     rig_free(rig);
 }
 
-static void extended_channel_is_served_while_its_jobs_fit(void **state)
+UNIT_TEST(extended_channel_is_served_while_its_jobs_fit)
 {
-    (void)state;
     for (size_t i = 0; i < sizeof(v2_devices) / sizeof(v2_devices[0]); i++) {
         assert_served_up_to_its_buffer(&v2_devices[i], FULL_BLOCK);
         assert_served_up_to_its_buffer(&v2_devices[i], FULL_BLOCK + 2);
     }
 }
 
-static void channel_that_waits_for_work_is_refused_with_the_remedy(void **state)
+UNIT_TEST(channel_that_waits_for_work_is_refused_with_the_remedy)
 {
-    (void)state;
     struct rig *rig = pool_with(200);
     stratum_hold(rig->stratum, "no template", rig->now);
     struct rig_v2 *v2 = request_extended(rig, "bitaxe/BM1370", 6);
@@ -403,9 +391,8 @@ static double difficulty_of_firmware(const struct u256 *target)
     return floor(ldexp(0xffff, 208) / sum);
 }
 
-static void firmware_reads_the_difficulty_that_was_meant(void **state)
+UNIT_TEST(firmware_reads_the_difficulty_that_was_meant)
 {
-    (void)state;
     struct rig *rig = pool_with(200);
     rig->grain_target = rig_target(rig, 1e6);
     for (unsigned difficulty = 1; difficulty <= 250; difficulty++) {
@@ -424,9 +411,8 @@ static void firmware_reads_the_difficulty_that_was_meant(void **state)
 }
 
 // Only a connection that has not subscribed or logged in can be a probe.
-static void miner_that_works_gets_the_answer_to_a_late_subscription_at_once(void **state)
+UNIT_TEST(miner_that_works_gets_the_answer_to_a_late_subscription_at_once)
 {
-    (void)state;
     struct rig *rig = pool_with(100);
     struct device wrong = {.rig = rig, .agent = BITAXE_2_16, .user = TYPING_ERROR};
     struct device good = {.rig = rig, .agent = BITAXE_2_16, .user = RIG_ADDRESS};
@@ -445,23 +431,4 @@ static void miner_that_works_gets_the_answer_to_a_late_subscription_at_once(void
     subscribe(&good);
     assert_string_not_equal(rig_take(rig, good.session), "");
     rig_free(rig);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(bitaxe_fails_over_while_the_coinbase_is_too_large),
-        cmocka_unit_test(bitaxe_that_mines_solo_is_served_beside_a_large_coinbase),
-        cmocka_unit_test(bitaxe_fails_over_while_its_user_name_is_wrong),
-        cmocka_unit_test(miner_that_is_refused_after_its_login_is_closed_within_seconds),
-        cmocka_unit_test(nerdqaxe_fails_over_while_it_is_refused),
-        cmocka_unit_test(client_that_waits_for_each_answer_receives_it),
-        cmocka_unit_test(client_whose_withheld_answers_overflow_is_disconnected),
-        cmocka_unit_test(line_for_a_bitaxe_fits_its_buffer),
-        cmocka_unit_test(extended_channel_is_served_while_its_jobs_fit),
-        cmocka_unit_test(channel_that_waits_for_work_is_refused_with_the_remedy),
-        cmocka_unit_test(firmware_reads_the_difficulty_that_was_meant),
-        cmocka_unit_test(miner_that_works_gets_the_answer_to_a_late_subscription_at_once),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,11 +1,8 @@
 // The guests of a public node in each limit that they share with the owner's miners.
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <string.h>
-#include <cmocka.h>
 #include "stratum/engine.h"
+#include "tests/support/unit.h"
 #include "tests/unit/stratum/rig_v2.h"
 
 #define ROUTER    "192.0.2.1" // all miners come through it
@@ -36,9 +33,8 @@ static struct rig_miner log_in(struct rig *rig, enum side side)
     return miner;
 }
 
-static void guests_get_half_and_idle_ones_give_way_first(void **state)
+UNIT_TEST(guests_get_half_and_idle_ones_give_way_first)
 {
-    (void)state;
     struct rig *rig = start(rig_new("regtest"), 4);
     struct rig_miner working = log_in(rig, GUEST);
     uint64_t idle = log_in(rig, GUEST).session;
@@ -57,9 +53,8 @@ static void guests_get_half_and_idle_ones_give_way_first(void **state)
     rig_free(rig);
 }
 
-static void new_guest_replaces_only_one_that_never_mines(void **state)
+UNIT_TEST(new_guest_replaces_only_one_that_never_mines)
 {
-    (void)state;
     struct rig *rig = start(rig_new("regtest"), 4);
     struct rig_miner working = log_in(rig, GUEST);
     uint64_t idle = log_in(rig, GUEST).session;
@@ -71,9 +66,8 @@ static void new_guest_replaces_only_one_that_never_mines(void **state)
     rig_free(rig);
 }
 
-static void guests_use_up_no_limit_of_the_address_or_the_rate(void **state)
+UNIT_TEST(guests_use_up_no_limit_of_the_address_or_the_rate)
 {
-    (void)state;
     for (int is_rate = 0; is_rate < 2; is_rate++) {
         struct rig *rig = rig_new("regtest");
         *(is_rate ? &rig->config.connections_burst : &rig->config.sessions_per_address_max) = 4;
@@ -88,9 +82,8 @@ static void guests_use_up_no_limit_of_the_address_or_the_rate(void **state)
     }
 }
 
-static void ban_of_a_guest_spares_the_owner_at_the_same_address(void **state)
+UNIT_TEST(ban_of_a_guest_spares_the_owner_at_the_same_address)
 {
-    (void)state;
     struct rig *rig = rig_started();
     struct ip router;
     assert_true(ip_parse(ROUTER, &router));
@@ -107,9 +100,8 @@ static void ban_of_a_guest_spares_the_owner_at_the_same_address(void **state)
     rig_free(rig);
 }
 
-static void lost_session_of_the_owner_outlasts_those_of_guests(void **state)
+UNIT_TEST(lost_session_of_the_owner_outlasts_those_of_guests)
 {
-    (void)state;
     struct rig *rig = rig_started();
     struct rig_miner lost = log_in(rig, OWNER);
     stratum_disconnected(rig->stratum, lost.session, rig->now);
@@ -129,9 +121,8 @@ static uint64_t submit_slow(struct rig *rig, enum side side)
     return miner.session;
 }
 
-static void guests_wait_once_half_of_the_hashes_are_pending(void **state)
+UNIT_TEST(guests_wait_once_half_of_the_hashes_are_pending)
 {
-    (void)state;
     struct rig *rig = rig_new("litecoin-regtest");
     rig->config.hashes_pending_max = 4;
     start(rig, 100);
@@ -148,9 +139,8 @@ static void guests_wait_once_half_of_the_hashes_are_pending(void **state)
     rig_free(rig);
 }
 
-static void owner_gets_a_new_block_before_faster_guests(void **state)
+UNIT_TEST(owner_gets_a_new_block_before_faster_guests)
 {
-    (void)state;
     struct rig *rig = rig_started();
     rig->worker_rate = 1e15;
     for (int i = 0; i < STRATUM_JOBS_PER_TURN; i++)
@@ -163,9 +153,8 @@ static void owner_gets_a_new_block_before_faster_guests(void **state)
     rig_free(rig);
 }
 
-static void guests_do_not_raise_the_difficulty_of_the_owner(void **state)
+UNIT_TEST(guests_do_not_raise_the_difficulty_of_the_owner)
 {
-    (void)state;
     struct rig *rig = rig_new("regtest");
     rig->config.shares_per_second_max = 1;
     start(rig, 100);
@@ -180,9 +169,8 @@ static void guests_do_not_raise_the_difficulty_of_the_owner(void **state)
 }
 
 // The peer port looks only at the first 16 bytes.
-static void guest_gets_no_handshake(void **state)
+UNIT_TEST(guest_gets_no_handshake)
 {
-    (void)state;
     struct rig *rig = rig_started();
     const char hello[V2_NOISE_HELLO_SIZE] = "{\"id\":1,\"method\":";
     rig->is_guest = rig->are_handshakes_late = true;
@@ -196,9 +184,8 @@ static void count_by_side(void *context, const struct stratum_refused_device *de
     ((int *)context)[device->is_guest ? GUEST : OWNER]++;
 }
 
-static void refused_miner_of_the_owner_stays_listed(void **state)
+UNIT_TEST(refused_miner_of_the_owner_stays_listed)
 {
-    (void)state;
     struct rig *rig = rig_started();
     int counts[2] = {0};
     char line[100];
@@ -222,9 +209,8 @@ static void submit_grains(struct rig *rig, enum side side, int count)
     }
 }
 
-static void guests_get_half_of_the_answers_that_wait_for_the_disk(void **state)
+UNIT_TEST(guests_get_half_of_the_answers_that_wait_for_the_disk)
 {
-    (void)state;
     struct rig *rig = rig_new("regtest");
     rig->config.difficulty_fixed = 1e-9;
     rig->grain_target = rig_target(rig, 1e-9);
@@ -238,22 +224,4 @@ static void guests_get_half_of_the_answers_that_wait_for_the_disk(void **state)
     submit_grains(rig, OWNER, 1);
     assert_int_equal(rig->stratum->answers.order.count, 32769);
     rig_free(rig);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(guests_get_half_and_idle_ones_give_way_first),
-        cmocka_unit_test(new_guest_replaces_only_one_that_never_mines),
-        cmocka_unit_test(guests_use_up_no_limit_of_the_address_or_the_rate),
-        cmocka_unit_test(ban_of_a_guest_spares_the_owner_at_the_same_address),
-        cmocka_unit_test(lost_session_of_the_owner_outlasts_those_of_guests),
-        cmocka_unit_test(guests_wait_once_half_of_the_hashes_are_pending),
-        cmocka_unit_test(owner_gets_a_new_block_before_faster_guests),
-        cmocka_unit_test(guests_do_not_raise_the_difficulty_of_the_owner),
-        cmocka_unit_test(guest_gets_no_handshake),
-        cmocka_unit_test(refused_miner_of_the_owner_stays_listed),
-        cmocka_unit_test(guests_get_half_of_the_answers_that_wait_for_the_disk),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

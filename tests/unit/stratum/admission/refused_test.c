@@ -1,13 +1,10 @@
 // Refused miners. A wrong setting of one miner is named in the log and in the list. It affects
 // neither that miner, once corrected, nor others at the same address.
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <cmocka.h>
 #include "tests/support/test_log.h"
+#include "tests/support/unit.h"
 #include "tests/unit/stratum/rig_v2.h"
 
 #define SITE          "198.51.100.7" // one public address for all machines of a site
@@ -59,9 +56,8 @@ static bool is_let_in(struct rig *rig, const char *address, size_t worker)
     return strstr(rig_take(rig, session), "{\"id\":2,\"result\":true") != NULL;
 }
 
-static void site_with_a_mistyped_address_is_served_as_soon_as_it_is_corrected(void **state)
+UNIT_TEST(site_with_a_mistyped_address_is_served_as_soon_as_it_is_corrected)
 {
-    (void)state;
     struct test_log logged;
     struct rig *rig = rig_with_log(&logged);
     for (size_t i = 0; i < 300; i++)
@@ -72,9 +68,8 @@ static void site_with_a_mistyped_address_is_served_as_soon_as_it_is_corrected(vo
     rig_free(rig);
 }
 
-static void site_with_a_mistyped_address_is_one_line_in_the_log_and_one_in_the_list(void **state)
+UNIT_TEST(site_with_a_mistyped_address_is_one_line_in_the_log_and_one_in_the_list)
 {
-    (void)state;
     struct test_log logged;
     struct rig *rig = rig_with_log(&logged);
     assert_false(is_let_in(rig, WRONG_ADDRESS, 7));
@@ -93,9 +88,8 @@ static void site_with_a_mistyped_address_is_one_line_in_the_log_and_one_in_the_l
     rig_free(rig);
 }
 
-static void log_of_refused_names_is_bounded_however_many_there_are(void **state)
+UNIT_TEST(log_of_refused_names_is_bounded_however_many_there_are)
 {
-    (void)state;
     struct test_log logged;
     struct rig *rig = rig_with_log(&logged);
     char name[40];
@@ -109,9 +103,8 @@ static void log_of_refused_names_is_bounded_however_many_there_are(void **state)
 }
 
 // A proxy with machines of two owners: the work would be accepted, but the coinbase pays only one.
-static void shares_for_a_second_address_are_refused_and_ban_nobody(void **state)
+UNIT_TEST(shares_for_a_second_address_are_refused_and_ban_nobody)
 {
-    (void)state;
     struct test_log logged;
     struct rig *rig = rig_with_log(&logged);
     struct rig_miner miner = rig_miner_open(rig, "cgminer/4.11.1");
@@ -131,9 +124,8 @@ struct hello {
     const char *advice; // text that the log must contain
 };
 
-static void other_protocols_are_named_and_ban_nobody(void **state)
+UNIT_TEST(other_protocols_are_named_and_ban_nobody)
 {
-    (void)state;
     struct test_log logged;
     struct rig *rig = rig_with_log(&logged);
     const struct hello hellos[] = {
@@ -160,9 +152,8 @@ static void other_protocols_are_named_and_ban_nobody(void **state)
     rig_free(rig);
 }
 
-static void silence_and_junk_ban_nobody(void **state)
+UNIT_TEST(silence_and_junk_ban_nobody)
 {
-    (void)state;
     static char line[5000];
     memset(line, 'a', sizeof(line));
     struct test_log logged;
@@ -184,9 +175,8 @@ static void silence_and_junk_ban_nobody(void **state)
     rig_free(rig);
 }
 
-static void log_names_the_key_for_a_channel_above_the_limit(void **state)
+UNIT_TEST(log_names_the_key_for_a_channel_above_the_limit)
 {
-    (void)state;
     static struct test_log logged;
     struct rig *rig = rig_with_log(&logged);
     struct rig_v2 *v2 = rig_v2_open(rig, "proxy", 0);
@@ -197,18 +187,4 @@ static void log_names_the_key_for_a_channel_above_the_limit(void **state)
     assert_int_equal(test_log_count(&logged, "limit=stratum-connections-per-address"), 1);
     rig_v2_free(v2);
     rig_free(rig);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(site_with_a_mistyped_address_is_served_as_soon_as_it_is_corrected),
-        cmocka_unit_test(site_with_a_mistyped_address_is_one_line_in_the_log_and_one_in_the_list),
-        cmocka_unit_test(log_of_refused_names_is_bounded_however_many_there_are),
-        cmocka_unit_test(shares_for_a_second_address_are_refused_and_ban_nobody),
-        cmocka_unit_test(other_protocols_are_named_and_ban_nobody),
-        cmocka_unit_test(silence_and_junk_ban_nobody),
-        cmocka_unit_test(log_names_the_key_for_a_channel_above_the_limit),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,15 +1,11 @@
 // Client of other pools: login, jobs, shares, and each way in which a pool can fail.
 #include "stratum/client/upstream.h"
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <cmocka.h>
 #include "node/base/bytes.h"
 #include "node/base/encoding/hex.h"
+#include "tests/support/unit.h"
 
 #define ANSWER_MS    30000
 #define FIRST_JOB_MS 60000
@@ -175,7 +171,7 @@ static void assert_sent(const struct rig *rig, const char *part)
         fail_msg("\"%s\" is not in \"%s\"", part, rig->sent);
 }
 
-static void login_names_device_and_user(void **state)
+UNIT_TEST(login_names_device_and_user, set_up, tear_down)
 {
     struct rig *rig = *state;
     assert_sent(rig, "\"mining.configure\",\"params\":[[\"version-rolling\"],"
@@ -190,7 +186,7 @@ static void login_names_device_and_user(void **state)
     assert_sent(rig, "mining.extranonce.subscribe");
 }
 
-static void pool_that_does_not_answer_the_login_is_given_up(void **state)
+UNIT_TEST(pool_that_does_not_answer_the_login_is_given_up, set_up, tear_down)
 {
     struct rig *rig = *state;
     assert_int_equal(upstream_next_deadline(rig->upstream).ms, 1000 + ANSWER_MS);
@@ -203,7 +199,7 @@ static void pool_that_does_not_answer_the_login_is_given_up(void **state)
     assert_int_equal(upstream_next_deadline(rig->upstream).ms, INT64_MAX);
 }
 
-static void refused_user_name_is_told_with_the_reason_of_the_pool(void **state)
+UNIT_TEST(refused_user_name_is_told_with_the_reason_of_the_pool, set_up, tear_down)
 {
     struct rig *rig = *state;
     receive(rig, SUBSCRIBED);
@@ -212,21 +208,21 @@ static void refused_user_name_is_told_with_the_reason_of_the_pool(void **state)
     assert_non_null(strstr(rig->reason, "user name: Invalid"));
 }
 
-static void web_server_is_not_a_pool(void **state)
+UNIT_TEST(web_server_is_not_a_pool, set_up, tear_down)
 {
     struct rig *rig = *state;
     receive(rig, "HTTP/1.1 400 Bad Request\r");
     assert_int_equal(rig->end, UPSTREAM_INVALID);
 }
 
-static void extranonce_without_room_is_refused(void **state)
+UNIT_TEST(extranonce_without_room_is_refused, set_up, tear_down)
 {
     struct rig *rig = *state;
     receive(rig, "{\"id\":2,\"result\":[[],\"08000002\",0],\"error\":null}");
     assert_int_equal(rig->end, UPSTREAM_INVALID);
 }
 
-static void job_has_all_that_a_server_needs(void **state)
+UNIT_TEST(job_has_all_that_a_server_needs, set_up, tear_down)
 {
     struct rig *rig = *state;
     char prev[65];
@@ -251,7 +247,7 @@ static void job_has_all_that_a_server_needs(void **state)
     assert_true(rig->job.difficulty == 1000);
 }
 
-static void first_job_of_a_connection_replaces_all_earlier_ones(void **state)
+UNIT_TEST(first_job_of_a_connection_replaces_all_earlier_ones, set_up, tear_down)
 {
     struct rig *rig = *state;
     log_in(rig);
@@ -261,7 +257,7 @@ static void first_job_of_a_connection_replaces_all_earlier_ones(void **state)
     assert_false(rig->job.is_clean);
 }
 
-static void job_before_the_login_is_kept_until_then(void **state)
+UNIT_TEST(job_before_the_login_is_kept_until_then, set_up, tear_down)
 {
     struct rig *rig = *state;
     receive(rig, DIFFICULTY("512") "\n" NOTIFY("1", "true"));
@@ -277,7 +273,19 @@ static void job_before_the_login_is_kept_until_then(void **state)
     assert_true(rig->job.difficulty == 512);
 }
 
-static void terms_that_overtake_the_answers_are_kept(void **state)
+UNIT_TEST(new_difficulty_is_valid_from_the_next_job_on, set_up, tear_down)
+{
+    struct rig *rig = *state;
+    log_in(rig);
+    receive(rig, NOTIFY("1", "true"));
+    receive(rig, DIFFICULTY("5000"));
+    assert_int_equal(rig->jobs, 1);
+    assert_true(rig->job.difficulty == 1000);
+    receive(rig, NOTIFY("2", "false"));
+    assert_true(rig->job.difficulty == 5000);
+}
+
+UNIT_TEST(terms_that_overtake_the_answers_are_kept, set_up, tear_down)
 {
     struct rig *rig = *state;
     receive(rig, NOTICE("mining.set_extranonce", "\"aabb\",4") "\n" MASK("ffe000"));
@@ -290,7 +298,7 @@ static void terms_that_overtake_the_answers_are_kept(void **state)
     assert_int_equal(rig->job.version_mask, 0x00ffe000);
 }
 
-static void first_job_waits_for_the_version_mask(void **state)
+UNIT_TEST(first_job_waits_for_the_version_mask, set_up, tear_down)
 {
     struct rig *rig = *state;
     receive(rig, SUBSCRIBED "\n" AUTHORIZED "\n" DIFFICULTY("512") "\n" NOTIFY("1", "true"));
@@ -301,7 +309,7 @@ static void first_job_waits_for_the_version_mask(void **state)
     assert_int_equal(rig->job.version_mask, 0x1fffe000);
 }
 
-static void later_terms_apply_to_the_current_job(void **state)
+UNIT_TEST(later_terms_apply_to_the_current_job, set_up, tear_down)
 {
     struct rig *rig = *state;
     receive(rig, SUBSCRIBED "\n" AUTHORIZED "\n" NOTIFY("1", "true"));
@@ -316,19 +324,7 @@ static void later_terms_apply_to_the_current_job(void **state)
     assert_false(rig->job.is_clean);
 }
 
-static void new_difficulty_is_valid_from_the_next_job_on(void **state)
-{
-    struct rig *rig = *state;
-    log_in(rig);
-    receive(rig, NOTIFY("1", "true"));
-    receive(rig, DIFFICULTY("5000"));
-    assert_int_equal(rig->jobs, 1);
-    assert_true(rig->job.difficulty == 1000);
-    receive(rig, NOTIFY("2", "false"));
-    assert_true(rig->job.difficulty == 5000);
-}
-
-static void new_extranonce_is_valid_from_the_next_job_on(void **state)
+UNIT_TEST(new_extranonce_is_valid_from_the_next_job_on, set_up, tear_down)
 {
     struct rig *rig = *state;
     log_in(rig);
@@ -388,7 +384,7 @@ static void assert_invalid_job(size_t position, const char *value, const char *r
     free(line);
 }
 
-static void invalid_job_ends_the_connection(void **state)
+UNIT_TEST(invalid_job_ends_the_connection, set_up, tear_down)
 {
     static const struct {
         size_t position;
@@ -410,15 +406,13 @@ static void invalid_job_ends_the_connection(void **state)
         {7, "\"later\"", "time"},
         {8, "[]", "flag"},
     };
-    (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++)
         assert_invalid_job(cases[i].position, cases[i].value, cases[i].reason);
     assert_invalid(NOTICE("mining.notify", "\"1\""), true, "previous hash");
 }
 
-static void sizes_of_the_pool_are_limited(void **state)
+UNIT_TEST(sizes_of_the_pool_are_limited, set_up, tear_down)
 {
-    (void)state;
     char *coinbase = repeat("\"", "00", UPSTREAM_COINBASE_MAX + 1, "\"");
     char *branch = repeat("[", HASH ",", MERKLE_BRANCH_MAX, HASH "]");
     char *line = repeat("", " ", (size_t)5 * UPSTREAM_COINBASE_MAX, "");
@@ -435,9 +429,8 @@ static void sizes_of_the_pool_are_limited(void **state)
     free(extranonce);
 }
 
-static void invalid_terms_end_the_connection(void **state)
+UNIT_TEST(invalid_terms_end_the_connection, set_up, tear_down)
 {
-    (void)state;
     assert_invalid("{\"id\":2,\"error\":\"Full\"}", false, "refuses the connection: Full");
     assert_invalid("[]", false, "does not use Stratum");
     assert_invalid(DIFFICULTY("0"), true, "difficulty");
@@ -452,7 +445,7 @@ static void invalid_terms_end_the_connection(void **state)
     assert_invalid(MASK("11fffe000"), true, "version mask");
 }
 
-static void answers_that_nothing_waits_for_are_ignored(void **state)
+UNIT_TEST(answers_that_nothing_waits_for_are_ignored, set_up, tear_down)
 {
     struct rig *rig = *state;
     receive(rig, AUTHORIZED "\n" CONFIGURED "\n" DIFFICULTY("1") "\n" NOTIFY("1", "true"));
@@ -467,7 +460,7 @@ static void answers_that_nothing_waits_for_are_ignored(void **state)
     assert_true(rig->jobs == 1 && rig->answers == 1 && rig->ends == 0);
 }
 
-static void mask_is_ignored_after_the_pool_has_refused_version_rolling(void **state)
+UNIT_TEST(mask_is_ignored_after_the_pool_has_refused_version_rolling, set_up, tear_down)
 {
     struct rig *rig = *state;
     receive(rig, "{\"id\":1,\"result\":{\"version-rolling\":false}}\n" MASK("1fffe000"));
@@ -475,7 +468,7 @@ static void mask_is_ignored_after_the_pool_has_refused_version_rolling(void **st
     assert_true(rig->jobs == 1 && rig->job.version_mask == 0);
 }
 
-static void text_of_the_pool_is_cut_and_printable(void **state)
+UNIT_TEST(text_of_the_pool_is_cut_and_printable, set_up, tear_down)
 {
     struct rig *rig = *state;
     char *line =
@@ -486,7 +479,7 @@ static void text_of_the_pool_is_cut_and_printable(void **state)
     assert_memory_equal(rig->message, "??a", 3);
 }
 
-static void flood_of_requests_ends_the_connection(void **state)
+UNIT_TEST(flood_of_requests_ends_the_connection, set_up, tear_down)
 {
     struct rig *rig = *state;
     char *lines = repeat("", "{\"id\":8,\"method\":\"mining.ping\"}\n", 2000, "");
@@ -497,7 +490,7 @@ static void flood_of_requests_ends_the_connection(void **state)
     assert_string_equal(rig->sent, "");
 }
 
-static void pool_without_a_first_job_is_given_up(void **state)
+UNIT_TEST(pool_without_a_first_job_is_given_up, set_up, tear_down)
 {
     struct rig *rig = *state;
     log_in(rig);
@@ -506,7 +499,7 @@ static void pool_without_a_first_job_is_given_up(void **state)
 }
 
 // Its template source has failed: the miners would work on an old block for ever.
-static void pool_without_new_jobs_is_given_up(void **state)
+UNIT_TEST(pool_without_new_jobs_is_given_up, set_up, tear_down)
 {
     struct rig *rig = *state;
     log_in(rig);
@@ -520,7 +513,7 @@ static void pool_without_new_jobs_is_given_up(void **state)
     assert_false(submit(rig));
 }
 
-static void share_is_submitted_and_answered(void **state)
+UNIT_TEST(share_is_submitted_and_answered, set_up, tear_down)
 {
     struct rig *rig = *state;
     log_in(rig);
@@ -534,7 +527,7 @@ static void share_is_submitted_and_answered(void **state)
     assert_string_equal(rig->reason, "accepted");
 }
 
-static void version_bits_are_sent_only_if_granted(void **state)
+UNIT_TEST(version_bits_are_sent_only_if_granted, set_up, tear_down)
 {
     struct rig *rig = *state;
     receive(rig, "{\"id\":1,\"result\":null,\"error\":[20,\"Method not found\",null]}");
@@ -545,7 +538,7 @@ static void version_bits_are_sent_only_if_granted(void **state)
     assert_sent(rig, "\"b2957c02\"]}\n");
 }
 
-static void reasons_of_rejections_are_recognised(void **state)
+UNIT_TEST(reasons_of_rejections_are_recognised, set_up, tear_down)
 {
     static const struct {
         const char *answer;
@@ -570,7 +563,7 @@ static void reasons_of_rejections_are_recognised(void **state)
     }
 }
 
-static void share_under_way_at_a_new_block_is_submitted(void **state)
+UNIT_TEST(share_under_way_at_a_new_block_is_submitted, set_up, tear_down)
 {
     struct rig *rig = *state;
     log_in(rig);
@@ -590,7 +583,7 @@ static void share_under_way_at_a_new_block_is_submitted(void **state)
     assert_false(submit(rig));
 }
 
-static void pool_that_does_not_answer_shares_is_given_up(void **state)
+UNIT_TEST(pool_that_does_not_answer_shares_is_given_up, set_up, tear_down)
 {
     struct rig *rig = *state;
     log_in(rig);
@@ -605,7 +598,7 @@ static void pool_that_does_not_answer_shares_is_given_up(void **state)
     assert_int_equal(rig->end, UPSTREAM_SILENT);
 }
 
-static void shares_without_answer_are_limited(void **state)
+UNIT_TEST(shares_without_answer_are_limited, set_up, tear_down)
 {
     struct rig *rig = *state;
     unsigned sent = 0;
@@ -619,7 +612,7 @@ static void shares_without_answer_are_limited(void **state)
     assert_int_equal(rig->end, UPSTREAM_SILENT);
 }
 
-static void request_to_connect_again_is_read_in_each_form(void **state)
+UNIT_TEST(request_to_connect_again_is_read_in_each_form, set_up, tear_down)
 {
     static const char *const cases[][2] = {
         {NOTICE("client.reconnect", ""), " 0 0"},
@@ -642,7 +635,7 @@ static void request_to_connect_again_is_read_in_each_form(void **state)
     assert_int_equal(rig->end, UPSTREAM_OPEN);
 }
 
-static void requests_of_the_pool_are_answered(void **state)
+UNIT_TEST(requests_of_the_pool_are_answered, set_up, tear_down)
 {
     struct rig *rig = *state;
     log_in(rig);
@@ -656,7 +649,7 @@ static void requests_of_the_pool_are_answered(void **state)
     assert_string_equal(rig->message, "Hi");
 }
 
-static void answer_without_a_result_is_a_rejection_in_printable_words(void **state)
+UNIT_TEST(answer_without_a_result_is_a_rejection_in_printable_words, set_up, tear_down)
 {
     struct rig *rig = *state;
     log_in(rig);
@@ -667,7 +660,7 @@ static void answer_without_a_result_is_a_rejection_in_printable_words(void **sta
     assert_string_equal(rig->reason, "late?");
 }
 
-static void further_parameters_of_a_job_are_ignored(void **state)
+UNIT_TEST(further_parameters_of_a_job_are_ignored, set_up, tear_down)
 {
     struct rig *rig = *state;
     log_in(rig);
@@ -677,7 +670,7 @@ static void further_parameters_of_a_job_are_ignored(void **state)
     assert_int_equal(rig->end, UPSTREAM_INVALID);
 }
 
-static void version_rolling_without_a_mask_waits_for_one(void **state)
+UNIT_TEST(version_rolling_without_a_mask_waits_for_one, set_up, tear_down)
 {
     struct rig *rig = *state;
     receive(rig, "{\"id\":1,\"result\":{\"version-rolling\":true}}");
@@ -688,46 +681,4 @@ static void version_rolling_without_a_mask_waits_for_one(void **state)
     assert_int_equal(rig->job.id, 0);
     receive(rig, MASK("1fffe000"));
     assert_int_equal(rig->job.version_mask, 0x1fffe000);
-}
-
-#define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        TEST(login_names_device_and_user),
-        TEST(pool_that_does_not_answer_the_login_is_given_up),
-        TEST(refused_user_name_is_told_with_the_reason_of_the_pool),
-        TEST(web_server_is_not_a_pool),
-        TEST(extranonce_without_room_is_refused),
-        TEST(job_has_all_that_a_server_needs),
-        TEST(first_job_of_a_connection_replaces_all_earlier_ones),
-        TEST(job_before_the_login_is_kept_until_then),
-        TEST(new_difficulty_is_valid_from_the_next_job_on),
-        TEST(terms_that_overtake_the_answers_are_kept),
-        TEST(first_job_waits_for_the_version_mask),
-        TEST(later_terms_apply_to_the_current_job),
-        TEST(new_extranonce_is_valid_from_the_next_job_on),
-        TEST(invalid_job_ends_the_connection),
-        TEST(sizes_of_the_pool_are_limited),
-        TEST(invalid_terms_end_the_connection),
-        TEST(answers_that_nothing_waits_for_are_ignored),
-        TEST(mask_is_ignored_after_the_pool_has_refused_version_rolling),
-        TEST(text_of_the_pool_is_cut_and_printable),
-        TEST(flood_of_requests_ends_the_connection),
-        TEST(pool_without_a_first_job_is_given_up),
-        TEST(pool_without_new_jobs_is_given_up),
-        TEST(share_is_submitted_and_answered),
-        TEST(version_bits_are_sent_only_if_granted),
-        TEST(reasons_of_rejections_are_recognised),
-        TEST(share_under_way_at_a_new_block_is_submitted),
-        TEST(pool_that_does_not_answer_shares_is_given_up),
-        TEST(shares_without_answer_are_limited),
-        TEST(request_to_connect_again_is_read_in_each_form),
-        TEST(requests_of_the_pool_are_answered),
-        TEST(answer_without_a_result_is_a_rejection_in_printable_words),
-        TEST(further_parameters_of_a_job_are_ignored),
-        TEST(version_rolling_without_a_mask_waits_for_one),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,11 +1,8 @@
 // Devices that would spoil their shares, miners that send only invalid shares, and hostile clients.
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <cmocka.h>
+#include "tests/support/unit.h"
 #include "tests/unit/stratum/rig.h"
 
 static struct rig *large_pool(void)
@@ -29,9 +26,8 @@ static void count_listed(void *context, const struct stratum_refused_device *dev
     assert_true(device->reason[0] != '\0');
 }
 
-static void device_that_would_spoil_shares_is_told_and_refused(void **state)
+UNIT_TEST(device_that_would_spoil_shares_is_told_and_refused)
 {
-    (void)state;
     struct rig *rig = large_pool();
     rig_start(rig);
     uint64_t session = rig_connect(rig, "192.0.2.1");
@@ -58,9 +54,8 @@ static void device_that_would_spoil_shares_is_told_and_refused(void **state)
     rig_free(rig);
 }
 
-static void device_that_authorizes_first_is_refused_when_it_says_what_it_is(void **state)
+UNIT_TEST(device_that_authorizes_first_is_refused_when_it_says_what_it_is)
 {
-    (void)state;
     struct rig *rig = large_pool();
     rig_start(rig);
     uint64_t session = rig_connect(rig, "192.0.2.1");
@@ -85,9 +80,8 @@ static void device_that_authorizes_first_is_refused_when_it_says_what_it_is(void
 #define LONG_JOB_SHOWN                                                                             \
     "{\"id\":null,\"method\":\"client.show_message\",\"params\":[\"" LONG_JOB_TEXT "\"]}\n"
 
-static void device_mines_while_few_are_paid(void **state)
+UNIT_TEST(device_mines_while_few_are_paid)
 {
-    (void)state;
     struct rig *rig = rig_calm();
     struct rig_miner miner = rig_miner_open(rig, "Antminer S19/x");
     rig_work_sized(rig, 0x22, true, 758 - 48, 3);
@@ -102,9 +96,8 @@ static void device_mines_while_few_are_paid(void **state)
     rig_free(rig);
 }
 
-static void device_that_ignores_long_jobs_mines_while_they_are_short(void **state)
+UNIT_TEST(device_that_ignores_long_jobs_mines_while_they_are_short)
 {
-    (void)state;
     struct rig *rig = rig_calm();
     struct rig_miner miner = rig_miner_open(rig, "bitaxe/BM1370/v2.16.0");
     rig_work_sized(rig, 0x22, true, 1024 - 32, 3);
@@ -131,9 +124,8 @@ static void device_that_ignores_long_jobs_mines_while_they_are_short(void **stat
     rig_free(rig);
 }
 
-static void operator_may_let_a_device_in(void **state)
+UNIT_TEST(operator_may_let_a_device_in)
 {
-    (void)state;
     static const char *const trusted[] = {"whatsminer", "antminer s19"};
     static const char *const all[] = {"*"};
     for (size_t i = 0; i < 2; i++) {
@@ -148,9 +140,8 @@ static void operator_may_let_a_device_in(void **state)
     }
 }
 
-static void refused_devices_are_listed_once_each_and_bounded(void **state)
+UNIT_TEST(refused_devices_are_listed_once_each_and_bounded)
 {
-    (void)state;
     struct rig *rig = large_pool();
     rig_start(rig);
     for (size_t i = 0; i < 200; i++) {
@@ -169,9 +160,8 @@ static void refused_devices_are_listed_once_each_and_bounded(void **state)
     rig_free(rig);
 }
 
-static void refused_device_on_another_port_is_the_same_device(void **state)
+UNIT_TEST(refused_device_on_another_port_is_the_same_device)
 {
-    (void)state;
     struct rig *rig = large_pool();
     rig_start(rig);
     for (size_t i = 0; i < 6; i++) {
@@ -194,9 +184,8 @@ static void refused_device_on_another_port_is_the_same_device(void **state)
 }
 
 // The shares of this device are invalid on controls, too, so the coinbase is not the cause.
-static void device_whose_shares_are_all_garbage_is_found_out(void **state)
+UNIT_TEST(device_whose_shares_are_all_garbage_is_found_out)
 {
-    (void)state;
     struct rig *rig = large_pool();
     rig->grain_target = rig_target(rig, 100);
     rig->config.difficulty_fixed = 50;
@@ -216,9 +205,8 @@ static void device_whose_shares_are_all_garbage_is_found_out(void **state)
     rig_free(rig);
 }
 
-static void near_misses_are_no_garbage(void **state)
+UNIT_TEST(near_misses_are_no_garbage)
 {
-    (void)state;
     struct rig *rig = large_pool();
     rig_start(rig);
     struct rig_miner miner = rig_miner_open(rig, "new firmware/1");
@@ -238,9 +226,8 @@ static void low_share(struct rig_miner *miner)
     rig_miner_submit(miner, &solution);
 }
 
-static void nothing_but_invalid_shares_is_answered_in_three_steps(void **state)
+UNIT_TEST(nothing_but_invalid_shares_is_answered_in_three_steps)
 {
-    (void)state;
     struct rig *rig = rig_new("regtest");
     rig->config.difficulty_fixed = 1e-3;
     rig->grain_target = rig_target(rig, 1);
@@ -270,9 +257,8 @@ static void nothing_but_invalid_shares_is_answered_in_three_steps(void **state)
     rig_free(rig);
 }
 
-static void good_share_between_invalid_ones_wipes_the_slate(void **state)
+UNIT_TEST(good_share_between_invalid_ones_wipes_the_slate)
 {
-    (void)state;
     struct rig *rig = rig_calm();
     struct rig_miner miner = rig_miner_open(rig, "test/1");
     for (size_t i = 0; i < 50; i++) {
@@ -288,9 +274,8 @@ static void good_share_between_invalid_ones_wipes_the_slate(void **state)
     rig_free(rig);
 }
 
-static void flood_of_invalid_shares_is_a_ban(void **state)
+UNIT_TEST(flood_of_invalid_shares_is_a_ban)
 {
-    (void)state;
     struct rig *rig = rig_new("regtest");
     rig->config.difficulty_fixed = 1e-3;
     rig->grain_target = rig_target(rig, 1);
@@ -312,9 +297,8 @@ static void flood_of_invalid_shares_is_a_ban(void **state)
     rig_free(rig);
 }
 
-static void flood_of_lines_is_closed(void **state)
+UNIT_TEST(flood_of_lines_is_closed)
 {
-    (void)state;
     struct rig *rig = rig_new("regtest");
     rig->config.lines_per_second = 10;
     rig->config.lines_burst = 50;
@@ -332,9 +316,8 @@ static void flood_of_lines_is_closed(void **state)
     rig_free(rig);
 }
 
-static void flood_of_grains_is_welcome(void **state)
+UNIT_TEST(flood_of_grains_is_welcome)
 {
-    (void)state;
     struct rig *rig = rig_new("regtest");
     rig->config.lines_per_second = 1;
     rig->config.lines_burst = 10;
@@ -367,9 +350,8 @@ static void assert_junk(const void *bytes, size_t size)
     rig_free(rig);
 }
 
-static void junk_is_not_answered_and_closed_at_the_third_line(void **state)
+UNIT_TEST(junk_is_not_answered_and_closed_at_the_third_line)
 {
-    (void)state;
     assert_junk("hello", 5);
     assert_junk("{\"id\":1,\"method\":\"mining.subscribe\",\"params\":[}", 47);
     assert_junk("{\"method\":\"mining\0.submit\"}", 26);
@@ -382,9 +364,8 @@ static void junk_is_not_answered_and_closed_at_the_third_line(void **state)
                 104);
 }
 
-static void line_too_long_is_closed_before_and_after_subscribe(void **state)
+UNIT_TEST(line_too_long_is_closed_before_and_after_subscribe)
 {
-    (void)state;
     static char line[20000];
     memset(line, 'a', sizeof(line));
     line[sizeof(line) - 1] = '\n';
@@ -410,9 +391,8 @@ static void line_too_long_is_closed_before_and_after_subscribe(void **state)
     }
 }
 
-static void tls_is_hung_up_on_at_once(void **state)
+UNIT_TEST(tls_is_hung_up_on_at_once)
 {
-    (void)state;
     struct rig *rig = rig_calm();
     uint64_t session = rig_connect(rig, "192.0.2.1");
     rig_send_bytes(rig, session, "\x16", 1);
@@ -421,9 +401,8 @@ static void tls_is_hung_up_on_at_once(void **state)
     rig_free(rig);
 }
 
-static void browser_gets_a_page_that_says_what_this_port_is(void **state)
+UNIT_TEST(browser_gets_a_page_that_says_what_this_port_is)
 {
-    (void)state;
     struct rig *rig = rig_calm();
     uint64_t session = rig_connect(rig, "192.0.2.1");
     rig_send_bytes(rig, session, "GET / HT", 8);
@@ -440,9 +419,8 @@ static void browser_gets_a_page_that_says_what_this_port_is(void **state)
     rig_free(rig);
 }
 
-static void odd_values_are_survived(void **state)
+UNIT_TEST(odd_values_are_survived)
 {
-    (void)state;
     static const char *const lines[] = {
         "{\"id\":1,\"method\":\"mining.subscribe\",\"params\":[null,null]}",
         "{\"id\":1,\"method\":\"mining.subscribe\",\"params\":[[],{}]}",
@@ -482,9 +460,8 @@ static void odd_values_are_survived(void **state)
     rig_free(rig);
 }
 
-static void names_from_outside_cannot_break_a_line_of_ours(void **state)
+UNIT_TEST(names_from_outside_cannot_break_a_line_of_ours)
 {
-    (void)state;
     struct rig *rig = large_pool();
     rig_start(rig);
     uint64_t session = rig_connect(rig, "192.0.2.1");
@@ -496,31 +473,4 @@ static void names_from_outside_cannot_break_a_line_of_ours(void **state)
     assert_string_equal(rig->refused.user_agent, "bmminer???x??");
     assert_string_equal(rig->refused.user, RIG_ADDRESS ".---");
     rig_free(rig);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(device_that_would_spoil_shares_is_told_and_refused),
-        cmocka_unit_test(device_that_authorizes_first_is_refused_when_it_says_what_it_is),
-        cmocka_unit_test(device_mines_while_few_are_paid),
-        cmocka_unit_test(device_that_ignores_long_jobs_mines_while_they_are_short),
-        cmocka_unit_test(operator_may_let_a_device_in),
-        cmocka_unit_test(refused_devices_are_listed_once_each_and_bounded),
-        cmocka_unit_test(refused_device_on_another_port_is_the_same_device),
-        cmocka_unit_test(device_whose_shares_are_all_garbage_is_found_out),
-        cmocka_unit_test(near_misses_are_no_garbage),
-        cmocka_unit_test(nothing_but_invalid_shares_is_answered_in_three_steps),
-        cmocka_unit_test(good_share_between_invalid_ones_wipes_the_slate),
-        cmocka_unit_test(flood_of_invalid_shares_is_a_ban),
-        cmocka_unit_test(flood_of_lines_is_closed),
-        cmocka_unit_test(flood_of_grains_is_welcome),
-        cmocka_unit_test(junk_is_not_answered_and_closed_at_the_third_line),
-        cmocka_unit_test(line_too_long_is_closed_before_and_after_subscribe),
-        cmocka_unit_test(tls_is_hung_up_on_at_once),
-        cmocka_unit_test(browser_gets_a_page_that_says_what_this_port_is),
-        cmocka_unit_test(odd_values_are_survived),
-        cmocka_unit_test(names_from_outside_cannot_break_a_line_of_ours),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,11 +1,8 @@
 // Many miners on one connection, as behind a farm's proxy.
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stdint.h>
 #include <stdio.h>
-#include <cmocka.h>
 #include "node/base/limits.h"
 #include "node/coin/pow/target.h"
+#include "tests/support/unit.h"
 #include "tests/unit/stratum/rig.h"
 
 static void authorize_worker(struct rig *rig, uint64_t session, size_t number)
@@ -18,9 +15,8 @@ static void authorize_worker(struct rig *rig, uint64_t session, size_t number)
     assert_string_equal(rig_take(rig, session), "{\"id\":1,\"result\":true,\"error\":null}\n");
 }
 
-static void every_worker_of_a_farm_may_come_over_one_connection(void **state)
+UNIT_TEST(every_worker_of_a_farm_may_come_over_one_connection)
 {
-    (void)state;
     struct rig *rig = rig_started();
     struct rig_miner miner = rig_miner_open(rig, "proxy/1");
     for (size_t i = 0; i < 1000; i++) {
@@ -44,9 +40,8 @@ static void every_worker_of_a_farm_may_come_over_one_connection(void **state)
 
 // If a proxy passes the difficulty on, each of its miners should still find shares from time to
 // time.
-static void connection_of_many_workers_is_asked_for_more_shares(void **state)
+UNIT_TEST(connection_of_many_workers_is_asked_for_more_shares)
 {
-    (void)state;
     struct rig *rig = rig_new("regtest");
     rig->grain_target = target_from_difficulty(1e12, pow_algorithm(POW_SHA256D));
     rig->config.difficulty_min = 1e-9;
@@ -76,13 +71,4 @@ static void connection_of_many_workers_is_asked_for_more_shares(void **state)
     assert_true(proxy.difficulty < one.difficulty / 20);
     assert_true(proxy.difficulty > one.difficulty / 80);
     rig_free(rig);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(every_worker_of_a_farm_may_come_over_one_connection),
-        cmocka_unit_test(connection_of_many_workers_is_asked_for_more_shares),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

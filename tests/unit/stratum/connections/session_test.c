@@ -1,17 +1,13 @@
 // Sessions over time: accepted and refused connections, time limits, user names, resuming, pausing.
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <cmocka.h>
 #include "node/base/limits.h"
+#include "tests/support/unit.h"
 #include "tests/unit/stratum/rig.h"
 
-static void nobody_is_let_in_before_there_is_work(void **state)
+UNIT_TEST(nobody_is_let_in_before_there_is_work)
 {
-    (void)state;
     struct rig *rig = rig_new("regtest");
     rig_start(rig);
     stratum_pause(rig->stratum, "daemon is gone", rig->now);
@@ -27,9 +23,8 @@ static void nobody_is_let_in_before_there_is_work(void **state)
     rig_free(rig);
 }
 
-static void sessions_are_bounded_in_all_and_by_address(void **state)
+UNIT_TEST(sessions_are_bounded_in_all_and_by_address)
 {
-    (void)state;
     static const struct stratum_network lan = {{IP_V4, {10}}, 8};
     struct rig *rig = rig_new("regtest");
     rig->config.sessions_max = 6;
@@ -52,9 +47,8 @@ static void sessions_are_bounded_in_all_and_by_address(void **state)
     rig_free(rig);
 }
 
-static void connections_are_admitted_at_a_rate(void **state)
+UNIT_TEST(connections_are_admitted_at_a_rate)
 {
-    (void)state;
     struct rig *rig = rig_new("regtest");
     rig->config.connections_burst = 3;
     rig->config.connections_per_second = 10;
@@ -69,9 +63,8 @@ static void connections_are_admitted_at_a_rate(void **state)
     rig_free(rig);
 }
 
-static void address_that_flaps_leaves_room_for_others(void **state)
+UNIT_TEST(address_that_flaps_leaves_room_for_others)
 {
-    (void)state;
     struct rig *rig = rig_new("regtest");
     rig->config.sessions_per_address_max = 5;
     rig->config.connections_per_second_address = 2;
@@ -103,9 +96,8 @@ static void address_that_flaps_leaves_room_for_others(void **state)
     rig_free(rig);
 }
 
-static void ids_are_never_used_again(void **state)
+UNIT_TEST(ids_are_never_used_again)
 {
-    (void)state;
     struct rig *rig = rig_calm();
     uint64_t first = rig_connect(rig, "192.0.2.1");
     stratum_disconnected(rig->stratum, first, rig->now);
@@ -119,9 +111,8 @@ static void ids_are_never_used_again(void **state)
     rig_free(rig);
 }
 
-static void clock_that_was_set_does_not_change_for_how_long_a_miner_is_there(void **state)
+UNIT_TEST(clock_that_was_set_does_not_change_for_how_long_a_miner_is_there)
 {
-    (void)state;
     struct rig *rig = rig_calm();
     struct rig_miner miner = rig_miner_open(rig, "test/1");
     rig_pass_ms(rig, 5000);
@@ -130,9 +121,8 @@ static void clock_that_was_set_does_not_change_for_how_long_a_miner_is_there(voi
     rig_free(rig);
 }
 
-static void extranonces_of_living_sessions_differ(void **state)
+UNIT_TEST(extranonces_of_living_sessions_differ)
 {
-    (void)state;
     struct rig *rig = rig_calm();
     struct rig_miner miners[20];
     for (size_t i = 0; i < 20; i++) {
@@ -143,9 +133,8 @@ static void extranonces_of_living_sessions_differ(void **state)
     rig_free(rig);
 }
 
-static void silent_connection_is_closed_after_ten_seconds(void **state)
+UNIT_TEST(silent_connection_is_closed_after_ten_seconds)
 {
-    (void)state;
     struct rig *rig = rig_calm();
     uint64_t session = rig_connect(rig, "192.0.2.1");
     rig_run_ms(rig, 9999);
@@ -155,9 +144,8 @@ static void silent_connection_is_closed_after_ten_seconds(void **state)
     rig_free(rig);
 }
 
-static void half_a_line_is_no_first_line(void **state)
+UNIT_TEST(half_a_line_is_no_first_line)
 {
-    (void)state;
     struct rig *rig = rig_calm();
     uint64_t session = rig_connect(rig, "192.0.2.1");
     for (size_t i = 0; i < 10; i++) {
@@ -169,9 +157,8 @@ static void half_a_line_is_no_first_line(void **state)
     rig_free(rig);
 }
 
-static void session_without_authorize_is_closed_after_fifteen_seconds(void **state)
+UNIT_TEST(session_without_authorize_is_closed_after_fifteen_seconds)
 {
-    (void)state;
     struct rig *rig = rig_calm();
     uint64_t session = rig_connect(rig, "192.0.2.1");
     rig_run_ms(rig, 5000);
@@ -183,9 +170,8 @@ static void session_without_authorize_is_closed_after_fifteen_seconds(void **sta
     rig_free(rig);
 }
 
-static void miner_that_says_nothing_for_two_hours_is_closed(void **state)
+UNIT_TEST(miner_that_says_nothing_for_two_hours_is_closed)
 {
-    (void)state;
     struct rig *rig = rig_calm();
     struct rig_miner miner = rig_miner_open(rig, "test/1");
     rig_run_ms(rig, 7199000);
@@ -195,9 +181,8 @@ static void miner_that_says_nothing_for_two_hours_is_closed(void **state)
     rig_free(rig);
 }
 
-static void line_that_never_ends_is_closed(void **state)
+UNIT_TEST(line_that_never_ends_is_closed)
 {
-    (void)state;
     struct rig *rig = rig_calm();
     struct rig_miner miner = rig_miner_open(rig, "test/1");
     rig_send_bytes(rig, miner.session, "{\"id\":1,", 8);
@@ -225,9 +210,8 @@ static uint64_t authorize(struct rig *rig, const char *user)
     return session;
 }
 
-static void user_name_that_is_no_address_is_refused_in_words(void **state)
+UNIT_TEST(user_name_that_is_no_address_is_refused_in_words)
 {
-    (void)state;
     struct rig *rig = rig_calm();
     uint64_t session = authorize(rig, "\"bc1qw508d6qejxtdg4y5r3zarvary0c5xw7kv8f3t4.w\",\"x\"");
     rig_expect(rig, session, REFUSED_NAME("this is a Bitcoin address"));
@@ -240,9 +224,8 @@ static void user_name_that_is_no_address_is_refused_in_words(void **state)
     rig_free(rig);
 }
 
-static void refused_user_name_costs_a_wait_that_doubles(void **state)
+UNIT_TEST(refused_user_name_costs_a_wait_that_doubles)
 {
-    (void)state;
     struct rig *rig = rig_calm();
     for (int64_t wait = 3000; wait <= 48000; wait *= 2) {
         uint64_t session = authorize(rig, "\"worker1\",\"x\"");
@@ -254,9 +237,8 @@ static void refused_user_name_costs_a_wait_that_doubles(void **state)
     rig_free(rig);
 }
 
-static void user_name_may_be_corrected_on_the_same_connection(void **state)
+UNIT_TEST(user_name_may_be_corrected_on_the_same_connection)
 {
-    (void)state;
     struct rig *rig = rig_calm();
     uint64_t session = authorize(rig, "\"worker1\",\"x\"");
     rig_take(rig, session);
@@ -275,9 +257,8 @@ static void assert_worker(struct rig *rig, const char *user, const char *worker)
     assert_string_equal(rig_view(rig, session).worker, worker);
 }
 
-static void user_name_is_address_and_worker(void **state)
+UNIT_TEST(user_name_is_address_and_worker)
 {
-    (void)state;
     struct rig *rig = rig_calm();
     assert_worker(rig, "\"" RIG_ADDRESS "\"", "");
     assert_worker(rig, "\"" RIG_ADDRESS ".rig\"", "rig");
@@ -291,9 +272,8 @@ static void user_name_is_address_and_worker(void **state)
     rig_free(rig);
 }
 
-static void lost_session_is_taken_up_with_its_jobs(void **state)
+UNIT_TEST(lost_session_is_taken_up_with_its_jobs)
 {
-    (void)state;
     struct rig *rig = rig_calm();
     struct rig_miner miner = rig_miner_open(rig, "test/1");
     struct rig_miner old = miner;
@@ -317,9 +297,8 @@ static void lost_session_is_taken_up_with_its_jobs(void **state)
     rig_free(rig);
 }
 
-static void session_is_taken_up_while_we_think_it_alive(void **state)
+UNIT_TEST(session_is_taken_up_while_we_think_it_alive)
 {
-    (void)state;
     struct rig *rig = rig_calm();
     struct rig_miner miner = rig_miner_open(rig, "test/1");
     struct rig_miner old = miner;
@@ -331,9 +310,8 @@ static void session_is_taken_up_while_we_think_it_alive(void **state)
     rig_free(rig);
 }
 
-static void session_is_not_taken_up_late_or_by_a_wrong_name(void **state)
+UNIT_TEST(session_is_not_taken_up_late_or_by_a_wrong_name)
 {
-    (void)state;
     struct rig *rig = rig_calm();
     struct rig_miner miner = rig_miner_open(rig, "test/1");
     struct rig_miner old = miner;
@@ -354,9 +332,8 @@ static void session_is_not_taken_up_late_or_by_a_wrong_name(void **state)
     rig_free(rig);
 }
 
-static void session_taken_up_for_another_address_begins_anew_and_keeps_its_jobs(void **state)
+UNIT_TEST(session_taken_up_for_another_address_begins_anew_and_keeps_its_jobs)
 {
-    (void)state;
     struct rig *rig = rig_calm();
     struct rig_miner miner = rig_miner_open(rig, "test/1");
     struct rig_miner old = miner;
@@ -375,9 +352,8 @@ static void session_taken_up_for_another_address_begins_anew_and_keeps_its_jobs(
     rig_free(rig);
 }
 
-static void login_before_the_session_is_taken_up_decides_who_is_paid(void **state)
+UNIT_TEST(login_before_the_session_is_taken_up_decides_who_is_paid)
 {
-    (void)state;
     static const char *const addresses[] = {RIG_ADDRESS, RIG_OTHER_ADDRESS};
     for (size_t i = 0; i < 2; i++) {
         struct rig *rig = rig_calm();
@@ -401,9 +377,8 @@ static void login_before_the_session_is_taken_up_decides_who_is_paid(void **stat
     }
 }
 
-static void many_lost_sessions_are_bounded(void **state)
+UNIT_TEST(many_lost_sessions_are_bounded)
 {
-    (void)state;
     struct rig *rig = rig_calm();
     rig_pass_ms(rig, 1);
     for (size_t i = 0; i < 1100; i++) {
@@ -414,9 +389,8 @@ static void many_lost_sessions_are_bounded(void **state)
     rig_free(rig);
 }
 
-static void pause_closes_everybody(void **state)
+UNIT_TEST(pause_closes_everybody)
 {
-    (void)state;
     struct rig *rig = rig_calm();
     struct rig_miner first = rig_miner_open(rig, "test/1");
     uint64_t second = rig_connect(rig, "192.0.2.3");
@@ -428,9 +402,8 @@ static void pause_closes_everybody(void **state)
     rig_free(rig);
 }
 
-static void drain_asks_miners_to_reconnect_and_closes(void **state)
+UNIT_TEST(drain_asks_miners_to_reconnect_and_closes)
 {
-    (void)state;
     struct rig *rig = rig_calm();
     struct rig_miner miner = rig_miner_open(rig, "test/1");
     stratum_drain(rig->stratum, rig->now);
@@ -442,9 +415,8 @@ static void drain_asks_miners_to_reconnect_and_closes(void **state)
     rig_free(rig);
 }
 
-static void work_is_released_when_no_job_refers_to_it(void **state)
+UNIT_TEST(work_is_released_when_no_job_refers_to_it)
 {
-    (void)state;
     struct rig *rig = rig_calm();
     rig->config.resume_ms = 0;
     struct rig_miner miner = rig_miner_open(rig, "test/1");
@@ -462,9 +434,8 @@ static void work_is_released_when_no_job_refers_to_it(void **state)
     rig_free(rig);
 }
 
-static void fewer_jobs_are_kept_if_their_templates_are_large(void **state)
+UNIT_TEST(fewer_jobs_are_kept_if_their_templates_are_large)
 {
-    (void)state;
     struct rig *rig = rig_calm();
     rig_miner_open(rig, "test/1");
     struct rig_miner lost = rig_miner_open(rig, "test/1");
@@ -483,9 +454,8 @@ static void fewer_jobs_are_kept_if_their_templates_are_large(void **state)
     rig_free(rig);
 }
 
-static void jobs_of_an_earlier_block_are_kept_for_a_minute(void **state)
+UNIT_TEST(jobs_of_an_earlier_block_are_kept_for_a_minute)
 {
-    (void)state;
     struct rig *rig = rig_calm();
     struct rig_miner miner = rig_miner_open(rig, "test/1");
     rig_work(rig, 0x22, true);
@@ -497,9 +467,8 @@ static void jobs_of_an_earlier_block_are_kept_for_a_minute(void **state)
     rig_free(rig);
 }
 
-static void miner_for_whom_there_is_no_job_is_disconnected(void **state)
+UNIT_TEST(miner_for_whom_there_is_no_job_is_disconnected)
 {
-    (void)state;
     struct rig *rig = rig_calm();
     struct rig_miner miner = rig_miner_open(rig, "test/1");
     rig->has_no_commitment = true;
@@ -508,9 +477,8 @@ static void miner_for_whom_there_is_no_job_is_disconnected(void **state)
     rig_free(rig);
 }
 
-static void largest_miner_gets_new_work_first(void **state)
+UNIT_TEST(largest_miner_gets_new_work_first)
 {
-    (void)state;
     struct rig *rig = rig_new("regtest");
     rig->grain_target = rig_target(rig, 1e9);
     rig_start(rig);
@@ -530,9 +498,8 @@ static void largest_miner_gets_new_work_first(void **state)
     rig_free(rig);
 }
 
-static void node_wide_cap_asks_the_largest_first_for_fewer_shares(void **state)
+UNIT_TEST(node_wide_cap_asks_the_largest_first_for_fewer_shares)
 {
-    (void)state;
     struct rig *rig = rig_new("regtest");
     rig->config.shares_per_second_max = 0.6; // three at 0.25 a second are more
     rig->grain_target = rig_target(rig, 1e12);
@@ -559,9 +526,8 @@ static void node_wide_cap_asks_the_largest_first_for_fewer_shares(void **state)
     rig_free(rig);
 }
 
-static void deadline_is_never_behind_once_ticked(void **state)
+UNIT_TEST(deadline_is_never_behind_once_ticked)
 {
-    (void)state;
     struct rig *rig = rig_started();
     for (size_t i = 0; i < 10; i++) {
         rig_miner_open(rig, "test/1");
@@ -579,49 +545,9 @@ static void deadline_is_never_behind_once_ticked(void **state)
     rig_free(rig);
 }
 
-static void nothing_is_due_without_sessions(void **state)
+UNIT_TEST(nothing_is_due_without_sessions)
 {
-    (void)state;
     struct rig *rig = rig_calm();
     assert_true(stratum_next_deadline(rig->stratum).ms == MONO_NEVER.ms);
     rig_free(rig);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(nobody_is_let_in_before_there_is_work),
-        cmocka_unit_test(sessions_are_bounded_in_all_and_by_address),
-        cmocka_unit_test(connections_are_admitted_at_a_rate),
-        cmocka_unit_test(address_that_flaps_leaves_room_for_others),
-        cmocka_unit_test(ids_are_never_used_again),
-        cmocka_unit_test(clock_that_was_set_does_not_change_for_how_long_a_miner_is_there),
-        cmocka_unit_test(extranonces_of_living_sessions_differ),
-        cmocka_unit_test(silent_connection_is_closed_after_ten_seconds),
-        cmocka_unit_test(half_a_line_is_no_first_line),
-        cmocka_unit_test(session_without_authorize_is_closed_after_fifteen_seconds),
-        cmocka_unit_test(miner_that_says_nothing_for_two_hours_is_closed),
-        cmocka_unit_test(line_that_never_ends_is_closed),
-        cmocka_unit_test(user_name_that_is_no_address_is_refused_in_words),
-        cmocka_unit_test(refused_user_name_costs_a_wait_that_doubles),
-        cmocka_unit_test(user_name_may_be_corrected_on_the_same_connection),
-        cmocka_unit_test(user_name_is_address_and_worker),
-        cmocka_unit_test(lost_session_is_taken_up_with_its_jobs),
-        cmocka_unit_test(session_is_taken_up_while_we_think_it_alive),
-        cmocka_unit_test(session_is_not_taken_up_late_or_by_a_wrong_name),
-        cmocka_unit_test(session_taken_up_for_another_address_begins_anew_and_keeps_its_jobs),
-        cmocka_unit_test(login_before_the_session_is_taken_up_decides_who_is_paid),
-        cmocka_unit_test(many_lost_sessions_are_bounded),
-        cmocka_unit_test(pause_closes_everybody),
-        cmocka_unit_test(drain_asks_miners_to_reconnect_and_closes),
-        cmocka_unit_test(work_is_released_when_no_job_refers_to_it),
-        cmocka_unit_test(fewer_jobs_are_kept_if_their_templates_are_large),
-        cmocka_unit_test(jobs_of_an_earlier_block_are_kept_for_a_minute),
-        cmocka_unit_test(miner_for_whom_there_is_no_job_is_disconnected),
-        cmocka_unit_test(largest_miner_gets_new_work_first),
-        cmocka_unit_test(node_wide_cap_asks_the_largest_first_for_fewer_shares),
-        cmocka_unit_test(deadline_is_never_behind_once_ticked),
-        cmocka_unit_test(nothing_is_due_without_sessions),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,20 +1,16 @@
 // Requirements of the firmware of individual devices.
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <string.h>
-#include <cmocka.h>
 #include "node/coin/address.h"
 #include "node/coin/coinbase.h"
+#include "tests/support/unit.h"
 #include "tests/unit/stratum/rig.h"
 
 #define SCRYPT_ADDRESS "rltc1qw508d6qejxtdg4y5r3zarvary0c5xw7k693xs3"
 
 // NerdMiner 1.7.0 writes "%16x" and reads a space as 0.
-static void extranonce2_padded_with_blanks_is_the_same_with_zeros(void **state)
+UNIT_TEST(extranonce2_padded_with_blanks_is_the_same_with_zeros)
 {
-    (void)state;
     struct rig *rig = rig_calm();
     struct rig_miner miner = rig_miner_open(rig, "NerdMinerV2/V1.7.0");
     miner.next_extranonce2 = (UINT64_C(0x0a) << 56) - 1;
@@ -31,9 +27,8 @@ static void extranonce2_padded_with_blanks_is_the_same_with_zeros(void **state)
 }
 
 // ESP-Miner looks for outputs after the extranonce, from the fifth byte on.
-static void device_that_decodes_the_coinbase_gets_a_zero_before_the_locktime(void **state)
+UNIT_TEST(device_that_decodes_the_coinbase_gets_a_zero_before_the_locktime)
 {
-    (void)state;
     struct rig *rig = rig_calm();
     struct rig_miner miner = rig_miner_open(rig, "bitaxe/BM1370/v2.14.2");
     assert_int_equal(miner.extranonce2_size, 7);
@@ -51,9 +46,8 @@ static void device_that_decodes_the_coinbase_gets_a_zero_before_the_locktime(voi
 }
 
 // Shares found before would not fit another extranonce size.
-static void session_taken_up_again_keeps_the_size_of_its_extranonce(void **state)
+UNIT_TEST(session_taken_up_again_keeps_the_size_of_its_extranonce)
 {
-    (void)state;
     struct rig *rig = rig_calm();
     struct rig_miner miner = rig_miner_open(rig, "bitaxe/BM1370/v2.14.2");
     struct rig_miner old = miner;
@@ -129,9 +123,8 @@ static void assert_displayed(const struct rig_miner *miner)
     assert_int_equal(read_number(at, 4), 799999);
 }
 
-static void device_that_decodes_the_coinbase_finds_its_payout(void **state)
+UNIT_TEST(device_that_decodes_the_coinbase_finds_its_payout)
 {
-    (void)state;
     static const char *const agents[] = {"bitaxe/BM1370/v2.16.0", "bitaxe/BM1370/v2.14.2", "bitaxe",
                                          "NerdQAxe++/BM1370/v1.0", "LuckyMiner"};
     for (size_t i = 0; i < sizeof(agents) / sizeof(agents[0]); i++) {
@@ -168,16 +161,14 @@ static void assert_refused(uint8_t version, const char *agent, const char *reaso
     rig_free(rig);
 }
 
-static void device_with_a_limit_for_the_whole_coinbase_is_refused(void **state)
+UNIT_TEST(device_with_a_limit_for_the_whole_coinbase_is_refused)
 {
-    (void)state;
     assert_refused(1, "Antminer S19/x", REFUSED_S19);
     assert_refused(2, "Antminer S19/x", REFUSED_S19);
 }
 
-static void pool_of_version_1_keeps_the_extranonce_in_the_last_output(void **state)
+UNIT_TEST(pool_of_version_1_keeps_the_extranonce_in_the_last_output)
 {
-    (void)state;
     assert_refused(1, "bitaxe/BM1370/v2.16.0",
                    "Device refused by pool shoal: the coinbase has 1796 bytes, bitaxe (from 2.16) "
                    "accepts at most 1040 and would ignore all jobs. Use Stratum V2 with a standard "
@@ -188,9 +179,8 @@ static void pool_of_version_1_keeps_the_extranonce_in_the_last_output(void **sta
     rig_free(rig);
 }
 
-static void unknown_device_gets_the_extranonce_in_the_last_output(void **state)
+UNIT_TEST(unknown_device_gets_the_extranonce_in_the_last_output)
 {
-    (void)state;
     struct rig *rig = large_pool(2);
     struct rig_miner miner = rig_miner_open(rig, "test/1");
     assert_int_equal(miner.job.coinbase2_size, 4);
@@ -220,9 +210,8 @@ static double minimum_asked(const char *chain, const char *user_agent, const cha
     return minimum;
 }
 
-static void grains_are_wanted_as_hard_as_the_least_difficulty(void **state)
+UNIT_TEST(grains_are_wanted_as_hard_as_the_least_difficulty)
 {
-    (void)state;
     assert_true(minimum_asked("regtest", "test/1", "x") == 0);
     assert_true(minimum_asked("regtest", "test/1", "md=3000") == 3000);
     assert_true(minimum_asked("regtest", "test/1", "d=77") == 77);
@@ -243,9 +232,8 @@ static void count_too_easy(void *context, const struct stratum_refused_device *d
     (*count)++;
 }
 
-static void minimum_that_no_grain_reaches_is_told(void **state)
+UNIT_TEST(minimum_that_no_grain_reaches_is_told)
 {
-    (void)state;
     struct rig *rig = rig_new("regtest");
     rig->grain_target = rig_target(rig, 186261.5);
     rig_start(rig);
@@ -257,20 +245,4 @@ static void minimum_that_no_grain_reaches_is_told(void **state)
     stratum_each_refused(rig->stratum, count_too_easy, &count);
     assert_int_equal(count, 1);
     rig_free(rig);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(extranonce2_padded_with_blanks_is_the_same_with_zeros),
-        cmocka_unit_test(device_that_decodes_the_coinbase_gets_a_zero_before_the_locktime),
-        cmocka_unit_test(session_taken_up_again_keeps_the_size_of_its_extranonce),
-        cmocka_unit_test(device_that_decodes_the_coinbase_finds_its_payout),
-        cmocka_unit_test(device_with_a_limit_for_the_whole_coinbase_is_refused),
-        cmocka_unit_test(pool_of_version_1_keeps_the_extranonce_in_the_last_output),
-        cmocka_unit_test(unknown_device_gets_the_extranonce_in_the_last_output),
-        cmocka_unit_test(grains_are_wanted_as_hard_as_the_least_difficulty),
-        cmocka_unit_test(minimum_that_no_grain_reaches_is_told),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

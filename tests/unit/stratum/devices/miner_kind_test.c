@@ -1,12 +1,8 @@
 // The table of firmware, with user agents that pools have seen.
-#include <setjmp.h>
 #include <math.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
-#include <cmocka.h>
 #include "stratum/stratum.h"
 #include "stratum/devices/miner_kind.h"
+#include "tests/support/unit.h"
 
 #define R MINER_READ
 #define P MINER_PRESUMED
@@ -57,9 +53,8 @@ static const struct {
     {"", "unknown", 0, P, 7, P},
 };
 
-static void user_agents_of_the_field_get_their_needs(void **state)
+UNIT_TEST(user_agents_of_the_field_get_their_needs)
 {
-    (void)state;
     for (size_t i = 0; i < sizeof(seen) / sizeof(seen[0]); i++) {
         const struct miner_kind *kind = miner_kind_find(seen[i].user_agent, false);
         assert_string_equal(kind->name, seen[i].name);
@@ -75,9 +70,8 @@ static void user_agents_of_the_field_get_their_needs(void **state)
 }
 
 // No version rolling is assumed. Devices are up to twice as fast as their kind's typical one.
-static void least_extranonce_lasts_each_kind_until_the_next_job(void **state)
+UNIT_TEST(least_extranonce_lasts_each_kind_until_the_next_job)
 {
-    (void)state;
     const double job_s =
         (double)stratum_config_default(chain_params_by_name("bitcoin")).refresh_ms / 1000;
     const struct miner_kind *kind;
@@ -87,9 +81,8 @@ static void least_extranonce_lasts_each_kind_until_the_next_job(void **state)
     }
 }
 
-static void forks_and_later_versions_keep_their_kind(void **state)
+UNIT_TEST(forks_and_later_versions_keep_their_kind)
 {
-    (void)state;
     assert_string_equal(miner_kind_find("bmminer-fork/2.0", false)->name, "Antminer (bmminer)");
     assert_string_equal(miner_kind_find("whatsminer-fork/v1.0", false)->name, "Whatsminer");
     assert_string_equal(miner_kind_find("CGMiner/4.11.1", false)->name, "cgminer");
@@ -97,15 +90,13 @@ static void forks_and_later_versions_keep_their_kind(void **state)
                         "bitaxe (from 2.16)");
 }
 
-static void new_antminers_do_not_inherit_the_limit_of_old_ones(void **state)
+UNIT_TEST(new_antminers_do_not_inherit_the_limit_of_old_ones)
 {
-    (void)state;
     assert_int_equal(miner_kind_find("Antminer S23 Hyd./Mon Jan 5 2026", false)->coinbase_max, 0);
 }
 
-static void every_row_can_be_reached_and_fits_the_own_work(void **state)
+UNIT_TEST(every_row_can_be_reached_and_fits_the_own_work)
 {
-    (void)state;
     const struct miner_kind *row;
     for (size_t i = 0; (row = miner_kind_at(i)) != NULL; i++) {
         const char *agent = miner_kind_at(i + 1) == NULL ? "something new" : row->pattern;
@@ -118,16 +109,4 @@ static void every_row_can_be_reached_and_fits_the_own_work(void **state)
                              row->hashrate_typical > 1e10 ? MINER_ASIC : MINER_PROCESSOR);
         assert_true(!row->drops_long_jobs || row->coinbase_basis == MINER_READ);
     }
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(user_agents_of_the_field_get_their_needs),
-        cmocka_unit_test(least_extranonce_lasts_each_kind_until_the_next_job),
-        cmocka_unit_test(forks_and_later_versions_keep_their_kind),
-        cmocka_unit_test(new_antminers_do_not_inherit_the_limit_of_old_ones),
-        cmocka_unit_test(every_row_can_be_reached_and_fits_the_own_work),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

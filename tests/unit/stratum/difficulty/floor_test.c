@@ -1,12 +1,10 @@
 // The difficulty of silent miners. Nothing is hashed: the program is linked so that the nonce of a
 // share is its difficulty.
-#include <setjmp.h>
-#include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
-#include <cmocka.h>
 #include "node/coin/pow/target.h"
 #include "stratum/feeds/feeds.h"
+#include "tests/support/unit.h"
 #include "tests/unit/stratum/rig_feed.h"
 
 #define MINUTE  INT64_C(60000)
@@ -67,9 +65,8 @@ static void send_shares(struct rig_miner *miner, unsigned count, uint32_t diffic
     }
 }
 
-static void silence_ends_at_the_floor_of_each_kind(void **state)
+UNIT_TEST(silence_ends_at_the_floor_of_each_kind)
 {
-    (void)state;
     static const struct {
         const char *agent, *user;
         double soon, late; // after 14 minutes, and after an hour
@@ -106,9 +103,8 @@ static void silence_ends_at_the_floor_of_each_kind(void **state)
     }
 }
 
-static void test_chain_has_a_floor_only_for_known_asics(void **state)
+UNIT_TEST(test_chain_has_a_floor_only_for_known_asics)
 {
-    (void)state;
     struct rig *rig = on_chain("regtest");
     struct rig_miner unknown = rig_miner_open(rig, UNKNOWN), asic = rig_miner_open(rig, BITAXE);
     assert_true(after_silence(&unknown, 5) < 0.001);
@@ -116,9 +112,8 @@ static void test_chain_has_a_floor_only_for_known_asics(void **state)
     rig_free(rig);
 }
 
-static void floor_asks_for_heavier_grains_but_yields_to_them(void **state)
+UNIT_TEST(floor_asks_for_heavier_grains_but_yields_to_them)
 {
-    (void)state;
     struct rig *rig = on_chain("bitcoin");
     rig->grain_target = rig_target(rig, 87.5);
     struct rig_miner miner = log_in(rig, BITAXE, ADDRESS);
@@ -129,9 +124,8 @@ static void floor_asks_for_heavier_grains_but_yields_to_them(void **state)
     rig_free(rig);
 }
 
-static void unknown_asic_never_falls_below_one(void **state)
+UNIT_TEST(unknown_asic_never_falls_below_one)
 {
-    (void)state;
     struct rig *rig = on_chain("bitcoin");
     struct rig_miner miner = log_in(rig, UNKNOWN, ADDRESS);
     after_silence(&miner, 10);
@@ -148,9 +142,8 @@ static void unknown_asic_never_falls_below_one(void **state)
     rig_free(rig);
 }
 
-static void hashes_of_an_asic_bring_the_floor_back(void **state)
+UNIT_TEST(hashes_of_an_asic_bring_the_floor_back)
 {
-    (void)state;
     struct rig *rig = on_chain("bitcoin");
     struct rig_miner miner = log_in(rig, UNKNOWN, ADDRESS);
     after_silence(&miner, 30);
@@ -163,9 +156,8 @@ static void hashes_of_an_asic_bring_the_floor_back(void **state)
     rig_free(rig);
 }
 
-static void slow_device_keeps_its_difficulty_in_an_upgrade_and_a_resumed_session(void **state)
+UNIT_TEST(slow_device_keeps_its_difficulty_in_an_upgrade_and_a_resumed_session)
 {
-    (void)state;
     struct rig *rig = on_chain("bitcoin");
     struct rig_miner miner = log_in(rig, UNKNOWN, ADDRESS);
     after_silence(&miner, 20);
@@ -178,9 +170,8 @@ static void slow_device_keeps_its_difficulty_in_an_upgrade_and_a_resumed_session
 }
 
 // NMMiner suggests its difficulty after the login.
-static void unknown_esp32_miner_need_not_wait(void **state)
+UNIT_TEST(unknown_esp32_miner_need_not_wait)
 {
-    (void)state;
     for (unsigned known = 0; known < 2; known++) {
         struct rig *rig = on_chain("bitcoin");
         rig->worker_rate = known * 150e3;
@@ -192,9 +183,8 @@ static void unknown_esp32_miner_need_not_wait(void **state)
     }
 }
 
-static void miners_of_an_earlier_release_get_their_floor(void **state)
+UNIT_TEST(miners_of_an_earlier_release_get_their_floor)
 {
-    (void)state;
     struct rig *rig = on_chain("bitcoin");
     struct rig_miner slow = log_in(rig, UNKNOWN, ADDRESS), sunk = log_in(rig, "cpuminer", ADDRESS);
     assert_true(after_silence(&sunk, 20) < 1);
@@ -209,9 +199,8 @@ static void miners_of_an_earlier_release_get_their_floor(void **state)
     rig_free(rig);
 }
 
-static void other_pool_takes_no_asic_below_one(void **state)
+UNIT_TEST(other_pool_takes_no_asic_below_one)
 {
-    (void)state;
     struct rig *rig = on_chain("bitcoin");
     struct rig_feed pool;
     struct rig_miner asic = log_in(rig, "bmminer/2.0.0", ADDRESS),
@@ -226,20 +215,4 @@ static void other_pool_takes_no_asic_below_one(void **state)
     assert_int_equal(pool.shares_count, 1);
     stratum_feed_close(rig->stratum, pool.feed, rig->now);
     rig_free(rig);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(silence_ends_at_the_floor_of_each_kind),
-        cmocka_unit_test(test_chain_has_a_floor_only_for_known_asics),
-        cmocka_unit_test(floor_asks_for_heavier_grains_but_yields_to_them),
-        cmocka_unit_test(unknown_asic_never_falls_below_one),
-        cmocka_unit_test(hashes_of_an_asic_bring_the_floor_back),
-        cmocka_unit_test(slow_device_keeps_its_difficulty_in_an_upgrade_and_a_resumed_session),
-        cmocka_unit_test(unknown_esp32_miner_need_not_wait),
-        cmocka_unit_test(miners_of_an_earlier_release_get_their_floor),
-        cmocka_unit_test(other_pool_takes_no_asic_below_one),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

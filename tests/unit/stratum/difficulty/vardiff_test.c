@@ -2,13 +2,10 @@
 // reaches the miner after a delay, while shares of the old job still arrive. Results are scored by
 // rate error, changes per hour and time off target.
 #include <math.h>
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
-#include <cmocka.h>
 #include "stratum/difficulty/rate.h"
+#include "tests/support/unit.h"
 
 #define HASHES_PER_DIFFICULTY 4295032833.0
 #define RATE_WANTED           0.25
@@ -149,9 +146,8 @@ static struct vardiff_start start_at(double difficulty, double confidence)
 
 #define RUNS 20
 
-static void constant_miner_is_left_alone(void **state)
+UNIT_TEST(constant_miner_is_left_alone)
 {
-    (void)state;
     size_t changes = 0;
     double shares = 0;
     for (uint64_t seed = 1; seed <= RUNS; seed++) {
@@ -185,17 +181,15 @@ static void assert_settles(double hashrate, double difficulty, double seconds, d
     }
 }
 
-static void esp32_of_10_kilohash_settles_from_the_default(void **state)
+UNIT_TEST(esp32_of_10_kilohash_settles_from_the_default)
 {
-    (void)state;
     assert_settles(10e3, 1024, 240, 180);
 }
 
 // cpuminer checks for a new job after a minute if it has found nothing, or at once if told to drop
 // the old one.
-static void miner_that_finishes_its_work_first_is_not_taken_for_dead(void **state)
+UNIT_TEST(miner_that_finishes_its_work_first_is_not_taken_for_dead)
 {
-    (void)state;
     for (uint64_t seed = 1; seed <= RUNS; seed++) {
         struct model_miner miner;
         struct vardiff_start start = start_at(0.0186, VARDIFF_GUESS);
@@ -207,15 +201,13 @@ static void miner_that_finishes_its_work_first_is_not_taken_for_dead(void **stat
     }
 }
 
-static void rig_of_500_terahash_settles_from_the_default(void **state)
+UNIT_TEST(rig_of_500_terahash_settles_from_the_default)
 {
-    (void)state;
     assert_settles(500e12, 1024, 60, 20);
 }
 
-static void large_miner_on_tiny_difficulty_is_stopped_before_it_floods(void **state)
+UNIT_TEST(large_miner_on_tiny_difficulty_is_stopped_before_it_floods)
 {
-    (void)state;
     for (uint64_t seed = 1; seed <= RUNS; seed++) {
         struct model_miner miner;
         struct vardiff_start start = start_at(1, VARDIFF_GUESS);
@@ -227,9 +219,8 @@ static void large_miner_on_tiny_difficulty_is_stopped_before_it_floods(void **st
     }
 }
 
-static void hundredfold_step_up_is_followed_within_seconds(void **state)
+UNIT_TEST(hundredfold_step_up_is_followed_within_seconds)
 {
-    (void)state;
     for (uint64_t seed = 1; seed <= RUNS; seed++) {
         struct model_miner miner;
         struct vardiff_start start = start_at(1000, VARDIFF_GUESS);
@@ -243,9 +234,8 @@ static void hundredfold_step_up_is_followed_within_seconds(void **state)
     }
 }
 
-static void hundredfold_step_down_is_followed_within_minutes(void **state)
+UNIT_TEST(hundredfold_step_down_is_followed_within_minutes)
 {
-    (void)state;
     for (uint64_t seed = 1; seed <= RUNS; seed++) {
         struct model_miner miner;
         struct vardiff_start start = start_at(1000, VARDIFF_GUESS);
@@ -259,9 +249,8 @@ static void hundredfold_step_down_is_followed_within_minutes(void **state)
     }
 }
 
-static void throttling_to_half_is_followed_calmly(void **state)
+UNIT_TEST(throttling_to_half_is_followed_calmly)
 {
-    (void)state;
     size_t changes = 0;
     for (uint64_t seed = 1; seed <= RUNS; seed++) {
         struct model_miner miner;
@@ -277,9 +266,8 @@ static void throttling_to_half_is_followed_calmly(void **state)
     assert_between((double)changes / RUNS, 1, 4);
 }
 
-static void dead_miner_is_not_hammered_with_jobs_and_welcomed_back(void **state)
+UNIT_TEST(dead_miner_is_not_hammered_with_jobs_and_welcomed_back)
 {
-    (void)state;
     for (uint64_t seed = 1; seed <= RUNS; seed++) {
         struct model_miner miner;
         struct vardiff_start start = start_at(1000, VARDIFF_GUESS);
@@ -297,9 +285,8 @@ static void dead_miner_is_not_hammered_with_jobs_and_welcomed_back(void **state)
 
 // Observed with a CPU: 37 s without a share caused one change by the estimate and, a moment later,
 // another by the idle timer.
-static void silence_is_counted_once(void **state)
+UNIT_TEST(silence_is_counted_once)
 {
-    (void)state;
     for (uint64_t seed = 1; seed <= RUNS; seed++) {
         struct model_miner miner;
         struct vardiff_start start = start_at(1000, VARDIFF_GUESS);
@@ -317,9 +304,8 @@ static void silence_is_counted_once(void **state)
     }
 }
 
-static void known_worker_begins_where_it_left_off(void **state)
+UNIT_TEST(known_worker_begins_where_it_left_off)
 {
-    (void)state;
     size_t changes = 0;
     for (uint64_t seed = 1; seed <= RUNS; seed++) {
         struct model_miner miner;
@@ -333,9 +319,8 @@ static void known_worker_begins_where_it_left_off(void **state)
     assert_between((double)changes / RUNS, 0, 0.5);
 }
 
-static void estimate_is_the_hashrate(void **state)
+UNIT_TEST(estimate_is_the_hashrate)
 {
-    (void)state;
     for (uint64_t seed = 1; seed <= RUNS; seed++) {
         struct model_miner miner;
         struct vardiff_start start = start_at(50, VARDIFF_GUESS);
@@ -346,9 +331,8 @@ static void estimate_is_the_hashrate(void **state)
     }
 }
 
-static void fixed_difficulty_never_moves(void **state)
+UNIT_TEST(fixed_difficulty_never_moves)
 {
-    (void)state;
     struct model_miner miner;
     struct vardiff_start start = start_at(1, VARDIFF_GUESS);
     start.is_fixed = true;
@@ -360,9 +344,8 @@ static void fixed_difficulty_never_moves(void **state)
                    1.1);
 }
 
-static void floor_is_kept_and_silence_at_it_costs_nothing(void **state)
+UNIT_TEST(floor_is_kept_and_silence_at_it_costs_nothing)
 {
-    (void)state;
     struct model_miner miner;
     struct vardiff_start start = start_at(524288, VARDIFF_GUESS);
     start.floor = 524288;
@@ -373,9 +356,8 @@ static void floor_is_kept_and_silence_at_it_costs_nothing(void **state)
                 vardiff_deadline(&miner.vardiff).ms > miner.now.ms);
 }
 
-static void ceiling_wins_over_floor_and_wish(void **state)
+UNIT_TEST(ceiling_wins_over_floor_and_wish)
 {
-    (void)state;
     assert_true(vardiff_round(1000, 70.5, false) == 70);
     assert_true(vardiff_round(1000, 70.5, true) == 64);
     assert_true(vardiff_round(1000, 0.1239, false) <= 0.1239);
@@ -383,9 +365,8 @@ static void ceiling_wins_over_floor_and_wish(void **state)
     assert_true(vardiff_round(4.656612e-10, 4.656612e-10, false) <= 4.656612e-10);
 }
 
-static void ceiling_of_a_job_stops_the_climb(void **state)
+UNIT_TEST(ceiling_of_a_job_stops_the_climb)
 {
-    (void)state;
     struct vardiff vardiff;
     struct vardiff_start start = start_at(8, VARDIFF_GUESS);
     struct mono_time now = {0};
@@ -401,9 +382,8 @@ static void ceiling_of_a_job_stops_the_climb(void **state)
     assert_between(vardiff_estimate(&vardiff, now), 8 * 40, 8 * 60);
 }
 
-static void shares_of_an_easier_job_do_not_overshoot(void **state)
+UNIT_TEST(shares_of_an_easier_job_do_not_overshoot)
 {
-    (void)state;
     struct vardiff vardiff;
     struct vardiff_start start = start_at(1, VARDIFF_GUESS);
     struct mono_time now = {0};
@@ -425,9 +405,8 @@ static void shares_of_an_easier_job_do_not_overshoot(void **state)
     assert_true(vardiff.difficulty == first);
 }
 
-static void late_share_of_a_harder_job_is_no_burst(void **state)
+UNIT_TEST(late_share_of_a_harder_job_is_no_burst)
 {
-    (void)state;
     struct vardiff vardiff;
     struct vardiff_start start = start_at(1024, VARDIFF_GUESS);
     struct mono_time now = {0};
@@ -442,9 +421,8 @@ static void late_share_of_a_harder_job_is_no_burst(void **state)
     assert_int_equal(vardiff_check(&vardiff, now, &wanted), VARDIFF_KEEP);
 }
 
-static void difficulties_are_integers_from_one_on_and_powers_of_two_if_wanted(void **state)
+UNIT_TEST(difficulties_are_integers_from_one_on_and_powers_of_two_if_wanted)
 {
-    (void)state;
     assert_true(vardiff_round(1234.56, INFINITY, false) == 1235);
     assert_true(vardiff_round(1.2, INFINITY, false) == 1);
     assert_true(vardiff_round(0.000151234, INFINITY, false) == 0.000151);
@@ -467,40 +445,12 @@ static void assert_stall_is_no_burst(int64_t age_s, int64_t stall_s, bool is_tim
     assert_between(miner.vardiff.difficulty, 1000.0 / 8, 1000);
 }
 
-static void shares_that_piled_up_in_a_stall_are_no_burst(void **state)
+UNIT_TEST(shares_that_piled_up_in_a_stall_are_no_burst)
 {
-    (void)state;
     for (int64_t age_s = 0; age_s < 800; age_s += 28) {
         for (int64_t stall_s = 8; stall_s < 600; stall_s += 12) {
             assert_stall_is_no_burst(age_s, stall_s, false);
             assert_stall_is_no_burst(age_s, stall_s, true);
         }
     }
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(constant_miner_is_left_alone),
-        cmocka_unit_test(esp32_of_10_kilohash_settles_from_the_default),
-        cmocka_unit_test(miner_that_finishes_its_work_first_is_not_taken_for_dead),
-        cmocka_unit_test(rig_of_500_terahash_settles_from_the_default),
-        cmocka_unit_test(large_miner_on_tiny_difficulty_is_stopped_before_it_floods),
-        cmocka_unit_test(hundredfold_step_up_is_followed_within_seconds),
-        cmocka_unit_test(hundredfold_step_down_is_followed_within_minutes),
-        cmocka_unit_test(throttling_to_half_is_followed_calmly),
-        cmocka_unit_test(dead_miner_is_not_hammered_with_jobs_and_welcomed_back),
-        cmocka_unit_test(silence_is_counted_once),
-        cmocka_unit_test(known_worker_begins_where_it_left_off),
-        cmocka_unit_test(estimate_is_the_hashrate),
-        cmocka_unit_test(fixed_difficulty_never_moves),
-        cmocka_unit_test(floor_is_kept_and_silence_at_it_costs_nothing),
-        cmocka_unit_test(ceiling_wins_over_floor_and_wish),
-        cmocka_unit_test(ceiling_of_a_job_stops_the_climb),
-        cmocka_unit_test(shares_of_an_easier_job_do_not_overshoot),
-        cmocka_unit_test(late_share_of_a_harder_job_is_no_burst),
-        cmocka_unit_test(difficulties_are_integers_from_one_on_and_powers_of_two_if_wanted),
-        cmocka_unit_test(shares_that_piled_up_in_a_stall_are_no_burst),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,15 +1,12 @@
 // Miners that get the work of another pool while the node has none of its own.
-#include <setjmp.h>
-#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <cmocka.h>
+#include "tests/support/unit.h"
 #include "tests/unit/stratum/rig_feed.h"
 
-static void miner_changes_to_another_pool_and_back_on_its_connection(void **state)
+UNIT_TEST(miner_changes_to_another_pool_and_back_on_its_connection)
 {
-    (void)state;
     struct rig *rig = rig_with_fall_back();
     struct rig_feed pool;
     rig_feed_open(&pool, rig, 8);
@@ -54,9 +51,8 @@ static void miner_changes_to_another_pool_and_back_on_its_connection(void **stat
     assert_int_equal(pool.released_count, 1);
 }
 
-static void only_shares_that_the_pool_wants_are_reported(void **state)
+UNIT_TEST(only_shares_that_the_pool_wants_are_reported)
 {
-    (void)state;
     struct rig *rig = rig_with_fall_back();
     struct rig_feed pool;
     rig_feed_open(&pool, rig, 8);
@@ -86,9 +82,8 @@ static void only_shares_that_the_pool_wants_are_reported(void **state)
 }
 
 // ckpool begins with a low difficulty, which a large miner keeps until the next job.
-static void flood_of_shares_that_the_pool_wants_is_welcome(void **state)
+UNIT_TEST(flood_of_shares_that_the_pool_wants_is_welcome)
 {
-    (void)state;
     struct rig *rig = rig_new("regtest");
     rig->config.difficulty_fixed = RIG_FEED_DIFFICULTY;
     rig->config.extranonce_max = 8;
@@ -108,9 +103,8 @@ static void flood_of_shares_that_the_pool_wants_is_welcome(void **state)
     rig_free(rig);
 }
 
-static void miners_wait_connected_while_there_is_no_work(void **state)
+UNIT_TEST(miners_wait_connected_while_there_is_no_work)
 {
-    (void)state;
     struct rig *rig = rig_with_fall_back();
     struct rig_miner miner = rig_miner_open(rig, "cgminer/4.12");
     stratum_hold(rig->stratum, "still syncing", rig->now);
@@ -142,9 +136,8 @@ static void miners_wait_connected_while_there_is_no_work(void **state)
     rig_free(rig);
 }
 
-static void miner_is_told_which_version_bits_the_pool_allows(void **state)
+UNIT_TEST(miner_is_told_which_version_bits_the_pool_allows)
 {
-    (void)state;
     struct rig *rig = rig_with_fall_back();
     struct rig_feed pool;
     rig_feed_open(&pool, rig, 8);
@@ -170,7 +163,7 @@ static void miner_is_told_which_version_bits_the_pool_allows(void **state)
     rig_free(rig);
 }
 
-static void hash_shows_whether_a_miner_has_cleared_a_version_bit_of_the_job(void **state)
+UNIT_TEST(hash_shows_whether_a_miner_has_cleared_a_version_bit_of_the_job)
 {
     // The first miner sends all bits of its mask, the others those that differ from the job.
     static const struct {
@@ -179,7 +172,6 @@ static void hash_shows_whether_a_miner_has_cleared_a_version_bit_of_the_job(void
     } cases[] = {{0x20002000, 0x00002000, RIG_BAD_VERSION},
                  {0x20002000, 0x10002000, RIG_BAD_VERSION},
                  {0x30002000, 0x00002000, "null"}};
-    (void)state;
     struct rig *rig = rig_with_fall_back();
     struct rig_feed pool;
     rig_feed_open(&pool, rig, 8);
@@ -208,9 +200,8 @@ static void hash_shows_whether_a_miner_has_cleared_a_version_bit_of_the_job(void
 }
 
 // The owner of a closed feed is gone, but a miner can still send a share of its jobs.
-static void closed_feed_reports_no_share(void **state)
+UNIT_TEST(closed_feed_reports_no_share)
 {
-    (void)state;
     struct rig *rig = rig_with_fall_back();
     struct rig_feed pool;
     rig_feed_open(&pool, rig, 8);
@@ -251,9 +242,8 @@ static void read_extranonce(struct rig_miner *miner)
     miner->extranonce2_size = size;
 }
 
-static void pool_with_short_extranonce_changes_that_of_the_miner(void **state)
+UNIT_TEST(pool_with_short_extranonce_changes_that_of_the_miner)
 {
-    (void)state;
     struct rig *rig = rig_with_fall_back();
     struct rig_feed pool;
     rig_feed_open(&pool, rig, 4);
@@ -291,9 +281,8 @@ static void pool_with_short_extranonce_changes_that_of_the_miner(void **state)
 }
 
 // One byte tells the miners apart, and the engine counts connections.
-static void miners_of_a_short_extranonce_never_search_the_same_space(void **state)
+UNIT_TEST(miners_of_a_short_extranonce_never_search_the_same_space)
 {
-    (void)state;
     struct rig *rig = rig_with_fall_back();
     struct rig_feed pool;
     rig_feed_open(&pool, rig, 4);
@@ -337,9 +326,8 @@ static void miners_of_a_short_extranonce_never_search_the_same_space(void **stat
 }
 
 // Its feed ends when the only miner leaves to get another extranonce.
-static void only_miner_connects_again_once_for_a_short_extranonce(void **state)
+UNIT_TEST(only_miner_connects_again_once_for_a_short_extranonce)
 {
-    (void)state;
     struct rig *rig = rig_with_fall_back();
     struct rig_feed pool;
     struct rig_miner miner = rig_miner_open(rig, "Antminer S19");
@@ -379,37 +367,13 @@ static void share_on_v2(struct rig_v2 *v2, struct rig_v2_channel *channel, struc
     pool->shares_count = 0;
 }
 
-static void channels_of_stratum_v2_change_one_by_one(void **state)
-{
-    (void)state;
-    struct rig *rig = rig_with_fall_back();
-    struct rig_feed pool;
-    rig_feed_open(&pool, rig, 8);
-    struct rig_v2 *v2 = rig_v2_open(rig, "proxy", 0);
-    struct channel_id ids[3];
-    struct rig_v2_channel standard = open_channel(v2, V2_OPEN_STANDARD_CHANNEL, &ids[0]);
-    struct rig_v2_channel first = open_channel(v2, V2_OPEN_EXTENDED_CHANNEL, &ids[1]);
-    struct rig_v2_channel second = open_channel(v2, V2_OPEN_EXTENDED_CHANNEL, &ids[2]);
-    assert_int_equal(first.group, second.group);
-    rig_feed_work(&pool, 0x55, true);
-    struct rig_v2_channel *channels[] = {&standard, &first, &second};
-    for (size_t i = 0; i < 3; i++) {
-        stratum_feed_assign(rig->stratum, ids[i], pool.feed, rig->now);
-        share_on_v2(v2, channels[i], &pool);
-    }
-    rig_v2_free(v2);
-    stratum_feed_close(rig->stratum, pool.feed, rig->now);
-    rig_free(rig);
-}
-
 static bool expects_shares(const struct rig_feed *pool)
 {
     return stratum_feed_view(pool->feed, pool->rig->now).expects_shares;
 }
 
-static void feed_expects_shares_under_way_and_accepts_none_after_its_end(void **state)
+UNIT_TEST(feed_expects_shares_under_way_and_accepts_none_after_its_end)
 {
-    (void)state;
     struct rig *rig = rig_with_fall_back();
     struct rig_feed pool;
     rig_feed_open(&pool, rig, 8);
@@ -434,9 +398,8 @@ static void feed_expects_shares_under_way_and_accepts_none_after_its_end(void **
     rig_free(rig);
 }
 
-static void feed_expects_the_share_whose_hash_is_pending(void **state)
+UNIT_TEST(feed_expects_the_share_whose_hash_is_pending)
 {
-    (void)state;
     struct rig *rig = rig_new("litecoin-regtest");
     rig->config.extranonce_max = 8;
     rig_start(rig);
@@ -455,6 +418,28 @@ static void feed_expects_the_share_whose_hash_is_pending(void **state)
     stratum_hashed(rig->stratum, rig->hash_token, &(struct hash256){{1}}, rig->now);
     assert_int_equal(pool.shares_count, 1);
     assert_false(expects_shares(&pool));
+    stratum_feed_close(rig->stratum, pool.feed, rig->now);
+    rig_free(rig);
+}
+
+UNIT_TEST(channels_of_stratum_v2_change_one_by_one)
+{
+    struct rig *rig = rig_with_fall_back();
+    struct rig_feed pool;
+    rig_feed_open(&pool, rig, 8);
+    struct rig_v2 *v2 = rig_v2_open(rig, "proxy", 0);
+    struct channel_id ids[3];
+    struct rig_v2_channel standard = open_channel(v2, V2_OPEN_STANDARD_CHANNEL, &ids[0]);
+    struct rig_v2_channel first = open_channel(v2, V2_OPEN_EXTENDED_CHANNEL, &ids[1]);
+    struct rig_v2_channel second = open_channel(v2, V2_OPEN_EXTENDED_CHANNEL, &ids[2]);
+    assert_int_equal(first.group, second.group);
+    rig_feed_work(&pool, 0x55, true);
+    struct rig_v2_channel *channels[] = {&standard, &first, &second};
+    for (size_t i = 0; i < 3; i++) {
+        stratum_feed_assign(rig->stratum, ids[i], pool.feed, rig->now);
+        share_on_v2(v2, channels[i], &pool);
+    }
+    rig_v2_free(v2);
     stratum_feed_close(rig->stratum, pool.feed, rig->now);
     rig_free(rig);
 }
@@ -489,9 +474,8 @@ static void assert_served(struct rig *rig, const uint64_t sessions[FARM], size_t
     }
 }
 
-static void template_overtakes_the_empty_job_and_miners_on_the_old_block_come_first(void **state)
+UNIT_TEST(template_overtakes_the_empty_job_and_miners_on_the_old_block_come_first)
 {
-    (void)state;
     uint64_t sessions[FARM];
     struct rig *rig = open_farm(sessions);
     rig_work_sized(rig, 0x22, true, rig->prefix_size, 0);
@@ -514,9 +498,8 @@ static void template_overtakes_the_empty_job_and_miners_on_the_old_block_come_fi
     rig_free(rig);
 }
 
-static void miners_that_leave_before_their_turn_delay_no_others(void **state)
+UNIT_TEST(miners_that_leave_before_their_turn_delay_no_others)
 {
-    (void)state;
     uint64_t sessions[FARM];
     struct rig *rig = open_farm(sessions);
     rig_work(rig, 0x22, true);
@@ -528,9 +511,8 @@ static void miners_that_leave_before_their_turn_delay_no_others(void **state)
     rig_free(rig);
 }
 
-static void clean_job_that_is_owed_survives_an_upgrade(void **state)
+UNIT_TEST(clean_job_that_is_owed_survives_an_upgrade)
 {
-    (void)state;
     uint64_t sessions[FARM];
     struct rig *rig = open_farm(sessions);
     rig_work(rig, 0x22, true);
@@ -546,9 +528,8 @@ static void clean_job_that_is_owed_survives_an_upgrade(void **state)
 }
 
 // Some pools do not mark the first job on a new block as clean.
-static void work_on_another_block_is_clean_without_the_mark(void **state)
+UNIT_TEST(work_on_another_block_is_clean_without_the_mark)
 {
-    (void)state;
     struct rig *rig = rig_with_fall_back();
     struct rig_feed pool;
     rig_feed_open(&pool, rig, 8);
@@ -562,9 +543,8 @@ static void work_on_another_block_is_clean_without_the_mark(void **state)
     rig_free(rig);
 }
 
-static void only_present_miners_move_and_no_more_than_asked(void **state)
+UNIT_TEST(only_present_miners_move_and_no_more_than_asked)
 {
-    (void)state;
     struct rig *rig = rig_with_fall_back();
     struct rig_feed pool;
     rig_feed_open(&pool, rig, 8);
@@ -588,9 +568,8 @@ static void count_wish(void *context)
     (*(size_t *)context)++;
 }
 
-static void owner_of_a_feed_gets_a_suggestion_that_follows_the_login(void **state)
+UNIT_TEST(owner_of_a_feed_gets_a_suggestion_that_follows_the_login)
 {
-    (void)state;
     size_t wishes = 0;
     struct rig *rig = rig_with_fall_back();
     struct rig_feed pool = {.feed = stratum_feed_open(&(struct stratum_feed_events){
@@ -615,9 +594,8 @@ static bool is_probe_refused(struct rig *rig)
     return strstr(rig_take(rig, probe), "Extranonce too short") != NULL;
 }
 
-static void bitaxe_that_no_pool_suits_stays_at_its_backup_pool_until_the_node_has_work(void **state)
+UNIT_TEST(bitaxe_that_no_pool_suits_stays_at_its_backup_pool_until_the_node_has_work)
 {
-    (void)state;
     struct rig *rig = rig_with_fall_back();
     struct rig_feed pool;
     struct rig_miner miner = {.rig = rig, .session = rig_connect(rig, "192.0.2.8")};
@@ -636,9 +614,8 @@ static void bitaxe_that_no_pool_suits_stays_at_its_backup_pool_until_the_node_ha
     rig_free(rig);
 }
 
-static void drain_outlasts_new_work(void **state)
+UNIT_TEST(drain_outlasts_new_work)
 {
-    (void)state;
     struct rig *rig = rig_with_fall_back();
     struct stratum_totals totals;
     stratum_drain(rig->stratum, rig->now);
@@ -646,33 +623,4 @@ static void drain_outlasts_new_work(void **state)
     stratum_totals(rig->stratum, rig->now, &totals);
     assert_true(totals.is_paused);
     rig_free(rig);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(miner_changes_to_another_pool_and_back_on_its_connection),
-        cmocka_unit_test(only_shares_that_the_pool_wants_are_reported),
-        cmocka_unit_test(flood_of_shares_that_the_pool_wants_is_welcome),
-        cmocka_unit_test(miners_wait_connected_while_there_is_no_work),
-        cmocka_unit_test(miner_is_told_which_version_bits_the_pool_allows),
-        cmocka_unit_test(hash_shows_whether_a_miner_has_cleared_a_version_bit_of_the_job),
-        cmocka_unit_test(closed_feed_reports_no_share),
-        cmocka_unit_test(pool_with_short_extranonce_changes_that_of_the_miner),
-        cmocka_unit_test(miners_of_a_short_extranonce_never_search_the_same_space),
-        cmocka_unit_test(only_miner_connects_again_once_for_a_short_extranonce),
-        cmocka_unit_test(feed_expects_shares_under_way_and_accepts_none_after_its_end),
-        cmocka_unit_test(feed_expects_the_share_whose_hash_is_pending),
-        cmocka_unit_test(channels_of_stratum_v2_change_one_by_one),
-        cmocka_unit_test(template_overtakes_the_empty_job_and_miners_on_the_old_block_come_first),
-        cmocka_unit_test(miners_that_leave_before_their_turn_delay_no_others),
-        cmocka_unit_test(clean_job_that_is_owed_survives_an_upgrade),
-        cmocka_unit_test(work_on_another_block_is_clean_without_the_mark),
-        cmocka_unit_test(only_present_miners_move_and_no_more_than_asked),
-        cmocka_unit_test(owner_of_a_feed_gets_a_suggestion_that_follows_the_login),
-        cmocka_unit_test(
-            bitaxe_that_no_pool_suits_stays_at_its_backup_pool_until_the_node_has_work),
-        cmocka_unit_test(drain_outlasts_new_work),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,11 +1,9 @@
 // Miners whose time is divided between the node's own work and another pool.
-#include <setjmp.h>
-#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <cmocka.h>
 #include "node/base/limits.h"
+#include "tests/support/unit.h"
 #include "tests/unit/stratum/rig_feed.h"
 
 #define PERIOD_S 600
@@ -38,9 +36,8 @@ static void await_side(struct rig_miner *miner, const struct rig_feed *pool, boo
 }
 
 // On one clock, the solo slices of these cases would repeat with those of the split.
-static void solo_has_its_part_of_the_time_that_the_split_leaves(void **state)
+UNIT_TEST(solo_has_its_part_of_the_time_that_the_split_leaves)
 {
-    (void)state;
     static const unsigned cases[][2] = {{90, 50}, {50, 20}, {90, 10}};
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         struct rig *rig = rig_with_fall_back();
@@ -69,9 +66,8 @@ static void solo_has_its_part_of_the_time_that_the_split_leaves(void **state)
     }
 }
 
-static void side_with_work_gets_all_at_once(void **state)
+UNIT_TEST(side_with_work_gets_all_at_once)
 {
-    (void)state;
     struct rig *rig = rig_with_fall_back();
     struct rig_feed pool;
     struct rig_miner miner = rig_miner_open(rig, "cgminer/4.12");
@@ -87,9 +83,8 @@ static void side_with_work_gets_all_at_once(void **state)
     end(rig, &pool);
 }
 
-static void low_difficulty_of_one_side_does_not_carry_over(void **state)
+UNIT_TEST(low_difficulty_of_one_side_does_not_carry_over)
 {
-    (void)state;
     struct rig *rig = rig_new("regtest");
     rig->config.extranonce_max = 8;
     rig->config.difficulty_start = 1e-6;
@@ -109,9 +104,8 @@ static void low_difficulty_of_one_side_does_not_carry_over(void **state)
     end(rig, &pool);
 }
 
-static void older_job_of_the_pool_keeps_no_large_templates_alive(void **state)
+UNIT_TEST(older_job_of_the_pool_keeps_no_large_templates_alive)
 {
-    (void)state;
     struct rig *rig = rig_with_fall_back();
     struct rig_feed pool;
     struct rig_miner miner = rig_miner_open(rig, "test/1");
@@ -135,9 +129,8 @@ static void assert_stays(struct rig_miner *miner, struct rig_feed *pool, const c
     assert_non_null(strstr(rig_view(miner->rig, miner->session).split_obstacle, why));
 }
 
-static void device_that_cannot_take_the_other_coinbase_stays(void **state)
+UNIT_TEST(device_that_cannot_take_the_other_coinbase_stays)
 {
-    (void)state;
     struct rig *rig = rig_with_fall_back();
     struct rig_feed pool;
     struct rig_miner miner = {.rig = rig, .session = rig_connect(rig, "192.0.2.1")};
@@ -148,9 +141,8 @@ static void device_that_cannot_take_the_other_coinbase_stays(void **state)
 }
 
 // In a pool of version 1, its own jobs have eleven bytes of extranonce.
-static void bitaxe_of_an_old_pool_stays_until_it_subscribes(void **state)
+UNIT_TEST(bitaxe_of_an_old_pool_stays_until_it_subscribes)
 {
-    (void)state;
     struct rig *rig = rig_new("regtest");
     rig->config.extranonce_max = 8;
     rig_start(rig);
@@ -166,9 +158,8 @@ static void bitaxe_of_an_old_pool_stays_until_it_subscribes(void **state)
 }
 
 // A member gets copies of the group's jobs, which must not make it miss the end of its slice.
-static void members_of_a_group_follow_their_own_feeds(void **state)
+UNIT_TEST(members_of_a_group_follow_their_own_feeds)
 {
-    (void)state;
     struct rig *rig = rig_with_fall_back();
     struct rig_feed pool;
     struct rig_v2 *v2 = rig_v2_open(rig, "test", 0);
@@ -196,18 +187,4 @@ static void members_of_a_group_follow_their_own_feeds(void **state)
     assert_int_equal(there_s[2], there_s[1]);
     rig_v2_free(v2);
     end(rig, &pool);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(solo_has_its_part_of_the_time_that_the_split_leaves),
-        cmocka_unit_test(side_with_work_gets_all_at_once),
-        cmocka_unit_test(low_difficulty_of_one_side_does_not_carry_over),
-        cmocka_unit_test(older_job_of_the_pool_keeps_no_large_templates_alive),
-        cmocka_unit_test(device_that_cannot_take_the_other_coinbase_stays),
-        cmocka_unit_test(bitaxe_of_an_old_pool_stays_until_it_subscribes),
-        cmocka_unit_test(members_of_a_group_follow_their_own_feeds),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

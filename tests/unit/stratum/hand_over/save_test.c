@@ -1,18 +1,14 @@
 // Miners whose connection another process takes over: the engine's state is saved and restored.
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <cmocka.h>
 #include "stratum/engine.h"
 #include "stratum/hand_over/save.h"
+#include "tests/support/unit.h"
 #include "tests/unit/stratum/rig_v2.h"
 
-static void share_for_an_earlier_job_counts_once(void **state)
+UNIT_TEST(share_for_an_earlier_job_counts_once)
 {
-    (void)state;
     struct rig *rig = rig_calm();
     struct rig_miner miner = rig_miner_open(rig, "test/1");
     struct rig_solution first = rig_miner_mine(&miner, 1.01e-6);
@@ -36,9 +32,8 @@ static void share_for_an_earlier_job_counts_once(void **state)
     rig_free(rig);
 }
 
-static void share_of_an_earlier_block_is_stale_after_the_same_time(void **state)
+UNIT_TEST(share_of_an_earlier_block_is_stale_after_the_same_time)
 {
-    (void)state;
     struct rig *rig = rig_calm();
     struct rig_miner miner = rig_miner_open(rig, "test/1");
     struct rig_solution solution = rig_miner_mine(&miner, 1.01e-7);
@@ -56,9 +51,8 @@ static void share_of_an_earlier_block_is_stale_after_the_same_time(void **state)
     rig_free(rig);
 }
 
-static void session_keeps_id_difficulty_and_figures(void **state)
+UNIT_TEST(session_keeps_id_difficulty_and_figures)
 {
-    (void)state;
     struct rig *rig = rig_started();
     rig_connect(rig, "192.0.2.9"); // sessions in between and without a user
     struct rig_miner miner = rig_miner_open(rig, "bitaxe/BM1370/v2.4");
@@ -91,9 +85,8 @@ static void session_keeps_id_difficulty_and_figures(void **state)
     rig_free(rig);
 }
 
-static void large_counts_of_shares_are_kept_and_do_not_wrap(void **state)
+UNIT_TEST(large_counts_of_shares_are_kept_and_do_not_wrap)
 {
-    (void)state;
     struct rig *rig = rig_calm();
     struct rig_miner miner = rig_miner_open(rig, "test/1");
     struct rig_solution solution = rig_miner_mine(&miner, 1.01e-6);
@@ -112,9 +105,8 @@ static void large_counts_of_shares_are_kept_and_do_not_wrap(void **state)
     rig_free(rig);
 }
 
-static void line_in_two_parts_is_completed(void **state)
+UNIT_TEST(line_in_two_parts_is_completed)
 {
-    (void)state;
     struct rig *rig = rig_calm();
     uint64_t session = rig_connect(rig, "192.0.2.7");
     const char first[] = "{\"id\":7,\"method\":\"mining.subs",
@@ -126,9 +118,8 @@ static void line_in_two_parts_is_completed(void **state)
     rig_free(rig);
 }
 
-static void session_without_its_connection_can_be_resumed(void **state)
+UNIT_TEST(session_without_its_connection_can_be_resumed)
 {
-    (void)state;
     struct rig *rig = rig_calm();
     struct rig_miner miner = rig_miner_open(rig, "test/1");
     struct rig_miner old = miner;
@@ -147,9 +138,8 @@ static void session_without_its_connection_can_be_resumed(void **state)
     rig_free(rig);
 }
 
-static void state_of_a_later_version_is_understood(void **state)
+UNIT_TEST(state_of_a_later_version_is_understood)
 {
-    (void)state;
     struct rig *rig = rig_calm();
     struct rig_miner miner = rig_miner_open(rig, "test/1");
     struct rig_solution solution = rig_miner_mine(&miner, 1.01e-7);
@@ -158,9 +148,8 @@ static void state_of_a_later_version_is_understood(void **state)
     rig_free(rig);
 }
 
-static void work_that_cannot_be_restored_ends_its_jobs_only(void **state)
+UNIT_TEST(work_that_cannot_be_restored_ends_its_jobs_only)
 {
-    (void)state;
     struct rig *rig = rig_calm();
     struct rig_miner miner = rig_miner_open(rig, "test/1");
     struct rig_solution before = rig_miner_mine(&miner, 1.01e-7);
@@ -179,9 +168,8 @@ static void work_that_cannot_be_restored_ends_its_jobs_only(void **state)
     rig_free(rig);
 }
 
-static void banned_address_stays_banned(void **state)
+UNIT_TEST(banned_address_stays_banned)
 {
-    (void)state;
     struct rig *rig = rig_calm();
     const struct stratum_peer peer = {.ip = {IP_V4, {192, 0, 2, 66}}};
     uint64_t session;
@@ -199,9 +187,8 @@ static void expect_accepted(struct rig_v2 *v2, const struct v2_message *share)
     rig_v2_expect_acknowledged(v2, share->submit.channel_id, share->submit.sequence_number, 1);
 }
 
-static void channels_keep_their_ids_jobs_and_shares(void **state)
+UNIT_TEST(channels_keep_their_ids_jobs_and_shares)
 {
-    (void)state;
     const enum v2_message_type types[] = {V2_OPEN_STANDARD_CHANNEL, V2_OPEN_EXTENDED_CHANNEL};
     struct rig *rig = rig_calm();
     struct rig_v2 *v2 = rig_v2_open(rig, "bitaxe", 0);
@@ -232,9 +219,8 @@ static void channels_keep_their_ids_jobs_and_shares(void **state)
     rig_free(rig);
 }
 
-static void group_gets_one_job_that_continues_its_block(void **state)
+UNIT_TEST(group_gets_one_job_that_continues_its_block)
 {
-    (void)state;
     struct rig *rig = rig_calm();
     struct rig_v2 *v2 = rig_v2_open(rig, "proxy", 0);
     uint32_t group = rig_v2_channel(v2, V2_OPEN_EXTENDED_CHANNEL, RIG_ADDRESS).group;
@@ -247,9 +233,8 @@ static void group_gets_one_job_that_continues_its_block(void **state)
     rig_free(rig);
 }
 
-static void frame_is_completed_wherever_it_is_cut(void **state)
+UNIT_TEST(frame_is_completed_wherever_it_is_cut)
 {
-    (void)state;
     struct rig *rig = rig_calm();
     struct rig_v2 *v2 = rig_v2_open(rig, "proxy", 0);
     struct rig_v2_channel channel = rig_v2_channel(v2, V2_OPEN_STANDARD_CHANNEL, RIG_ADDRESS);
@@ -265,9 +250,8 @@ static void frame_is_completed_wherever_it_is_cut(void **state)
     rig_free(rig);
 }
 
-static void idle_proxy_stays_and_a_waiting_channel_opens(void **state)
+UNIT_TEST(idle_proxy_stays_and_a_waiting_channel_opens)
 {
-    (void)state;
     struct rig *rig = rig_calm();
     struct rig_v2 *v2 = rig_v2_open(rig, "proxy", 0);
     rig_pass_on(rig, NULL);
@@ -282,9 +266,8 @@ static void idle_proxy_stays_and_a_waiting_channel_opens(void **state)
     rig_free(rig);
 }
 
-static void job_of_a_surge_keeps_its_target_also_from_an_earlier_release(void **state)
+UNIT_TEST(job_of_a_surge_keeps_its_target_also_from_an_earlier_release)
 {
-    (void)state;
     struct rig *rig = rig_calm();
     rig->grain_target = u256_max();
     rig->surge_shift = 8;
@@ -326,9 +309,8 @@ static void read_mixed(struct mixed_proxy *proxy)
     }
 }
 
-static void shared_jobs_pay_each_share_once_while_channels_come_and_go(void **state)
+UNIT_TEST(shared_jobs_pay_each_share_once_while_channels_come_and_go)
 {
-    (void)state;
     struct rig *rig = rig_calm();
     rig->has_one_commitment = true;
     rig->grain_target = rig_target(rig, 1e-8);
@@ -359,26 +341,4 @@ static void shared_jobs_pay_each_share_once_while_channels_come_and_go(void **st
     }
     rig_v2_free(proxy.v2);
     rig_free(rig);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(share_for_an_earlier_job_counts_once),
-        cmocka_unit_test(share_of_an_earlier_block_is_stale_after_the_same_time),
-        cmocka_unit_test(session_keeps_id_difficulty_and_figures),
-        cmocka_unit_test(large_counts_of_shares_are_kept_and_do_not_wrap),
-        cmocka_unit_test(line_in_two_parts_is_completed),
-        cmocka_unit_test(session_without_its_connection_can_be_resumed),
-        cmocka_unit_test(state_of_a_later_version_is_understood),
-        cmocka_unit_test(work_that_cannot_be_restored_ends_its_jobs_only),
-        cmocka_unit_test(banned_address_stays_banned),
-        cmocka_unit_test(channels_keep_their_ids_jobs_and_shares),
-        cmocka_unit_test(group_gets_one_job_that_continues_its_block),
-        cmocka_unit_test(frame_is_completed_wherever_it_is_cut),
-        cmocka_unit_test(idle_proxy_stays_and_a_waiting_channel_opens),
-        cmocka_unit_test(job_of_a_surge_keeps_its_target_also_from_an_earlier_release),
-        cmocka_unit_test(shared_jobs_pay_each_share_once_while_channels_come_and_go),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

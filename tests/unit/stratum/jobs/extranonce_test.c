@@ -1,9 +1,7 @@
 // Each size of the extranonce that a miner can ask for, against each size that a pool can leave.
-#include <setjmp.h>
-#include <stdarg.h>
 #include <string.h>
-#include <cmocka.h>
 #include "stratum/engine.h"
+#include "tests/support/unit.h"
 #include "tests/unit/stratum/rig_feed.h"
 
 #define ROOM_MIN  2
@@ -140,9 +138,8 @@ static void open_before_outage(size_t room, size_t asked)
     end(&pool);
 }
 
-static void channel_gets_the_work_of_each_pool_that_has_room_for_it(void **state)
+UNIT_TEST(channel_gets_the_work_of_each_pool_that_has_room_for_it)
 {
-    (void)state;
     for (size_t room = ROOM_MIN; room <= ROOM_MAX; room++) {
         for (size_t asked = 0; asked <= ASKED_MAX; asked++) {
             open_during_outage(room, asked);
@@ -151,9 +148,8 @@ static void channel_gets_the_work_of_each_pool_that_has_room_for_it(void **state
     }
 }
 
-static void channel_that_asks_for_more_than_any_work_has_is_listed(void **state)
+UNIT_TEST(channel_that_asks_for_more_than_any_work_has_is_listed)
 {
-    (void)state;
     struct rig *rig = rig_with_fall_back();
     struct rig_v2 *v2 = rig_v2_open(rig, "proxy", 0);
     request(v2, ASKED_MAX + 1);
@@ -163,9 +159,8 @@ static void channel_that_asks_for_more_than_any_work_has_is_listed(void **state)
 }
 
 // A channel that rolls all bytes can build the coinbases of any other.
-static void channels_share_a_feed_only_with_spaces_of_their_own(void **state)
+UNIT_TEST(channels_share_a_feed_only_with_spaces_of_their_own)
 {
-    (void)state;
     for (size_t asked = 0; asked <= ASKED_MAX; asked++) {
         struct rig *rig = rig_with_fall_back();
         struct rig_feed pool;
@@ -181,9 +176,22 @@ static void channels_share_a_feed_only_with_spaces_of_their_own(void **state)
     }
 }
 
-static void nerdminer_gets_only_sizes_that_its_firmware_knows(void **state)
+// Release 0.4.0 gave an S9 two bytes, and a live upgrade keeps the connection.
+UNIT_TEST(miner_with_too_few_bytes_reconnects)
 {
-    (void)state;
+    struct rig *rig = rig_calm();
+    struct rig_miner miner = rig_miner_open(rig, "bmminer/2.0.0");
+    engine_session(rig->stratum, miner.session)->channel.extranonce =
+        (struct extranonce_parts){1, 2};
+    rig_pass_on(rig, NULL);
+    rig_work(rig, 0x22, true);
+    rig_run_ms(rig, 1000);
+    rig_assert_closed(rig, miner.session, STRATUM_CLOSE_EXTRANONCE);
+    rig_free(rig);
+}
+
+UNIT_TEST(nerdminer_gets_only_sizes_that_its_firmware_knows)
+{
     for (size_t room = ROOM_MIN; room <= ROOM_MAX; room++) {
         struct rig *rig = rig_with_fall_back();
         struct rig_feed pool;
@@ -212,31 +220,4 @@ static void nerdminer_gets_only_sizes_that_its_firmware_knows(void **state)
         }
         end(&pool);
     }
-}
-
-// Release 0.4.0 gave an S9 two bytes, and a live upgrade keeps the connection.
-static void miner_with_too_few_bytes_reconnects(void **state)
-{
-    (void)state;
-    struct rig *rig = rig_calm();
-    struct rig_miner miner = rig_miner_open(rig, "bmminer/2.0.0");
-    engine_session(rig->stratum, miner.session)->channel.extranonce =
-        (struct extranonce_parts){1, 2};
-    rig_pass_on(rig, NULL);
-    rig_work(rig, 0x22, true);
-    rig_run_ms(rig, 1000);
-    rig_assert_closed(rig, miner.session, STRATUM_CLOSE_EXTRANONCE);
-    rig_free(rig);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(channel_gets_the_work_of_each_pool_that_has_room_for_it),
-        cmocka_unit_test(channel_that_asks_for_more_than_any_work_has_is_listed),
-        cmocka_unit_test(channels_share_a_feed_only_with_spaces_of_their_own),
-        cmocka_unit_test(miner_with_too_few_bytes_reconnects),
-        cmocka_unit_test(nerdminer_gets_only_sizes_that_its_firmware_knows),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,16 +1,12 @@
 // Jobs and difficulty as sent to miners, and clients that read slowly.
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <cmocka.h>
+#include "tests/support/unit.h"
 #include "tests/unit/stratum/rig.h"
 
-static void job_is_refreshed_after_forty_seconds(void **state)
+UNIT_TEST(job_is_refreshed_after_forty_seconds)
 {
-    (void)state;
     struct rig *rig = rig_calm();
     struct rig_miner miner = rig_miner_open(rig, "test/1");
     char id[16];
@@ -28,9 +24,8 @@ static void job_is_refreshed_after_forty_seconds(void **state)
 
 // New work arrives every 30 seconds. An additional notify would only make devices restart their
 // work.
-static void new_work_postpones_the_refresh(void **state)
+UNIT_TEST(new_work_postpones_the_refresh)
 {
-    (void)state;
     struct rig *rig = rig_calm();
     struct rig_miner miner = rig_miner_open(rig, "test/1");
     rig_run_ms(rig, 30000);
@@ -45,9 +40,8 @@ static void new_work_postpones_the_refresh(void **state)
     rig_free(rig);
 }
 
-static void difficulty_is_sent_once_directly_before_the_notify_it_is_for(void **state)
+UNIT_TEST(difficulty_is_sent_once_directly_before_the_notify_it_is_for)
 {
-    (void)state;
     struct rig *rig = rig_new("regtest");
     rig->grain_target = rig_target(rig, 1000);
     rig->config.difficulty_start = 300.4;
@@ -89,9 +83,8 @@ static double difficulty_with(const char *user_and_password, double grain, const
     return miner.difficulty;
 }
 
-static void miners_wishes_about_difficulty_are_honoured(void **state)
+UNIT_TEST(miners_wishes_about_difficulty_are_honoured)
 {
-    (void)state;
     static const char suggest[] =
         "{\"id\":null,\"method\":\"mining.suggest_difficulty\",\"params\":[1e+02]}";
     static const char target[] = "{\"id\":null,\"method\":\"mining.suggest_target\",\"params\":["
@@ -111,9 +104,8 @@ static void miners_wishes_about_difficulty_are_honoured(void **state)
     assert_true(difficulty_with("\"" RIG_ADDRESS "\",\"d=77\"", 50.5, NULL) == 50);
 }
 
-static void minimum_difficulty_may_be_negotiated_while_mining(void **state)
+UNIT_TEST(minimum_difficulty_may_be_negotiated_while_mining)
 {
-    (void)state;
     struct rig *rig = rig_new("regtest");
     rig->grain_target = rig_target(rig, 1000);
     rig->config.difficulty_start = 4;
@@ -143,9 +135,8 @@ static double difficulty_where_every_hash_is_a_block(bool has_toy_blocks)
 }
 
 // Without this, a CPU on regtest finds 240 blocks per second and never a link.
-static void easy_blocks_of_a_test_chain_do_not_hold_the_difficulty_down(void **state)
+UNIT_TEST(easy_blocks_of_a_test_chain_do_not_hold_the_difficulty_down)
 {
-    (void)state;
     assert_true(difficulty_where_every_hash_is_a_block(false) < 1e-8);
     assert_true(difficulty_where_every_hash_is_a_block(true) == 4);
 }
@@ -164,17 +155,15 @@ static double difficulty_in_a_surge(double block, double aux_block)
     return difficulty;
 }
 
-static void jobs_of_a_surge_are_harder_than_grains_but_not_than_blocks(void **state)
+UNIT_TEST(jobs_of_a_surge_are_harder_than_grains_but_not_than_blocks)
 {
-    (void)state;
     assert_true(difficulty_in_a_surge(1e9, 1e9) == 128);
     assert_true(difficulty_in_a_surge(32, 1e9) == 32);
     assert_true(difficulty_in_a_surge(1e9, 16) == 16);
 }
 
-static void share_that_is_not_kept_is_accepted_at_once_and_is_no_grain(void **state)
+UNIT_TEST(share_that_is_not_kept_is_accepted_at_once_and_is_no_grain)
 {
-    (void)state;
     struct rig *rig = rig_calm();
     struct rig_miner miner = rig_miner_open(rig, "test/1");
     struct rig_solution solution = rig_miner_mine(&miner, 1e-6);
@@ -185,9 +174,8 @@ static void share_that_is_not_kept_is_accepted_at_once_and_is_no_grain(void **st
     rig_free(rig);
 }
 
-static void refreshed_job_stays_below_the_latest_time_of_its_commitment(void **state)
+UNIT_TEST(refreshed_job_stays_below_the_latest_time_of_its_commitment)
 {
-    (void)state;
     struct rig *rig = rig_calm();
     rig->time_max = (uint32_t)(rig->now.wall.ms / 1000) + 10;
     struct rig_miner miner = rig_miner_open(rig, "test/1");
@@ -198,9 +186,8 @@ static void refreshed_job_stays_below_the_latest_time_of_its_commitment(void **s
     rig_free(rig);
 }
 
-static void worker_begins_at_its_last_known_rate(void **state)
+UNIT_TEST(worker_begins_at_its_last_known_rate)
 {
-    (void)state;
     struct rig *rig = rig_new("regtest");
     rig->grain_target = rig_target(rig, 1e9);
     rig->worker_rate = 4294967296.0 * 1000 / 4; // difficulty 1000 every four seconds
@@ -212,9 +199,8 @@ static void worker_begins_at_its_last_known_rate(void **state)
     rig_free(rig);
 }
 
-static void rate_of_a_worker_is_told_when_it_leaves(void **state)
+UNIT_TEST(rate_of_a_worker_is_told_when_it_leaves)
 {
-    (void)state;
     struct rig *rig = rig_calm();
     struct rig_miner miner = rig_miner_open(rig, "test/1");
     for (size_t i = 0; i < 20; i++) {
@@ -227,9 +213,8 @@ static void rate_of_a_worker_is_told_when_it_leaves(void **state)
     rig_free(rig);
 }
 
-static void rate_of_a_worker_is_told_now_and_then_however_often_work_comes(void **state)
+UNIT_TEST(rate_of_a_worker_is_told_now_and_then_however_often_work_comes)
 {
-    (void)state;
     struct rig *rig = rig_calm();
     struct rig_miner miner = rig_miner_open(rig, "test/1");
     for (size_t i = 0; i < 21; i++) {
@@ -241,9 +226,8 @@ static void rate_of_a_worker_is_told_now_and_then_however_often_work_comes(void 
     rig_free(rig);
 }
 
-static void flood_of_easy_shares_makes_the_job_harder_and_clean(void **state)
+UNIT_TEST(flood_of_easy_shares_makes_the_job_harder_and_clean)
 {
-    (void)state;
     struct rig *rig = rig_new("regtest");
     rig->grain_target = rig_target(rig, 1);
     rig->config.difficulty_start = 1e-7;
@@ -273,9 +257,8 @@ static struct rig_solution mine_between(struct rig_miner *miner, double least, d
     return solution;
 }
 
-static void share_of_the_easier_job_before_is_judged_by_its_own_target(void **state)
+UNIT_TEST(share_of_the_easier_job_before_is_judged_by_its_own_target)
 {
-    (void)state;
     struct rig *rig = rig_new("regtest");
     rig->grain_target = rig_target(rig, 1);
     rig->config.difficulty_start = 1e-7;
@@ -294,9 +277,8 @@ static void share_of_the_easier_job_before_is_judged_by_its_own_target(void **st
     rig_free(rig);
 }
 
-static void difficulty_may_be_taken_up_early_or_late(void **state)
+UNIT_TEST(difficulty_may_be_taken_up_early_or_late)
 {
-    (void)state;
     struct rig *rig = rig_new("regtest");
     rig->grain_target = rig_target(rig, 1);
     rig->config.difficulty_start = 1e-5;
@@ -335,9 +317,8 @@ static void difficulty_may_be_taken_up_early_or_late(void **state)
 }
 
 // Some firmware starts each job at extranonce2 0, and rolls the time by up to 40 s.
-static void jobs_of_one_work_ask_for_different_headers(void **state)
+UNIT_TEST(jobs_of_one_work_ask_for_different_headers)
 {
-    (void)state;
     struct rig *rig = rig_new("regtest");
     rig->has_one_commitment = true;
     rig->grain_target = rig_target(rig, 1);
@@ -354,9 +335,8 @@ static void jobs_of_one_work_ask_for_different_headers(void **state)
     rig_free(rig);
 }
 
-static void solution_counts_once_whatever_job_it_is_sent_for(void **state)
+UNIT_TEST(solution_counts_once_whatever_job_it_is_sent_for)
 {
-    (void)state;
     struct rig *rig = rig_new("regtest");
     rig->has_one_commitment = true;
     rig->config.difficulty_fixed = 1e-7;
@@ -373,9 +353,8 @@ static void solution_counts_once_whatever_job_it_is_sent_for(void **state)
     rig_free(rig);
 }
 
-static void fixed_difficulty_gives_way_before_it_becomes_a_flood(void **state)
+UNIT_TEST(fixed_difficulty_gives_way_before_it_becomes_a_flood)
 {
-    (void)state;
     struct rig *rig = rig_new("regtest");
     rig->grain_target = rig_target(rig, 1);
     rig->config.difficulty_start = 1;
@@ -433,9 +412,8 @@ static void check_random_header(struct rig *rig, bool is_early, uint8_t prev)
     stratum_disconnected(rig->stratum, miner.session, rig->now);
 }
 
-static void engine_and_miner_build_the_same_header(void **state)
+UNIT_TEST(engine_and_miner_build_the_same_header)
 {
-    (void)state;
     struct rig *rig = rig_new("regtest");
     rig->config.pool_version = 2;
     rig->config.difficulty_fixed = 1e-10; // each hash is a grain
@@ -448,9 +426,8 @@ static void engine_and_miner_build_the_same_header(void **state)
     rig_free(rig);
 }
 
-static void slow_reader_gets_only_the_newest_job(void **state)
+UNIT_TEST(slow_reader_gets_only_the_newest_job)
 {
-    (void)state;
     struct rig *rig = rig_calm();
     struct rig_miner miner = rig_miner_open(rig, "test/1");
     rig->queued = 1000;
@@ -472,9 +449,8 @@ static void slow_reader_gets_only_the_newest_job(void **state)
     rig_free(rig);
 }
 
-static void slow_reader_is_closed_after_thirty_seconds(void **state)
+UNIT_TEST(slow_reader_is_closed_after_thirty_seconds)
 {
-    (void)state;
     struct rig *rig = rig_calm();
     struct rig_miner miner = rig_miner_open(rig, "test/1");
     rig->queued = 10;
@@ -486,9 +462,8 @@ static void slow_reader_is_closed_after_thirty_seconds(void **state)
     rig_free(rig);
 }
 
-static void reader_that_keeps_up_now_and_then_is_not_closed(void **state)
+UNIT_TEST(reader_that_keeps_up_now_and_then_is_not_closed)
 {
-    (void)state;
     struct rig *rig = rig_calm();
     struct rig_miner miner = rig_miner_open(rig, "test/1");
     rig->queued = 10;
@@ -501,9 +476,8 @@ static void reader_that_keeps_up_now_and_then_is_not_closed(void **state)
     rig_free(rig);
 }
 
-static void transport_that_queues_too_much_is_closed(void **state)
+UNIT_TEST(transport_that_queues_too_much_is_closed)
 {
-    (void)state;
     struct rig *rig = rig_calm();
     struct rig_miner miner = rig_miner_open(rig, "test/1");
     rig->queued = 65537;
@@ -512,9 +486,8 @@ static void transport_that_queues_too_much_is_closed(void **state)
     rig_free(rig);
 }
 
-static void coinbase_of_a_thousand_outputs_fits_a_transport(void **state)
+UNIT_TEST(coinbase_of_a_thousand_outputs_fits_a_transport)
 {
-    (void)state;
     struct rig *rig = rig_new("regtest");
     rig_start(rig);
     struct rig_miner miner = rig_miner_open(rig, "test/1");
@@ -525,35 +498,4 @@ static void coinbase_of_a_thousand_outputs_fits_a_transport(void **state)
     assert_int_equal(miner.job.branches_count, 16);
     rig_assert_open(rig, miner.session);
     rig_free(rig);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(job_is_refreshed_after_forty_seconds),
-        cmocka_unit_test(new_work_postpones_the_refresh),
-        cmocka_unit_test(difficulty_is_sent_once_directly_before_the_notify_it_is_for),
-        cmocka_unit_test(miners_wishes_about_difficulty_are_honoured),
-        cmocka_unit_test(minimum_difficulty_may_be_negotiated_while_mining),
-        cmocka_unit_test(easy_blocks_of_a_test_chain_do_not_hold_the_difficulty_down),
-        cmocka_unit_test(jobs_of_a_surge_are_harder_than_grains_but_not_than_blocks),
-        cmocka_unit_test(share_that_is_not_kept_is_accepted_at_once_and_is_no_grain),
-        cmocka_unit_test(refreshed_job_stays_below_the_latest_time_of_its_commitment),
-        cmocka_unit_test(worker_begins_at_its_last_known_rate),
-        cmocka_unit_test(rate_of_a_worker_is_told_when_it_leaves),
-        cmocka_unit_test(rate_of_a_worker_is_told_now_and_then_however_often_work_comes),
-        cmocka_unit_test(flood_of_easy_shares_makes_the_job_harder_and_clean),
-        cmocka_unit_test(share_of_the_easier_job_before_is_judged_by_its_own_target),
-        cmocka_unit_test(difficulty_may_be_taken_up_early_or_late),
-        cmocka_unit_test(jobs_of_one_work_ask_for_different_headers),
-        cmocka_unit_test(solution_counts_once_whatever_job_it_is_sent_for),
-        cmocka_unit_test(fixed_difficulty_gives_way_before_it_becomes_a_flood),
-        cmocka_unit_test(engine_and_miner_build_the_same_header),
-        cmocka_unit_test(slow_reader_gets_only_the_newest_job),
-        cmocka_unit_test(slow_reader_is_closed_after_thirty_seconds),
-        cmocka_unit_test(reader_that_keeps_up_now_and_then_is_not_closed),
-        cmocka_unit_test(transport_that_queues_too_much_is_closed),
-        cmocka_unit_test(coinbase_of_a_thousand_outputs_fits_a_transport),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

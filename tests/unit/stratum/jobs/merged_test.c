@@ -1,18 +1,14 @@
 // Merged mining: jobs, targets and addresses of an auxiliary chain.
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <string.h>
-#include <cmocka.h>
 #include "node/coin/address.h"
+#include "tests/support/unit.h"
 #include "tests/unit/stratum/rig.h"
 
 #define DOGECOIN "DH5yaieqoZN36fDVciNyRueRGvGLR3mr7L"
 
-static void new_aux_block_replaces_jobs_and_keeps_their_shares_valid(void **state)
+UNIT_TEST(new_aux_block_replaces_jobs_and_keeps_their_shares_valid)
 {
-    (void)state;
     struct rig *rig = rig_calm();
     struct rig_miner miner = rig_miner_open(rig, "test/1");
     struct rig_job old = miner.job;
@@ -41,9 +37,8 @@ static double difficulty_with_aux(double aux, bool has_toy_blocks)
     return difficulty;
 }
 
-static void job_is_never_harder_than_a_block_of_the_auxiliary_chain(void **state)
+UNIT_TEST(job_is_never_harder_than_a_block_of_the_auxiliary_chain)
 {
-    (void)state;
     assert_true(difficulty_with_aux(40.5, false) == 40);
     assert_true(difficulty_with_aux(4000, false) == 512);
     assert_true(difficulty_with_aux(40.5, true) == 512);
@@ -62,9 +57,8 @@ static void expect_aux_block(struct rig *rig, struct rig_miner *miner,
     assert_int_equal(share->verdict, verdict);
 }
 
-static void aux_block_is_reported_like_a_block(void **state)
+UNIT_TEST(aux_block_is_reported_like_a_block)
 {
-    (void)state;
     struct rig *rig = rig_new("regtest");
     rig->grain_target = rig_target(rig, 1);
     rig->link_target = rig_target(rig, 10);
@@ -172,9 +166,8 @@ static void assert_accepted(struct scene *scene, const char *user, const char *p
         assert_true(script_equal(view.aux_payout, aux));
 }
 
-static void password_names_the_address_of_the_auxiliary_chain(void **state)
+UNIT_TEST(password_names_the_address_of_the_auxiliary_chain)
 {
-    (void)state;
     static const char *const passwords[] = {
         "doge=%D",
         "DOGE=%D",
@@ -199,9 +192,8 @@ static void password_names_the_address_of_the_auxiliary_chain(void **state)
     rig_free(scene.rig);
 }
 
-static void user_name_may_have_both_addresses_in_either_order(void **state)
+UNIT_TEST(user_name_may_have_both_addresses_in_either_order)
 {
-    (void)state;
     static const struct script none = {0};
     struct scene scene = open_scene(false);
     assert_accepted(&scene, "%L,%D.rig", "x", &scene.script);
@@ -227,9 +219,8 @@ static void assert_refused(struct scene *scene, const char *user, const char *pa
     "that "                                                                                        \
     "begins with D, 9 or A, or doge=none to give these coins up"
 
-static void each_wrong_address_has_a_reason_of_its_own(void **state)
+UNIT_TEST(each_wrong_address_has_a_reason_of_its_own)
 {
-    (void)state;
     struct scene scene = open_scene(false);
     assert_refused(&scene, "%L", "x", MISSING);
     assert_refused(&scene, "%L", "doge=", MISSING);
@@ -244,9 +235,8 @@ static void each_wrong_address_has_a_reason_of_its_own(void **state)
     rig_free(scene.rig);
 }
 
-static void each_address_takes_only_the_uri_scheme_of_its_coin(void **state)
+UNIT_TEST(each_address_takes_only_the_uri_scheme_of_its_coin)
 {
-    (void)state;
     static const char *const refused[][2] = {
         {"bitcoin:%L", "doge=%D"},   {"DOGECOIN://%L", "doge=%D"}, {"solo:bitcoin:%L", "doge=%D"},
         {"%L", "doge=litecoin:%D"},  {"%L", "x,Bitcoin:%D"},       {"%L+doge=bitcoin:%D", "x"},
@@ -261,9 +251,8 @@ static void each_address_takes_only_the_uri_scheme_of_its_coin(void **state)
     rig_free(scene.rig);
 }
 
-static void old_form_logs_in_only_if_its_script_has_mined_here(void **state)
+UNIT_TEST(old_form_logs_in_only_if_its_script_has_mined_here)
 {
-    (void)state;
     struct scene scene = open_scene(false);
     const struct script script = script_p2sh(hash);
     assert_true(address_encode(chain_params_by_name("bitcoin"), &script, scene.litecoin));
@@ -278,9 +267,8 @@ static void old_form_logs_in_only_if_its_script_has_mined_here(void **state)
 }
 
 // The P2SH address of a wallet with segwit, with the version byte of Dogecoin.
-static void converted_script_address_is_refused(void **state)
+UNIT_TEST(converted_script_address_is_refused)
 {
-    (void)state;
     struct scene scene = open_scene(false);
     struct script script = script_p2sh(hash);
     assert_true(address_encode(scene.own, &script, scene.litecoin));
@@ -299,9 +287,8 @@ static void count_device(void *context, const struct stratum_refused_device *dev
     (*count)++;
 }
 
-static void mistyped_address_of_a_farm_bans_no_miner(void **state)
+UNIT_TEST(mistyped_address_of_a_farm_bans_no_miner)
 {
-    (void)state;
     struct scene scene = open_scene(false);
     size_t listed = 0;
     for (size_t i = 0; i < 300; i++)
@@ -313,9 +300,8 @@ static void mistyped_address_of_a_farm_bans_no_miner(void **state)
     rig_free(scene.rig);
 }
 
-static void all_workers_of_a_connection_have_the_same_two_addresses(void **state)
+UNIT_TEST(all_workers_of_a_connection_have_the_same_two_addresses)
 {
-    (void)state;
     struct scene scene = open_scene(false);
     assert_non_null(strstr(log_in(&scene, "%L.a", "doge=%D"), "\"result\":true"));
     assert_non_null(strstr(authorize(&scene, "%L.b", "doge=%D"), "\"result\":true"));
@@ -326,9 +312,27 @@ static void all_workers_of_a_connection_have_the_same_two_addresses(void **state
     rig_free(scene.rig);
 }
 
-static void resumed_session_of_another_auxiliary_address_begins_anew(void **state)
+UNIT_TEST(share_is_accepted_under_a_name_with_both_addresses)
 {
-    (void)state;
+    struct rig *rig = rig_new("regtest");
+    rig->config.aux_chain = aux_chain_by_name("dogecoin");
+    rig->config.difficulty_fixed = 1e-7;
+    rig_start(rig);
+    struct rig_miner miner = {.rig = rig, .session = rig_connect(rig, "192.0.2.1")};
+    rig_miner_begin(&miner, "test/1", RIG_ADDRESS "," DOGECOIN ".rig", NULL);
+    assert_non_null(strstr(rig_miner_share(&miner), "\"result\":true"));
+    assert_string_equal(rig->judged_worker, "rig");
+    snprintf(miner.user, sizeof(miner.user), "%s", DOGECOIN "," RIG_ADDRESS ".two");
+    assert_non_null(strstr(rig_miner_share(&miner), "\"result\":true"));
+    snprintf(miner.user, sizeof(miner.user), "%s", RIG_ADDRESS ".three");
+    assert_non_null(strstr(rig_miner_share(&miner), "\"result\":true"));
+    snprintf(miner.user, sizeof(miner.user), "%s", RIG_ADDRESS ",none.rig");
+    assert_non_null(strstr(rig_miner_share(&miner), "Unauthorized worker"));
+    rig_free(rig);
+}
+
+UNIT_TEST(resumed_session_of_another_auxiliary_address_begins_anew)
+{
     struct rig *rig = rig_new("regtest");
     rig->config.aux_chain = aux_chain_by_name("dogecoin");
     rig->config.difficulty_fixed = 1e-7;
@@ -348,9 +352,8 @@ static void resumed_session_of_another_auxiliary_address_begins_anew(void **stat
     rig_free(rig);
 }
 
-static void address_can_be_optional(void **state)
+UNIT_TEST(address_can_be_optional)
 {
-    (void)state;
     static const struct script none = {0};
     struct scene scene = open_scene(true);
     assert_accepted(&scene, "%L", "x", &none);
@@ -365,9 +368,8 @@ static void address_can_be_optional(void **state)
     rig_free(scene.rig);
 }
 
-static void pool_without_an_auxiliary_chain_ignores_the_option(void **state)
+UNIT_TEST(pool_without_an_auxiliary_chain_ignores_the_option)
 {
-    (void)state;
     struct rig *rig = rig_calm();
     uint64_t session = rig_connect(rig, "192.0.2.7");
     rig_send(rig, session, "{\"id\":1,\"method\":\"mining.subscribe\",\"params\":[]}");
@@ -377,46 +379,4 @@ static void pool_without_an_auxiliary_chain_ignores_the_option(void **state)
     assert_null(rig_view(rig, session).aux_payout);
     assert_true(rig_view(rig, session).is_authorized);
     rig_free(rig);
-}
-
-static void share_is_accepted_under_a_name_with_both_addresses(void **state)
-{
-    (void)state;
-    struct rig *rig = rig_new("regtest");
-    rig->config.aux_chain = aux_chain_by_name("dogecoin");
-    rig->config.difficulty_fixed = 1e-7;
-    rig_start(rig);
-    struct rig_miner miner = {.rig = rig, .session = rig_connect(rig, "192.0.2.1")};
-    rig_miner_begin(&miner, "test/1", RIG_ADDRESS "," DOGECOIN ".rig", NULL);
-    assert_non_null(strstr(rig_miner_share(&miner), "\"result\":true"));
-    assert_string_equal(rig->judged_worker, "rig");
-    snprintf(miner.user, sizeof(miner.user), "%s", DOGECOIN "," RIG_ADDRESS ".two");
-    assert_non_null(strstr(rig_miner_share(&miner), "\"result\":true"));
-    snprintf(miner.user, sizeof(miner.user), "%s", RIG_ADDRESS ".three");
-    assert_non_null(strstr(rig_miner_share(&miner), "\"result\":true"));
-    snprintf(miner.user, sizeof(miner.user), "%s", RIG_ADDRESS ",none.rig");
-    assert_non_null(strstr(rig_miner_share(&miner), "Unauthorized worker"));
-    rig_free(rig);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(new_aux_block_replaces_jobs_and_keeps_their_shares_valid),
-        cmocka_unit_test(job_is_never_harder_than_a_block_of_the_auxiliary_chain),
-        cmocka_unit_test(aux_block_is_reported_like_a_block),
-        cmocka_unit_test(password_names_the_address_of_the_auxiliary_chain),
-        cmocka_unit_test(user_name_may_have_both_addresses_in_either_order),
-        cmocka_unit_test(each_wrong_address_has_a_reason_of_its_own),
-        cmocka_unit_test(each_address_takes_only_the_uri_scheme_of_its_coin),
-        cmocka_unit_test(old_form_logs_in_only_if_its_script_has_mined_here),
-        cmocka_unit_test(converted_script_address_is_refused),
-        cmocka_unit_test(mistyped_address_of_a_farm_bans_no_miner),
-        cmocka_unit_test(all_workers_of_a_connection_have_the_same_two_addresses),
-        cmocka_unit_test(share_is_accepted_under_a_name_with_both_addresses),
-        cmocka_unit_test(resumed_session_of_another_auxiliary_address_begins_anew),
-        cmocka_unit_test(address_can_be_optional),
-        cmocka_unit_test(pool_without_an_auxiliary_chain_ignores_the_option),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

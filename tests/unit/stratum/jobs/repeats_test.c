@@ -1,9 +1,7 @@
 // Jobs with the same content: their times, and shares that are sent for two of them.
-#include <setjmp.h>
-#include <stdarg.h>
 #include <string.h>
-#include <cmocka.h>
 #include "stratum/engine.h"
+#include "tests/support/unit.h"
 #include "tests/unit/stratum/rig_feed.h"
 
 #define DIFFICULTY 1e-7 // of rig_calm
@@ -30,9 +28,8 @@ static uint32_t lead_after_work(struct rig_miner *miner, size_t prefix_size, siz
     return miner->job.time - clock_of(miner->rig);
 }
 
-static void only_the_same_content_gets_a_later_time(void **state)
+UNIT_TEST(only_the_same_content_gets_a_later_time)
 {
-    (void)state;
     struct rig *rig = with_one_commitment();
     struct rig_miner miner = rig_miner_open(rig, "test/1");
     assert_int_equal(lead_after_work(&miner, 300, 3), 0);
@@ -44,9 +41,8 @@ static void only_the_same_content_gets_a_later_time(void **state)
     rig_free(rig);
 }
 
-static void times_differ_but_leave_room_for_rolling(void **state)
+UNIT_TEST(times_differ_but_leave_room_for_rolling)
 {
-    (void)state;
     for (uint32_t room = 300; room <= 600; room += 100) {
         struct rig *rig = with_one_commitment();
         rig->time_max = room < 600 ? clock_of(rig) + room : UINT32_MAX;
@@ -60,9 +56,8 @@ static void times_differ_but_leave_room_for_rolling(void **state)
     }
 }
 
-static void resent_job_of_a_fast_block_can_still_be_rolled(void **state)
+UNIT_TEST(resent_job_of_a_fast_block_can_still_be_rolled)
 {
-    (void)state;
     struct rig *rig = with_one_commitment();
     rig->is_fast = true;
     struct rig_miner miner = rig_miner_open(rig, "test/1");
@@ -78,9 +73,8 @@ static void resent_job_of_a_fast_block_can_still_be_rolled(void **state)
     rig_free(rig);
 }
 
-static void header_stays_a_duplicate_after_its_job_is_dropped(void **state)
+UNIT_TEST(header_stays_a_duplicate_after_its_job_is_dropped)
 {
-    (void)state;
     struct rig *rig = with_one_commitment();
     struct rig_miner miner = rig_miner_open(rig, "test/1");
     const struct rig_solution solution = rig_miner_mine(&miner, DIFFICULTY);
@@ -93,9 +87,8 @@ static void header_stays_a_duplicate_after_its_job_is_dropped(void **state)
     rig_free(rig);
 }
 
-static void other_pool_can_resend_its_job_for_an_hour(void **state)
+UNIT_TEST(other_pool_can_resend_its_job_for_an_hour)
 {
-    (void)state;
     struct rig *rig = rig_with_fall_back();
     struct rig_feed pool;
     struct rig_miner miner = rig_miner_open(rig, "test/1");
@@ -119,9 +112,8 @@ static void other_pool_can_resend_its_job_for_an_hour(void **state)
     rig_free(rig);
 }
 
-static void job_of_a_group_is_new_to_each_member(void **state)
+UNIT_TEST(job_of_a_group_is_new_to_each_member)
 {
-    (void)state;
     struct rig *rig = with_one_commitment();
     struct rig_v2 *v2 = rig_v2_open(rig, "proxy", 0);
     struct rig_v2_channel first = rig_v2_channel(v2, V2_OPEN_EXTENDED_CHANNEL, RIG_ADDRESS);
@@ -135,9 +127,8 @@ static void job_of_a_group_is_new_to_each_member(void **state)
     rig_free(rig);
 }
 
-static void standard_job_needs_a_later_time_only_if_its_root_recurs(void **state)
+UNIT_TEST(standard_job_needs_a_later_time_only_if_its_root_recurs)
 {
-    (void)state;
     struct rig *rig = with_one_commitment();
     struct rig_v2 *v2 = rig_v2_open(rig, "device", 0);
     struct rig_v2_channel channel = rig_v2_channel(v2, V2_OPEN_STANDARD_CHANNEL, RIG_ADDRESS);
@@ -158,18 +149,4 @@ static void standard_job_needs_a_later_time_only_if_its_root_recurs(void **state
     stratum_feed_close(rig->stratum, pool.feed, rig->now);
     rig_v2_free(v2);
     rig_free(rig);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(only_the_same_content_gets_a_later_time),
-        cmocka_unit_test(times_differ_but_leave_room_for_rolling),
-        cmocka_unit_test(resent_job_of_a_fast_block_can_still_be_rolled),
-        cmocka_unit_test(header_stays_a_duplicate_after_its_job_is_dropped),
-        cmocka_unit_test(other_pool_can_resend_its_job_for_an_hour),
-        cmocka_unit_test(job_of_a_group_is_new_to_each_member),
-        cmocka_unit_test(standard_job_needs_a_later_time_only_if_its_root_recurs),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,12 +1,9 @@
 // Miners that work for their own address alone, always or for a part of the time.
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <cmocka.h>
 #include "stratum/feeds/feeds.h"
+#include "tests/support/unit.h"
 #include "tests/unit/stratum/rig_v2.h"
 
 #define HOUR_MS 3600000
@@ -40,9 +37,8 @@ static void assert_part(const char *user, const char *password, unsigned percent
     rig_free(rig);
 }
 
-static void password_or_user_name_names_the_solo_part(void **state)
+UNIT_TEST(password_or_user_name_names_the_solo_part)
 {
-    (void)state;
     static const struct {
         const char *password;
         unsigned percent;
@@ -75,9 +71,8 @@ static void password_or_user_name_names_the_solo_part(void **state)
     assert_part(RIG_ADDRESS ".solo", "x", 0);
 }
 
-static void mistake_in_the_solo_part_is_refused_with_its_cause(void **state)
+UNIT_TEST(mistake_in_the_solo_part_is_refused_with_its_cause)
 {
-    (void)state;
     static const char *const passwords[] = {"solo=0.2", "solo=0,2", "solo=",          "solo=101",
                                             "solo=-20", "solo=yes", "solo=20x",       "solo:x",
                                             "solo20",   "solo=0",   "solo=4294967316"};
@@ -92,9 +87,8 @@ static void mistake_in_the_solo_part_is_refused_with_its_cause(void **state)
     }
 }
 
-static void slices_have_their_part_and_last_a_minute(void **state)
+UNIT_TEST(slices_have_their_part_and_last_a_minute)
 {
-    (void)state;
     for (unsigned percent = 1; percent < 100; percent++) {
         struct mono_time now = {.ms = 123456789};
         int64_t end = now.ms + 100 * HOUR_MS, solo = 0;
@@ -110,9 +104,8 @@ static void slices_have_their_part_and_last_a_minute(void **state)
     }
 }
 
-static void miner_has_its_solo_part_of_an_hour_however_jobs_change(void **state)
+UNIT_TEST(miner_has_its_solo_part_of_an_hour_however_jobs_change)
 {
-    (void)state;
     static const unsigned percents[] = {5, 20, 50, 80};
     for (size_t i = 0; i < sizeof(percents) / sizeof(percents[0]); i++) {
         char password[16];
@@ -134,9 +127,8 @@ static void miner_has_its_solo_part_of_an_hour_however_jobs_change(void **state)
 }
 
 // Also the job of the other slice, which a device may still work on.
-static void shares_of_both_slices_count(void **state)
+UNIT_TEST(shares_of_both_slices_count)
 {
-    (void)state;
     struct rig *rig = rig_calm();
     struct rig_miner miner = {.rig = rig, .session = rig_connect(rig, "192.0.2.1")};
     rig_miner_begin(&miner, "test/1", RIG_ADDRESS ".rig+solo=50", NULL);
@@ -158,9 +150,8 @@ static void shares_of_both_slices_count(void **state)
     rig_free(rig);
 }
 
-static void solo_block_is_reported_and_is_no_grain(void **state)
+UNIT_TEST(solo_block_is_reported_and_is_no_grain)
 {
-    (void)state;
     struct rig *rig = rig_new("regtest");
     rig->config.difficulty_fixed = 1e-7;
     rig->network_target = rig_target(rig, 1e-5);
@@ -182,9 +173,8 @@ static void solo_block_is_reported_and_is_no_grain(void **state)
 }
 
 // Where blocks can need fewer hashes than a grain, the difficulty follows the device alone.
-static void solo_miner_on_a_test_chain_keeps_its_difficulty(void **state)
+UNIT_TEST(solo_miner_on_a_test_chain_keeps_its_difficulty)
 {
-    (void)state;
     struct rig *rig = rig_new("regtest");
     rig->config.difficulty_fixed = 1e-5; // harder than a grain
     rig->network_target = rig_target(rig, 1e-9);
@@ -198,9 +188,8 @@ static void solo_miner_on_a_test_chain_keeps_its_difficulty(void **state)
     rig_free(rig);
 }
 
-static void device_refused_for_the_coinbase_can_mine_solo(void **state)
+UNIT_TEST(device_refused_for_the_coinbase_can_mine_solo)
 {
-    (void)state;
     struct rig *rig = rig_calm();
     rig_work_sized(rig, 0x22, true, 2226, 3);
     struct rig_miner miner = {.rig = rig, .session = rig_connect(rig, "192.0.2.1")};
@@ -221,9 +210,8 @@ static void device_refused_for_the_coinbase_can_mine_solo(void **state)
     rig_free(rig);
 }
 
-static void solo_channel_has_jobs_of_its_own(void **state)
+UNIT_TEST(solo_channel_has_jobs_of_its_own)
 {
-    (void)state;
     struct rig *rig = rig_calm();
     struct rig_v2 *v2 = rig_v2_open(rig, "proxy", 0);
     struct rig_v2_channel pool = rig_v2_channel(v2, V2_OPEN_EXTENDED_CHANNEL, RIG_ADDRESS ".a");
@@ -243,20 +231,4 @@ static void solo_channel_has_jobs_of_its_own(void **state)
     assert_int_equal(rig->shares_count, 0);
     rig_v2_free(v2);
     rig_free(rig);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(password_or_user_name_names_the_solo_part),
-        cmocka_unit_test(mistake_in_the_solo_part_is_refused_with_its_cause),
-        cmocka_unit_test(slices_have_their_part_and_last_a_minute),
-        cmocka_unit_test(miner_has_its_solo_part_of_an_hour_however_jobs_change),
-        cmocka_unit_test(shares_of_both_slices_count),
-        cmocka_unit_test(solo_block_is_reported_and_is_no_grain),
-        cmocka_unit_test(solo_miner_on_a_test_chain_keeps_its_difficulty),
-        cmocka_unit_test(device_refused_for_the_coinbase_can_mine_solo),
-        cmocka_unit_test(solo_channel_has_jobs_of_its_own),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

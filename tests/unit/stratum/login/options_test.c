@@ -1,14 +1,11 @@
 // The options of a miner mean the same in a user name, a password and an identity of Stratum V2.
 #include <ctype.h>
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <cmocka.h>
 #include "stratum/login/fields.h"
 #include "tests/sim/random.h"
+#include "tests/support/unit.h"
 #include "tests/unit/stratum/rig_v2.h"
 
 #define ME         RIG_ADDRESS
@@ -148,9 +145,8 @@ static void expect_everywhere(struct rig *rig, const char *options, const char *
     expect_v1(rig, ME ".rig", options, wanted);
 }
 
-static void options_mean_the_same_in_every_field(void **state)
+UNIT_TEST(options_mean_the_same_in_every_field)
 {
-    (void)state;
     static const char *const cases[][2] = {
         {"x", "rig|x|"},
         {"solo", "rig|solo=100|"},
@@ -189,9 +185,8 @@ static void options_mean_the_same_in_every_field(void **state)
     rig_free(rig);
 }
 
-static void option_that_may_change_who_is_paid_is_refused_in_every_field(void **state)
+UNIT_TEST(option_that_may_change_who_is_paid_is_refused_in_every_field)
 {
-    (void)state;
     static const char *const unclear[] = {
         "team=solo", "@solo-club", "m=party", "party=5", "m=slo",    "sollo",     "slo=20",
         "S0LO",      "sоlо",       "соло",    "--solo",  "x/solo",   "d=5.solo",  "type=solo",
@@ -220,9 +215,8 @@ static void option_that_may_change_who_is_paid_is_refused_in_every_field(void **
     rig_free(rig);
 }
 
-static void user_name_keeps_its_worker_name_around_the_options(void **state)
+UNIT_TEST(user_name_keeps_its_worker_name_around_the_options)
 {
-    (void)state;
     static const char *const cases[][2] = {
         {"solo:" ME ".rig", "rig|solo=100|"},
         {ME ",solo", "|solo=100|"},
@@ -269,9 +263,8 @@ static void user_name_keeps_its_worker_name_around_the_options(void **state)
     rig_free(rig);
 }
 
-static void password_has_priority_unless_the_payee_is_in_doubt(void **state)
+UNIT_TEST(password_has_priority_unless_the_payee_is_in_doubt)
 {
-    (void)state;
     struct rig *rig = open_rig(true);
     expect_v1(rig, ME ".rig+solo+8@red", "solo=10,d=4,team=blue",
               "rig|solo=10,team=blue,d=4|d=8, team=red, solo=100");
@@ -284,9 +277,8 @@ static void password_has_priority_unless_the_payee_is_in_doubt(void **state)
     rig_free(rig);
 }
 
-static void secret_in_the_password_is_not_published(void **state)
+UNIT_TEST(secret_in_the_password_is_not_published)
 {
-    (void)state;
     static const char *const silent[] = {"",          "123",      "1024",          "password",
                                          "anything",  "hunter2",  "p@ssw0rd",      "admin@12",
                                          "abc+12345", "solomon",  "correct horse", "c2VjcmV0MQ==",
@@ -308,9 +300,8 @@ static void secret_in_the_password_is_not_published(void **state)
     rig_free(rig);
 }
 
-static void further_worker_of_a_connection_cannot_have_another_mode(void **state)
+UNIT_TEST(further_worker_of_a_connection_cannot_have_another_mode)
 {
-    (void)state;
     struct rig *rig = open_rig(false);
     uint64_t session = subscribe(rig);
     expect(authorize(rig, session, ME ".a", "d=4"), "a|d=4|", "a", "");
@@ -321,9 +312,8 @@ static void further_worker_of_a_connection_cannot_have_another_mode(void **state
     rig_free(rig);
 }
 
-static void solo_that_is_only_in_the_name_of_a_share_is_listed(void **state)
+UNIT_TEST(solo_that_is_only_in_the_name_of_a_share_is_listed)
 {
-    (void)state;
     struct rig *rig = rig_calm();
     struct rig_miner miner = rig_miner_open(rig, "test/1");
     snprintf(miner.user, sizeof(miner.user), ME ".b+solo");
@@ -332,9 +322,8 @@ static void solo_that_is_only_in_the_name_of_a_share_is_listed(void **state)
     rig_free(rig);
 }
 
-static void device_without_a_password_is_told_where_to_write_its_second_address(void **state)
+UNIT_TEST(device_without_a_password_is_told_where_to_write_its_second_address)
 {
-    (void)state;
     struct rig *rig = rig_new("regtest");
     rig->config.aux_chain = aux_chain_by_name("dogecoin");
     rig_start(rig);
@@ -447,9 +436,8 @@ static void try_random_options(struct random *random)
     assert_parsed(user, "", &options, ME ".miner1");
 }
 
-static void any_order_and_spelling_gives_the_same_options(void **state)
+UNIT_TEST(any_order_and_spelling_gives_the_same_options)
 {
-    (void)state;
     for (uint64_t seed = 0; seed < 20000; seed++) {
         struct random random;
         random_init(&random, seed, 0);
@@ -465,9 +453,8 @@ static struct rig *open_rig_on(const char *chain)
     return rig;
 }
 
-static void prefix_of_a_cashaddr_is_no_option(void **state)
+UNIT_TEST(prefix_of_a_cashaddr_is_no_option)
 {
-    (void)state;
     static const char *const cases[][2] = {
         {CASH, "|x|"},
         {BARE ".rig", "rig|x|"},
@@ -490,9 +477,8 @@ static void prefix_of_a_cashaddr_is_no_option(void **state)
     rig_free(rig);
 }
 
-static void every_form_of_the_payout_address_may_be_repeated(void **state)
+UNIT_TEST(every_form_of_the_payout_address_may_be_repeated)
 {
-    (void)state;
     static const char *const forms[] = {CASH, BARE, CASH_TOKEN};
     struct rig *rig = open_rig_on("bitcoincash-regtest");
     char solo[TEXT_SIZE];
@@ -512,9 +498,8 @@ static void every_form_of_the_payout_address_may_be_repeated(void **state)
     rig_free(rig);
 }
 
-static void login_for_the_other_coin_is_refused_with_its_name(void **state)
+UNIT_TEST(login_for_the_other_coin_is_refused_with_its_name)
 {
-    (void)state;
     struct rig *cash = open_rig_on("bitcoincash"), *bitcoin = open_rig_on("bitcoin");
     expect_name(cash, "solo:" STRANGER ".rig", "Invalid user name: this is a Bitcoin address, and");
     // All of the longest message fits into the 255 bytes of Stratum V2.
@@ -584,9 +569,8 @@ static void try_every_cut(struct cutting_device device, const char *options, con
     rig_free(rig);
 }
 
-static void no_cut_is_silent_or_makes_another_option(void **state)
+UNIT_TEST(no_cut_is_silent_or_makes_another_option)
 {
-    (void)state;
     static const struct cutting_device devices[] = {{AVALON, 63, false},
                                                     {AVALON, 128, false},
                                                     {AVALON, 128, true},
@@ -620,9 +604,8 @@ static void no_cut_is_silent_or_makes_another_option(void **state)
     }
 }
 
-static void only_an_ambiguous_end_at_the_devices_own_limit_loses_its_effect(void **state)
+UNIT_TEST(only_an_ambiguous_end_at_the_devices_own_limit_loses_its_effect)
 {
-    (void)state;
     static const struct {
         const char *agent;
         size_t size;
@@ -661,9 +644,8 @@ static void only_an_ambiguous_end_at_the_devices_own_limit_loses_its_effect(void
     rig_free(rig);
 }
 
-static void refusal_of_a_cut_address_names_the_cut_to_the_owner(void **state)
+UNIT_TEST(refusal_of_a_cut_address_names_the_cut_to_the_owner)
 {
-    (void)state;
     char names[][TEXT_SIZE] = {ME "," DOGECOIN, DOGECOIN "," ME};
     for (size_t i = 0; i < COUNT(names); i++) {
         struct rig *rig = open_rig(true);
@@ -672,26 +654,4 @@ static void refusal_of_a_cut_address_names_the_cut_to_the_owner(void **state)
         assert_non_null(strstr(reasons_of(rig).text, "cut the name off at 63 bytes"));
         rig_free(rig);
     }
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(options_mean_the_same_in_every_field),
-        cmocka_unit_test(option_that_may_change_who_is_paid_is_refused_in_every_field),
-        cmocka_unit_test(user_name_keeps_its_worker_name_around_the_options),
-        cmocka_unit_test(password_has_priority_unless_the_payee_is_in_doubt),
-        cmocka_unit_test(secret_in_the_password_is_not_published),
-        cmocka_unit_test(further_worker_of_a_connection_cannot_have_another_mode),
-        cmocka_unit_test(solo_that_is_only_in_the_name_of_a_share_is_listed),
-        cmocka_unit_test(device_without_a_password_is_told_where_to_write_its_second_address),
-        cmocka_unit_test(any_order_and_spelling_gives_the_same_options),
-        cmocka_unit_test(prefix_of_a_cashaddr_is_no_option),
-        cmocka_unit_test(every_form_of_the_payout_address_may_be_repeated),
-        cmocka_unit_test(login_for_the_other_coin_is_refused_with_its_name),
-        cmocka_unit_test(no_cut_is_silent_or_makes_another_option),
-        cmocka_unit_test(only_an_ambiguous_end_at_the_devices_own_limit_loses_its_effect),
-        cmocka_unit_test(refusal_of_a_cut_address_names_the_cut_to_the_owner),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,10 +1,7 @@
 // A miner's team, from user name or password to the commitment of its jobs.
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <string.h>
-#include <cmocka.h>
+#include "tests/support/unit.h"
 #include "tests/unit/stratum/rig.h"
 
 // Subscribes, authorizes with these parameters, and receives the first job.
@@ -35,9 +32,8 @@ static void assert_team(struct rig *rig, const char *params, const char *team, c
     assert_int_equal(view.payout->size, 22);
 }
 
-static void team_of_name_or_password_is_asked_for_with_each_job(void **state)
+UNIT_TEST(team_of_name_or_password_is_asked_for_with_each_job)
 {
-    (void)state;
     struct rig *rig = rig_started();
     rig_work(rig, 1, true);
     assert_team(rig, "\"" RIG_ADDRESS "\",\"x\"", "", "");
@@ -51,9 +47,8 @@ static void team_of_name_or_password_is_asked_for_with_each_job(void **state)
     rig_free(rig);
 }
 
-static void bad_team_is_no_team_and_no_refusal(void **state)
+UNIT_TEST(bad_team_is_no_team_and_no_refusal)
 {
-    (void)state;
     struct rig *rig = rig_started();
     rig_work(rig, 1, true);
     assert_team(rig, "\"" RIG_ADDRESS "@\",\"x\"", "", "");
@@ -69,9 +64,8 @@ static void bad_team_is_no_team_and_no_refusal(void **state)
     rig_free(rig);
 }
 
-static void first_user_of_a_connection_says_its_team(void **state)
+UNIT_TEST(first_user_of_a_connection_says_its_team)
 {
-    (void)state;
     struct rig *rig = rig_started();
     rig_work(rig, 1, true);
     uint64_t session = authorize(rig, "\"" RIG_ADDRESS ".a@red\",\"x\"");
@@ -84,9 +78,8 @@ static void first_user_of_a_connection_says_its_team(void **state)
     rig_free(rig);
 }
 
-static void share_is_taken_under_the_name_with_its_team_and_without(void **state)
+UNIT_TEST(share_is_taken_under_the_name_with_its_team_and_without)
 {
-    (void)state;
     struct rig *rig = rig_started();
     rig_work(rig, 1, true);
     struct rig_miner miner = {.rig = rig, .session = rig_connect(rig, "192.0.2.1")};
@@ -97,15 +90,4 @@ static void share_is_taken_under_the_name_with_its_team_and_without(void **state
     snprintf(miner.user, sizeof(miner.user), "%s", RIG_OTHER_ADDRESS ".rig@red");
     assert_null(strstr(rig_miner_share(&miner), "\"result\":true"));
     rig_free(rig);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(team_of_name_or_password_is_asked_for_with_each_job),
-        cmocka_unit_test(bad_team_is_no_team_and_no_refusal),
-        cmocka_unit_test(first_user_of_a_connection_says_its_team),
-        cmocka_unit_test(share_is_taken_under_the_name_with_its_team_and_without),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

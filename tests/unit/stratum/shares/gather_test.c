@@ -1,13 +1,9 @@
 // Shares of many connections that are hashed together.
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
-#include <cmocka.h>
 #include "stratum/feeds/feeds.h"
 #include "stratum/shares/gather.h"
+#include "tests/support/unit.h"
 #include "tests/unit/stratum/rig_v2.h"
 
 static struct rig *working_rig(void)
@@ -23,9 +19,8 @@ static void send_share(struct rig_miner *miner)
     rig_miner_submit(miner, &solution);
 }
 
-static void shares_of_all_kinds_and_several_works_are_accepted(void **state)
+UNIT_TEST(shares_of_all_kinds_and_several_works_are_accepted)
 {
-    (void)state;
     enum { ROUNDS = GATHER_SHARES_MAX / 3 + 3 };
     struct rig *rig = working_rig();
     struct rig_miner miner = rig_miner_open(rig, "test/1");
@@ -51,9 +46,8 @@ static void shares_of_all_kinds_and_several_works_are_accepted(void **state)
     rig_free(rig);
 }
 
-static void answers_keep_the_order_of_the_requests(void **state)
+UNIT_TEST(answers_keep_the_order_of_the_requests)
 {
-    (void)state;
     struct rig *rig = working_rig();
     struct rig_miner miner = rig_miner_open(rig, "test/1");
     struct rig_solution solution = rig_miner_mine(&miner, miner.difficulty);
@@ -72,9 +66,8 @@ static void answers_keep_the_order_of_the_requests(void **state)
     rig_free(rig);
 }
 
-static void share_of_an_unknown_channel_overtakes_no_other(void **state)
+UNIT_TEST(share_of_an_unknown_channel_overtakes_no_other)
 {
-    (void)state;
     struct rig *rig = working_rig();
     struct rig_miner miner = rig_miner_open(rig, "test/1");
     struct rig_v2 *proxy = rig_v2_open(rig, "proxy", 0);
@@ -91,9 +84,8 @@ static void share_of_an_unknown_channel_overtakes_no_other(void **state)
     rig_free(rig);
 }
 
-static void share_counts_for_its_worker_before_the_session_closes(void **state)
+UNIT_TEST(share_counts_for_its_worker_before_the_session_closes)
 {
-    (void)state;
     struct rig *rig = working_rig();
     struct rig_miner miner = rig_miner_open(rig, "test/1");
     memcpy(miner.user, RIG_ADDRESS ".second", sizeof(RIG_ADDRESS ".second"));
@@ -107,9 +99,8 @@ static void share_counts_for_its_worker_before_the_session_closes(void **state)
     rig_free(rig);
 }
 
-static void share_is_acknowledged_before_its_channel_closes(void **state)
+UNIT_TEST(share_is_acknowledged_before_its_channel_closes)
 {
-    (void)state;
     struct rig *rig = working_rig();
     struct rig_v2 *proxy = rig_v2_open(rig, "proxy", 0);
     struct rig_v2_channel channel = rig_v2_channel(proxy, V2_OPEN_EXTENDED_CHANNEL, RIG_ADDRESS);
@@ -124,9 +115,8 @@ static void share_is_acknowledged_before_its_channel_closes(void **state)
     rig_free(rig);
 }
 
-static void block_is_reported_though_earlier_shares_get_its_miner_banned(void **state)
+UNIT_TEST(block_is_reported_though_earlier_shares_get_its_miner_banned)
 {
-    (void)state;
     struct rig *rig = rig_calm();
     rig->network_target = rig_target(rig, 1e-7);
     rig_work(rig, 0x22, true);
@@ -147,9 +137,8 @@ static void block_is_reported_though_earlier_shares_get_its_miner_banned(void **
     rig_free(rig);
 }
 
-static void grains_that_wait_are_no_flood(void **state)
+UNIT_TEST(grains_that_wait_are_no_flood)
 {
-    (void)state;
     struct rig *rig = working_rig();
     rig->stratum->config.lines_burst = 10;
     rig->grain_target = rig_target(rig, 1e-7);
@@ -163,9 +152,8 @@ static void grains_that_wait_are_no_flood(void **state)
     rig_free(rig);
 }
 
-static void only_a_large_site_rests_between_reads(void **state)
+UNIT_TEST(only_a_large_site_rests_between_reads)
 {
-    (void)state;
     const uint32_t miners[] = {10000, 20000, 1000000, 0}, rests_ms[] = {0, 4, 8, 0};
     struct rig *rig = working_rig();
     for (size_t i = 0; i < sizeof(miners) / sizeof(miners[0]); i++) {
@@ -185,9 +173,8 @@ static unsigned yield_with(struct rig *rig, uint32_t miners)
     return ms;
 }
 
-static void shares_of_a_large_site_yield_briefly_to_a_new_block(void **state)
+UNIT_TEST(shares_of_a_large_site_yield_briefly_to_a_new_block)
 {
-    (void)state;
     enum { CHANNELS = 600, LARGE = 20000 };
     struct rig *rig = rig_new("regtest");
     rig->config.sessions_max = rig->config.sessions_per_address_max = CHANNELS + 1;
@@ -208,20 +195,4 @@ static void shares_of_a_large_site_yield_briefly_to_a_new_block(void **state)
     assert_int_equal(yield_with(rig, LARGE), 0);
     rig_v2_free(proxy);
     rig_free(rig);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(shares_of_all_kinds_and_several_works_are_accepted),
-        cmocka_unit_test(answers_keep_the_order_of_the_requests),
-        cmocka_unit_test(share_of_an_unknown_channel_overtakes_no_other),
-        cmocka_unit_test(share_counts_for_its_worker_before_the_session_closes),
-        cmocka_unit_test(share_is_acknowledged_before_its_channel_closes),
-        cmocka_unit_test(block_is_reported_though_earlier_shares_get_its_miner_banned),
-        cmocka_unit_test(grains_that_wait_are_no_flood),
-        cmocka_unit_test(only_a_large_site_rests_between_reads),
-        cmocka_unit_test(shares_of_a_large_site_yield_briefly_to_a_new_block),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,15 +1,12 @@
 // Blocks before everything else, delayed answers, full jobs, and hashes computed by worker threads.
 #include <ctype.h>
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <cmocka.h>
 #include "node/base/encoding/hex.h"
 #include "node/coin/pow/target.h"
 #include "stratum/shares/sent_jobs.h"
+#include "tests/support/unit.h"
 #include "tests/unit/stratum/rig.h"
 
 static struct rig_solution mine_at_time(struct rig_miner *miner, uint32_t time)
@@ -48,9 +45,8 @@ static struct rig *block_rig(void)
     return rig;
 }
 
-static void block_is_told_before_the_miner_is_answered(void **state)
+UNIT_TEST(block_is_told_before_the_miner_is_answered)
 {
-    (void)state;
     struct rig *rig = block_rig();
     struct rig_miner miner = rig_miner_open(rig, "test/1");
     struct rig_solution solution = rig_miner_mine(&miner, 1.02e-6);
@@ -78,9 +74,8 @@ static void expect_block_in_spite_of(struct rig *rig, struct rig_miner *miner,
     assert_int_equal(rig->shares_count, before + 1);
 }
 
-static void block_is_told_whatever_else_is_wrong_with_the_share(void **state)
+UNIT_TEST(block_is_told_whatever_else_is_wrong_with_the_share)
 {
-    (void)state;
     struct rig *rig = block_rig();
     struct rig_miner miner = rig_miner_open(rig, "test/1");
     struct rig_job first = miner.job;
@@ -110,9 +105,8 @@ static void set_new_work(struct rig *rig)
     rig_work(rig, 0x55, true);
 }
 
-static void owner_may_set_new_work_while_it_is_told_of_a_share(void **state)
+UNIT_TEST(owner_may_set_new_work_while_it_is_told_of_a_share)
 {
-    (void)state;
     struct rig *rig = block_rig();
     struct rig_miner miner = rig_miner_open(rig, "test/1");
     struct rig_solution solution = rig_miner_mine(&miner, 1.02e-6);
@@ -130,9 +124,8 @@ static void pause_all(struct rig *rig)
     stratum_pause(rig->stratum, "test", rig->now);
 }
 
-static void owner_may_close_everything_while_it_is_told_of_a_share(void **state)
+UNIT_TEST(owner_may_close_everything_while_it_is_told_of_a_share)
 {
-    (void)state;
     struct rig *rig = block_rig();
     struct rig_miner miner = rig_miner_open(rig, "test/1");
     struct rig_solution solution = rig_miner_mine(&miner, 1.02e-6);
@@ -145,9 +138,8 @@ static void owner_may_close_everything_while_it_is_told_of_a_share(void **state)
     rig_free(rig);
 }
 
-static void answer_waits_until_the_share_is_durable(void **state)
+UNIT_TEST(answer_waits_until_the_share_is_durable)
 {
-    (void)state;
     struct rig *rig = rig_calm();
     rig->next_sequence = 100;
     struct rig_miner miner = rig_miner_open(rig, "test/1");
@@ -168,9 +160,8 @@ static void answer_waits_until_the_share_is_durable(void **state)
     rig_free(rig);
 }
 
-static void answer_waits_a_second_at_most(void **state)
+UNIT_TEST(answer_waits_a_second_at_most)
 {
-    (void)state;
     struct rig *rig = rig_calm();
     rig->next_sequence = 100;
     struct rig_miner miner = rig_miner_open(rig, "test/1");
@@ -186,9 +177,8 @@ static void answer_waits_a_second_at_most(void **state)
     rig_free(rig);
 }
 
-static void answers_held_for_one_session_are_bounded(void **state)
+UNIT_TEST(answers_held_for_one_session_are_bounded)
 {
-    (void)state;
     struct rig *rig = rig_calm();
     struct rig_miner miner = rig_miner_open(rig, "test/1");
     rig->next_sequence = 1;
@@ -205,9 +195,8 @@ static void answers_held_for_one_session_are_bounded(void **state)
     rig_free(rig);
 }
 
-static void refusal_is_not_held(void **state)
+UNIT_TEST(refusal_is_not_held)
 {
-    (void)state;
     struct rig *rig = rig_calm();
     rig->next_sequence = 1;
     struct rig_miner miner = rig_miner_open(rig, "test/1");
@@ -218,9 +207,58 @@ static void refusal_is_not_held(void **state)
     rig_free(rig);
 }
 
-static void job_full_of_shares_is_replaced_before_one_is_refused(void **state)
+UNIT_TEST(mark_of_a_held_answer_comes_back_when_it_goes_out)
 {
-    (void)state;
+    struct rig *rig = rig_calm();
+    rig->next_sequence = 100;
+    struct rig_miner miner = rig_miner_open(rig, "test/1");
+    for (size_t i = 0; i < 2; i++) {
+        struct rig_solution solution = rig_miner_mine(&miner, 1.01e-6);
+        rig_miner_submit(&miner, &solution);
+    }
+    assert_int_equal(rig->submits_arrived, 2);
+    assert_int_equal(rig->submits_answered, 0);
+    size_t sends = rig->sends;
+    stratum_release(rig->stratum, 100, rig->now);
+    assert_int_equal(rig->submits_answered, 1);
+    assert_int_equal(rig->mark_answered, 1);
+    // Reported before the transport received it.
+    assert_int_equal(rig->sends_before_answer, sends);
+    assert_int_equal(rig->sends, sends + 1);
+    stratum_release(rig->stratum, 101, rig->now);
+    assert_int_equal(rig->mark_answered, 2);
+    rig_free(rig);
+}
+
+UNIT_TEST(mark_of_a_refusal_comes_back_at_once)
+{
+    struct rig *rig = rig_calm();
+    struct rig_miner miner = rig_miner_open(rig, "test/1");
+    struct rig_solution solution = rig_miner_mine(&miner, 1.01e-6);
+    rig_miner_submit(&miner, &solution);
+    assert_int_equal(rig->mark_answered, 1);
+    rig_miner_submit(&miner, &solution); // a duplicate
+    assert_int_equal(rig->submits_answered, 2);
+    assert_int_equal(rig->mark_answered, 2);
+    rig_free(rig);
+}
+
+UNIT_TEST(held_answers_of_a_miner_that_left_give_no_mark_back)
+{
+    struct rig *rig = rig_calm();
+    rig->next_sequence = 100;
+    struct rig_miner miner = rig_miner_open(rig, "test/1");
+    struct rig_solution solution = rig_miner_mine(&miner, 1.01e-6);
+    rig_miner_submit(&miner, &solution);
+    stratum_disconnected(rig->stratum, miner.session, rig->now);
+    stratum_release(rig->stratum, 100, rig->now);
+    assert_int_equal(rig->submits_arrived, 1);
+    assert_int_equal(rig->submits_answered, 0);
+    rig_free(rig);
+}
+
+UNIT_TEST(job_full_of_shares_is_replaced_before_one_is_refused)
+{
     struct rig *rig = rig_new("regtest");
     rig->config.difficulty_fixed = 1e-10; // every hash is a share
     rig->config.difficulty_min = 1e-10;
@@ -243,9 +281,8 @@ static void job_full_of_shares_is_replaced_before_one_is_refused(void **state)
 #define FULL "[20,\"Too many shares for this job: use the next one\",null]"
 
 // A miner that continues with the full job receives an error, and its job is replaced only once.
-static void shares_beyond_a_full_job_are_refused(void **state)
+UNIT_TEST(shares_beyond_a_full_job_are_refused)
 {
-    (void)state;
     struct rig *rig = rig_new("regtest");
     rig->network_target = rig_target(rig, 1e-6);
     rig->config.difficulty_fixed = 1e-10;
@@ -277,59 +314,6 @@ static void shares_beyond_a_full_job_are_refused(void **state)
     rig_miner_expect(&miner, &solution, FULL);
     assert_int_equal(rig->shares_count, 1);
     assert_true(rig->shares[0].share.is_block);
-    rig_free(rig);
-}
-
-static void mark_of_a_held_answer_comes_back_when_it_goes_out(void **state)
-{
-    (void)state;
-    struct rig *rig = rig_calm();
-    rig->next_sequence = 100;
-    struct rig_miner miner = rig_miner_open(rig, "test/1");
-    for (size_t i = 0; i < 2; i++) {
-        struct rig_solution solution = rig_miner_mine(&miner, 1.01e-6);
-        rig_miner_submit(&miner, &solution);
-    }
-    assert_int_equal(rig->submits_arrived, 2);
-    assert_int_equal(rig->submits_answered, 0);
-    size_t sends = rig->sends;
-    stratum_release(rig->stratum, 100, rig->now);
-    assert_int_equal(rig->submits_answered, 1);
-    assert_int_equal(rig->mark_answered, 1);
-    // Reported before the transport received it.
-    assert_int_equal(rig->sends_before_answer, sends);
-    assert_int_equal(rig->sends, sends + 1);
-    stratum_release(rig->stratum, 101, rig->now);
-    assert_int_equal(rig->mark_answered, 2);
-    rig_free(rig);
-}
-
-static void mark_of_a_refusal_comes_back_at_once(void **state)
-{
-    (void)state;
-    struct rig *rig = rig_calm();
-    struct rig_miner miner = rig_miner_open(rig, "test/1");
-    struct rig_solution solution = rig_miner_mine(&miner, 1.01e-6);
-    rig_miner_submit(&miner, &solution);
-    assert_int_equal(rig->mark_answered, 1);
-    rig_miner_submit(&miner, &solution); // a duplicate
-    assert_int_equal(rig->submits_answered, 2);
-    assert_int_equal(rig->mark_answered, 2);
-    rig_free(rig);
-}
-
-static void held_answers_of_a_miner_that_left_give_no_mark_back(void **state)
-{
-    (void)state;
-    struct rig *rig = rig_calm();
-    rig->next_sequence = 100;
-    struct rig_miner miner = rig_miner_open(rig, "test/1");
-    struct rig_solution solution = rig_miner_mine(&miner, 1.01e-6);
-    rig_miner_submit(&miner, &solution);
-    stratum_disconnected(rig->stratum, miner.session, rig->now);
-    stratum_release(rig->stratum, 100, rig->now);
-    assert_int_equal(rig->submits_arrived, 1);
-    assert_int_equal(rig->submits_answered, 0);
     rig_free(rig);
 }
 
@@ -378,9 +362,8 @@ static void slow_submit(struct rig_miner *miner, uint32_t nonce)
     rig_miner_submit(miner, &solution);
 }
 
-static void slow_hash_is_asked_for_and_answered_when_it_comes(void **state)
+UNIT_TEST(slow_hash_is_asked_for_and_answered_when_it_comes)
 {
-    (void)state;
     struct rig *rig = slow_rig();
     struct rig_miner miner = slow_miner(rig);
     uint64_t id = miner.next_id;
@@ -408,9 +391,8 @@ static void slow_hash_is_asked_for_and_answered_when_it_comes(void **state)
     rig_free(rig);
 }
 
-static void slow_hash_above_the_target_is_23(void **state)
+UNIT_TEST(slow_hash_above_the_target_is_23)
 {
-    (void)state;
     struct rig *rig = slow_rig();
     struct rig_miner miner = slow_miner(rig);
     uint64_t id = miner.next_id;
@@ -421,9 +403,8 @@ static void slow_hash_above_the_target_is_23(void **state)
     rig_free(rig);
 }
 
-static void slow_duplicate_is_refused_while_the_first_is_under_way(void **state)
+UNIT_TEST(slow_duplicate_is_refused_while_the_first_is_under_way)
 {
-    (void)state;
     struct rig *rig = slow_rig();
     struct rig_miner miner = slow_miner(rig);
     slow_submit(&miner, 1);
@@ -436,9 +417,8 @@ static void slow_duplicate_is_refused_while_the_first_is_under_way(void **state)
     rig_free(rig);
 }
 
-static void slow_share_of_a_miner_that_left_is_credited(void **state)
+UNIT_TEST(slow_share_of_a_miner_that_left_is_credited)
 {
-    (void)state;
     struct rig *rig = slow_rig();
     struct rig_miner miner = slow_miner(rig);
     slow_submit(&miner, 1);
@@ -477,9 +457,8 @@ static void slow_answer(struct rig *rig, double difficulty)
                    rig->now);
 }
 
-static void slow_shares_that_come_all_at_once_are_all_hashed_a_few_at_a_time(void **state)
+UNIT_TEST(slow_shares_that_come_all_at_once_are_all_hashed_a_few_at_a_time)
 {
-    (void)state;
     struct rig *rig = slow_rig();
     struct rig_miner miner = slow_miner(rig);
     uint64_t id = slow_burst(&miner, 0, 200);
@@ -494,9 +473,8 @@ static void slow_shares_that_come_all_at_once_are_all_hashed_a_few_at_a_time(voi
     rig_free(rig);
 }
 
-static void slow_block_of_a_miner_that_left_with_shares_unread_is_told_of(void **state)
+UNIT_TEST(slow_block_of_a_miner_that_left_with_shares_unread_is_told_of)
 {
-    (void)state;
     struct rig *rig = slow_rig();
     struct rig_miner miner = slow_miner(rig);
     slow_burst(&miner, 0, 40);
@@ -520,9 +498,8 @@ static void count_if_begun(void *count, const struct stratum_session_line *sessi
     *(size_t *)count += *session->accepted > 0 ? 1 : 0;
 }
 
-static void slow_hashes_of_all_sessions_are_bounded_and_everybody_gets_a_turn(void **state)
+UNIT_TEST(slow_hashes_of_all_sessions_are_bounded_and_everybody_gets_a_turn)
 {
-    (void)state;
     enum { MINERS = 80, SHARES = 40, PLACES = 64 };
     struct rig *rig = slow_rig_of(PLACES);
     static struct rig_miner miners[MINERS];
@@ -551,9 +528,8 @@ static void slow_hashes_of_all_sessions_are_bounded_and_everybody_gets_a_turn(vo
 }
 
 // The rest of a line waits in the engine's buffer; the miner is not at fault.
-static void slow_miner_is_not_hung_up_on_for_a_line_that_waits_to_be_read(void **state)
+UNIT_TEST(slow_miner_is_not_hung_up_on_for_a_line_that_waits_to_be_read)
 {
-    (void)state;
     static const char begun[] = "{\"id\":9,\"method\":";
     struct rig *rig = slow_rig_of(1);
     struct rig_miner other = slow_miner(rig);
@@ -587,9 +563,8 @@ uint64_t __wrap_sent_jobs_print(const struct duplicates_key *key, const struct j
 }
 // NOLINTEND(bugprone-reserved-identifier, readability-identifier-naming)
 
-static void block_with_the_print_of_another_share_is_reported_once(void **state)
+UNIT_TEST(block_with_the_print_of_another_share_is_reported_once)
 {
-    (void)state;
     struct rig *rig = block_rig();
     struct rig_miner miner = rig_miner_open(rig, "test/1");
     *prints_collide() = true;
@@ -604,9 +579,8 @@ static void block_with_the_print_of_another_share_is_reported_once(void **state)
     rig_free(rig);
 }
 
-static void slow_auxiliary_block_with_the_print_of_another_share_is_reported(void **state)
+UNIT_TEST(slow_auxiliary_block_with_the_print_of_another_share_is_reported)
 {
-    (void)state;
     struct rig *rig = slow_rig();
     rig->aux_target = rig_target(rig, 1e6);
     rig_work(rig, 0x22, true);
@@ -623,9 +597,8 @@ static void slow_auxiliary_block_with_the_print_of_another_share_is_reported(voi
     rig_free(rig);
 }
 
-static void share_at_its_target_counts_and_one_just_above_does_not(void **state)
+UNIT_TEST(share_at_its_target_counts_and_one_just_above_does_not)
 {
-    (void)state;
     struct rig *rig = slow_rig();
     struct rig_miner miner = slow_miner(rig);
     const struct u256 target = rig_target(rig, miner.difficulty);
@@ -640,9 +613,8 @@ static void share_at_its_target_counts_and_one_just_above_does_not(void **state)
     rig_free(rig);
 }
 
-static void block_is_not_reported_again_after_many_others(void **state)
+UNIT_TEST(block_is_not_reported_again_after_many_others)
 {
-    (void)state;
     struct rig *rig = slow_rig();
     struct rig_miner miner = slow_miner(rig);
     for (uint8_t i = 0; i <= 40; i++) {
@@ -655,9 +627,8 @@ static void block_is_not_reported_again_after_many_others(void **state)
     rig_free(rig);
 }
 
-static void block_that_an_earlier_release_has_reported_is_not_reported_again(void **state)
+UNIT_TEST(block_that_an_earlier_release_has_reported_is_not_reported_again)
 {
-    (void)state;
     struct rig *rig = block_rig();
     struct rig_miner miner = rig_miner_open(rig, "test/1");
     struct rig_solution block = rig_miner_mine(&miner, 1.02e-6);
@@ -669,9 +640,8 @@ static void block_that_an_earlier_release_has_reported_is_not_reported_again(voi
     rig_free(rig);
 }
 
-static void slow_block_is_reported_once_if_its_duplicate_is_hashed_first(void **state)
+UNIT_TEST(slow_block_is_reported_once_if_its_duplicate_is_hashed_first)
 {
-    (void)state;
     struct rig *rig = slow_rig();
     struct rig_miner miner = slow_miner(rig);
     struct hash256 hash = hash_of(2e6);
@@ -685,9 +655,8 @@ static void slow_block_is_reported_once_if_its_duplicate_is_hashed_first(void **
     rig_free(rig);
 }
 
-static void slow_miners_continue_in_the_order_in_which_they_began_to_wait(void **state)
+UNIT_TEST(slow_miners_continue_in_the_order_in_which_they_began_to_wait)
 {
-    (void)state;
     struct rig *rig = slow_rig_of(1);
     struct rig_miner *miners = test_calloc(4, sizeof(*miners));
     for (size_t i = 4; i-- > 0;)
@@ -702,39 +671,4 @@ static void slow_miners_continue_in_the_order_in_which_they_began_to_wait(void *
     assert_false(rig_tap(rig, miners[3].session)->is_paused);
     test_free(miners);
     rig_free(rig);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(block_is_told_before_the_miner_is_answered),
-        cmocka_unit_test(block_is_told_whatever_else_is_wrong_with_the_share),
-        cmocka_unit_test(owner_may_set_new_work_while_it_is_told_of_a_share),
-        cmocka_unit_test(owner_may_close_everything_while_it_is_told_of_a_share),
-        cmocka_unit_test(answer_waits_until_the_share_is_durable),
-        cmocka_unit_test(answer_waits_a_second_at_most),
-        cmocka_unit_test(answers_held_for_one_session_are_bounded),
-        cmocka_unit_test(refusal_is_not_held),
-        cmocka_unit_test(mark_of_a_held_answer_comes_back_when_it_goes_out),
-        cmocka_unit_test(mark_of_a_refusal_comes_back_at_once),
-        cmocka_unit_test(held_answers_of_a_miner_that_left_give_no_mark_back),
-        cmocka_unit_test(job_full_of_shares_is_replaced_before_one_is_refused),
-        cmocka_unit_test(shares_beyond_a_full_job_are_refused),
-        cmocka_unit_test(slow_hash_is_asked_for_and_answered_when_it_comes),
-        cmocka_unit_test(slow_hash_above_the_target_is_23),
-        cmocka_unit_test(slow_duplicate_is_refused_while_the_first_is_under_way),
-        cmocka_unit_test(slow_share_of_a_miner_that_left_is_credited),
-        cmocka_unit_test(slow_shares_that_come_all_at_once_are_all_hashed_a_few_at_a_time),
-        cmocka_unit_test(slow_block_of_a_miner_that_left_with_shares_unread_is_told_of),
-        cmocka_unit_test(slow_hashes_of_all_sessions_are_bounded_and_everybody_gets_a_turn),
-        cmocka_unit_test(slow_miner_is_not_hung_up_on_for_a_line_that_waits_to_be_read),
-        cmocka_unit_test(block_with_the_print_of_another_share_is_reported_once),
-        cmocka_unit_test(slow_auxiliary_block_with_the_print_of_another_share_is_reported),
-        cmocka_unit_test(share_at_its_target_counts_and_one_just_above_does_not),
-        cmocka_unit_test(block_is_not_reported_again_after_many_others),
-        cmocka_unit_test(block_that_an_earlier_release_has_reported_is_not_reported_again),
-        cmocka_unit_test(slow_block_is_reported_once_if_its_duplicate_is_hashed_first),
-        cmocka_unit_test(slow_miners_continue_in_the_order_in_which_they_began_to_wait),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,19 +1,15 @@
 // Submits: accepted shares and their events, every error code, duplicates.
 #include <ctype.h>
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <cmocka.h>
 #include "node/base/encoding/hex.h"
 #include "stratum/jobs/job.h"
+#include "tests/support/unit.h"
 #include "tests/unit/stratum/rig.h"
 
-static void good_share_is_accepted_and_counted(void **state)
+UNIT_TEST(good_share_is_accepted_and_counted)
 {
-    (void)state;
     struct rig *rig = rig_calm();
     struct rig_miner miner = rig_miner_open(rig, "test/1");
     rig_pass_ms(rig, 5000);
@@ -30,9 +26,8 @@ static void good_share_is_accepted_and_counted(void **state)
     rig_free(rig);
 }
 
-static void share_below_the_job_but_above_the_grain_target_is_only_counted(void **state)
+UNIT_TEST(share_below_the_job_but_above_the_grain_target_is_only_counted)
 {
-    (void)state;
     struct rig *rig = rig_calm();
     struct rig_miner miner = rig_miner_open(rig, "test/1");
     struct rig_solution solution;
@@ -49,9 +44,8 @@ static void share_below_the_job_but_above_the_grain_target_is_only_counted(void 
     rig_free(rig);
 }
 
-static void grain_is_told_with_all_that_rebuilds_it(void **state)
+UNIT_TEST(grain_is_told_with_all_that_rebuilds_it)
 {
-    (void)state;
     struct rig *rig = rig_calm();
     struct rig_miner miner = rig_miner_open(rig, "test/1");
     miner.next_extranonce2 = UINT64_C(0x8877665544332211);
@@ -83,9 +77,8 @@ static void grain_is_told_with_all_that_rebuilds_it(void **state)
     rig_free(rig);
 }
 
-static void link_is_told_as_such(void **state)
+UNIT_TEST(link_is_told_as_such)
 {
-    (void)state;
     struct rig *rig = rig_calm();
     rig->link_target = rig_target(rig, 1.5e-6);
     rig_work(rig, 0x11, false);
@@ -96,9 +89,8 @@ static void link_is_told_as_such(void **state)
     rig_free(rig);
 }
 
-static void locktime_is_the_height_before_and_ends_the_coinbase(void **state)
+UNIT_TEST(locktime_is_the_height_before_and_ends_the_coinbase)
 {
-    (void)state;
     struct rig *rig = rig_calm();
     struct rig_miner miner = rig_miner_open(rig, "test/1");
     assert_int_equal(miner.job.coinbase2_size, 4);
@@ -107,9 +99,8 @@ static void locktime_is_the_height_before_and_ends_the_coinbase(void **state)
     rig_free(rig);
 }
 
-static void prefix_of_the_miners_own_replaces_the_works(void **state)
+UNIT_TEST(prefix_of_the_miners_own_replaces_the_works)
 {
-    (void)state;
     struct rig *rig = rig_calm();
     char own_prefix[101] = "";
     memset(own_prefix, 'p', sizeof(own_prefix) - 1);
@@ -125,9 +116,8 @@ static void prefix_of_the_miners_own_replaces_the_works(void **state)
     rig_free(rig);
 }
 
-static void answered_ids_come_back_untouched_in_refusals_too(void **state)
+UNIT_TEST(answered_ids_come_back_untouched_in_refusals_too)
 {
-    (void)state;
     struct rig *rig = rig_calm();
     struct rig_miner miner = rig_miner_open(rig, "test/1");
     rig_send(rig, miner.session,
@@ -140,9 +130,8 @@ static void answered_ids_come_back_untouched_in_refusals_too(void **state)
     rig_free(rig);
 }
 
-static void submit_before_subscribe_is_25(void **state)
+UNIT_TEST(submit_before_subscribe_is_25)
 {
-    (void)state;
     struct rig *rig = rig_calm();
     uint64_t session = rig_connect(rig, "192.0.2.1");
     rig_send(rig, session,
@@ -151,9 +140,8 @@ static void submit_before_subscribe_is_25(void **state)
     rig_free(rig);
 }
 
-static void submit_before_authorize_is_24(void **state)
+UNIT_TEST(submit_before_authorize_is_24)
 {
-    (void)state;
     struct rig *rig = rig_calm();
     uint64_t session = rig_connect(rig, "192.0.2.1");
     rig_send(rig, session, "{\"id\":1,\"method\":\"mining.subscribe\",\"params\":[]}");
@@ -164,9 +152,8 @@ static void submit_before_authorize_is_24(void **state)
     rig_free(rig);
 }
 
-static void unknown_job_is_21(void **state)
+UNIT_TEST(unknown_job_is_21)
 {
-    (void)state;
     struct rig *rig = rig_calm();
     struct rig_miner miner = rig_miner_open(rig, "test/1");
     struct rig_solution solution = rig_miner_mine(&miner, miner.difficulty);
@@ -181,9 +168,8 @@ static void unknown_job_is_21(void **state)
     rig_free(rig);
 }
 
-static void job_of_another_session_is_21(void **state)
+UNIT_TEST(job_of_another_session_is_21)
 {
-    (void)state;
     struct rig *rig = rig_calm();
     struct rig_miner first = rig_miner_open(rig, "test/1");
     struct rig_miner second = rig_miner_open(rig, "test/1");
@@ -204,9 +190,8 @@ static void expect_raw(struct rig_miner *miner, const char *params, const char *
     rig_expect(miner->rig, miner->session, line);
 }
 
-static void malformed_submits_are_20(void **state)
+UNIT_TEST(malformed_submits_are_20)
 {
-    (void)state;
     struct rig *rig = rig_calm();
     struct rig_miner miner = rig_miner_open(rig, "test/1");
     static const char *const forms[] = {
@@ -257,9 +242,8 @@ static struct rig_solution mine_at_time(struct rig_miner *miner, uint32_t time)
     return solution;
 }
 
-static void header_time_is_taken_from_min_time_to_two_hours_ahead(void **state)
+UNIT_TEST(header_time_is_taken_from_min_time_to_two_hours_ahead)
 {
-    (void)state;
     struct rig *rig = rig_calm();
     struct rig_miner miner = rig_miner_open(rig, "test/1");
     uint32_t now = (uint32_t)(rig->now.wall.ms / 1000);
@@ -274,9 +258,8 @@ static void header_time_is_taken_from_min_time_to_two_hours_ahead(void **state)
     rig_free(rig);
 }
 
-static void header_time_is_bounded_by_the_commitment(void **state)
+UNIT_TEST(header_time_is_bounded_by_the_commitment)
 {
-    (void)state;
     struct rig *rig = rig_calm();
     rig->time_max = (uint32_t)(rig->now.wall.ms / 1000) + 100;
     struct rig_miner miner = rig_miner_open(rig, "test/1");
@@ -304,9 +287,8 @@ static struct rig_solution mine_with_bits(struct rig_miner *miner, uint32_t bits
     return solution;
 }
 
-static void version_bits_outside_the_negotiated_mask_are_20(void **state)
+UNIT_TEST(version_bits_outside_the_negotiated_mask_are_20)
 {
-    (void)state;
     struct rig *rig = rig_calm();
     struct rig_miner miner = rig_miner_open(rig, "test/1");
     struct rig_solution solution = mine_with_bits(&miner, 0x2000, 0x1fffe000, miner.difficulty);
@@ -325,9 +307,8 @@ static void version_bits_outside_the_negotiated_mask_are_20(void **state)
 }
 
 // ESP-Miner sends the bits that differ from the job's version, not the version bits themselves.
-static void jobs_have_none_of_the_bits_set_that_miners_roll(void **state)
+UNIT_TEST(jobs_have_none_of_the_bits_set_that_miners_roll)
 {
-    (void)state;
     struct rig *rig = rig_calm();
     rig->version = 0x32ef0010;
     rig_work(rig, 0x22, true);
@@ -343,9 +324,8 @@ static void jobs_have_none_of_the_bits_set_that_miners_roll(void **state)
     rig_free(rig);
 }
 
-static void version_rolled_shares_that_differ_in_bits_only_are_no_duplicates(void **state)
+UNIT_TEST(version_rolled_shares_that_differ_in_bits_only_are_no_duplicates)
 {
-    (void)state;
     struct rig *rig = rig_calm();
     struct rig_miner miner = rig_miner_open(rig, "test/1");
     rig_send(rig, miner.session,
@@ -370,9 +350,8 @@ static void to_upper(char *text)
         *text = (char)toupper((unsigned char)*text);
 }
 
-static void share_written_in_another_way_is_a_duplicate(void **state)
+UNIT_TEST(share_written_in_another_way_is_a_duplicate)
 {
-    (void)state;
     struct rig *rig = rig_calm();
     struct rig_miner miner = rig_miner_open(rig, "test/1");
     struct rig_solution solution;
@@ -405,9 +384,8 @@ static void share_written_in_another_way_is_a_duplicate(void **state)
     rig_free(rig);
 }
 
-static void hash_above_the_jobs_target_is_23(void **state)
+UNIT_TEST(hash_above_the_jobs_target_is_23)
 {
-    (void)state;
     struct rig *rig = rig_calm();
     struct rig_miner miner = rig_miner_open(rig, "test/1");
     struct rig_solution solution = {.time = miner.job.time};
@@ -430,9 +408,8 @@ static void expect_worker(struct rig_miner *miner, const char *user, const char 
     assert_string_equal(miner->rig->judged_worker, worker);
 }
 
-static void share_counts_for_the_worker_it_names(void **state)
+UNIT_TEST(share_counts_for_the_worker_it_names)
 {
-    (void)state;
     struct rig *rig = rig_calm();
     struct rig_miner miner = rig_miner_open(rig, "proxy/1");
     expect_worker(&miner, RIG_ADDRESS ".rig", "rig");
@@ -443,9 +420,8 @@ static void share_counts_for_the_worker_it_names(void **state)
     rig_free(rig);
 }
 
-static void share_for_another_address_is_24(void **state)
+UNIT_TEST(share_for_another_address_is_24)
 {
-    (void)state;
     struct rig *rig = rig_calm();
     struct rig_miner miner = rig_miner_open(rig, "test/1");
     struct rig_solution solution = rig_miner_mine(&miner, 1.01e-6);
@@ -455,9 +431,8 @@ static void share_for_another_address_is_24(void **state)
     rig_free(rig);
 }
 
-static void share_under_way_when_a_block_comes_is_credited_and_later_ones_are_21(void **state)
+UNIT_TEST(share_under_way_when_a_block_comes_is_credited_and_later_ones_are_21)
 {
-    (void)state;
     struct rig *rig = rig_calm();
     struct rig_miner miner = rig_miner_open(rig, "test/1");
     struct rig_job old = miner.job;
@@ -476,9 +451,8 @@ static void share_under_way_when_a_block_comes_is_credited_and_later_ones_are_21
     rig_free(rig);
 }
 
-static void share_of_the_block_before_the_last_is_21(void **state)
+UNIT_TEST(share_of_the_block_before_the_last_is_21)
 {
-    (void)state;
     struct rig *rig = rig_calm();
     struct rig_miner miner = rig_miner_open(rig, "test/1");
     struct rig_job old = miner.job;
@@ -491,9 +465,8 @@ static void share_of_the_block_before_the_last_is_21(void **state)
     rig_free(rig);
 }
 
-static void share_of_an_earlier_link_is_still_good(void **state)
+UNIT_TEST(share_of_an_earlier_link_is_still_good)
 {
-    (void)state;
     struct rig *rig = rig_calm();
     struct rig_miner miner = rig_miner_open(rig, "test/1");
     struct rig_job old = miner.job;
@@ -508,45 +481,12 @@ static void share_of_an_earlier_link_is_still_good(void **state)
     rig_free(rig);
 }
 
-static void new_prev_counts_as_a_new_block_whatever_the_owner_says(void **state)
+UNIT_TEST(new_prev_counts_as_a_new_block_whatever_the_owner_says)
 {
-    (void)state;
     struct rig *rig = rig_calm();
     struct rig_miner miner = rig_miner_open(rig, "test/1");
     rig_work(rig, 0x33, false);
     rig_miner_read(&miner);
     assert_true(miner.job.is_clean);
     rig_free(rig);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(good_share_is_accepted_and_counted),
-        cmocka_unit_test(share_below_the_job_but_above_the_grain_target_is_only_counted),
-        cmocka_unit_test(grain_is_told_with_all_that_rebuilds_it),
-        cmocka_unit_test(link_is_told_as_such),
-        cmocka_unit_test(locktime_is_the_height_before_and_ends_the_coinbase),
-        cmocka_unit_test(prefix_of_the_miners_own_replaces_the_works),
-        cmocka_unit_test(answered_ids_come_back_untouched_in_refusals_too),
-        cmocka_unit_test(submit_before_subscribe_is_25),
-        cmocka_unit_test(submit_before_authorize_is_24),
-        cmocka_unit_test(unknown_job_is_21),
-        cmocka_unit_test(job_of_another_session_is_21),
-        cmocka_unit_test(malformed_submits_are_20),
-        cmocka_unit_test(header_time_is_taken_from_min_time_to_two_hours_ahead),
-        cmocka_unit_test(header_time_is_bounded_by_the_commitment),
-        cmocka_unit_test(version_bits_outside_the_negotiated_mask_are_20),
-        cmocka_unit_test(jobs_have_none_of_the_bits_set_that_miners_roll),
-        cmocka_unit_test(version_rolled_shares_that_differ_in_bits_only_are_no_duplicates),
-        cmocka_unit_test(share_written_in_another_way_is_a_duplicate),
-        cmocka_unit_test(hash_above_the_jobs_target_is_23),
-        cmocka_unit_test(share_counts_for_the_worker_it_names),
-        cmocka_unit_test(share_for_another_address_is_24),
-        cmocka_unit_test(share_under_way_when_a_block_comes_is_credited_and_later_ones_are_21),
-        cmocka_unit_test(share_of_the_block_before_the_last_is_21),
-        cmocka_unit_test(share_of_an_earlier_link_is_still_good),
-        cmocka_unit_test(new_prev_counts_as_a_new_block_whatever_the_owner_says),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

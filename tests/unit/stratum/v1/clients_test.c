@@ -4,15 +4,12 @@
 // text. $JOB $EN2 $TIME $NONCE are those of a share mined on the latest job, $SHORT is the nonce
 // without leading zeros, $BITS rolled version bits, $NAME the name of the previous session. "~ n"
 // lets n seconds pass, "#" reconnects.
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <cmocka.h>
 #include "node/base/encoding/hex.h"
 #include "node/coin/pow/target.h"
+#include "tests/support/unit.h"
 #include "tests/unit/stratum/rig.h"
 
 #define ROLLED_BITS 0x00c0e000u
@@ -197,9 +194,8 @@ static struct rig *small_pool(void)
     return rig;
 }
 
-static void cgminer(void **state)
+UNIT_TEST(cgminer)
 {
-    (void)state;
     struct rig *rig = small_pool();
     PLAY(rig,
          "> {\"id\": 0, \"method\": \"mining.configure\", \"params\": [[\"version-rolling\"], "
@@ -229,9 +225,8 @@ static void cgminer(void **state)
     rig_free(rig);
 }
 
-static void cgminer_without_user_agent_after_a_failed_subscribe(void **state)
+UNIT_TEST(cgminer_without_user_agent_after_a_failed_subscribe)
 {
-    (void)state;
     struct rig *rig = small_pool();
     PLAY(rig, "> {\"id\": 1, \"method\": \"mining.subscribe\", \"params\": []}", SUBSCRIBED("1"),
          "> {\"id\": 1, \"method\": \"mining.subscribe\", \"params\": []}", SUBSCRIBED("1"),
@@ -242,9 +237,8 @@ static void cgminer_without_user_agent_after_a_failed_subscribe(void **state)
     rig_free(rig);
 }
 
-static void bfgminer(void **state)
+UNIT_TEST(bfgminer)
 {
-    (void)state;
     struct rig *rig = small_pool();
     uint64_t first = rig_connect(rig, "192.0.2.44");
     rig_send_bytes(rig, first, "\x16\x03\x01\x02\x00\x01", 6);
@@ -273,9 +267,8 @@ static void bfgminer(void **state)
     rig_free(rig);
 }
 
-static void ckpool_as_a_proxy(void **state)
+UNIT_TEST(ckpool_as_a_proxy)
 {
-    (void)state;
     struct rig *rig = small_pool();
     // The client ignores a job that arrives together with an answer.
     PLAY(rig, "> {\"id\": 0, \"method\": \"mining.subscribe\", \"params\": [\"ckpool\\/0.9.4\"]}",
@@ -286,9 +279,8 @@ static void ckpool_as_a_proxy(void **state)
     rig_free(rig);
 }
 
-static void cpuminer(void **state)
+UNIT_TEST(cpuminer)
 {
-    (void)state;
     struct rig *rig = small_pool();
     PLAY(rig, "> {\"id\": 1, \"method\": \"mining.subscribe\", \"params\": [\"cpuminer/2.5.1\"]}",
          SUBSCRIBED("1"),
@@ -302,9 +294,8 @@ static void cpuminer(void **state)
     rig_free(rig);
 }
 
-static void bitaxe(void **state)
+UNIT_TEST(bitaxe)
 {
-    (void)state;
     struct rig *rig = small_pool();
     PLAY(rig,
          "> {\"id\": 1, \"method\": \"mining.configure\", \"params\": [[\"version-rolling\"], "
@@ -325,9 +316,8 @@ static void bitaxe(void **state)
     rig_free(rig);
 }
 
-static void esp_miner_sends_version_bits_without_having_asked_for_them(void **state)
+UNIT_TEST(esp_miner_sends_version_bits_without_having_asked_for_them)
 {
-    (void)state;
     struct rig *rig = small_pool();
     PLAY(rig, "> {\"id\": 2, \"method\": \"mining.subscribe\", \"params\": [\"ESP-Miner/1.0\"]}",
          SUBSCRIBED_WITH("7", "2"),
@@ -342,9 +332,8 @@ static void esp_miner_sends_version_bits_without_having_asked_for_them(void **st
     rig_free(rig);
 }
 
-static void nerdminer(void **state)
+UNIT_TEST(nerdminer)
 {
-    (void)state;
     struct rig *rig = small_pool();
     PLAY(rig, "> {\"id\": 1, \"method\": \"mining.subscribe\", \"params\": [\"NerdMinerV2\"]}",
          SUBSCRIBED("1"),
@@ -362,9 +351,8 @@ static void nerdminer(void **state)
     rig_free(rig);
 }
 
-static void antminer_with_stock_firmware(void **state)
+UNIT_TEST(antminer_with_stock_firmware)
 {
-    (void)state;
     struct rig *rig = small_pool();
     PLAY(
         rig,
@@ -388,9 +376,8 @@ static void antminer_with_stock_firmware(void **state)
     rig_free(rig);
 }
 
-static void braiins(void **state)
+UNIT_TEST(braiins)
 {
-    (void)state;
     struct rig *rig = small_pool();
     PLAY(rig,
          "> {\"id\":1,\"method\":\"mining.configure\",\"params\":[[\"version-rolling\"],"
@@ -408,9 +395,8 @@ static void braiins(void **state)
     rig_free(rig);
 }
 
-static void bosminer_with_several_workers_on_one_connection(void **state)
+UNIT_TEST(bosminer_with_several_workers_on_one_connection)
 {
-    (void)state;
     struct rig *rig = small_pool();
     PLAY(rig,
          "> {\"id\":0,\"method\":\"mining.configure\",\"params\":[[\"version-rolling\",\"minimum-"
@@ -445,9 +431,8 @@ static void bosminer_with_several_workers_on_one_connection(void **state)
     rig_free(rig);
 }
 
-static void whatsminer(void **state)
+UNIT_TEST(whatsminer)
 {
-    (void)state;
     struct rig *rig = small_pool();
     PLAY(rig,
          "> {\"id\": 3, \"method\": \"mining.configure\", \"params\": [[\"version-rolling\"], "
@@ -464,9 +449,8 @@ static void whatsminer(void **state)
     rig_free(rig);
 }
 
-static void nicehash(void **state)
+UNIT_TEST(nicehash)
 {
-    (void)state;
     struct rig *rig = rig_new("regtest");
     rig->grain_target = target_from_difficulty(5e6, pow_algorithm(POW_SHA256D));
     rig_start(rig);
@@ -480,9 +464,8 @@ static void nicehash(void **state)
     rig_free(rig);
 }
 
-static void ccminer_and_others_with_fused_arguments(void **state)
+UNIT_TEST(ccminer_and_others_with_fused_arguments)
 {
-    (void)state;
     struct rig *rig = small_pool();
     PLAY(rig, "> {\"id\":1,\"method\":\"mining.subscribe\",\"params\":[\"ccminer/2.3.1\"]}",
          SUBSCRIBED("1"),
@@ -498,9 +481,8 @@ static void ccminer_and_others_with_fused_arguments(void **state)
     rig_free(rig);
 }
 
-static void client_that_authorizes_before_it_subscribes(void **state)
+UNIT_TEST(client_that_authorizes_before_it_subscribes)
 {
-    (void)state;
     struct rig *rig = small_pool();
     PLAY(rig, "> {\"id\":1,\"method\":\"mining.authorize\",\"params\":[\"" USER "\",\"x\"]}",
          TRUE("1"), "> {\"id\":2,\"method\":\"mining.subscribe\",\"params\":[\"odd/1\"]}",
@@ -511,9 +493,8 @@ static void client_that_authorizes_before_it_subscribes(void **state)
     rig_free(rig);
 }
 
-static void client_that_sends_all_at_once(void **state)
+UNIT_TEST(client_that_sends_all_at_once)
 {
-    (void)state;
     struct rig *rig = small_pool();
     static const char bytes[] =
         "\r\n  \n{\"id\":1,\"method\":\"mining.configure\",\"params\":[[],{}]}\r\n"
@@ -540,9 +521,8 @@ static void client_that_sends_all_at_once(void **state)
 }
 
 // Forms of mining.configure (BIP 310) that other servers fail on.
-static void configure_is_lenient(void **state)
+UNIT_TEST(configure_is_lenient)
 {
-    (void)state;
     struct rig *rig = small_pool();
     PLAY(
         rig, "> {\"id\":1,\"method\":\"mining.configure\",\"params\":[[\"version-rolling\"]]}",
@@ -568,9 +548,8 @@ static void configure_is_lenient(void **state)
     rig_free(rig);
 }
 
-static void pool_test_of_miningrigrentals_gets_a_difficulty_before_its_login(void **state)
+UNIT_TEST(pool_test_of_miningrigrentals_gets_a_difficulty_before_its_login)
 {
-    (void)state;
     struct rig *rig = rig_started();
     struct rig_miner test = {.rig = rig, .session = rig_connect(rig, "192.0.2.1")};
     uint64_t other = rig_connect(rig, "192.0.2.2");
@@ -588,29 +567,4 @@ static void pool_test_of_miningrigrentals_gets_a_difficulty_before_its_login(voi
     rig_miner_read(&test);
     assert_int_equal(test.jobs_count, 1);
     rig_free(rig);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(cgminer),
-        cmocka_unit_test(cgminer_without_user_agent_after_a_failed_subscribe),
-        cmocka_unit_test(bfgminer),
-        cmocka_unit_test(ckpool_as_a_proxy),
-        cmocka_unit_test(cpuminer),
-        cmocka_unit_test(bitaxe),
-        cmocka_unit_test(esp_miner_sends_version_bits_without_having_asked_for_them),
-        cmocka_unit_test(nerdminer),
-        cmocka_unit_test(antminer_with_stock_firmware),
-        cmocka_unit_test(braiins),
-        cmocka_unit_test(bosminer_with_several_workers_on_one_connection),
-        cmocka_unit_test(whatsminer),
-        cmocka_unit_test(nicehash),
-        cmocka_unit_test(ccminer_and_others_with_fused_arguments),
-        cmocka_unit_test(client_that_authorizes_before_it_subscribes),
-        cmocka_unit_test(client_that_sends_all_at_once),
-        cmocka_unit_test(configure_is_lenient),
-        cmocka_unit_test(pool_test_of_miningrigrentals_gets_a_difficulty_before_its_login),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

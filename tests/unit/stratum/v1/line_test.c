@@ -1,11 +1,9 @@
-#include <setjmp.h>
-#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <cmocka.h>
 #include "node/base/json/json.h"
 #include "stratum/v1/line.h"
+#include "tests/support/unit.h"
 
 // A copy with the exact size of the line, so that a sanitizer detects reads beyond it.
 static bool parse_sized(const char *text, size_t size, struct line *line, char **copy)
@@ -48,9 +46,8 @@ static void assert_text(const struct line_value *value, const char *text)
     assert_memory_equal(value->text, text, value->size);
 }
 
-static void submit_is_read_whole(void **state)
+UNIT_TEST(submit_is_read_whole)
 {
-    (void)state;
     static const char text[] =
         "{\"id\": 4, \"method\": \"mining.submit\", \"params\": [\"addr.w\", "
         "\"0000002a\", \"0000000000000001\", \"504e86ed\", \"b2957c02\"]}";
@@ -66,9 +63,8 @@ static void submit_is_read_whole(void **state)
     assert_int_equal(line.id.size, 1);
 }
 
-static void members_come_in_any_order_with_any_blanks(void **state)
+UNIT_TEST(members_come_in_any_order_with_any_blanks)
 {
-    (void)state;
     static const char text[] =
         " {\t\"params\" :[ ] ,\"jsonrpc\":\"2.0\", \"extra\":{\"a\":[1,{\"b\":null}]},\"method\" : "
         "\"mining.subscribe\" ,\"id\":\"one\"}\r";
@@ -90,9 +86,8 @@ static void assert_id_comes_back(const char *id)
     assert_memory_equal(line.id.text, id, strlen(id));
 }
 
-static void id_of_any_kind_comes_back_as_it_was_written(void **state)
+UNIT_TEST(id_of_any_kind_comes_back_as_it_was_written)
 {
-    (void)state;
     assert_id_comes_back("1");
     assert_id_comes_back("-0.50e+3");
     assert_id_comes_back("18446744073709551616");
@@ -103,18 +98,16 @@ static void id_of_any_kind_comes_back_as_it_was_written(void **state)
     assert_id_comes_back("[1,\"a\"]");
 }
 
-static void null_id_wants_no_answer(void **state)
+UNIT_TEST(null_id_wants_no_answer)
 {
-    (void)state;
     static const char text[] = "{\"method\":\"m\",\"id\":null}";
     struct line line;
     assert_true(line_parse(text, sizeof(text) - 1, &line));
     assert_int_equal(line.id.size, 0);
 }
 
-static void id_without_bound_is_refused(void **state)
+UNIT_TEST(id_without_bound_is_refused)
 {
-    (void)state;
     char text[200];
     memset(text, 'a', sizeof(text));
     memcpy(text, "{\"id\":\"", 7);
@@ -124,9 +117,8 @@ static void id_without_bound_is_refused(void **state)
     assert_refused(text);
 }
 
-static void answers_are_told_from_calls(void **state)
+UNIT_TEST(answers_are_told_from_calls)
 {
-    (void)state;
     struct line line;
     static const char answer[] = "{\"id\":1,\"result\":\"pong\",\"error\":null}";
     static const char call[] = "{\"id\":1,\"method\":\"pong\",\"result\":true}";
@@ -136,9 +128,8 @@ static void answers_are_told_from_calls(void **state)
     assert_false(line.is_answer);
 }
 
-static void what_is_no_object_is_refused(void **state)
+UNIT_TEST(what_is_no_object_is_refused)
 {
-    (void)state;
     static const char *const lines[] = {
         "",
         "[]",
@@ -183,9 +174,8 @@ static void what_is_no_object_is_refused(void **state)
         assert_refused(lines[i]);
 }
 
-static void every_prefix_of_a_line_is_refused(void **state)
+UNIT_TEST(every_prefix_of_a_line_is_refused)
 {
-    (void)state;
     static const char text[] =
         "{\"id\":\"a\\\"b\",\"method\":\"mining.configure\",\"params\":[[\"version-rolling\"],"
         "{\"version-rolling.mask\":\"ffffffff\",\"x\":[1.5e3,true,null,{}]}],\"y\":[[],{}]}";
@@ -194,9 +184,8 @@ static void every_prefix_of_a_line_is_refused(void **state)
         assert_refused_sized(text, size);
 }
 
-static void control_characters_in_texts_are_refused(void **state)
+UNIT_TEST(control_characters_in_texts_are_refused)
 {
-    (void)state;
     static const char nul[] = "{\"method\":\"mining\0.submit\"}";
     static const char newline[] = "{\"method\":\"mining\n.submit\"}";
     static const char escaped[] = "{\"method\":\"mining\\\0.submit\"}";
@@ -205,9 +194,8 @@ static void control_characters_in_texts_are_refused(void **state)
     assert_refused_sized(escaped, sizeof(escaped) - 1);
 }
 
-static void invalid_utf8_is_carried_and_not_interpreted(void **state)
+UNIT_TEST(invalid_utf8_is_carried_and_not_interpreted)
 {
-    (void)state;
     static const char text[] = "{\"method\":\"\xff\xfe\xc0\x80\"}";
     struct line line;
     assert_true(line_parse(text, sizeof(text) - 1, &line));
@@ -226,9 +214,8 @@ static void nest(char *text, size_t depth, char open, char close)
     memcpy(at, "]}", 3);
 }
 
-static void nesting_is_bounded(void **state)
+UNIT_TEST(nesting_is_bounded)
 {
-    (void)state;
     char text[8000];
     nest(text, LINE_DEPTH_MAX - 2, '[', ']');
     assert_parses(text);
@@ -240,9 +227,8 @@ static void nesting_is_bounded(void **state)
     assert_refused_sized(text, 7000);
 }
 
-static void more_parameters_than_kept_are_still_checked(void **state)
+UNIT_TEST(more_parameters_than_kept_are_still_checked)
 {
-    (void)state;
     static const char many[] = "{\"params\":[1,2,3,4,5,6,7,8,9,10,[11]]}";
     struct line line;
     assert_true(line_parse(many, sizeof(many) - 1, &line));
@@ -250,9 +236,8 @@ static void more_parameters_than_kept_are_still_checked(void **state)
     assert_refused("{\"params\":[1,2,3,4,5,6,7,8,9,10,[11}]}");
 }
 
-static void params_that_are_no_array_count_as_none(void **state)
+UNIT_TEST(params_that_are_no_array_count_as_none)
 {
-    (void)state;
     static const char text[] = "{\"params\":{\"a\":[1,2]},\"method\":5}";
     struct line line;
     assert_true(line_parse(text, sizeof(text) - 1, &line));
@@ -287,9 +272,8 @@ static void assert_no_number(const char *text)
         fail_msg("a number: %s", text);
 }
 
-static void numbers_are_read_in_the_forms_miners_use(void **state)
+UNIT_TEST(numbers_are_read_in_the_forms_miners_use)
 {
-    (void)state;
     assert_number("16", 16);
     assert_number("1e+06", 1e6);
     assert_number("0.00015", 0.00015);
@@ -307,9 +291,8 @@ static void numbers_are_read_in_the_forms_miners_use(void **state)
     assert_no_number("[1]");
 }
 
-static void hex_is_padded_on_the_left_and_of_either_case(void **state)
+UNIT_TEST(hex_is_padded_on_the_left_and_of_either_case)
 {
-    (void)state;
     struct line line;
     char memory[200];
     uint32_t number;
@@ -344,9 +327,8 @@ static void assert_copies_as(const char *text, const char *wanted)
     assert_int_equal(size, strlen(wanted));
 }
 
-static void texts_are_copied_with_escapes_resolved_and_cut_to_fit(void **state)
+UNIT_TEST(texts_are_copied_with_escapes_resolved_and_cut_to_fit)
 {
-    (void)state;
     assert_copies_as("\"plain\"", "plain");
     assert_copies_as("\"a\\/b\\\\\\\"\"", "a/b\\\"");
     assert_copies_as("\"\\u0041\\u00e9\\u0000x\"", "A\u00e9?x");
@@ -357,9 +339,8 @@ static void texts_are_copied_with_escapes_resolved_and_cut_to_fit(void **state)
     assert_copies_as("\"\\t0123456789abcdef\"", "\t0123456789");
 }
 
-static void containers_are_walked(void **state)
+UNIT_TEST(containers_are_walked)
 {
-    (void)state;
     struct line line;
     char memory[200];
     struct line_value name;
@@ -405,9 +386,8 @@ static bool is_read_by_both(const char *text, size_t size)
 
 // Every single-byte change of a line: if the general JSON parser accepts it as an object within the
 // allowed depth, the scanner must accept it too.
-static void scanner_agrees_with_the_general_json_reader(void **state)
+UNIT_TEST(scanner_agrees_with_the_general_json_reader)
 {
-    (void)state;
     static const char text[] =
         "{\"id\":7,\"method\":\"mining.submit\",\"params\":[\"w\",\"2a\",[1]]}";
     char copy[sizeof(text)];
@@ -420,29 +400,4 @@ static void scanner_agrees_with_the_general_json_reader(void **state)
         }
     }
     assert_true(both > 1000);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(submit_is_read_whole),
-        cmocka_unit_test(members_come_in_any_order_with_any_blanks),
-        cmocka_unit_test(id_of_any_kind_comes_back_as_it_was_written),
-        cmocka_unit_test(null_id_wants_no_answer),
-        cmocka_unit_test(id_without_bound_is_refused),
-        cmocka_unit_test(answers_are_told_from_calls),
-        cmocka_unit_test(what_is_no_object_is_refused),
-        cmocka_unit_test(every_prefix_of_a_line_is_refused),
-        cmocka_unit_test(control_characters_in_texts_are_refused),
-        cmocka_unit_test(invalid_utf8_is_carried_and_not_interpreted),
-        cmocka_unit_test(nesting_is_bounded),
-        cmocka_unit_test(more_parameters_than_kept_are_still_checked),
-        cmocka_unit_test(params_that_are_no_array_count_as_none),
-        cmocka_unit_test(numbers_are_read_in_the_forms_miners_use),
-        cmocka_unit_test(hex_is_padded_on_the_left_and_of_either_case),
-        cmocka_unit_test(texts_are_copied_with_escapes_resolved_and_cut_to_fit),
-        cmocka_unit_test(containers_are_walked),
-        cmocka_unit_test(scanner_agrees_with_the_general_json_reader),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,18 +1,15 @@
 // When Stratum V2 acknowledges shares that wait for the disk.
-#include <setjmp.h>
-#include <stdarg.h>
 #include <stdlib.h>
-#include <cmocka.h>
 #include "node/base/limits.h"
+#include "tests/support/unit.h"
 #include "tests/unit/stratum/rig_v2.h"
 
 #define STANDARD V2_OPEN_STANDARD_CHANNEL
 #define NUMBER   1e-7 // the fixed difficulty of rig_calm
 
 // One message acknowledges what became durable together.
-static void shares_on_disk_are_acknowledged_together(void **state)
+UNIT_TEST(shares_on_disk_are_acknowledged_together)
 {
-    (void)state;
     struct rig *rig = rig_calm();
     rig->next_sequence = 1;
     struct rig_v2 *v2 = rig_v2_open(rig, "test", 0);
@@ -32,9 +29,8 @@ static void shares_on_disk_are_acknowledged_together(void **state)
 }
 
 // A device forgets all shares up to the acknowledged number.
-static void share_behind_a_grain_waits_until_that_is_on_disk(void **state)
+UNIT_TEST(share_behind_a_grain_waits_until_that_is_on_disk)
 {
-    (void)state;
     struct rig *rig = rig_calm();
     rig->next_sequence = 1;
     struct rig_v2 *v2 = rig_v2_open(rig, "test", 0);
@@ -59,9 +55,8 @@ static void share_behind_a_grain_waits_until_that_is_on_disk(void **state)
 }
 
 // Beyond the limit of waiting answers, a share is acknowledged before the earlier ones.
-static void acknowledged_numbers_never_go_back(void **state)
+UNIT_TEST(acknowledged_numbers_never_go_back)
 {
-    (void)state;
     struct rig *rig = rig_calm();
     rig->next_sequence = 1;
     rig->grain_target = rig_target(rig, NUMBER);
@@ -78,14 +73,4 @@ static void acknowledged_numbers_never_go_back(void **state)
     rig_v2_expect_acknowledged(v2, channel.id, LIMIT_SESSION_ANSWERS_HELD, 1);
     rig_v2_free(v2);
     rig_free(rig);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(shares_on_disk_are_acknowledged_together),
-        cmocka_unit_test(share_behind_a_grain_waits_until_that_is_on_disk),
-        cmocka_unit_test(acknowledged_numbers_never_go_back),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

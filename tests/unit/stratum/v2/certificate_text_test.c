@@ -2,6 +2,7 @@
 
 #include <ctype.h>
 #include <stdio.h>
+#include "tests/support/unit.h"
 #include "tests/unit/stratum/v2/support.h"
 
 // Signed with @noble/curves by the rules of the specification. The secret of the authority is 1,
@@ -35,9 +36,8 @@ static void assert_is_refused(const char *text, const char *reason)
     assert_non_null(strstr(wrong.text, reason));
 }
 
-static void certificate_is_read_as_people_bring_it(void **state)
+UNIT_TEST(certificate_is_read_as_people_bring_it)
 {
-    (void)state;
     static const char *const texts[] = {
         TEXT,
         "\xef\xbb\xbf" LINE_1 "\r\n" LINE_2 "\r\n" LINE_3 "\r\n" LINE_4 "\r\n",
@@ -52,9 +52,8 @@ static void certificate_is_read_as_people_bring_it(void **state)
     assert_is_read(wide, sizeof wide);
 }
 
-static void other_text_is_refused_with_its_fault(void **state)
+UNIT_TEST(other_text_is_refused_with_its_fault)
 {
-    (void)state;
     assert_is_refused("", "0 of the 276 digits");
     assert_is_refused(LINE_1 LINE_2 LINE_3, "207 of the 276 digits");
     assert_is_refused(TEXT TEXT, "other text");
@@ -62,9 +61,8 @@ static void other_text_is_refused_with_its_fault(void **state)
     assert_is_refused(TEXT "\xff", "other text");
 }
 
-static void each_changed_byte_is_noticed(void **state)
+UNIT_TEST(each_changed_byte_is_noticed)
 {
-    (void)state;
     char text[] = LINE_1 LINE_2 LINE_3 LINE_4;
     for (size_t i = 0; text[i] != '\0'; i += 2) {
         char digit = text[i];
@@ -74,9 +72,8 @@ static void each_changed_byte_is_noticed(void **state)
     }
 }
 
-static void server_key_differs_from_other_keys_and_has_a_checksum(void **state)
+UNIT_TEST(server_key_differs_from_other_keys_and_has_a_checksum)
 {
-    (void)state;
     struct curve_x key;
     struct v2_url url;
     assert_true(v2_server_key_read(" \"Server-" KEY "\"\r\n", &key));
@@ -86,15 +83,4 @@ static void server_key_differs_from_other_keys_and_has_a_checksum(void **state)
     assert_false(
         v2_server_key_read("server-9bXiEd8boQVhq7WddEcERUL5tyyJVFYdU8th3HfbNXK3Yw6GRXi", &key));
     assert_int_equal(v2_url_parse("stratum2+tcp://a:1/server-" KEY, &url), V2_URL_BAD_KEY);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(certificate_is_read_as_people_bring_it),
-        cmocka_unit_test(other_text_is_refused_with_its_fault),
-        cmocka_unit_test(each_changed_byte_is_noticed),
-        cmocka_unit_test(server_key_differs_from_other_keys_and_has_a_checksum),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,9 +1,7 @@
 // Several channels of Stratum V2 on one connection: limits, groups, and the end of single ones.
 #include <math.h>
-#include <setjmp.h>
-#include <stdarg.h>
 #include <stdlib.h>
-#include <cmocka.h>
+#include "tests/support/unit.h"
 #include "tests/unit/stratum/rig_v2.h"
 
 #define STANDARD V2_OPEN_STANDARD_CHANNEL
@@ -62,9 +60,8 @@ static struct channel_id last_channel(const struct rig *rig)
     return last;
 }
 
-static void channels_of_a_connection_are_miners_of_their_own(void **state)
+UNIT_TEST(channels_of_a_connection_are_miners_of_their_own)
 {
-    (void)state;
     struct rig *rig = rig_calm();
     struct rig_v2 *v2 = rig_v2_open(rig, "proxy", 0);
     struct rig_v2_channel first = rig_v2_channel(v2, STANDARD, RIG_ADDRESS ".a");
@@ -89,9 +86,8 @@ static void channels_of_a_connection_are_miners_of_their_own(void **state)
     rig_free(rig);
 }
 
-static void connection_has_at_most_1024_channels(void **state)
+UNIT_TEST(connection_has_at_most_1024_channels)
 {
-    (void)state;
     struct rig *rig = rig_calm();
     struct rig_v2 *v2 = rig_v2_open(rig, "proxy", 0);
     // Proxies open all at once, and some leave the pool if one is refused.
@@ -108,9 +104,8 @@ static void connection_has_at_most_1024_channels(void **state)
 }
 
 // A proxy with many miners of one owner receives each coinbase once.
-static void channels_with_one_payout_share_their_jobs(void **state)
+UNIT_TEST(channels_with_one_payout_share_their_jobs)
 {
-    (void)state;
     struct rig *rig = rig_calm();
     struct rig_v2 *v2 = rig_v2_open(rig, "proxy", 0);
     struct rig_v2_channel first = rig_v2_channel(v2, EXTENDED, RIG_ADDRESS ".a");
@@ -147,9 +142,8 @@ static void channels_with_one_payout_share_their_jobs(void **state)
     rig_free(rig);
 }
 
-static void channel_of_a_group_number_closes_all_members(void **state)
+UNIT_TEST(channel_of_a_group_number_closes_all_members)
 {
-    (void)state;
     struct scene scene = open_pair(rig_calm(), EXTENDED, EXTENDED);
     struct rig_v2_channel other = rig_v2_channel(scene.v2, STANDARD, RIG_ADDRESS);
     struct v2_message close = {.type = V2_CLOSE_CHANNEL,
@@ -160,9 +154,8 @@ static void channel_of_a_group_number_closes_all_members(void **state)
     free_scene(&scene);
 }
 
-static void proxy_stays_connected_while_its_miners_are_off(void **state)
+UNIT_TEST(proxy_stays_connected_while_its_miners_are_off)
 {
-    (void)state;
     struct rig *rig = rig_calm();
     struct rig_v2 *v2 = rig_v2_open(rig, "proxy", 0);
     for (int day = 0; day < 2; day++) {
@@ -182,9 +175,8 @@ static void proxy_stays_connected_while_its_miners_are_off(void **state)
     rig_free(rig);
 }
 
-static void operator_disconnects_one_miner_of_several(void **state)
+UNIT_TEST(operator_disconnects_one_miner_of_several)
 {
-    (void)state;
     struct scene scene = open_pair(rig_calm(), STANDARD, STANDARD);
     assert_true(stratum_disconnect(scene.rig->stratum, last_channel(scene.rig), scene.rig->now));
     expect_closed(scene.v2, scene.second.id, "disconnected by the operator");
@@ -196,9 +188,8 @@ static void operator_disconnects_one_miner_of_several(void **state)
 }
 
 // One faulty miner must not stop the others behind its proxy.
-static void miner_with_only_invalid_shares_loses_its_channel(void **state)
+UNIT_TEST(miner_with_only_invalid_shares_loses_its_channel)
 {
-    (void)state;
     struct rig *rig = rig_new("regtest");
     rig->config.difficulty_fixed = NUMBER;
     rig->config.refresh_ms = 3600000;
@@ -222,9 +213,8 @@ static void miner_with_only_invalid_shares_loses_its_channel(void **state)
     free_scene(&scene);
 }
 
-static void growing_coinbase_ends_extended_channels_only(void **state)
+UNIT_TEST(growing_coinbase_ends_extended_channels_only)
 {
-    (void)state;
     struct rig *rig = rig_calm();
     struct scene scene = {.rig = rig, .v2 = rig_v2_open(rig, "bitaxe", 0)};
     scene.first = rig_v2_channel(scene.v2, STANDARD, RIG_ADDRESS);
@@ -257,9 +247,8 @@ static bool mines_solo(struct scene *scene, struct rig_v2_channel *channel)
     return scene->rig->shares[count].commitment.is_solo;
 }
 
-static void control_is_only_for_the_silent_member_of_a_group(void **state)
+UNIT_TEST(control_is_only_for_the_silent_member_of_a_group)
 {
-    (void)state;
     struct rig *rig = rig_calm();
     rig->prefix_size = 2000;
     rig->network_target = rig_target(rig, NUMBER);
@@ -277,9 +266,8 @@ static void control_is_only_for_the_silent_member_of_a_group(void **state)
     free_scene(&scene);
 }
 
-static void job_of_a_group_suits_its_largest_miner(void **state)
+UNIT_TEST(job_of_a_group_suits_its_largest_miner)
 {
-    (void)state;
     struct rig *rig = rig_started();
     rig->grain_target = rig_target(rig, 1000);
     struct scene scene = open_pair(rig, EXTENDED, EXTENDED);
@@ -312,9 +300,8 @@ static void expect_listed(const struct rig *rig, const char *reason)
     assert_string_equal(device.reason, reason);
 }
 
-static void channels_count_as_connections(void **state)
+UNIT_TEST(channels_count_as_connections)
 {
-    (void)state;
     struct rig *rig = rig_new("regtest");
     rig->config.difficulty_fixed = NUMBER;
     rig->config.sessions_per_address_max = 3;
@@ -340,9 +327,8 @@ static void channels_count_as_connections(void **state)
     free_scene(&scene);
 }
 
-static void proxy_keeps_its_place_on_a_full_node(void **state)
+UNIT_TEST(proxy_keeps_its_place_on_a_full_node)
 {
-    (void)state;
     struct rig *rig = rig_new("regtest");
     rig->config.sessions_max = 2;
     rig_start(rig);
@@ -358,9 +344,8 @@ static void proxy_keeps_its_place_on_a_full_node(void **state)
 }
 
 // A channel costs log lines and a job, like a connection.
-static void channels_cannot_open_and_close_without_limit(void **state)
+UNIT_TEST(channels_cannot_open_and_close_without_limit)
 {
-    (void)state;
     struct rig *rig = rig_new("regtest");
     rig->config.sessions_per_address_max = 10;
     rig_start(rig);
@@ -396,9 +381,8 @@ static void drain_queue(struct rig *rig, uint64_t session)
 }
 
 // A network that is slow for a moment must not end the connection of a large proxy.
-static void jobs_of_all_channels_go_out_in_parts(void **state)
+UNIT_TEST(jobs_of_all_channels_go_out_in_parts)
 {
-    (void)state;
     struct rig *rig = rig_calm();
     struct scene scene = open_thousand(rig);
     size_t jobs = 0;
@@ -415,9 +399,8 @@ static void jobs_of_all_channels_go_out_in_parts(void **state)
 }
 
 // A full queue holds back the jobs of all channels; the newest follow when it is empty.
-static void slow_proxy_receives_only_the_newest_jobs(void **state)
+UNIT_TEST(slow_proxy_receives_only_the_newest_jobs)
 {
-    (void)state;
     struct rig *rig = rig_started();
     struct scene scene = open_thousand(rig);
     rig->queued = 1000;
@@ -446,9 +429,8 @@ static void slow_proxy_receives_only_the_newest_jobs(void **state)
     free_scene(&scene);
 }
 
-static void closed_channel_leaves_no_answers_behind(void **state)
+UNIT_TEST(closed_channel_leaves_no_answers_behind)
 {
-    (void)state;
     struct rig *rig = rig_calm();
     rig->next_sequence = 1;
     struct scene scene = open_pair(rig, STANDARD, STANDARD);
@@ -470,9 +452,8 @@ static void closed_channel_leaves_no_answers_behind(void **state)
 #define SLOW_ADDRESS "rltc1qw508d6qejxtdg4y5r3zarvary0c5xw7k693xs3"
 
 // Reading pauses for the whole connection, also if the channel of the pending hashes has closed.
-static void closed_channel_keeps_its_share_and_its_place(void **state)
+UNIT_TEST(closed_channel_keeps_its_share_and_its_place)
 {
-    (void)state;
     struct rig *rig = rig_new("litecoin-regtest");
     rig->config.hashes_pending_max = 1;
     rig->grain_target = u256_max();
@@ -520,9 +501,8 @@ static void replace_work(struct rig *rig)
     disconnect_last(rig);
 }
 
-static void channel_can_end_inside_its_own_share(void **state)
+UNIT_TEST(channel_can_end_inside_its_own_share)
 {
-    (void)state;
     struct rig *rig = rig_calm();
     struct scene scene = open_pair(rig, STANDARD, EXTENDED);
     struct v2_message share = rig_v2_mine(&scene.second, 2e-6);
@@ -540,29 +520,4 @@ static void channel_can_end_inside_its_own_share(void **state)
     rig_assert_closed(rig, scene.v2->session, STRATUM_CLOSE_OPERATOR);
     assert_int_equal(rig_totals(rig).sessions_parked, 0); // there is nothing to resume in V2
     free_scene(&scene);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(channels_of_a_connection_are_miners_of_their_own),
-        cmocka_unit_test(connection_has_at_most_1024_channels),
-        cmocka_unit_test(channels_with_one_payout_share_their_jobs),
-        cmocka_unit_test(channel_of_a_group_number_closes_all_members),
-        cmocka_unit_test(proxy_stays_connected_while_its_miners_are_off),
-        cmocka_unit_test(operator_disconnects_one_miner_of_several),
-        cmocka_unit_test(miner_with_only_invalid_shares_loses_its_channel),
-        cmocka_unit_test(growing_coinbase_ends_extended_channels_only),
-        cmocka_unit_test(control_is_only_for_the_silent_member_of_a_group),
-        cmocka_unit_test(job_of_a_group_suits_its_largest_miner),
-        cmocka_unit_test(channels_count_as_connections),
-        cmocka_unit_test(proxy_keeps_its_place_on_a_full_node),
-        cmocka_unit_test(channels_cannot_open_and_close_without_limit),
-        cmocka_unit_test(jobs_of_all_channels_go_out_in_parts),
-        cmocka_unit_test(slow_proxy_receives_only_the_newest_jobs),
-        cmocka_unit_test(closed_channel_leaves_no_answers_behind),
-        cmocka_unit_test(closed_channel_keeps_its_share_and_its_place),
-        cmocka_unit_test(channel_can_end_inside_its_own_share),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

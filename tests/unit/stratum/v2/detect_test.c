@@ -1,5 +1,6 @@
 #include "stratum/v2/detect.h"
 
+#include "tests/support/unit.h"
 #include "tests/unit/stratum/v2/support.h"
 
 static enum v2_detected detect(const char *text)
@@ -7,9 +8,8 @@ static enum v2_detected detect(const char *text)
     return v2_detect(text, strlen(text));
 }
 
-static void first_bytes_name_the_protocol(void **state)
+UNIT_TEST(first_bytes_name_the_protocol)
 {
-    (void)state;
     static const char subscribe[] =
         "{\"id\": 1, \"method\": \"mining.subscribe\", \"params\": []}\n";
     assert_int_equal(detect(subscribe), V2_DETECTED_TEXT);
@@ -28,9 +28,8 @@ static void first_bytes_name_the_protocol(void **state)
 }
 
 // Also hellos that begin like a line of Stratum V1.
-static void random_hellos_are_version_2(void **state)
+UNIT_TEST(random_hellos_are_version_2)
 {
-    (void)state;
     uint64_t seed = 6;
     for (size_t i = 0; i < 100000; i++) {
         uint8_t hello[64];
@@ -39,13 +38,4 @@ static void random_hellos_are_version_2(void **state)
             memcpy(hello, "{\"", 2);
         assert_int_equal(v2_detect(hello, sizeof hello), V2_DETECTED_V2);
     }
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(first_bytes_name_the_protocol),
-        cmocka_unit_test(random_hellos_are_version_2),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -2,6 +2,7 @@
 
 #include <sodium.h>
 #include <stdlib.h>
+#include "tests/support/unit.h"
 #include "tests/unit/stratum/v2/support.h"
 
 // Frames of the reference implementation: the first of each direction.
@@ -20,9 +21,8 @@ static const struct {
 
 static const uint8_t key[V2_NOISE_KEY_SIZE] = {7};
 
-static void known_frames_are_sealed_and_read(void **state)
+UNIT_TEST(known_frames_are_sealed_and_read)
 {
-    (void)state;
     for (size_t i = 0; i < 2; i++) {
         uint8_t payload[32];
         uint8_t key_bytes[V2_NOISE_KEY_SIZE];
@@ -51,9 +51,8 @@ static void known_frames_are_sealed_and_read(void **state)
     }
 }
 
-static void payloads_of_any_size_are_sealed_as_by_libsodium(void **state)
+UNIT_TEST(payloads_of_any_size_are_sealed_as_by_libsodium)
 {
-    (void)state;
     const uint8_t nonce[crypto_aead_chacha20poly1305_IETF_NPUBBYTES] = {0, 0, 0, 0, 1};
     uint8_t payload[600], expected[sizeof payload + V2_NOISE_MAC_SIZE];
     for (size_t i = 0; i < sizeof payload; i++)
@@ -96,9 +95,8 @@ static void assert_pattern(const struct v2_frame *frame, uint32_t size)
 }
 
 // Sizes around the limit of a block, and an empty payload, in pieces of every kind.
-static void frames_are_read_from_pieces_of_any_size(void **state)
+UNIT_TEST(frames_are_read_from_pieces_of_any_size)
 {
-    (void)state;
     static const uint32_t sizes[] = {0, 1, 65518, 65519, 65520, 0, 200000, 24};
     static const size_t pieces[] = {1, 21, 22, 23, 4096, 1000000};
     const size_t frames = sizeof sizes / sizeof sizes[0];
@@ -152,9 +150,8 @@ static enum v2_frame_result read_all(const struct buffer *bytes, uint32_t payloa
     return result;
 }
 
-static void damaged_frames_are_forged(void **state)
+UNIT_TEST(damaged_frames_are_forged)
 {
-    (void)state;
     uint8_t bytes[100];
     struct buffer out;
     struct v2_frame_cipher cipher;
@@ -169,9 +166,8 @@ static void damaged_frames_are_forged(void **state)
     }
 }
 
-static void repeated_and_reordered_frames_are_forged(void **state)
+UNIT_TEST(repeated_and_reordered_frames_are_forged)
 {
-    (void)state;
     uint8_t bytes[2][50];
     struct buffer out[2];
     struct v2_frame_cipher cipher;
@@ -189,9 +185,8 @@ static void repeated_and_reordered_frames_are_forged(void **state)
     buffer_clear(&twice);
 }
 
-static void long_frames_are_refused_by_their_header(void **state)
+UNIT_TEST(long_frames_are_refused_by_their_header)
 {
-    (void)state;
     struct buffer out;
     struct v2_frame_cipher cipher;
     buffer_init(&out, 5000);
@@ -206,9 +201,8 @@ static void long_frames_are_refused_by_their_header(void **state)
     buffer_clear(&out);
 }
 
-static void full_buffer_leaves_the_cipher_unchanged(void **state)
+UNIT_TEST(full_buffer_leaves_the_cipher_unchanged)
 {
-    (void)state;
     uint8_t bytes[22 + 5 + 15];
     struct buffer out;
     struct v2_frame_cipher cipher;
@@ -218,18 +212,4 @@ static void full_buffer_leaves_the_cipher_unchanged(void **state)
     assert_false(v2_frame_seal(&cipher, &frame, &out));
     assert_int_equal(cipher.count, 0);
     assert_int_equal(out.size, 0);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(known_frames_are_sealed_and_read),
-        cmocka_unit_test(payloads_of_any_size_are_sealed_as_by_libsodium),
-        cmocka_unit_test(frames_are_read_from_pieces_of_any_size),
-        cmocka_unit_test(damaged_frames_are_forged),
-        cmocka_unit_test(repeated_and_reordered_frames_are_forged),
-        cmocka_unit_test(long_frames_are_refused_by_their_header),
-        cmocka_unit_test(full_buffer_leaves_the_cipher_unchanged),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -2,6 +2,7 @@
 
 #include <stdio.h>
 #include <stdlib.h>
+#include "tests/support/unit.h"
 #include "tests/unit/stratum/v2/messages.h"
 #include "tests/unit/stratum/v2/support.h"
 
@@ -18,9 +19,8 @@ static struct v2_frame unhex_frame(const struct known_message *known, uint8_t pa
     return frame;
 }
 
-static void known_messages_are_decoded_and_encoded(void **state)
+UNIT_TEST(known_messages_are_decoded_and_encoded)
 {
-    (void)state;
     struct buffer buffer;
     buffer_init(&buffer, 2048);
     for (size_t i = 0; i < KNOWN_COUNT; i++) {
@@ -61,9 +61,8 @@ static void assert_text(struct v2_bytes bytes, const char *text)
     assert_memory_equal(bytes.data, text, bytes.size);
 }
 
-static void fields_of_clients_have_their_values(void **state)
+UNIT_TEST(fields_of_clients_have_their_values)
 {
-    (void)state;
     uint8_t payload[2048];
     struct v2_message message = decode_known(V2_SETUP_CONNECTION, 0, payload);
     assert_int_equal(message.setup_connection.protocol, 0);
@@ -95,9 +94,8 @@ static void fields_of_clients_have_their_values(void **state)
     assert_int_equal(message.submit.extranonce.size, 7);
 }
 
-static void targets_and_optional_times_have_their_values(void **state)
+UNIT_TEST(targets_and_optional_times_have_their_values)
 {
-    (void)state;
     uint8_t payload[2048];
     struct v2_message message = decode_known(V2_SET_TARGET, 0, payload);
     char hex[65];
@@ -111,9 +109,8 @@ static void targets_and_optional_times_have_their_values(void **state)
 }
 
 // Extensions append fields.
-static void bytes_after_the_fields_are_ignored(void **state)
+UNIT_TEST(bytes_after_the_fields_are_ignored)
 {
-    (void)state;
     struct buffer buffer;
     buffer_init(&buffer, 2048);
     for (size_t i = 0; i < KNOWN_COUNT; i++) {
@@ -129,9 +126,8 @@ static void bytes_after_the_fields_are_ignored(void **state)
     buffer_clear(&buffer);
 }
 
-static void truncated_messages_are_malformed(void **state)
+UNIT_TEST(truncated_messages_are_malformed)
 {
-    (void)state;
     for (size_t i = 0; i < KNOWN_COUNT; i++) {
         uint8_t payload[2048];
         struct v2_message message;
@@ -157,9 +153,8 @@ static enum v2_message_result decode(enum v2_message_type type, const char *hex,
     return v2_message_decode(&frame, message);
 }
 
-static void values_outside_their_type_are_malformed(void **state)
+UNIT_TEST(values_outside_their_type_are_malformed)
 {
-    (void)state;
     struct v2_message message;
     // SetExtranoncePrefix with 32 and with 33 bytes.
     static const char prefix[] =
@@ -174,9 +169,8 @@ static void values_outside_their_type_are_malformed(void **state)
     assert_int_equal(decode(V2_NEW_JOB, hex, &message), V2_MESSAGE_MALFORMED);
 }
 
-static void hashrates_that_are_no_number_are_negative(void **state)
+UNIT_TEST(hashrates_that_are_no_number_are_negative)
 {
-    (void)state;
     static const char *const values[] = {"0000c07f", "0000807f", "000080ff", "000080bf"};
     char hex[100];
     struct v2_message message;
@@ -187,9 +181,8 @@ static void hashrates_that_are_no_number_are_negative(void **state)
     }
 }
 
-static void unknown_types_and_extensions_are_reported(void **state)
+UNIT_TEST(unknown_types_and_extensions_are_reported)
 {
-    (void)state;
     struct v2_message message;
     assert_int_equal(decode(0x22, "", &message), V2_MESSAGE_UNKNOWN);
     assert_int_equal(decode(0x7fff00, "", &message), V2_MESSAGE_UNKNOWN);
@@ -198,9 +191,8 @@ static void unknown_types_and_extensions_are_reported(void **state)
     assert_int_equal(message.extensions.extensions.size, 4);
 }
 
-static void long_values_and_full_buffers_fail(void **state)
+UNIT_TEST(long_values_and_full_buffers_fail)
 {
-    (void)state;
     static const char text[256] = {0};
     struct buffer buffer;
     struct v2_frame frame;
@@ -218,9 +210,8 @@ static void long_values_and_full_buffers_fail(void **state)
 }
 
 // Whatever decodes has the same value after it was encoded.
-static void random_payloads_survive_a_round_trip(void **state)
+UNIT_TEST(random_payloads_survive_a_round_trip)
 {
-    (void)state;
     uint64_t seed = 7;
     size_t valid = 0;
     struct buffer buffers[2];
@@ -247,21 +238,4 @@ static void random_payloads_survive_a_round_trip(void **state)
     assert_in_range(valid, 5000, 20000);
     buffer_clear(&buffers[0]);
     buffer_clear(&buffers[1]);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(known_messages_are_decoded_and_encoded),
-        cmocka_unit_test(fields_of_clients_have_their_values),
-        cmocka_unit_test(targets_and_optional_times_have_their_values),
-        cmocka_unit_test(bytes_after_the_fields_are_ignored),
-        cmocka_unit_test(truncated_messages_are_malformed),
-        cmocka_unit_test(values_outside_their_type_are_malformed),
-        cmocka_unit_test(hashrates_that_are_no_number_are_negative),
-        cmocka_unit_test(unknown_types_and_extensions_are_reported),
-        cmocka_unit_test(long_values_and_full_buffers_fail),
-        cmocka_unit_test(random_payloads_survive_a_round_trip),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,6 +1,7 @@
 #include "stratum/v2/noise.h"
 
 #include <sodium.h>
+#include "tests/support/unit.h"
 #include "tests/unit/stratum/v2/support.h"
 
 // One handshake of the reference implementation of Stratum V2 with fixed keys.
@@ -55,9 +56,8 @@ static struct v2_noise_server known_server(void)
     return server;
 }
 
-static void server_gives_the_known_answer(void **state)
+UNIT_TEST(server_gives_the_known_answer)
 {
-    (void)state;
     struct v2_noise_server server = known_server();
     struct v2_key fresh = known_key(0x22, fresh_key);
     struct v2_key client = known_key(0x11, client_key);
@@ -70,9 +70,8 @@ static void server_gives_the_known_answer(void **state)
     assert_true(sodium_is_zero((const uint8_t *)&fresh, sizeof fresh));
 }
 
-static void client_accepts_the_known_answer(void **state)
+UNIT_TEST(client_accepts_the_known_answer)
 {
-    (void)state;
     struct v2_key client = known_key(0x11, client_key);
     struct v2_noise_keys keys;
     struct v2_certificate certificate;
@@ -104,23 +103,20 @@ static bool accepts(uint8_t secret, size_t byte, uint8_t bit)
     return is_accepted;
 }
 
-static void client_refuses_a_damaged_answer(void **state)
+UNIT_TEST(client_refuses_a_damaged_answer)
 {
-    (void)state;
     for (size_t i = 0; i < V2_NOISE_ANSWER_SIZE; i += 13)
         assert_false(accepts(0x11, i, (uint8_t)(1 << i % 8)));
 }
 
-static void client_with_another_secret_refuses_the_answer(void **state)
+UNIT_TEST(client_with_another_secret_refuses_the_answer)
 {
-    (void)state;
     assert_true(accepts(0x11, 0, 0));
     assert_false(accepts(0x12, 0, 0));
 }
 
-static void both_sides_agree_with_random_keys(void **state)
+UNIT_TEST(both_sides_agree_with_random_keys)
 {
-    (void)state;
     uint64_t seed = 2;
     struct env env = {.random = seeded_random, .context = &seed};
     struct v2_key_stock stock = {.count = 0};
@@ -152,9 +148,8 @@ static void both_sides_agree_with_random_keys(void **state)
     }
 }
 
-static void stock_gives_each_key_once(void **state)
+UNIT_TEST(stock_gives_each_key_once)
 {
-    (void)state;
     uint64_t seed = 3;
     struct env env = {.random = seeded_random, .context = &seed};
     struct v2_key_stock stock = {.count = 0};
@@ -170,9 +165,8 @@ static void stock_gives_each_key_once(void **state)
     assert_true(sodium_is_zero((const uint8_t *)&stock, sizeof stock));
 }
 
-static void invalid_secret_gives_no_key(void **state)
+UNIT_TEST(invalid_secret_gives_no_key)
 {
-    (void)state;
     uint64_t seed = 4;
     struct env env = {.random = seeded_random, .context = &seed};
     struct v2_key key;
@@ -180,9 +174,8 @@ static void invalid_secret_gives_no_key(void **state)
     assert_true(v2_key_from_secret(&key, (uint8_t[CURVE_SECRET_SIZE]){1}, &env));
 }
 
-static void certificate_is_checked(void **state)
+UNIT_TEST(certificate_is_checked)
 {
-    (void)state;
     struct v2_noise_server server = known_server();
     struct v2_certificate *certificate = &server.certificate;
     struct curve_x authority = known_x(authority_x);
@@ -208,9 +201,8 @@ static void certificate_is_checked(void **state)
                      V2_CERTIFICATE_UNKNOWN_VERSION);
 }
 
-static void certificate_is_valid_for_a_month_and_renewed_daily(void **state)
+UNIT_TEST(certificate_is_valid_for_a_month_and_renewed_daily)
 {
-    (void)state;
     uint64_t seed = 5;
     struct env env = {.random = seeded_random, .context = &seed};
     struct curve_x key = known_x(static_x);
@@ -237,9 +229,8 @@ static void assert_age(const struct v2_certificate *certificate, int64_t left_s,
     assert_int_equal(age.alerted_at.ms, alerted_left_s < 0 ? 0 : 1000 * (until - alerted_left_s));
 }
 
-static void offline_certificate_alerts_a_month_and_three_days_before_its_end(void **state)
+UNIT_TEST(offline_certificate_alerts_a_month_and_three_days_before_its_end)
 {
-    (void)state;
     const int64_t day = 86400;
     struct v2_certificate certificate;
     assert_false(v2_certificate_set_period(&certificate, seconds(day - 1), day));
@@ -252,21 +243,4 @@ static void offline_certificate_alerts_a_month_and_three_days_before_its_end(voi
     assert_age(&certificate, 3 * day + 1, V2_CERTIFICATE_EXPIRING, 30 * day);
     assert_age(&certificate, 0, V2_CERTIFICATE_EXPIRING, 3 * day);
     assert_age(&certificate, -1, V2_CERTIFICATE_EXPIRED, 0);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(server_gives_the_known_answer),
-        cmocka_unit_test(client_accepts_the_known_answer),
-        cmocka_unit_test(client_refuses_a_damaged_answer),
-        cmocka_unit_test(client_with_another_secret_refuses_the_answer),
-        cmocka_unit_test(both_sides_agree_with_random_keys),
-        cmocka_unit_test(stock_gives_each_key_once),
-        cmocka_unit_test(invalid_secret_gives_no_key),
-        cmocka_unit_test(certificate_is_checked),
-        cmocka_unit_test(certificate_is_valid_for_a_month_and_renewed_daily),
-        cmocka_unit_test(offline_certificate_alerts_a_month_and_three_days_before_its_end),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,9 +1,7 @@
 // Miners of Stratum V2 at the engine: channels, jobs, shares, and requests that are refused.
 #include <math.h>
-#include <setjmp.h>
-#include <stdarg.h>
 #include <stdlib.h>
-#include <cmocka.h>
+#include "tests/support/unit.h"
 #include "tests/unit/stratum/rig_v2.h"
 
 #define STANDARD V2_OPEN_STANDARD_CHANNEL
@@ -70,9 +68,8 @@ static void mine_a_grain(uint8_t pool_version, enum v2_message_type type, size_t
     rig_free(rig);
 }
 
-static void grains_of_each_kind_of_channel_are_reported(void **state)
+UNIT_TEST(grains_of_each_kind_of_channel_are_reported)
 {
-    (void)state;
     const size_t own_sizes[] = {0, RIG_SCRIPT_SIG_AT + 1 + 20, 100}; // none, the head, all
     for (size_t i = 0; i < sizeof(own_sizes) / sizeof(own_sizes[0]); i++) {
         mine_a_grain(1, STANDARD, own_sizes[i]);
@@ -84,9 +81,8 @@ static void grains_of_each_kind_of_channel_are_reported(void **state)
 
 // Of the specification: a job with a time is mined at once, the first one of a block waits for its
 // SetNewPrevHash.
-static void new_block_and_new_work_reach_the_miner(void **state)
+UNIT_TEST(new_block_and_new_work_reach_the_miner)
 {
-    (void)state;
     struct rig *rig = rig_calm();
     struct rig_v2 *v2 = rig_v2_open(rig, "test", 0);
     struct rig_v2_channel channel = rig_v2_channel(v2, STANDARD, RIG_ADDRESS);
@@ -105,9 +101,8 @@ static void new_block_and_new_work_reach_the_miner(void **state)
 }
 
 // A share of any difficulty that a miner may still use counts.
-static void difficulty_changes_before_the_job_for_it(void **state)
+UNIT_TEST(difficulty_changes_before_the_job_for_it)
 {
-    (void)state;
     struct rig *rig = rig_started();
     struct rig_v2 *v2 = rig_v2_open(rig, "test", 0);
     struct rig_v2_channel channel = rig_v2_channel(v2, STANDARD, RIG_ADDRESS);
@@ -131,9 +126,8 @@ static void difficulty_changes_before_the_job_for_it(void **state)
     rig_free(rig);
 }
 
-static void rejected_shares_get_the_codes_that_devices_show(void **state)
+UNIT_TEST(rejected_shares_get_the_codes_that_devices_show)
 {
-    (void)state;
     struct rig *rig = rig_calm();
     struct rig_v2 *v2 = rig_v2_open(rig, "test", 0);
     struct rig_v2_channel channel = rig_v2_channel(v2, EXTENDED, RIG_ADDRESS);
@@ -182,9 +176,8 @@ static void expect_worker(const char *fields, size_t size, const char *worker)
     rig_free(rig);
 }
 
-static void field_behind_a_share_names_the_worker(void **state)
+UNIT_TEST(field_behind_a_share_names_the_worker)
 {
-    (void)state;
     expect_worker("\0\2\1\0\4rig7", 9, "rig7");
     expect_worker("\2\0\1\4\0rig7", 9, "rig7");
     expect_worker("\3\0\1\2\0xx\2\0\1\4\0rig7", 16, "rig7");
@@ -195,9 +188,8 @@ static void field_behind_a_share_names_the_worker(void **state)
 }
 
 // A device that repeats itself has tried all nonces and versions of its merkle root.
-static void exhausted_standard_job_is_replaced(void **state)
+UNIT_TEST(exhausted_standard_job_is_replaced)
 {
-    (void)state;
     struct rig *rig = rig_calm();
     struct rig_v2 *v2 = rig_v2_open(rig, "test", 0);
     struct rig_v2_channel channel = rig_v2_channel(v2, STANDARD, RIG_ADDRESS);
@@ -214,9 +206,8 @@ static void exhausted_standard_job_is_replaced(void **state)
     rig_free(rig);
 }
 
-static void options_follow_the_user_name(void **state)
+UNIT_TEST(options_follow_the_user_name)
 {
-    (void)state;
     struct rig *rig = rig_started();
     struct rig_v2 *v2 = rig_v2_open(rig, "bitaxe", 0);
     struct rig_v2_channel channel =
@@ -228,9 +219,8 @@ static void options_follow_the_user_name(void **state)
     rig_free(rig);
 }
 
-static void wrong_user_name_can_be_corrected(void **state)
+UNIT_TEST(wrong_user_name_can_be_corrected)
 {
-    (void)state;
     struct rig *rig = rig_calm();
     struct rig_v2 *v2 = rig_v2_open(rig, "bitaxe", 0);
     rig_v2_expect_refused(v2, STANDARD, "bc1qtypo.rig", "unknown-user");
@@ -249,9 +239,8 @@ static void wrong_user_name_can_be_corrected(void **state)
 }
 
 // A standard channel suits every device, because it never sees the coinbase.
-static void large_coinbase_needs_a_standard_channel(void **state)
+UNIT_TEST(large_coinbase_needs_a_standard_channel)
 {
-    (void)state;
     struct rig *rig = rig_new("regtest");
     rig->prefix_size = 3000;
     rig->config.difficulty_fixed = NUMBER;
@@ -271,9 +260,8 @@ static void large_coinbase_needs_a_standard_channel(void **state)
     rig_free(rig);
 }
 
-static void miner_sets_the_easiest_target(void **state)
+UNIT_TEST(miner_sets_the_easiest_target)
 {
-    (void)state;
     struct rig *rig = rig_started();
     struct rig_v2 *v2 = rig_v2_open(rig, "proxy", 0);
     struct rig_v2_channel channel = rig_v2_channel(v2, STANDARD, RIG_ADDRESS);
@@ -291,9 +279,8 @@ static void miner_sets_the_easiest_target(void **state)
     rig_free(rig);
 }
 
-static void update_keeps_the_minimum_of_the_password(void **state)
+UNIT_TEST(update_keeps_the_minimum_of_the_password)
 {
-    (void)state;
     struct rig *rig = rig_started();
     struct rig_v2 *v2 = rig_v2_open(rig, "proxy", 0);
     struct rig_v2_channel channel = rig_v2_channel(v2, STANDARD, RIG_ADDRESS "+md=5e-7");
@@ -310,9 +297,8 @@ static void update_keeps_the_minimum_of_the_password(void **state)
 }
 
 // No job is as hard as this miner wants it, but the miner may hold back all easier shares.
-static void target_is_never_above_the_miners_maximum(void **state)
+UNIT_TEST(target_is_never_above_the_miners_maximum)
 {
-    (void)state;
     struct rig *rig = rig_started();
     struct rig_v2 *v2 = rig_v2_open(rig, "proxy", 0);
     struct rig_v2_channel channel = rig_v2_channel(v2, STANDARD, RIG_ADDRESS);
@@ -345,9 +331,8 @@ static void expect_set_up_error(const struct v2_setup_connection *setup, const c
     rig_free(rig);
 }
 
-static void what_the_server_lacks_is_named(void **state)
+UNIT_TEST(what_the_server_lacks_is_named)
 {
-    (void)state;
     expect_set_up_error(
         &(struct v2_setup_connection){.protocol = 2, .min_version = 2, .max_version = 2},
         "unsupported-protocol", 0);
@@ -358,9 +343,8 @@ static void what_the_server_lacks_is_named(void **state)
         "unsupported-feature-flags", 2);
 }
 
-static void extensions_are_always_answered(void **state)
+UNIT_TEST(extensions_are_always_answered)
 {
-    (void)state;
     struct rig *rig = rig_calm();
     struct rig_v2 *v2 = rig_v2_open(rig, "proxy", 0);
     struct v2_message request = {.type = V2_REQUEST_EXTENSIONS,
@@ -379,9 +363,8 @@ static void extensions_are_always_answered(void **state)
     rig_free(rig);
 }
 
-static void first_message_must_set_the_connection_up(void **state)
+UNIT_TEST(first_message_must_set_the_connection_up)
 {
-    (void)state;
     struct rig *rig = rig_calm();
     struct rig_v2 *v2 = rig_v2_connect(rig);
     rig_v2_request(v2, STANDARD, RIG_ADDRESS);
@@ -395,10 +378,29 @@ static void first_message_must_set_the_connection_up(void **state)
     rig_free(rig);
 }
 
-// Thousands of handshakes can wait for their turn. The client's time begins with the answer.
-static void late_handshake_is_not_the_clients_delay(void **state)
+UNIT_TEST(long_names_of_a_device_are_cut_off)
 {
-    (void)state;
+    struct rig *rig = rig_calm();
+    struct rig_v2 *v2 = rig_v2_connect(rig);
+    struct v2_bytes name = v2_text("0123456789012345678901234567890123456789 and more");
+    struct v2_message setup = {.type = V2_SETUP_CONNECTION,
+                               .setup_connection = {.min_version = 2,
+                                                    .max_version = 2,
+                                                    .vendor = name,
+                                                    .hardware_version = name,
+                                                    .firmware = name}};
+    rig_v2_send(v2, &setup);
+    rig_v2_expect(v2, V2_SETUP_CONNECTION_SUCCESS);
+    assert_string_equal(rig_view(rig, v2->session).user_agent,
+                        "0123456789012345678901234567890123456789/"
+                        "0123456789012345678901234567890123456789/0123456789012");
+    rig_v2_free(v2);
+    rig_free(rig);
+}
+
+// Thousands of handshakes can wait for their turn. The client's time begins with the answer.
+UNIT_TEST(late_handshake_is_not_the_clients_delay)
+{
     struct rig *rig = rig_calm();
     const uint8_t hello[V2_NOISE_HELLO_SIZE] = {0x81};
     const uint8_t answer[V2_NOISE_ANSWER_SIZE] = {0};
@@ -419,9 +421,8 @@ static void late_handshake_is_not_the_clients_delay(void **state)
     rig_free(rig);
 }
 
-static void incomplete_frame_ends_after_thirty_seconds(void **state)
+UNIT_TEST(incomplete_frame_ends_after_thirty_seconds)
 {
-    (void)state;
     struct rig *rig = rig_calm();
     struct rig_v2 *v2 = rig_v2_open(rig, "test", 0);
     struct rig_v2_channel channel = rig_v2_channel(v2, STANDARD, RIG_ADDRESS);
@@ -439,9 +440,8 @@ static void incomplete_frame_ends_after_thirty_seconds(void **state)
     rig_free(rig);
 }
 
-static void connections_come_and_go(void **state)
+UNIT_TEST(connections_come_and_go)
 {
-    (void)state;
     struct rig *rig = rig_calm();
     for (size_t i = 0; i < 100; i++) {
         struct rig_v2 *v2 = rig_v2_open(rig, "test", 0);
@@ -455,9 +455,8 @@ static void connections_come_and_go(void **state)
     rig_free(rig);
 }
 
-static void incomplete_hello_ends_after_ten_seconds(void **state)
+UNIT_TEST(incomplete_hello_ends_after_ten_seconds)
 {
-    (void)state;
     struct rig *rig = rig_calm();
     const char hello[V2_NOISE_HELLO_SIZE] = {'{', '"', 7};
     uint64_t session = rig_connect(rig, "192.0.2.1");
@@ -471,9 +470,8 @@ static void incomplete_hello_ends_after_ten_seconds(void **state)
     rig_free(rig);
 }
 
-static void refused_hello_ends_the_connection(void **state)
+UNIT_TEST(refused_hello_ends_the_connection)
 {
-    (void)state;
     struct rig *rig = rig_calm();
     const uint8_t hello[V2_NOISE_HELLO_SIZE] = {0x81};
     rig->are_handshakes_refused = true;
@@ -481,53 +479,4 @@ static void refused_hello_ends_the_connection(void **state)
     rig_send_bytes(rig, session, hello, sizeof(hello));
     rig_assert_closed(rig, session, STRATUM_CLOSE_BUSY);
     rig_free(rig);
-}
-
-static void long_names_of_a_device_are_cut_off(void **state)
-{
-    (void)state;
-    struct rig *rig = rig_calm();
-    struct rig_v2 *v2 = rig_v2_connect(rig);
-    struct v2_bytes name = v2_text("0123456789012345678901234567890123456789 and more");
-    struct v2_message setup = {.type = V2_SETUP_CONNECTION,
-                               .setup_connection = {.min_version = 2,
-                                                    .max_version = 2,
-                                                    .vendor = name,
-                                                    .hardware_version = name,
-                                                    .firmware = name}};
-    rig_v2_send(v2, &setup);
-    rig_v2_expect(v2, V2_SETUP_CONNECTION_SUCCESS);
-    assert_string_equal(rig_view(rig, v2->session).user_agent,
-                        "0123456789012345678901234567890123456789/"
-                        "0123456789012345678901234567890123456789/0123456789012");
-    rig_v2_free(v2);
-    rig_free(rig);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(grains_of_each_kind_of_channel_are_reported),
-        cmocka_unit_test(new_block_and_new_work_reach_the_miner),
-        cmocka_unit_test(difficulty_changes_before_the_job_for_it),
-        cmocka_unit_test(rejected_shares_get_the_codes_that_devices_show),
-        cmocka_unit_test(field_behind_a_share_names_the_worker),
-        cmocka_unit_test(exhausted_standard_job_is_replaced),
-        cmocka_unit_test(options_follow_the_user_name),
-        cmocka_unit_test(wrong_user_name_can_be_corrected),
-        cmocka_unit_test(large_coinbase_needs_a_standard_channel),
-        cmocka_unit_test(miner_sets_the_easiest_target),
-        cmocka_unit_test(update_keeps_the_minimum_of_the_password),
-        cmocka_unit_test(target_is_never_above_the_miners_maximum),
-        cmocka_unit_test(what_the_server_lacks_is_named),
-        cmocka_unit_test(extensions_are_always_answered),
-        cmocka_unit_test(first_message_must_set_the_connection_up),
-        cmocka_unit_test(long_names_of_a_device_are_cut_off),
-        cmocka_unit_test(late_handshake_is_not_the_clients_delay),
-        cmocka_unit_test(incomplete_frame_ends_after_thirty_seconds),
-        cmocka_unit_test(connections_come_and_go),
-        cmocka_unit_test(incomplete_hello_ends_after_ten_seconds),
-        cmocka_unit_test(refused_hello_ends_the_connection),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

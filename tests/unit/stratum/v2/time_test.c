@@ -1,9 +1,7 @@
 // Header times of Stratum V2. Clients discard a share whose time is before that of the channel's
 // last SetNewPrevHash; rig_v2_apply asserts that no job begins earlier.
-#include <setjmp.h>
-#include <stdarg.h>
 #include <stdlib.h>
-#include <cmocka.h>
+#include "tests/support/unit.h"
 #include "tests/unit/stratum/rig_v2.h"
 
 #define STANDARD V2_OPEN_STANDARD_CHANNEL
@@ -45,9 +43,8 @@ static void assert_mines(struct rig_v2 *v2, struct rig_v2_channel *channel)
 }
 
 // The work after a link has the time of its template.
-static void job_after_a_link_is_not_earlier_than_the_first_one(void **state)
+UNIT_TEST(job_after_a_link_is_not_earlier_than_the_first_one)
 {
-    (void)state;
     for (size_t i = 0; i < 2; i++) {
         struct rig *rig = rig_calm();
         uint32_t template_time = clock_of(rig);
@@ -66,9 +63,8 @@ static void job_after_a_link_is_not_earlier_than_the_first_one(void **state)
 
 // The empty job of a new block has the node's time, the full job the daemon's. A node whose clock
 // is hours ahead must not pass that time on: the block would be refused.
-static void daemon_with_a_clock_behind_the_node_loses_no_share(void **state)
+UNIT_TEST(daemon_with_a_clock_behind_the_node_loses_no_share)
 {
-    (void)state;
     for (size_t i = 0; i < 2; i++) {
         struct rig *rig = rig_calm();
         struct rig_v2 *v2 = rig_v2_open(rig, "proxy", 0);
@@ -88,9 +84,8 @@ static void daemon_with_a_clock_behind_the_node_loses_no_share(void **state)
     }
 }
 
-static void job_of_a_group_suits_the_channel_that_joined_last(void **state)
+UNIT_TEST(job_of_a_group_suits_the_channel_that_joined_last)
 {
-    (void)state;
     struct rig *rig = rig_calm();
     uint32_t template_time = clock_of(rig);
     set_work_at(rig, template_time);
@@ -116,9 +111,8 @@ static void job_of_a_group_suits_the_channel_that_joined_last(void **state)
 }
 
 // Some firmware begins each job at the same extranonce.
-static void refreshed_job_differs_from_one_with_a_raised_time(void **state)
+UNIT_TEST(refreshed_job_differs_from_one_with_a_raised_time)
 {
-    (void)state;
     struct rig *rig = rig_calm();
     rig->has_one_commitment = true;
     uint32_t first = clock_of(rig);
@@ -135,9 +129,8 @@ static void refreshed_job_differs_from_one_with_a_raised_time(void **state)
 }
 
 // On testnet4 the limit of the time and the bits change within a block.
-static void job_that_needs_other_header_fields_begins_anew(void **state)
+UNIT_TEST(job_that_needs_other_header_fields_begins_anew)
 {
-    (void)state;
     struct rig *rig = rig_calm();
     set_work_at(rig, clock_of(rig));
     struct rig_v2 *v2 = rig_v2_open(rig, "proxy", 0);
@@ -152,16 +145,4 @@ static void job_that_needs_other_header_fields_begins_anew(void **state)
     assert_mines(v2, &channel);
     rig_v2_free(v2);
     rig_free(rig);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(job_after_a_link_is_not_earlier_than_the_first_one),
-        cmocka_unit_test(daemon_with_a_clock_behind_the_node_loses_no_share),
-        cmocka_unit_test(job_of_a_group_suits_the_channel_that_joined_last),
-        cmocka_unit_test(refreshed_job_differs_from_one_with_a_raised_time),
-        cmocka_unit_test(job_that_needs_other_header_fields_begins_anew),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

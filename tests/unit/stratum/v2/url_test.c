@@ -1,6 +1,7 @@
 #include "stratum/v2/url.h"
 
 #include <stdio.h>
+#include "tests/support/unit.h"
 #include "tests/unit/stratum/v2/support.h"
 
 #define KEY "9axyEG5bASfivgHzqZTvGPnforoki8Z1qXvSAe6CbAK3wFAVETn"
@@ -14,9 +15,8 @@ static void write_url(const struct v2_url *url, char out[V2_URL_SIZE])
     snprintf(out, V2_URL_SIZE, "stratum2+tcp://%s/%s", url->address, key);
 }
 
-static void known_keys_and_their_text_convert_both_ways(void **state)
+UNIT_TEST(known_keys_and_their_text_convert_both_ways)
 {
-    (void)state;
     static const char *const pairs[][2] = {
         {"2c0b7cf95324a07d05398b240174dc0c2be444d96b159aa6c7f7b1e668680991", KEY},
         {"76637000979c1c11af0c300bcd8c7fe48610fce9b9c11e3daee35ae0b08a7455",
@@ -36,9 +36,8 @@ static void known_keys_and_their_text_convert_both_ways(void **state)
     }
 }
 
-static void longest_url_fits(void **state)
+UNIT_TEST(longest_url_fits)
 {
-    (void)state;
     struct v2_url url = {.has_authority = true};
     struct v2_url parsed;
     char text[V2_URL_SIZE];
@@ -49,9 +48,8 @@ static void longest_url_fits(void **state)
     assert_memory_equal(&parsed.authority, &url.authority, sizeof url.authority);
 }
 
-static void urls_are_accepted_without_a_key_or_refused(void **state)
+UNIT_TEST(urls_are_accepted_without_a_key_or_refused)
 {
-    (void)state;
     static const struct {
         const char *text;
         enum v2_url_result result;
@@ -74,14 +72,4 @@ static void urls_are_accepted_without_a_key_or_refused(void **state)
         if (rows[i].result == V2_URL_OK)
             assert_false(url.has_authority);
     }
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(known_keys_and_their_text_convert_both_ways),
-        cmocka_unit_test(longest_url_fits),
-        cmocka_unit_test(urls_are_accepted_without_a_key_or_refused),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

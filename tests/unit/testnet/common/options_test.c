@@ -1,9 +1,7 @@
 #include "testnet/common/options.h"
 
-#include <setjmp.h>
-#include <stdarg.h>
 #include <string.h>
-#include <cmocka.h>
+#include "tests/support/unit.h"
 
 struct filled {
     bool loud;
@@ -66,9 +64,8 @@ static enum options_result parse(struct filled *filled, struct error *error, con
     return options_parse(&set, argc, argv, filled, error);
 }
 
-static void defaults_are_filled_in(void **state)
+UNIT_TEST(defaults_are_filled_in)
 {
-    (void)state;
     struct filled filled;
     struct error error;
     assert_int_equal(parse(&filled, &error, NULL, NULL, NULL), OPTIONS_OK);
@@ -80,9 +77,8 @@ static void defaults_are_filled_in(void **state)
     assert_int_equal(filled.urls.count, 0);
 }
 
-static void counts_take_suffixes_and_fractions_of_them(void **state)
+UNIT_TEST(counts_take_suffixes_and_fractions_of_them)
 {
-    (void)state;
     static const struct {
         const char *text;
         uint64_t value;
@@ -102,9 +98,8 @@ static void counts_take_suffixes_and_fractions_of_them(void **state)
         assert_int_equal(parse(&filled, &error, "--rate", bad[i], NULL), OPTIONS_BAD);
 }
 
-static void errors_name_option_value_and_what_would_be_right(void **state)
+UNIT_TEST(errors_name_option_value_and_what_would_be_right)
 {
-    (void)state;
     struct filled filled;
     struct error error;
     parse(&filled, &error, "--rate", "fast", NULL);
@@ -128,9 +123,8 @@ static void errors_name_option_value_and_what_would_be_right(void **state)
                         "options");
 }
 
-static void choice_must_be_a_whole_word(void **state)
+UNIT_TEST(choice_must_be_a_whole_word)
 {
-    (void)state;
     struct filled filled;
     struct error error;
     assert_int_equal(parse(&filled, &error, "--colour", "re", NULL), OPTIONS_BAD);
@@ -139,9 +133,8 @@ static void choice_must_be_a_whole_word(void **state)
     assert_string_equal(filled.colour, "green");
 }
 
-static void lists_keep_their_order_up_to_their_limit(void **state)
+UNIT_TEST(lists_keep_their_order_up_to_their_limit)
 {
-    (void)state;
     struct filled filled = {0};
     struct error error;
     char program[] = "tool";
@@ -159,9 +152,8 @@ static void lists_keep_their_order_up_to_their_limit(void **state)
     assert_string_equal(filled.urls.items[1], "b");
 }
 
-static void help_names_every_option_with_its_default(void **state)
+UNIT_TEST(help_names_every_option_with_its_default)
 {
-    (void)state;
     struct buffer help;
     buffer_init(&help, 10000);
     options_write_help(&set, &help);
@@ -172,17 +164,4 @@ static void help_names_every_option_with_its_default(void **state)
     assert_non_null(strstr(text, "--rate N (default 1.5k)\n        how fast\n        and how"));
     assert_non_null(strstr(text, "--colour red|green (default red)"));
     buffer_clear(&help);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(defaults_are_filled_in),
-        cmocka_unit_test(counts_take_suffixes_and_fractions_of_them),
-        cmocka_unit_test(errors_name_option_value_and_what_would_be_right),
-        cmocka_unit_test(choice_must_be_a_whole_word),
-        cmocka_unit_test(lists_keep_their_order_up_to_their_limit),
-        cmocka_unit_test(help_names_every_option_with_its_default),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,11 +1,9 @@
 #include "testnet/devchain/block.h"
 
-#include <setjmp.h>
-#include <stdarg.h>
 #include <stdlib.h>
 #include <string.h>
-#include <cmocka.h>
 #include "node/base/encoding/hex.h"
+#include "tests/support/unit.h"
 
 // Bitcoin's block 170, the first one with a payment.
 static const char block_170[] =
@@ -29,9 +27,8 @@ static size_t decode_170(uint8_t *bytes, size_t capacity)
     return size;
 }
 
-static void first_block_with_a_payment_is_good(void **state)
+UNIT_TEST(first_block_with_a_payment_is_good)
 {
-    (void)state;
     uint8_t bytes[600];
     struct block block;
     struct pow_memory *memory = pow_memory_new(POW_SHA256D);
@@ -54,22 +51,12 @@ static void first_block_with_a_payment_is_good(void **state)
     pow_memory_free(memory);
 }
 
-static void empty_commitment_is_of_two_zero_hashes(void **state)
+UNIT_TEST(empty_commitment_is_of_two_zero_hashes)
 {
-    (void)state;
     // Every template without transactions in the field has this commitment.
     char hex[65];
     struct hash256 commitment;
     block_witness_commitment(NULL, 0, &commitment);
     hash_to_hex(&commitment, hex);
     assert_string_equal(hex, "e2f61c3f71d1defd3fa999dfa36953755c690689799962b48bebd836974e8cf9");
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(first_block_with_a_payment_is_good),
-        cmocka_unit_test(empty_commitment_is_of_two_zero_hashes),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,9 +1,6 @@
 // The mode for Bitcoin Cash from the activation of its fast blocks on.
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <cmocka.h>
 #include "testnet/devchain/cash.h"
+#include "tests/support/unit.h"
 #include "tests/unit/testnet/devchain/rpc_fixture.h"
 
 #define LAST_SLOW 20
@@ -53,9 +50,8 @@ static int64_t integer_of(struct rpc_fixture *f, const char *method, const char 
     return rpc_integer(json_get(rpc_result(f, method, "[]"), member));
 }
 
-static void subsidy_and_lock_time_follow_the_ticks(void **state)
+UNIT_TEST(subsidy_and_lock_time_follow_the_ticks)
 {
-    (void)state;
     static const struct {
         int64_t height;
         uint64_t subsidy;
@@ -80,9 +76,8 @@ static void subsidy_and_lock_time_follow_the_ticks(void **state)
     rpc_tear_down(&f);
 }
 
-static void coinbase_matures_after_60000_ticks(void **state)
+UNIT_TEST(coinbase_matures_after_60000_ticks)
 {
-    (void)state;
     static const struct {
         int64_t created, mature;
     } rows[] = {{LAST_SLOW - 1, LAST_SLOW + 990}, {LAST_SLOW + 1, LAST_SLOW + 1001}};
@@ -113,9 +108,8 @@ static void assert_latest_time(struct rpc_fixture *f, int64_t time)
     assert_int_equal(propose(f, &spec), VERDICT_TIME_TOO_NEW);
 }
 
-static void fast_block_is_at_most_720_s_ahead_or_follows_the_median(void **state)
+UNIT_TEST(fast_block_is_at_most_720_s_ahead_or_follows_the_median)
 {
-    (void)state;
     struct rpc_fixture f;
     set_up(&f, LAST_SLOW - 1);
     assert_latest_time(&f, wall_seconds(f.now.wall) + 7200);
@@ -126,9 +120,8 @@ static void fast_block_is_at_most_720_s_ahead_or_follows_the_median(void **state
     rpc_tear_down(&f);
 }
 
-static void fast_block_and_its_template_have_a_tenth_of_the_size(void **state)
+UNIT_TEST(fast_block_and_its_template_have_a_tenth_of_the_size)
 {
-    (void)state;
     struct rpc_fixture f;
     set_up(&f, 0);
     for (int is_fast = 0; is_fast <= 1; is_fast++) {
@@ -157,9 +150,8 @@ static struct json_value status_member(struct rpc_fixture *f, const char *name)
     return json_get(json_get(rpc_result(f, "getblockchaininfo", "[]"), "upgrade_status"), name);
 }
 
-static void answers_report_the_activation_of_the_best_branch(void **state)
+UNIT_TEST(answers_report_the_activation_of_the_best_branch)
 {
-    (void)state;
     struct rpc_fixture f;
     set_up(&f, LAST_SLOW - 1);
     assert_int_equal(rpc_integer(status_member(&f, "mempool_activation_mtp")), 1810382400);
@@ -176,16 +168,4 @@ static void answers_report_the_activation_of_the_best_branch(void **state)
     assert_int_equal(rpc_integer(status_member(&f, "block_postactivation_height")), 17);
     assert_int_equal(integer_of(&f, "getblockchaininfo", "blocks_ticks"), 16 * 600 + 15 * 60);
     rpc_tear_down(&f);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(subsidy_and_lock_time_follow_the_ticks),
-        cmocka_unit_test(coinbase_matures_after_60000_ticks),
-        cmocka_unit_test(fast_block_is_at_most_720_s_ahead_or_follows_the_median),
-        cmocka_unit_test(fast_block_and_its_template_have_a_tenth_of_the_size),
-        cmocka_unit_test(answers_report_the_activation_of_the_best_branch),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

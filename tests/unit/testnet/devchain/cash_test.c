@@ -1,11 +1,9 @@
 // The mode for Bitcoin Cash: its rules, and the answers in which its daemon differs from bitcoind.
 #include "testnet/devchain/cash.h"
 
-#include <setjmp.h>
-#include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
-#include <cmocka.h>
+#include "tests/support/unit.h"
 #include "tests/unit/testnet/devchain/rpc_fixture.h"
 
 // The makers of blocks use the chain of the daemon.
@@ -29,9 +27,8 @@ static enum block_verdict offer(struct test_chain *test, struct block_spec spec)
     return verdict;
 }
 
-static void child_precedes_its_parent_if_its_id_is_lower(void **state)
+UNIT_TEST(child_precedes_its_parent_if_its_id_is_lower)
 {
-    (void)state;
     struct rpc_fixture f;
     rpc_set_up_cash(&f, 0);
     struct test_chain test = chain_of(&f);
@@ -63,9 +60,8 @@ static void child_precedes_its_parent_if_its_id_is_lower(void **state)
     rpc_tear_down(&f);
 }
 
-static void witness_does_not_decode_and_sigops_of_outputs_do_not_count(void **state)
+UNIT_TEST(witness_does_not_decode_and_sigops_of_outputs_do_not_count)
 {
-    (void)state;
     struct rpc_fixture f;
     struct buffer bytes;
     rpc_set_up_cash(&f, 0);
@@ -109,9 +105,8 @@ static enum block_verdict verdict_of(uint32_t version, uint8_t opcode, size_t sc
     return verdict;
 }
 
-static void transaction_has_limits_for_size_and_version(void **state)
+UNIT_TEST(transaction_has_limits_for_size_and_version)
 {
-    (void)state;
     assert_int_equal(verdict_of(2, 0x51, 2), VERDICT_TX_TOO_SMALL);
     assert_int_equal(verdict_of(2, 0x51, 3), VERDICT_OK); // 65 bytes
     assert_int_equal(verdict_of(1, 0x51, CASH_TX_SIZE_MAX - 66), VERDICT_OK);
@@ -121,9 +116,8 @@ static void transaction_has_limits_for_size_and_version(void **state)
     assert_int_equal(verdict_of(2, 0xef, 3), VERDICT_COINBASE_TOKENS);
 }
 
-static void template_is_sorted_and_leaves_1000_bytes_below_the_size_limit(void **state)
+UNIT_TEST(template_is_sorted_and_leaves_1000_bytes_below_the_size_limit)
 {
-    (void)state;
     struct rpc_fixture f;
     char before[65] = "", id[65];
     rpc_set_up_cash(&f, 41000);
@@ -186,9 +180,8 @@ static int64_t blocks_to_replace(struct rpc_fixture *f, int64_t depth)
     return entry->height - height + depth;
 }
 
-static void deep_fork_is_parked_until_it_has_a_clear_lead(void **state)
+UNIT_TEST(deep_fork_is_parked_until_it_has_a_clear_lead)
 {
-    (void)state;
     struct rpc_fixture f;
     rpc_set_up_cash(&f, 0);
     rpc_result(&f, "generate", "[1]");
@@ -201,9 +194,8 @@ static void deep_fork_is_parked_until_it_has_a_clear_lead(void **state)
     rpc_tear_down(&f);
 }
 
-static void daemon_has_the_version_warning_and_expiry_of_bitcoin_cash_node(void **state)
+UNIT_TEST(daemon_has_the_version_warning_and_expiry_of_bitcoin_cash_node)
 {
-    (void)state;
     struct rpc_fixture f;
     rpc_set_up_cash(&f, 0);
     struct json_value info = rpc_result(&f, "getnetworkinfo", "[]");
@@ -219,17 +211,4 @@ static void daemon_has_the_version_warning_and_expiry_of_bitcoin_cash_node(void 
     rpc_result(&f, "devfault", "[\"expired\"]");
     assert_int_equal(rpc_error(&f, "getblockcount", "[]"), -100);
     rpc_tear_down(&f);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(child_precedes_its_parent_if_its_id_is_lower),
-        cmocka_unit_test(witness_does_not_decode_and_sigops_of_outputs_do_not_count),
-        cmocka_unit_test(transaction_has_limits_for_size_and_version),
-        cmocka_unit_test(template_is_sorted_and_leaves_1000_bytes_below_the_size_limit),
-        cmocka_unit_test(deep_fork_is_parked_until_it_has_a_clear_lead),
-        cmocka_unit_test(daemon_has_the_version_warning_and_expiry_of_bitcoin_cash_node),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

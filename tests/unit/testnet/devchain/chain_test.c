@@ -1,17 +1,14 @@
 #include "testnet/devchain/chain.h"
 
-#include <setjmp.h>
-#include <stdarg.h>
 #include <stdlib.h>
 #include <string.h>
-#include <cmocka.h>
 #include "node/base/encoding/hex.h"
 #include "testnet/devchain/genesis.h"
+#include "tests/support/unit.h"
 #include "tests/unit/testnet/devchain/block_maker.h"
 
-static void first_branch_seen_stays_until_another_has_more_work(void **state)
+UNIT_TEST(first_branch_seen_stays_until_another_has_more_work)
 {
-    (void)state;
     struct test_chain test;
     test_chain_open(&test);
     const struct block_entry *genesis = chain_genesis(test.chain);
@@ -35,9 +32,8 @@ static void first_branch_seen_stays_until_another_has_more_work(void **state)
     test_chain_close(&test);
 }
 
-static void block_offered_again_is_a_duplicate_wherever_it_is(void **state)
+UNIT_TEST(block_offered_again_is_a_duplicate_wherever_it_is)
 {
-    (void)state;
     struct test_chain test;
     struct block_spec spec;
     test_chain_open(&test);
@@ -59,9 +55,8 @@ static bool is_spent(const struct test_chain *test, uint16_t purse)
     return coin.is_spent;
 }
 
-static void reorganisation_gives_spent_coins_back(void **state)
+UNIT_TEST(reorganisation_gives_spent_coins_back)
 {
-    (void)state;
     struct test_chain test;
     struct block_spec spec;
     test_chain_open(&test);
@@ -97,9 +92,8 @@ static void reorganisation_gives_spent_coins_back(void **state)
     test_chain_close(&test);
 }
 
-static void branch_that_does_not_connect_leaves_the_old_tip(void **state)
+UNIT_TEST(branch_that_does_not_connect_leaves_the_old_tip)
 {
-    (void)state;
     struct test_chain test;
     struct block_spec spec;
     test_chain_open(&test);
@@ -136,9 +130,8 @@ static void branch_that_does_not_connect_leaves_the_old_tip(void **state)
     test_chain_close(&test);
 }
 
-static void median_time_is_of_eleven_blocks(void **state)
+UNIT_TEST(median_time_is_of_eleven_blocks)
 {
-    (void)state;
     static const uint32_t offsets[] = {100, 50, 300, 200, 250, 260, 400, 500, 270, 280, 290, 600};
     struct test_chain test;
     test_chain_open(&test);
@@ -165,9 +158,8 @@ static void median_time_is_of_eleven_blocks(void **state)
     test_chain_close(&test);
 }
 
-static void genesis_is_the_same_for_the_same_options(void **state)
+UNIT_TEST(genesis_is_the_same_for_the_same_options)
 {
-    (void)state;
     static const struct {
         const char *text;
         uint32_t bits;
@@ -197,9 +189,8 @@ static void genesis_is_the_same_for_the_same_options(void **state)
     }
 }
 
-static void subsidy_halves_and_fees_come_on_top(void **state)
+UNIT_TEST(subsidy_halves_and_fees_come_on_top)
 {
-    (void)state;
     struct test_chain test;
     struct block_spec spec;
     test_chain_open(&test);
@@ -221,9 +212,8 @@ static bool refuse_to_store(void *context, const uint8_t *bytes, size_t size)
     return false;
 }
 
-static void block_that_cannot_be_stored_does_not_count(void **state)
+UNIT_TEST(block_that_cannot_be_stored_does_not_count)
 {
-    (void)state;
     struct test_chain test;
     test_chain_open(&test);
     chain_free(test.chain);
@@ -245,19 +235,4 @@ static void block_that_cannot_be_stored_does_not_count(void **state)
     assert_int_equal(block_offer(&test, &spec), VERDICT_MERKLE_ROOT);
     assert_int_equal(calls, 2); // what is plainly wrong does not reach the disk
     test_chain_close(&test);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(first_branch_seen_stays_until_another_has_more_work),
-        cmocka_unit_test(block_offered_again_is_a_duplicate_wherever_it_is),
-        cmocka_unit_test(reorganisation_gives_spent_coins_back),
-        cmocka_unit_test(branch_that_does_not_connect_leaves_the_old_tip),
-        cmocka_unit_test(median_time_is_of_eleven_blocks),
-        cmocka_unit_test(genesis_is_the_same_for_the_same_options),
-        cmocka_unit_test(subsidy_halves_and_fees_come_on_top),
-        cmocka_unit_test(block_that_cannot_be_stored_does_not_count),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

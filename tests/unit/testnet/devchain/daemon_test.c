@@ -1,14 +1,12 @@
 #include "testnet/devchain/daemon.h"
 
-#include <setjmp.h>
-#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
-#include <cmocka.h>
 #include "node/base/telemetry/log.h"
 #include "tests/support/test_folder.h"
+#include "tests/support/unit.h"
 #include "tests/unit/testnet/devchain/block_maker.h"
 
 #define HASHES_MAX 100000
@@ -67,9 +65,8 @@ static struct hash256 generate(struct fixture *f)
     return id;
 }
 
-static void daemon_starts_with_a_block_of_traffic(void **state)
+UNIT_TEST(daemon_starts_with_a_block_of_traffic)
 {
-    (void)state;
     struct fixture f;
     set_up(&f, false);
     assert_int_equal(mempool_count(f.daemon->mempool), 10);
@@ -80,9 +77,8 @@ static void daemon_starts_with_a_block_of_traffic(void **state)
     tear_down(&f);
 }
 
-static void traffic_comes_at_its_rate_and_stops_when_nobody_mines(void **state)
+UNIT_TEST(traffic_comes_at_its_rate_and_stops_when_nobody_mines)
 {
-    (void)state;
     struct fixture f;
     set_up(&f, false);
     for (int64_t ms = 5000; ms <= 10000; ms += 100)
@@ -96,9 +92,8 @@ static void traffic_comes_at_its_rate_and_stops_when_nobody_mines(void **state)
     tear_down(&f);
 }
 
-static void reorganisation_on_request_replaces_the_last_blocks(void **state)
+UNIT_TEST(reorganisation_on_request_replaces_the_last_blocks)
 {
-    (void)state;
     struct fixture f;
     set_up(&f, false);
     struct hash256 ids[5];
@@ -114,9 +109,8 @@ static void reorganisation_on_request_replaces_the_last_blocks(void **state)
     tear_down(&f);
 }
 
-static void mining_gives_up_when_it_may_not_hash_enough(void **state)
+UNIT_TEST(mining_gives_up_when_it_may_not_hash_enough)
 {
-    (void)state;
     struct fixture f;
     struct hash256 id;
     const struct mine_options few = {(const uint8_t *)"\x51", 1, 1000};
@@ -129,9 +123,8 @@ static void mining_gives_up_when_it_may_not_hash_enough(void **state)
     tear_down(&f);
 }
 
-static void chain_is_the_same_after_a_restart(void **state)
+UNIT_TEST(chain_is_the_same_after_a_restart)
 {
-    (void)state;
     struct fixture f;
     set_up(&f, true);
     for (int i = 0; i < 5; i++)
@@ -152,9 +145,8 @@ static void chain_is_the_same_after_a_restart(void **state)
 }
 
 // What is on disk after a kill in the middle of the last write.
-static void torn_last_block_costs_only_that_block(void **state)
+UNIT_TEST(torn_last_block_costs_only_that_block)
 {
-    (void)state;
     struct fixture f;
     char path[96];
     set_up(&f, true);
@@ -175,9 +167,8 @@ static void torn_last_block_costs_only_that_block(void **state)
     tear_down(&f);
 }
 
-static void stored_chain_of_other_options_is_refused(void **state)
+UNIT_TEST(stored_chain_of_other_options_is_refused)
 {
-    (void)state;
     struct fixture f;
     struct error error;
     set_up(&f, true);
@@ -189,18 +180,4 @@ static void stored_chain_of_other_options_is_refused(void **state)
     f.options.bits = TEST_BITS;
     open_daemon(&f);
     tear_down(&f);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(daemon_starts_with_a_block_of_traffic),
-        cmocka_unit_test(traffic_comes_at_its_rate_and_stops_when_nobody_mines),
-        cmocka_unit_test(reorganisation_on_request_replaces_the_last_blocks),
-        cmocka_unit_test(mining_gives_up_when_it_may_not_hash_enough),
-        cmocka_unit_test(chain_is_the_same_after_a_restart),
-        cmocka_unit_test(torn_last_block_costs_only_that_block),
-        cmocka_unit_test(stored_chain_of_other_options_is_refused),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

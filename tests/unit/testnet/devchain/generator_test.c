@@ -1,13 +1,10 @@
-#include <setjmp.h>
-#include <stdarg.h>
 #include <string.h>
-#include <cmocka.h>
 #include "testnet/devchain/template.h"
+#include "tests/support/unit.h"
 #include "tests/unit/testnet/devchain/generator_fixture.h"
 
-static void traffic_has_witnesses_sigops_and_chains(void **state)
+UNIT_TEST(traffic_has_witnesses_sigops_and_chains)
 {
-    (void)state;
     struct fixture f;
     set_up(&f);
     assert_int_equal(generator_add(f.generator, f.test.chain, f.mempool, 500), 500);
@@ -25,9 +22,8 @@ static void traffic_has_witnesses_sigops_and_chains(void **state)
     tear_down(&f);
 }
 
-static void traffic_stops_where_all_chains_are_full_and_goes_on_after_a_block(void **state)
+UNIT_TEST(traffic_stops_where_all_chains_are_full_and_goes_on_after_a_block)
 {
-    (void)state;
     struct fixture f;
     set_up(&f);
     size_t added = generator_add(f.generator, f.test.chain, f.mempool, 100000);
@@ -49,9 +45,8 @@ static void traffic_stops_where_all_chains_are_full_and_goes_on_after_a_block(vo
     tear_down(&f);
 }
 
-static void funds_are_found_again_in_blocks_and_pool(void **state)
+UNIT_TEST(funds_are_found_again_in_blocks_and_pool)
 {
-    (void)state;
     struct fixture f;
     set_up(&f);
     // Takes a purse away from the generator, as anybody may.
@@ -70,14 +65,4 @@ static void funds_are_found_again_in_blocks_and_pool(void **state)
     generator_find_funds(f.generator, f.test.chain, f.mempool);
     assert_int_equal(generator_add(f.generator, f.test.chain, f.mempool, 50), 50);
     tear_down(&f);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(traffic_has_witnesses_sigops_and_chains),
-        cmocka_unit_test(traffic_stops_where_all_chains_are_full_and_goes_on_after_a_block),
-        cmocka_unit_test(funds_are_found_again_in_blocks_and_pool),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,9 +1,7 @@
 #include "testnet/devchain/mempool.h"
 
-#include <setjmp.h>
-#include <stdarg.h>
 #include <string.h>
-#include <cmocka.h>
+#include "tests/support/unit.h"
 #include "tests/unit/testnet/devchain/block_maker.h"
 
 struct fixture {
@@ -67,9 +65,8 @@ static const struct block_entry *mine(struct fixture *f, const struct block_entr
     return chain_find(f->test.chain, &id);
 }
 
-static void transaction_waits_until_it_is_in_a_block(void **state)
+UNIT_TEST(transaction_waits_until_it_is_in_a_block)
 {
-    (void)state;
     struct fixture f;
     set_up(&f);
     struct tx_spec tx = tx_spec_genesis(&f.test, 3);
@@ -90,9 +87,8 @@ static void transaction_waits_until_it_is_in_a_block(void **state)
     tear_down(&f);
 }
 
-static void wrong_transactions_are_refused(void **state)
+UNIT_TEST(wrong_transactions_are_refused)
 {
-    (void)state;
     struct fixture f;
     set_up(&f);
     struct tx_spec tx = tx_spec_genesis(&f.test, 3);
@@ -123,9 +119,8 @@ static void wrong_transactions_are_refused(void **state)
     tear_down(&f);
 }
 
-static void chains_end_at_their_limit(void **state)
+UNIT_TEST(chains_end_at_their_limit)
 {
-    (void)state;
     struct fixture f;
     set_up(&f);
     struct tx_spec tx = tx_spec_genesis(&f.test, 3);
@@ -137,9 +132,8 @@ static void chains_end_at_their_limit(void **state)
     tear_down(&f);
 }
 
-static void what_a_block_spends_otherwise_leaves_with_its_children(void **state)
+UNIT_TEST(what_a_block_spends_otherwise_leaves_with_its_children)
 {
-    (void)state;
     struct fixture f;
     set_up(&f);
     struct tx_spec tx = tx_spec_genesis(&f.test, 3);
@@ -157,9 +151,8 @@ static void what_a_block_spends_otherwise_leaves_with_its_children(void **state)
     tear_down(&f);
 }
 
-static void reorganisation_brings_transactions_back_in_order(void **state)
+UNIT_TEST(reorganisation_brings_transactions_back_in_order)
 {
-    (void)state;
     struct fixture f;
     set_up(&f);
     const struct block_entry *genesis = chain_genesis(f.test.chain);
@@ -182,16 +175,4 @@ static void reorganisation_brings_transactions_back_in_order(void **state)
         assert_int_equal(mempool_at(f.mempool, i)->ancestors, i + 1);
     }
     tear_down(&f);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(transaction_waits_until_it_is_in_a_block),
-        cmocka_unit_test(wrong_transactions_are_refused),
-        cmocka_unit_test(chains_end_at_their_limit),
-        cmocka_unit_test(what_a_block_spends_otherwise_leaves_with_its_children),
-        cmocka_unit_test(reorganisation_brings_transactions_back_in_order),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,20 +1,17 @@
 // The RPC of an auxiliary chain, which answers like Dogecoin Core: what a node must cope with.
-#include <setjmp.h>
-#include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
-#include <cmocka.h>
 #include "node/coin/aux_block.h"
 #include "node/coin/chain_params.h"
 #include "node/coin/pow/sha256.h"
 #include "node/coin/pow/target.h"
 #include "testnet/devchain/template.h"
+#include "tests/support/unit.h"
 #include "tests/unit/testnet/devchain/aux_maker.h"
 #include "tests/unit/testnet/devchain/rpc_fixture.h"
 
-static void template_is_without_segwit(void **state)
+UNIT_TEST(template_is_without_segwit)
 {
-    (void)state;
     struct rpc_fixture f;
     rpc_set_up_aux(&f);
     struct json_value result = rpc_result(&f, "getblocktemplate", "[]");
@@ -40,9 +37,8 @@ static void template_is_without_segwit(void **state)
     rpc_tear_down(&f);
 }
 
-static void witness_transaction_is_refused(void **state)
+UNIT_TEST(witness_transaction_is_refused)
 {
-    (void)state;
     struct rpc_fixture f;
     struct buffer bytes, params;
     struct json_writer writer;
@@ -71,9 +67,8 @@ static void witness_transaction_is_refused(void **state)
     rpc_tear_down(&f);
 }
 
-static void blocks_are_made_by_command(void **state)
+UNIT_TEST(blocks_are_made_by_command)
 {
-    (void)state;
     struct rpc_fixture f;
     rpc_set_up_aux(&f);
     rpc_result(&f, "generate", "[3]");
@@ -91,9 +86,8 @@ static void blocks_are_made_by_command(void **state)
 }
 
 // getblockheader gives the whole header, which includes the AuxPoW.
-static void auxpow_is_in_block_and_header(void **state)
+UNIT_TEST(auxpow_is_in_block_and_header)
 {
-    (void)state;
     struct rpc_fixture f;
     struct aux_spec spec;
     struct buffer bytes;
@@ -124,9 +118,8 @@ static void auxpow_is_in_block_and_header(void **state)
     rpc_tear_down(&f);
 }
 
-static void information_has_the_form_of_dogecoin_core(void **state)
+UNIT_TEST(information_has_the_form_of_dogecoin_core)
 {
-    (void)state;
     struct rpc_fixture f;
     rpc_set_up_aux(&f);
     struct json_value info = rpc_result(&f, "getblockchaininfo", "[]");
@@ -139,9 +132,8 @@ static void information_has_the_form_of_dogecoin_core(void **state)
 }
 
 // Blocks from an earlier run are checked again.
-static void stored_block_is_accepted_by_a_new_chain(void **state)
+UNIT_TEST(stored_block_is_accepted_by_a_new_chain)
 {
-    (void)state;
     struct rpc_fixture first, second;
     struct aux_spec spec;
     struct buffer bytes;
@@ -156,9 +148,8 @@ static void stored_block_is_accepted_by_a_new_chain(void **state)
 }
 
 // A pool file names this chain, and the node expects these values.
-static void chain_is_that_of_the_pool_file(void **state)
+UNIT_TEST(chain_is_that_of_the_pool_file)
 {
-    (void)state;
     struct rpc_fixture f;
     rpc_set_up_aux(&f);
     const struct chain_params *params = chain_params(f.daemon->chain);
@@ -195,9 +186,8 @@ static void mine_parent(const struct buffer *coinbase, const struct merkle_branc
 
 // The pool's own code makes the block, without knowing this daemon's: a template with
 // transactions, 400 payees, and a commitment in the coinbase of a parent of the pool's chain.
-static void block_of_the_pool_is_accepted(void **state)
+UNIT_TEST(block_of_the_pool_is_accepted)
 {
-    (void)state;
     struct rpc_fixture f;
     rpc_set_up_aux(&f);
     struct template template;
@@ -241,19 +231,4 @@ static void block_of_the_pool_is_accepted(void **state)
     buffer_clear(&parent_coinbase);
     buffer_clear(&coinbase);
     rpc_tear_down(&f);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(template_is_without_segwit),
-        cmocka_unit_test(witness_transaction_is_refused),
-        cmocka_unit_test(blocks_are_made_by_command),
-        cmocka_unit_test(auxpow_is_in_block_and_header),
-        cmocka_unit_test(information_has_the_form_of_dogecoin_core),
-        cmocka_unit_test(stored_block_is_accepted_by_a_new_chain),
-        cmocka_unit_test(chain_is_that_of_the_pool_file),
-        cmocka_unit_test(block_of_the_pool_is_accepted),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

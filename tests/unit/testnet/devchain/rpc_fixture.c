@@ -1,13 +1,11 @@
 #include "tests/unit/testnet/devchain/rpc_fixture.h"
 
-#include <setjmp.h>
-#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <cmocka.h>
 #include "node/base/telemetry/log.h"
 #include "testnet/devchain/settings.h"
+#include "tests/support/unit.h"
 
 static void set_up(struct rpc_fixture *f, const struct daemon_options *options)
 {

@@ -1,23 +1,20 @@
 // getblocktemplate and submitblock, seen from the pool.
-#include <setjmp.h>
-#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <cmocka.h>
 #include "node/coin/block_template.h"
 #include "node/coin/coinbase.h"
 #include "node/coin/pow/sha256.h"
 #include "node/coin/pow/target.h"
 #include "testnet/devchain/template.h"
+#include "tests/support/unit.h"
 #include "tests/unit/testnet/devchain/rpc_fixture.h"
 
 // The node's own reader of templates against this daemon's writer: neither knows the other's code.
 static const struct coinbase_needs needs = {.weight = 4000, .sigops = 400};
 
-static void template_is_what_the_node_reads(void **state)
+UNIT_TEST(template_is_what_the_node_reads)
 {
-    (void)state;
     struct rpc_fixture f;
     const char *field = NULL;
     struct block_template *read;
@@ -56,9 +53,8 @@ static void template_is_what_the_node_reads(void **state)
     rpc_tear_down(&f);
 }
 
-static void depends_names_parents_by_their_place(void **state)
+UNIT_TEST(depends_names_parents_by_their_place)
 {
-    (void)state;
     struct rpc_fixture f;
     rpc_set_up(&f);
     generator_add(f.daemon->generator, f.daemon->chain, f.daemon->mempool, 200);
@@ -93,9 +89,8 @@ static void depends_names_parents_by_their_place(void **state)
 
 // A pool's block: the coinbase of protocol section 3 over this daemon's template, by the node's
 // code.
-static void block_of_the_pools_coinbase_is_taken(void **state)
+UNIT_TEST(block_of_the_pools_coinbase_is_taken)
 {
-    (void)state;
     struct rpc_fixture f;
     const char *field = NULL;
     struct block_template *read;
@@ -151,9 +146,8 @@ static void block_of_the_pools_coinbase_is_taken(void **state)
     rpc_tear_down(&f);
 }
 
-static void longpoll_waits_for_the_tip(void **state)
+UNIT_TEST(longpoll_waits_for_the_tip)
 {
-    (void)state;
     struct rpc_fixture f;
     char id[TEMPLATE_LONGPOLL_SIZE], params[300];
     rpc_set_up(&f);
@@ -169,9 +163,24 @@ static void longpoll_waits_for_the_tip(void **state)
     rpc_tear_down(&f);
 }
 
-static void longpoll_ends_for_transactions_only_after_a_while(void **state)
+UNIT_TEST(wait_for_a_height_ends_with_it_or_with_its_time)
 {
-    (void)state;
+    struct rpc_fixture f;
+    rpc_set_up(&f);
+    assert_int_equal(rpc_ask(&f, "waitforblockheight", "[1,60000]"), RPC_HOLD);
+    f.now.mono.ms += 60000;
+    struct json_value result = rpc_result(&f, "waitforblockheight", "[1,60000]");
+    assert_int_equal(rpc_integer(json_get(result, "height")), 0);
+    f.now.mono.ms = f.arrived.mono.ms;
+    rpc_result(&f, "generate", "[1]");
+    result = rpc_result(&f, "waitforblockheight", "[1]");
+    assert_int_equal(rpc_integer(json_get(result, "height")), 1);
+    assert_int_equal(rpc_error(&f, "waitforblockheight", "[-1]"), -8);
+    rpc_tear_down(&f);
+}
+
+UNIT_TEST(longpoll_ends_for_transactions_only_after_a_while)
+{
     struct rpc_fixture f;
     char id[TEMPLATE_LONGPOLL_SIZE], params[300], batch[400];
     rpc_set_up(&f);
@@ -193,34 +202,4 @@ static void longpoll_ends_for_transactions_only_after_a_while(void **state)
     assert_int_equal(rpc_send(&f, batch), RPC_ANSWER);
     assert_int_equal(json_size(json_root(f.json)), 1);
     rpc_tear_down(&f);
-}
-
-static void wait_for_a_height_ends_with_it_or_with_its_time(void **state)
-{
-    (void)state;
-    struct rpc_fixture f;
-    rpc_set_up(&f);
-    assert_int_equal(rpc_ask(&f, "waitforblockheight", "[1,60000]"), RPC_HOLD);
-    f.now.mono.ms += 60000;
-    struct json_value result = rpc_result(&f, "waitforblockheight", "[1,60000]");
-    assert_int_equal(rpc_integer(json_get(result, "height")), 0);
-    f.now.mono.ms = f.arrived.mono.ms;
-    rpc_result(&f, "generate", "[1]");
-    result = rpc_result(&f, "waitforblockheight", "[1]");
-    assert_int_equal(rpc_integer(json_get(result, "height")), 1);
-    assert_int_equal(rpc_error(&f, "waitforblockheight", "[-1]"), -8);
-    rpc_tear_down(&f);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(template_is_what_the_node_reads),
-        cmocka_unit_test(depends_names_parents_by_their_place),
-        cmocka_unit_test(block_of_the_pools_coinbase_is_taken),
-        cmocka_unit_test(longpoll_waits_for_the_tip),
-        cmocka_unit_test(wait_for_a_height_ends_with_it_or_with_its_time),
-        cmocka_unit_test(longpoll_ends_for_transactions_only_after_a_while),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,17 +1,14 @@
 #include "testnet/devchain/rpc.h"
 
-#include <setjmp.h>
-#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <cmocka.h>
 #include "node/base/encoding/hex.h"
+#include "tests/support/unit.h"
 #include "tests/unit/testnet/devchain/rpc_fixture.h"
 
-static void errors_have_the_codes_of_bitcoind(void **state)
+UNIT_TEST(errors_have_the_codes_of_bitcoind)
 {
-    (void)state;
     struct rpc_fixture f;
     rpc_set_up(&f);
     const char *unknown = "[\"00000000000000000000000000000000000000000000000000000000000000ff\"]";
@@ -41,9 +38,8 @@ static void errors_have_the_codes_of_bitcoind(void **state)
     rpc_tear_down(&f);
 }
 
-static void requests_that_are_none_are_answered(void **state)
+UNIT_TEST(requests_that_are_none_are_answered)
 {
-    (void)state;
     static const struct {
         const char *text;
         unsigned status;
@@ -70,9 +66,8 @@ static void requests_that_are_none_are_answered(void **state)
     rpc_tear_down(&f);
 }
 
-static void id_comes_back_as_it_was(void **state)
+UNIT_TEST(id_comes_back_as_it_was)
 {
-    (void)state;
     static const char *const ids[] = {"1", "\"auth\"", "null", "-5.5", "\"a\\\"b\"", "[1,{}]"};
     struct rpc_fixture f;
     rpc_set_up(&f);
@@ -87,9 +82,8 @@ static void id_comes_back_as_it_was(void **state)
     rpc_tear_down(&f);
 }
 
-static void version_2_has_result_or_error_and_notifications(void **state)
+UNIT_TEST(version_2_has_result_or_error_and_notifications)
 {
-    (void)state;
     struct rpc_fixture f;
     rpc_set_up(&f);
     rpc_send(&f, "{\"jsonrpc\":\"2.0\",\"id\":1,\"method\":\"getblockcount\"}");
@@ -103,9 +97,8 @@ static void version_2_has_result_or_error_and_notifications(void **state)
     rpc_tear_down(&f);
 }
 
-static void batch_answers_in_order(void **state)
+UNIT_TEST(batch_answers_in_order)
 {
-    (void)state;
     struct rpc_fixture f;
     rpc_set_up(&f);
     rpc_send(&f, "[{\"id\":\"a\",\"method\":\"getblockcount\"},"
@@ -123,9 +116,8 @@ static void batch_answers_in_order(void **state)
     rpc_tear_down(&f);
 }
 
-static void blocks_and_headers_are_shown_whole(void **state)
+UNIT_TEST(blocks_and_headers_are_shown_whole)
 {
-    (void)state;
     struct rpc_fixture f;
     char params[200], hash[65];
     rpc_set_up(&f);
@@ -181,9 +173,8 @@ static void blocks_and_headers_are_shown_whole(void **state)
     rpc_tear_down(&f);
 }
 
-static void chain_info_names_chain_and_tip(void **state)
+UNIT_TEST(chain_info_names_chain_and_tip)
 {
-    (void)state;
     struct rpc_fixture f;
     char hash[65];
     rpc_set_up(&f);
@@ -199,9 +190,8 @@ static void chain_info_names_chain_and_tip(void **state)
     rpc_tear_down(&f);
 }
 
-static void faults_hit_all_methods_or_one(void **state)
+UNIT_TEST(faults_hit_all_methods_or_one)
 {
-    (void)state;
     struct rpc_fixture f;
     rpc_set_up(&f);
     rpc_result(&f, "devfault", "[\"hang\"]");
@@ -234,9 +224,8 @@ static void faults_hit_all_methods_or_one(void **state)
     rpc_tear_down(&f);
 }
 
-static void other_chain_fault_shows_in_info_and_template(void **state)
+UNIT_TEST(other_chain_fault_shows_in_info_and_template)
 {
-    (void)state;
     struct rpc_fixture f;
     char honest[65], prev[65];
     rpc_set_up(&f);
@@ -249,9 +238,8 @@ static void other_chain_fault_shows_in_info_and_template(void **state)
     rpc_tear_down(&f);
 }
 
-static void mining_by_request_keeps_within_its_time(void **state)
+UNIT_TEST(mining_by_request_keeps_within_its_time)
 {
-    (void)state;
     struct rpc_fixture f;
     rpc_set_up(&f);
     daemon_free(f.daemon);
@@ -267,9 +255,8 @@ static void mining_by_request_keeps_within_its_time(void **state)
     rpc_tear_down(&f);
 }
 
-static void help_and_stop_work(void **state)
+UNIT_TEST(help_and_stop_work)
 {
-    (void)state;
     struct rpc_fixture f;
     rpc_set_up(&f);
     assert_true(json_is_text(rpc_result(&f, "help", "[]")));
@@ -282,9 +269,8 @@ static void help_and_stop_work(void **state)
     rpc_tear_down(&f);
 }
 
-static void pool_is_shown_and_takes_transactions(void **state)
+UNIT_TEST(pool_is_shown_and_takes_transactions)
 {
-    (void)state;
     struct rpc_fixture f;
     rpc_set_up(&f);
     assert_int_equal(json_size(rpc_result(&f, "getrawmempool", "[]")), 20);
@@ -300,23 +286,4 @@ static void pool_is_shown_and_takes_transactions(void **state)
     rpc_result(&f, "generate", "[1]");
     assert_int_equal(rpc_error(&f, "sendrawtransaction", params), -27);
     rpc_tear_down(&f);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(errors_have_the_codes_of_bitcoind),
-        cmocka_unit_test(requests_that_are_none_are_answered),
-        cmocka_unit_test(id_comes_back_as_it_was),
-        cmocka_unit_test(version_2_has_result_or_error_and_notifications),
-        cmocka_unit_test(batch_answers_in_order),
-        cmocka_unit_test(blocks_and_headers_are_shown_whole),
-        cmocka_unit_test(chain_info_names_chain_and_tip),
-        cmocka_unit_test(faults_hit_all_methods_or_one),
-        cmocka_unit_test(other_chain_fault_shows_in_info_and_template),
-        cmocka_unit_test(mining_by_request_keeps_within_its_time),
-        cmocka_unit_test(help_and_stop_work),
-        cmocka_unit_test(pool_is_shown_and_takes_transactions),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,11 +1,9 @@
 #include "testnet/devchain/settings.h"
 
-#include <setjmp.h>
-#include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
-#include <cmocka.h>
 #include "node/coin/pow/target.h"
+#include "tests/support/unit.h"
 
 // Splits a command line at spaces; the settings point into `line`.
 static enum options_result read_line(char *line, struct devchain_settings *settings,
@@ -23,9 +21,8 @@ static enum options_result read_line(char *line, struct devchain_settings *setti
     return settings_read(argc, argv, settings, error);
 }
 
-static void good_command_lines_are_understood(void **state)
+UNIT_TEST(good_command_lines_are_understood)
 {
-    (void)state;
     struct devchain_settings settings;
     struct error error;
     char a[] = "devchain --no-auth";
@@ -60,9 +57,8 @@ static void good_command_lines_are_understood(void **state)
 }
 
 // The target that hashrate and spacing ask for takes that many hashes on average.
-static void hashrate_and_spacing_make_the_bits(void **state)
+UNIT_TEST(hashrate_and_spacing_make_the_bits)
 {
-    (void)state;
     static const struct {
         const char *line;
         double hashes;
@@ -85,9 +81,8 @@ static void hashrate_and_spacing_make_the_bits(void **state)
     }
 }
 
-static void errors_say_what_would_be_right(void **state)
+UNIT_TEST(errors_say_what_would_be_right)
 {
-    (void)state;
     static const struct {
         const char *line;
         const char *error;
@@ -124,14 +119,4 @@ static void errors_say_what_would_be_right(void **state)
         if (strstr(error.text, cases[i].error) == NULL)
             fail_msg("%s: %s", cases[i].line, error.text);
     }
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(good_command_lines_are_understood),
-        cmocka_unit_test(hashrate_and_spacing_make_the_bits),
-        cmocka_unit_test(errors_say_what_would_be_right),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

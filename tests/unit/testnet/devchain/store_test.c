@@ -1,13 +1,11 @@
 #include "testnet/devchain/store.h"
 
-#include <setjmp.h>
-#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
-#include <cmocka.h>
 #include "tests/support/test_folder.h"
+#include "tests/support/unit.h"
 
 #define HEAD_SIZE (15 + HEADER_SIZE)
 
@@ -85,9 +83,8 @@ static void write_three(struct fixture *f)
     block_file_close(store);
 }
 
-static void blocks_come_back_in_order(void **state)
+UNIT_TEST(blocks_come_back_in_order)
 {
-    (void)state;
     struct fixture f;
     set_up(&f);
     write_three(&f);
@@ -104,9 +101,8 @@ static void blocks_come_back_in_order(void **state)
 }
 
 // kill -9 in the middle of the last write, at every byte of it.
-static void torn_end_is_cut_off_at_every_length(void **state)
+UNIT_TEST(torn_end_is_cut_off_at_every_length)
 {
-    (void)state;
     const long third = HEAD_SIZE + (8 + 3) + (8 + 6);
     for (long size = third; size < third + 8 + 9; size++) {
         struct fixture f;
@@ -128,9 +124,8 @@ static void torn_end_is_cut_off_at_every_length(void **state)
     }
 }
 
-static void torn_head_is_written_anew(void **state)
+UNIT_TEST(torn_head_is_written_anew)
 {
-    (void)state;
     for (long size = 0; size < HEAD_SIZE; size += 7) {
         struct fixture f;
         set_up(&f);
@@ -146,9 +141,8 @@ static void torn_head_is_written_anew(void **state)
     }
 }
 
-static void last_record_with_a_wrong_content_is_cut_off(void **state)
+UNIT_TEST(last_record_with_a_wrong_content_is_cut_off)
 {
-    (void)state;
     struct fixture f;
     set_up(&f);
     write_three(&f);
@@ -161,9 +155,8 @@ static void last_record_with_a_wrong_content_is_cut_off(void **state)
     tear_down(&f);
 }
 
-static void damage_before_the_end_is_refused_and_left_alone(void **state)
+UNIT_TEST(damage_before_the_end_is_refused_and_left_alone)
 {
-    (void)state;
     struct fixture f;
     set_up(&f);
     write_three(&f);
@@ -176,9 +169,8 @@ static void damage_before_the_end_is_refused_and_left_alone(void **state)
     tear_down(&f);
 }
 
-static void block_that_the_chain_refuses_is_damage(void **state)
+UNIT_TEST(block_that_the_chain_refuses_is_damage)
 {
-    (void)state;
     struct fixture f;
     set_up(&f);
     write_three(&f);
@@ -188,9 +180,8 @@ static void block_that_the_chain_refuses_is_damage(void **state)
     tear_down(&f);
 }
 
-static void other_files_are_not_touched(void **state)
+UNIT_TEST(other_files_are_not_touched)
 {
-    (void)state;
     struct fixture f;
     set_up(&f);
     write_three(&f);
@@ -210,9 +201,8 @@ static void other_files_are_not_touched(void **state)
     tear_down(&f);
 }
 
-static void second_daemon_on_the_same_directory_is_refused(void **state)
+UNIT_TEST(second_daemon_on_the_same_directory_is_refused)
 {
-    (void)state;
     struct fixture f;
     set_up(&f);
     struct block_file *store = open_again(&f);
@@ -226,9 +216,8 @@ static void second_daemon_on_the_same_directory_is_refused(void **state)
     tear_down(&f);
 }
 
-static void directory_that_cannot_be_made_is_named(void **state)
+UNIT_TEST(directory_that_cannot_be_made_is_named)
 {
-    (void)state;
     struct fixture f;
     set_up(&f);
     const struct store_options options = {"/proc/nowhere", f.genesis, collect, &f};
@@ -242,20 +231,4 @@ static void directory_that_cannot_be_made_is_named(void **state)
     assert_null(block_file_open(&too_long, &f.report, &f.error));
     assert_non_null(strstr(f.error.text, "too long"));
     tear_down(&f);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(blocks_come_back_in_order),
-        cmocka_unit_test(torn_end_is_cut_off_at_every_length),
-        cmocka_unit_test(torn_head_is_written_anew),
-        cmocka_unit_test(last_record_with_a_wrong_content_is_cut_off),
-        cmocka_unit_test(damage_before_the_end_is_refused_and_left_alone),
-        cmocka_unit_test(block_that_the_chain_refuses_is_damage),
-        cmocka_unit_test(other_files_are_not_touched),
-        cmocka_unit_test(second_daemon_on_the_same_directory_is_refused),
-        cmocka_unit_test(directory_that_cannot_be_made_is_named),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

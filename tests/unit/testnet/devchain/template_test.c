@@ -1,15 +1,12 @@
 #include "testnet/devchain/template.h"
 
-#include <setjmp.h>
-#include <stdarg.h>
 #include <string.h>
-#include <cmocka.h>
 #include "testnet/devchain/genesis.h"
+#include "tests/support/unit.h"
 #include "tests/unit/testnet/devchain/generator_fixture.h"
 
-static void parents_come_first_and_fees_add_up(void **state)
+UNIT_TEST(parents_come_first_and_fees_add_up)
 {
-    (void)state;
     struct fixture f;
     struct template template;
     set_up(&f);
@@ -41,9 +38,8 @@ static void parents_come_first_and_fees_add_up(void **state)
     tear_down(&f);
 }
 
-static void template_mined_as_it_is_makes_a_good_block(void **state)
+UNIT_TEST(template_mined_as_it_is_makes_a_good_block)
 {
-    (void)state;
     struct fixture f;
     struct template template;
     struct buffer block;
@@ -92,9 +88,8 @@ static void offer_large(struct fixture *f, uint16_t purse, size_t script_size)
     buffer_clear(&out);
 }
 
-static void what_does_not_fit_stays_out_with_its_children(void **state)
+UNIT_TEST(what_does_not_fit_stays_out_with_its_children)
 {
-    (void)state;
     struct fixture f;
     struct template template;
     set_up(&f);
@@ -130,9 +125,8 @@ static void what_does_not_fit_stays_out_with_its_children(void **state)
     tear_down(&f);
 }
 
-static void longpoll_id_changes_with_tip_and_with_transactions(void **state)
+UNIT_TEST(longpoll_id_changes_with_tip_and_with_transactions)
 {
-    (void)state;
     struct fixture f;
     char first[TEMPLATE_LONGPOLL_SIZE], again[TEMPLATE_LONGPOLL_SIZE];
     set_up(&f);
@@ -149,9 +143,8 @@ static void longpoll_id_changes_with_tip_and_with_transactions(void **state)
     tear_down(&f);
 }
 
-static void time_is_never_before_the_median(void **state)
+UNIT_TEST(time_is_never_before_the_median)
 {
-    (void)state;
     struct fixture f;
     struct template template;
     set_up(&f);
@@ -163,16 +156,4 @@ static void time_is_never_before_the_median(void **state)
     assert_int_equal(template.time, wall_seconds(f.test.now));
     template_clear(&template);
     tear_down(&f);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(parents_come_first_and_fees_add_up),
-        cmocka_unit_test(template_mined_as_it_is_makes_a_good_block),
-        cmocka_unit_test(what_does_not_fit_stays_out_with_its_children),
-        cmocka_unit_test(longpoll_id_changes_with_tip_and_with_transactions),
-        cmocka_unit_test(time_is_never_before_the_median),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

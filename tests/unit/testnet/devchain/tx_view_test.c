@@ -1,10 +1,8 @@
 #include "testnet/devchain/tx_view.h"
 
-#include <setjmp.h>
-#include <stdarg.h>
 #include <string.h>
-#include <cmocka.h>
 #include "node/base/encoding/hex.h"
+#include "tests/support/unit.h"
 
 // The second transaction of the first example in BIP 143 (native P2WPKH), signed: two inputs, one
 // with a witness.
@@ -28,9 +26,8 @@ static struct tx_view read_tx(const char *hex, uint8_t *bytes, size_t capacity)
     return tx;
 }
 
-static void inputs_come_with_their_witnesses(void **state)
+UNIT_TEST(inputs_come_with_their_witnesses)
 {
-    (void)state;
     uint8_t bytes[500];
     struct tx_view tx = read_tx(bip143, bytes, sizeof bytes);
     struct tx_inputs walk = tx_inputs_begin(&tx);
@@ -51,9 +48,8 @@ static void inputs_come_with_their_witnesses(void **state)
     assert_true(reader_is_done(&walk.witnesses));
 }
 
-static void outputs_are_walked_in_order(void **state)
+UNIT_TEST(outputs_are_walked_in_order)
 {
-    (void)state;
     uint8_t bytes[500];
     struct tx_view tx = read_tx(bip143, bytes, sizeof bytes);
     struct tx_outputs walk = tx_outputs_begin(&tx);
@@ -69,9 +65,8 @@ static void outputs_are_walked_in_order(void **state)
     assert_false(tx_is_coinbase(&tx));
 }
 
-static void locktime_binds_unless_all_sequences_are_final(void **state)
+UNIT_TEST(locktime_binds_unless_all_sequences_are_final)
 {
-    (void)state;
     uint8_t bytes[500];
     struct tx_view tx =
         read_tx(bip143, bytes, sizeof bytes); // locktime 17, a sequence of 0xffffffee
@@ -114,9 +109,8 @@ static uint64_t cost_of(const char *script_hex)
     return tx_sigop_cost(&tx);
 }
 
-static void sigops_are_counted_as_before_bip_16(void **state)
+UNIT_TEST(sigops_are_counted_as_before_bip_16)
 {
-    (void)state;
     assert_int_equal(cost_of("ac"), 4);
     assert_int_equal(cost_of("ad"), 4);
     assert_int_equal(cost_of("ae"), 80);
@@ -132,9 +126,8 @@ static void sigops_are_counted_as_before_bip_16(void **state)
     assert_int_equal(cost_of("6a"), 0);
 }
 
-static void input_twice_is_found_among_many(void **state)
+UNIT_TEST(input_twice_is_found_among_many)
 {
-    (void)state;
     struct buffer out;
     struct tx_view tx;
     for (uint32_t repeated = 0; repeated < 3; repeated++) {
@@ -164,9 +157,8 @@ static void input_twice_is_found_among_many(void **state)
     }
 }
 
-static void outputs_over_all_money_are_refused(void **state)
+UNIT_TEST(outputs_over_all_money_are_refused)
 {
-    (void)state;
     static const struct {
         uint64_t amounts[2];
         enum block_verdict verdict;
@@ -196,17 +188,4 @@ static void outputs_over_all_money_are_refused(void **state)
         assert_true(tx_view_read(&reader, &tx));
         assert_int_equal(tx_check(&tx), cases[i].verdict);
     }
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(inputs_come_with_their_witnesses),
-        cmocka_unit_test(outputs_are_walked_in_order),
-        cmocka_unit_test(locktime_binds_unless_all_sequences_are_final),
-        cmocka_unit_test(sigops_are_counted_as_before_bip_16),
-        cmocka_unit_test(input_twice_is_found_among_many),
-        cmocka_unit_test(outputs_over_all_money_are_refused),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,11 +1,9 @@
 #include "tests/unit/testnet/miner/client_fixture.h"
 
-#include <setjmp.h>
-#include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
-#include <cmocka.h>
 #include "tests/support/seeded.h"
+#include "tests/support/unit.h"
 
 static void keep_message(void *context, const char *text)
 {

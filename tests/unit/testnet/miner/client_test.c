@@ -1,16 +1,13 @@
 #include "testnet/miner/client.h"
 
-#include <setjmp.h>
-#include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
-#include <cmocka.h>
 #include "node/coin/pow/target.h"
+#include "tests/support/unit.h"
 #include "tests/unit/testnet/miner/client_fixture.h"
 
-static void login_goes_one_step_after_the_other(void **state)
+UNIT_TEST(login_goes_one_step_after_the_other)
 {
-    (void)state;
     struct client_fixture f;
     client_set_up(&f);
     client_connect(&f);
@@ -33,9 +30,8 @@ static void login_goes_one_step_after_the_other(void **state)
     client_tear_down(&f);
 }
 
-static void wishes_are_sent_after_the_login(void **state)
+UNIT_TEST(wishes_are_sent_after_the_login)
 {
-    (void)state;
     struct client_fixture f;
     char text[SENT_SIZE];
     client_set_up(&f);
@@ -52,9 +48,8 @@ static void wishes_are_sent_after_the_login(void **state)
     client_tear_down(&f);
 }
 
-static void address_of_the_auxiliary_chain_follows_the_password(void **state)
+UNIT_TEST(address_of_the_auxiliary_chain_follows_the_password)
 {
-    (void)state;
     struct client_fixture f;
     char text[SENT_SIZE];
     client_set_up(&f);
@@ -68,9 +63,8 @@ static void address_of_the_auxiliary_chain_follows_the_password(void **state)
     client_tear_down(&f);
 }
 
-static void whole_reason_of_a_refusal_is_kept(void **state)
+UNIT_TEST(whole_reason_of_a_refusal_is_kept)
 {
-    (void)state;
     struct client_fixture f;
     char reason[257], line[400];
     memset(reason, 'r', sizeof reason - 1);
@@ -85,9 +79,8 @@ static void whole_reason_of_a_refusal_is_kept(void **state)
     client_tear_down(&f);
 }
 
-static void job_with_too_many_bytes_before_the_extranonce_is_ignored(void **state)
+UNIT_TEST(job_with_too_many_bytes_before_the_extranonce_is_ignored)
 {
-    (void)state;
     struct client_fixture f;
     struct client_task task;
     client_set_up_mining(&f); // jobs have 5 such bytes
@@ -103,9 +96,8 @@ static void job_with_too_many_bytes_before_the_extranonce_is_ignored(void **stat
     client_tear_down(&f);
 }
 
-static void silence_on_configure_is_no_obstacle(void **state)
+UNIT_TEST(silence_on_configure_is_no_obstacle)
 {
-    (void)state;
     struct client_fixture f;
     char text[SENT_SIZE];
     client_set_up(&f);
@@ -118,9 +110,8 @@ static void silence_on_configure_is_no_obstacle(void **state)
     client_tear_down(&f);
 }
 
-static void error_on_configure_means_no_rolling(void **state)
+UNIT_TEST(error_on_configure_means_no_rolling)
 {
-    (void)state;
     struct client_fixture f;
     struct client_task task;
     struct scan_hit hit = {.nonce = 7};
@@ -140,9 +131,8 @@ static void error_on_configure_means_no_rolling(void **state)
     client_tear_down(&f);
 }
 
-static void share_is_submitted_with_all_that_makes_its_header(void **state)
+UNIT_TEST(share_is_submitted_with_all_that_makes_its_header)
 {
-    (void)state;
     struct client_fixture f;
     struct client_task task;
     struct scan_hit hit = {.nonce = 0xb2957c02};
@@ -173,9 +163,8 @@ static void share_is_submitted_with_all_that_makes_its_header(void **state)
     client_tear_down(&f);
 }
 
-static void counter_restarts_with_each_job(void **state)
+UNIT_TEST(counter_restarts_with_each_job)
 {
-    (void)state;
     struct client_fixture f;
     struct client_task first, again;
     client_set_up_mining(&f);
@@ -187,9 +176,8 @@ static void counter_restarts_with_each_job(void **state)
     client_tear_down(&f);
 }
 
-static void no_nonce_is_handed_out_twice(void **state)
+UNIT_TEST(no_nonce_is_handed_out_twice)
 {
-    (void)state;
     struct client_fixture f;
     struct client_task task, before;
     client_set_up_mining(&f);
@@ -209,9 +197,8 @@ static void no_nonce_is_handed_out_twice(void **state)
     client_tear_down(&f);
 }
 
-static void difficulty_counts_from_the_next_job_on(void **state)
+UNIT_TEST(difficulty_counts_from_the_next_job_on)
 {
-    (void)state;
     struct client_fixture f;
     struct client_task before, after;
     client_set_up_mining(&f);
@@ -226,9 +213,8 @@ static void difficulty_counts_from_the_next_job_on(void **state)
     client_tear_down(&f);
 }
 
-static void extranonce_counts_from_the_next_job_on(void **state)
+UNIT_TEST(extranonce_counts_from_the_next_job_on)
 {
-    (void)state;
     struct client_fixture f;
     struct client_task task;
     client_set_up_mining(&f);
@@ -243,9 +229,8 @@ static void extranonce_counts_from_the_next_job_on(void **state)
     client_tear_down(&f);
 }
 
-static void shares_of_old_jobs_count_until_a_clean_one_comes(void **state)
+UNIT_TEST(shares_of_old_jobs_count_until_a_clean_one_comes)
 {
-    (void)state;
     struct client_fixture f;
     struct client_task task;
     struct scan_hit hit = {.nonce = 1};
@@ -263,9 +248,8 @@ static void shares_of_old_jobs_count_until_a_clean_one_comes(void **state)
     client_tear_down(&f);
 }
 
-static void answers_are_counted_by_what_they_say(void **state)
+UNIT_TEST(answers_are_counted_by_what_they_say)
 {
-    (void)state;
     static const char *const answers[] = {
         "{\"id\":101,\"result\":true,\"error\":null}",
         "{\"id\":102,\"result\":null,\"error\":[23,\"Low difficulty share\",null]}",
@@ -308,9 +292,8 @@ static void answers_are_counted_by_what_they_say(void **state)
     client_tear_down(&f);
 }
 
-static void unanswered_shares_are_counted_when_too_many_wait(void **state)
+UNIT_TEST(unanswered_shares_are_counted_when_too_many_wait)
 {
-    (void)state;
     struct client_fixture f;
     struct client_task task;
     client_set_up_mining(&f);
@@ -326,9 +309,8 @@ static void unanswered_shares_are_counted_when_too_many_wait(void **state)
     client_tear_down(&f);
 }
 
-static void share_good_enough_for_the_bits_is_a_block(void **state)
+UNIT_TEST(share_good_enough_for_the_bits_is_a_block)
 {
-    (void)state;
     struct client_fixture f;
     struct client_task task;
     struct scan_hit hit = {.nonce = 1};
@@ -343,9 +325,8 @@ static void share_good_enough_for_the_bits_is_a_block(void **state)
     client_tear_down(&f);
 }
 
-static void session_is_taken_up_again(void **state)
+UNIT_TEST(session_is_taken_up_again)
 {
-    (void)state;
     struct client_fixture f;
     char text[SENT_SIZE];
     client_set_up_mining(&f);
@@ -364,9 +345,8 @@ static void session_is_taken_up_again(void **state)
     client_tear_down(&f);
 }
 
-static void hits_of_an_earlier_connection_are_discarded(void **state)
+UNIT_TEST(hits_of_an_earlier_connection_are_discarded)
 {
-    (void)state;
     struct client_fixture f;
     struct client_task task;
     struct scan_hit hit = {.nonce = 1};
@@ -380,29 +360,4 @@ static void hits_of_an_earlier_connection_are_discarded(void **state)
     assert_int_equal(f.stats.discarded, 2);
     assert_int_equal(f.stats.submitted, 0);
     client_tear_down(&f);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(login_goes_one_step_after_the_other),
-        cmocka_unit_test(wishes_are_sent_after_the_login),
-        cmocka_unit_test(address_of_the_auxiliary_chain_follows_the_password),
-        cmocka_unit_test(whole_reason_of_a_refusal_is_kept),
-        cmocka_unit_test(job_with_too_many_bytes_before_the_extranonce_is_ignored),
-        cmocka_unit_test(silence_on_configure_is_no_obstacle),
-        cmocka_unit_test(error_on_configure_means_no_rolling),
-        cmocka_unit_test(share_is_submitted_with_all_that_makes_its_header),
-        cmocka_unit_test(counter_restarts_with_each_job),
-        cmocka_unit_test(no_nonce_is_handed_out_twice),
-        cmocka_unit_test(difficulty_counts_from_the_next_job_on),
-        cmocka_unit_test(extranonce_counts_from_the_next_job_on),
-        cmocka_unit_test(shares_of_old_jobs_count_until_a_clean_one_comes),
-        cmocka_unit_test(answers_are_counted_by_what_they_say),
-        cmocka_unit_test(unanswered_shares_are_counted_when_too_many_wait),
-        cmocka_unit_test(share_good_enough_for_the_bits_is_a_block),
-        cmocka_unit_test(session_is_taken_up_again),
-        cmocka_unit_test(hits_of_an_earlier_connection_are_discarded),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

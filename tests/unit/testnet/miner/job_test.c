@@ -1,12 +1,10 @@
 #include "testnet/miner/job.h"
 
-#include <setjmp.h>
-#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <cmocka.h>
 #include "node/base/encoding/hex.h"
+#include "tests/support/unit.h"
 
 // The example of the first description of the protocol: a job of a real pool and the share it was
 // answered with.
@@ -55,9 +53,8 @@ static void assert_hash(const struct device_job *job, const char *first, const c
     assert_string_equal(text, expected);
 }
 
-static void share_of_a_real_pool_has_its_hash(void **state)
+UNIT_TEST(share_of_a_real_pool_has_its_hash)
 {
-    (void)state;
     struct device_job job;
     const char *what;
     assert_true(read_job(first_job, &job, &what));
@@ -68,9 +65,8 @@ static void share_of_a_real_pool_has_its_hash(void **state)
     device_job_clear(&job);
 }
 
-static void branches_lead_to_the_root_of_a_real_block(void **state)
+UNIT_TEST(branches_lead_to_the_root_of_a_real_block)
 {
-    (void)state;
     struct device_job job;
     const char *what;
     assert_true(read_job(block_170, &job, &what));
@@ -81,9 +77,8 @@ static void branches_lead_to_the_root_of_a_real_block(void **state)
     device_job_clear(&job);
 }
 
-static void wrong_jobs_are_refused_by_the_name_of_the_field(void **state)
+UNIT_TEST(wrong_jobs_are_refused_by_the_name_of_the_field)
 {
-    (void)state;
     static const struct {
         const char *text;
         const char *what;
@@ -130,9 +125,8 @@ static void wrong_jobs_are_refused_by_the_name_of_the_field(void **state)
     }
 }
 
-static void sizes_beyond_the_bounds_are_refused(void **state)
+UNIT_TEST(sizes_beyond_the_bounds_are_refused)
 {
-    (void)state;
     struct buffer text;
     struct device_job job;
     const char *what;
@@ -156,15 +150,4 @@ static void sizes_beyond_the_bounds_are_refused(void **state)
         device_job_clear(&job);
         buffer_clear(&text);
     }
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(share_of_a_real_pool_has_its_hash),
-        cmocka_unit_test(branches_lead_to_the_root_of_a_real_block),
-        cmocka_unit_test(wrong_jobs_are_refused_by_the_name_of_the_field),
-        cmocka_unit_test(sizes_beyond_the_bounds_are_refused),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,15 +1,11 @@
 #include "testnet/miner/limiter.h"
 
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <cmocka.h>
+#include "tests/support/unit.h"
 
 #define SECOND INT64_C(1000000000)
 
-static void limited_rate_is_met_and_smooth(void **state)
+UNIT_TEST(limited_rate_is_met_and_smooth)
 {
-    (void)state;
     struct limiter limiter;
     int64_t now = 5 * SECOND;
     limiter_init(&limiter, 1000000, now);
@@ -24,9 +20,8 @@ static void limited_rate_is_met_and_smooth(void **state)
     assert_true(now <= 5 * SECOND + SECOND);
 }
 
-static void pause_makes_no_burst(void **state)
+UNIT_TEST(pause_makes_no_burst)
 {
-    (void)state;
     struct limiter limiter;
     limiter_init(&limiter, 1000, 0);
     int64_t now = 3600 * SECOND;
@@ -36,21 +31,10 @@ static void pause_makes_no_burst(void **state)
     assert_true(at_once >= 90 && at_once <= 110); // a tenth of a second's worth
 }
 
-static void no_limit_never_waits(void **state)
+UNIT_TEST(no_limit_never_waits)
 {
-    (void)state;
     struct limiter limiter;
     limiter_init(&limiter, 0, 0);
     for (int i = 0; i < 1000; i++)
         assert_int_equal(limiter_reserve(&limiter, UINT64_MAX / 2, 7), 7);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(limited_rate_is_met_and_smooth),
-        cmocka_unit_test(pause_makes_no_burst),
-        cmocka_unit_test(no_limit_never_waits),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,9 +1,7 @@
 #include "testnet/miner/pools.h"
 
-#include <setjmp.h>
-#include <stdarg.h>
 #include <string.h>
-#include <cmocka.h>
+#include "tests/support/unit.h"
 
 static struct pools three(void)
 {
@@ -14,9 +12,8 @@ static struct pools three(void)
     return pools;
 }
 
-static void urls_are_host_and_port(void **state)
+UNIT_TEST(urls_are_host_and_port)
 {
-    (void)state;
     static const struct {
         const char *url;
         const char *host;
@@ -49,9 +46,8 @@ static void urls_are_host_and_port(void **state)
     assert_non_null(pools_add(&pools, "a:1", false));
 }
 
-static void scheme_selects_the_version(void **state)
+UNIT_TEST(scheme_selects_the_version)
 {
-    (void)state;
     static const char with_key[] = "stratum2+tcp://pool.example:3333/"
                                    "9axyEG5bASfivgHzqZTvGPnforoki8Z1qXvSAe6CbAK3wFAVETn";
     static const char with_typing_error[] = "stratum2+tcp://pool.example:3333/"
@@ -74,9 +70,8 @@ static void scheme_selects_the_version(void **state)
     assert_int_equal(pools.count, 4);
 }
 
-static void first_pool_that_works_is_taken(void **state)
+UNIT_TEST(first_pool_that_works_is_taken)
 {
-    (void)state;
     struct pools pools = three();
     assert_int_equal(pools_pick(&pools, 0), 0);
     pools_fail(&pools, 0, 0, 0);
@@ -88,9 +83,8 @@ static void first_pool_that_works_is_taken(void **state)
     assert_int_equal(pools_pick(&pools, POOL_BACKOFF_MIN_MS - 1), POOLS_NONE);
 }
 
-static void waits_double_up_to_their_limit(void **state)
+UNIT_TEST(waits_double_up_to_their_limit)
 {
-    (void)state;
     struct pools pools = three();
     int64_t now = 0, last = 0;
     for (int i = 0; i < 12; i++) {
@@ -107,18 +101,16 @@ static void waits_double_up_to_their_limit(void **state)
     assert_int_equal(pools.list[0].retry_at_ms - now, POOL_BACKOFF_MIN_MS);
 }
 
-static void many_connections_lost_at_once_are_one_failure(void **state)
+UNIT_TEST(many_connections_lost_at_once_are_one_failure)
 {
-    (void)state;
     struct pools pools = three();
     for (int i = 0; i < 1000; i++)
         pools_fail(&pools, 0, i / 10, 7);
     assert_int_equal(pools.list[0].failures, 1);
 }
 
-static void one_connection_looks_and_the_others_follow(void **state)
+UNIT_TEST(one_connection_looks_and_the_others_follow)
 {
-    (void)state;
     struct pools pools = three();
     pools_succeed(&pools, 0);
     pools_fail(&pools, 0, 0, 0);
@@ -135,17 +127,4 @@ static void one_connection_looks_and_the_others_follow(void **state)
         followed += pools_return(&pools, 1, 5001, lot) == 0;
     assert_int_equal(followed, 10);
     assert_int_equal(pools_return(&pools, 0, 5001, 0), POOLS_NONE); // there is nothing better
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(urls_are_host_and_port),
-        cmocka_unit_test(scheme_selects_the_version),
-        cmocka_unit_test(first_pool_that_works_is_taken),
-        cmocka_unit_test(waits_double_up_to_their_limit),
-        cmocka_unit_test(many_connections_lost_at_once_are_one_failure),
-        cmocka_unit_test(one_connection_looks_and_the_others_follow),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

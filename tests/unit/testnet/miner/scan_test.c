@@ -1,13 +1,11 @@
 #include "testnet/miner/scan.h"
 
-#include <setjmp.h>
-#include <stdarg.h>
 #include <stdlib.h>
 #include <string.h>
-#include <cmocka.h>
 #include "node/base/encoding/hex.h"
 #include "node/coin/pow/cpu.h"
 #include "node/coin/pow/target.h"
+#include "tests/support/unit.h"
 
 // Bitcoin's genesis header.
 static const char genesis[] = "01000000000000000000000000000000000000000000000000000000000000000000"
@@ -29,9 +27,8 @@ static struct scan_work work_of(const char *hex, uint32_t bits)
     return work;
 }
 
-static void nonce_of_bitcoins_genesis_is_found(void **state)
+UNIT_TEST(nonce_of_bitcoins_genesis_is_found)
 {
-    (void)state;
     struct scanner *scanner = scanner_new(POW_SHA256D);
     struct scan_work work = work_of(genesis, 0x1d00ffff);
     struct scan_hits hits;
@@ -53,9 +50,8 @@ static void nonce_of_bitcoins_genesis_is_found(void **state)
     scanner_free(scanner);
 }
 
-static void nonce_of_litecoins_genesis_is_found(void **state)
+UNIT_TEST(nonce_of_litecoins_genesis_is_found)
 {
-    (void)state;
     struct scanner *scanner = scanner_new(POW_SCRYPT);
     struct scan_work work = work_of(genesis_scrypt, 0x1e0ffff0);
     struct scan_hits hits;
@@ -120,17 +116,15 @@ static void compare_with_brute_force(unsigned features)
 }
 
 // A processor without a feature hashes in batches instead.
-static void hits_are_those_of_brute_force(void **state)
+UNIT_TEST(hits_are_those_of_brute_force)
 {
-    (void)state;
     compare_with_brute_force(0);
     compare_with_brute_force(CPU_AVX2);
     compare_with_brute_force(CPU_SHA_NI);
 }
 
-static void scan_ends_at_the_last_nonce(void **state)
+UNIT_TEST(scan_ends_at_the_last_nonce)
 {
-    (void)state;
     struct scanner *scanner = scanner_new(POW_SHA256D);
     struct scan_work work = work_of(genesis, 0x207fffff);
     struct scan_hits hits;
@@ -138,15 +132,4 @@ static void scan_ends_at_the_last_nonce(void **state)
     for (size_t i = 0; i < hits.count; i++)
         assert_true(hits.hits[i].nonce >= UINT32_MAX - 4);
     scanner_free(scanner);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(nonce_of_bitcoins_genesis_is_found),
-        cmocka_unit_test(nonce_of_litecoins_genesis_is_found),
-        cmocka_unit_test(hits_are_those_of_brute_force),
-        cmocka_unit_test(scan_ends_at_the_last_nonce),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

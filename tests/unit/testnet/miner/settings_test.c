@@ -1,10 +1,8 @@
 #include "testnet/miner/settings.h"
 
-#include <setjmp.h>
-#include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
-#include <cmocka.h>
+#include "tests/support/unit.h"
 
 // Splits a command line at spaces; the settings point into `line`.
 static enum options_result read_line(char *line, struct miner_settings *settings,
@@ -22,9 +20,8 @@ static enum options_result read_line(char *line, struct miner_settings *settings
     return settings_read(argc, argv, settings, error);
 }
 
-static void good_command_lines_are_understood(void **state)
+UNIT_TEST(good_command_lines_are_understood)
 {
-    (void)state;
     struct miner_settings settings;
     char user[SETTINGS_USER_SIZE];
     struct error error;
@@ -60,9 +57,8 @@ static void good_command_lines_are_understood(void **state)
     assert_int_equal(read_line(d, &settings, &error), OPTIONS_HELP);
 }
 
-static void errors_say_what_would_be_right(void **state)
+UNIT_TEST(errors_say_what_would_be_right)
 {
-    (void)state;
     static const struct {
         const char *line;
         const char *error;
@@ -91,13 +87,4 @@ static void errors_say_what_would_be_right(void **state)
         if (strstr(error.text, cases[i].error) == NULL)
             fail_msg("%s: %s", cases[i].line, error.text);
     }
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(good_command_lines_are_understood),
-        cmocka_unit_test(errors_say_what_would_be_right),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

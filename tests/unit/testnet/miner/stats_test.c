@@ -1,15 +1,12 @@
 #include "testnet/miner/stats.h"
 
-#include <setjmp.h>
-#include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
-#include <cmocka.h>
 #include "node/base/json/json.h"
+#include "tests/support/unit.h"
 
-static void reasons_are_counted_by_their_text(void **state)
+UNIT_TEST(reasons_are_counted_by_their_text)
 {
-    (void)state;
     struct stats stats = {0};
     stats_reject(&stats, "23 low difficulty");
     stats_reject(&stats, "21 stale");
@@ -20,9 +17,8 @@ static void reasons_are_counted_by_their_text(void **state)
     assert_int_equal(stats.reasons[0].count, 2);
 }
 
-static void endless_reasons_take_no_more_room(void **state)
+UNIT_TEST(endless_reasons_take_no_more_room)
 {
-    (void)state;
     struct stats stats = {0};
     for (int i = 0; i < 1000; i++) {
         char reason[32];
@@ -38,9 +34,8 @@ static void endless_reasons_take_no_more_room(void **state)
     assert_string_equal(stats.reasons[STATS_REASONS_MAX - 1].text, "other reasons");
 }
 
-static void reasons_are_made_printable_and_cut(void **state)
+UNIT_TEST(reasons_are_made_printable_and_cut)
 {
-    (void)state;
     struct stats stats = {0};
     char endless[1000];
     memset(endless, 'x', sizeof endless - 1);
@@ -51,9 +46,8 @@ static void reasons_are_made_printable_and_cut(void **state)
     assert_int_equal(strlen(stats.reasons[1].text), STATS_REASON_SIZE - 1);
 }
 
-static void latencies_are_bounded_from_above(void **state)
+UNIT_TEST(latencies_are_bounded_from_above)
 {
-    (void)state;
     struct stats stats = {0};
     assert_true(stats_latency_ms(&stats, 0.5) <= 0);
     for (int i = 0; i < 98; i++)
@@ -67,9 +61,8 @@ static void latencies_are_bounded_from_above(void **state)
     stats_answer(&stats, -5); // a clock that cannot go back did
 }
 
-static void json_report_is_json_with_all_counts(void **state)
+UNIT_TEST(json_report_is_json_with_all_counts)
 {
-    (void)state;
     struct stats stats = {.hashes = 4000, .accepted = 3, .difficulty = 0.5, .accepted_work = 2000};
     struct stats_moment moment = {.event = "report",
                                   .seconds = 2,
@@ -99,16 +92,4 @@ static void json_report_is_json_with_all_counts(void **state)
     stats_write(&stats, &moment, false, &line);
     assert_non_null(memmem(line.data, line.size, "0.00 H/s hashed", 15));
     buffer_clear(&line);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(reasons_are_counted_by_their_text),
-        cmocka_unit_test(endless_reasons_take_no_more_room),
-        cmocka_unit_test(reasons_are_made_printable_and_cut),
-        cmocka_unit_test(latencies_are_bounded_from_above),
-        cmocka_unit_test(json_report_is_json_with_all_counts),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

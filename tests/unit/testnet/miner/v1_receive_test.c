@@ -1,14 +1,11 @@
 // What pools may say, and what they should not.
-#include <setjmp.h>
-#include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
-#include <cmocka.h>
+#include "tests/support/unit.h"
 #include "tests/unit/testnet/miner/client_fixture.h"
 
-static void requests_of_the_pool_are_answered_with_their_id(void **state)
+UNIT_TEST(requests_of_the_pool_are_answered_with_their_id)
 {
-    (void)state;
     struct client_fixture f;
     client_set_up_mining(&f);
     pool_says(&f, "{\"id\":\"v\\\"1\",\"method\":\"client.get_version\",\"params\":[]}");
@@ -22,9 +19,8 @@ static void requests_of_the_pool_are_answered_with_their_id(void **state)
     client_tear_down(&f);
 }
 
-static void messages_are_shown_without_control_characters(void **state)
+UNIT_TEST(messages_are_shown_without_control_characters)
 {
-    (void)state;
     struct client_fixture f;
     client_set_up_mining(&f);
     assert_true(pool_says(&f, "{\"id\":null,\"method\":\"client.show_message\",\"params\":"
@@ -33,9 +29,8 @@ static void messages_are_shown_without_control_characters(void **state)
     client_tear_down(&f);
 }
 
-static void reconnect_waits_and_goes_nowhere_else(void **state)
+UNIT_TEST(reconnect_waits_and_goes_nowhere_else)
 {
-    (void)state;
     struct client_fixture f;
     client_set_up_mining(&f);
     assert_false(pool_says(&f, "{\"id\":null,\"method\":\"client.reconnect\",\"params\":"
@@ -53,9 +48,8 @@ static void reconnect_waits_and_goes_nowhere_else(void **state)
     client_tear_down(&f);
 }
 
-static void silent_pools_are_left(void **state)
+UNIT_TEST(silent_pools_are_left)
 {
-    (void)state;
     struct client_fixture f;
     client_set_up_mining(&f);
     assert_true(miner_client_tick(f.client, f.now_us + 179 * SECOND_US));
@@ -68,9 +62,8 @@ static void silent_pools_are_left(void **state)
     client_tear_down(&f);
 }
 
-static void refused_user_is_named_with_the_reason(void **state)
+UNIT_TEST(refused_user_is_named_with_the_reason)
 {
-    (void)state;
     struct client_fixture f;
     client_set_up(&f);
     f.settings.version_mask = 0;
@@ -83,9 +76,8 @@ static void refused_user_is_named_with_the_reason(void **state)
     client_tear_down(&f);
 }
 
-static void lines_that_no_pool_should_send_end_the_connection(void **state)
+UNIT_TEST(lines_that_no_pool_should_send_end_the_connection)
 {
-    (void)state;
     static const char *const lines[] = {
         "nonsense",
         "[1,2]",
@@ -115,9 +107,8 @@ static void lines_that_no_pool_should_send_end_the_connection(void **state)
     }
 }
 
-static void wrong_subscriptions_end_the_connection(void **state)
+UNIT_TEST(wrong_subscriptions_end_the_connection)
 {
-    (void)state;
     static const char long_extranonce[] =
         "{\"id\":2,\"result\":[[],"
         "\"000000000000000000000000000000000000000000000000000000000000000000\",4]}";
@@ -143,9 +134,8 @@ static void wrong_subscriptions_end_the_connection(void **state)
     }
 }
 
-static void lines_come_in_any_pieces(void **state)
+UNIT_TEST(lines_come_in_any_pieces)
 {
-    (void)state;
     struct client_fixture f;
     client_set_up(&f);
     f.settings.version_mask = 0;
@@ -158,9 +148,8 @@ static void lines_come_in_any_pieces(void **state)
     client_tear_down(&f);
 }
 
-static void endless_line_ends_the_connection(void **state)
+UNIT_TEST(endless_line_ends_the_connection)
 {
-    (void)state;
     struct client_fixture f;
     char piece[1000];
     size_t given = 0;
@@ -173,9 +162,8 @@ static void endless_line_ends_the_connection(void **state)
     client_tear_down(&f);
 }
 
-static void pool_that_does_not_read_is_left(void **state)
+UNIT_TEST(pool_that_does_not_read_is_left)
 {
-    (void)state;
     struct client_fixture f;
     struct client_task task;
     client_set_up_mining(&f);
@@ -191,9 +179,8 @@ static void pool_that_does_not_read_is_left(void **state)
 
 // A pool gone mad: good lines with a few bytes changed. Whatever comes of it, nothing breaks and
 // counts stay sound.
-static void altered_lines_do_no_harm(void **state)
+UNIT_TEST(altered_lines_do_no_harm)
 {
-    (void)state;
     static const char *const lines[] = {
         "{\"id\":null,\"method\":\"mining.notify\",\"params\":[\"q\","
         "\"4d16b6f85af6e2198f44ae2a6de67f78487ae5611b77c6c0440b921e00000000\",\"0100\",\"07\","
@@ -237,22 +224,4 @@ static void altered_lines_do_no_harm(void **state)
         client_tear_down(&f);
     }
     assert_in_range(survived, 2000, 18000);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(requests_of_the_pool_are_answered_with_their_id),
-        cmocka_unit_test(messages_are_shown_without_control_characters),
-        cmocka_unit_test(reconnect_waits_and_goes_nowhere_else),
-        cmocka_unit_test(silent_pools_are_left),
-        cmocka_unit_test(refused_user_is_named_with_the_reason),
-        cmocka_unit_test(lines_that_no_pool_should_send_end_the_connection),
-        cmocka_unit_test(wrong_subscriptions_end_the_connection),
-        cmocka_unit_test(lines_come_in_any_pieces),
-        cmocka_unit_test(endless_line_ends_the_connection),
-        cmocka_unit_test(pool_that_does_not_read_is_left),
-        cmocka_unit_test(altered_lines_do_no_harm),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

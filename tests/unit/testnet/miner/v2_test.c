@@ -1,13 +1,11 @@
 // A client of Stratum V2 and a scripted pool, which answers with the server's part of the handshake
 // and the same frames.
-#include <setjmp.h>
-#include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
-#include <cmocka.h>
 #include "node/coin/pow/target.h"
 #include "stratum/v2/message.h"
 #include "tests/support/seeded.h"
+#include "tests/support/unit.h"
 #include "tests/unit/testnet/miner/client_fixture.h"
 
 struct scripted_pool {
@@ -177,21 +175,8 @@ static void set_up_mining(struct fixture *f)
     assert_true(miner_client_has_work(f->client.client));
 }
 
-static void job_before_the_time_of_its_block_ends_the_connection(void **state)
+UNIT_TEST(login_is_that_of_a_device)
 {
-    (void)state;
-    struct fixture f;
-    set_up_mining(&f);
-    assert_true(pool_sends_job(&f, 10, 2, 1700000000));
-    assert_false(pool_sends_job(&f, 10, 3, 1700000000 - 4));
-    assert_string_equal(miner_client_error(f.client.client),
-                        "pool sent a job that begins 4 s before its block");
-    tear_down(&f);
-}
-
-static void login_is_that_of_a_device(void **state)
-{
-    (void)state;
     struct fixture f;
     set_up(&f, 1);
     assert_true(shake_hands(&f));
@@ -216,9 +201,8 @@ static void login_is_that_of_a_device(void **state)
     tear_down(&f);
 }
 
-static void options_follow_the_user(void **state)
+UNIT_TEST(options_follow_the_user)
 {
-    (void)state;
     struct fixture f;
     struct v2_message success = {.type = V2_SETUP_CONNECTION_SUCCESS,
                                  .setup_connection_success = {2, 0}};
@@ -239,9 +223,8 @@ static void options_follow_the_user(void **state)
     tear_down(&f);
 }
 
-static void share_of_a_standard_channel_describes_its_header(void **state)
+UNIT_TEST(share_of_a_standard_channel_describes_its_header)
 {
-    (void)state;
     struct fixture f;
     struct client_task task;
     struct scan_hit hit = {.nonce = 0xb2957c02};
@@ -271,9 +254,8 @@ static void share_of_a_standard_channel_describes_its_header(void **state)
 }
 
 // Without an extranonce there are as many headers as versions for each second.
-static void standard_channel_rolls_the_time_after_all_versions(void **state)
+UNIT_TEST(standard_channel_rolls_the_time_after_all_versions)
 {
-    (void)state;
     struct fixture f;
     struct client_task first, task;
     set_up_mining(&f);
@@ -289,9 +271,8 @@ static void standard_channel_rolls_the_time_after_all_versions(void **state)
     tear_down(&f);
 }
 
-static void new_block_ends_all_work_on_the_last_one(void **state)
+UNIT_TEST(new_block_ends_all_work_on_the_last_one)
 {
-    (void)state;
     struct fixture f;
     struct client_task task, later;
     struct scan_hit hit = {.nonce = 1};
@@ -319,9 +300,19 @@ static void new_block_ends_all_work_on_the_last_one(void **state)
     tear_down(&f);
 }
 
-static void answers_are_counted(void **state)
+UNIT_TEST(job_before_the_time_of_its_block_ends_the_connection)
 {
-    (void)state;
+    struct fixture f;
+    set_up_mining(&f);
+    assert_true(pool_sends_job(&f, 10, 2, 1700000000));
+    assert_false(pool_sends_job(&f, 10, 3, 1700000000 - 4));
+    assert_string_equal(miner_client_error(f.client.client),
+                        "pool sent a job that begins 4 s before its block");
+    tear_down(&f);
+}
+
+UNIT_TEST(answers_are_counted)
+{
     struct fixture f;
     struct client_task task;
     set_up_mining(&f);
@@ -349,9 +340,8 @@ static void answers_are_counted(void **state)
     tear_down(&f);
 }
 
-static void target_counts_from_the_next_job_on(void **state)
+UNIT_TEST(target_counts_from_the_next_job_on)
 {
-    (void)state;
     struct fixture f;
     struct client_task task;
     struct u256 target = target_from_difficulty(1000, pow_algorithm(POW_SHA256D));
@@ -367,9 +357,8 @@ static void target_counts_from_the_next_job_on(void **state)
 }
 
 // Extended jobs for the group of all channels: each channel builds coinbases of its own.
-static void channels_share_a_connection_and_the_jobs_of_their_group(void **state)
+UNIT_TEST(channels_share_a_connection_and_the_jobs_of_their_group)
 {
-    (void)state;
     struct fixture f;
     struct client_task tasks[3];
     struct scan_hit hit = {.nonce = 1};
@@ -414,9 +403,8 @@ static void channels_share_a_connection_and_the_jobs_of_their_group(void **state
     tear_down(&f);
 }
 
-static void pool_with_another_key_is_refused(void **state)
+UNIT_TEST(pool_with_another_key_is_refused)
 {
-    (void)state;
     struct fixture f;
     set_up(&f, 1);
     f.client.pool.authority.bytes[5] ^= 1;
@@ -428,9 +416,8 @@ static void pool_with_another_key_is_refused(void **state)
     tear_down(&f);
 }
 
-static void pool_of_stratum_v1_is_named_as_the_cause(void **state)
+UNIT_TEST(pool_of_stratum_v1_is_named_as_the_cause)
 {
-    (void)state;
     struct fixture f;
     uint8_t text[V2_NOISE_ANSWER_SIZE];
     memset(text, '{', sizeof text);
@@ -441,9 +428,8 @@ static void pool_of_stratum_v1_is_named_as_the_cause(void **state)
     tear_down(&f);
 }
 
-static void refusals_name_their_reason(void **state)
+UNIT_TEST(refusals_name_their_reason)
 {
-    (void)state;
     static const struct {
         struct v2_message message;
         const char *error;
@@ -467,9 +453,8 @@ static void refusals_name_their_reason(void **state)
     }
 }
 
-static void connection_after_a_failure_begins_anew(void **state)
+UNIT_TEST(connection_after_a_failure_begins_anew)
 {
-    (void)state;
     struct fixture f;
     struct client_task task;
     struct scan_hit hit = {.nonce = 1};
@@ -494,9 +479,8 @@ static void connection_after_a_failure_begins_anew(void **state)
 }
 
 // A pool gone mad: frames of every type with arbitrary content. Counts stay sound.
-static void arbitrary_messages_do_no_harm(void **state)
+UNIT_TEST(arbitrary_messages_do_no_harm)
 {
-    (void)state;
     size_t survived = 0;
     for (uint32_t round = 0; round < 4000; round++) {
         struct fixture f;
@@ -526,25 +510,4 @@ static void arbitrary_messages_do_no_harm(void **state)
         tear_down(&f);
     }
     assert_in_range(survived, 500, 3500);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(login_is_that_of_a_device),
-        cmocka_unit_test(options_follow_the_user),
-        cmocka_unit_test(share_of_a_standard_channel_describes_its_header),
-        cmocka_unit_test(standard_channel_rolls_the_time_after_all_versions),
-        cmocka_unit_test(new_block_ends_all_work_on_the_last_one),
-        cmocka_unit_test(job_before_the_time_of_its_block_ends_the_connection),
-        cmocka_unit_test(answers_are_counted),
-        cmocka_unit_test(target_counts_from_the_next_job_on),
-        cmocka_unit_test(channels_share_a_connection_and_the_jobs_of_their_group),
-        cmocka_unit_test(pool_with_another_key_is_refused),
-        cmocka_unit_test(pool_of_stratum_v1_is_named_as_the_cause),
-        cmocka_unit_test(refusals_name_their_reason),
-        cmocka_unit_test(connection_after_a_failure_begins_anew),
-        cmocka_unit_test(arbitrary_messages_do_no_harm),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,17 +1,13 @@
 // Changes of accounts and tokens: who may, what is kept, and a file that is not as it should be.
 #include <fcntl.h>
-#include <setjmp.h>
 #include <signal.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/resource.h>
 #include <sys/stat.h>
 #include <unistd.h>
-#include <cmocka.h>
+#include "tests/support/unit.h"
 #include "tests/unit/node/api/accounts/access_fixture.h"
 
 static struct api_identity identity(const char *name, enum api_role role)
@@ -36,7 +32,7 @@ static void assert_problem(const struct access_fixture *fixture, bool done, int 
         fail_msg("%d: %s", fixture->change.problem.status, fixture->change.problem.detail.text);
 }
 
-static void only_admins_add_and_remove_accounts(void **state)
+UNIT_TEST(only_admins_add_and_remove_accounts, access_fixture_open, access_fixture_close)
 {
     struct access_fixture *fixture = *state;
     struct api_identity viewer = identity("v", API_VIEWER), operator= identity("o", API_OPERATOR);
@@ -58,7 +54,8 @@ static void only_admins_add_and_remove_accounts(void **state)
                                                  "\"result\":\"done\""));
 }
 
-static void token_of_an_admin_changes_no_accounts_or_tokens(void **state)
+UNIT_TEST(token_of_an_admin_changes_no_accounts_or_tokens, access_fixture_open,
+          access_fixture_close)
 {
     struct access_fixture *fixture = *state;
     struct api_identity who = identity("bob", API_ADMIN);
@@ -96,7 +93,7 @@ static void token_of_an_admin_changes_no_accounts_or_tokens(void **state)
         access_totp_begin(fixture->access, access_fixture_as(fixture, &who), "bob", secret), 403);
 }
 
-static void names_and_hashes_that_are_wrong_are_refused(void **state)
+UNIT_TEST(names_and_hashes_that_are_wrong_are_refused, access_fixture_open, access_fixture_close)
 {
     struct access_fixture *fixture = *state;
     static const char *const names[] = {
@@ -118,7 +115,7 @@ static void names_and_hashes_that_are_wrong_are_refused(void **state)
     assert_problem(fixture, add_as(fixture, &fixture->local, "bob", API_ADMIN), 409);
 }
 
-static void accounts_are_bounded(void **state)
+UNIT_TEST(accounts_are_bounded, access_fixture_open, access_fixture_close)
 {
     struct access_fixture *fixture = *state;
     for (int i = 0; i < ACCESS_ACCOUNTS_MAX; i++) {
@@ -131,7 +128,7 @@ static void accounts_are_bounded(void **state)
     assert_problem(fixture, add_as(fixture, &fixture->local, "more", API_VIEWER), 409);
 }
 
-static void last_admin_is_removed_on_the_machine_only(void **state)
+UNIT_TEST(last_admin_is_removed_on_the_machine_only, access_fixture_open, access_fixture_close)
 {
     struct access_fixture *fixture = *state;
     struct api_identity admin = identity("a", API_ADMIN);
@@ -165,7 +162,7 @@ static void write_lists(const struct access_fixture *fixture, struct buffer *out
     SINK_PUT(&tokens, &list);
 }
 
-static void everything_is_read_back_after_a_restart(void **state)
+UNIT_TEST(everything_is_read_back_after_a_restart, access_fixture_open, access_fixture_close)
 {
     struct access_fixture *fixture = *state;
     struct access_token_wish wish = {"Grafana \"<b>\" \xc3\xa9", API_OPERATOR, 3600};
@@ -204,14 +201,14 @@ static void everything_is_read_back_after_a_restart(void **state)
     buffer_clear(&after);
 }
 
-static void two_processes_do_not_have_the_accounts(void **state)
+UNIT_TEST(two_processes_do_not_have_the_accounts, access_fixture_open, access_fixture_close)
 {
     struct access_fixture *fixture = *state;
     assert_null(access_open(fixture->folder.path, &fixture->env, &fixture->error));
     assert_non_null(strstr(fixture->error.text, "accounts.lock"));
 }
 
-static void new_password_of_oneself_needs_the_old_one(void **state)
+UNIT_TEST(new_password_of_oneself_needs_the_old_one, access_fixture_open, access_fixture_close)
 {
     struct access_fixture *fixture = *state;
     struct api_identity alice = identity("alice", API_VIEWER);
@@ -247,7 +244,8 @@ static void new_password_of_oneself_needs_the_old_one(void **state)
     assert_true(login.job.is_right);
 }
 
-static void guessing_the_old_password_is_locked_as_signing_in_is(void **state)
+UNIT_TEST(guessing_the_old_password_is_locked_as_signing_in_is, access_fixture_open,
+          access_fixture_close)
 {
     struct access_fixture *fixture = *state;
     struct api_identity alice = identity("alice", API_VIEWER);
@@ -272,7 +270,7 @@ static void guessing_the_old_password_is_locked_as_signing_in_is(void **state)
                    429);
 }
 
-static void password_of_others_is_for_admins(void **state)
+UNIT_TEST(password_of_others_is_for_admins, access_fixture_open, access_fixture_close)
 {
     struct access_fixture *fixture = *state;
     struct api_identity bob = identity("bob", API_OPERATOR), admin = identity("root", API_ADMIN);
@@ -313,7 +311,7 @@ static bool create_as(struct access_fixture *fixture, const struct api_identity 
         access_token_create(fixture->access, access_fixture_as(fixture, who), wish, token));
 }
 
-static void token_has_at_most_the_role_of_its_maker(void **state)
+UNIT_TEST(token_has_at_most_the_role_of_its_maker, access_fixture_open, access_fixture_close)
 {
     struct access_fixture *fixture = *state;
     struct api_identity bob = identity("bob", API_OPERATOR);
@@ -327,7 +325,7 @@ static void token_has_at_most_the_role_of_its_maker(void **state)
     assert_problem(fixture, create_as(fixture, &bob, &wish, token), 400);
 }
 
-static void token_wish_is_checked(void **state)
+UNIT_TEST(token_wish_is_checked, access_fixture_open, access_fixture_close)
 {
     struct access_fixture *fixture = *state;
     char token[ACCESS_TOKEN_TEXT], label[ACCESS_LABEL_SIZE + 1];
@@ -346,7 +344,7 @@ static void token_wish_is_checked(void **state)
         assert_problem(fixture, create_as(fixture, &fixture->local, &wishes[i], token), 400);
 }
 
-static void tokens_go_with_their_owner(void **state)
+UNIT_TEST(tokens_go_with_their_owner, access_fixture_open, access_fixture_close)
 {
     struct access_fixture *fixture = *state;
     struct api_identity bob = identity("bob", API_OPERATOR), who;
@@ -362,7 +360,7 @@ static void tokens_go_with_their_owner(void **state)
     assert_int_equal(access_fixture_token(fixture, other, &who), ACCESS_GRANTED);
 }
 
-static void tokens_of_others_are_revoked_by_admins_only(void **state)
+UNIT_TEST(tokens_of_others_are_revoked_by_admins_only, access_fixture_open, access_fixture_close)
 {
     struct access_fixture *fixture = *state;
     struct api_identity bob = identity("bob", API_OPERATOR), eve = identity("eve", API_OPERATOR);
@@ -386,7 +384,7 @@ static void tokens_of_others_are_revoked_by_admins_only(void **state)
         404);
 }
 
-static void tokens_are_bounded_and_expired_ones_make_room(void **state)
+UNIT_TEST(tokens_are_bounded_and_expired_ones_make_room, access_fixture_open, access_fixture_close)
 {
     struct access_fixture *fixture = *state;
     char token[ACCESS_TOKEN_TEXT];
@@ -429,7 +427,7 @@ static void assert_damaged(struct access_fixture *fixture, const char *text, con
     "\"created_at\":1,\"expires_at\":" expires "}"
 #define BOOK(accounts, tokens) "{\"version\":1,\"accounts\":[" accounts "],\"tokens\":[" tokens "]}"
 
-static void damaged_file_is_refused_with_what_is_wrong(void **state)
+UNIT_TEST(damaged_file_is_refused_with_what_is_wrong, access_fixture_open, access_fixture_close)
 {
     struct access_fixture *fixture = *state;
     assert_damaged(fixture, "", "not valid JSON");
@@ -467,7 +465,8 @@ static void damaged_file_is_refused_with_what_is_wrong(void **state)
     assert_damaged(fixture, BOOK(ACCOUNT, TOKEN("b", "2")), "\"b\", has no account");
 }
 
-static void file_that_others_may_read_is_refused_without_a_log(void **state)
+UNIT_TEST(file_that_others_may_read_is_refused_without_a_log, access_fixture_open,
+          access_fixture_close)
 {
     struct access_fixture *fixture = *state;
     access_fixture_add(fixture, "alice", API_ADMIN);
@@ -481,7 +480,7 @@ static void file_that_others_may_read_is_refused_without_a_log(void **state)
     assert_true(access_has_admin(fixture->access));
 }
 
-static void file_by_hand_is_taken(void **state)
+UNIT_TEST(file_by_hand_is_taken, access_fixture_open, access_fixture_close)
 {
     struct access_fixture *fixture = *state;
     FILE *file = fopen(fixture->path, "wb");
@@ -494,7 +493,7 @@ static void file_by_hand_is_taken(void **state)
 }
 
 // A limit of the process stands for the full disk.
-static void full_disk_changes_nothing_and_says_so(void **state)
+UNIT_TEST(full_disk_changes_nothing_and_says_so, access_fixture_open, access_fixture_close)
 {
     struct access_fixture *fixture = *state;
     struct rlimit old, tight;
@@ -532,32 +531,4 @@ static void full_disk_changes_nothing_and_says_so(void **state)
     free(log_before);
     free(log_after);
     access_fixture_add(fixture, "bob", API_ADMIN); // was not there, neither in memory
-}
-
-int main(void)
-{
-#define CHANGE_TEST(name)                                                                          \
-    cmocka_unit_test_setup_teardown(name, access_fixture_open, access_fixture_close)
-    const struct CMUnitTest tests[] = {
-        CHANGE_TEST(only_admins_add_and_remove_accounts),
-        CHANGE_TEST(token_of_an_admin_changes_no_accounts_or_tokens),
-        CHANGE_TEST(names_and_hashes_that_are_wrong_are_refused),
-        CHANGE_TEST(accounts_are_bounded),
-        CHANGE_TEST(last_admin_is_removed_on_the_machine_only),
-        CHANGE_TEST(everything_is_read_back_after_a_restart),
-        CHANGE_TEST(two_processes_do_not_have_the_accounts),
-        CHANGE_TEST(new_password_of_oneself_needs_the_old_one),
-        CHANGE_TEST(guessing_the_old_password_is_locked_as_signing_in_is),
-        CHANGE_TEST(password_of_others_is_for_admins),
-        CHANGE_TEST(token_has_at_most_the_role_of_its_maker),
-        CHANGE_TEST(token_wish_is_checked),
-        CHANGE_TEST(tokens_go_with_their_owner),
-        CHANGE_TEST(tokens_of_others_are_revoked_by_admins_only),
-        CHANGE_TEST(tokens_are_bounded_and_expired_ones_make_room),
-        CHANGE_TEST(damaged_file_is_refused_with_what_is_wrong),
-        CHANGE_TEST(file_that_others_may_read_is_refused_without_a_log),
-        CHANGE_TEST(file_by_hand_is_taken),
-        CHANGE_TEST(full_disk_changes_nothing_and_says_so),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

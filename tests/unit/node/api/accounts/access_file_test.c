@@ -1,11 +1,8 @@
 // accounts.json with one member wrong at a time.
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <cmocka.h>
 #include <stdlib.h>
 #include <string.h>
 #include "node/api/accounts/access_state.h"
+#include "tests/support/unit.h"
 #include "tests/unit/node/api/accounts/access_fixture.h"
 
 #define HEX_16 "0123456789abcdef"
@@ -55,9 +52,8 @@ static struct error decode(struct buffer file, const char *old, const char *fres
     return error;
 }
 
-static void each_wrong_member_is_named(void **state)
+UNIT_TEST(each_wrong_member_is_named)
 {
-    (void)state;
     static const struct {
         const char *old, *fresh, *words;
     } cases[] = {
@@ -94,9 +90,8 @@ static void each_wrong_member_is_named(void **state)
     }
 }
 
-static void accounts_and_tokens_are_arrays_of_bounded_size(void **state)
+UNIT_TEST(accounts_and_tokens_are_arrays_of_bounded_size)
 {
-    (void)state;
     assert_int_equal(decode(make_file(ACCESS_ACCOUNTS_MAX, ACCESS_TOKENS_MAX), "", "").text[0],
                      '\0');
     assert_non_null(
@@ -107,13 +102,4 @@ static void accounts_and_tokens_are_arrays_of_bounded_size(void **state)
     struct error error = {0};
     assert_false(access_book_decode("file", &(struct buffer){.failed = true}, NULL, &error));
     assert_non_null(strstr(error.text, "larger than"));
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(each_wrong_member_is_named),
-        cmocka_unit_test(accounts_and_tokens_are_arrays_of_bounded_size),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,13 +1,9 @@
+#include "tests/support/unit.h"
 #include "tests/unit/node/api/accounts/access_fixture.h"
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
-#include <cmocka.h>
 #include "node/api/accounts/access_state.h"
 
 #define WAIT_MS 60000 // never reached

@@ -1,14 +1,11 @@
 // Sessions, tokens and second factors in rare cases: of other accounts, in full tables, or with
 // files that cannot be replaced.
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <cmocka.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
 #include "node/api/accounts/access_state.h"
+#include "tests/support/unit.h"
 #include "tests/unit/node/api/accounts/access_fixture.h"
 
 static struct access_change *as_local(struct access_fixture *fixture)
@@ -47,7 +44,8 @@ static void create_token(struct access_fixture *fixture, const struct api_identi
         access_token_create(fixture->access, access_fixture_as(fixture, who), &wish, text)));
 }
 
-static void viewer_is_no_last_admin_and_no_substitute_for_one(void **state)
+UNIT_TEST(viewer_is_no_last_admin_and_no_substitute_for_one, access_fixture_open,
+          access_fixture_close)
 {
     struct access_fixture *fixture = *state;
     access_fixture_add(fixture, "alice", API_ADMIN);
@@ -61,7 +59,8 @@ static void viewer_is_no_last_admin_and_no_substitute_for_one(void **state)
     assert_string_equal(access_session_csrf(fixture->access, alice.identity.session), "");
 }
 
-static void new_password_ends_only_the_other_sessions_of_its_account(void **state)
+UNIT_TEST(new_password_ends_only_the_other_sessions_of_its_account, access_fixture_open,
+          access_fixture_close)
 {
     struct access_fixture *fixture = *state;
     struct password_job job = {.is_right = true};
@@ -81,7 +80,8 @@ static void new_password_ends_only_the_other_sessions_of_its_account(void **stat
     assert_false(is_signed_in(fixture, &there));
 }
 
-static void old_password_that_is_too_long_matters_only_for_the_own_account(void **state)
+UNIT_TEST(old_password_that_is_too_long_matters_only_for_the_own_account, access_fixture_open,
+          access_fixture_close)
 {
     struct access_fixture *fixture = *state;
     struct password_job job;
@@ -96,7 +96,8 @@ static void old_password_that_is_too_long_matters_only_for_the_own_account(void 
     assert_non_null(password_wrong(FIXTURE_PASSWORD "\x7f"));
 }
 
-static void lock_for_wrong_old_passwords_is_logged_and_outlives_the_process(void **state)
+UNIT_TEST(lock_for_wrong_old_passwords_is_logged_and_outlives_the_process, access_fixture_open,
+          access_fixture_close)
 {
     struct access_fixture *fixture = *state;
     const struct password_job job = {.against = "x"};
@@ -125,7 +126,8 @@ static void fail_to_sign_in(struct access_fixture *fixture, const char *name, un
     assert_false(access_fixture_enter(fixture, &login, &session));
 }
 
-static void refused_account_is_logged_however_many_unknown_names_came_before(void **state)
+UNIT_TEST(refused_account_is_logged_however_many_unknown_names_came_before, access_fixture_open,
+          access_fixture_close)
 {
     struct access_fixture *fixture = *state;
     access_fixture_add(fixture, "alice", API_VIEWER);
@@ -137,7 +139,8 @@ static void refused_account_is_logged_however_many_unknown_names_came_before(voi
     assert_false(access_fixture_has_line(fixture, "locked"));
 }
 
-static void second_factor_of_others_is_for_admins_and_needs_an_account(void **state)
+UNIT_TEST(second_factor_of_others_is_for_admins_and_needs_an_account, access_fixture_open,
+          access_fixture_close)
 {
     struct access_fixture *fixture = *state;
     uint8_t secret[TOTP_SECRET_SIZE];
@@ -168,7 +171,8 @@ static bool confirm(struct access_fixture *fixture, const char *name, const uint
                                access_totp_confirm(fixture->access, as_local(fixture), name, code));
 }
 
-static void change_of_the_second_factor_ends_only_the_other_sessions_of_its_account(void **state)
+UNIT_TEST(change_of_the_second_factor_ends_only_the_other_sessions_of_its_account,
+          access_fixture_open, access_fixture_close)
 {
     struct access_fixture *fixture = *state;
     uint8_t secret[TOTP_SECRET_SIZE];
@@ -192,7 +196,8 @@ static void change_of_the_second_factor_ends_only_the_other_sessions_of_its_acco
     assert_true(is_signed_in(fixture, &here) && is_signed_in(fixture, &bob));
 }
 
-static void secrets_of_removed_accounts_make_room_and_a_secret_is_confirmed_once(void **state)
+UNIT_TEST(secrets_of_removed_accounts_make_room_and_a_secret_is_confirmed_once, access_fixture_open,
+          access_fixture_close)
 {
     struct access_fixture *fixture = *state;
     uint8_t first[TOTP_SECRET_SIZE], second[TOTP_SECRET_SIZE];
@@ -206,7 +211,8 @@ static void secrets_of_removed_accounts_make_room_and_a_secret_is_confirmed_once
     assert_false(confirm(fixture, "alice", first));
 }
 
-static void ninth_session_of_an_account_ends_the_one_that_was_idle_longest(void **state)
+UNIT_TEST(ninth_session_of_an_account_ends_the_one_that_was_idle_longest, access_fixture_open,
+          access_fixture_close)
 {
     struct access_fixture *fixture = *state;
     struct access_session sessions[ACCESS_SESSIONS_OWN];
@@ -230,7 +236,8 @@ static enum api_role role_by_cookie(struct access_fixture *fixture, const char *
     return who.role;
 }
 
-static void cookie_and_its_csrf_token_must_have_exactly_their_name_and_size(void **state)
+UNIT_TEST(cookie_and_its_csrf_token_must_have_exactly_their_name_and_size, access_fixture_open,
+          access_fixture_close)
 {
     struct access_fixture *fixture = *state;
     char longer[ACCESS_CSRF_SIZE + 1], other[128];
@@ -245,7 +252,8 @@ static void cookie_and_its_csrf_token_must_have_exactly_their_name_and_size(void
     assert_int_equal(access_fixture_cookie(fixture, alice.id, longer, &who), ACCESS_WRONG);
 }
 
-static void token_must_have_its_form_and_ends_when_its_owner_revokes_it(void **state)
+UNIT_TEST(token_must_have_its_form_and_ends_when_its_owner_revokes_it, access_fixture_open,
+          access_fixture_close)
 {
     struct access_fixture *fixture = *state;
     char text[ACCESS_TOKEN_TEXT];
@@ -265,7 +273,8 @@ static void token_must_have_its_form_and_ends_when_its_owner_revokes_it(void **s
     assert_false(access_is_current(fixture->access, &who, fixture->now));
 }
 
-static void expired_token_stays_listed_and_a_use_during_a_save_is_kept(void **state)
+UNIT_TEST(expired_token_stays_listed_and_a_use_during_a_save_is_kept, access_fixture_open,
+          access_fixture_close)
 {
     struct access_fixture *fixture = *state;
     char expired[ACCESS_TOKEN_TEXT], text[ACCESS_TOKEN_TEXT];
@@ -297,7 +306,8 @@ static bool has_file(const struct access_fixture *fixture, const char *name)
     return access(test_folder_file(&fixture->folder, name, path), F_OK) == 0;
 }
 
-static void change_without_its_line_in_the_log_leaves_no_file(void **state)
+UNIT_TEST(change_without_its_line_in_the_log_leaves_no_file, access_fixture_open,
+          access_fixture_close)
 {
     struct access_fixture *fixture = *state;
     plan_two_files(fixture);
@@ -318,7 +328,8 @@ static void change_without_its_line_in_the_log_leaves_no_file(void **state)
     assert_non_null(strstr(fixture->error.text, "No such file"));
 }
 
-static void file_that_cannot_be_replaced_is_logged_as_a_failure(void **state)
+UNIT_TEST(file_that_cannot_be_replaced_is_logged_as_a_failure, access_fixture_open,
+          access_fixture_close)
 {
     struct access_fixture *fixture = *state;
     char path[TEST_PATH_SIZE];
@@ -330,7 +341,8 @@ static void file_that_cannot_be_replaced_is_logged_as_a_failure(void **state)
     assert_true(access_fixture_has_line(fixture, "a file could not be replaced"));
 }
 
-static void sign_in_without_a_second_factor_does_not_write_the_accounts(void **state)
+UNIT_TEST(sign_in_without_a_second_factor_does_not_write_the_accounts, access_fixture_open,
+          access_fixture_close)
 {
     struct access_fixture *fixture = *state;
     access_fixture_add(fixture, "alice", API_VIEWER);
@@ -339,7 +351,7 @@ static void sign_in_without_a_second_factor_does_not_write_the_accounts(void **s
     assert_false(has_file(fixture, "accounts.json"));
 }
 
-static void list_counts_the_sessions_of_each_account(void **state)
+UNIT_TEST(list_counts_the_sessions_of_each_account, access_fixture_open, access_fixture_close)
 {
     struct access_fixture *fixture = *state;
     char text[1024] = "";
@@ -358,50 +370,4 @@ static void list_counts_the_sessions_of_each_account(void **state)
     SINK_PUT(&sink, &list);
     assert_non_null(strstr(text, "\"sessions\":2},{\"name\":\"bob\""));
     assert_non_null(strstr(text, "\"sessions\":1}]"));
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test_setup_teardown(viewer_is_no_last_admin_and_no_substitute_for_one,
-                                        access_fixture_open, access_fixture_close),
-        cmocka_unit_test_setup_teardown(new_password_ends_only_the_other_sessions_of_its_account,
-                                        access_fixture_open, access_fixture_close),
-        cmocka_unit_test_setup_teardown(
-            old_password_that_is_too_long_matters_only_for_the_own_account, access_fixture_open,
-            access_fixture_close),
-        cmocka_unit_test_setup_teardown(
-            lock_for_wrong_old_passwords_is_logged_and_outlives_the_process, access_fixture_open,
-            access_fixture_close),
-        cmocka_unit_test_setup_teardown(
-            refused_account_is_logged_however_many_unknown_names_came_before, access_fixture_open,
-            access_fixture_close),
-        cmocka_unit_test_setup_teardown(second_factor_of_others_is_for_admins_and_needs_an_account,
-                                        access_fixture_open, access_fixture_close),
-        cmocka_unit_test_setup_teardown(
-            change_of_the_second_factor_ends_only_the_other_sessions_of_its_account,
-            access_fixture_open, access_fixture_close),
-        cmocka_unit_test_setup_teardown(
-            secrets_of_removed_accounts_make_room_and_a_secret_is_confirmed_once,
-            access_fixture_open, access_fixture_close),
-        cmocka_unit_test_setup_teardown(
-            ninth_session_of_an_account_ends_the_one_that_was_idle_longest, access_fixture_open,
-            access_fixture_close),
-        cmocka_unit_test_setup_teardown(
-            cookie_and_its_csrf_token_must_have_exactly_their_name_and_size, access_fixture_open,
-            access_fixture_close),
-        cmocka_unit_test_setup_teardown(token_must_have_its_form_and_ends_when_its_owner_revokes_it,
-                                        access_fixture_open, access_fixture_close),
-        cmocka_unit_test_setup_teardown(expired_token_stays_listed_and_a_use_during_a_save_is_kept,
-                                        access_fixture_open, access_fixture_close),
-        cmocka_unit_test_setup_teardown(change_without_its_line_in_the_log_leaves_no_file,
-                                        access_fixture_open, access_fixture_close),
-        cmocka_unit_test_setup_teardown(file_that_cannot_be_replaced_is_logged_as_a_failure,
-                                        access_fixture_open, access_fixture_close),
-        cmocka_unit_test_setup_teardown(sign_in_without_a_second_factor_does_not_write_the_accounts,
-                                        access_fixture_open, access_fixture_close),
-        cmocka_unit_test_setup_teardown(list_counts_the_sessions_of_each_account,
-                                        access_fixture_open, access_fixture_close),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -3,16 +3,12 @@
 #include "node/api/accounts/access_task.h"
 #include <pthread.h>
 #include <semaphore.h>
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <unistd.h>
 #include <string.h>
-#include <cmocka.h>
 #include "node/api/accounts/access_state.h"
+#include "tests/support/unit.h"
 #include "tests/unit/node/api/accounts/access_fixture.h"
 
 #define LONG_MS     60000 // never reached
@@ -115,7 +111,7 @@ static bool has_account(const struct test *test, const char *name)
     return access_account_find(test->fixture->access->book, name) != NULL;
 }
 
-static void each_task_sees_what_the_one_before_has_changed(void **state)
+UNIT_TEST(each_task_sees_what_the_one_before_has_changed, set_up, tear_down)
 {
     struct test *test = *state;
     add(test, "bob", 1);
@@ -130,7 +126,7 @@ static void each_task_sees_what_the_one_before_has_changed(void **state)
     assert_true(has_account(test, "bob") && has_account(test, "eve"));
 }
 
-static void session_that_an_earlier_task_has_ended_changes_nothing(void **state)
+UNIT_TEST(session_that_an_earlier_task_has_ended_changes_nothing, set_up, tear_down)
 {
     struct test *test = *state;
     struct adding *adding = adding_new(test, "eve", 1);
@@ -156,7 +152,7 @@ static void free_files(void *files)
     sem_post(&test->freed);
 }
 
-static void task_whose_files_are_blocked_delays_no_other_for_long(void **state)
+UNIT_TEST(task_whose_files_are_blocked_delays_no_other_for_long, set_up, tear_down)
 {
     struct test *test = *state;
     struct adding *adding = adding_new(test, "bob", 1);
@@ -210,7 +206,7 @@ static void on_late(void *context, void *data)
     assert_null(data);
 }
 
-static void change_that_is_saved_too_late_is_taken_back(void **state)
+UNIT_TEST(change_that_is_saved_too_late_is_taken_back, set_up, tear_down)
 {
     struct test *test = *state;
     struct access_fixture *fixture = test->fixture;
@@ -236,7 +232,7 @@ static void change_that_is_saved_too_late_is_taken_back(void **state)
     assert_false(has_account(test, "bob"));
 }
 
-static void task_that_is_being_saved_ends_with_the_process_and_no_other_begins(void **state)
+UNIT_TEST(task_that_is_being_saved_ends_with_the_process_and_no_other_begins, set_up, tear_down)
 {
     struct test *test = *state;
     struct adding *adding = adding_new(test, "bob", 1);
@@ -260,7 +256,7 @@ static void count_refusal(struct access_task *task)
     test->tickets[0] = task->caller.ticket;
 }
 
-static void full_queue_refuses_its_oldest_task(void **state)
+UNIT_TEST(full_queue_refuses_its_oldest_task, set_up, tear_down)
 {
     struct test *test = *state;
     for (uint64_t ticket = 1; ticket <= ACCESS_TASKS_MAX + 1; ticket++) {
@@ -272,7 +268,7 @@ static void full_queue_refuses_its_oldest_task(void **state)
     assert_int_equal(test->tickets[0], 1);
 }
 
-static void task_that_was_refused_before_its_turn_is_not_checked(void **state)
+UNIT_TEST(task_that_was_refused_before_its_turn_is_not_checked, set_up, tear_down)
 {
     struct test *test = *state;
     struct adding *adding = adding_new(test, "alice", 1);
@@ -282,19 +278,4 @@ static void task_that_was_refused_before_its_turn_is_not_checked(void **state)
     net_loop_run(test->loop);
     assert_int_equal(test->statuses[0], 400);
     assert_false(access(test->fixture->path, F_OK) == 0);
-}
-
-int main(void)
-{
-#define TASK_TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
-    const struct CMUnitTest tests[] = {
-        TASK_TEST(each_task_sees_what_the_one_before_has_changed),
-        TASK_TEST(session_that_an_earlier_task_has_ended_changes_nothing),
-        TASK_TEST(task_whose_files_are_blocked_delays_no_other_for_long),
-        TASK_TEST(change_that_is_saved_too_late_is_taken_back),
-        TASK_TEST(task_that_is_being_saved_ends_with_the_process_and_no_other_begins),
-        TASK_TEST(full_queue_refuses_its_oldest_task),
-        TASK_TEST(task_that_was_refused_before_its_turn_is_not_checked),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,13 +1,9 @@
 // Requests: what sessions and tokens are taken for, and everything that is not taken.
 #include "node/api/accounts/access.h"
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <cmocka.h>
+#include "tests/support/unit.h"
 #include "tests/unit/node/api/accounts/access_fixture.h"
 
 static void enter(struct access_fixture *fixture, struct access_session *session)
@@ -44,7 +40,8 @@ static void assert_token_wrong(struct access_fixture *fixture, const char *token
     assert_string_equal(who.name, "");
 }
 
-static void password_opens_a_session_with_the_role_of_the_account(void **state)
+UNIT_TEST(password_opens_a_session_with_the_role_of_the_account, access_fixture_open,
+          access_fixture_close)
 {
     struct access_fixture *fixture = *state;
     struct access_attempt attempt = {"alice", FIXTURE_PASSWORD, "", "192.0.2.1"};
@@ -65,7 +62,7 @@ static void password_opens_a_session_with_the_role_of_the_account(void **state)
                                                  "\"result\":\"done\""));
 }
 
-static void wrong_password_is_refused_by_the_real_check(void **state)
+UNIT_TEST(wrong_password_is_refused_by_the_real_check, access_fixture_open, access_fixture_close)
 {
     struct access_fixture *fixture = *state;
     struct access_attempt attempt = {"alice", "correct horse batterz", "", "192.0.2.1"};
@@ -79,7 +76,7 @@ static void wrong_password_is_refused_by_the_real_check(void **state)
     assert_int_equal(fixture->change.problem.status, 401);
 }
 
-static void unknown_name_is_answered_as_a_wrong_password(void **state)
+UNIT_TEST(unknown_name_is_answered_as_a_wrong_password, access_fixture_open, access_fixture_close)
 {
     struct access_fixture *fixture = *state;
     struct access_session session;
@@ -97,7 +94,8 @@ static void unknown_name_is_answered_as_a_wrong_password(void **state)
     assert_true(access_fixture_has_line(fixture, "\"who\":\"(unknown)\""));
 }
 
-static void unknown_name_costs_as_much_and_is_locked_as_well(void **state)
+UNIT_TEST(unknown_name_costs_as_much_and_is_locked_as_well, access_fixture_open,
+          access_fixture_close)
 {
     struct access_fixture *fixture = *state;
     struct access_attempt attempt = {"mallory", "x", "", ""};
@@ -133,7 +131,7 @@ static size_t lines_of_nobody(const struct access_fixture *fixture)
     return count;
 }
 
-static void names_that_do_not_exist_do_not_fill_the_log(void **state)
+UNIT_TEST(names_that_do_not_exist_do_not_fill_the_log, access_fixture_open, access_fixture_close)
 {
     struct access_fixture *fixture = *state;
     char name[16];
@@ -156,7 +154,7 @@ static void names_that_do_not_exist_do_not_fill_the_log(void **state)
     assert_true(access_fixture_has_line(fixture, "\"who\":\"alice\""));
 }
 
-static void locked_address_does_not_try_and_others_do(void **state)
+UNIT_TEST(locked_address_does_not_try_and_others_do, access_fixture_open, access_fixture_close)
 {
     struct access_fixture *fixture = *state;
     struct access_session session;
@@ -177,7 +175,8 @@ static void locked_address_does_not_try_and_others_do(void **state)
     assert_true(access_fixture_has_line(fixture, "refused; locked"));
 }
 
-static void account_that_changed_during_the_check_is_not_entered(void **state)
+UNIT_TEST(account_that_changed_during_the_check_is_not_entered, access_fixture_open,
+          access_fixture_close)
 {
     struct access_fixture *fixture = *state;
     struct access_attempt attempt = {"alice", FIXTURE_PASSWORD, "", "192.0.2.1"};
@@ -199,7 +198,8 @@ static void account_that_changed_during_the_check_is_not_entered(void **state)
     assert_false(access_fixture_enter(fixture, &login, &session));
 }
 
-static void texts_that_are_too_long_are_refused_before_any_cost(void **state)
+UNIT_TEST(texts_that_are_too_long_are_refused_before_any_cost, access_fixture_open,
+          access_fixture_close)
 {
     struct access_fixture *fixture = *state;
     char text[200];
@@ -231,7 +231,8 @@ static void begin_totp(struct access_fixture *fixture, uint8_t secret[TOTP_SECRE
     access_fixture_pass(fixture, 60);
 }
 
-static void second_factor_is_asked_for_and_each_code_is_taken_once(void **state)
+UNIT_TEST(second_factor_is_asked_for_and_each_code_is_taken_once, access_fixture_open,
+          access_fixture_close)
 {
     struct access_fixture *fixture = *state;
     uint8_t secret[TOTP_SECRET_SIZE];
@@ -251,7 +252,7 @@ static void second_factor_is_asked_for_and_each_code_is_taken_once(void **state)
     assert_true(access_fixture_login(fixture, "alice", true, code, &session));
 }
 
-static void second_factor_is_in_force_once_it_is_confirmed(void **state)
+UNIT_TEST(second_factor_is_in_force_once_it_is_confirmed, access_fixture_open, access_fixture_close)
 {
     struct access_fixture *fixture = *state;
     uint8_t secret[TOTP_SECRET_SIZE], other[TOTP_SECRET_SIZE];
@@ -279,7 +280,7 @@ static void second_factor_is_in_force_once_it_is_confirmed(void **state)
     assert_int_equal(fixture->change.problem.status, 409);
 }
 
-static void second_factor_can_be_taken_away(void **state)
+UNIT_TEST(second_factor_can_be_taken_away, access_fixture_open, access_fixture_close)
 {
     struct access_fixture *fixture = *state;
     uint8_t secret[TOTP_SECRET_SIZE];
@@ -295,7 +296,7 @@ static void second_factor_can_be_taken_away(void **state)
     assert_int_equal(fixture->change.problem.status, 404);
 }
 
-static void forged_cookie_is_nobody(void **state)
+UNIT_TEST(forged_cookie_is_nobody, access_fixture_open, access_fixture_close)
 {
     struct access_fixture *fixture = *state;
     struct access_session session;
@@ -309,7 +310,8 @@ static void forged_cookie_is_nobody(void **state)
     assert_nobody(fixture, session.id);
 }
 
-static void session_of_another_server_beside_ours_does_no_harm(void **state)
+UNIT_TEST(session_of_another_server_beside_ours_does_no_harm, access_fixture_open,
+          access_fixture_close)
 {
     struct access_fixture *fixture = *state;
     struct access_session session;
@@ -322,7 +324,7 @@ static void session_of_another_server_beside_ours_does_no_harm(void **state)
     assert_int_equal(who.role, API_ADMIN);
 }
 
-static void cookie_alone_changes_nothing(void **state)
+UNIT_TEST(cookie_alone_changes_nothing, access_fixture_open, access_fixture_close)
 {
     struct access_fixture *fixture = *state;
     struct access_session session;
@@ -340,7 +342,8 @@ static void cookie_alone_changes_nothing(void **state)
     assert_int_equal(who.role, API_PUBLIC);
 }
 
-static void session_ends_when_it_is_not_used_and_at_its_age(void **state)
+UNIT_TEST(session_ends_when_it_is_not_used_and_at_its_age, access_fixture_open,
+          access_fixture_close)
 {
     struct access_fixture *fixture = *state;
     struct access_session session;
@@ -365,7 +368,7 @@ static void session_ends_when_it_is_not_used_and_at_its_age(void **state)
     assert_nobody(fixture, session.id);
 }
 
-static void session_is_over_after_signing_out(void **state)
+UNIT_TEST(session_is_over_after_signing_out, access_fixture_open, access_fixture_close)
 {
     struct access_fixture *fixture = *state;
     struct access_session session;
@@ -381,7 +384,7 @@ static void session_is_over_after_signing_out(void **state)
     assert_true(access_fixture_has_line(fixture, "\"action\":\"session/end\""));
 }
 
-static void sessions_are_bounded_and_the_unused_one_goes(void **state)
+UNIT_TEST(sessions_are_bounded_and_the_unused_one_goes, access_fixture_open, access_fixture_close)
 {
     struct access_fixture *fixture = *state;
     struct access_session sessions[ACCESS_SESSIONS_MAX], more;
@@ -405,7 +408,8 @@ static void sessions_are_bounded_and_the_unused_one_goes(void **state)
     assert_nobody(fixture, sessions[1].id);
 }
 
-static void who_signs_in_again_and_again_ends_his_own_sessions(void **state)
+UNIT_TEST(who_signs_in_again_and_again_ends_his_own_sessions, access_fixture_open,
+          access_fixture_close)
 {
     struct access_fixture *fixture = *state;
     struct access_session admin, first, second, more;
@@ -429,7 +433,8 @@ static void who_signs_in_again_and_again_ends_his_own_sessions(void **state)
     assert_nobody(fixture, first.id);
 }
 
-static void sessions_do_not_outlive_the_process_nor_the_account(void **state)
+UNIT_TEST(sessions_do_not_outlive_the_process_nor_the_account, access_fixture_open,
+          access_fixture_close)
 {
     struct access_fixture *fixture = *state;
     struct access_session session;
@@ -444,7 +449,7 @@ static void sessions_do_not_outlive_the_process_nor_the_account(void **state)
     assert_nobody(fixture, session.id);
 }
 
-static void token_has_its_role_and_needs_no_csrf(void **state)
+UNIT_TEST(token_has_its_role_and_needs_no_csrf, access_fixture_open, access_fixture_close)
 {
     struct access_fixture *fixture = *state;
     char token[ACCESS_TOKEN_TEXT], header[128];
@@ -467,7 +472,7 @@ static void token_has_its_role_and_needs_no_csrf(void **state)
     free(file);
 }
 
-static void forged_token_is_refused(void **state)
+UNIT_TEST(forged_token_is_refused, access_fixture_open, access_fixture_close)
 {
     struct access_fixture *fixture = *state;
     char token[ACCESS_TOKEN_TEXT], forged[ACCESS_TOKEN_TEXT + 8];
@@ -489,7 +494,7 @@ static void forged_token_is_refused(void **state)
     assert_token_wrong(fixture, "shoal__");
 }
 
-static void token_is_refused_after_its_time(void **state)
+UNIT_TEST(token_is_refused_after_its_time, access_fixture_open, access_fixture_close)
 {
     struct access_fixture *fixture = *state;
     char token[ACCESS_TOKEN_TEXT], lasting[ACCESS_TOKEN_TEXT];
@@ -506,7 +511,7 @@ static void token_is_refused_after_its_time(void **state)
     assert_int_equal(access_fixture_token(fixture, lasting, &who), ACCESS_GRANTED);
 }
 
-static void token_is_refused_after_it_was_revoked(void **state)
+UNIT_TEST(token_is_refused_after_it_was_revoked, access_fixture_open, access_fixture_close)
 {
     struct access_fixture *fixture = *state;
     char token[ACCESS_TOKEN_TEXT], id[17];
@@ -520,7 +525,8 @@ static void token_is_refused_after_it_was_revoked(void **state)
     assert_token_wrong(fixture, token);
 }
 
-static void many_wrong_tokens_limit_the_address_but_not_right_ones(void **state)
+UNIT_TEST(many_wrong_tokens_limit_the_address_but_not_right_ones, access_fixture_open,
+          access_fixture_close)
 {
     struct access_fixture *fixture = *state;
     char token[ACCESS_TOKEN_TEXT];
@@ -540,7 +546,7 @@ static void many_wrong_tokens_limit_the_address_but_not_right_ones(void **state)
     assert_true(access_fixture_has_line(fixture, "ten wrong tokens"));
 }
 
-static void other_schemes_of_a_proxy_are_nobody(void **state)
+UNIT_TEST(other_schemes_of_a_proxy_are_nobody, access_fixture_open, access_fixture_close)
 {
     struct access_fixture *fixture = *state;
     struct api_identity who;
@@ -549,38 +555,4 @@ static void other_schemes_of_a_proxy_are_nobody(void **state)
         access_check(fixture->access, &credentials, fixture->now, &who, &fixture->retry_after_s),
         ACCESS_GRANTED);
     assert_int_equal(who.role, API_PUBLIC);
-}
-
-int main(void)
-{
-#define ACCESS_TEST(name)                                                                          \
-    cmocka_unit_test_setup_teardown(name, access_fixture_open, access_fixture_close)
-    const struct CMUnitTest tests[] = {
-        ACCESS_TEST(password_opens_a_session_with_the_role_of_the_account),
-        ACCESS_TEST(wrong_password_is_refused_by_the_real_check),
-        ACCESS_TEST(unknown_name_is_answered_as_a_wrong_password),
-        ACCESS_TEST(unknown_name_costs_as_much_and_is_locked_as_well),
-        ACCESS_TEST(names_that_do_not_exist_do_not_fill_the_log),
-        ACCESS_TEST(locked_address_does_not_try_and_others_do),
-        ACCESS_TEST(account_that_changed_during_the_check_is_not_entered),
-        ACCESS_TEST(texts_that_are_too_long_are_refused_before_any_cost),
-        ACCESS_TEST(second_factor_is_asked_for_and_each_code_is_taken_once),
-        ACCESS_TEST(second_factor_is_in_force_once_it_is_confirmed),
-        ACCESS_TEST(second_factor_can_be_taken_away),
-        ACCESS_TEST(forged_cookie_is_nobody),
-        ACCESS_TEST(session_of_another_server_beside_ours_does_no_harm),
-        ACCESS_TEST(cookie_alone_changes_nothing),
-        ACCESS_TEST(session_ends_when_it_is_not_used_and_at_its_age),
-        ACCESS_TEST(session_is_over_after_signing_out),
-        ACCESS_TEST(sessions_are_bounded_and_the_unused_one_goes),
-        ACCESS_TEST(who_signs_in_again_and_again_ends_his_own_sessions),
-        ACCESS_TEST(sessions_do_not_outlive_the_process_nor_the_account),
-        ACCESS_TEST(token_has_its_role_and_needs_no_csrf),
-        ACCESS_TEST(forged_token_is_refused),
-        ACCESS_TEST(token_is_refused_after_its_time),
-        ACCESS_TEST(token_is_refused_after_it_was_revoked),
-        ACCESS_TEST(many_wrong_tokens_limit_the_address_but_not_right_ones),
-        ACCESS_TEST(other_schemes_of_a_proxy_are_nobody),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

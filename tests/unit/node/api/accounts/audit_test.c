@@ -3,10 +3,6 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <pthread.h>
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -15,8 +11,8 @@
 #include <sys/syscall.h>
 #include <signal.h>
 #include <unistd.h>
-#include <cmocka.h>
 #include "tests/support/test_folder.h"
+#include "tests/support/unit.h"
 
 #define WAIT_MS 60000 // never reached
 #define NOW     ((struct now){.mono = {5000}, .wall = {1700000000123}})
@@ -140,7 +136,7 @@ static void append_raw(const struct fixture *fixture, const char *text)
     fclose(file);
 }
 
-static void line_says_who_whence_what_and_the_result(void **state)
+UNIT_TEST(line_says_who_whence_what_and_the_result, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     struct api_identity who = {.name = "bob", .token = "00112233445566ff", .address = "::1"};
@@ -156,7 +152,7 @@ static void line_says_who_whence_what_and_the_result(void **state)
     assert_int_equal(status.st_mode & 0777, 0600);
 }
 
-static void entries_come_newest_first_in_pages(void **state)
+UNIT_TEST(entries_come_newest_first_in_pages, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     char what[2] = "a";
@@ -176,7 +172,7 @@ static void entries_come_newest_first_in_pages(void **state)
     assert_non_null(strstr(text, "\"next\":null}"));
 }
 
-static void numbers_go_on_after_a_restart(void **state)
+UNIT_TEST(numbers_go_on_after_a_restart, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     assert_true(write_what(fixture, "a"));
@@ -186,7 +182,7 @@ static void numbers_go_on_after_a_restart(void **state)
     assert_non_null(strstr(list(fixture, 0, 9), "{\"entries\":[{\"number\":3,"));
 }
 
-static void line_that_was_cut_off_spoils_no_other(void **state)
+UNIT_TEST(line_that_was_cut_off_spoils_no_other, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     assert_true(write_what(fixture, "a"));
@@ -201,7 +197,7 @@ static void line_that_was_cut_off_spoils_no_other(void **state)
     assert_non_null(strstr(text, "\"next\":null}"));
 }
 
-static void full_log_becomes_the_old_one(void **state)
+UNIT_TEST(full_log_becomes_the_old_one, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     struct stat status;
@@ -222,7 +218,7 @@ static void full_log_becomes_the_old_one(void **state)
     assert_non_null(strstr(list(fixture, 0, 1), "{\"number\":13,"));
 }
 
-static void log_that_was_deleted_is_made_anew(void **state)
+UNIT_TEST(log_that_was_deleted_is_made_anew, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     char text[1024];
@@ -241,7 +237,7 @@ static void pass_gate(void *gate, struct net_call *call)
 }
 
 // A closed gate stands for the slow disk.
-static void notes_do_not_wait_for_the_disk(void **state)
+UNIT_TEST(notes_do_not_wait_for_the_disk, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     pthread_mutex_t gate = PTHREAD_MUTEX_INITIALIZER;
@@ -264,7 +260,7 @@ static void notes_do_not_wait_for_the_disk(void **state)
 }
 
 // A limit of the process stands for the full disk: a write is short, or fails.
-static void full_disk_leaves_no_half_of_a_line(void **state)
+UNIT_TEST(full_disk_leaves_no_half_of_a_line, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     struct rlimit old, tight;
@@ -286,15 +282,14 @@ static void full_disk_leaves_no_half_of_a_line(void **state)
     assert_non_null(strstr(list(fixture, 0, 9), "{\"number\":2,"));
 }
 
-static void folder_that_is_not_there_is_said(void **state)
+UNIT_TEST(folder_that_is_not_there_is_said)
 {
-    (void)state;
     struct error error;
     assert_null(audit_open("/nowhere/at/all/audit.log", AUDIT_SIZE_MAX, NULL, &error));
     assert_non_null(strstr(error.text, "/nowhere/at/all/audit.log"));
 }
 
-static void log_that_cannot_be_opened_is_tried_again_with_the_next_line(void **state)
+UNIT_TEST(log_that_cannot_be_opened_is_tried_again_with_the_next_line, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     assert_int_equal(unlink(fixture->path), 0);
@@ -307,7 +302,7 @@ static void log_that_cannot_be_opened_is_tried_again_with_the_next_line(void **s
     assert_non_null(strstr(list(fixture, UINT64_MAX, 10), "kept"));
 }
 
-static void full_log_grows_if_it_cannot_become_the_old_one(void **state)
+UNIT_TEST(full_log_grows_if_it_cannot_become_the_old_one, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     reopen(fixture, 300);
@@ -318,7 +313,7 @@ static void full_log_grows_if_it_cannot_become_the_old_one(void **state)
     assert_non_null(strstr(list(fixture, UINT64_MAX, 1), "last"));
 }
 
-static void deleted_log_does_not_replace_the_old_one(void **state)
+UNIT_TEST(deleted_log_does_not_replace_the_old_one, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     reopen(fixture, 300);
@@ -329,7 +324,7 @@ static void deleted_log_does_not_replace_the_old_one(void **state)
     assert_non_null(strstr(list(fixture, UINT64_MAX, 10), "old"));
 }
 
-static void complete_log_gets_no_empty_line_at_a_restart(void **state)
+UNIT_TEST(complete_log_gets_no_empty_line_at_a_restart, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     char text[1024];
@@ -340,7 +335,7 @@ static void complete_log_gets_no_empty_line_at_a_restart(void **state)
     assert_null(strstr(text, "\n\n"));
 }
 
-static void only_the_end_of_a_long_log_is_read_and_number_zero_is_damage(void **state)
+UNIT_TEST(only_the_end_of_a_long_log_is_read_and_number_zero_is_damage, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     for (int i = 0; i < 20; i++)
@@ -355,7 +350,7 @@ static void only_the_end_of_a_long_log_is_read_and_number_zero_is_damage(void **
 }
 
 // logrotate moves the file, and may put an empty one in its place.
-static void log_that_was_moved_away_gets_no_more_lines(void **state)
+UNIT_TEST(log_that_was_moved_away_gets_no_more_lines, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     char moved[TEST_PATH_SIZE], text[1024];
@@ -371,7 +366,7 @@ static void log_that_was_moved_away_gets_no_more_lines(void **state)
 }
 
 // The change is refused, so the log must not call it done.
-static void line_that_cannot_be_synced_is_taken_back(void **state)
+UNIT_TEST(line_that_cannot_be_synced_is_taken_back, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     assert_true(write_what(fixture, "first"));
@@ -396,7 +391,7 @@ static bool write_with_room(struct fixture *fixture, rlim_t room)
     return was_written;
 }
 
-static void half_line_that_cannot_be_removed_does_not_swallow_the_next_one(void **state)
+UNIT_TEST(half_line_that_cannot_be_removed_does_not_swallow_the_next_one, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     assert_false(write_with_room(fixture, 0));
@@ -409,7 +404,7 @@ static void half_line_that_cannot_be_removed_does_not_swallow_the_next_one(void 
     assert_non_null(strstr(list(fixture, 0, 9), "kept"));
 }
 
-static void log_of_unknown_size_is_neither_written_nor_read(void **state)
+UNIT_TEST(log_of_unknown_size_is_neither_written_nor_read, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     assert_true(write_what(fixture, "first"));
@@ -420,7 +415,7 @@ static void log_of_unknown_size_is_neither_written_nor_read(void **state)
     assert_non_null(strstr(list(fixture, 0, 9), "{\"entries\":[{\"number\":1,"));
 }
 
-static void line_that_is_too_long_is_refused_and_such_a_note_leaves_a_gap(void **state)
+UNIT_TEST(line_that_is_too_long_is_refused_and_such_a_note_leaves_a_gap, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     char what[AUDIT_LINE_SIZE_MAX] = "";
@@ -433,7 +428,7 @@ static void line_that_is_too_long_is_refused_and_such_a_note_leaves_a_gap(void *
     assert_ptr_equal(strstr(what, "{\"number\":2,"), what);
 }
 
-static void notes_need_no_sync_and_those_beyond_the_queue_leave_a_gap(void **state)
+UNIT_TEST(notes_need_no_sync_and_those_beyond_the_queue_leave_a_gap, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     pthread_mutex_t gate = PTHREAD_MUTEX_INITIALIZER;
@@ -450,32 +445,4 @@ static void notes_need_no_sync_and_those_beyond_the_queue_leave_a_gap(void **sta
     assert_true(net_lane_wait(fixture->writer, WAIT_MS));
     assert_non_null(strstr(list(fixture, 0, 1), "{\"number\":30,"));
     assert_null(strstr(list(fixture, 0, 30), "{\"number\":1,"));
-}
-
-int main(void)
-{
-#define AUDIT_TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
-    const struct CMUnitTest tests[] = {
-        AUDIT_TEST(line_says_who_whence_what_and_the_result),
-        AUDIT_TEST(entries_come_newest_first_in_pages),
-        AUDIT_TEST(numbers_go_on_after_a_restart),
-        AUDIT_TEST(line_that_was_cut_off_spoils_no_other),
-        AUDIT_TEST(full_log_becomes_the_old_one),
-        AUDIT_TEST(log_that_was_deleted_is_made_anew),
-        AUDIT_TEST(notes_do_not_wait_for_the_disk),
-        AUDIT_TEST(full_disk_leaves_no_half_of_a_line),
-        cmocka_unit_test(folder_that_is_not_there_is_said),
-        AUDIT_TEST(log_that_cannot_be_opened_is_tried_again_with_the_next_line),
-        AUDIT_TEST(full_log_grows_if_it_cannot_become_the_old_one),
-        AUDIT_TEST(deleted_log_does_not_replace_the_old_one),
-        AUDIT_TEST(complete_log_gets_no_empty_line_at_a_restart),
-        AUDIT_TEST(only_the_end_of_a_long_log_is_read_and_number_zero_is_damage),
-        AUDIT_TEST(log_that_was_moved_away_gets_no_more_lines),
-        AUDIT_TEST(line_that_cannot_be_synced_is_taken_back),
-        AUDIT_TEST(half_line_that_cannot_be_removed_does_not_swallow_the_next_one),
-        AUDIT_TEST(log_of_unknown_size_is_neither_written_nor_read),
-        AUDIT_TEST(line_that_is_too_long_is_refused_and_such_a_note_leaves_a_gap),
-        AUDIT_TEST(notes_need_no_sync_and_those_beyond_the_queue_leave_a_gap),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,13 +1,9 @@
 // How many wrong attempts lock what for how long.
 #include "node/api/accounts/lockout.h"
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <string.h>
-#include <cmocka.h>
 #include "tests/support/seeded.h"
+#include "tests/support/unit.h"
 
 static int set_up(void **state)
 {
@@ -44,7 +40,7 @@ static void be_wrong(struct lockout *lockout, const char *address, int count, st
         lockout_wrong(lockout, NULL, address, now);
 }
 
-static void ten_wrong_attempts_lock_a_name_for_a_quarter_of_an_hour(void **state)
+UNIT_TEST(ten_wrong_attempts_lock_a_name_for_a_quarter_of_an_hour, set_up, tear_down)
 {
     struct lockout *lockout = *state;
     be_wrong_from_anywhere(lockout, "alice", 9, at(0));
@@ -56,7 +52,7 @@ static void ten_wrong_attempts_lock_a_name_for_a_quarter_of_an_hour(void **state
     assert_int_equal(lockout_wait_s(lockout, "bob", "192.0.2.1", at(0)), 0);
 }
 
-static void right_attempt_forgets_the_name_but_not_the_address(void **state)
+UNIT_TEST(right_attempt_forgets_the_name_but_not_the_address, set_up, tear_down)
 {
     struct lockout *lockout = *state;
     for (int i = 0; i < 9; i++)
@@ -67,7 +63,7 @@ static void right_attempt_forgets_the_name_but_not_the_address(void **state)
     assert_int_equal(lockout_wait_s(lockout, "bob", "192.0.2.1", at(1)), 60);
 }
 
-static void wrong_attempts_are_forgotten_after_a_quarter_of_an_hour(void **state)
+UNIT_TEST(wrong_attempts_are_forgotten_after_a_quarter_of_an_hour, set_up, tear_down)
 {
     struct lockout *lockout = *state;
     be_wrong(lockout, "192.0.2.1", 9, at(0));
@@ -77,7 +73,7 @@ static void wrong_attempts_are_forgotten_after_a_quarter_of_an_hour(void **state
     assert_int_equal(lockout_wait_s(lockout, NULL, "192.0.2.1", at(1801)), 60);
 }
 
-static void address_is_locked_twice_as_long_each_time_up_to_an_hour(void **state)
+UNIT_TEST(address_is_locked_twice_as_long_each_time_up_to_an_hour, set_up, tear_down)
 {
     struct lockout *lockout = *state;
     static const int64_t waits[] = {60, 120, 240, 480, 960, 1920, 3600, 3600};
@@ -92,7 +88,7 @@ static void address_is_locked_twice_as_long_each_time_up_to_an_hour(void **state
     assert_int_equal(lockout_wait_s(lockout, NULL, "192.0.2.1", at(time + 90000)), 60);
 }
 
-static void addresses_of_one_customer_are_one(void **state)
+UNIT_TEST(addresses_of_one_customer_are_one, set_up, tear_down)
 {
     struct lockout *lockout = *state;
     be_wrong(lockout, "2001:db8:1:2::7", 10, at(0));
@@ -103,7 +99,7 @@ static void addresses_of_one_customer_are_one(void **state)
     assert_int_equal(lockout_wait_s(lockout, NULL, "192.0.2.2", at(0)), 0);
 }
 
-static void owner_signs_in_whence_he_did_while_others_guess(void **state)
+UNIT_TEST(owner_signs_in_whence_he_did_while_others_guess, set_up, tear_down)
 {
     struct lockout *lockout = *state;
     lockout_right(lockout, "alice", "2001:db8:1:2::7");
@@ -119,7 +115,7 @@ static void owner_signs_in_whence_he_did_while_others_guess(void **state)
     assert_int_equal(lockout_wait_s(lockout, "alice", "2001:db8:1:2::7", at(0)), 60);
 }
 
-static void guesses_through_a_proxy_lock_the_name_and_nobody_else(void **state)
+UNIT_TEST(guesses_through_a_proxy_lock_the_name_and_nobody_else, set_up, tear_down)
 {
     struct lockout *lockout = *state;
     static const char *const proxies[] = {"127.0.0.1", "::1"};
@@ -133,7 +129,7 @@ static void guesses_through_a_proxy_lock_the_name_and_nobody_else(void **state)
     assert_int_equal(lockout_wait_s(lockout, "bob", proxies[0], at(0)), 0);
 }
 
-static void full_table_forgets_the_oldest_address(void **state)
+UNIT_TEST(full_table_forgets_the_oldest_address, set_up, tear_down)
 {
     struct lockout *lockout = *state;
     be_wrong(lockout, "192.0.2.1", 10, at(0));
@@ -162,7 +158,7 @@ static struct lockout *over_a_restart(struct lockout *lockout, struct now before
     return next;
 }
 
-static void locks_go_on_after_a_restart_and_end_when_they_would_have(void **state)
+UNIT_TEST(locks_go_on_after_a_restart_and_end_when_they_would_have, set_up, tear_down)
 {
     struct lockout *lockout = *state;
     // The monotonic clock begins anew with the machine.
@@ -184,7 +180,7 @@ static void locks_go_on_after_a_restart_and_end_when_they_would_have(void **stat
     lockout_free(next);
 }
 
-static void clock_that_was_set_back_locks_nobody_for_longer(void **state)
+UNIT_TEST(clock_that_was_set_back_locks_nobody_for_longer, set_up, tear_down)
 {
     struct lockout *lockout = *state;
     struct now before = {.mono = {50000000}, .wall = {1700000000000}};
@@ -195,7 +191,7 @@ static void clock_that_was_set_back_locks_nobody_for_longer(void **state)
     lockout_free(next);
 }
 
-static void full_table_keeps_its_first_address_if_that_was_wrong_lately(void **state)
+UNIT_TEST(full_table_keeps_its_first_address_if_that_was_wrong_lately, set_up, tear_down)
 {
     struct lockout *lockout = *state;
     be_wrong(lockout, "192.0.2.1", 10, at(1));
@@ -207,7 +203,7 @@ static void full_table_keeps_its_first_address_if_that_was_wrong_lately(void **s
     assert_int_equal(lockout_wait_s(lockout, NULL, "192.0.2.1", at(1)), 60);
 }
 
-static void repeated_sign_ins_from_one_address_push_out_no_other(void **state)
+UNIT_TEST(repeated_sign_ins_from_one_address_push_out_no_other, set_up, tear_down)
 {
     struct lockout *lockout = *state;
     lockout_right(lockout, "alice", "192.0.2.1");
@@ -217,7 +213,7 @@ static void repeated_sign_ins_from_one_address_push_out_no_other(void **state)
     assert_int_equal(lockout_wait_s(lockout, "alice", "192.0.2.1", at(0)), 0);
 }
 
-static void wrong_attempts_are_forgotten_in_time_after_the_clock_was_set_back(void **state)
+UNIT_TEST(wrong_attempts_are_forgotten_in_time_after_the_clock_was_set_back, set_up, tear_down)
 {
     struct lockout *lockout = *state;
     const struct now before = {.mono = {50000000}, .wall = {1700000000000}};
@@ -228,25 +224,4 @@ static void wrong_attempts_are_forgotten_in_time_after_the_clock_was_set_back(vo
     be_wrong(next, "192.0.2.1", 10, after);
     assert_int_equal(lockout_wait_s(next, NULL, "192.0.2.1", after), 60);
     lockout_free(next);
-}
-
-int main(void)
-{
-#define LOCKOUT_TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
-    const struct CMUnitTest tests[] = {
-        LOCKOUT_TEST(ten_wrong_attempts_lock_a_name_for_a_quarter_of_an_hour),
-        LOCKOUT_TEST(right_attempt_forgets_the_name_but_not_the_address),
-        LOCKOUT_TEST(wrong_attempts_are_forgotten_after_a_quarter_of_an_hour),
-        LOCKOUT_TEST(address_is_locked_twice_as_long_each_time_up_to_an_hour),
-        LOCKOUT_TEST(addresses_of_one_customer_are_one),
-        LOCKOUT_TEST(owner_signs_in_whence_he_did_while_others_guess),
-        LOCKOUT_TEST(guesses_through_a_proxy_lock_the_name_and_nobody_else),
-        LOCKOUT_TEST(full_table_forgets_the_oldest_address),
-        LOCKOUT_TEST(locks_go_on_after_a_restart_and_end_when_they_would_have),
-        LOCKOUT_TEST(clock_that_was_set_back_locks_nobody_for_longer),
-        LOCKOUT_TEST(full_table_keeps_its_first_address_if_that_was_wrong_lately),
-        LOCKOUT_TEST(repeated_sign_ins_from_one_address_push_out_no_other),
-        LOCKOUT_TEST(wrong_attempts_are_forgotten_in_time_after_the_clock_was_set_back),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,16 +1,11 @@
 // Hashes and their check; each costs some 50 ms.
 #include "node/api/accounts/password.h"
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <string.h>
-#include <cmocka.h>
+#include "tests/support/unit.h"
 
-static void hashed_password_is_right_and_another_is_not(void **state)
+UNIT_TEST(hashed_password_is_right_and_another_is_not)
 {
-    (void)state;
     struct password_job make = {.fresh = "correct horse battery"};
     password_job_run(&make);
     assert_int_equal(strncmp(make.hash, "$argon2id$v=19$m=65536,t=2,p=1$", 31), 0);
@@ -27,9 +22,8 @@ static void hashed_password_is_right_and_another_is_not(void **state)
     assert_false(check.is_right);
 }
 
-static void new_password_is_not_hashed_where_the_old_one_is_wrong(void **state)
+UNIT_TEST(new_password_is_not_hashed_where_the_old_one_is_wrong)
 {
-    (void)state;
     struct password_job job = {.old = "something else", .fresh = "correct horse battery"};
     snprintf(job.against, sizeof(job.against), "%s", password_hash_unused());
     password_job_run(&job);
@@ -38,15 +32,13 @@ static void new_password_is_not_hashed_where_the_old_one_is_wrong(void **state)
 }
 
 // Else a name that does not exist would be told from one that does by the time of the answer.
-static void hash_of_nobody_is_one_of_ours(void **state)
+UNIT_TEST(hash_of_nobody_is_one_of_ours)
 {
-    (void)state;
     assert_true(password_hash_is_ours(password_hash_unused()));
 }
 
-static void hashes_of_other_kinds_are_not_ours(void **state)
+UNIT_TEST(hashes_of_other_kinds_are_not_ours)
 {
-    (void)state;
     static const char *const hashes[] = {
         "",
         "x",
@@ -64,9 +56,8 @@ static void hashes_of_other_kinds_are_not_ours(void **state)
         assert_false(password_hash_is_ours(hashes[i]));
 }
 
-static void passwords_have_a_size(void **state)
+UNIT_TEST(passwords_have_a_size)
 {
-    (void)state;
     char text[PASSWORD_SIZE_MAX + 2];
     memset(text, 'x', sizeof(text));
     text[PASSWORD_SIZE_MAX + 1] = '\0';
@@ -79,16 +70,4 @@ static void passwords_have_a_size(void **state)
     assert_non_null(password_wrong(text));
     assert_non_null(password_wrong("nine byte"));
     assert_non_null(password_wrong(""));
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(hashed_password_is_right_and_another_is_not),
-        cmocka_unit_test(new_password_is_not_hashed_where_the_old_one_is_wrong),
-        cmocka_unit_test(hash_of_nobody_is_one_of_ours),
-        cmocka_unit_test(hashes_of_other_kinds_are_not_ours),
-        cmocka_unit_test(passwords_have_a_size),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,11 +1,7 @@
 // Against the vectors of RFC 6238, appendix B (SHA-1; the last six of their eight digits).
 #include "node/api/accounts/totp.h"
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <string.h>
-#include <cmocka.h>
+#include "tests/support/unit.h"
 
 static const uint8_t secret[TOTP_SECRET_SIZE + 1] = "12345678901234567890";
 
@@ -24,9 +20,8 @@ static struct wall_time at(int64_t seconds)
     return (struct wall_time){seconds * 1000};
 }
 
-static void codes_are_those_of_the_rfc(void **state)
+UNIT_TEST(codes_are_those_of_the_rfc)
 {
-    (void)state;
     for (size_t i = 0; i < sizeof(vectors) / sizeof(vectors[0]); i++) {
         char code[TOTP_CODE_SIZE];
         totp_code(secret, vectors[i].seconds / TOTP_STEP_S, code);
@@ -36,9 +31,8 @@ static void codes_are_those_of_the_rfc(void **state)
     }
 }
 
-static void code_is_taken_one_step_early_or_late(void **state)
+UNIT_TEST(code_is_taken_one_step_early_or_late)
 {
-    (void)state;
     // 1111111109 lies in step 37037036, whose last second it is.
     assert_int_equal(totp_check(secret, "081804", at(1111111109 + 30), -1), 37037036);
     assert_int_equal(totp_check(secret, "081804", at(1111111109 - 30), -1), 37037036);
@@ -46,25 +40,22 @@ static void code_is_taken_one_step_early_or_late(void **state)
     assert_int_equal(totp_check(secret, "081804", at(1111111109 - 60), -1), -1);
 }
 
-static void code_of_a_step_that_was_used_is_none(void **state)
+UNIT_TEST(code_of_a_step_that_was_used_is_none)
 {
-    (void)state;
     assert_int_equal(totp_check(secret, "081804", at(1111111109), 37037035), 37037036);
     assert_int_equal(totp_check(secret, "081804", at(1111111109), 37037036), -1);
     assert_int_equal(totp_check(secret, "081804", at(1111111109), 37037037), -1);
 }
 
-static void text_that_is_no_code_is_refused(void **state)
+UNIT_TEST(text_that_is_no_code_is_refused)
 {
-    (void)state;
     static const char *const texts[] = {"", "08180", "0818040", "081805", " 81804", "081804 "};
     for (size_t i = 0; i < sizeof(texts) / sizeof(texts[0]); i++)
         assert_int_equal(totp_check(secret, texts[i], at(1111111109), -1), -1);
 }
 
-static void secret_is_base32_for_apps(void **state)
+UNIT_TEST(secret_is_base32_for_apps)
 {
-    (void)state;
     char text[TOTP_TEXT_SIZE], uri[TOTP_URI_SIZE];
     uint8_t read[TOTP_SECRET_SIZE];
     totp_secret_write(secret, text);
@@ -78,16 +69,4 @@ static void secret_is_base32_for_apps(void **state)
     assert_false(totp_secret_read("GEZDGNBVGY3TQOJQGEZDGNBVGY3TQOJQA", read));
     assert_false(totp_secret_read("gezdgnbvgy3tqojqgezdgnbvgy3tqojq", read));
     assert_false(totp_secret_read("GEZDGNBVGY3TQOJQGEZDGNBVGY3TQOJ1", read));
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(codes_are_those_of_the_rfc),
-        cmocka_unit_test(code_is_taken_one_step_early_or_late),
-        cmocka_unit_test(code_of_a_step_that_was_used_is_none),
-        cmocka_unit_test(text_that_is_no_code_is_refused),
-        cmocka_unit_test(secret_is_base32_for_apps),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -2,23 +2,19 @@
 // is done without its line in the audit log.
 #include "node/api/actions/action.h"
 #include <malloc.h>
-#include <setjmp.h>
 #include <signal.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/resource.h>
 #include <sys/stat.h>
 #include <unistd.h>
-#include <cmocka.h>
 #include "node/coin/address.h"
 #include "node/coin/header.h"
 #include "node/mining/swarm/bans.h"
 #include "tests/support/test_folder.h"
 #include "tests/support/test_log.h"
+#include "tests/support/unit.h"
 #include "tests/unit/node/node_fixture.h"
 
 struct test {
@@ -123,7 +119,7 @@ static bool is_logged(struct test *test, const char *part)
     return strstr(ask(test, "{\"command\":\"audit\"}"), part) != NULL;
 }
 
-static void other_commands_are_left_to_others(void **state)
+UNIT_TEST(other_commands_are_left_to_others, set_up, tear_down)
 {
     struct test *test = *state;
     assert_null(ask(test, "{\"command\":\"status\"}"));
@@ -132,7 +128,7 @@ static void other_commands_are_left_to_others(void **state)
     assert_null(ask(test, ""));
 }
 
-static void drained_node_makes_no_work_until_it_is_undrained(void **state)
+UNIT_TEST(drained_node_makes_no_work_until_it_is_undrained, set_up, tear_down)
 {
     struct test *test = *state;
     struct idle_node *node = &test->fixture.node;
@@ -151,7 +147,7 @@ static void drained_node_makes_no_work_until_it_is_undrained(void **state)
                                 "\"action\":\"drain\",\"what\":\"\",\"result\":\"done\""));
 }
 
-static void members_are_checked_before_anything_is_done(void **state)
+UNIT_TEST(members_are_checked_before_anything_is_done, set_up, tear_down)
 {
     struct test *test = *state;
     assert_answers(test, "{\"command\":\"log-level\"}", "\"error\":\"\\\"level\\\" is missing");
@@ -168,7 +164,7 @@ static void members_are_checked_before_anything_is_done(void **state)
     assert_null(work_drain_reason(&test->fixture.node.mining.work));
 }
 
-static void new_block_is_reported_without_a_line_in_the_log(void **state)
+UNIT_TEST(new_block_is_reported_without_a_line_in_the_log, set_up, tear_down)
 {
     struct test *test = *state;
     assert_answers(test, "{\"command\":\"new-block\",\"hash\":\"7\"}", "64 hex digits");
@@ -179,7 +175,7 @@ static void new_block_is_reported_without_a_line_in_the_log(void **state)
     assert_false(is_logged(test, "new-block"));
 }
 
-static void only_absent_workers_are_removed(void **state)
+UNIT_TEST(only_absent_workers_are_removed, set_up, tear_down)
 {
     struct test *test = *state;
     struct idle_node *node = &test->fixture.node;
@@ -210,7 +206,7 @@ static void restore_bans(struct idle_node *node, struct now now)
     ban_list_clear(&bans);
 }
 
-static void miners_are_banned_also_after_a_restart_until_it_is_lifted(void **state)
+UNIT_TEST(miners_are_banned_also_after_a_restart_until_it_is_lifted, set_up, tear_down)
 {
     struct test *test = *state;
     struct idle_node *node = &test->fixture.node;
@@ -236,7 +232,7 @@ static void miners_are_banned_also_after_a_restart_until_it_is_lifted(void **sta
     assert_false(stratum_is_banned(node->stratum, &peer.ip, now));
 }
 
-static void reload_puts_in_force_what_it_can_and_names_the_rest(void **state)
+UNIT_TEST(reload_puts_in_force_what_it_can_and_names_the_rest, set_up, tear_down)
 {
     struct test *test = *state;
     const struct config *config = test->fixture.node.config;
@@ -270,7 +266,7 @@ void watched_free(void *memory)
     real_free(memory);
 }
 
-static void reload_wipes_its_copies_of_the_configuration(void **state)
+UNIT_TEST(reload_wipes_its_copies_of_the_configuration, set_up, tear_down)
 {
     struct test *test = *state;
     write_config(test, "[daemon]\nuser = ana\npassword = " PASSWORD "\n");
@@ -280,7 +276,7 @@ static void reload_wipes_its_copies_of_the_configuration(void **state)
     assert_int_equal(*freed_passwords(), 0);
 }
 
-static void reload_does_not_wait_for_a_pipe(void **state)
+UNIT_TEST(reload_does_not_wait_for_a_pipe, set_up, tear_down)
 {
     struct test *test = *state;
     const char *path = test->fixture.config.config_file;
@@ -289,7 +285,7 @@ static void reload_does_not_wait_for_a_pipe(void **state)
     assert_answers(test, "{\"command\":\"config/reload\"}", "shoal.conf\\\" is a pipe");
 }
 
-static void reload_changes_how_many_miners_may_connect(void **state)
+UNIT_TEST(reload_changes_how_many_miners_may_connect, set_up, tear_down)
 {
     struct test *test = *state;
     struct idle_node *node = &test->fixture.node;
@@ -306,7 +302,7 @@ static void reload_changes_how_many_miners_may_connect(void **state)
     assert_int_equal(stratum_connected(node->stratum, &peer, now, &session), STRATUM_CONNECTED);
 }
 
-static void reload_changes_the_daemons_and_keeps_those_left_for_blocks(void **state)
+UNIT_TEST(reload_changes_the_daemons_and_keeps_those_left_for_blocks, set_up, tear_down)
 {
     struct test *test = *state;
     struct idle_node *node = &test->fixture.node;
@@ -339,7 +335,7 @@ static void reload_changes_the_daemons_and_keeps_those_left_for_blocks(void **st
     assert_string_equal(node->config->daemon.password, "7");
 }
 
-static void port_that_is_taken_leaves_the_miners_where_they_are(void **state)
+UNIT_TEST(port_that_is_taken_leaves_the_miners_where_they_are, set_up, tear_down)
 {
     struct test *test = *state;
     struct idle_node *node = &test->fixture.node;
@@ -355,7 +351,7 @@ static void port_that_is_taken_leaves_the_miners_where_they_are(void **state)
     assert_int_equal(node->mining.miners.listeners_count, 1);
 }
 
-static void dashboard_that_cannot_be_is_refused_at_once(void **state)
+UNIT_TEST(dashboard_that_cannot_be_is_refused_at_once, set_up, tear_down)
 {
     struct test *test = *state;
     struct idle_node *node = &test->fixture.node;
@@ -367,7 +363,7 @@ static void dashboard_that_cannot_be_is_refused_at_once(void **state)
     assert_null(node->http_port.change);
 }
 
-static void bad_file_changes_nothing_and_is_logged(void **state)
+UNIT_TEST(bad_file_changes_nothing_and_is_logged, set_up, tear_down)
 {
     struct test *test = *state;
     const struct config *config = test->fixture.node.config;
@@ -381,7 +377,7 @@ static void bad_file_changes_nothing_and_is_logged(void **state)
 }
 
 // A limit of the process stands for the full disk.
-static void nothing_is_done_without_its_line(void **state)
+UNIT_TEST(nothing_is_done_without_its_line, set_up, tear_down)
 {
     struct test *test = *state;
     struct rlimit old, none;
@@ -406,7 +402,7 @@ static void nothing_is_done_without_its_line(void **state)
     assert_answers(test, "{\"command\":\"drain\"}", "\"is_drained\":true");
 }
 
-static void accounts_are_asked_for_over_the_same_socket(void **state)
+UNIT_TEST(accounts_are_asked_for_over_the_same_socket, set_up, tear_down)
 {
     struct test *test = *state;
     assert_answers(test,
@@ -421,28 +417,4 @@ static void accounts_are_asked_for_over_the_same_socket(void **state)
                    "\"token\":\"shoal_");
     assert_answers(test, "{\"command\":\"tokens\"}", "\"owner\":\"local\"");
     assert_null(strstr((const char *)test->out.data, "hash"));
-}
-
-int main(void)
-{
-#define OPERATE_TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
-    const struct CMUnitTest tests[] = {
-        OPERATE_TEST(other_commands_are_left_to_others),
-        OPERATE_TEST(drained_node_makes_no_work_until_it_is_undrained),
-        OPERATE_TEST(members_are_checked_before_anything_is_done),
-        OPERATE_TEST(new_block_is_reported_without_a_line_in_the_log),
-        OPERATE_TEST(only_absent_workers_are_removed),
-        OPERATE_TEST(miners_are_banned_also_after_a_restart_until_it_is_lifted),
-        OPERATE_TEST(reload_puts_in_force_what_it_can_and_names_the_rest),
-        OPERATE_TEST(reload_wipes_its_copies_of_the_configuration),
-        OPERATE_TEST(reload_does_not_wait_for_a_pipe),
-        OPERATE_TEST(reload_changes_how_many_miners_may_connect),
-        OPERATE_TEST(reload_changes_the_daemons_and_keeps_those_left_for_blocks),
-        OPERATE_TEST(port_that_is_taken_leaves_the_miners_where_they_are),
-        OPERATE_TEST(dashboard_that_cannot_be_is_refused_at_once),
-        OPERATE_TEST(bad_file_changes_nothing_and_is_logged),
-        OPERATE_TEST(nothing_is_done_without_its_line),
-        OPERATE_TEST(accounts_are_asked_for_over_the_same_socket),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,23 +1,19 @@
 // What a running node hands to `shoal backup`.
 #include "node/api/actions/backup.h"
 #include <fcntl.h>
-#include <setjmp.h>
 #include <sodium.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
 #include <unistd.h>
-#include <cmocka.h>
 #include "node/config/table.h"
 #include "sharechain/store/copy.h"
 #include "sharechain/store/record.h"
 #include "tests/support/raw_store.h"
 #include "tests/support/settle.h"
 #include "tests/support/test_folder.h"
+#include "tests/support/unit.h"
 #include "tests/unit/node/node_fixture.h"
 
 #define RECORDS      4000u // several parts
@@ -124,7 +120,7 @@ static bool count(void *context, const void *key, size_t key_size, const void *v
     return true;
 }
 
-static void client_gets_configuration_pool_and_store(void **state)
+UNIT_TEST(client_gets_configuration_pool_and_store, set_up, tear_down)
 {
     struct test *test = *state;
     struct config *config = &test->fixture.config;
@@ -153,40 +149,12 @@ static void client_gets_configuration_pool_and_store(void **state)
     assert_int_equal(records, RECORDS);
 }
 
-static void backup_has_what_the_node_saves_only_now_and_then(void **state)
-{
-    struct test *test = *state;
-    struct mining *mining = test->fixture.node.actions.mining;
-    struct store *store = test->fixture.node.store;
-    struct efficiency_book *book = &mining->books->efficiency;
-    efficiency_open(book, store, (struct now){{0}, {0}});
-    efficiency_add_forwarded(&book->coins[COIN_OWN], 1, 1, true);
-    assert_int_equal(record_any(store, RECORD_EFFICIENCY, RECORD_NO_KEY), FOUND_NO);
-    json_free(ask(test, "backup/begin", 1));
-    assert_int_equal(record_any(store, RECORD_EFFICIENCY, RECORD_NO_KEY), FOUND_YES);
-}
-
 static bool is_refused(struct test *test, const char *command, uint64_t client)
 {
     struct json *json = ask(test, command, client);
     bool is_refused = json_exists(json_get(json_root(json), "error"));
     json_free(json);
     return is_refused;
-}
-
-static void backup_ends_with_its_client(void **state)
-{
-    struct test *test = *state;
-    struct idle_node *node = &test->fixture.node;
-    assert_true(is_refused(test, "backup/next", 1));
-    assert_false(is_refused(test, "backup/begin", 1));
-    assert_true(is_refused(test, "backup/begin", 2));
-    assert_false(is_refused(test, "backup/next", 1));
-    backup_end(&node->actions, 2);
-    assert_non_null(node->actions.copy);
-    backup_end(&node->actions, 1);
-    assert_null(node->actions.copy); // else it would keep all later commits in memory
-    assert_false(is_refused(test, "backup/begin", 2));
 }
 
 static bool is_completed(struct test *test)
@@ -220,18 +188,8 @@ static void expect_one_failure(struct test *test, bool is_page, const char *memb
     assert_non_null(memmem(test->answer.data, test->answer.size, member, strlen(member)));
 }
 
-static void damaged_record_fails_one_backup_even_if_it_cannot_be_removed(void **state)
-{
-    expect_one_failure(*state, false, "\"damaged\":1,");
-}
-
-static void skipped_page_fails_one_backup_and_is_counted_in_the_next(void **state)
-{
-    expect_one_failure(*state, true, "\"skipped_pages\":1,");
-}
-
 // No valid configuration is that large: the texts here lack their ends.
-static void configuration_that_cannot_be_written_whole_fails_the_backup(void **state)
+UNIT_TEST(configuration_that_cannot_be_written_whole_fails_the_backup, set_up, tear_down)
 {
     struct test *test = *state;
     struct config *config = &test->fixture.config;
@@ -241,20 +199,40 @@ static void configuration_that_cannot_be_written_whole_fails_the_backup(void **s
     assert_true(is_refused(test, "backup/begin", 1));
 }
 
-int main(void)
+UNIT_TEST(damaged_record_fails_one_backup_even_if_it_cannot_be_removed, set_up, tear_down)
 {
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test_setup_teardown(client_gets_configuration_pool_and_store, set_up,
-                                        tear_down),
-        cmocka_unit_test_setup_teardown(configuration_that_cannot_be_written_whole_fails_the_backup,
-                                        set_up, tear_down),
-        cmocka_unit_test_setup_teardown(
-            damaged_record_fails_one_backup_even_if_it_cannot_be_removed, set_up, tear_down),
-        cmocka_unit_test_setup_teardown(skipped_page_fails_one_backup_and_is_counted_in_the_next,
-                                        set_up, tear_down),
-        cmocka_unit_test_setup_teardown(backup_has_what_the_node_saves_only_now_and_then, set_up,
-                                        tear_down),
-        cmocka_unit_test_setup_teardown(backup_ends_with_its_client, set_up, tear_down),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    expect_one_failure(*state, false, "\"damaged\":1,");
+}
+
+UNIT_TEST(skipped_page_fails_one_backup_and_is_counted_in_the_next, set_up, tear_down)
+{
+    expect_one_failure(*state, true, "\"skipped_pages\":1,");
+}
+
+UNIT_TEST(backup_has_what_the_node_saves_only_now_and_then, set_up, tear_down)
+{
+    struct test *test = *state;
+    struct mining *mining = test->fixture.node.actions.mining;
+    struct store *store = test->fixture.node.store;
+    struct efficiency_book *book = &mining->books->efficiency;
+    efficiency_open(book, store, (struct now){{0}, {0}});
+    efficiency_add_forwarded(&book->coins[COIN_OWN], 1, 1, true);
+    assert_int_equal(record_any(store, RECORD_EFFICIENCY, RECORD_NO_KEY), FOUND_NO);
+    json_free(ask(test, "backup/begin", 1));
+    assert_int_equal(record_any(store, RECORD_EFFICIENCY, RECORD_NO_KEY), FOUND_YES);
+}
+
+UNIT_TEST(backup_ends_with_its_client, set_up, tear_down)
+{
+    struct test *test = *state;
+    struct idle_node *node = &test->fixture.node;
+    assert_true(is_refused(test, "backup/next", 1));
+    assert_false(is_refused(test, "backup/begin", 1));
+    assert_true(is_refused(test, "backup/begin", 2));
+    assert_false(is_refused(test, "backup/next", 1));
+    backup_end(&node->actions, 2);
+    assert_non_null(node->actions.copy);
+    backup_end(&node->actions, 1);
+    assert_null(node->actions.copy); // else it would keep all later commits in memory
+    assert_false(is_refused(test, "backup/begin", 2));
 }

@@ -1,11 +1,6 @@
 // The check of a backup that lists no hashes, made of the files of a release.
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <string.h>
-#include <cmocka.h>
 #include <sys/stat.h>
 #include "node/api/backup/check.h"
 #include "node/base/telemetry/log.h"
@@ -14,6 +9,7 @@
 #include "sharechain/sharechain.h"
 #include "sharechain/store/record.h"
 #include "tests/support/test_folder.h"
+#include "tests/support/unit.h"
 
 #define RELEASE SHOAL_SOURCE_DIR "/tests/released/7abf79fc/data"
 
@@ -88,9 +84,8 @@ static bool check_and_remove(struct old_backup *backup, struct error *error)
     return is_good;
 }
 
-static void warning_during_the_load_is_no_damage(void **state)
+UNIT_TEST(warning_during_the_load_is_no_damage)
 {
-    (void)state;
     struct old_backup backup;
     struct error error;
     make_backup(&backup);
@@ -107,9 +102,8 @@ static bool spoil(void *context, struct bytes_view key, struct bytes_view value)
     return false;
 }
 
-static void wrong_record_in_an_intact_file_is_damage(void **state)
+UNIT_TEST(wrong_record_in_an_intact_file_is_damage)
 {
-    (void)state;
     static const enum record_kind kinds[] = {RECORD_SHARE, RECORD_HEADER};
     for (size_t i = 0; i < sizeof(kinds) / sizeof(kinds[0]); i++) {
         struct old_backup backup;
@@ -127,13 +121,4 @@ static void wrong_record_in_an_intact_file_is_damage(void **state)
         assert_false(check_and_remove(&backup, &error));
         assert_non_null(strstr(error.text, BACKUP_STORE "\" is damaged"));
     }
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(warning_during_the_load_is_no_damage),
-        cmocka_unit_test(wrong_record_in_an_intact_file_is_damage),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

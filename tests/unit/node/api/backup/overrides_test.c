@@ -4,6 +4,7 @@
 #include "node/io/private_file.h"
 #include "tests/support/test_folder.h"
 #include "tests/support/test_log.h"
+#include "tests/support/unit.h"
 #include "tests/unit/node/config/fixture.h"
 
 #define PROXY "socks5://127.0.0.1:1"
@@ -29,7 +30,7 @@ static const char *start_once(struct fixture *fixture, const char *flag)
     return lines.text;
 }
 
-static void flag_removes_only_its_own_value(void **state)
+UNIT_TEST(flag_removes_only_its_own_value, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     start_once(fixture, "--upstream-url=other:3333");
@@ -42,7 +43,7 @@ static void flag_removes_only_its_own_value(void **state)
     assert_non_null(strstr(fixture->config.pool, "/pool"));
 }
 
-static void invitation_to_another_pool_in_a_flag_leaves_the_restored_pool(void **state)
+UNIT_TEST(invitation_to_another_pool_in_a_flag_leaves_the_restored_pool, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     char flag[sizeof("--pool=") + INVITATION_TEXT_SIZE] = "--pool=";
@@ -51,7 +52,7 @@ static void invitation_to_another_pool_in_a_flag_leaves_the_restored_pool(void *
         strstr(start_once(fixture, flag), "keeping settings of the backup keys=\"pool,"));
 }
 
-static void variable_removes_any_value_and_the_log_names_it(void **state)
+UNIT_TEST(variable_removes_any_value_and_the_log_names_it, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     setenv("SHOAL_UPSTREAM_URL", "third:3333", 1);
@@ -59,7 +60,7 @@ static void variable_removes_any_value_and_the_log_names_it(void **state)
     assert_int_equal(fixture->config.upstream_url.count, 0);
 }
 
-static void no_flag_or_variable_removes_the_proxy(void **state)
+UNIT_TEST(no_flag_or_variable_removes_the_proxy, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     start_once(fixture, "--proxy=" PROXY);
@@ -67,17 +68,4 @@ static void no_flag_or_variable_removes_the_proxy(void **state)
     setenv("SHOAL_PROXY", "127.0.0.1:2", 1);
     start_once(fixture, "--no-upnp");
     assert_string_equal(fixture->config.proxy, PROXY);
-}
-
-#define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        TEST(flag_removes_only_its_own_value),
-        TEST(invitation_to_another_pool_in_a_flag_leaves_the_restored_pool),
-        TEST(variable_removes_any_value_and_the_log_names_it),
-        TEST(no_flag_or_variable_removes_the_proxy),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

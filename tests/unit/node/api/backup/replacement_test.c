@@ -1,16 +1,12 @@
 // A replacement that fails or is killed at any step leaves all old files or all new ones.
 #include "node/api/backup/replacement.h"
 #include <errno.h>
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
 #include <unistd.h>
-#include <cmocka.h>
 #include "tests/support/test_folder.h"
+#include "tests/support/unit.h"
 
 enum fault {
     FAULT_ONCE,    // one call fails
@@ -170,9 +166,8 @@ static void assert_no_leftovers(const char *data)
     assert_false(backup_has(data, BACKUP_JOURNAL));
 }
 
-static void result_tells_which_files_remain_after_a_failure_at_any_step(void **state)
+UNIT_TEST(result_tells_which_files_remain_after_a_failure_at_any_step)
 {
-    (void)state;
     for (enum fault kind = FAULT_ONCE; kind <= FAULT_FOREVER; kind++) {
         int failures = 0;
         enum outcome outcome = OUTCOME_FAILED;
@@ -191,9 +186,8 @@ static void result_tells_which_files_remain_after_a_failure_at_any_step(void **s
     }
 }
 
-static void kill_at_any_step_is_undone_also_if_the_recovery_is_killed(void **state)
+UNIT_TEST(kill_at_any_step_is_undone_also_if_the_recovery_is_killed)
 {
-    (void)state;
     int mixes = 0;
     enum outcome outcome = OUTCOME_KILLED;
     for (int step = 1; outcome == OUTCOME_KILLED; step++) {
@@ -210,9 +204,8 @@ static void kill_at_any_step_is_undone_also_if_the_recovery_is_killed(void **sta
     assert_true(mixes > 3);
 }
 
-static void recovery_leaves_a_replacement_in_progress_alone(void **state)
+UNIT_TEST(recovery_leaves_a_replacement_in_progress_alone)
 {
-    (void)state;
     struct error error;
     struct test_folder data = make_old();
     struct replacement *replacement = replacement_open(data.path, &error);
@@ -224,14 +217,4 @@ static void recovery_leaves_a_replacement_in_progress_alone(void **state)
     assert_true(has_all(data.path, false));
     assert_no_leftovers(data.path);
     remove_all(&data);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(result_tells_which_files_remain_after_a_failure_at_any_step),
-        cmocka_unit_test(kill_at_any_step_is_undone_also_if_the_recovery_is_killed),
-        cmocka_unit_test(recovery_leaves_a_replacement_in_progress_alone),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

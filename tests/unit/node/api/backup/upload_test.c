@@ -1,15 +1,11 @@
 // Uploads that must be refused, and settings that do not fit this machine.
 #include "node/api/backup/upload.h"
-#include <setjmp.h>
 #include <sodium.h>
-#include <stdarg.h>
-#include <stddef.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
-#include <cmocka.h>
 #include "node/api/actions/backup_archive.h"
 #include "node/api/backup/folder.h"
 #include "node/base/memory.h"
@@ -17,6 +13,7 @@
 #include "node/io/net/tcp.h"
 #include "sharechain/pool/built_in.h"
 #include "tests/support/test_folder.h"
+#include "tests/support/unit.h"
 
 // No node starts with these; the addresses are only bound for a moment.
 #define LOCAL "upnp = 0\nrendezvous = 0\npeer-listen =\n"
@@ -150,7 +147,7 @@ static const struct config *restore(struct fixture *fixture, const char *setting
     return &fixture->restored;
 }
 
-static void entries_that_no_backup_has_are_refused(void **state)
+UNIT_TEST(entries_that_no_backup_has_are_refused, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     static const char *const paths[] = {"/pool",   "../pool", "b/../pool",         "b/",
@@ -174,7 +171,7 @@ static void entries_that_no_backup_has_are_refused(void **state)
     assert_refused(fixture, "is one too many");
 }
 
-static void other_and_damaged_files_are_refused(void **state)
+UNIT_TEST(other_and_damaged_files_are_refused, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     assert_refused(fixture, "not a backup of shoal");
@@ -220,7 +217,7 @@ static void other_and_damaged_files_are_refused(void **state)
 }
 
 // As "tar cf saved.tar /var/backups/shoal" writes it; that of macOS adds a file for each file.
-static void backup_may_lie_in_any_folder_of_the_archive(void **state)
+UNIT_TEST(backup_may_lie_in_any_folder_of_the_archive, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     fixture->prefix = "var/backups/shoal/";
@@ -233,7 +230,7 @@ static void backup_may_lie_in_any_folder_of_the_archive(void **state)
     assert_has(&fixture->error, "is incomplete");
 }
 
-static void restore_leaves_its_mark_and_no_settings_for_a_failed_start(void **state)
+UNIT_TEST(restore_leaves_its_mark_and_no_settings_for_a_failed_start, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     const char *data = fixture->folder.path;
@@ -245,7 +242,7 @@ static void restore_leaves_its_mark_and_no_settings_for_a_failed_start(void **st
 }
 
 // A found block of Bitcoin Cash makes such a part.
-static void part_may_be_larger_than_a_small_file(void **state)
+UNIT_TEST(part_may_be_larger_than_a_small_file, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     struct buffer part;
@@ -256,7 +253,7 @@ static void part_may_be_larger_than_a_small_file(void **state)
     buffer_clear(&part);
 }
 
-static void file_without_room_on_the_disk_is_refused_before_its_first_byte(void **state)
+UNIT_TEST(file_without_room_on_the_disk_is_refused_before_its_first_byte, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     struct backup_upload *upload = backup_upload_new(&fixture->machine, true);
@@ -266,7 +263,7 @@ static void file_without_room_on_the_disk_is_refused_before_its_first_byte(void 
     assert_true(backup_is_empty(fixture->folder.path));
 }
 
-static void page_stays_and_a_taken_port_gives_way(void **state)
+UNIT_TEST(page_stays_and_a_taken_port_gives_way, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     char taken[32], settings[256];
@@ -299,7 +296,18 @@ static void page_stays_and_a_taken_port_gives_way(void **state)
     net_loop_free(loop);
 }
 
-static void start_removes_only_an_upload_whose_process_has_ended(void **state)
+UNIT_TEST(owner_is_told_if_the_backup_has_no_account, set_up, tear_down)
+{
+    static const char empty[] = "{\"version\":1,\"accounts\":[],\"tokens\":[]}\n";
+    struct fixture *fixture = *state;
+    restore(fixture, LOCAL "stratum-listen =\n");
+    assert_has(&fixture->note, "has no account");
+    add_file(fixture, BACKUP_ACCOUNTS, empty, strlen(empty));
+    restore(fixture, LOCAL "stratum-listen =\n");
+    assert_has(&fixture->note, "has no account");
+}
+
+UNIT_TEST(start_removes_only_an_upload_whose_process_has_ended, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     char path[TEST_PATH_SIZE];
@@ -317,7 +325,7 @@ static void start_removes_only_an_upload_whose_process_has_ended(void **state)
     assert_true(backup_is_empty(fixture->folder.path));
 }
 
-static void upload_that_a_power_failure_has_damaged_is_not_restored(void **state)
+UNIT_TEST(upload_that_a_power_failure_has_damaged_is_not_restored, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     char path[TEST_PATH_SIZE];
@@ -330,7 +338,7 @@ static void upload_that_a_power_failure_has_damaged_is_not_restored(void **state
     assert_false(backup_has(data, BACKUP_STORE) || backup_upload_is_ready(data));
 }
 
-static void audit_log_that_cannot_be_opened_does_not_hide_the_failure(void **state)
+UNIT_TEST(audit_log_that_cannot_be_opened_does_not_hide_the_failure, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     char path[TEST_PATH_SIZE];
@@ -341,19 +349,8 @@ static void audit_log_that_cannot_be_opened_does_not_hide_the_failure(void **sta
     assert_has(&fixture->error, "cannot replace");
 }
 
-static void owner_is_told_if_the_backup_has_no_account(void **state)
-{
-    static const char empty[] = "{\"version\":1,\"accounts\":[],\"tokens\":[]}\n";
-    struct fixture *fixture = *state;
-    restore(fixture, LOCAL "stratum-listen =\n");
-    assert_has(&fixture->note, "has no account");
-    add_file(fixture, BACKUP_ACCOUNTS, empty, strlen(empty));
-    restore(fixture, LOCAL "stratum-listen =\n");
-    assert_has(&fixture->note, "has no account");
-}
-
 // The audit log would not name the operator who has restored the backup.
-static void upload_is_not_ready_if_its_client_cannot_be_saved(void **state)
+UNIT_TEST(upload_is_not_ready_if_its_client_cannot_be_saved, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     char path[TEST_PATH_SIZE];
@@ -366,25 +363,4 @@ static void upload_is_not_ready_if_its_client_cannot_be_saved(void **state)
     assert_has(&fixture->error, "restore.client");
     backup_upload_free(upload);
     assert_true(backup_is_empty(fixture->folder.path));
-}
-
-#define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        TEST(entries_that_no_backup_has_are_refused),
-        TEST(other_and_damaged_files_are_refused),
-        TEST(backup_may_lie_in_any_folder_of_the_archive),
-        TEST(restore_leaves_its_mark_and_no_settings_for_a_failed_start),
-        TEST(part_may_be_larger_than_a_small_file),
-        TEST(file_without_room_on_the_disk_is_refused_before_its_first_byte),
-        TEST(page_stays_and_a_taken_port_gives_way),
-        TEST(owner_is_told_if_the_backup_has_no_account),
-        TEST(start_removes_only_an_upload_whose_process_has_ended),
-        TEST(upload_that_a_power_failure_has_damaged_is_not_restored),
-        TEST(audit_log_that_cannot_be_opened_does_not_hide_the_failure),
-        TEST(upload_is_not_ready_if_its_client_cannot_be_saved),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

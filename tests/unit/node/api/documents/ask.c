@@ -1,10 +1,6 @@
+#include "tests/support/unit.h"
 #include "tests/unit/node/api/documents/ask.h"
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <string.h>
-#include <cmocka.h>
 #include "tests/support/idle_node.h"
 #include "node/api/server/control_documents.h"
 #include "tests/support/u256_decimal.h"

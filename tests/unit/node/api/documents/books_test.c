@@ -1,18 +1,14 @@
 // Documents over the share-chain: pages of shares, one share, one link, what a miner is owed and
 // was paid, and the luck of blocks, held against the chain itself.
 #include <math.h>
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <cmocka.h>
 #include "node/base/encoding/hex.h"
 #include "node/coin/address.h"
 #include "node/coin/pow/target.h"
 #include "tests/support/hanging_store.h"
+#include "tests/support/unit.h"
 #include "tests/unit/node/node_fixture.h"
 #include "tests/unit/node/api/documents/ask.h"
 
@@ -106,7 +102,8 @@ static void expect_all(const struct sharechain *chain, struct ids *ids)
     }
 }
 
-static void pages_of_shares_hold_every_share_once_newest_first(void **state)
+UNIT_TEST(pages_of_shares_hold_every_share_once_newest_first, node_fixture_set_up,
+          node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     struct ids *wanted = calloc(1, sizeof(*wanted));
@@ -127,7 +124,8 @@ static void pages_of_shares_hold_every_share_once_newest_first(void **state)
     free(wanted);
 }
 
-static void shares_of_an_address_are_those_of_all_that_pay_it(void **state)
+UNIT_TEST(shares_of_an_address_are_those_of_all_that_pay_it, node_fixture_set_up,
+          node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     char address[ADDRESS_SIZE_MAX];
@@ -151,7 +149,7 @@ static void shares_of_an_address_are_those_of_all_that_pay_it(void **state)
     free(none);
 }
 
-static void share_is_told_as_its_bytes_say(void **state)
+UNIT_TEST(share_is_told_as_its_bytes_say, node_fixture_set_up, node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     struct share share;
@@ -182,7 +180,7 @@ static void share_is_told_as_its_bytes_say(void **state)
     answer_clear(&answer);
 }
 
-static void link_tells_what_it_includes_and_credits(void **state)
+UNIT_TEST(link_tells_what_it_includes_and_credits, node_fixture_set_up, node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     struct link_view link;
@@ -205,7 +203,7 @@ static void link_tells_what_it_includes_and_credits(void **state)
     answer_clear(&answer);
 }
 
-static void what_is_not_here_is_not_found(void **state)
+UNIT_TEST(what_is_not_here_is_not_found, node_fixture_set_up, node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     static const char *const names[] = {"share", "link", "block"};
@@ -226,7 +224,8 @@ static void what_is_not_here_is_not_found(void **state)
     }
 }
 
-static void shares_are_not_available_while_the_disk_hangs(void **state)
+UNIT_TEST(shares_are_not_available_while_the_disk_hangs, node_fixture_set_up,
+          node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     struct hanging_store hanging;
@@ -244,7 +243,8 @@ static void shares_are_not_available_while_the_disk_hangs(void **state)
     buffer_clear(&out);
 }
 
-static void address_of_another_coin_is_refused_with_a_reason(void **state)
+UNIT_TEST(address_of_another_coin_is_refused_with_a_reason, node_fixture_set_up,
+          node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     static const char *const addresses[] = {"1A1zP1eP5QGefi2DMPTfTL5SLmv7DivfNa", "<b>", "x"};
@@ -269,7 +269,8 @@ static void ask_address(struct node_fixture *fixture, uint32_t script, struct an
     ask(&fixture->node, answer, request);
 }
 
-static void every_weight_of_a_miner_is_in_the_window_or_pending(void **state)
+UNIT_TEST(every_weight_of_a_miner_is_in_the_window_or_pending, node_fixture_set_up,
+          node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     struct u256 window_sum = u256_from_u64(0), pending_sum = u256_from_u64(0);
@@ -309,7 +310,8 @@ static void every_weight_of_a_miner_is_in_the_window_or_pending(void **state)
 }
 
 // A block that pays only its finder is expected by the chance to find it.
-static void miners_of_a_new_pool_expect_a_whole_block_together(void **state)
+UNIT_TEST(miners_of_a_new_pool_expect_a_whole_block_together, node_fixture_set_up,
+          node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     uint64_t expected = 0;
@@ -328,7 +330,7 @@ static void miners_of_a_new_pool_expect_a_whole_block_together(void **state)
 }
 
 // While the pool sleeps, a block pays only who finds it, whatever the window holds.
-static void nobody_expects_coins_of_a_detached_block(void **state)
+UNIT_TEST(nobody_expects_coins_of_a_detached_block, node_fixture_set_up, node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     struct answer answer;
@@ -345,7 +347,8 @@ static void nobody_expects_coins_of_a_detached_block(void **state)
     answer_clear(&answer);
 }
 
-static void explanation_says_what_is_exact_and_what_is_drawn(void **state)
+UNIT_TEST(explanation_says_what_is_exact_and_what_is_drawn, node_fixture_set_up,
+          node_fixture_tear_down)
 {
     const uint64_t coin = 100000000;
     const struct {
@@ -380,7 +383,7 @@ static void explanation_says_what_is_exact_and_what_is_drawn(void **state)
     }
 }
 
-static void stranger_has_a_page_of_zeros(void **state)
+UNIT_TEST(stranger_has_a_page_of_zeros, node_fixture_set_up, node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     struct answer answer;
@@ -408,7 +411,8 @@ static void follow_all(struct node_fixture *fixture)
     node_fixture_follow(fixture);
 }
 
-static void blocks_of_the_pool_are_kept_with_what_they_paid(void **state)
+UNIT_TEST(blocks_of_the_pool_are_kept_with_what_they_paid, node_fixture_set_up,
+          node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     struct idle_node *node = &fixture->node;
@@ -447,7 +451,8 @@ static void blocks_of_the_pool_are_kept_with_what_they_paid(void **state)
     assert_int_equal(ledger_blocks(node->books.ledger, COIN_OWN).count, count); // nothing twice
 }
 
-static void payments_of_all_miners_are_the_outputs_of_all_blocks(void **state)
+UNIT_TEST(payments_of_all_miners_are_the_outputs_of_all_blocks, node_fixture_set_up,
+          node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     node_fixture_grow(fixture, 60, 3);
@@ -482,7 +487,8 @@ static void payments_of_all_miners_are_the_outputs_of_all_blocks(void **state)
 }
 
 // Another node's block is here before the daemon has said a word of it.
-static void block_above_the_chain_that_is_worked_on_is_no_orphan(void **state)
+UNIT_TEST(block_above_the_chain_that_is_worked_on_is_no_orphan, node_fixture_set_up,
+          node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     struct answer answer;
@@ -500,7 +506,7 @@ static void block_above_the_chain_that_is_worked_on_is_no_orphan(void **state)
     answer_clear(&answer);
 }
 
-static void pages_of_payouts_hold_every_block_once(void **state)
+UNIT_TEST(pages_of_payouts_hold_every_block_once, node_fixture_set_up, node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     node_fixture_grow(fixture, 30, 3);
@@ -531,7 +537,7 @@ static void pages_of_payouts_hold_every_block_once(void **state)
     assert_true(count >= 12);
 }
 
-static void luck_expects_what_the_credited_work_finds(void **state)
+UNIT_TEST(luck_expects_what_the_credited_work_finds, node_fixture_set_up, node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     struct answer answer;
@@ -556,7 +562,7 @@ static void luck_expects_what_the_credited_work_finds(void **state)
     answer_clear(&answer);
 }
 
-static void luck_uses_the_bits_of_each_block(void **state)
+UNIT_TEST(luck_uses_the_bits_of_each_block, node_fixture_set_up, node_fixture_tear_down)
 {
     static struct chain_params asert;
     struct node_fixture *fixture = *state;
@@ -581,31 +587,4 @@ static void luck_uses_the_bits_of_each_block(void **state)
     assert_true(json_to_double(json_get(all, "expected"), &expected));
     assert_true(fabs(expected / wanted - 1) < 1e-6);
     answer_clear(&answer);
-}
-
-int main(void)
-{
-#define NODE_TEST(name)                                                                            \
-    cmocka_unit_test_setup_teardown(name, node_fixture_set_up, node_fixture_tear_down)
-    const struct CMUnitTest tests[] = {
-        NODE_TEST(pages_of_shares_hold_every_share_once_newest_first),
-        NODE_TEST(shares_of_an_address_are_those_of_all_that_pay_it),
-        NODE_TEST(share_is_told_as_its_bytes_say),
-        NODE_TEST(link_tells_what_it_includes_and_credits),
-        NODE_TEST(what_is_not_here_is_not_found),
-        NODE_TEST(shares_are_not_available_while_the_disk_hangs),
-        NODE_TEST(address_of_another_coin_is_refused_with_a_reason),
-        NODE_TEST(every_weight_of_a_miner_is_in_the_window_or_pending),
-        NODE_TEST(miners_of_a_new_pool_expect_a_whole_block_together),
-        NODE_TEST(nobody_expects_coins_of_a_detached_block),
-        NODE_TEST(explanation_says_what_is_exact_and_what_is_drawn),
-        NODE_TEST(stranger_has_a_page_of_zeros),
-        NODE_TEST(blocks_of_the_pool_are_kept_with_what_they_paid),
-        NODE_TEST(payments_of_all_miners_are_the_outputs_of_all_blocks),
-        NODE_TEST(block_above_the_chain_that_is_worked_on_is_no_orphan),
-        NODE_TEST(pages_of_payouts_hold_every_block_once),
-        NODE_TEST(luck_expects_what_the_credited_work_finds),
-        NODE_TEST(luck_uses_the_bits_of_each_block),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

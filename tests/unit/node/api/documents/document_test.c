@@ -2,22 +2,19 @@
 #include "node/api/documents/table.h"
 #include "node/api/server/control_documents.h"
 #include <math.h>
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <cmocka.h>
 #include "node/base/encoding/hex.h"
 #include "node/base/json/json.h"
 #include "tests/support/raw_store.h"
 #include "tests/support/u256_decimal.h"
+#include "tests/support/unit.h"
 #include "tests/unit/node/node_fixture.h"
 #include "tests/unit/node/api/documents/ask.h"
 
-static void every_document_is_an_object_that_names_itself(void **state)
+UNIT_TEST(every_document_is_an_object_that_names_itself, node_fixture_set_up,
+          node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     const struct document *document;
@@ -40,7 +37,7 @@ static void every_document_is_an_object_that_names_itself(void **state)
     assert_true(count >= 7);
 }
 
-static void bad_request_gets_a_sentence(void **state)
+UNIT_TEST(bad_request_gets_a_sentence, node_fixture_set_up, node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     static const char *const cases[][2] = {
@@ -74,7 +71,7 @@ static void bad_request_gets_a_sentence(void **state)
     }
 }
 
-static void document_beyond_the_cap_is_an_error(void **state)
+UNIT_TEST(document_beyond_the_cap_is_an_error, node_fixture_set_up, node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     static const char request[] = "{\"command\":\"status\"}";
@@ -130,7 +127,22 @@ static void assert_link_is(struct node_fixture *fixture, struct json_value link,
     assert_int_equal(u256_compare(&told.total, &view.credits), 0);
 }
 
-static void pages_of_credits_hold_every_link_once(void **state)
+// As on a machine without a battery for its clock, which has the time from the network.
+UNIT_TEST(clock_that_was_set_does_not_change_for_how_long_a_node_runs, node_fixture_set_up,
+          node_fixture_tear_down)
+{
+    struct node_fixture *fixture = *state;
+    struct now now = net_loop_now(fixture->node.loop);
+    fixture->node.core.started = (struct now){{now.mono.ms - 90000}, {0}};
+    struct answer answer;
+    ask(&fixture->node, &answer, "{\"command\":\"status\"}");
+    assert_in_range(get_u64(answer.root, "uptime_s"), 90, 100);
+    assert_in_range(get_u64(answer.root, "started_at"), wall_seconds(now.wall) - 91,
+                    wall_seconds(now.wall) - 89);
+    answer_clear(&answer);
+}
+
+UNIT_TEST(pages_of_credits_hold_every_link_once, node_fixture_set_up, node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     const uint32_t links = 1100; // more than two pages
@@ -158,7 +170,7 @@ static void pages_of_credits_hold_every_link_once(void **state)
     assert_int_equal(height, tip.height);
 }
 
-static void credits_of_an_older_tip_end_there(void **state)
+UNIT_TEST(credits_of_an_older_tip_end_there, node_fixture_set_up, node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     node_fixture_grow(fixture, 20, 7);
@@ -174,7 +186,7 @@ static void credits_of_an_older_tip_end_there(void **state)
     answer_clear(&answer);
 }
 
-static void credits_carry_the_whole_pool_file(void **state)
+UNIT_TEST(credits_carry_the_whole_pool_file, node_fixture_set_up, node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     struct answer answer;
@@ -215,7 +227,7 @@ static void assert_window_adds_up(struct json_value window, size_t payees)
     assert_true(fabs(parts - 1) < 1e-9);
 }
 
-static void payouts_are_those_of_the_work_that_is_served(void **state)
+UNIT_TEST(payouts_are_those_of_the_work_that_is_served, node_fixture_set_up, node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     node_fixture_grow(fixture, 60, 3);
@@ -254,7 +266,8 @@ static void add_weight_of_script(void *context, const struct script *script,
         sum->total = u256_add(&sum->total, weight);
 }
 
-static void weight_of_a_payee_is_what_the_links_of_the_window_credit_him(void **state)
+UNIT_TEST(weight_of_a_payee_is_what_the_links_of_the_window_credit_him, node_fixture_set_up,
+          node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     struct sharechain *chain = fixture->node.sharechain;
@@ -286,7 +299,8 @@ static void weight_of_a_payee_is_what_the_links_of_the_window_credit_him(void **
     answer_clear(&answer);
 }
 
-static void window_of_the_next_block_is_the_one_that_its_share_is_paid_by(void **state)
+UNIT_TEST(window_of_the_next_block_is_the_one_that_its_share_is_paid_by, node_fixture_set_up,
+          node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     node_fixture_grow(fixture, 60, 3);
@@ -302,7 +316,8 @@ static void window_of_the_next_block_is_the_one_that_its_share_is_paid_by(void *
     answer_clear(&answer);
 }
 
-static void status_says_how_long_blocks_pay_their_finder_alone(void **state)
+UNIT_TEST(status_says_how_long_blocks_pay_their_finder_alone, node_fixture_set_up,
+          node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     struct answer answer;
@@ -334,7 +349,8 @@ static void status_says_how_long_blocks_pay_their_finder_alone(void **state)
     answer_clear(&answer);
 }
 
-static void block_tells_whom_it_paid_and_how_deep_it_lies(void **state)
+UNIT_TEST(block_tells_whom_it_paid_and_how_deep_it_lies, node_fixture_set_up,
+          node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     node_fixture_grow(fixture, 60, 3);
@@ -364,7 +380,8 @@ static void block_tells_whom_it_paid_and_how_deep_it_lies(void **state)
     answer_clear(&answer);
 }
 
-static void block_beside_the_best_chain_has_no_confirmations(void **state)
+UNIT_TEST(block_beside_the_best_chain_has_no_confirmations, node_fixture_set_up,
+          node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     struct idle_node *node = &fixture->node;
@@ -399,7 +416,8 @@ static size_t kept_bytes(struct idle_node *node, uint8_t number, uint8_t first)
     return size;
 }
 
-static void bytes_of_a_block_are_in_the_store_until_they_are_not_needed(void **state)
+UNIT_TEST(bytes_of_a_block_are_in_the_store_until_they_are_not_needed, node_fixture_set_up,
+          node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     struct idle_node *node = &fixture->node;
@@ -435,7 +453,7 @@ static void bytes_of_a_block_are_in_the_store_until_they_are_not_needed(void **s
                  ledger_found(node->books.ledger, COIN_OWN).items[1]->find.is_kept);
 }
 
-static void ledger_is_read_back_from_the_store(void **state)
+UNIT_TEST(ledger_is_read_back_from_the_store, node_fixture_set_up, node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     struct idle_node *node = &fixture->node;
@@ -469,7 +487,7 @@ static void ledger_is_read_back_from_the_store(void **state)
                              &before.payout_script));
 }
 
-static void daemons_are_told_without_their_secrets(void **state)
+UNIT_TEST(daemons_are_told_without_their_secrets, node_fixture_set_up, node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     struct answer answer;
@@ -477,43 +495,4 @@ static void daemons_are_told_without_their_secrets(void **state)
     assert_text_has(json_first(json_get(answer.root, "daemons")), "url", "127.0.0.1:1");
     assert_null(memmem(answer.text.data, answer.text.size, "secret", strlen("secret")));
     answer_clear(&answer);
-}
-
-// As on a machine without a battery for its clock, which has the time from the network.
-static void clock_that_was_set_does_not_change_for_how_long_a_node_runs(void **state)
-{
-    struct node_fixture *fixture = *state;
-    struct now now = net_loop_now(fixture->node.loop);
-    fixture->node.core.started = (struct now){{now.mono.ms - 90000}, {0}};
-    struct answer answer;
-    ask(&fixture->node, &answer, "{\"command\":\"status\"}");
-    assert_in_range(get_u64(answer.root, "uptime_s"), 90, 100);
-    assert_in_range(get_u64(answer.root, "started_at"), wall_seconds(now.wall) - 91,
-                    wall_seconds(now.wall) - 89);
-    answer_clear(&answer);
-}
-
-int main(void)
-{
-#define NODE_TEST(name)                                                                            \
-    cmocka_unit_test_setup_teardown(name, node_fixture_set_up, node_fixture_tear_down)
-    const struct CMUnitTest tests[] = {
-        NODE_TEST(every_document_is_an_object_that_names_itself),
-        NODE_TEST(bad_request_gets_a_sentence),
-        NODE_TEST(document_beyond_the_cap_is_an_error),
-        NODE_TEST(clock_that_was_set_does_not_change_for_how_long_a_node_runs),
-        NODE_TEST(pages_of_credits_hold_every_link_once),
-        NODE_TEST(credits_of_an_older_tip_end_there),
-        NODE_TEST(credits_carry_the_whole_pool_file),
-        NODE_TEST(payouts_are_those_of_the_work_that_is_served),
-        NODE_TEST(weight_of_a_payee_is_what_the_links_of_the_window_credit_him),
-        NODE_TEST(window_of_the_next_block_is_the_one_that_its_share_is_paid_by),
-        NODE_TEST(status_says_how_long_blocks_pay_their_finder_alone),
-        NODE_TEST(block_tells_whom_it_paid_and_how_deep_it_lies),
-        NODE_TEST(block_beside_the_best_chain_has_no_confirmations),
-        NODE_TEST(bytes_of_a_block_are_in_the_store_until_they_are_not_needed),
-        NODE_TEST(ledger_is_read_back_from_the_store),
-        NODE_TEST(daemons_are_told_without_their_secrets),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,11 +1,6 @@
 // The ledger, and what the node tells from it, on a chain whose blocks become fast above U.
 #include <math.h>
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <string.h>
-#include <cmocka.h>
 #include "node/books/payments/ledger_state.h"
 #include "node/books/standings/standings.h"
 #include "node/io/pool/coins.h"
@@ -13,6 +8,7 @@
 #include "node/view/money/earnings.h"
 #include "node/view/money/news.h"
 #include "node/view/work/work.h"
+#include "tests/support/unit.h"
 #include "tests/unit/node/api/documents/ask.h"
 #include "tests/unit/node/node_fixture.h"
 
@@ -47,7 +43,7 @@ static struct ledger_block *add_solo(struct node_fixture *fixture, int64_t heigh
     return ledger_add_found(fixture->node.books.ledger, &facts);
 }
 
-static void coinbase_matures_after_60000_ticks(void **state)
+UNIT_TEST(coinbase_matures_after_60000_ticks, node_fixture_set_up_fast, node_fixture_tear_down)
 {
     static const struct {
         int64_t height, spent_in;
@@ -69,7 +65,8 @@ static void coinbase_matures_after_60000_ticks(void **state)
     }
 }
 
-static void tip_that_comes_before_its_headers_matures_nothing_early(void **state)
+UNIT_TEST(tip_that_comes_before_its_headers_matures_nothing_early, node_fixture_set_up_fast,
+          node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     struct ledger *ledger = fixture->node.books.ledger;
@@ -84,7 +81,8 @@ static void tip_that_comes_before_its_headers_matures_nothing_early(void **state
     assert_int_equal(ledger_maturity(ledger, COIN_OWN, U - 20), 820);
 }
 
-static void payment_of_an_earlier_coin_has_the_depth_of_its_time(void **state)
+UNIT_TEST(payment_of_an_earlier_coin_has_the_depth_of_its_time, node_fixture_set_up_fast,
+          node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     const struct view *view = fixture->node.view;
@@ -100,7 +98,7 @@ static int64_t reported_up_to(struct node_fixture *fixture, int64_t tip, int64_t
     return view_each_new_payment(fixture->node.view, COIN_OWN, mark, &(struct view_news_reader){0});
 }
 
-static void payment_is_reported_after_an_hour(void **state)
+UNIT_TEST(payment_is_reported_after_an_hour, node_fixture_set_up_fast, node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     reach(fixture, U);
@@ -118,7 +116,8 @@ static int64_t next_scanned(struct node_fixture *fixture, int64_t tip)
     return height;
 }
 
-static void first_scan_covers_a_week_and_begins_with_two_hours(void **state)
+UNIT_TEST(first_scan_covers_a_week_and_begins_with_two_hours, node_fixture_set_up_fast,
+          node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     reach(fixture, U);
@@ -126,7 +125,8 @@ static void first_scan_covers_a_week_and_begins_with_two_hours(void **state)
     assert_int_equal(fixture->node.books.ledger->books[COIN_OWN].unread.items[0].low, U - 7);
 }
 
-static void scan_skips_after_a_day_and_returns_after_256_levels(void **state)
+UNIT_TEST(scan_skips_after_a_day_and_returns_after_256_levels, node_fixture_set_up_fast,
+          node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     reach(fixture, U);
@@ -160,7 +160,8 @@ static int64_t supply_branch(struct node_fixture *fixture, int64_t fork, int64_t
     }
 }
 
-static void scan_reads_the_blocks_of_a_fork_of_up_to_256_levels(void **state)
+UNIT_TEST(scan_reads_the_blocks_of_a_fork_of_up_to_256_levels, node_fixture_set_up_fast,
+          node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     struct gaps gaps;
@@ -172,7 +173,8 @@ static void scan_reads_the_blocks_of_a_fork_of_up_to_256_levels(void **state)
     assert_int_equal(gaps.count, 0);
 }
 
-static void headers_overrule_an_absent_daemon_after_two_levels(void **state)
+UNIT_TEST(headers_overrule_an_absent_daemon_after_two_levels, node_fixture_set_up_fast,
+          node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     struct ledger *ledger = fixture->node.books.ledger;
@@ -190,7 +192,7 @@ static void headers_overrule_an_absent_daemon_after_two_levels(void **state)
     assert_true(ledger_is_recent(&(struct header_node){.height = 20000, .pace = {U}}, U));
 }
 
-static void new_work_counts_after_six_levels(void **state)
+UNIT_TEST(new_work_counts_after_six_levels, node_fixture_set_up_fast, node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     const struct view *view = fixture->node.view;
@@ -238,7 +240,7 @@ static const struct ledger_block *read_last_link(struct node_fixture *fixture)
     return ledger_find(fixture->node.books.ledger, COIN_OWN, &tip.id);
 }
 
-static void txid_is_that_of_the_mined_coinbase(void **state)
+UNIT_TEST(txid_is_that_of_the_mined_coinbase, node_fixture_set_up_fast, node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     struct sharechain *chain = fixture->node.sharechain;
@@ -258,7 +260,8 @@ static void txid_is_that_of_the_mined_coinbase(void **state)
     }
 }
 
-static void work_on_slow_blocks_counts_a_tenth_for_the_luck_of_a_fast_one(void **state)
+UNIT_TEST(work_on_slow_blocks_counts_a_tenth_for_the_luck_of_a_fast_one, node_fixture_set_up_fast,
+          node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     reach(fixture, U - 1);
@@ -293,7 +296,8 @@ static void use_asert(struct node_fixture *fixture)
     fixture->chain.asert.time = (uint32_t)fixture->clock_s;
 }
 
-static void income_of_a_node_without_work_uses_the_bits_of_fast_blocks(void **state)
+UNIT_TEST(income_of_a_node_without_work_uses_the_bits_of_fast_blocks, node_fixture_set_up_fast,
+          node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     const struct miner_view miner = {.payout = maker_script(1), .figures.hashrates[RATE_1H] = 1};
@@ -303,7 +307,8 @@ static void income_of_a_node_without_work_uses_the_bits_of_fast_blocks(void **st
     assert_int_equal(lround(sats / (double)best_of(fixture)->child_subsidy), 86400 / 25);
 }
 
-static void effort_of_a_pool_without_a_block_does_not_jump(void **state)
+UNIT_TEST(effort_of_a_pool_without_a_block_does_not_jump, node_fixture_set_up_fast,
+          node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     use_asert(fixture);
@@ -314,7 +319,8 @@ static void effort_of_a_pool_without_a_block_does_not_jump(void **state)
     assert_true(fabs(expected_in_round(fixture) / before - (slow + 10 * fast) / slow) < 0.1);
 }
 
-static void effort_keeps_its_size_when_the_slow_links_are_pruned(void **state)
+UNIT_TEST(effort_keeps_its_size_when_the_slow_links_are_pruned, node_fixture_set_up_fast,
+          node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     struct sharechain *chain = fixture->node.sharechain;
@@ -336,7 +342,7 @@ static void effort_keeps_its_size_when_the_slow_links_are_pruned(void **state)
     assert_true(fabs(expected_in_round(fixture) - (slow / 256 + (all - slow) / 25)) < 0.5);
 }
 
-static void credits_tell_where_blocks_become_fast(void **state)
+UNIT_TEST(credits_tell_where_blocks_become_fast, node_fixture_set_up_fast, node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     struct answer answer;
@@ -345,29 +351,4 @@ static void credits_tell_where_blocks_become_fast(void **state)
     ask(&fixture->node, &answer, "{\"command\":\"credits\"}");
     assert_int_equal(get_u64(json_first(json_get(answer.root, "links")), "fast_above"), U);
     answer_clear(&answer);
-}
-
-#define TEST(name)                                                                                 \
-    cmocka_unit_test_setup_teardown(name, node_fixture_set_up_fast, node_fixture_tear_down)
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        TEST(coinbase_matures_after_60000_ticks),
-        TEST(tip_that_comes_before_its_headers_matures_nothing_early),
-        TEST(payment_of_an_earlier_coin_has_the_depth_of_its_time),
-        TEST(payment_is_reported_after_an_hour),
-        TEST(first_scan_covers_a_week_and_begins_with_two_hours),
-        TEST(scan_skips_after_a_day_and_returns_after_256_levels),
-        TEST(scan_reads_the_blocks_of_a_fork_of_up_to_256_levels),
-        TEST(headers_overrule_an_absent_daemon_after_two_levels),
-        TEST(new_work_counts_after_six_levels),
-        TEST(txid_is_that_of_the_mined_coinbase),
-        TEST(work_on_slow_blocks_counts_a_tenth_for_the_luck_of_a_fast_one),
-        TEST(income_of_a_node_without_work_uses_the_bits_of_fast_blocks),
-        TEST(effort_of_a_pool_without_a_block_does_not_jump),
-        TEST(effort_keeps_its_size_when_the_slow_links_are_pruned),
-        TEST(credits_tell_where_blocks_become_fast),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,13 +1,9 @@
 // What the documents say of the past: blocks that a share counted in, and what the pool worked over
 // the time, each held against the chain itself.
 #include <math.h>
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <cmocka.h>
+#include "tests/support/unit.h"
 #include "tests/unit/node/node_fixture.h"
 #include "tests/unit/node/api/documents/ask.h"
 
@@ -49,7 +45,7 @@ static bool is_paid_by(const struct node_fixture *fixture, const struct hash256 
     return false;
 }
 
-static void share_names_the_blocks_whose_window_held_it(void **state)
+UNIT_TEST(share_names_the_blocks_whose_window_held_it, node_fixture_set_up, node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     struct sharechain *chain = fixture->node.sharechain;
@@ -74,7 +70,8 @@ static void share_names_the_blocks_whose_window_held_it(void **state)
     assert_true(most > 1 && least == 0);
 }
 
-static void share_counts_next_if_the_next_block_pays_for_its_link(void **state)
+UNIT_TEST(share_counts_next_if_the_next_block_pays_for_its_link, node_fixture_set_up,
+          node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     struct sharechain *chain = fixture->node.sharechain;
@@ -135,7 +132,7 @@ static size_t assert_history_is_that_of_the_links(struct node_fixture *fixture, 
     return count;
 }
 
-static void history_of_the_hashrate_is_that_of_the_links(void **state)
+UNIT_TEST(history_of_the_hashrate_is_that_of_the_links, node_fixture_set_up, node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     assert_int_equal(assert_history_is_that_of_the_links(fixture, "hour"), 0);
@@ -170,7 +167,7 @@ static void add_link_without_credits(struct node_fixture *fixture)
     made_share_clear(&made);
 }
 
-static void time_without_known_work_is_left_out(void **state)
+UNIT_TEST(time_without_known_work_is_left_out, node_fixture_set_up, node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     struct answer answer;
@@ -189,7 +186,8 @@ static void time_without_known_work_is_left_out(void **state)
 }
 
 // As after a fast start: the work of the first link took a time that nobody knows.
-static void hashrate_of_a_young_pool_is_of_the_time_that_is_known(void **state)
+UNIT_TEST(hashrate_of_a_young_pool_is_of_the_time_that_is_known, node_fixture_set_up,
+          node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     for (int links = 2; links <= 4; links++) {
@@ -222,7 +220,7 @@ static double round_work(struct node_fixture *fixture, bool has_block)
     return expected;
 }
 
-static void round_begins_again_with_each_block(void **state)
+UNIT_TEST(round_begins_again_with_each_block, node_fixture_set_up, node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     assert_true(round_work(fixture, false) == 0);
@@ -231,23 +229,4 @@ static void round_begins_again_with_each_block(void **state)
     assert_true(round_work(fixture, true) == 0);
     node_fixture_add_link(fixture);
     assert_true(round_work(fixture, true) > 0);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test_setup_teardown(share_names_the_blocks_whose_window_held_it,
-                                        node_fixture_set_up, node_fixture_tear_down),
-        cmocka_unit_test_setup_teardown(share_counts_next_if_the_next_block_pays_for_its_link,
-                                        node_fixture_set_up, node_fixture_tear_down),
-        cmocka_unit_test_setup_teardown(history_of_the_hashrate_is_that_of_the_links,
-                                        node_fixture_set_up, node_fixture_tear_down),
-        cmocka_unit_test_setup_teardown(time_without_known_work_is_left_out, node_fixture_set_up,
-                                        node_fixture_tear_down),
-        cmocka_unit_test_setup_teardown(hashrate_of_a_young_pool_is_of_the_time_that_is_known,
-                                        node_fixture_set_up, node_fixture_tear_down),
-        cmocka_unit_test_setup_teardown(round_begins_again_with_each_block, node_fixture_set_up,
-                                        node_fixture_tear_down),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

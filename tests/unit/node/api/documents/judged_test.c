@@ -1,12 +1,8 @@
 // Which answers of the daemons are problems, and how the self-check is shown.
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <string.h>
-#include <cmocka.h>
 #include "node/cli/show/parts.h"
+#include "tests/support/unit.h"
 #include "tests/unit/node/api/documents/ask.h"
 #include "tests/unit/node/node_fixture.h"
 
@@ -63,7 +59,8 @@ static void assert_shown(struct node_fixture *fixture, const char *part)
     answer_clear(&answer);
 }
 
-static void lost_race_and_rejected_block_of_a_peer_are_no_problem(void **state)
+UNIT_TEST(lost_race_and_rejected_block_of_a_peer_are_no_problem, node_fixture_set_up,
+          node_fixture_tear_down)
 {
     static const enum block_fate fates[] = {BLOCK_KNOWN, BLOCK_INCONCLUSIVE, BLOCK_STALE};
     struct node_fixture *fixture = *state;
@@ -74,7 +71,8 @@ static void lost_race_and_rejected_block_of_a_peer_are_no_problem(void **state)
     assert_shown(fixture, "3 blocks for the pool;");
 }
 
-static void other_daemons_have_a_minute_to_accept_a_rejected_block(void **state)
+UNIT_TEST(other_daemons_have_a_minute_to_accept_a_rejected_block, node_fixture_set_up,
+          node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     struct ledger_block *block = find_block(fixture);
@@ -86,7 +84,8 @@ static void other_daemons_have_a_minute_to_accept_a_rejected_block(void **state)
     assert_int_equal(count_problems(fixture), 0);
 }
 
-static void rejected_blocks_are_one_problem_for_a_day_whatever_the_clock_was(void **state)
+UNIT_TEST(rejected_blocks_are_one_problem_for_a_day_whatever_the_clock_was, node_fixture_set_up,
+          node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     struct ledger_block *first = find_block(fixture), *second = find_block(fixture);
@@ -102,7 +101,7 @@ static void rejected_blocks_are_one_problem_for_a_day_whatever_the_clock_was(voi
     assert_shown(fixture, "2 blocks for the pool (2 rejected);");
 }
 
-static void each_state_of_the_self_check_has_its_line(void **state)
+UNIT_TEST(each_state_of_the_self_check_has_its_line, node_fixture_set_up, node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     struct self_check_result *check = &fixture->node.mining.coins[COIN_OWN].self_check;
@@ -116,7 +115,8 @@ static void each_state_of_the_self_check_has_its_line(void **state)
     assert_int_equal(count_problems(fixture), 0);
 }
 
-static void fault_of_a_miner_is_a_warning_with_a_harmless_name(void **state)
+UNIT_TEST(fault_of_a_miner_is_a_warning_with_a_harmless_name, node_fixture_set_up,
+          node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     struct self_check_result *check = &fixture->node.mining.coins[COIN_OWN].self_check;
@@ -135,18 +135,4 @@ static void fault_of_a_miner_is_a_warning_with_a_harmless_name(void **state)
     snprintf(check->reason, sizeof(check->reason), "%0126d\xc3\xa4", 0);
     assert_problem_has(fixture, "advice", "00. The node's own test block was not refused");
     assert_problem_has(fixture, "advice", "Mining continues.");
-}
-
-#define NODE_TEST(f) cmocka_unit_test_setup_teardown(f, node_fixture_set_up, node_fixture_tear_down)
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        NODE_TEST(lost_race_and_rejected_block_of_a_peer_are_no_problem),
-        NODE_TEST(other_daemons_have_a_minute_to_accept_a_rejected_block),
-        NODE_TEST(rejected_blocks_are_one_problem_for_a_day_whatever_the_clock_was),
-        NODE_TEST(each_state_of_the_self_check_has_its_line),
-        NODE_TEST(fault_of_a_miner_is_a_warning_with_a_harmless_name),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

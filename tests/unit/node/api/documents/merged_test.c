@@ -1,15 +1,11 @@
 // Documents of a pool with an auxiliary chain: both coins, each by its own rules.
 #include <math.h>
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <cmocka.h>
 #include "node/coin/address.h"
 #include "tests/support/hanging_store.h"
+#include "tests/support/unit.h"
 #include "tests/unit/node/node_fixture.h"
 #include "tests/unit/node/api/documents/ask.h"
 
@@ -36,7 +32,7 @@ static void assert_pays(struct json_value payee, const struct chain_params *para
     assert_true(json_text_equals(json_get(payee, "address"), address));
 }
 
-static void payouts_list_both_coins(void **state)
+UNIT_TEST(payouts_list_both_coins, node_fixture_set_up_merged, node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     node_fixture_grow(fixture, 60, 3);
@@ -63,7 +59,8 @@ static void payouts_list_both_coins(void **state)
     answer_clear(&answer);
 }
 
-static void auxiliary_payees_have_addresses_of_their_chain(void **state)
+UNIT_TEST(auxiliary_payees_have_addresses_of_their_chain, node_fixture_set_up_merged,
+          node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     node_fixture_grow(fixture, 60, 3);
@@ -82,7 +79,8 @@ static void auxiliary_payees_have_addresses_of_their_chain(void **state)
     free(outputs);
 }
 
-static void work_without_auxiliary_daemon_has_no_auxiliary_height(void **state)
+UNIT_TEST(work_without_auxiliary_daemon_has_no_auxiliary_height, node_fixture_set_up_merged,
+          node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     fixture->aux_work.height = 0;
@@ -100,7 +98,8 @@ static void work_without_auxiliary_daemon_has_no_auxiliary_height(void **state)
     answer_clear(&answer);
 }
 
-static void status_names_the_auxiliary_chain_and_its_next_block(void **state)
+UNIT_TEST(status_names_the_auxiliary_chain_and_its_next_block, node_fixture_set_up_merged,
+          node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     node_fixture_grow(fixture, 90, 3);
@@ -153,7 +152,8 @@ static void add_share_with(struct node_fixture *fixture, uint32_t payout, uint32
     made_share_clear(&made);
 }
 
-static void inserted_auxiliary_address_stands_beside_the_payout_address(void **state)
+UNIT_TEST(inserted_auxiliary_address_stands_beside_the_payout_address, node_fixture_set_up_merged,
+          node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     const struct chain_params *params = &fixture->pool.aux_chain->params;
@@ -185,7 +185,8 @@ static void inserted_auxiliary_address_stands_beside_the_payout_address(void **s
     answer_clear(&answer);
 }
 
-static void miner_without_auxiliary_address_is_told_what_to_do(void **state)
+UNIT_TEST(miner_without_auxiliary_address_is_told_what_to_do, node_fixture_set_up_merged,
+          node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     struct answer answer;
@@ -214,46 +215,8 @@ static uint64_t count_shares(const struct aux_book *book, double *work)
     return shares;
 }
 
-static void followed_book_equals_a_new_one(void **state)
-{
-    struct node_fixture *fixture = *state;
-    struct idle_node *node = &fixture->node;
-    double work, work_anew;
-    uint64_t shares = 0;
-    for (unsigned i = 0; i < 60; i++) { // much longer than the window
-        struct hanging_store hanging;
-        node_fixture_grow(fixture, 5, 3);
-        hanging_store_hang(&hanging, node->store); // makes no difference
-        aux_book_follow(node->books.aux_book, NULL);
-        hanging_store_respond(&hanging, node->store);
-        aux_book_follow(node->books.aux_book, NULL);
-    }
-    follow(node->books.aux_book);
-    struct aux_book *anew = aux_book_new(&node->env, node->sharechain, NULL);
-    follow(anew);
-    shares = count_shares(anew, &work_anew);
-    assert_true(shares > 0);
-    assert_int_equal(count_shares(node->books.aux_book, &work), shares);
-    assert_true(work >= work_anew && work <= work_anew);
-    const struct aux_pair *pair, *other;
-    for (size_t cursor = 0; (pair = aux_book_next(anew, &cursor)) != NULL;) {
-        double all = 0, paid = 0;
-        for (size_t at = 0; (other = aux_book_next(anew, &at)) != NULL;) {
-            double its =
-                script_equal(&other->payout, &pair->payout) ? u256_to_double(&other->work) : 0;
-            all += its;
-            paid += other->aux.size > 0 ? its : 0;
-        }
-        assert_true(fabs(aux_book_paid_part(node->books.aux_book, &pair->payout) - paid / all) <
-                    1e-9);
-    }
-    struct link_view tip;
-    sharechain_tip(node->sharechain, &tip);
-    assert_true(shares < 3 * tip.height); // old links have left it
-    aux_book_free(anew);
-}
-
-static void block_that_the_daemon_never_received_is_told_by_payout_address(void **state)
+UNIT_TEST(block_that_the_daemon_never_received_is_told_by_payout_address,
+          node_fixture_set_up_merged, node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     struct idle_node *node = &fixture->node;
@@ -282,7 +245,8 @@ static void block_that_the_daemon_never_received_is_told_by_payout_address(void 
     answer_clear(&answer);
 }
 
-static void payouts_of_auxiliary_blocks_are_listed_with_their_state(void **state)
+UNIT_TEST(payouts_of_auxiliary_blocks_are_listed_with_their_state, node_fixture_set_up_merged,
+          node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     struct idle_node *node = &fixture->node;
@@ -323,7 +287,7 @@ static void assert_fraction(struct json_value object, const char *name, double l
         fail_msg("%s is %f", name, value);
 }
 
-static void work_on_a_false_auxiliary_tip_is_told(void **state)
+UNIT_TEST(work_on_a_false_auxiliary_tip_is_told, node_fixture_set_up_merged, node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     struct aux_book *book = fixture->node.books.aux_book;
@@ -346,6 +310,45 @@ static void work_on_a_false_auxiliary_tip_is_told(void **state)
     answer_clear(&answer);
 }
 
+UNIT_TEST(followed_book_equals_a_new_one, node_fixture_set_up_merged, node_fixture_tear_down)
+{
+    struct node_fixture *fixture = *state;
+    struct idle_node *node = &fixture->node;
+    double work, work_anew;
+    uint64_t shares = 0;
+    for (unsigned i = 0; i < 60; i++) { // much longer than the window
+        struct hanging_store hanging;
+        node_fixture_grow(fixture, 5, 3);
+        hanging_store_hang(&hanging, node->store); // makes no difference
+        aux_book_follow(node->books.aux_book, NULL);
+        hanging_store_respond(&hanging, node->store);
+        aux_book_follow(node->books.aux_book, NULL);
+    }
+    follow(node->books.aux_book);
+    struct aux_book *anew = aux_book_new(&node->env, node->sharechain, NULL);
+    follow(anew);
+    shares = count_shares(anew, &work_anew);
+    assert_true(shares > 0);
+    assert_int_equal(count_shares(node->books.aux_book, &work), shares);
+    assert_true(work >= work_anew && work <= work_anew);
+    const struct aux_pair *pair, *other;
+    for (size_t cursor = 0; (pair = aux_book_next(anew, &cursor)) != NULL;) {
+        double all = 0, paid = 0;
+        for (size_t at = 0; (other = aux_book_next(anew, &at)) != NULL;) {
+            double its =
+                script_equal(&other->payout, &pair->payout) ? u256_to_double(&other->work) : 0;
+            all += its;
+            paid += other->aux.size > 0 ? its : 0;
+        }
+        assert_true(fabs(aux_book_paid_part(node->books.aux_book, &pair->payout) - paid / all) <
+                    1e-9);
+    }
+    struct link_view tip;
+    sharechain_tip(node->sharechain, &tip);
+    assert_true(shares < 3 * tip.height); // old links have left it
+    aux_book_free(anew);
+}
+
 static bool has_member_of_aux(const struct answer *answer)
 {
     const char *text = (const char *)answer->text.data;
@@ -354,7 +357,8 @@ static bool has_member_of_aux(const struct answer *answer)
            memmem(text, answer->text.size, "\"beside\"", 8) != NULL;
 }
 
-static void pool_without_auxiliary_chain_has_no_second_coin(void **state)
+UNIT_TEST(pool_without_auxiliary_chain_has_no_second_coin, node_fixture_set_up,
+          node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     const struct document *document;
@@ -375,25 +379,4 @@ static void pool_without_auxiliary_chain_has_no_second_coin(void **state)
             fail_msg("%s: %.*s", document->route.name, (int)answer.text.size, answer.text.data);
         answer_clear(&answer);
     }
-}
-
-int main(void)
-{
-#define MERGED_TEST(name)                                                                          \
-    cmocka_unit_test_setup_teardown(name, node_fixture_set_up_merged, node_fixture_tear_down)
-    const struct CMUnitTest tests[] = {
-        MERGED_TEST(payouts_list_both_coins),
-        MERGED_TEST(auxiliary_payees_have_addresses_of_their_chain),
-        MERGED_TEST(work_without_auxiliary_daemon_has_no_auxiliary_height),
-        MERGED_TEST(status_names_the_auxiliary_chain_and_its_next_block),
-        MERGED_TEST(inserted_auxiliary_address_stands_beside_the_payout_address),
-        MERGED_TEST(miner_without_auxiliary_address_is_told_what_to_do),
-        MERGED_TEST(block_that_the_daemon_never_received_is_told_by_payout_address),
-        MERGED_TEST(payouts_of_auxiliary_blocks_are_listed_with_their_state),
-        MERGED_TEST(work_on_a_false_auxiliary_tip_is_told),
-        MERGED_TEST(followed_book_equals_a_new_one),
-        cmocka_unit_test_setup_teardown(pool_without_auxiliary_chain_has_no_second_coin,
-                                        node_fixture_set_up, node_fixture_tear_down),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

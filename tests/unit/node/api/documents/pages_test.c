@@ -1,16 +1,12 @@
 // Documents in pages, and what the public does not see.
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <cmocka.h>
+#include "tests/support/unit.h"
 #include "tests/unit/node/node_fixture.h"
 #include "tests/unit/node/api/documents/ask.h"
 
-static void pages_of_blocks_hold_every_block_once(void **state)
+UNIT_TEST(pages_of_blocks_hold_every_block_once, node_fixture_set_up, node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     struct ledger_block block = {.payout_script = maker_script(1)};
@@ -38,7 +34,7 @@ static void pages_of_blocks_hold_every_block_once(void **state)
     assert_int_equal(pages, 13);
 }
 
-static void pages_of_miners_hold_every_connection_once(void **state)
+UNIT_TEST(pages_of_miners_hold_every_connection_once, node_fixture_set_up, node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     struct idle_node *node = &fixture->node;
@@ -71,7 +67,7 @@ static void pages_of_miners_hold_every_connection_once(void **state)
 }
 
 // Each address has a worker here, and one that has left.
-static void workers_away_are_counted_on_all_pages(void **state)
+UNIT_TEST(workers_away_are_counted_on_all_pages, node_fixture_set_up, node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     struct miner_book *book = fixture->node.books.miner_book;
@@ -102,7 +98,7 @@ static void workers_away_are_counted_on_all_pages(void **state)
     answer_clear(&answer);
 }
 
-static void addresses_of_miners_are_not_for_the_public(void **state)
+UNIT_TEST(addresses_of_miners_are_not_for_the_public, node_fixture_set_up, node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     struct idle_node *node = &fixture->node;
@@ -127,17 +123,4 @@ static void addresses_of_miners_are_not_for_the_public(void **state)
         assert_int_equal(is_ban_told, role >= API_VIEWER);
         buffer_clear(&out);
     }
-}
-
-int main(void)
-{
-#define NODE_TEST(name)                                                                            \
-    cmocka_unit_test_setup_teardown(name, node_fixture_set_up, node_fixture_tear_down)
-    const struct CMUnitTest tests[] = {
-        NODE_TEST(pages_of_blocks_hold_every_block_once),
-        NODE_TEST(pages_of_miners_hold_every_connection_once),
-        NODE_TEST(workers_away_are_counted_on_all_pages),
-        NODE_TEST(addresses_of_miners_are_not_for_the_public),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

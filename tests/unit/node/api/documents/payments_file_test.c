@@ -1,14 +1,10 @@
 // The pages of the file of payments. tests/world/scenes/coins/two_coins_test.c has the command.
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <string.h>
-#include <cmocka.h>
 #include "node/base/text/payment_csv.h"
 #include "node/books/payments/payment_walk.h"
 #include "node/coin/address.h"
+#include "tests/support/unit.h"
 #include "tests/unit/node/api/documents/ask.h"
 #include "tests/unit/node/node_fixture.h"
 
@@ -75,7 +71,8 @@ static void begin_address(const struct node_fixture *fixture, struct reading *re
 }
 
 // Each second has seven payments, so that no page ends at 2000.
-static void pages_of_an_address_add_up_to_its_file(void **state)
+UNIT_TEST(pages_of_an_address_add_up_to_its_file, node_fixture_set_up_merged,
+          node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     struct reading reading;
@@ -110,7 +107,8 @@ static void pages_of_an_address_add_up_to_its_file(void **state)
 }
 
 // Any miner can name a further auxiliary address at any time.
-static void address_that_is_named_between_two_pages_repeats_no_row(void **state)
+UNIT_TEST(address_that_is_named_between_two_pages_repeats_no_row, node_fixture_set_up_merged,
+          node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     struct reading reading;
@@ -137,7 +135,8 @@ static size_t count_notes(const struct payment_csv *file, const char *part)
     return count;
 }
 
-static void file_states_a_gap_once_and_only_that_of_all_miners_has_unknown_ones(void **state)
+UNIT_TEST(file_states_a_gap_once_and_only_that_of_all_miners_has_unknown_ones,
+          node_fixture_set_up_merged, node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     pay(fixture, COIN_OWN, maker_script(1), 5, 1);
@@ -158,7 +157,8 @@ static void file_states_a_gap_once_and_only_that_of_all_miners_has_unknown_ones(
     }
 }
 
-static void wrong_cursor_and_coin_without_an_address_are_explained(void **state)
+UNIT_TEST(wrong_cursor_and_coin_without_an_address_are_explained, node_fixture_set_up_merged,
+          node_fixture_tear_down)
 {
     static const char *const cursors[] = {"x", "-1", "4294967296", "00000000ffffffff0d"};
     struct node_fixture *fixture = *state;
@@ -176,18 +176,4 @@ static void wrong_cursor_and_coin_without_an_address_are_explained(void **state)
     ask(&fixture->node, &answer, "{\"command\":\"payment_rows\",\"coin\":\"aux\"}");
     assert_text_has(answer.root, "error", "need \"address\"");
     answer_clear(&answer);
-}
-
-#define TEST(name)                                                                                 \
-    cmocka_unit_test_setup_teardown(name, node_fixture_set_up_merged, node_fixture_tear_down)
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        TEST(pages_of_an_address_add_up_to_its_file),
-        TEST(address_that_is_named_between_two_pages_repeats_no_row),
-        TEST(file_states_a_gap_once_and_only_that_of_all_miners_has_unknown_ones),
-        TEST(wrong_cursor_and_coin_without_an_address_are_explained),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,17 +1,13 @@
 // Payments of any age: recorded from accepted blocks, removed with orphaned ones, listed by address
 // and period.
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <cmocka.h>
 #include "node/coin/address.h"
 #include "node/books/payments/payments.h"
 #include "node/view/money/news.h"
 #include "node/base/text/calendar.h"
+#include "tests/support/unit.h"
 #include "tests/unit/node/node_fixture.h"
 #include "tests/unit/node/api/documents/ask.h"
 
@@ -92,37 +88,8 @@ static void count_payment(void *visitor, const struct view_news *payment)
     *count += payment->sats > 0 ? 1 : 0;
 }
 
-// After an outage the headers are complete long before the share-chain.
-static void block_is_paid_although_its_share_arrives_many_headers_later(void **state)
-{
-    struct node_fixture *fixture = *state;
-    struct idle_node *node = &fixture->node;
-    size_t payments = 0;
-    connect_miner(node, 1);
-    node_fixture_grow(fixture, 60, 3);
-    int64_t before = header_chain_best(sharechain_headers(node->sharechain))->height;
-    struct made_share made = find_block_without_share(fixture);
-    node_fixture_add_blocks(fixture, 100);
-    node_fixture_follow(fixture);
-    assert_null(ledger_find(node->books.ledger, COIN_OWN, &made.id));
-    assert_int_equal(maker_add(node->sharechain, &made, SHARECHAIN_OWN), VERDICT_VALID);
-    node_fixture_add_link(fixture);
-    node_fixture_follow(fixture);
-    assert_non_null(ledger_find(node->books.ledger, COIN_OWN, &made.id));
-    const struct view_news_reader reader = {.visit = count_payment, .context = &payments};
-    assert_true(view_each_new_payment(node->view, COIN_OWN, before, &reader) > before);
-    assert_int_equal(payments, 1);
-    struct payment_list recorded = read_payments(fixture, 1);
-    size_t found = 0;
-    for (size_t i = 0; i < recorded.count; i++)
-        found += hash_equal(&recorded.items[i].id, &made.id) ? 1 : 0;
-    assert_int_equal(found, 1);
-    free(recorded.items);
-    made_share_clear(&made);
-}
-
 // The outputs of a pool's blocks are the payments of all its miners.
-static void payments_are_the_outputs_of_accepted_blocks(void **state)
+UNIT_TEST(payments_are_the_outputs_of_accepted_blocks, node_fixture_set_up, node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     uint64_t paid = 0, outputs = 0;
@@ -150,7 +117,7 @@ static void payments_are_the_outputs_of_accepted_blocks(void **state)
 }
 
 // Until a daemon has accepted a block, it may never pay.
-static void block_above_the_daemons_tip_pays_nothing_yet(void **state)
+UNIT_TEST(block_above_the_daemons_tip_pays_nothing_yet, node_fixture_set_up, node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     node_fixture_grow(fixture, 60, 3);
@@ -170,6 +137,36 @@ static void block_above_the_daemons_tip_pays_nothing_yet(void **state)
     free(accepted.items);
 }
 
+// After an outage the headers are complete long before the share-chain.
+UNIT_TEST(block_is_paid_although_its_share_arrives_many_headers_later, node_fixture_set_up,
+          node_fixture_tear_down)
+{
+    struct node_fixture *fixture = *state;
+    struct idle_node *node = &fixture->node;
+    size_t payments = 0;
+    connect_miner(node, 1);
+    node_fixture_grow(fixture, 60, 3);
+    int64_t before = header_chain_best(sharechain_headers(node->sharechain))->height;
+    struct made_share made = find_block_without_share(fixture);
+    node_fixture_add_blocks(fixture, 100);
+    node_fixture_follow(fixture);
+    assert_null(ledger_find(node->books.ledger, COIN_OWN, &made.id));
+    assert_int_equal(maker_add(node->sharechain, &made, SHARECHAIN_OWN), VERDICT_VALID);
+    node_fixture_add_link(fixture);
+    node_fixture_follow(fixture);
+    assert_non_null(ledger_find(node->books.ledger, COIN_OWN, &made.id));
+    const struct view_news_reader reader = {.visit = count_payment, .context = &payments};
+    assert_true(view_each_new_payment(node->view, COIN_OWN, before, &reader) > before);
+    assert_int_equal(payments, 1);
+    struct payment_list recorded = read_payments(fixture, 1);
+    size_t found = 0;
+    for (size_t i = 0; i < recorded.count; i++)
+        found += hash_equal(&recorded.items[i].id, &made.id) ? 1 : 0;
+    assert_int_equal(found, 1);
+    free(recorded.items);
+    made_share_clear(&made);
+}
+
 // Replaces the newest block by a branch of two others.
 static void replace_tip(struct node_fixture *fixture)
 {
@@ -186,7 +183,7 @@ static void replace_tip(struct node_fixture *fixture)
     assert_ptr_equal(parent, header_chain_best(sharechain_headers(chain)));
 }
 
-static void payments_leave_with_an_orphaned_block(void **state)
+UNIT_TEST(payments_leave_with_an_orphaned_block, node_fixture_set_up, node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     struct idle_node *node = &fixture->node;
@@ -210,7 +207,8 @@ static void payments_leave_with_an_orphaned_block(void **state)
 }
 
 // An older version has stored blocks, but no payments by address.
-static void payments_of_stored_blocks_are_recorded_after_an_upgrade(void **state)
+UNIT_TEST(payments_of_stored_blocks_are_recorded_after_an_upgrade, node_fixture_set_up,
+          node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     node_fixture_grow(fixture, 60, 3);
@@ -234,7 +232,8 @@ static size_t count_aux_payments(struct node_fixture *fixture)
     return list.count;
 }
 
-static void payments_of_the_auxiliary_chain_follow_its_daemon(void **state)
+UNIT_TEST(payments_of_the_auxiliary_chain_follow_its_daemon, node_fixture_set_up_merged,
+          node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     struct coinbase_output output = {.amount = 7, .script = maker_aux_script(1)};
@@ -277,7 +276,7 @@ static void assert_sum(struct json_value sum, const char *period, uint64_t payme
     assert_int_equal(get_u64(sum, "payments"), payments);
 }
 
-static void periods_follow_the_time_zone(void **state)
+UNIT_TEST(periods_follow_the_time_zone, node_fixture_set_up, node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     struct answer answer;
@@ -300,7 +299,7 @@ static void periods_follow_the_time_zone(void **state)
     answer_clear(&answer);
 }
 
-static void pages_list_every_payment_once_newest_first(void **state)
+UNIT_TEST(pages_list_every_payment_once_newest_first, node_fixture_set_up, node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     uint64_t from = 0, last = UINT64_MAX, count = 0;
@@ -321,7 +320,7 @@ static void pages_list_every_payment_once_newest_first(void **state)
     assert_int_equal(count, 123);
 }
 
-static void file_contains_the_payments_of_the_year(void **state)
+UNIT_TEST(file_contains_the_payments_of_the_year, node_fixture_set_up, node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     struct document_call call;
@@ -345,7 +344,7 @@ static void file_contains_the_payments_of_the_year(void **state)
     buffer_clear(&out);
 }
 
-static void wrong_dates_and_zones_are_explained(void **state)
+UNIT_TEST(wrong_dates_and_zones_are_explained, node_fixture_set_up, node_fixture_tear_down)
 {
     static const char *const cases[][2] = {
         {",\"since\":\"31.12.2026\"", "2026-12-31"},
@@ -360,24 +359,4 @@ static void wrong_dates_and_zones_are_explained(void **state)
         assert_text_has(answer.root, "error", cases[i][1]);
         answer_clear(&answer);
     }
-}
-
-int main(void)
-{
-#define NODE_TEST(name)                                                                            \
-    cmocka_unit_test_setup_teardown(name, node_fixture_set_up, node_fixture_tear_down)
-    const struct CMUnitTest tests[] = {
-        NODE_TEST(payments_are_the_outputs_of_accepted_blocks),
-        NODE_TEST(block_above_the_daemons_tip_pays_nothing_yet),
-        NODE_TEST(block_is_paid_although_its_share_arrives_many_headers_later),
-        NODE_TEST(payments_leave_with_an_orphaned_block),
-        NODE_TEST(payments_of_stored_blocks_are_recorded_after_an_upgrade),
-        cmocka_unit_test_setup_teardown(payments_of_the_auxiliary_chain_follow_its_daemon,
-                                        node_fixture_set_up_merged, node_fixture_tear_down),
-        NODE_TEST(periods_follow_the_time_zone),
-        NODE_TEST(pages_list_every_payment_once_newest_first),
-        NODE_TEST(file_contains_the_payments_of_the_year),
-        NODE_TEST(wrong_dates_and_zones_are_explained),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

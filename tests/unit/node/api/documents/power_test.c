@@ -1,16 +1,12 @@
 // The document "power", with the figures of a mock of AxeOS on loopback.
 #include <math.h>
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <cmocka.h>
 #include "node/coin/address.h"
 #include "node/mining/devices/devices.h"
 #include "tests/support/fake_daemon_http.h"
+#include "tests/support/unit.h"
 #include "tests/unit/node/api/accounts/access_fixture.h"
 #include "tests/unit/node/node_fixture.h"
 #include "tests/unit/node/api/documents/ask.h"
@@ -113,7 +109,8 @@ static void expect_strangers_see_power_without_accounts_only(struct idle_node *n
     access_fixture_close(&state);
 }
 
-static void margin_follows_from_power_hashrate_and_prices(void **state)
+UNIT_TEST(margin_follows_from_power_hashrate_and_prices, node_fixture_set_up,
+          node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     struct idle_node *node = &fixture->node;
@@ -160,7 +157,7 @@ static void margin_follows_from_power_hashrate_and_prices(void **state)
     fake_http_free(device);
 }
 
-static void node_without_devices_has_no_figures(void **state)
+UNIT_TEST(node_without_devices_has_no_figures, node_fixture_set_up, node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     struct script payout = maker_script(1);
@@ -170,15 +167,4 @@ static void node_without_devices_has_no_figures(void **state)
     assert_false(json_exists(json_first(json_get(answer.root, "workers"))));
     assert_true(json_is_null(json_get(answer.root, "watts")));
     answer_clear(&answer);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test_setup_teardown(margin_follows_from_power_hashrate_and_prices,
-                                        node_fixture_set_up, node_fixture_tear_down),
-        cmocka_unit_test_setup_teardown(node_without_devices_has_no_figures, node_fixture_set_up,
-                                        node_fixture_tear_down),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

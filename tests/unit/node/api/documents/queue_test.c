@@ -1,12 +1,9 @@
 // The order and pace in which waiting requests are repeated. World tests have the time limits.
 #include "node/api/documents/queue.h"
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
 #include <stdlib.h>
-#include <cmocka.h>
 #include "node/io/net/loop.h"
 #include "sharechain/store/store.h"
+#include "tests/support/unit.h"
 
 #define REQUESTS_COUNT 20
 
@@ -49,9 +46,37 @@ static void clear_test(struct test *test)
     net_loop_free(test->loop);
 }
 
-static void turn_repeats_one_request_and_signed_in_clients_come_first(void **state)
+static bool on_step(void *context)
 {
-    (void)state;
+    struct test *test = context;
+    assert_int_equal(test->repeats_in_turn++, 0);
+    return ++test->answers == 3;
+}
+
+static void expect_step(void *context, struct now now)
+{
+    struct test *test = context;
+    assert_int_equal(test->repeats_in_turn, 1);
+    on_turn_ended(test, now);
+    if (test->answers == 3)
+        net_loop_stop(test->loop);
+}
+
+UNIT_TEST(request_with_steps_left_gets_one_in_each_turn)
+{
+    struct test test = {.loop = net_loop_new(), .store = store_memory_new()};
+    struct document_wait wait = {
+        .repeat = on_step, .context = &test, .progress.has_steps_left = true};
+    struct api_problem problem;
+    test.queue = document_queue_new(test.loop, test.store);
+    net_loop_each_turn(test.loop, expect_step, &test);
+    assert_true(document_queue_add(test.queue, &wait, &problem));
+    net_loop_run(test.loop);
+    clear_test(&test);
+}
+
+UNIT_TEST(turn_repeats_one_request_and_signed_in_clients_come_first)
+{
     struct test test = {.loop = net_loop_new(), .store = store_memory_new()};
     struct api_problem problem;
     test.queue = document_queue_new(test.loop, test.store);
@@ -71,43 +96,4 @@ static void turn_repeats_one_request_and_signed_in_clients_come_first(void **sta
     for (size_t i = 1; i < REQUESTS_COUNT; i++)
         assert_int_equal(test.requests[i].answered_as, i / 2 + (i % 2 ? 1 : REQUESTS_COUNT / 2));
     clear_test(&test);
-}
-
-static bool on_step(void *context)
-{
-    struct test *test = context;
-    assert_int_equal(test->repeats_in_turn++, 0);
-    return ++test->answers == 3;
-}
-
-static void expect_step(void *context, struct now now)
-{
-    struct test *test = context;
-    assert_int_equal(test->repeats_in_turn, 1);
-    on_turn_ended(test, now);
-    if (test->answers == 3)
-        net_loop_stop(test->loop);
-}
-
-static void request_with_steps_left_gets_one_in_each_turn(void **state)
-{
-    (void)state;
-    struct test test = {.loop = net_loop_new(), .store = store_memory_new()};
-    struct document_wait wait = {
-        .repeat = on_step, .context = &test, .progress.has_steps_left = true};
-    struct api_problem problem;
-    test.queue = document_queue_new(test.loop, test.store);
-    net_loop_each_turn(test.loop, expect_step, &test);
-    assert_true(document_queue_add(test.queue, &wait, &problem));
-    net_loop_run(test.loop);
-    clear_test(&test);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(request_with_steps_left_gets_one_in_each_turn),
-        cmocka_unit_test(turn_repeats_one_request_and_signed_in_clients_come_first),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,13 +1,9 @@
 // Gaps in the records of payments, as documents and files state them.
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <string.h>
-#include <cmocka.h>
 #include "node/books/payments/ledger.h"
 #include "node/coin/address.h"
+#include "tests/support/unit.h"
 #include "tests/unit/node/node_fixture.h"
 #include "tests/unit/node/api/documents/ask.h"
 
@@ -20,7 +16,8 @@ static void write_address(const struct node_fixture *fixture, char address[ADDRE
     assert_true(address_encode(fixture->pool.chain, &payout, address));
 }
 
-static void documents_have_the_gaps_of_the_requested_days(void **state)
+UNIT_TEST(documents_have_the_gaps_of_the_requested_days, node_fixture_set_up,
+          node_fixture_tear_down)
 {
     static const struct {
         const char *days;
@@ -53,7 +50,8 @@ static void documents_have_the_gaps_of_the_requested_days(void **state)
     }
 }
 
-static void file_states_a_gap_in_a_row_with_all_columns_and_no_amount(void **state)
+UNIT_TEST(file_states_a_gap_in_a_row_with_all_columns_and_no_amount, node_fixture_set_up,
+          node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     struct document_call call;
@@ -96,7 +94,8 @@ static size_t count_notes(struct node_fixture *fixture, const char *since)
 }
 
 // Earlier releases saved auxiliary payments, but not whose addresses they went to.
-static void note_warns_of_an_auxiliary_address_from_before_the_upgrade(void **state)
+UNIT_TEST(note_warns_of_an_auxiliary_address_from_before_the_upgrade, node_fixture_set_up_merged,
+          node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     struct store *store = fixture->node.store;
@@ -114,17 +113,4 @@ static void note_warns_of_an_auxiliary_address_from_before_the_upgrade(void **st
     ledger_questions(fixture->node.books.ledger, COIN_AUX, &(struct chain_query_question){0}, 1);
     node_fixture_read_shares(fixture);
     assert_int_equal(count_notes(fixture, "2020"), 0);
-}
-
-int main(void)
-{
-#define NODE_TEST(name)                                                                            \
-    cmocka_unit_test_setup_teardown(name, node_fixture_set_up, node_fixture_tear_down)
-    const struct CMUnitTest tests[] = {
-        NODE_TEST(documents_have_the_gaps_of_the_requested_days),
-        NODE_TEST(file_states_a_gap_in_a_row_with_all_columns_and_no_amount),
-        cmocka_unit_test_setup_teardown(note_warns_of_an_auxiliary_address_from_before_the_upgrade,
-                                        node_fixture_set_up_merged, node_fixture_tear_down),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

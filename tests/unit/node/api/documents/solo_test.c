@@ -1,13 +1,9 @@
 // Solo miners in documents: their part, their blocks, and what the pool's figures leave out.
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <string.h>
-#include <cmocka.h>
 #include "node/coin/address.h"
 #include "node/view/money/news.h"
+#include "tests/support/unit.h"
 #include "tests/unit/node/node_fixture.h"
 #include "tests/unit/node/api/documents/ask.h"
 
@@ -86,7 +82,7 @@ static int set_up(void **state)
     return 0;
 }
 
-static void solo_block_is_a_payment_of_its_miner(void **state)
+UNIT_TEST(solo_block_is_a_payment_of_its_miner, set_up, node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     struct idle_node *node = &fixture->node;
@@ -115,7 +111,7 @@ static void solo_block_is_a_payment_of_its_miner(void **state)
     answer_clear(&answer);
 }
 
-static void pool_does_not_count_solo_blocks(void **state)
+UNIT_TEST(pool_does_not_count_solo_blocks, set_up, node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     struct answer answer;
@@ -141,7 +137,7 @@ static double get_number(struct json_value object, const char *name)
     return number;
 }
 
-static void earnings_count_the_part_for_the_pool(void **state)
+UNIT_TEST(earnings_count_the_part_for_the_pool, set_up, node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     struct answer answer;
@@ -177,7 +173,7 @@ static void note_payment(void *visitor, const struct view_news *payment)
     assert_true(payment->is_solo);
 }
 
-static void solo_block_is_told_when_it_is_found_and_when_it_is_deep(void **state)
+UNIT_TEST(solo_block_is_told_when_it_is_found_and_when_it_is_deep, set_up, node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     struct idle_node *node = &fixture->node;
@@ -194,17 +190,4 @@ static void solo_block_is_told_when_it_is_found_and_when_it_is_deep(void **state
     view_each_new_payment(node->view, COIN_OWN, height - 1, &reader);
     assert_int_equal(paid.count, 1);
     assert_int_equal(paid.sats, VALUE);
-}
-
-#define SOLO_TEST(f) cmocka_unit_test_setup_teardown(f, set_up, node_fixture_tear_down)
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        SOLO_TEST(solo_block_is_a_payment_of_its_miner),
-        SOLO_TEST(pool_does_not_count_solo_blocks),
-        SOLO_TEST(earnings_count_the_part_for_the_pool),
-        SOLO_TEST(solo_block_is_told_when_it_is_found_and_when_it_is_deep),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,14 +1,10 @@
 // The documents of standings, teams and milestones, held against the engine that they show.
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <cmocka.h>
 #include "node/coin/address.h"
 #include "node/books/standings/standings.h"
+#include "tests/support/unit.h"
 #include "tests/unit/node/node_fixture.h"
 #include "tests/unit/node/api/documents/ask.h"
 
@@ -17,7 +13,7 @@ static void get_text(struct json_value object, const char *name, char out[128])
     assert_true(json_to_text(json_get(object, name), out, 128));
 }
 
-static void empty_chain_has_empty_lists(void **state)
+UNIT_TEST(empty_chain_has_empty_lists, node_fixture_set_up, node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     static const char *const lists[][2] = {
@@ -80,7 +76,7 @@ static void assert_list(struct node_fixture *fixture, const char *request, const
     answer_clear(&answer);
 }
 
-static void lists_are_those_of_the_engine(void **state)
+UNIT_TEST(lists_are_those_of_the_engine, node_fixture_set_up, node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     node_fixture_grow(fixture, 60, 5);
@@ -101,7 +97,7 @@ static void lists_are_those_of_the_engine(void **state)
     assert_list(fixture, "{\"command\":\"teams\"}", "teams", &query);
 }
 
-static void addresses_are_shown_with_their_team(void **state)
+UNIT_TEST(addresses_are_shown_with_their_team, node_fixture_set_up, node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     node_fixture_grow(fixture, 12, 5);
@@ -123,7 +119,7 @@ static void addresses_are_shown_with_their_team(void **state)
     answer_clear(&answer);
 }
 
-static void pages_hold_everyone_once(void **state)
+UNIT_TEST(pages_hold_everyone_once, node_fixture_set_up, node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     node_fixture_grow(fixture, 12, 5);
@@ -171,7 +167,7 @@ static uint64_t walk_milestones(struct node_fixture *fixture, const char *addres
     return number;
 }
 
-static void milestones_come_newest_first_and_by_address(void **state)
+UNIT_TEST(milestones_come_newest_first_and_by_address, node_fixture_set_up, node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     node_fixture_grow(fixture, 30, 5);
@@ -193,7 +189,7 @@ static void milestones_come_newest_first_and_by_address(void **state)
     assert_int_equal(sum, all);
 }
 
-static void wrong_questions_get_a_sentence(void **state)
+UNIT_TEST(wrong_questions_get_a_sentence, node_fixture_set_up, node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     node_fixture_grow(fixture, 5, 5);
@@ -220,23 +216,4 @@ static void wrong_questions_get_a_sentence(void **state)
     ask(&fixture->node, &answer, "{\"command\":\"standings\",\"team\":\"nobody\"}");
     assert_int_equal(get_u64(answer.root, "count"), 0);
     answer_clear(&answer);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test_setup_teardown(empty_chain_has_empty_lists, node_fixture_set_up,
-                                        node_fixture_tear_down),
-        cmocka_unit_test_setup_teardown(lists_are_those_of_the_engine, node_fixture_set_up,
-                                        node_fixture_tear_down),
-        cmocka_unit_test_setup_teardown(addresses_are_shown_with_their_team, node_fixture_set_up,
-                                        node_fixture_tear_down),
-        cmocka_unit_test_setup_teardown(pages_hold_everyone_once, node_fixture_set_up,
-                                        node_fixture_tear_down),
-        cmocka_unit_test_setup_teardown(milestones_come_newest_first_and_by_address,
-                                        node_fixture_set_up, node_fixture_tear_down),
-        cmocka_unit_test_setup_teardown(wrong_questions_get_a_sentence, node_fixture_set_up,
-                                        node_fixture_tear_down),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

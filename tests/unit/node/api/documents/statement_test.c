@@ -1,16 +1,12 @@
 // Work per worker and day, and the parts that workers get of a sum.
 #include <math.h>
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <cmocka.h>
 #include "node/coin/address.h"
 #include "node/books/payments/statement.h"
 #include "tests/support/hanging_store.h"
+#include "tests/support/unit.h"
 #include "tests/unit/node/node_fixture.h"
 #include "tests/unit/node/api/documents/ask.h"
 
@@ -49,7 +45,7 @@ static void assert_shares(double found, double wanted)
     assert_true(found > wanted - 1e-6 && found < wanted + 1e-6);
 }
 
-static void work_counts_for_its_day_also_after_a_restart(void **state)
+UNIT_TEST(work_counts_for_its_day_also_after_a_restart, node_fixture_set_up, node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     const struct env *env = &fixture->node.env;
@@ -74,7 +70,7 @@ static void work_counts_for_its_day_also_after_a_restart(void **state)
     work_days_free(days);
 }
 
-static void invented_names_share_one_row(void **state)
+UNIT_TEST(invented_names_share_one_row, node_fixture_set_up, node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     struct work_days *days = work_days_new(&fixture->node.env, fixture->node.store);
@@ -101,7 +97,8 @@ static void add_site(struct work_days *days, uint32_t script, int workers, struc
     }
 }
 
-static void workers_that_begin_in_any_order_have_one_row_each(void **state)
+UNIT_TEST(workers_that_begin_in_any_order_have_one_row_each, node_fixture_set_up,
+          node_fixture_tear_down)
 {
     enum { WORKERS = 3000 };
     struct node_fixture *fixture = *state;
@@ -125,7 +122,7 @@ static void workers_that_begin_in_any_order_have_one_row_each(void **state)
     work_days_free(days);
 }
 
-static void large_addresses_are_saved_in_a_tick_each(void **state)
+UNIT_TEST(large_addresses_are_saved_in_a_tick_each, node_fixture_set_up, node_fixture_tear_down)
 {
     enum { ADDRESSES = 3 };
     struct node_fixture *fixture = *state;
@@ -144,7 +141,7 @@ static void large_addresses_are_saved_in_a_tick_each(void **state)
     work_days_free(days);
 }
 
-static void work_at_midnight_survives_a_disk_that_hangs(void **state)
+UNIT_TEST(work_at_midnight_survives_a_disk_that_hangs, node_fixture_set_up, node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     struct hanging_store hanging;
@@ -159,7 +156,7 @@ static void work_at_midnight_survives_a_disk_that_hangs(void **state)
     work_days_free(days);
 }
 
-static void work_is_saved_at_a_stop_while_reads_are_late(void **state)
+UNIT_TEST(work_is_saved_at_a_stop_while_reads_are_late, node_fixture_set_up, node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     struct store *store = fixture->node.store;
@@ -192,7 +189,8 @@ static bool add_size(void *sum, struct bytes_view key, struct bytes_view value)
 }
 
 // Commits come every ten seconds for an hour, and each address has new work at each of them.
-static void commits_of_a_farm_save_work_in_turns_within_their_budget(void **state)
+UNIT_TEST(commits_of_a_farm_save_work_in_turns_within_their_budget, node_fixture_set_up,
+          node_fixture_tear_down)
 {
     enum { ADDRESSES = 200, COMMITS = 360 };
     struct node_fixture *fixture = *state;
@@ -216,7 +214,7 @@ static void commits_of_a_farm_save_work_in_turns_within_their_budget(void **stat
     work_days_free(days);
 }
 
-static void days_older_than_three_years_are_removed(void **state)
+UNIT_TEST(days_older_than_three_years_are_removed, node_fixture_set_up, node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     struct work_days *days = work_days_new(&fixture->node.env, fixture->node.store);
@@ -231,9 +229,8 @@ static void days_older_than_three_years_are_removed(void **state)
     work_days_free(days);
 }
 
-static void parts_add_up_to_the_sum(void **state)
+UNIT_TEST(parts_add_up_to_the_sum)
 {
-    (void)state;
     for (int64_t sum = 0; sum < 2000; sum += 7) {
         struct statement_row rows[7];
         int64_t total = 0;
@@ -251,9 +248,8 @@ static void parts_add_up_to_the_sum(void **state)
     }
 }
 
-static void equal_work_differs_by_one_unit_at_most(void **state)
+UNIT_TEST(equal_work_differs_by_one_unit_at_most)
 {
-    (void)state;
     struct statement_row rows[3] = {{.counted = 5}, {.counted = 5}, {.counted = 5}};
     statement_divide(rows, 3, 10000); // 100.00
     assert_int_equal(rows[0].amount, 3334);
@@ -264,7 +260,7 @@ static void equal_work_differs_by_one_unit_at_most(void **state)
     assert_int_equal(none[0].amount, 0);
 }
 
-static void names_that_begin_alike_are_a_group(void **state)
+UNIT_TEST(names_that_begin_alike_are_a_group)
 {
     static const char *const cases[][5] = {
         {"ana-01", "ana-02", "ben-01", "ben-02", "ana ben"},
@@ -272,7 +268,6 @@ static void names_that_begin_alike_are_a_group(void **state)
         {"ana", "ana-1", "ben", "cleo", "ana ben cleo"},
         {"ana-1", "ana2-1", "ana_2", "ben", "ana ana2 ben"},
     };
-    (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         struct statement_row rows[4];
         char names[400] = "";
@@ -323,7 +318,7 @@ static void assert_amounts(struct json_value statement, const char *first, const
     assert_text_has(statement, "rest", remainder);
 }
 
-static void each_method_divides_as_it_says(void **state)
+UNIT_TEST(each_method_divides_as_it_says, node_fixture_set_up, node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     struct answer answer;
@@ -405,7 +400,7 @@ static void assert_last_shares_are_paid(struct node_fixture *fixture,
 }
 
 // work[0] is today. Days without work are frequent, and so are workers that only have old work.
-static void pplns_pays_the_last_shares_and_no_older_ones(void **state)
+UNIT_TEST(pplns_pays_the_last_shares_and_no_older_ones, node_fixture_set_up, node_fixture_tear_down)
 {
     static const char *const names[PPLNS_WORKERS] = {"a", "b", "c"};
     struct node_fixture *fixture = *state;
@@ -428,7 +423,8 @@ static void pplns_pays_the_last_shares_and_no_older_ones(void **state)
 }
 
 // 7 - 7 / 100 * 100 is below 0 in floating point.
-static void pplns_does_not_count_the_days_before_a_day_without_work(void **state)
+UNIT_TEST(pplns_does_not_count_the_days_before_a_day_without_work, node_fixture_set_up,
+          node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     int64_t today = wall_seconds(net_loop_now(fixture->node.loop).wall) / DAY_S;
@@ -438,9 +434,8 @@ static void pplns_does_not_count_the_days_before_a_day_without_work(void **state
     assert_last_shares_are_paid(fixture, work, 7);
 }
 
-static void largest_sum_is_divided_to_the_unit(void **state)
+UNIT_TEST(largest_sum_is_divided_to_the_unit)
 {
-    (void)state;
     struct statement_row rows[3] = {{.counted = 1e-30}, {.counted = 1}, {.counted = 9}};
     statement_divide(rows, 3, 9007199254740990);
     assert_int_equal(rows[0].amount, 0);
@@ -448,7 +443,7 @@ static void largest_sum_is_divided_to_the_unit(void **state)
     assert_int_equal(rows[2].amount, 8106479329266891);
 }
 
-static void sum_is_an_amount_with_any_number_of_decimals(void **state)
+UNIT_TEST(sum_is_an_amount_with_any_number_of_decimals, node_fixture_set_up, node_fixture_tear_down)
 {
     static const char *const cases[][2] = {
         {"3.125", "3.12500000"},       {"3.1250", "3.12500000"}, {"0,125", "0.12500000"},
@@ -468,7 +463,7 @@ static void sum_is_an_amount_with_any_number_of_decimals(void **state)
 }
 
 // One day ends with a full part, and one has its work in the record.
-static void days_of_a_large_site_are_read_in_parts(void **state)
+UNIT_TEST(days_of_a_large_site_are_read_in_parts, node_fixture_set_up, node_fixture_tear_down)
 {
     enum { PART = 16384 };
     struct node_fixture *fixture = *state;
@@ -506,7 +501,8 @@ static int write_three_years(struct node_fixture *fixture, enum api_role role)
     return call.status;
 }
 
-static void visitors_cannot_keep_the_node_busy_with_statements(void **state)
+UNIT_TEST(visitors_cannot_keep_the_node_busy_with_statements, node_fixture_set_up,
+          node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     struct work_days *days = fixture->node.books.work_days;
@@ -521,7 +517,7 @@ static void visitors_cannot_keep_the_node_busy_with_statements(void **state)
     assert_true(work_days_may_read(days, later));
 }
 
-static void what_a_method_lacks_is_named(void **state)
+UNIT_TEST(what_a_method_lacks_is_named, node_fixture_set_up, node_fixture_tear_down)
 {
     static const char *const cases[][2] = {
         {",\"method\":\"pplns\"", "\"last\""},
@@ -540,32 +536,4 @@ static void what_a_method_lacks_is_named(void **state)
         assert_text_has(answer.root, "error", cases[i][1]);
         answer_clear(&answer);
     }
-}
-
-int main(void)
-{
-#define NODE_TEST(name)                                                                            \
-    cmocka_unit_test_setup_teardown(name, node_fixture_set_up, node_fixture_tear_down)
-    const struct CMUnitTest tests[] = {
-        NODE_TEST(work_counts_for_its_day_also_after_a_restart),
-        NODE_TEST(invented_names_share_one_row),
-        NODE_TEST(workers_that_begin_in_any_order_have_one_row_each),
-        NODE_TEST(large_addresses_are_saved_in_a_tick_each),
-        NODE_TEST(work_at_midnight_survives_a_disk_that_hangs),
-        NODE_TEST(work_is_saved_at_a_stop_while_reads_are_late),
-        NODE_TEST(commits_of_a_farm_save_work_in_turns_within_their_budget),
-        NODE_TEST(days_older_than_three_years_are_removed),
-        cmocka_unit_test(parts_add_up_to_the_sum),
-        cmocka_unit_test(equal_work_differs_by_one_unit_at_most),
-        cmocka_unit_test(names_that_begin_alike_are_a_group),
-        NODE_TEST(each_method_divides_as_it_says),
-        NODE_TEST(pplns_pays_the_last_shares_and_no_older_ones),
-        NODE_TEST(pplns_does_not_count_the_days_before_a_day_without_work),
-        cmocka_unit_test(largest_sum_is_divided_to_the_unit),
-        NODE_TEST(sum_is_an_amount_with_any_number_of_decimals),
-        NODE_TEST(days_of_a_large_site_are_read_in_parts),
-        NODE_TEST(visitors_cannot_keep_the_node_busy_with_statements),
-        NODE_TEST(what_a_method_lacks_is_named),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,22 +1,19 @@
 // What the document "status" says in sentences, in the first hours of a pool above all.
 #include <math.h>
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <string.h>
-#include <cmocka.h>
 #include "node/coin/address.h"
 #include "node/api/documents/parts.h"
 #include "node/mining/swarm/swarm.h"
+#include "tests/support/unit.h"
 #include "tests/unit/node/node_fixture.h"
 #include "tests/unit/node/api/documents/ask.h"
 #include "node/view/node/network.h"
 #include "node/mining/upstream/feeds.h"
 
 // Blocks go on while the pool has found no link yet, or none for long.
-static void status_tells_a_new_pool_from_one_without_links_for_long(void **state)
+UNIT_TEST(status_tells_a_new_pool_from_one_without_links_for_long, node_fixture_set_up,
+          node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     static const char *const sentences[] = {"This pool is new", "no work for more than five"};
@@ -34,7 +31,8 @@ static void status_tells_a_new_pool_from_one_without_links_for_long(void **state
 
 // The first link of such a pool credits nobody, and blocks that came since then bring no payout
 // nearer.
-static void blocks_left_are_counted_from_the_first_link_that_credits(void **state)
+UNIT_TEST(blocks_left_are_counted_from_the_first_link_that_credits, node_fixture_set_up,
+          node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     struct answer answer;
@@ -57,68 +55,12 @@ static void blocks_left_are_counted_from_the_first_link_that_credits(void **stat
     answer_clear(&answer);
 }
 
-// A reason is worded once: as it stands in /readyz and the log, and as a whole sentence on top.
-static void banner_is_the_reason_for_the_pause_as_a_sentence(void **state)
-{
-    struct node_fixture *fixture = *state;
-    struct answer answer;
-    node_fixture_grow(fixture, 3, 1);
-    fixture->pool.genesis_time = UINT32_MAX; // before any clock of today
-    work_make(&fixture->node.mining.work);
-    ask(&fixture->node, &answer, "{\"command\":\"status\"}");
-    struct json_value banner = json_get(answer.root, "banner");
-    struct json_value stratum = json_get(answer.root, "stratum");
-    assert_text_has(stratum, "pause_reason", "this machine's clock is at least ");
-    assert_text_has(banner, "text", "This machine's clock is at least ");
-    assert_text_has(banner, "text", " behind.");
-    assert_text_has(banner, "advice", "timedatectl set-ntp true");
-    answer_clear(&answer);
-}
-
 static void assert_pause_effect(struct idle_node *node, const char *text)
 {
     struct answer answer;
     ask(node, &answer, "{\"command\":\"status\"}");
     assert_text_has(json_get(answer.root, "stratum"), "pause_effect", text);
     answer_clear(&answer);
-}
-
-static void miners_without_work_wait_only_for_a_fall_back_pool(void **state)
-{
-    struct node_fixture *fixture = *state;
-    struct idle_node *node = &fixture->node;
-    struct config_list *pools = &fixture->config.upstream_url;
-    assert_pause_effect(node, "switch to their backup pool");
-    snprintf(pools->items[0], sizeof(pools->items[0]), "stratum+tcp://127.0.0.1:1");
-    pools->count = 1;
-    feeds_configure(node->mining.miners.feeds, node->config);
-    work_follow_sources(&node->mining.work);
-    work_make(&node->mining.work);
-    const struct stratum_peer peer = {.ip = {IP_V4, {192, 0, 2, 1}}, .text = "192.0.2.1:7"};
-    uint64_t session;
-    struct now now = net_loop_now(node->loop);
-    assert_int_equal(stratum_connected(node->stratum, &peer, now, &session), STRATUM_CONNECTED);
-    assert_pause_effect(node, "stay connected and wait for work of a fall-back pool");
-}
-
-static void banner_says_how_far_the_sync_is(void **state)
-{
-    char text[VIEW_PROGRESS_SIZE];
-    struct sync_stats sync = {.phase = SYNC_ALONE};
-    (void)state;
-    view_sync_progress(&sync, text);
-    assert_string_equal(text, "");
-    sync = (struct sync_stats){.phase = SYNC_PROVING, .is_behind = true, .remaining_ms = -1};
-    view_sync_progress(&sync, text);
-    assert_string_equal(text, "0 % done. ");
-    sync = (struct sync_stats){
-        .phase = SYNC_FETCHING, .is_behind = true, .done_permille = 429, .remaining_ms = 44001};
-    view_sync_progress(&sync, text);
-    assert_string_equal(text, "42 % done, about 45 s left. ");
-    // A node that is behind is never reported as done.
-    sync = (struct sync_stats){.phase = SYNC_DONE, .is_behind = true, .done_permille = 1000};
-    assert_int_not_equal(swarm_progress_of(&sync).phase, SYNC_DONE);
-    assert_int_equal(swarm_progress_of(&sync).done_percent, 99);
 }
 
 static double get_double(struct json_value object, const char *name)
@@ -133,7 +75,8 @@ static void assert_near(double value, double wanted)
     assert_true(fabs(value - wanted) <= 1e-6 * fabs(wanted));
 }
 
-static void income_follows_from_difficulty_and_value_of_a_block(void **state)
+UNIT_TEST(income_follows_from_difficulty_and_value_of_a_block, node_fixture_set_up,
+          node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     struct answer answer;
@@ -181,8 +124,30 @@ static void ask_address(struct node_fixture *fixture, uint32_t script, struct an
     ask(&fixture->node, answer, request);
 }
 
+// No link has recorded its work, but each block pays it.
+UNIT_TEST(only_miner_of_a_new_pool_expects_the_whole_block, node_fixture_set_up,
+          node_fixture_tear_down)
+{
+    struct node_fixture *fixture = *state;
+    struct script payout = maker_script(1);
+    struct answer answer;
+    node_fixture_mint(fixture);
+    connect_miner(fixture, &payout);
+    ask_address(fixture, 1, &answer);
+    struct u256 expected = get_u256(answer.root, "expected_sats");
+    assert_int_equal(u256_low_u64(&expected), fixture->node.mining.work.mint->coinbase_value);
+    struct json_value earnings = json_get(answer.root, "earnings");
+    double hashrate = get_double(earnings, "hashrate");
+    assert_true(hashrate > 0);
+    assert_near(get_double(earnings, "next_payment_s"), 2 / hashrate);
+    assert_near(get_double(earnings, "payment_chance_day"), 1);
+    assert_near(get_double(earnings, "best_part"), 0x1p-33 * 0x7fffff * 0x1p24 / 0xffff);
+    answer_clear(&answer);
+}
+
 // Size times frequency is the address's part of the pool's income, whether it is drawn or not.
-static void payments_below_the_minimum_are_larger_and_rarer(void **state)
+UNIT_TEST(payments_below_the_minimum_are_larger_and_rarer, node_fixture_set_up,
+          node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     node_fixture_grow(fixture, 60, 3);
@@ -212,7 +177,7 @@ static void payments_below_the_minimum_are_larger_and_rarer(void **state)
 }
 
 // The window of its first hours would promise the wrong part for years.
-static void slow_pool_pays_a_new_miner_by_its_hashrate(void **state)
+UNIT_TEST(slow_pool_pays_a_new_miner_by_its_hashrate, node_fixture_set_up, node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     const struct script payout = maker_script(2);
@@ -232,46 +197,59 @@ static void slow_pool_pays_a_new_miner_by_its_hashrate(void **state)
     answer_clear(&answer);
 }
 
-// No link has recorded its work, but each block pays it.
-static void only_miner_of_a_new_pool_expects_the_whole_block(void **state)
+UNIT_TEST(banner_says_how_far_the_sync_is)
 {
-    struct node_fixture *fixture = *state;
-    struct script payout = maker_script(1);
-    struct answer answer;
-    node_fixture_mint(fixture);
-    connect_miner(fixture, &payout);
-    ask_address(fixture, 1, &answer);
-    struct u256 expected = get_u256(answer.root, "expected_sats");
-    assert_int_equal(u256_low_u64(&expected), fixture->node.mining.work.mint->coinbase_value);
-    struct json_value earnings = json_get(answer.root, "earnings");
-    double hashrate = get_double(earnings, "hashrate");
-    assert_true(hashrate > 0);
-    assert_near(get_double(earnings, "next_payment_s"), 2 / hashrate);
-    assert_near(get_double(earnings, "payment_chance_day"), 1);
-    assert_near(get_double(earnings, "best_part"), 0x1p-33 * 0x7fffff * 0x1p24 / 0xffff);
-    answer_clear(&answer);
+    char text[VIEW_PROGRESS_SIZE];
+    struct sync_stats sync = {.phase = SYNC_ALONE};
+    view_sync_progress(&sync, text);
+    assert_string_equal(text, "");
+    sync = (struct sync_stats){.phase = SYNC_PROVING, .is_behind = true, .remaining_ms = -1};
+    view_sync_progress(&sync, text);
+    assert_string_equal(text, "0 % done. ");
+    sync = (struct sync_stats){
+        .phase = SYNC_FETCHING, .is_behind = true, .done_permille = 429, .remaining_ms = 44001};
+    view_sync_progress(&sync, text);
+    assert_string_equal(text, "42 % done, about 45 s left. ");
+    // A node that is behind is never reported as done.
+    sync = (struct sync_stats){.phase = SYNC_DONE, .is_behind = true, .done_permille = 1000};
+    assert_int_not_equal(swarm_progress_of(&sync).phase, SYNC_DONE);
+    assert_int_equal(swarm_progress_of(&sync).done_percent, 99);
 }
 
-int main(void)
+UNIT_TEST(miners_without_work_wait_only_for_a_fall_back_pool, node_fixture_set_up,
+          node_fixture_tear_down)
 {
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test_setup_teardown(status_tells_a_new_pool_from_one_without_links_for_long,
-                                        node_fixture_set_up, node_fixture_tear_down),
-        cmocka_unit_test_setup_teardown(blocks_left_are_counted_from_the_first_link_that_credits,
-                                        node_fixture_set_up, node_fixture_tear_down),
-        cmocka_unit_test_setup_teardown(income_follows_from_difficulty_and_value_of_a_block,
-                                        node_fixture_set_up, node_fixture_tear_down),
-        cmocka_unit_test_setup_teardown(only_miner_of_a_new_pool_expects_the_whole_block,
-                                        node_fixture_set_up, node_fixture_tear_down),
-        cmocka_unit_test_setup_teardown(payments_below_the_minimum_are_larger_and_rarer,
-                                        node_fixture_set_up, node_fixture_tear_down),
-        cmocka_unit_test_setup_teardown(slow_pool_pays_a_new_miner_by_its_hashrate,
-                                        node_fixture_set_up, node_fixture_tear_down),
-        cmocka_unit_test(banner_says_how_far_the_sync_is),
-        cmocka_unit_test_setup_teardown(miners_without_work_wait_only_for_a_fall_back_pool,
-                                        node_fixture_set_up, node_fixture_tear_down),
-        cmocka_unit_test_setup_teardown(banner_is_the_reason_for_the_pause_as_a_sentence,
-                                        node_fixture_set_up, node_fixture_tear_down),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    struct node_fixture *fixture = *state;
+    struct idle_node *node = &fixture->node;
+    struct config_list *pools = &fixture->config.upstream_url;
+    assert_pause_effect(node, "switch to their backup pool");
+    snprintf(pools->items[0], sizeof(pools->items[0]), "stratum+tcp://127.0.0.1:1");
+    pools->count = 1;
+    feeds_configure(node->mining.miners.feeds, node->config);
+    work_follow_sources(&node->mining.work);
+    work_make(&node->mining.work);
+    const struct stratum_peer peer = {.ip = {IP_V4, {192, 0, 2, 1}}, .text = "192.0.2.1:7"};
+    uint64_t session;
+    struct now now = net_loop_now(node->loop);
+    assert_int_equal(stratum_connected(node->stratum, &peer, now, &session), STRATUM_CONNECTED);
+    assert_pause_effect(node, "stay connected and wait for work of a fall-back pool");
+}
+
+// A reason is worded once: as it stands in /readyz and the log, and as a whole sentence on top.
+UNIT_TEST(banner_is_the_reason_for_the_pause_as_a_sentence, node_fixture_set_up,
+          node_fixture_tear_down)
+{
+    struct node_fixture *fixture = *state;
+    struct answer answer;
+    node_fixture_grow(fixture, 3, 1);
+    fixture->pool.genesis_time = UINT32_MAX; // before any clock of today
+    work_make(&fixture->node.mining.work);
+    ask(&fixture->node, &answer, "{\"command\":\"status\"}");
+    struct json_value banner = json_get(answer.root, "banner");
+    struct json_value stratum = json_get(answer.root, "stratum");
+    assert_text_has(stratum, "pause_reason", "this machine's clock is at least ");
+    assert_text_has(banner, "text", "This machine's clock is at least ");
+    assert_text_has(banner, "text", " behind.");
+    assert_text_has(banner, "advice", "timedatectl set-ntp true");
+    answer_clear(&answer);
 }

@@ -1,10 +1,8 @@
 // A statement of a large site takes many attempts, and is whole.
-#include <setjmp.h>
-#include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
-#include <cmocka.h>
 #include "node/coin/address.h"
+#include "tests/support/unit.h"
 #include "tests/unit/node/api/documents/ask.h"
 #include "tests/unit/node/node_fixture.h"
 
@@ -42,7 +40,8 @@ static size_t count_csv_lines(struct idle_node *node, const char *address)
     return count;
 }
 
-static void large_statement_is_read_divided_and_written_in_steps(void **state)
+UNIT_TEST(large_statement_is_read_divided_and_written_in_steps, node_fixture_set_up,
+          node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     const struct script payout = maker_script(1);
@@ -63,13 +62,4 @@ static void large_statement_is_read_divided_and_written_in_steps(void **state)
         assert_text_has(row, "amount", count++ % 2 == 0 ? "0" : "1");
     assert_int_equal(count, WORKERS);
     answer_clear(&answer);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test_setup_teardown(large_statement_is_read_divided_and_written_in_steps,
-                                        node_fixture_set_up, node_fixture_tear_down),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

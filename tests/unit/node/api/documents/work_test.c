@@ -1,12 +1,8 @@
 // The pages of the document "work" have each worker's day exactly once.
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <string.h>
-#include <cmocka.h>
 #include "tests/support/hanging_store.h"
+#include "tests/support/unit.h"
 #include "tests/unit/node/api/documents/ask.h"
 #include "tests/unit/node/node_fixture.h"
 
@@ -58,7 +54,7 @@ static void read_remainder(struct node_fixture *fixture, struct reading *reading
         continue;
 }
 
-static void new_workers_between_pages_make_no_row_repeat(void **state)
+UNIT_TEST(new_workers_between_pages_make_no_row_repeat, node_fixture_set_up, node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     struct reading reading = {.after = ""};
@@ -76,7 +72,8 @@ static void new_workers_between_pages_make_no_row_repeat(void **state)
 }
 
 // Each worker has one share in the store, in a rest and in memory, or in some of them.
-static void pages_of_one_address_add_up_the_work_from_all_places(void **state)
+UNIT_TEST(pages_of_one_address_add_up_the_work_from_all_places, node_fixture_set_up,
+          node_fixture_tear_down)
 {
     enum { WORKERS = 12000 };
     struct node_fixture *fixture = *state;
@@ -125,7 +122,8 @@ static void add_two_days(struct node_fixture *fixture, uint32_t addresses)
         add(fixture, DAY + 2, i, "");
 }
 
-static void pages_have_saved_and_unsaved_work_of_all_addresses(void **state)
+UNIT_TEST(pages_have_saved_and_unsaved_work_of_all_addresses, node_fixture_set_up,
+          node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     struct reading reading = {.after = ""};
@@ -136,7 +134,7 @@ static void pages_have_saved_and_unsaved_work_of_all_addresses(void **state)
     assert_int_equal((int)reading.shares, 3 * 120);
 }
 
-static void late_reads_end_pages_early_and_lose_no_row(void **state)
+UNIT_TEST(late_reads_end_pages_early_and_lose_no_row, node_fixture_set_up, node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     add_two_days(fixture, 30);
@@ -152,7 +150,7 @@ static void late_reads_end_pages_early_and_lose_no_row(void **state)
     }
 }
 
-static void invented_cursor_is_refused(void **state)
+UNIT_TEST(invented_cursor_is_refused, node_fixture_set_up, node_fixture_tear_down)
 {
     static const char *const cursors[] = {"x", "00004e20", "00004e2000", "00004e20ff00"};
     struct node_fixture *fixture = *state;
@@ -164,19 +162,4 @@ static void invented_cursor_is_refused(void **state)
         assert_text_has(answer.root, "error", "of the previous page");
         answer_clear(&answer);
     }
-}
-
-#define NODE_TEST(test)                                                                            \
-    cmocka_unit_test_setup_teardown(test, node_fixture_set_up, node_fixture_tear_down)
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        NODE_TEST(new_workers_between_pages_make_no_row_repeat),
-        NODE_TEST(pages_of_one_address_add_up_the_work_from_all_places),
-        NODE_TEST(pages_have_saved_and_unsaved_work_of_all_addresses),
-        NODE_TEST(late_reads_end_pages_early_and_lose_no_row),
-        NODE_TEST(invented_cursor_is_refused),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,13 +1,9 @@
 // The documents "workers" and "worker": order, groups, filters and pages.
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <string.h>
-#include <cmocka.h>
 #include "node/coin/address.h"
 #include "tests/support/hanging_store.h"
+#include "tests/support/unit.h"
 #include "tests/unit/node/node_fixture.h"
 #include "tests/unit/node/api/documents/ask.h"
 
@@ -53,7 +49,8 @@ static void assert_names(struct node_fixture *fixture, const char *parameters, c
     answer_clear(&answer);
 }
 
-static void absent_workers_come_first_and_numbers_in_order(void **state)
+UNIT_TEST(absent_workers_come_first_and_numbers_in_order, node_fixture_set_up,
+          node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     add_farm(fixture);
@@ -62,7 +59,7 @@ static void absent_workers_come_first_and_numbers_in_order(void **state)
     assert_names(fixture, ",\"limit\":2,\"from\":1", "hall1-9 hall1-10 ");
 }
 
-static void workers_are_found_by_state_name_and_prefix(void **state)
+UNIT_TEST(workers_are_found_by_state_name_and_prefix, node_fixture_set_up, node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     add_farm(fixture);
@@ -76,7 +73,7 @@ static void workers_are_found_by_state_name_and_prefix(void **state)
     answer_clear(&answer);
 }
 
-static void groups_follow_from_names(void **state)
+UNIT_TEST(groups_follow_from_names, node_fixture_set_up, node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     struct answer answer;
@@ -123,7 +120,8 @@ static void assert_farm_is_listed(struct node_fixture *fixture)
     assert_int_equal(count, FARM);
 }
 
-static void all_workers_of_a_large_farm_are_listed_also_after_a_restart(void **state)
+UNIT_TEST(all_workers_of_a_large_farm_are_listed_also_after_a_restart, node_fixture_set_up,
+          node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     struct idle_node *node = &fixture->node;
@@ -140,7 +138,7 @@ static void all_workers_of_a_large_farm_are_listed_also_after_a_restart(void **s
     assert_farm_is_listed(fixture);
 }
 
-static void worker_has_a_document_with_its_history(void **state)
+UNIT_TEST(worker_has_a_document_with_its_history, node_fixture_set_up, node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     struct answer answer;
@@ -162,7 +160,8 @@ static void worker_has_a_document_with_its_history(void **state)
     answer_clear(&answer);
 }
 
-static void hanging_disk_leaves_the_charts_that_are_in_memory(void **state)
+UNIT_TEST(hanging_disk_leaves_the_charts_that_are_in_memory, node_fixture_set_up,
+          node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     struct hanging_store hanging;
@@ -182,19 +181,4 @@ static void hanging_disk_leaves_the_charts_that_are_in_memory(void **state)
         assert_true(json_exists(json_first(json_get(json_get(answer.root, "history"), "day"))));
         answer_clear(&answer);
     }
-}
-
-int main(void)
-{
-#define NODE_TEST(name)                                                                            \
-    cmocka_unit_test_setup_teardown(name, node_fixture_set_up, node_fixture_tear_down)
-    const struct CMUnitTest tests[] = {
-        NODE_TEST(absent_workers_come_first_and_numbers_in_order),
-        NODE_TEST(workers_are_found_by_state_name_and_prefix),
-        NODE_TEST(groups_follow_from_names),
-        NODE_TEST(all_workers_of_a_large_farm_are_listed_also_after_a_restart),
-        NODE_TEST(worker_has_a_document_with_its_history),
-        NODE_TEST(hanging_disk_leaves_the_charts_that_are_in_memory),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,10 +1,8 @@
 // Recordings of the real Stratum engine, as the private file and the report show them.
 #include <inttypes.h>
-#include <setjmp.h>
-#include <stdarg.h>
 #include <stdio.h>
-#include <cmocka.h>
 #include "node/api/fault_report/conversation.h"
+#include "tests/support/unit.h"
 #include "tests/unit/stratum/rig_v2.h"
 
 #define SUBSCRIBE     "{\"id\":1,\"method\":\"mining.subscribe\",\"params\":[\"test/1\"]}"
@@ -51,9 +49,8 @@ static uint64_t log_in(struct rig *rig, const char *address, const char *line)
     return session;
 }
 
-static void only_the_named_device_is_recorded_from_its_first_message(void **state)
+UNIT_TEST(only_the_named_device_is_recorded_from_its_first_message)
 {
-    (void)state;
     static const char *const names[] = {
         "my-desk",   " \"My Desk\" ",   RIG_ADDRESS,         (RIG_ADDRESS ".my-desk"),
         "192.0.2.7", "192.0.2.7:40000", "http://192.0.2.7/", "::ffff:192.0.2.7"};
@@ -69,9 +66,8 @@ static void only_the_named_device_is_recorded_from_its_first_message(void **stat
     }
 }
 
-static void further_worker_of_a_proxy_is_recorded_from_its_login(void **state)
+UNIT_TEST(further_worker_of_a_proxy_is_recorded_from_its_login)
 {
-    (void)state;
     struct rig *rig = begin("second");
     uint64_t session = log_in(rig, "192.0.2.7", LOGIN("[\"" RIG_ADDRESS ".first\"]"));
     rig_send(rig, session, LOGIN("[\"" RIG_ADDRESS ".second\"]"));
@@ -82,9 +78,8 @@ static void further_worker_of_a_proxy_is_recorded_from_its_login(void **state)
     rig_free(rig);
 }
 
-static void no_form_of_a_login_leaves_a_password_or_a_key(void **state)
+UNIT_TEST(no_form_of_a_login_leaves_a_password_or_a_key)
 {
-    (void)state;
     static const char *const lines[] = {
         LOGIN("[\"" RIG_ADDRESS "\",\"hunter2,d=512,pin=hunter2;solo=20\"]"),
         LOGIN("[\"" RIG_ADDRESS "\",[\"hunter2\"],\"hunter2\"]"),
@@ -120,9 +115,8 @@ static void assert_only_private(struct rig *rig, uint32_t value)
     assert_count(rig, PUBLIC, hex, 0);
 }
 
-static void report_has_only_the_lengths_of_a_share(void **state)
+UNIT_TEST(report_has_only_the_lengths_of_a_share)
 {
-    (void)state;
     struct rig *rig = begin("rig");
     struct rig_miner miner = rig_miner_open(rig, "test/1");
     const struct rig_solution solution = {.time = miner.job.time,
@@ -154,9 +148,8 @@ static void report_has_only_the_lengths_of_a_share(void **state)
     rig_free(rig);
 }
 
-static void report_has_no_time_of_an_accepted_share(void **state)
+UNIT_TEST(report_has_no_time_of_an_accepted_share)
 {
-    (void)state;
     struct rig *rig = begin("rig");
     struct rig_miner miner = rig_miner_open(rig, "test/1");
     struct rig_v2 *v2 = rig_v2_open(rig, "test", 0);
@@ -176,9 +169,8 @@ static void report_has_no_time_of_an_accepted_share(void **state)
     rig_free(rig);
 }
 
-static void recording_ends_after_its_time(void **state)
+UNIT_TEST(recording_ends_after_its_time)
 {
-    (void)state;
     struct rig *rig = begin("rig");
     rig_pass_ms(rig, RECORDING_WAIT_MS - 1);
     uint64_t session = rig_miner_open(rig, "test/1").session;
@@ -194,9 +186,8 @@ static void recording_ends_after_its_time(void **state)
     rig_free(rig);
 }
 
-static void recording_ends_at_its_size_and_the_report_stays_small(void **state)
+UNIT_TEST(recording_ends_at_its_size_and_the_report_stays_small)
 {
-    (void)state;
     static const size_t paddings[] = {0, 3000};
     for (size_t i = 0; i < COUNT(paddings); i++) {
         char line[8000] = "";
@@ -220,9 +211,8 @@ static void recording_ends_at_its_size_and_the_report_stays_small(void **state)
     }
 }
 
-static void ends_and_refusals_of_connections_are_recorded_with_their_reasons(void **state)
+UNIT_TEST(ends_and_refusals_of_connections_are_recorded_with_their_reasons)
 {
-    (void)state;
     struct rig *rig = begin("192.0.2.7");
     uint64_t session = rig_connect(rig, "192.0.2.7");
     rig_send_bytes(rig, session, SUBSCRIBE, strlen(SUBSCRIBE));
@@ -232,19 +222,4 @@ static void ends_and_refusals_of_connections_are_recorded_with_their_reasons(voi
     assert_int_equal(rig_try_connect(rig, "192.0.2.7", &session), STRATUM_REFUSED_BANNED);
     assert_count(rig, PUBLIC, stratum_refusal_text(STRATUM_REFUSED_BANNED), 1);
     rig_free(rig);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(only_the_named_device_is_recorded_from_its_first_message),
-        cmocka_unit_test(further_worker_of_a_proxy_is_recorded_from_its_login),
-        cmocka_unit_test(no_form_of_a_login_leaves_a_password_or_a_key),
-        cmocka_unit_test(report_has_only_the_lengths_of_a_share),
-        cmocka_unit_test(report_has_no_time_of_an_accepted_share),
-        cmocka_unit_test(recording_ends_after_its_time),
-        cmocka_unit_test(recording_ends_at_its_size_and_the_report_stays_small),
-        cmocka_unit_test(ends_and_refusals_of_connections_are_recorded_with_their_reasons),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,10 +1,6 @@
 // The report takes only the listed members of documents, and stays small whatever these contain.
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
-#include <cmocka.h>
 #include "node/api/fault_report/fault_report.h"
+#include "tests/support/unit.h"
 
 static const char *report_of(struct buffer *facts)
 {
@@ -21,9 +17,8 @@ static const char *report_of(struct buffer *facts)
     return text;
 }
 
-static void unlisted_members_and_names_of_later_sections_are_hidden(void **state)
+UNIT_TEST(unlisted_members_and_names_of_later_sections_are_hidden)
 {
-    (void)state;
     struct buffer facts;
     buffer_init(&facts, SIZE_MAX);
     write_text(&facts, "{\"status\":{\"verdict\":{\"text\":\"unknown 777001\"}},"
@@ -36,9 +31,8 @@ static void unlisted_members_and_names_of_later_sections_are_hidden(void **state
     assert_null(strstr(text, "77700"));
 }
 
-static void long_list_is_cut_and_leaves_room_for_the_warnings(void **state)
+UNIT_TEST(long_list_is_cut_and_leaves_room_for_the_warnings)
 {
-    (void)state;
     struct buffer facts;
     buffer_init(&facts, SIZE_MAX);
     write_text(&facts, "{\"warnings\":[{\"occurrences\":3}],\"peers\":{\"peers\":[");
@@ -46,13 +40,4 @@ static void long_list_is_cut_and_leaves_room_for_the_warnings(void **state)
         write_format(&facts, "{\"address\":\"10.0.%u.%u\"},", i / 256, i % 256);
     write_text(&facts, "{}]}}");
     assert_non_null(strstr(report_of(&facts), "- occurrences: 3\n"));
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(unlisted_members_and_names_of_later_sections_are_hidden),
-        cmocka_unit_test(long_list_is_cut_and_leaves_room_for_the_warnings),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,10 +1,7 @@
 // What stays of a text in the fault report, and what becomes a label.
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stdint.h>
 #include <stdio.h>
-#include <cmocka.h>
 #include "node/api/fault_report/labels.h"
+#include "tests/support/unit.h"
 
 #define SEGWIT "bc1qw508d6qejxtdg4y5r3zarvary0c5xw7kv8f3t4"
 
@@ -26,9 +23,8 @@ static void check_text(const char *text, const char *expected)
     check("text", "", text, expected);
 }
 
-static void errors_of_the_system_and_of_daemons_stay_whole(void **state)
+UNIT_TEST(errors_of_the_system_and_of_daemons_stay_whole)
 {
-    (void)state;
     static const char *const texts[] = {
         "Connection refused",
         "No space left on device",
@@ -48,9 +44,8 @@ static void errors_of_the_system_and_of_daemons_stay_whole(void **state)
         check_text(texts[i], texts[i]);
 }
 
-static void label_keeps_the_kind_and_is_the_same_for_each_form(void **state)
+UNIT_TEST(label_keeps_the_kind_and_is_the_same_for_each_form)
 {
-    (void)state;
     check_text("192.168.1.5, 8.8.8.8:8400 and http://192.168.1.5:8332.",
                "<private-ipv4-1>, <public-ipv4-2>:8400 and http://<private-ipv4-1>:8332.");
     check_text("[2a01:4f8::7]:8400 2A01:4f8:0::7 100.64.0.1 127.0.0.1",
@@ -64,9 +59,8 @@ static void label_keeps_the_kind_and_is_the_same_for_each_form(void **state)
           "stratum+tcp://***@<name-1>:3333/...: down");
 }
 
-static void allowed_word_is_hidden_where_it_is_a_value(void **state)
+UNIT_TEST(allowed_word_is_hidden_where_it_is_a_value)
 {
-    (void)state;
     check("name", "", "home", "<name-1>");
     check("user", "", "open close start", "<name-1>");
     check("user", "", "mark+home,1987+d=512", "<name-1>+<name-2>,<number-3>+d=512");
@@ -84,32 +78,18 @@ static void allowed_word_is_hidden_where_it_is_a_value(void **state)
     check("text", "4711", "4711 of 4712", "<number-1> of 4712");
 }
 
-static void height_of_a_block_and_long_numbers_are_hidden(void **state)
+UNIT_TEST(height_of_a_block_and_long_numbers_are_hidden)
 {
-    (void)state;
     check_text("Block 912345 at 1798761600", "Block <number-1> at <number-2>");
     check_text("at 12:30:01\n\x1b", "at <name-1>:<number-2> <name-3>");
 }
 
-static void user_agent_keeps_only_product_model_and_version(void **state)
+UNIT_TEST(user_agent_keeps_only_product_model_and_version)
 {
-    (void)state;
     static const char *const whole[] = {"bitaxe/BM1370/v2.14.0b1", "NerdQAxe++/BM1370/v1.0.36",
                                         "Antminer S19j Pro", "cgminer/4.11.1", "whatsminer/v1.0"};
     for (size_t i = 0; i < sizeof(whole) / sizeof(whole[0]); i++)
         check("user_agent", "", whole[i], whole[i]);
     check("user_agent", "", "bitaxe/v2.14.0-anna/SN123456/10.0.0.7/a4:cf:12:00:11:22",
           "bitaxe/v2.14.0<name-1>/<name-2>/<private-ipv4-3>/<name-4>");
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(errors_of_the_system_and_of_daemons_stay_whole),
-        cmocka_unit_test(label_keeps_the_kind_and_is_the_same_for_each_form),
-        cmocka_unit_test(allowed_word_is_hidden_where_it_is_a_value),
-        cmocka_unit_test(height_of_a_block_and_long_numbers_are_hidden),
-        cmocka_unit_test(user_agent_keeps_only_product_model_and_version),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

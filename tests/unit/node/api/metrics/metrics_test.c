@@ -1,14 +1,10 @@
 // What a node counts, and the times between its stages by a clock that the test sets.
 #include "node/api/metrics/metrics.h"
 #include <math.h>
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <cmocka.h>
+#include "tests/support/unit.h"
 #include "tests/unit/node/node_fixture.h"
 
 #define MS UINT64_C(1000000)
@@ -100,7 +96,7 @@ static void assert_value(struct test *test, const char *series, double wanted)
         fail_msg("%s is %.12g, not %.12g", series, is, wanted);
 }
 
-static void what_engines_count_is_read_when_asked(void **state)
+UNIT_TEST(what_engines_count_is_read_when_asked, set_up, tear_down)
 {
     struct test *test = *state;
     struct idle_node *node = &test->fixture.node;
@@ -131,7 +127,7 @@ static void what_engines_count_is_read_when_asked(void **state)
     assert_value(test, "shoal_connections_refused_total{reason=\"full\"}", 0);
 }
 
-static void blocks_are_counted_by_fate_and_place(void **state)
+UNIT_TEST(blocks_are_counted_by_fate_and_place, set_up, tear_down)
 {
     struct test *test = *state;
     struct idle_node *node = &test->fixture.node;
@@ -160,7 +156,7 @@ static void blocks_are_counted_by_fate_and_place(void **state)
     assert_value(test, "shoal_blocks_placed{place=\"orphaned\"}", 2);
 }
 
-static void tip_changes_that_leave_links_are_reorganisations(void **state)
+UNIT_TEST(tip_changes_that_leave_links_are_reorganisations, set_up, tear_down)
 {
     struct test *test = *state;
     metrics_apply(test->metrics,
@@ -174,7 +170,7 @@ static void tip_changes_that_leave_links_are_reorganisations(void **state)
     assert_value(test, "shoal_chain_links_left_total", 4);
 }
 
-static void answer_is_measured_from_the_first_read_of_its_turn_to_the_write(void **state)
+UNIT_TEST(answer_is_measured_from_the_first_read_of_its_turn_to_the_write, set_up, tear_down)
 {
     struct test *test = *state;
     stopwatch_received(test->watch);
@@ -194,7 +190,7 @@ static void answer_is_measured_from_the_first_read_of_its_turn_to_the_write(void
     assert_value(test, "shoal_submit_answer_seconds_count", 1);
 }
 
-static void time_as_long_as_a_bound_belongs_to_its_bucket(void **state)
+UNIT_TEST(time_as_long_as_a_bound_belongs_to_its_bucket, set_up, tear_down)
 {
     struct test *test = *state;
     stopwatch_turn_ended(test->watch, 0);
@@ -211,7 +207,7 @@ static void time_as_long_as_a_bound_belongs_to_its_bucket(void **state)
     assert_value(test, "shoal_loop_turn_seconds_bucket{le=\"+Inf\"}", 3);
 }
 
-static void answer_that_waits_for_the_disk_is_measured_over_turns(void **state)
+UNIT_TEST(answer_that_waits_for_the_disk_is_measured_over_turns, set_up, tear_down)
 {
     struct test *test = *state;
     stopwatch_received(test->watch);
@@ -224,7 +220,7 @@ static void answer_that_waits_for_the_disk_is_measured_over_turns(void **state)
     assert_value(test, "shoal_submit_answer_seconds_sum", 0.02);
 }
 
-static void more_answers_in_one_write_than_are_kept_are_counted_all(void **state)
+UNIT_TEST(more_answers_in_one_write_than_are_kept_are_counted_all, set_up, tear_down)
 {
     struct test *test = *state;
     stopwatch_received(test->watch);
@@ -251,7 +247,7 @@ static void make_work(struct test *test, bool is_new_block)
 
 #define NEW_BLOCK(stage) "shoal_new_block_seconds_" stage
 
-static void new_block_is_measured_from_its_report_to_the_last_miner(void **state)
+UNIT_TEST(new_block_is_measured_from_its_report_to_the_last_miner, set_up, tear_down)
 {
     struct test *test = *state;
     stopwatch_tip_seen(test->watch);
@@ -276,7 +272,7 @@ static void new_block_is_measured_from_its_report_to_the_last_miner(void **state
     assert_value(test, "shoal_templates_total{kind=\"refresh\"}", 1);
 }
 
-static void work_on_the_same_block_is_not_measured(void **state)
+UNIT_TEST(work_on_the_same_block_is_not_measured, set_up, tear_down)
 {
     struct test *test = *state;
     see_template(test, true); // miners have an empty block already
@@ -291,7 +287,7 @@ static void work_on_the_same_block_is_not_measured(void **state)
     assert_value(test, NEW_BLOCK("count{stage=\"last_notified\"}"), 0);
 }
 
-static void new_block_without_miners_has_no_miner_notified(void **state)
+UNIT_TEST(new_block_without_miners_has_no_miner_notified, set_up, tear_down)
 {
     struct test *test = *state;
     see_template(test, true);
@@ -318,7 +314,7 @@ static void tell_share(struct test *test, struct peers *peers)
 
 #define RELAY(stage) "shoal_share_relay_seconds_" stage
 
-static void share_is_measured_to_the_first_and_the_last_peer(void **state)
+UNIT_TEST(share_is_measured_to_the_first_and_the_last_peer, set_up, tear_down)
 {
     struct test *test = *state;
     struct peers peers = {0};
@@ -335,7 +331,7 @@ static void share_is_measured_to_the_first_and_the_last_peer(void **state)
     assert_value(test, RELAY("sum{stage=\"last_peer\"}"), 0.003);
 }
 
-static void shares_overtake_each_other_in_one_write(void **state)
+UNIT_TEST(shares_overtake_each_other_in_one_write, set_up, tear_down)
 {
     struct test *test = *state;
     struct peers peers = {0};
@@ -351,7 +347,7 @@ static void shares_overtake_each_other_in_one_write(void **state)
     assert_value(test, RELAY("sum{stage=\"last_peer\"}"), 0.002 + 0.001);
 }
 
-static void peer_that_goes_is_not_waited_for(void **state)
+UNIT_TEST(peer_that_goes_is_not_waited_for, set_up, tear_down)
 {
     struct test *test = *state;
     struct peers peers = {0};
@@ -370,7 +366,7 @@ static void peer_that_goes_is_not_waited_for(void **state)
 }
 
 // What is beyond the places is not measured; places come back.
-static void shares_that_nobody_takes_do_not_pile_up(void **state)
+UNIT_TEST(shares_that_nobody_takes_do_not_pile_up, set_up, tear_down)
 {
     struct test *test = *state;
     struct peers peers = {0};
@@ -385,7 +381,7 @@ static void shares_that_nobody_takes_do_not_pile_up(void **state)
     assert_value(test, RELAY("count{stage=\"last_peer\"}"), 33);
 }
 
-static void share_without_peers_is_not_measured(void **state)
+UNIT_TEST(share_without_peers_is_not_measured, set_up, tear_down)
 {
     struct test *test = *state;
     stopwatch_share_relayed(test->watch, NULL, 0);
@@ -393,7 +389,7 @@ static void share_without_peers_is_not_measured(void **state)
     assert_value(test, RELAY("count{stage=\"last_peer\"}"), 0);
 }
 
-static void block_is_measured_to_the_first_answer(void **state)
+UNIT_TEST(block_is_measured_to_the_first_answer, set_up, tear_down)
 {
     struct test *test = *state;
     struct idle_node *node = &test->fixture.node;
@@ -429,7 +425,7 @@ static bool next_commit(struct store *store, struct store_commit *commit)
     return given <= 2;
 }
 
-static void commits_are_counted_when_the_store_rings(void **state)
+UNIT_TEST(commits_are_counted_when_the_store_rings, set_up, tear_down)
 {
     struct test *test = *state;
     struct idle_node *node = &test->fixture.node;
@@ -445,7 +441,7 @@ static void commits_are_counted_when_the_store_rings(void **state)
     assert_value(test, "shoal_store_committed_bytes_total", 2000);
 }
 
-static void turn_is_measured_from_the_end_of_the_last(void **state)
+UNIT_TEST(turn_is_measured_from_the_end_of_the_last, set_up, tear_down)
 {
     struct test *test = *state;
     stopwatch_turn_ended(test->watch, 0); // the start of the first is unknown
@@ -456,7 +452,7 @@ static void turn_is_measured_from_the_end_of_the_last(void **state)
     assert_value(test, "shoal_loop_turn_seconds_sum", 0.03);
 }
 
-static void pool_with_an_odd_name_is_one_series(void **state)
+UNIT_TEST(pool_with_an_odd_name_is_one_series, set_up, tear_down)
 {
     struct test *test = *state;
     struct idle_node *node = &test->fixture.node;
@@ -469,7 +465,7 @@ static void pool_with_an_odd_name_is_one_series(void **state)
     assert_value(test, "shoal_pool_info{pool=\"a\\\"b\\\\\"}", 1);
 }
 
-static void each_daemon_has_its_series_and_no_other(void **state)
+UNIT_TEST(each_daemon_has_its_series_and_no_other, set_up, tear_down)
 {
     struct test *test = *state;
     assert_null(strstr(write_all(test), "daemon=\"2\""));
@@ -482,7 +478,7 @@ static void each_daemon_has_its_series_and_no_other(void **state)
     assert_null(strstr(write_all(test), "daemon=\"3\""));
 }
 
-static void metric_of_a_null_member_keeps_its_series(void **state)
+UNIT_TEST(metric_of_a_null_member_keeps_its_series, set_up, tear_down)
 {
     struct test *test = *state;
     assert_value(test, "shoal_miners_upstream", 0); // no fall-back pool is configured
@@ -490,7 +486,7 @@ static void metric_of_a_null_member_keeps_its_series(void **state)
 }
 
 // Prometheus refuses a text that has a metric or a series twice.
-static void each_metric_and_series_is_written_once(void **state)
+UNIT_TEST(each_metric_and_series_is_written_once, set_up_merged, tear_down)
 {
     struct test *test = *state;
     struct config_list *urls = &test->fixture.config.aux_daemon.urls;
@@ -508,7 +504,12 @@ static void each_metric_and_series_is_written_once(void **state)
     }
 }
 
-static void blocks_of_the_auxiliary_chain_are_counted_apart(void **state)
+UNIT_TEST(pool_without_auxiliary_chain_has_no_metrics_of_one, set_up, tear_down)
+{
+    assert_null(strstr(write_all(*state), "shoal_aux_"));
+}
+
+UNIT_TEST(blocks_of_the_auxiliary_chain_are_counted_apart, set_up_merged, tear_down)
 {
     struct test *test = *state;
     const struct ledger_block block = {.coin = COIN_AUX, .id = {{7}}, .height = 5};
@@ -516,44 +517,4 @@ static void blocks_of_the_auxiliary_chain_are_counted_apart(void **state)
     assert_true(value_of(test, "shoal_aux_blocks_found_total") > 0);
     assert_true(value_of(test, "shoal_aux_blocks{fate=\"open\"}") > 0);
     assert_false(value_of(test, "shoal_blocks_found_total") > 0);
-}
-
-static void pool_without_auxiliary_chain_has_no_metrics_of_one(void **state)
-{
-    assert_null(strstr(write_all(*state), "shoal_aux_"));
-}
-
-#define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        TEST(what_engines_count_is_read_when_asked),
-        TEST(blocks_are_counted_by_fate_and_place),
-        TEST(tip_changes_that_leave_links_are_reorganisations),
-        TEST(answer_is_measured_from_the_first_read_of_its_turn_to_the_write),
-        TEST(time_as_long_as_a_bound_belongs_to_its_bucket),
-        TEST(answer_that_waits_for_the_disk_is_measured_over_turns),
-        TEST(more_answers_in_one_write_than_are_kept_are_counted_all),
-        TEST(new_block_is_measured_from_its_report_to_the_last_miner),
-        TEST(work_on_the_same_block_is_not_measured),
-        TEST(new_block_without_miners_has_no_miner_notified),
-        TEST(share_is_measured_to_the_first_and_the_last_peer),
-        TEST(shares_overtake_each_other_in_one_write),
-        TEST(peer_that_goes_is_not_waited_for),
-        TEST(shares_that_nobody_takes_do_not_pile_up),
-        TEST(share_without_peers_is_not_measured),
-        TEST(block_is_measured_to_the_first_answer),
-        TEST(commits_are_counted_when_the_store_rings),
-        TEST(turn_is_measured_from_the_end_of_the_last),
-        TEST(pool_with_an_odd_name_is_one_series),
-        TEST(each_daemon_has_its_series_and_no_other),
-        TEST(metric_of_a_null_member_keeps_its_series),
-        cmocka_unit_test_setup_teardown(each_metric_and_series_is_written_once, set_up_merged,
-                                        tear_down),
-        TEST(pool_without_auxiliary_chain_has_no_metrics_of_one),
-        cmocka_unit_test_setup_teardown(blocks_of_the_auxiliary_chain_are_counted_apart,
-                                        set_up_merged, tear_down),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

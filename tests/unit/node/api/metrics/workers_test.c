@@ -1,14 +1,10 @@
 // The series of each worker, and their number by state.
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <string.h>
-#include <cmocka.h>
 #include "node/coin/address.h"
 #include "node/api/metrics/metrics.h"
 #include "node/api/server/web_workers.h"
+#include "tests/support/unit.h"
 #include "tests/unit/node/node_fixture.h"
 
 // A worker with one accepted and one rejected share; it leaves if is_away.
@@ -40,7 +36,7 @@ static void assert_line(const struct buffer *text, const struct idle_node *node,
         fail_msg("no line %s in\n%.*s", line, (int)text->size, (const char *)text->data);
 }
 
-static void workers_have_series_of_their_own(void **state)
+UNIT_TEST(workers_have_series_of_their_own, node_fixture_set_up, node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     struct idle_node *node = &fixture->node;
@@ -58,7 +54,7 @@ static void workers_have_series_of_their_own(void **state)
     buffer_clear(&text);
 }
 
-static void metrics_of_the_node_count_workers_by_state(void **state)
+UNIT_TEST(metrics_of_the_node_count_workers_by_state, node_fixture_set_up, node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     struct idle_node *node = &fixture->node;
@@ -86,7 +82,7 @@ static size_t count_in(const struct buffer *text, const char *word)
 }
 
 // The first part ends exactly with its second metric.
-static void text_of_many_workers_comes_in_bounded_parts(void **state)
+UNIT_TEST(text_of_many_workers_comes_in_bounded_parts, node_fixture_set_up, node_fixture_tear_down)
 {
     struct idle_node *node = &((struct node_fixture *)*state)->node;
     const size_t workers = METRICS_WORKERS_AT_ONCE / 2;
@@ -118,17 +114,4 @@ static void text_of_many_workers_comes_in_bounded_parts(void **state)
     }
     web_workers_clear(&web);
     buffer_clear(&text);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test_setup_teardown(workers_have_series_of_their_own, node_fixture_set_up,
-                                        node_fixture_tear_down),
-        cmocka_unit_test_setup_teardown(metrics_of_the_node_count_workers_by_state,
-                                        node_fixture_set_up, node_fixture_tear_down),
-        cmocka_unit_test_setup_teardown(text_of_many_workers_comes_in_bounded_parts,
-                                        node_fixture_set_up, node_fixture_tear_down),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,11 +1,7 @@
 // The members of a JSON object against rows.
 #include "node/api/routing/parameter.h"
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <string.h>
-#include <cmocka.h>
+#include "tests/support/unit.h"
 
 static const struct api_parameter members[] = {
     {"address", API_NAME, .min = 1, .max = 20, .meaning = "Whom.", .is_required = true},
@@ -42,9 +38,8 @@ static void assert_refused(const char *text, const char *parameter)
         assert_string_equal(outcome.problem.parameter, parameter);
 }
 
-static void members_are_read_in_the_order_of_the_rows(void **state)
+UNIT_TEST(members_are_read_in_the_order_of_the_rows)
 {
-    (void)state;
     struct outcome outcome =
         read_text("{\"level\":\"high\",\"command\":\"x\",\"seconds\":61,\"address\":\"a\\\"\"}");
     assert_true(outcome.is_read);
@@ -53,9 +48,8 @@ static void members_are_read_in_the_order_of_the_rows(void **state)
     assert_string_equal(outcome.values[2].text, "high");
 }
 
-static void what_is_not_given_has_its_default(void **state)
+UNIT_TEST(what_is_not_given_has_its_default)
 {
-    (void)state;
     struct outcome outcome = read_text("{\"address\":\"a\"}");
     assert_true(outcome.is_read);
     assert_true(outcome.values[0].is_given);
@@ -64,17 +58,15 @@ static void what_is_not_given_has_its_default(void **state)
     assert_string_equal(outcome.values[2].text, "low");
 }
 
-static void number_may_come_as_text(void **state)
+UNIT_TEST(number_may_come_as_text)
 {
-    (void)state;
     struct outcome outcome = read_text("{\"address\":\"a\",\"seconds\":\"61\"}");
     assert_true(outcome.is_read);
     assert_int_equal(outcome.values[1].number, 61);
 }
 
-static void wrong_parameters_are_refused_by_name(void **state)
+UNIT_TEST(wrong_parameters_are_refused_by_name)
 {
-    (void)state;
     assert_refused("{}", "address");
     assert_refused("{\"address\":\"\"}", "address");
     assert_refused("{\"address\":7}", "address");
@@ -94,25 +86,12 @@ static void wrong_parameters_are_refused_by_name(void **state)
     assert_refused("{\"address\":\"a\",\"Address\":\"a\"}", NULL);
 }
 
-static void object_that_is_none_has_no_parameters(void **state)
+UNIT_TEST(object_that_is_none_has_no_parameters)
 {
-    (void)state;
     const struct api_body body = {members, 3, NULL}, empty = {NULL, 0, NULL};
     struct api_value values[API_PARAMETERS_MAX];
     struct api_problem problem;
     assert_true(api_body_read(&empty, (struct json_value){0}, values, &problem));
     assert_false(api_body_read(&body, (struct json_value){0}, values, &problem));
     assert_string_equal(problem.parameter, "address");
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(members_are_read_in_the_order_of_the_rows),
-        cmocka_unit_test(what_is_not_given_has_its_default),
-        cmocka_unit_test(number_may_come_as_text),
-        cmocka_unit_test(wrong_parameters_are_refused_by_name),
-        cmocka_unit_test(object_that_is_none_has_no_parameters),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

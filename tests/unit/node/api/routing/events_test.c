@@ -1,9 +1,6 @@
 #include "node/api/routing/events.h"
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
 #include <string.h>
-#include <cmocka.h>
+#include "tests/support/unit.h"
 
 #define START UINT64_C(1000000)
 
@@ -82,9 +79,8 @@ static struct replay assert_replay(const struct api_events *events, uint64_t num
     return replay;
 }
 
-static void event_has_its_kind_number_and_time(void **state)
+UNIT_TEST(event_has_its_kind_number_and_time)
 {
-    (void)state;
     struct heard heard = {0};
     struct api_events *events = api_events_new(10, 100000, hear, &heard, at(0));
     tell(events, API_EVENT_BLOCK, at(7));
@@ -97,9 +93,8 @@ static void event_has_its_kind_number_and_time(void **state)
     api_events_free(events);
 }
 
-static void shares_beyond_ten_a_second_are_counted(void **state)
+UNIT_TEST(shares_beyond_ten_a_second_are_counted)
 {
-    (void)state;
     struct heard heard = {0};
     struct api_events *events = api_events_new(100, 100000, hear, &heard, at(0));
     for (int i = 0; i < 25; i++) {
@@ -119,9 +114,69 @@ static void shares_beyond_ten_a_second_are_counted(void **state)
     api_events_free(events);
 }
 
-static void skipped_events_are_stated_once_without_a_further_event_of_their_kind(void **state)
+UNIT_TEST(reader_that_comes_back_gets_what_it_missed)
 {
-    (void)state;
+    struct heard heard = {0};
+    struct api_events *events = api_events_new(5, 100000, hear, &heard, at(0));
+    uint64_t beginning = api_events_last_number(events);
+    for (int i = 0; i < 5; i++)
+        tell(events, API_EVENT_LINK, at(i));
+    struct replay replay = assert_replay(events, START + 2, "", 2);
+    assert_int_equal(replay.events.first, START + 3);
+    assert_int_equal(replay.events.last, START + 4);
+    assert_replay(events, api_events_last_number(events), "", 0);
+    assert_replay(events, beginning, "", 5);
+    api_events_free(events);
+}
+
+UNIT_TEST(reader_that_comes_too_late_is_told_so)
+{
+    struct heard heard = {0};
+    struct api_events *events = api_events_new(5, 100000, hear, &heard, at(0));
+    for (int i = 0; i < 8; i++)
+        tell(events, API_EVENT_LINK, at(i));
+    assert_replay(events, START + 2, "", 5);
+    assert_replay(events, START + 1, "expired", 5);
+    // Of an earlier process, also one whose clock was ahead.
+    assert_replay(events, 17, "restart", 5);
+    assert_replay(events, START - 2, "restart", 5);
+    assert_replay(events, START + 8, "restart", 5);
+    assert_replay(events, UINT64_MAX, "restart", 5);
+    api_events_free(events);
+}
+
+UNIT_TEST(history_is_bounded_in_bytes)
+{
+    struct heard heard = {0};
+    struct api_events *events = api_events_new(1000, 1000, hear, &heard, at(0));
+    for (int i = 0; i < 100; i++)
+        tell(events, API_EVENT_LINK, at(i));
+    assert_int_equal(heard.count, 100);
+    struct replay replay = replay_of(events, START, API_EVENT_LINK);
+    assert_string_equal(replay.cause, "expired");
+    assert_in_range(replay.events.count, 8, 12); // of about 100 bytes each
+    assert_int_equal(replay.events.last, START + 99);
+    api_events_free(events);
+}
+
+UNIT_TEST(event_too_large_is_left_out_and_stated)
+{
+    struct heard heard = {0};
+    static char large[HTTP_MESSAGE_SIZE_MAX];
+    struct api_events *events = api_events_new(10, 100000, hear, &heard, at(0));
+    memset(large, 'a', sizeof(large) - 1);
+    struct json_writer *writer = api_event_begin(events, API_EVENT_JOB, at(1));
+    json_write_text(writer, "x", large);
+    api_event_end(events);
+    assert_int_equal(heard.count, 0);
+    api_events_send_skipped(events, at(2));
+    assert_non_null(strstr(heard.text, "\"kind\":\"job\",\"count\":1}"));
+    assert_int_equal(replay_of(events, START - 1, API_EVENT_JOB).events.count, 1);
+    api_events_free(events);
+}
+
+UNIT_TEST(skipped_events_are_stated_once_without_a_further_event_of_their_kind)
+{
     struct heard heard = {0};
     struct api_events *events = api_events_new(100, 100000, hear, &heard, at(0));
     for (int i = 0; i < 25; i++) {
@@ -143,42 +198,8 @@ static void skipped_events_are_stated_once_without_a_further_event_of_their_kind
     api_events_free(events);
 }
 
-static void reader_that_comes_back_gets_what_it_missed(void **state)
+UNIT_TEST(reader_misses_nothing_if_only_other_kinds_have_expired)
 {
-    (void)state;
-    struct heard heard = {0};
-    struct api_events *events = api_events_new(5, 100000, hear, &heard, at(0));
-    uint64_t beginning = api_events_last_number(events);
-    for (int i = 0; i < 5; i++)
-        tell(events, API_EVENT_LINK, at(i));
-    struct replay replay = assert_replay(events, START + 2, "", 2);
-    assert_int_equal(replay.events.first, START + 3);
-    assert_int_equal(replay.events.last, START + 4);
-    assert_replay(events, api_events_last_number(events), "", 0);
-    assert_replay(events, beginning, "", 5);
-    api_events_free(events);
-}
-
-static void reader_that_comes_too_late_is_told_so(void **state)
-{
-    (void)state;
-    struct heard heard = {0};
-    struct api_events *events = api_events_new(5, 100000, hear, &heard, at(0));
-    for (int i = 0; i < 8; i++)
-        tell(events, API_EVENT_LINK, at(i));
-    assert_replay(events, START + 2, "", 5);
-    assert_replay(events, START + 1, "expired", 5);
-    // Of an earlier process, also one whose clock was ahead.
-    assert_replay(events, 17, "restart", 5);
-    assert_replay(events, START - 2, "restart", 5);
-    assert_replay(events, START + 8, "restart", 5);
-    assert_replay(events, UINT64_MAX, "restart", 5);
-    api_events_free(events);
-}
-
-static void reader_misses_nothing_if_only_other_kinds_have_expired(void **state)
-{
-    (void)state;
     struct heard heard = {0};
     struct api_events *events = api_events_new(5, 100000, hear, &heard, at(0));
     tell(events, API_EVENT_LINK, at(0));
@@ -188,51 +209,4 @@ static void reader_misses_nothing_if_only_other_kinds_have_expired(void **state)
     assert_replay(events, START, "", 1);
     assert_replay(events, START - 1, "expired", 1);
     api_events_free(events);
-}
-
-static void history_is_bounded_in_bytes(void **state)
-{
-    (void)state;
-    struct heard heard = {0};
-    struct api_events *events = api_events_new(1000, 1000, hear, &heard, at(0));
-    for (int i = 0; i < 100; i++)
-        tell(events, API_EVENT_LINK, at(i));
-    assert_int_equal(heard.count, 100);
-    struct replay replay = replay_of(events, START, API_EVENT_LINK);
-    assert_string_equal(replay.cause, "expired");
-    assert_in_range(replay.events.count, 8, 12); // of about 100 bytes each
-    assert_int_equal(replay.events.last, START + 99);
-    api_events_free(events);
-}
-
-static void event_too_large_is_left_out_and_stated(void **state)
-{
-    (void)state;
-    struct heard heard = {0};
-    static char large[HTTP_MESSAGE_SIZE_MAX];
-    struct api_events *events = api_events_new(10, 100000, hear, &heard, at(0));
-    memset(large, 'a', sizeof(large) - 1);
-    struct json_writer *writer = api_event_begin(events, API_EVENT_JOB, at(1));
-    json_write_text(writer, "x", large);
-    api_event_end(events);
-    assert_int_equal(heard.count, 0);
-    api_events_send_skipped(events, at(2));
-    assert_non_null(strstr(heard.text, "\"kind\":\"job\",\"count\":1}"));
-    assert_int_equal(replay_of(events, START - 1, API_EVENT_JOB).events.count, 1);
-    api_events_free(events);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(event_has_its_kind_number_and_time),
-        cmocka_unit_test(shares_beyond_ten_a_second_are_counted),
-        cmocka_unit_test(reader_that_comes_back_gets_what_it_missed),
-        cmocka_unit_test(reader_that_comes_too_late_is_told_so),
-        cmocka_unit_test(history_is_bounded_in_bytes),
-        cmocka_unit_test(event_too_large_is_left_out_and_stated),
-        cmocka_unit_test(skipped_events_are_stated_once_without_a_further_event_of_their_kind),
-        cmocka_unit_test(reader_misses_nothing_if_only_other_kinds_have_expired),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,12 +1,8 @@
 // Every kind of parameter: what is taken, what is refused, and what the refusal says.
 #include "node/api/routing/parameter.h"
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <string.h>
-#include <cmocka.h>
+#include "tests/support/unit.h"
 
 static const struct api_parameter table[] = {
     {"limit", API_NUMBER, .min = 1, .max = 500, .number = 50, .meaning = "How many."},
@@ -40,9 +36,8 @@ static bool takes(const char *name, const char *text, size_t size, struct api_va
 
 #define TAKES(name, text, value) takes(name, text, sizeof(text) - 1, value)
 
-static void numbers_are_digits_within_their_range(void **state)
+UNIT_TEST(numbers_are_digits_within_their_range)
 {
-    (void)state;
     struct api_value value;
     assert_true(TAKES("limit", "1", &value));
     assert_int_equal(value.number, 1);
@@ -60,9 +55,8 @@ static void numbers_are_digits_within_their_range(void **state)
     assert_false(TAKES("any", "99999999999999999999999", &value));
 }
 
-static void hashes_are_64_hex_digits(void **state)
+UNIT_TEST(hashes_are_64_hex_digits)
 {
-    (void)state;
     struct api_value value;
     char text[65];
     snprintf(text, sizeof(text), "%064d", 5);
@@ -75,9 +69,8 @@ static void hashes_are_64_hex_digits(void **state)
     assert_false(TAKES("id", "", &value));
 }
 
-static void words_are_whole_words_of_the_list(void **state)
+UNIT_TEST(words_are_whole_words_of_the_list)
 {
-    (void)state;
     struct api_value value;
     assert_true(TAKES("period", "hour", &value));
     assert_true(TAKES("period", "week", &value));
@@ -88,9 +81,8 @@ static void words_are_whole_words_of_the_list(void **state)
     assert_false(TAKES("period", "", &value));
 }
 
-static void names_are_short_plain_text(void **state)
+UNIT_TEST(names_are_short_plain_text)
 {
-    (void)state;
     struct api_value value;
     assert_true(TAKES("label", "ab", &value));
     assert_true(TAKES("label", "0123456789", &value));
@@ -107,9 +99,8 @@ static void names_are_short_plain_text(void **state)
     assert_false(TAKES("label", "\xed\xa0\x80", &value));
 }
 
-static void text_of_one_length_is_said_to_be_so(void **state)
+UNIT_TEST(text_of_one_length_is_said_to_be_so)
 {
-    (void)state;
     static const struct api_parameter id = {"id", API_NAME, .min = 16, .max = 16,
                                             .meaning = "Of a token."};
     struct api_value value;
@@ -120,9 +111,8 @@ static void text_of_one_length_is_said_to_be_so(void **state)
     assert_non_null(strstr(detail.text, "text of 2 to 10 bytes"));
 }
 
-static void longest_text_of_all_is_refused_without_being_shown_whole(void **state)
+UNIT_TEST(longest_text_of_all_is_refused_without_being_shown_whole)
 {
-    (void)state;
     struct api_value value;
     static char text[5000];
     memset(text, 'a', sizeof(text));
@@ -132,9 +122,8 @@ static void longest_text_of_all_is_refused_without_being_shown_whole(void **stat
     }
 }
 
-static void where_nothing_is_given_the_table_says_what_counts(void **state)
+UNIT_TEST(where_nothing_is_given_the_table_says_what_counts)
 {
-    (void)state;
     struct api_value value;
     api_parameter_default(row("limit"), &value);
     assert_false(value.is_given);
@@ -145,18 +134,4 @@ static void where_nothing_is_given_the_table_says_what_counts(void **state)
     assert_string_equal(value.text, "");
     assert_null(row("limi"));
     assert_null(row("limits"));
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(numbers_are_digits_within_their_range),
-        cmocka_unit_test(hashes_are_64_hex_digits),
-        cmocka_unit_test(words_are_whole_words_of_the_list),
-        cmocka_unit_test(names_are_short_plain_text),
-        cmocka_unit_test(text_of_one_length_is_said_to_be_so),
-        cmocka_unit_test(longest_text_of_all_is_refused_without_being_shown_whole),
-        cmocka_unit_test(where_nothing_is_given_the_table_says_what_counts),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,11 +1,8 @@
 #include "node/api/routing/rate.h"
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
 #include <stdio.h>
 #include <string.h>
-#include <cmocka.h>
 #include "tests/support/seeded.h"
+#include "tests/support/unit.h"
 
 static const struct env env = {.random = seeded_constant};
 
@@ -17,9 +14,8 @@ static unsigned take_all(struct api_rate *rate, const char *address, int64_t ms)
     return taken;
 }
 
-static void burst_is_200_and_then_50_a_second(void **state)
+UNIT_TEST(burst_is_200_and_then_50_a_second)
 {
-    (void)state;
     struct api_rate *rate = api_rate_new(&env);
     assert_int_equal(take_all(rate, "192.0.2.1", 1000), 200);
     assert_int_equal(take_all(rate, "192.0.2.1", 1019), 0);
@@ -29,9 +25,8 @@ static void burst_is_200_and_then_50_a_second(void **state)
     api_rate_free(rate);
 }
 
-static void addresses_have_limits_of_their_own(void **state)
+UNIT_TEST(addresses_have_limits_of_their_own)
 {
-    (void)state;
     struct api_rate *rate = api_rate_new(&env);
     assert_int_equal(take_all(rate, "192.0.2.1", 0), 200);
     assert_int_equal(take_all(rate, "2001:db8::1", 0), 200);
@@ -39,9 +34,8 @@ static void addresses_have_limits_of_their_own(void **state)
     api_rate_free(rate);
 }
 
-static void addresses_of_one_customer_are_one(void **state)
+UNIT_TEST(addresses_of_one_customer_are_one)
 {
-    (void)state;
     struct api_rate *rate = api_rate_new(&env);
     assert_int_equal(take_all(rate, "2001:db8:1:2::7", 0), 200);
     assert_int_equal(take_all(rate, "2001:db8:1:2:ffff::9", 0), 0);
@@ -51,9 +45,8 @@ static void addresses_of_one_customer_are_one(void **state)
 
 // A flood of others can make an address be forgotten, which gives it a fresh burst, but not take
 // the requests of those who come now.
-static void many_addresses_lock_nobody_out(void **state)
+UNIT_TEST(many_addresses_lock_nobody_out)
 {
-    (void)state;
     struct api_rate *rate = api_rate_new(&env);
     char address[32];
     for (unsigned i = 0; i < 100000; i++) {
@@ -62,15 +55,4 @@ static void many_addresses_lock_nobody_out(void **state)
     }
     assert_int_equal(take_all(rate, "192.0.2.1", 1000), 200);
     api_rate_free(rate);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(burst_is_200_and_then_50_a_second),
-        cmocka_unit_test(addresses_have_limits_of_their_own),
-        cmocka_unit_test(addresses_of_one_customer_are_one),
-        cmocka_unit_test(many_addresses_lock_nobody_out),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

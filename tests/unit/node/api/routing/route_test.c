@@ -1,10 +1,7 @@
 #include "node/api/routing/route.h"
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
 #include <stdio.h>
 #include <string.h>
-#include <cmocka.h>
+#include "tests/support/unit.h"
 
 #define ID "00112233445566778899aabbccddeeff00112233445566778899aabbccddeeff"
 
@@ -117,9 +114,8 @@ static void assert_problem(const struct fixture *fixture, int status, const char
     json_free(json);
 }
 
-static void paths_lead_to_their_routes(void **state)
+UNIT_TEST(paths_lead_to_their_routes)
 {
-    (void)state;
     struct fixture fixture;
     set_up(&fixture);
     assert_int_equal(get(&fixture, "links", ""), 200);
@@ -134,9 +130,8 @@ static void paths_lead_to_their_routes(void **state)
     tear_down(&fixture);
 }
 
-static void other_paths_are_404_and_other_methods_405_with_what_is_allowed(void **state)
+UNIT_TEST(other_paths_are_404_and_other_methods_405_with_what_is_allowed)
 {
-    (void)state;
     struct fixture fixture;
     set_up(&fixture);
     static const char *const paths[] = {"",
@@ -166,9 +161,8 @@ static void other_paths_are_404_and_other_methods_405_with_what_is_allowed(void 
     tear_down(&fixture);
 }
 
-static void a_name_longer_than_any_is_404(void **state)
+UNIT_TEST(a_name_longer_than_any_is_404)
 {
-    (void)state;
     struct fixture fixture;
     char path[600];
     set_up(&fixture);
@@ -177,9 +171,8 @@ static void a_name_longer_than_any_is_404(void **state)
     tear_down(&fixture);
 }
 
-static void defaults_count_where_nothing_is_given(void **state)
+UNIT_TEST(defaults_count_where_nothing_is_given)
 {
-    (void)state;
     struct fixture fixture;
     set_up(&fixture);
     assert_int_equal(get(&fixture, "links", ""), 200);
@@ -193,9 +186,8 @@ static void defaults_count_where_nothing_is_given(void **state)
     tear_down(&fixture);
 }
 
-static void wrong_parameters_are_named(void **state)
+UNIT_TEST(wrong_parameters_are_named)
 {
-    (void)state;
     struct fixture fixture;
     set_up(&fixture);
     static const struct {
@@ -243,9 +235,8 @@ static void wrong_parameters_are_named(void **state)
     tear_down(&fixture);
 }
 
-static void names_are_decoded_once(void **state)
+UNIT_TEST(names_are_decoded_once)
 {
-    (void)state;
     struct fixture fixture;
     set_up(&fixture);
     static const char *const names[][2] = {
@@ -259,9 +250,8 @@ static void names_are_decoded_once(void **state)
     tear_down(&fixture);
 }
 
-static void what_was_wrong_is_text_however_it_is_written(void **state)
+UNIT_TEST(what_was_wrong_is_text_however_it_is_written)
 {
-    (void)state;
     struct fixture fixture;
     set_up(&fixture);
     assert_int_equal(get(&fixture, "links", "%22%3Cb%3E%0a=1"), 400);
@@ -271,9 +261,8 @@ static void what_was_wrong_is_text_however_it_is_written(void **state)
     tear_down(&fixture);
 }
 
-static void roles_are_asked_for(void **state)
+UNIT_TEST(roles_are_asked_for)
 {
-    (void)state;
     struct fixture fixture;
     set_up(&fixture);
     static const struct {
@@ -298,9 +287,8 @@ static void roles_are_asked_for(void **state)
     tear_down(&fixture);
 }
 
-static void bodies_are_json_objects_sent_as_such(void **state)
+UNIT_TEST(bodies_are_json_objects_sent_as_such)
 {
-    (void)state;
     struct fixture fixture;
     set_up(&fixture);
     static const struct {
@@ -342,9 +330,8 @@ static void bodies_are_json_objects_sent_as_such(void **state)
     tear_down(&fixture);
 }
 
-static void body_of_many_members_or_deep_ones_is_refused(void **state)
+UNIT_TEST(body_of_many_members_or_deep_ones_is_refused)
 {
-    (void)state;
     struct fixture fixture;
     char text[API_BODY_SIZE_MAX];
     set_up(&fixture);
@@ -363,21 +350,4 @@ static void body_of_many_members_or_deep_ones_is_refused(void **state)
     request.body_size = sizeof(text);
     assert_int_equal(ask(&fixture, &request), 400);
     tear_down(&fixture);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(paths_lead_to_their_routes),
-        cmocka_unit_test(other_paths_are_404_and_other_methods_405_with_what_is_allowed),
-        cmocka_unit_test(a_name_longer_than_any_is_404),
-        cmocka_unit_test(defaults_count_where_nothing_is_given),
-        cmocka_unit_test(wrong_parameters_are_named),
-        cmocka_unit_test(names_are_decoded_once),
-        cmocka_unit_test(what_was_wrong_is_text_however_it_is_written),
-        cmocka_unit_test(roles_are_asked_for),
-        cmocka_unit_test(bodies_are_json_objects_sent_as_such),
-        cmocka_unit_test(body_of_many_members_or_deep_ones_is_refused),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

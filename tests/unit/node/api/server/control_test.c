@@ -1,19 +1,15 @@
 // The control socket, asked by clients on the same loop.
 #include "node/api/server/control.h"
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
-#include <cmocka.h>
 #include "node/api/documents/queue.h"
 #include "tests/support/hanging_store.h"
 #include "tests/support/test_folder.h"
 #include "tests/support/test_loop.h"
+#include "tests/support/unit.h"
 #include "tests/unit/node/node_fixture.h"
 
 #define CLIENTS_MAX 260
@@ -133,7 +129,7 @@ static void send_text(struct client *client, const char *text)
     assert_true(net_connection_write(client->connection, text, strlen(text)) != NET_WRITE_OVERFLOW);
 }
 
-static void socket_is_for_its_user_only(void **state)
+UNIT_TEST(socket_is_for_its_user_only, set_up, tear_down)
 {
     struct test *test = *state;
     char path[CONFIG_TEXT_SIZE + 32];
@@ -144,7 +140,7 @@ static void socket_is_for_its_user_only(void **state)
     assert_int_equal(status.st_mode & 0777, 0600);
 }
 
-static void line_in_pieces_is_one_request(void **state)
+UNIT_TEST(line_in_pieces_is_one_request, set_up, tear_down)
 {
     struct test *test = *state;
     struct client *client = open_client(test, 0);
@@ -155,7 +151,7 @@ static void line_in_pieces_is_one_request(void **state)
     assert_memory_equal(client->answers.data, "{\"document\":\"daemons\"", 21);
 }
 
-static void several_lines_are_answered_in_order(void **state)
+UNIT_TEST(several_lines_are_answered_in_order, set_up, tear_down)
 {
     struct test *test = *state;
     struct client *client = open_client(test, 0);
@@ -170,7 +166,7 @@ static void several_lines_are_answered_in_order(void **state)
 }
 
 // The requests behind the late one are more than one line may have.
-static void answers_keep_their_order_behind_a_late_document(void **state)
+UNIT_TEST(answers_keep_their_order_behind_a_late_document, set_up, tear_down)
 {
     struct test *test = *state;
     struct hanging_store hanging;
@@ -196,7 +192,7 @@ static void answers_keep_their_order_behind_a_late_document(void **state)
     buffer_clear(&requests);
 }
 
-static void line_that_is_too_long_ends_the_connection(void **state)
+UNIT_TEST(line_that_is_too_long_ends_the_connection, set_up, tear_down)
 {
     struct test *test = *state;
     struct client *client = open_client(test, 0);
@@ -214,7 +210,7 @@ static void line_that_is_too_long_ends_the_connection(void **state)
     run_until(test, &client->lines, 1);
 }
 
-static void client_that_does_not_read_costs_one_answer(void **state)
+UNIT_TEST(client_that_does_not_read_costs_one_answer, set_up, tear_down)
 {
     struct test *test = *state;
     node_fixture_grow(&test->node, 300, 7); // a large document
@@ -232,7 +228,7 @@ static void client_that_does_not_read_costs_one_answer(void **state)
 
 // Answers that clients do not read may not fill the memory: beyond a limit, the clients that have
 // been quiet for longest lose their connection.
-static void unread_answers_of_all_clients_are_limited(void **state)
+UNIT_TEST(unread_answers_of_all_clients_are_limited, set_up, tear_down)
 {
     struct test *test = *state;
     node_fixture_grow(&test->node, 500, 7); // the largest page of a list
@@ -255,7 +251,7 @@ static void unread_answers_of_all_clients_are_limited(void **state)
     assert_true(test->clients[count].answers.size * count > 2 * DOCUMENT_SIZE_MAX);
 }
 
-static void clients_that_hang_give_way_to_new_ones(void **state)
+UNIT_TEST(clients_that_hang_give_way_to_new_ones, set_up, tear_down)
 {
     struct test *test = *state;
     struct client *active = open_client(test, 0);
@@ -275,7 +271,7 @@ static void clients_that_hang_give_way_to_new_ones(void **state)
     assert_int_equal(test->closed, CLIENTS_MAX - 256);
 }
 
-static void data_directory_that_is_not_there_is_named(void **state)
+UNIT_TEST(data_directory_that_is_not_there_is_named, set_up, tear_down)
 {
     struct test *test = *state;
     struct idle_node *node = &test->node.node;
@@ -284,21 +280,4 @@ static void data_directory_that_is_not_there_is_named(void **state)
     node->actions.config = &other;
     assert_null(control_new(&node->actions, test->queue, &error));
     assert_non_null(strstr(error.text, "/nowhere/at/all/control.sock"));
-}
-
-int main(void)
-{
-#define CONTROL_TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
-    const struct CMUnitTest tests[] = {
-        CONTROL_TEST(socket_is_for_its_user_only),
-        CONTROL_TEST(line_in_pieces_is_one_request),
-        CONTROL_TEST(several_lines_are_answered_in_order),
-        CONTROL_TEST(answers_keep_their_order_behind_a_late_document),
-        CONTROL_TEST(line_that_is_too_long_ends_the_connection),
-        CONTROL_TEST(client_that_does_not_read_costs_one_answer),
-        CONTROL_TEST(unread_answers_of_all_clients_are_limited),
-        CONTROL_TEST(clients_that_hang_give_way_to_new_ones),
-        CONTROL_TEST(data_directory_that_is_not_there_is_named),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

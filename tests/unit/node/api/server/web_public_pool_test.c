@@ -1,15 +1,11 @@
 // What tools for public-pool read. Home Assistant's integration converts each number with float()
 // and reads lastSeen as a date of ISO 8601; displays add up hashRate.
 #include "node/api/server/web_public_pool.h"
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <string.h>
-#include <cmocka.h>
 #include "node/books/payments/ledger_state.h"
 #include "node/coin/address.h"
+#include "tests/support/unit.h"
 #include "tests/unit/node/node_fixture.h"
 
 struct answer {
@@ -90,7 +86,7 @@ static void add_workers(struct node_fixture *fixture)
     miner_book_gone(book, (struct channel_id){2}, now);
 }
 
-static void client_has_the_members_of_public_pool(void **state)
+UNIT_TEST(client_has_the_members_of_public_pool, node_fixture_set_up, node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     struct answer answer;
@@ -116,7 +112,8 @@ static void client_has_the_members_of_public_pool(void **state)
     clear(&answer);
 }
 
-static void unknown_address_is_an_empty_client_and_a_wrong_one_is_not_found(void **state)
+UNIT_TEST(unknown_address_is_an_empty_client_and_a_wrong_one_is_not_found, node_fixture_set_up,
+          node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     struct answer answer;
@@ -133,7 +130,7 @@ static void unknown_address_is_an_empty_client_and_a_wrong_one_is_not_found(void
     clear(&answer);
 }
 
-static void pool_lists_its_blocks(void **state)
+UNIT_TEST(pool_lists_its_blocks, node_fixture_set_up, node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     struct answer answer;
@@ -157,7 +154,8 @@ static void pool_lists_its_blocks(void **state)
     clear(&answer);
 }
 
-static void pool_lists_only_the_newest_of_many_unconfirmed_blocks(void **state)
+UNIT_TEST(pool_lists_only_the_newest_of_many_unconfirmed_blocks, node_fixture_set_up,
+          node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     struct ledger *ledger = idle_node_sources(&fixture->node)->books->ledger;
@@ -175,7 +173,7 @@ static void pool_lists_only_the_newest_of_many_unconfirmed_blocks(void **state)
 }
 
 // The numbers of Bitcoin's block 840,000 and bitcoind's getmininginfo after it.
-static void network_has_the_numbers_of_the_daemon(void **state)
+UNIT_TEST(network_has_the_numbers_of_the_daemon, node_fixture_set_up, node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     struct block_template work = {.height = 840001, .bits = 0x17034219};
@@ -194,7 +192,7 @@ static void network_has_the_numbers_of_the_daemon(void **state)
     clear(&answer);
 }
 
-static void network_hashrate_follows_fast_blocks(void **state)
+UNIT_TEST(network_hashrate_follows_fast_blocks, node_fixture_set_up_fast, node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     double hashrates[2];
@@ -209,21 +207,4 @@ static void network_hashrate_follows_fast_blocks(void **state)
         clear(&answer);
     }
     assert_float_equal((float)(hashrates[1] / hashrates[0]), 10, 0.01f);
-}
-
-#define TEST(name)                                                                                 \
-    cmocka_unit_test_setup_teardown(name, node_fixture_set_up, node_fixture_tear_down)
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        TEST(client_has_the_members_of_public_pool),
-        TEST(unknown_address_is_an_empty_client_and_a_wrong_one_is_not_found),
-        TEST(pool_lists_its_blocks),
-        TEST(pool_lists_only_the_newest_of_many_unconfirmed_blocks),
-        TEST(network_has_the_numbers_of_the_daemon),
-        cmocka_unit_test_setup_teardown(network_hashrate_follows_fast_blocks,
-                                        node_fixture_set_up_fast, node_fixture_tear_down),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

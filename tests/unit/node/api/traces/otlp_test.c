@@ -1,12 +1,10 @@
 // Requests that no world makes, and the answers that collectors give.
 #include "node/api/traces/otlp.h"
-#include <setjmp.h>
-#include <stdarg.h>
 #include <stdlib.h>
 #include <string.h>
-#include <cmocka.h>
 #include "node/base/json/json.h"
 #include "tests/support/seeded.h"
+#include "tests/support/unit.h"
 
 // The caller frees the text.
 static char *request_of(const struct trace *trace)
@@ -26,9 +24,8 @@ static char *request_of(const struct trace *trace)
     return (char *)out.data;
 }
 
-static void overtaken_block_has_the_stages_that_it_reached(void **state)
+UNIT_TEST(overtaken_block_has_the_stages_that_it_reached)
 {
-    (void)state;
     char *text = request_of(&(struct trace){
         .began_ns = 1, .work_made_ns = 2, .first_ns = 3, .ended_ns = 4, .is_overtaken = true});
     assert_non_null(strstr(text, "{\"stringValue\":\"overtaken\"}"));
@@ -40,9 +37,8 @@ static void overtaken_block_has_the_stages_that_it_reached(void **state)
     free(text);
 }
 
-static void longest_reasons_of_all_daemons_fit_as_text(void **state)
+UNIT_TEST(longest_reasons_of_all_daemons_fit_as_text)
 {
-    (void)state;
     struct trace trace = {
         .kind = TRACE_FOUND_BLOCK, .first_ns = 1, .last_ns = 1, .answers_count = LIMIT_DAEMONS};
     for (size_t i = 0; i < LIMIT_DAEMONS; i++) {
@@ -52,7 +48,7 @@ static void longest_reasons_of_all_daemons_fit_as_text(void **state)
     free(request_of(&trace));
 }
 
-static void answer_decides_whether_a_trace_is_sent_again(void **state)
+UNIT_TEST(answer_decides_whether_a_trace_is_sent_again)
 {
     static const struct {
         int status;
@@ -79,7 +75,6 @@ static void answer_decides_whether_a_trace_is_sent_again(void **state)
         {503, OTLP_LATER, "", "HTTP status 503"},
         {504, OTLP_LATER, "", "HTTP status 504"},
     };
-    (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         struct buffer body;
         struct error problem = {0};
@@ -90,14 +85,4 @@ static void answer_decides_whether_a_trace_is_sent_again(void **state)
         assert_string_equal(problem.text, cases[i].problem);
         buffer_clear(&body);
     }
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(overtaken_block_has_the_stages_that_it_reached),
-        cmocka_unit_test(longest_reasons_of_all_daemons_fit_as_text),
-        cmocka_unit_test(answer_decides_whether_a_trace_is_sent_again),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,13 +1,9 @@
 #include "node/base/addresses/home_network.h"
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
 #include <string.h>
-#include <cmocka.h>
+#include "tests/support/unit.h"
 
-static void names_that_a_website_can_have_do_not_belong_to_the_home_network(void **state)
+UNIT_TEST(names_that_a_website_can_have_do_not_belong_to_the_home_network)
 {
-    (void)state;
     static const char *const inside[] = {
         "umbrel.local", "NAS.Lan",  "a.b.local",     "pi.home.arpa",   "node1.internal",
         "raspberrypi",  "nas.home", "nas.fritz.box", "pi.localdomain", "pool.default.svc"};
@@ -22,12 +18,4 @@ static void names_that_a_website_can_have_do_not_belong_to_the_home_network(void
     for (size_t i = 0; i < sizeof(outside) / sizeof(outside[0]); i++)
         assert_false(home_network_has_name(outside[i]) ||
                      home_network_is_assigned_name(outside[i]));
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(names_that_a_website_can_have_do_not_belong_to_the_home_network),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,8 +1,5 @@
 #include "node/base/addresses/ip.h"
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <cmocka.h>
+#include "tests/support/unit.h"
 
 static struct ip ip_of(const char *text)
 {
@@ -11,9 +8,8 @@ static struct ip ip_of(const char *text)
     return ip;
 }
 
-static void text_and_ipv6_form_convert_both_ways(void **state)
+UNIT_TEST(text_and_ipv6_form_convert_both_ways)
 {
-    (void)state;
     static const char *const texts[] = {"192.0.2.1", "0.0.0.0", "2001:db8::1", "::"};
     for (size_t i = 0; i < sizeof(texts) / sizeof(texts[0]); i++) {
         char text[IP_TEXT_SIZE];
@@ -26,9 +22,8 @@ static void text_and_ipv6_form_convert_both_ways(void **state)
     }
 }
 
-static void mapped_address_is_the_ipv4_address(void **state)
+UNIT_TEST(mapped_address_is_the_ipv4_address)
 {
-    (void)state;
     struct ip mapped = ip_of("::ffff:192.0.2.1"), plain = ip_of("192.0.2.1");
     struct ip same_bytes = ip_of("c000:201::"), next = ip_of("192.0.2.2");
     assert_true(ip_equal(&mapped, &plain));
@@ -37,9 +32,8 @@ static void mapped_address_is_the_ipv4_address(void **state)
     assert_true(ip_compare(&same_bytes, &next) > 0);
 }
 
-static void host_of_a_url_has_brackets_exactly_for_ipv6(void **state)
+UNIT_TEST(host_of_a_url_has_brackets_exactly_for_ipv6)
 {
-    (void)state;
     static const char *const wrong[] = {"",
                                         "[]",
                                         "::1",
@@ -56,9 +50,8 @@ static void host_of_a_url_has_brackets_exactly_for_ipv6(void **state)
         assert_false(ip_parse_host(wrong[i], strlen(wrong[i]), &ip));
 }
 
-static void host_is_an_ipv4_address_or_a_64_of_ipv6(void **state)
+UNIT_TEST(host_is_an_ipv4_address_or_a_64_of_ipv6)
 {
-    (void)state;
     struct ip four = ip_of("10.1.2.3"), next = ip_of("10.1.2.4"), none = {0};
     struct ip a = ip_of("2001:db8:1:2:3::"), b = ip_of("2001:db8:1:2:4::");
     struct ip c = ip_of("2001:db8:1:3:3::"), host = ip_host(&a), prefix = ip_of("2001:db8:1:2::");
@@ -73,9 +66,8 @@ static void host_is_an_ipv4_address_or_a_64_of_ipv6(void **state)
     assert_true(ip_equal(&host, &four));
 }
 
-static void network_has_the_addresses_with_its_first_bits(void **state)
+UNIT_TEST(network_has_the_addresses_with_its_first_bits)
 {
-    (void)state;
     struct ip network = ip_of("10.1.2.0"), ip = ip_of("10.1.2.32"), six = ip_of("a01:200::");
     for (unsigned bits = 0; bits <= 32; bits++)
         assert_int_equal(ip_is_in(&ip, &network, bits), bits <= 26);
@@ -84,9 +76,8 @@ static void network_has_the_addresses_with_its_first_bits(void **state)
     assert_true(ip_is_in(&six, &six, 128));
 }
 
-static void addresses_are_loopback_home_public_or_none_of_these(void **state)
+UNIT_TEST(addresses_are_loopback_home_public_or_none_of_these)
 {
-    (void)state;
     enum { LOOPBACK, HOME, PUBLIC, OTHER, KINDS_COUNT };
     static const char *const texts[KINDS_COUNT][13] = {
         [LOOPBACK] = {"127.0.0.1", "127.8.9.10", "::1"},
@@ -105,17 +96,4 @@ static void addresses_are_loopback_home_public_or_none_of_these(void **state)
             assert_int_equal(ip_is_public(&ip), kind == PUBLIC);
         }
     }
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(text_and_ipv6_form_convert_both_ways),
-        cmocka_unit_test(mapped_address_is_the_ipv4_address),
-        cmocka_unit_test(host_of_a_url_has_brackets_exactly_for_ipv6),
-        cmocka_unit_test(host_is_an_ipv4_address_or_a_64_of_ipv6),
-        cmocka_unit_test(network_has_the_addresses_with_its_first_bits),
-        cmocka_unit_test(addresses_are_loopback_home_public_or_none_of_these),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,11 +1,7 @@
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <string.h>
-#include <cmocka.h>
 #include "node/base/addresses/url.h"
+#include "tests/support/unit.h"
 
 #define COUNT(array) (sizeof(array) / sizeof((array)[0]))
 
@@ -21,9 +17,8 @@ static void assert_parts(struct url url, const char *expected)
     assert_string_equal(text, expected);
 }
 
-static void text_is_split_into_its_parts(void **state)
+UNIT_TEST(text_is_split_into_its_parts)
 {
-    (void)state;
     static const char *const cases[][2] = {
         {"https://ana:secret@example.org:8443/hook?token=1#top",
          "https|ana|secret|example.org|8443|/hook|?token=1"},
@@ -40,9 +35,8 @@ static void text_is_split_into_its_parts(void **state)
                  "|u|a://#@?|tor|9050|/|");
 }
 
-static void target_has_one_spelling_of_each_host_and_no_login(void **state)
+UNIT_TEST(target_has_one_spelling_of_each_host_and_no_login)
 {
-    (void)state;
     static const char *const cases[][2] = {
         {"HTTP://u:p@Node.lan", "http://Node.lan:7/"},
         {"http://0x7f.1:080?a", "http://127.0.0.1:80/?a"},
@@ -67,9 +61,8 @@ static void target_has_one_spelling_of_each_host_and_no_login(void **state)
     }
 }
 
-static void new_scheme_leaves_no_old_bytes(void **state)
+UNIT_TEST(new_scheme_leaves_no_old_bytes)
 {
-    (void)state;
     char text[16] = "btcrpc://u:p@h";
     assert_true(url_set_scheme(text, sizeof(text), "http"));
     assert_memory_equal(text, "http://u:p@h\0\0\0", sizeof(text));
@@ -77,9 +70,8 @@ static void new_scheme_leaves_no_old_bytes(void **state)
     assert_true(url_set_scheme(text, sizeof(text), "1234567"));
 }
 
-static void secrets_are_found_in_wrong_urls_too(void **state)
+UNIT_TEST(secrets_are_found_in_wrong_urls_too)
 {
-    (void)state;
     static const char *const proxies[] = {"tor:9050:u:1234", "u:secret", "[::1]:1:u:p]",
                                           "tor:1/secret", "tor:1:u:p://w"};
     for (size_t i = 0; i < COUNT(proxies); i++)
@@ -90,9 +82,8 @@ static void secrets_are_found_in_wrong_urls_too(void **state)
     assert_true(url_may_have_secret(text_span_of("http://u:p/w@h"), URL_SECRET_LOGIN));
 }
 
-static void secrets_are_hidden(void **state)
+UNIT_TEST(secrets_are_hidden)
 {
-    (void)state;
     char text[64] = "no route /api/12345678 at example.org";
     struct buffer out;
     url_hide_in(text, "https://example.org/api/12345678");
@@ -100,16 +91,4 @@ static void secrets_are_hidden(void **state)
     buffer_init_fixed(&out, text, sizeof(text));
     url_write_hidden(&out, "http://u:p@/#w@h:1/x");
     assert_string_equal(text, "http://***@h:1/x");
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(text_is_split_into_its_parts),
-        cmocka_unit_test(target_has_one_spelling_of_each_host_and_no_login),
-        cmocka_unit_test(new_scheme_leaves_no_old_bytes),
-        cmocka_unit_test(secrets_are_found_in_wrong_urls_too),
-        cmocka_unit_test(secrets_are_hidden),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

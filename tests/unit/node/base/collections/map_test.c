@@ -1,11 +1,9 @@
 #include "node/base/collections/map.h"
 
-#include <setjmp.h>
-#include <stdarg.h>
 #include <stdlib.h>
 #include <string.h>
-#include <cmocka.h>
 #include "tests/support/seeded.h"
+#include "tests/support/unit.h"
 
 #define KEYS       5000
 #define OPERATIONS 100000
@@ -82,9 +80,8 @@ static void assert_same_content(const struct map *map, const struct model *model
     assert_int_equal(count, model->count);
 }
 
-static void random_operations_agree_with_a_simple_model(void **state)
+UNIT_TEST(random_operations_agree_with_a_simple_model)
 {
-    (void)state;
     static struct model model;
     uint64_t seed = 1;
     struct map *map = new_map(99);
@@ -97,9 +94,8 @@ static void random_operations_agree_with_a_simple_model(void **state)
     map_free(map);
 }
 
-static void entry_just_returned_may_be_removed_during_a_walk(void **state)
+UNIT_TEST(entry_just_returned_may_be_removed_during_a_walk)
 {
-    (void)state;
     for (uint64_t seed = 0; seed < 50; seed++) {
         struct map *map = new_map(seed);
         bool seen[300] = {false};
@@ -127,9 +123,8 @@ static void entry_just_returned_may_be_removed_during_a_walk(void **state)
     }
 }
 
-static void walk_that_removes_everything_ends_with_an_empty_map(void **state)
+UNIT_TEST(walk_that_removes_everything_ends_with_an_empty_map)
 {
-    (void)state;
     struct map *map = new_map(3);
     for (size_t i = 0; i < 1000; i++) {
         struct hash256 key = key_of(i);
@@ -147,25 +142,8 @@ static void walk_that_removes_everything_ends_with_an_empty_map(void **state)
     map_free(map);
 }
 
-static void absent_keys_are_found_nowhere(void **state)
+UNIT_TEST(values_that_begin_with_their_keys_are_found_after_removals)
 {
-    (void)state;
-    struct map *map = new_map(4);
-    struct hash256 key = key_of(1);
-    assert_null(map_find(map, &key));
-    assert_null(map_remove(map, &key));
-    map_set(map, &key, value_of(0));
-    key.bytes[31] = 1; // differs in the last byte only
-    assert_null(map_find(map, &key));
-    assert_null(map_remove(map, &key));
-    assert_int_equal(map_count(map), 1);
-    map_free(map);
-    map_free(NULL);
-}
-
-static void values_that_begin_with_their_keys_are_found_after_removals(void **state)
-{
-    (void)state;
     uint64_t seed = 5;
     const struct env env = {.random = seeded_random, .context = &seed};
     struct map *map = map_new_of_keyed(&env);
@@ -188,9 +166,8 @@ static void values_that_begin_with_their_keys_are_found_after_removals(void **st
     map_free(map);
 }
 
-static void values_can_be_as_short_as_their_numbers(void **state)
+UNIT_TEST(values_can_be_as_short_as_their_numbers)
 {
-    (void)state;
     uint64_t seed = 5;
     const struct env env = {.random = seeded_random, .context = &seed};
     struct map *map = map_new_of_numbered(&env);
@@ -204,9 +181,8 @@ static void values_can_be_as_short_as_their_numbers(void **state)
     map_free(map);
 }
 
-static void numbers_are_keys_with_all_their_bits(void **state)
+UNIT_TEST(numbers_are_keys_with_all_their_bits)
 {
-    (void)state;
     struct map *map = new_map(1);
     const uint64_t high = UINT64_C(1) << 63;
     assert_null(map_set_number(map, 0, value_of(0)));
@@ -218,6 +194,21 @@ static void numbers_are_keys_with_all_their_bits(void **state)
     map_free(map);
 }
 
+UNIT_TEST(absent_keys_are_found_nowhere)
+{
+    struct map *map = new_map(4);
+    struct hash256 key = key_of(1);
+    assert_null(map_find(map, &key));
+    assert_null(map_remove(map, &key));
+    map_set(map, &key, value_of(0));
+    key.bytes[31] = 1; // differs in the last byte only
+    assert_null(map_find(map, &key));
+    assert_null(map_remove(map, &key));
+    assert_int_equal(map_count(map), 1);
+    map_free(map);
+    map_free(NULL);
+}
+
 static struct hash256 numbered(size_t number)
 {
     struct hash256 hash = {{0}};
@@ -225,9 +216,8 @@ static struct hash256 numbered(size_t number)
     return hash;
 }
 
-static void hash_set_keeps_the_newest_hashes_while_it_grows_and_wraps(void **state)
+UNIT_TEST(hash_set_keeps_the_newest_hashes_while_it_grows_and_wraps)
 {
-    (void)state;
     enum { CAPACITY = 100, EMPTIED_AT = 20 };
     uint64_t seed = 1;
     struct hash_set set;
@@ -244,19 +234,4 @@ static void hash_set_keeps_the_newest_hashes_while_it_grows_and_wraps(void **sta
         }
     }
     hash_set_clear(&set);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(random_operations_agree_with_a_simple_model),
-        cmocka_unit_test(entry_just_returned_may_be_removed_during_a_walk),
-        cmocka_unit_test(walk_that_removes_everything_ends_with_an_empty_map),
-        cmocka_unit_test(values_that_begin_with_their_keys_are_found_after_removals),
-        cmocka_unit_test(values_can_be_as_short_as_their_numbers),
-        cmocka_unit_test(numbers_are_keys_with_all_their_bits),
-        cmocka_unit_test(absent_keys_are_found_nowhere),
-        cmocka_unit_test(hash_set_keeps_the_newest_hashes_while_it_grows_and_wraps),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

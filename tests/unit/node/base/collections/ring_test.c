@@ -1,13 +1,9 @@
 #include "node/base/collections/ring.h"
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
 #include <stdlib.h>
-#include <cmocka.h>
+#include "tests/support/unit.h"
 
-static void items_leave_in_the_order_of_their_arrival(void **state)
+UNIT_TEST(items_leave_in_the_order_of_their_arrival)
 {
-    (void)state;
     int items[3];
     struct ring ring = {0};
     items[ring_push(&ring, 3)] = 0;
@@ -18,9 +14,8 @@ static void items_leave_in_the_order_of_their_arrival(void **state)
     }
 }
 
-static void full_ring_keeps_the_latest_items(void **state)
+UNIT_TEST(full_ring_keeps_the_latest_items)
 {
-    (void)state;
     int items[3];
     struct ring ring = {0};
     for (int i = 0; i < 8; i++)
@@ -32,9 +27,8 @@ static void full_ring_keeps_the_latest_items(void **state)
     }
 }
 
-static void growing_keeps_the_order_of_items_that_wrap_around(void **state)
+UNIT_TEST(growing_keeps_the_order_of_items_that_wrap_around)
 {
-    (void)state;
     int *items = NULL, next_out = 0;
     size_t capacity = 0;
     struct ring ring = {0};
@@ -49,14 +43,4 @@ static void growing_keeps_the_order_of_items_that_wrap_around(void **state)
         assert_int_equal(items[ring_pop(&ring, capacity)], next_out++);
     assert_int_equal(next_out, 300);
     free(items);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(items_leave_in_the_order_of_their_arrival),
-        cmocka_unit_test(full_ring_keeps_the_latest_items),
-        cmocka_unit_test(growing_keeps_the_order_of_items_that_wrap_around),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

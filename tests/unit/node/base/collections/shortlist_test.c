@@ -1,8 +1,6 @@
 // Pages of a list whose entries arrive in any order.
 #include "node/base/collections/shortlist.h"
-#include <setjmp.h>
-#include <stdarg.h>
-#include <cmocka.h>
+#include "tests/support/unit.h"
 
 #define COUNT 23 // a prime, so that each stride is an order
 
@@ -24,19 +22,12 @@ static void check_page(size_t stride, size_t begin, size_t end)
     shortlist_clear(&list);
 }
 
-static void each_page_is_that_of_the_sorted_list(void **state)
+UNIT_TEST(each_page_is_that_of_the_sorted_list)
 {
-    (void)state;
     for (size_t stride = 1; stride < COUNT; stride++) {
         for (size_t end = 0; end < COUNT + 3; end++) {
             for (size_t begin = 0; begin <= end; begin++)
                 check_page(stride, begin, end);
         }
     }
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {cmocka_unit_test(each_page_is_that_of_the_sorted_list)};
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

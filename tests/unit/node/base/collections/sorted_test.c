@@ -1,17 +1,13 @@
 #include "node/base/collections/sorted.h"
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <cmocka.h>
+#include "tests/support/unit.h"
 
 static bool is_less(const void *item, const void *key)
 {
     return *(const int *)item < *(const int *)key;
 }
 
-static void index_is_the_number_of_items_before_the_key(void **state)
+UNIT_TEST(index_is_the_number_of_items_before_the_key)
 {
-    (void)state;
     static const int items[] = {1, 3, 3, 3, 4, 7, 9};
     for (size_t count = 0; count <= sizeof(items) / sizeof(items[0]); count++) {
         for (int key = 0; key <= 10; key++) {
@@ -35,9 +31,8 @@ static int compare_counted(const void *a, const void *b)
     return (left->value > right->value) - (left->value < right->value);
 }
 
-static void page_is_sorted_with_few_comparisons(void **state)
+UNIT_TEST(page_is_sorted_with_few_comparisons)
 {
-    (void)state;
     enum { COUNT = 10007 };
     static struct counted items[COUNT];
     static const size_t steps[] = {1, COUNT - 1, 4099}; // rising, falling, mixed
@@ -53,13 +48,4 @@ static void page_is_sorted_with_few_comparisons(void **state)
             assert_int_equal(items[i].value, i / repeat);
         assert_in_range(comparisons, COUNT, 5 * COUNT);
     }
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(index_is_the_number_of_items_before_the_key),
-        cmocka_unit_test(page_is_sorted_with_few_comparisons),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,9 +1,7 @@
 #include "node/base/encoding/codec.h"
 
 #include <math.h>
-#include <setjmp.h>
-#include <stdarg.h>
-#include <cmocka.h>
+#include "tests/support/unit.h"
 
 enum colour { RED, GREEN, COLOURS_COUNT };
 
@@ -60,18 +58,16 @@ static bool is_read(enum codec_layout layout, const void *bytes, size_t size, st
     return codec_is_done(&codec);
 }
 
-static void packed_record_has_only_the_values(void **state)
+UNIT_TEST(packed_record_has_only_the_values)
 {
-    (void)state;
     struct buffer out = written(CODEC_PACKED, example);
     assert_int_equal(out.size, PACKED_SIZE);
     assert_memory_equal(out.data, packed, PACKED_SIZE);
     buffer_clear(&out);
 }
 
-static void both_layouts_return_what_was_written(void **state)
+UNIT_TEST(both_layouts_return_what_was_written)
 {
-    (void)state;
     for (enum codec_layout layout = CODEC_PACKED; layout <= CODEC_NAMED; layout++) {
         struct sample read;
         struct buffer out = written(layout, example);
@@ -86,17 +82,15 @@ static void both_layouts_return_what_was_written(void **state)
     }
 }
 
-static void packed_record_of_another_length_is_not_done(void **state)
+UNIT_TEST(packed_record_of_another_length_is_not_done)
 {
-    (void)state;
     struct sample read;
     for (size_t size = 0; size <= PACKED_SIZE + 1; size++)
         assert_int_equal(is_read(CODEC_PACKED, packed, size, &read), size == PACKED_SIZE);
 }
 
-static void value_out_of_range_damages_a_packed_record(void **state)
+UNIT_TEST(value_out_of_range_damages_a_packed_record)
 {
-    (void)state;
     static const struct {
         size_t at;
         char byte;
@@ -115,9 +109,8 @@ static void value_out_of_range_damages_a_packed_record(void **state)
     }
 }
 
-static void value_appended_later_is_missing_in_an_older_record(void **state)
+UNIT_TEST(value_appended_later_is_missing_in_an_older_record)
 {
-    (void)state;
     uint8_t value = 0;
     struct codec codec = codec_reader(CODEC_PACKED, "\x07", 1);
     assert_true(codec_has_more(&codec));
@@ -126,9 +119,8 @@ static void value_appended_later_is_missing_in_an_older_record(void **state)
     assert_true(codec_is_done(&codec));
 }
 
-static void named_fields_may_grow_move_come_and_go(void **state)
+UNIT_TEST(named_fields_may_grow_move_come_and_go)
 {
-    (void)state;
     struct buffer out;
     buffer_init(&out, 4096);
     struct codec codec = codec_writer(CODEC_NAMED, &out);
@@ -159,9 +151,8 @@ static void named_fields_may_grow_move_come_and_go(void **state)
     buffer_clear(&out);
 }
 
-static void named_record_that_ends_inside_a_field_is_damaged(void **state)
+UNIT_TEST(named_record_that_ends_inside_a_field_is_damaged)
 {
-    (void)state;
     struct sample read;
     struct buffer out = written(CODEC_NAMED, example);
     assert_false(is_read(CODEC_NAMED, out.data, out.size - 1, &read));
@@ -169,9 +160,8 @@ static void named_record_that_ends_inside_a_field_is_damaged(void **state)
     buffer_clear(&out);
 }
 
-static void nested_records_are_read_in_their_order(void **state)
+UNIT_TEST(nested_records_are_read_in_their_order)
 {
-    (void)state;
     struct buffer out;
     buffer_init(&out, 4096);
     struct codec codec = codec_writer(CODEC_NAMED, &out);
@@ -197,9 +187,8 @@ static void nested_records_are_read_in_their_order(void **state)
     buffer_clear(&out);
 }
 
-static void full_buffer_fails_the_writer(void **state)
+UNIT_TEST(full_buffer_fails_the_writer)
 {
-    (void)state;
     struct buffer out;
     buffer_init(&out, 12);
     struct codec codec = codec_writer(CODEC_NAMED, &out);
@@ -208,20 +197,4 @@ static void full_buffer_fails_the_writer(void **state)
     codec_end(&item);
     assert_false(codec_is_ok(&codec));
     buffer_clear(&out);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(packed_record_has_only_the_values),
-        cmocka_unit_test(both_layouts_return_what_was_written),
-        cmocka_unit_test(packed_record_of_another_length_is_not_done),
-        cmocka_unit_test(value_out_of_range_damages_a_packed_record),
-        cmocka_unit_test(value_appended_later_is_missing_in_an_older_record),
-        cmocka_unit_test(named_fields_may_grow_move_come_and_go),
-        cmocka_unit_test(named_record_that_ends_inside_a_field_is_damaged),
-        cmocka_unit_test(nested_records_are_read_in_their_order),
-        cmocka_unit_test(full_buffer_fails_the_writer),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,10 +1,7 @@
 #include "node/base/encoding/hash.h"
 
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
 #include <string.h>
-#include <cmocka.h>
+#include "tests/support/unit.h"
 
 // Hash of Bitcoin's genesis block, as displayed and as in the next header.
 static const char genesis_display[] =
@@ -12,9 +9,8 @@ static const char genesis_display[] =
 static const char genesis_wire[] =
     "6fe28c0ab6f1b372c1a6a246ae63f74f931e8365e15a089c68d6190000000000";
 
-static void display_is_the_wire_order_reversed(void **state)
+UNIT_TEST(display_is_the_wire_order_reversed)
 {
-    (void)state;
     struct hash256 from_display;
     struct hash256 from_wire;
     assert_true(hash_from_display(&from_display, genesis_display));
@@ -28,9 +24,8 @@ static void display_is_the_wire_order_reversed(void **state)
     assert_string_equal(text, genesis_wire);
 }
 
-static void text_of_another_length_or_alphabet_is_refused_and_changes_nothing(void **state)
+UNIT_TEST(text_of_another_length_or_alphabet_is_refused_and_changes_nothing)
 {
-    (void)state;
     char text[66];
     struct hash256 hash = {{1}};
     memset(text, 'a', sizeof text);
@@ -48,9 +43,8 @@ static void text_of_another_length_or_alphabet_is_refused_and_changes_nothing(vo
     assert_int_equal(hash.bytes[1], 0);
 }
 
-static void order_is_by_the_first_differing_byte_unsigned(void **state)
+UNIT_TEST(order_is_by_the_first_differing_byte_unsigned)
 {
-    (void)state;
     struct hash256 a = {{0}};
     struct hash256 b = {{0}};
     assert_int_equal(hash_compare(&a, &b), 0);
@@ -62,9 +56,8 @@ static void order_is_by_the_first_differing_byte_unsigned(void **state)
     assert_false(hash_equal(&a, &b));
 }
 
-static void any_set_byte_makes_a_hash_not_zero(void **state)
+UNIT_TEST(any_set_byte_makes_a_hash_not_zero)
 {
-    (void)state;
     struct hash256 hash = {{0}};
     assert_true(hash_is_zero(&hash));
     for (int i = 0; i < 32; i++) {
@@ -72,15 +65,4 @@ static void any_set_byte_makes_a_hash_not_zero(void **state)
         assert_false(hash_is_zero(&hash));
         hash.bytes[i] = 0;
     }
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(display_is_the_wire_order_reversed),
-        cmocka_unit_test(text_of_another_length_or_alphabet_is_refused_and_changes_nothing),
-        cmocka_unit_test(order_is_by_the_first_differing_byte_unsigned),
-        cmocka_unit_test(any_set_byte_makes_a_hash_not_zero),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,14 +1,11 @@
 #include "node/base/encoding/hex.h"
 
-#include <setjmp.h>
-#include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
-#include <cmocka.h>
+#include "tests/support/unit.h"
 
-static void bytes_become_lower_case_pairs(void **state)
+UNIT_TEST(bytes_become_lower_case_pairs)
 {
-    (void)state;
     static const uint8_t bytes[] = {0x00, 0x09, 0xaf, 0xF0, 0xff};
     char text[11];
     hex_encode(bytes, sizeof bytes, text);
@@ -17,18 +14,16 @@ static void bytes_become_lower_case_pairs(void **state)
     assert_string_equal(text, "");
 }
 
-static void both_cases_are_decoded(void **state)
+UNIT_TEST(both_cases_are_decoded)
 {
-    (void)state;
     uint8_t bytes[4];
     assert_true(hex_decode("0aBcDEf9", 8, bytes, 4));
     assert_memory_equal(bytes, "\x0a\xbc\xde\xf9", 4);
     assert_true(hex_decode("", 0, bytes, 0));
 }
 
-static void wrong_sizes_are_refused(void **state)
+UNIT_TEST(wrong_sizes_are_refused)
 {
-    (void)state;
     uint8_t bytes[4];
     assert_false(hex_decode("00112", 5, bytes, 2));
     assert_false(hex_decode("001122", 6, bytes, 2));
@@ -36,9 +31,8 @@ static void wrong_sizes_are_refused(void **state)
     assert_false(hex_decode("0", 1, bytes, 0));
 }
 
-static void each_byte_is_written_as_by_printf(void **state)
+UNIT_TEST(each_byte_is_written_as_by_printf)
 {
-    (void)state;
     for (unsigned value = 0; value < 256; value++) {
         char text[3], expected[3];
         hex_encode(&(uint8_t){(uint8_t)value}, 1, text);
@@ -48,9 +42,8 @@ static void each_byte_is_written_as_by_printf(void **state)
 }
 
 // All 256 characters in both positions of a pair.
-static void exactly_the_22_digits_are_digits(void **state)
+UNIT_TEST(exactly_the_22_digits_are_digits)
 {
-    (void)state;
     static const char digits[] = "0123456789abcdefABCDEF";
     for (int c = 0; c < 256; c++) {
         const char *found = memchr(digits, c, 22);
@@ -68,26 +61,12 @@ static void exactly_the_22_digits_are_digits(void **state)
     }
 }
 
-static void a_percent_sign_needs_two_digits(void **state)
+UNIT_TEST(a_percent_sign_needs_two_digits)
 {
-    (void)state;
     assert_int_equal(hex_percent("%2fx", 4), '/');
     assert_int_equal(hex_percent("%00", 3), 0);
     assert_int_equal(hex_percent("%2F", 2), -1);
     assert_int_equal(hex_percent("%2g", 3), -1);
     assert_int_equal(hex_percent("2Fx", 3), -1);
     assert_int_equal(hex_percent("", 0), -1);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(bytes_become_lower_case_pairs),
-        cmocka_unit_test(both_cases_are_decoded),
-        cmocka_unit_test(wrong_sizes_are_refused),
-        cmocka_unit_test(each_byte_is_written_as_by_printf),
-        cmocka_unit_test(exactly_the_22_digits_are_digits),
-        cmocka_unit_test(a_percent_sign_needs_two_digits),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,12 +1,8 @@
 // Text in the forms that editors and shells of Windows, macOS and Linux produce.
 #include "node/base/encoding/plain_text.h"
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
-#include <cmocka.h>
+#include "tests/support/unit.h"
 
 #define BYTES(text) text, sizeof(text) - 1
 
@@ -25,9 +21,8 @@ static void assert_decoded(const char *bytes, size_t size, const char *text)
     buffer_clear(&out);
 }
 
-static void every_encoding_gives_the_same_text(void **state)
+UNIT_TEST(every_encoding_gives_the_same_text)
 {
-    (void)state;
     assert_decoded(BYTES("a=\xc3\xa9\n"), "a=é\n");
     assert_decoded(BYTES("\xef\xbb\xbf"
                          "a=\xc3\xa9\n"),
@@ -50,9 +45,8 @@ static void every_encoding_gives_the_same_text(void **state)
                    "a?");
 }
 
-static void lines_end_with_lf_crlf_or_cr(void **state)
+UNIT_TEST(lines_end_with_lf_crlf_or_cr)
 {
-    (void)state;
     struct text_span remainder = text_span_of("a\nb\r\nc\rd\n\ne");
     static const char *const lines[] = {"a", "b", "c", "d", "", "e"};
     for (size_t i = 0; i < sizeof(lines) / sizeof(lines[0]); i++)
@@ -60,9 +54,8 @@ static void lines_end_with_lf_crlf_or_cr(void **state)
     assert_int_equal(remainder.size, 0);
 }
 
-static void blanks_around_text_are_dropped(void **state)
+UNIT_TEST(blanks_around_text_are_dropped)
 {
-    (void)state;
     assert_span(plain_text_trim(text_span_of(" \t\u00a0a b\u202f\u200b \r")), "a b");
     assert_span(plain_text_trim(text_span_of("\ufeff\u202a/home/x\u202c")), "/home/x");
     assert_span(plain_text_trim(text_span_of("\xa0x\xa0")), "x"); // Windows-1252
@@ -78,9 +71,8 @@ static void assert_value(const char *text, const char *value)
     free(found);
 }
 
-static void one_pair_of_quotes_is_not_part_of_a_value(void **state)
+UNIT_TEST(one_pair_of_quotes_is_not_part_of_a_value)
 {
-    (void)state;
     static const char *const quoted[] = {"\"a b\"", "'a b'",      "“a b”", "„a b“",
                                          "‘a b’",   "\"a b”",     "«a b»", "\u00a0\"a b\"\u00a0",
                                          "a b\r",   "\223a b\224"};
@@ -105,9 +97,8 @@ static void assert_cut(const char *text, const char *value, bool is_quoted)
     assert_int_equal(has_quotes, is_quoted);
 }
 
-static void comment_begins_behind_a_space_and_outside_of_quotes(void **state)
+UNIT_TEST(comment_begins_behind_a_space_and_outside_of_quotes)
 {
-    (void)state;
     assert_cut(" a # b", " a ", false);
     assert_cut(" a\t; b", " a\t", false);
     assert_cut(" # b", " ", false);
@@ -120,9 +111,8 @@ static void comment_begins_behind_a_space_and_outside_of_quotes(void **state)
     assert_cut(" \"a # b", " \"a ", false);
 }
 
-static void names_are_the_same_in_capitals_and_with_underscores(void **state)
+UNIT_TEST(names_are_the_same_in_capitals_and_with_underscores)
 {
-    (void)state;
     assert_true(plain_text_is_same_name("log-level", "LOG_Level"));
     assert_false(plain_text_is_same_name("log-level", "log-leve"));
     assert_false(plain_text_is_same_name("log", "log-level"));
@@ -136,9 +126,8 @@ static void assert_note(const char *text, const char *wanted)
     assert_string_equal(note, wanted);
 }
 
-static void character_that_misleads_is_named(void **state)
+UNIT_TEST(character_that_misleads_is_named)
 {
-    (void)state;
     assert_note("3000", "");
     assert_note("3\u00a0000", "; it contains U+00A0, a no-break space");
     assert_note("–pool", "; it contains U+2013, a dash instead of a hyphen");
@@ -148,9 +137,8 @@ static void character_that_misleads_is_named(void **state)
     assert_note("\xe9", "; it contains the byte E9: save the file as UTF-8");
 }
 
-static void utf8_is_read_in_its_shortest_form_only(void **state)
+UNIT_TEST(utf8_is_read_in_its_shortest_form_only)
 {
-    (void)state;
     static const uint32_t codes[] = {0, 'a', 0x7f, 0x80, 0x7ff, 0x800, 0xffff, 0x10000, 0x10ffff};
     static const char *const wrong[] = {
         "\x80",         "\xc0\x80", "\xe0\x80\x80", "\xc3", "\xf4\x90\x80\x80",
@@ -165,19 +153,4 @@ static void utf8_is_read_in_its_shortest_form_only(void **state)
     }
     for (size_t i = 0; i < sizeof(wrong) / sizeof(wrong[0]); i++)
         assert_int_equal(utf8_read(wrong[i], 4, &code), 0);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(every_encoding_gives_the_same_text),
-        cmocka_unit_test(lines_end_with_lf_crlf_or_cr),
-        cmocka_unit_test(blanks_around_text_are_dropped),
-        cmocka_unit_test(one_pair_of_quotes_is_not_part_of_a_value),
-        cmocka_unit_test(comment_begins_behind_a_space_and_outside_of_quotes),
-        cmocka_unit_test(names_are_the_same_in_capitals_and_with_underscores),
-        cmocka_unit_test(character_that_misleads_is_named),
-        cmocka_unit_test(utf8_is_read_in_its_shortest_form_only),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,11 +1,9 @@
 #include "node/base/encoding/u256.h"
 
-#include <setjmp.h>
-#include <stdarg.h>
 #include <string.h>
-#include <cmocka.h>
 #include "tests/support/seeded.h"
 #include "tests/support/u256_decimal.h"
+#include "tests/support/unit.h"
 #include "tests/unit/node/base/encoding/u256_vectors.h"
 
 #define COUNT_OF(array) (sizeof(array) / sizeof((array)[0]))
@@ -54,9 +52,8 @@ static u128 random_u128(uint64_t *seed)
     return value >> seeded_next(seed) % 128;
 }
 
-static void sums_and_differences_agree_with_the_compilers_128_bits(void **state)
+UNIT_TEST(sums_and_differences_agree_with_the_compilers_128_bits)
 {
-    (void)state;
     uint64_t seed = 1;
     for (int i = 0; i < 20000; i++) {
         u128 x = random_u128(&seed);
@@ -74,9 +71,8 @@ static void sums_and_differences_agree_with_the_compilers_128_bits(void **state)
     }
 }
 
-static void products_and_quotients_agree_with_the_compilers_128_bits(void **state)
+UNIT_TEST(products_and_quotients_agree_with_the_compilers_128_bits)
 {
-    (void)state;
     uint64_t seed = 2;
     for (int i = 0; i < 20000; i++) {
         u128 x = random_u128(&seed);
@@ -98,9 +94,8 @@ static void products_and_quotients_agree_with_the_compilers_128_bits(void **stat
     }
 }
 
-static void divisions_agree_with_vectors(void **state)
+UNIT_TEST(divisions_agree_with_vectors)
 {
-    (void)state;
     for (size_t i = 0; i < COUNT_OF(division_vectors); i++) {
         const struct division_vector *vector = &division_vectors[i];
         struct u256 a = from_hex(vector->a);
@@ -137,9 +132,8 @@ static struct u256 divide_by_bits(const struct u256 *a, const struct u256 *b,
     return quotient;
 }
 
-static void divisions_agree_with_division_bit_by_bit(void **state)
+UNIT_TEST(divisions_agree_with_division_bit_by_bit)
 {
-    (void)state;
     uint64_t seed = 3;
     for (int i = 0; i < 20000; i++) {
         struct u256 a = awkward(&seed);
@@ -156,9 +150,8 @@ static void divisions_agree_with_division_bit_by_bit(void **state)
     }
 }
 
-static void products_and_their_overflow_agree_with_vectors(void **state)
+UNIT_TEST(products_and_their_overflow_agree_with_vectors)
 {
-    (void)state;
     for (size_t i = 0; i < COUNT_OF(product_vectors); i++) {
         const struct product_vector *vector = &product_vectors[i];
         struct u256 a = from_hex(vector->a);
@@ -170,9 +163,8 @@ static void products_and_their_overflow_agree_with_vectors(void **state)
     }
 }
 
-static void decimal_text_and_doubles_agree_with_vectors(void **state)
+UNIT_TEST(decimal_text_and_doubles_agree_with_vectors)
 {
-    (void)state;
     for (size_t i = 0; i < COUNT_OF(decimal_vectors); i++) {
         const struct decimal_vector *vector = &decimal_vectors[i];
         struct u256 value = from_hex(vector->hex);
@@ -187,9 +179,8 @@ static void decimal_text_and_doubles_agree_with_vectors(void **state)
     }
 }
 
-static void decimal_text_out_of_range_or_shape_is_refused(void **state)
+UNIT_TEST(decimal_text_out_of_range_or_shape_is_refused)
 {
-    (void)state;
     static const char *const wrong[] = {
         "",
         "-1",
@@ -213,9 +204,8 @@ static void decimal_text_out_of_range_or_shape_is_refused(void **state)
     assert_same(&value, &seven);
 }
 
-static void hex_text_has_exactly_64_digits(void **state)
+UNIT_TEST(hex_text_has_exactly_64_digits)
 {
-    (void)state;
     char text[67];
     memset(text, 'f', sizeof text);
     text[66] = '\0';
@@ -233,9 +223,8 @@ static void hex_text_has_exactly_64_digits(void **state)
     assert_true(value.limbs[0] == UINT64_MAX - 1 && value.limbs[3] == UINT64_MAX);
 }
 
-static void shifts_by_any_count_move_each_bit_to_its_place(void **state)
+UNIT_TEST(shifts_by_any_count_move_each_bit_to_its_place)
 {
-    (void)state;
     uint64_t seed = 4;
     for (unsigned bits = 0; bits < 260; bits++) {
         struct u256 value = awkward(&seed);
@@ -254,9 +243,8 @@ static void shifts_by_any_count_move_each_bit_to_its_place(void **state)
     assert_true(u256_is_zero(&all));
 }
 
-static void bit_length_counts_up_to_the_highest_bit(void **state)
+UNIT_TEST(bit_length_counts_up_to_the_highest_bit)
 {
-    (void)state;
     struct u256 value = {{0}};
     assert_int_equal(u256_bit_length(&value), 0);
     for (unsigned i = 0; i < 256; i++) {
@@ -269,9 +257,8 @@ static void bit_length_counts_up_to_the_highest_bit(void **state)
     }
 }
 
-static void bytes_are_little_endian(void **state)
+UNIT_TEST(bytes_are_little_endian)
 {
-    (void)state;
     uint8_t bytes[32];
     for (unsigned i = 0; i < 32; i++)
         bytes[i] = (uint8_t)(i + 1);
@@ -282,9 +269,8 @@ static void bytes_are_little_endian(void **state)
     assert_memory_equal(again, bytes, 32);
 }
 
-static void numbers_wrap_around_at_both_ends(void **state)
+UNIT_TEST(numbers_wrap_around_at_both_ends)
 {
-    (void)state;
     struct u256 zero = {{0}};
     struct u256 one = u256_from_u64(1);
     struct u256 max = u256_max();
@@ -307,9 +293,8 @@ static void numbers_wrap_around_at_both_ends(void **state)
     }
 }
 
-static void double_is_rounded_up_by_any_bit_below_a_tie(void **state)
+UNIT_TEST(double_is_rounded_up_by_any_bit_below_a_tie)
 {
-    (void)state;
     const struct u256 one = u256_from_u64(1), halfway = u256_from_u64((UINT64_C(1) << 53) + 1);
     double unit = 1;
     for (unsigned shift = 0; shift <= 256 - 54; shift++) {
@@ -321,24 +306,4 @@ static void double_is_rounded_up_by_any_bit_below_a_tie(void **state)
         }
         unit *= 2;
     }
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(sums_and_differences_agree_with_the_compilers_128_bits),
-        cmocka_unit_test(products_and_quotients_agree_with_the_compilers_128_bits),
-        cmocka_unit_test(divisions_agree_with_vectors),
-        cmocka_unit_test(divisions_agree_with_division_bit_by_bit),
-        cmocka_unit_test(products_and_their_overflow_agree_with_vectors),
-        cmocka_unit_test(decimal_text_and_doubles_agree_with_vectors),
-        cmocka_unit_test(decimal_text_out_of_range_or_shape_is_refused),
-        cmocka_unit_test(hex_text_has_exactly_64_digits),
-        cmocka_unit_test(shifts_by_any_count_move_each_bit_to_its_place),
-        cmocka_unit_test(bit_length_counts_up_to_the_highest_bit),
-        cmocka_unit_test(bytes_are_little_endian),
-        cmocka_unit_test(numbers_wrap_around_at_both_ends),
-        cmocka_unit_test(double_is_rounded_up_by_any_bit_below_a_tie),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,11 +1,9 @@
 #include "node/base/json/json.h"
 
-#include <setjmp.h>
-#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <cmocka.h>
+#include "tests/support/unit.h"
 
 #define COUNT_OF(array) (sizeof(array) / sizeof((array)[0]))
 
@@ -49,9 +47,8 @@ static bool parses(const char *text, size_t size, size_t tokens_max)
     return result;
 }
 
-static void texts_of_the_grammar_are_accepted(void **state)
+UNIT_TEST(texts_of_the_grammar_are_accepted)
 {
-    (void)state;
     static const char *const texts[] = {
         "{}",
         "[]",
@@ -151,18 +148,16 @@ static const char *const outside_the_grammar[] = {
     "\x80",
 };
 
-static void texts_outside_the_grammar_are_refused(void **state)
+UNIT_TEST(texts_outside_the_grammar_are_refused)
 {
-    (void)state;
     for (size_t i = 0; i < COUNT_OF(outside_the_grammar); i++) {
         if (parses(outside_the_grammar[i], strlen(outside_the_grammar[i]), 100))
             fail_msg("accepted: %s", outside_the_grammar[i]);
     }
 }
 
-static void zero_bytes_are_refused_anywhere(void **state)
+UNIT_TEST(zero_bytes_are_refused_anywhere)
 {
-    (void)state;
     assert_false(parses("[1]\0", 4, 10));
     assert_false(parses("[1\0]", 4, 10));
     assert_false(parses("\"a\0b\"", 5, 10));
@@ -170,9 +165,8 @@ static void zero_bytes_are_refused_anywhere(void **state)
     assert_false(parses("\0[]", 3, 10));
 }
 
-static void every_cut_of_a_document_is_refused(void **state)
+UNIT_TEST(every_cut_of_a_document_is_refused)
 {
-    (void)state;
     static const char text[] =
         "{\"a\":[1,-2.5e+7,true,false,null],\"b\":{\"c\":\"x\\u0041\\n\"},\"d\":\"\"}";
     for (size_t size = 0; size < sizeof text - 1; size++)
@@ -180,9 +174,8 @@ static void every_cut_of_a_document_is_refused(void **state)
     assert_true(parses(text, sizeof text - 1, 100));
 }
 
-static void nesting_is_accepted_to_32_and_no_deeper(void **state)
+UNIT_TEST(nesting_is_accepted_to_32_and_no_deeper)
 {
-    (void)state;
     char text[200];
     for (int depth = 31; depth <= 33; depth++) {
         memset(text, '[', (size_t)depth);
@@ -207,9 +200,8 @@ static void nesting_is_accepted_to_32_and_no_deeper(void **state)
     buffer_clear(&buffer);
 }
 
-static void token_limit_counts_values_and_names(void **state)
+UNIT_TEST(token_limit_counts_values_and_names)
 {
-    (void)state;
     static const char text[] = "{\"a\":[1,{}],\"b\":\"c\"}"; // object a array 1 object b c
     assert_false(parses(text, sizeof text - 1, 0));
     assert_false(parses(text, sizeof text - 1, 6));
@@ -218,9 +210,8 @@ static void token_limit_counts_values_and_names(void **state)
     assert_false(parses("1", 1, 0));
 }
 
-static void members_are_found_by_name_on_their_level_only(void **state)
+UNIT_TEST(members_are_found_by_name_on_their_level_only)
 {
-    (void)state;
     struct document document = open_text("{\"a\":{\"x\":1,\"y\":[{\"z\":2}]},\"x\":3,\"\":4,"
                                          "\"n\\u0061me\":5,\"x\":6,\"v\":\"w\",\"nil\":null}");
     struct json_value root = document.root;
@@ -240,9 +231,8 @@ static void members_are_found_by_name_on_their_level_only(void **state)
     close_document(&document);
 }
 
-static void absent_values_are_taken_by_every_accessor(void **state)
+UNIT_TEST(absent_values_are_taken_by_every_accessor)
 {
-    (void)state;
     struct document document = open_text("[\"text\"]");
     struct json_value cases[] = {
         json_get(document.root, "a"),                // no object
@@ -280,9 +270,8 @@ static void absent_values_are_taken_by_every_accessor(void **state)
     close_document(&document);
 }
 
-static void raw_text_is_the_value_as_it_was_written(void **state)
+UNIT_TEST(raw_text_is_the_value_as_it_was_written)
 {
-    (void)state;
     struct document document =
         open_text("[ {\"a\" : [1, 2]} , \"x\\u0041\\n\" ,-1.50e3, true, [ ] ]");
     static const char *const raws[] = {"{\"a\" : [1, 2]}", "x\\u0041\\n", "-1.50e3", "true", "[ ]"};
@@ -301,9 +290,8 @@ static void raw_text_is_the_value_as_it_was_written(void **state)
     close_document(&document);
 }
 
-static void walk_over_an_object_gives_values_and_names(void **state)
+UNIT_TEST(walk_over_an_object_gives_values_and_names)
 {
-    (void)state;
     struct document document =
         open_text("[{\"one\":{\"deep\":[1,[2]]},\"t\\u0077o\":[],\"three\":3},\"behind\"]");
     static const char *const names[] = {"one", "t\\u0077o", "three"};
@@ -326,9 +314,8 @@ static void walk_over_an_object_gives_values_and_names(void **state)
     close_document(&document);
 }
 
-static void integers_are_taken_to_the_ends_of_their_range(void **state)
+UNIT_TEST(integers_are_taken_to_the_ends_of_their_range)
 {
-    (void)state;
     static const struct {
         const char *text;
         bool is_u64, is_i64;
@@ -364,9 +351,8 @@ static void integers_are_taken_to_the_ends_of_their_range(void **state)
     }
 }
 
-static void doubles_are_read_unless_out_of_range(void **state)
+UNIT_TEST(doubles_are_read_unless_out_of_range)
 {
-    (void)state;
     char long_number[200] = "0.";
     memset(long_number + 2, '1', 150);
     static const char *const good[] = {"0.1", "-1e-7", "1E+20", "123456789012345678901234567890"};
@@ -386,9 +372,8 @@ static void doubles_are_read_unless_out_of_range(void **state)
     }
 }
 
-static void kinds_do_not_pass_for_each_other(void **state)
+UNIT_TEST(kinds_do_not_pass_for_each_other)
 {
-    (void)state;
     struct document document = open_text("[true,false,null,\"true\",1,{},[]]");
     static const struct {
         bool is_bool, truth, is_null, is_text, is_number, is_object, is_array;
@@ -417,9 +402,8 @@ static void kinds_do_not_pass_for_each_other(void **state)
     close_document(&document);
 }
 
-static void escapes_are_resolved(void **state)
+UNIT_TEST(escapes_are_resolved)
 {
-    (void)state;
     static const struct {
         const char *json;
         const char *text; // NULL: refused
@@ -458,9 +442,8 @@ static void escapes_are_resolved(void **state)
     }
 }
 
-static void text_needs_room_for_all_of_it_and_the_zero(void **state)
+UNIT_TEST(text_needs_room_for_all_of_it_and_the_zero)
 {
-    (void)state;
     struct document document = open_text("\"ab\\u20ac\""); // 2 + 3 bytes
     char text[8] = "xxxxxxx";
     for (size_t capacity = 0; capacity < 6; capacity++) {
@@ -476,9 +459,8 @@ static void text_needs_room_for_all_of_it_and_the_zero(void **state)
     close_document(&document);
 }
 
-static void text_equality_is_of_the_whole_text(void **state)
+UNIT_TEST(text_equality_is_of_the_whole_text)
 {
-    (void)state;
     struct document document = open_text("\"ab\"");
     assert_true(json_text_equals(document.root, "ab"));
     assert_false(json_text_equals(document.root, "a"));
@@ -491,9 +473,8 @@ static void text_equality_is_of_the_whole_text(void **state)
     close_document(&document);
 }
 
-static void hex_strings_have_exactly_the_wanted_size(void **state)
+UNIT_TEST(hex_strings_have_exactly_the_wanted_size)
 {
-    (void)state;
     struct document document = open_text("[\"00Ff\",\"00f\",\"zz00\",\"0\\u00300\",1234]");
     uint8_t bytes[2];
     struct json_value v = json_first(document.root);
@@ -506,9 +487,8 @@ static void hex_strings_have_exactly_the_wanted_size(void **state)
 }
 
 // With a million elements, an iteration in quadratic time would exceed the time-out.
-static void huge_containers_are_walked_in_linear_time(void **state)
+UNIT_TEST(huge_containers_are_walked_in_linear_time)
 {
-    (void)state;
     const size_t count = 1000000;
     struct buffer buffer;
     buffer_init(&buffer, 64 << 20);
@@ -555,9 +535,8 @@ static void huge_containers_are_walked_in_linear_time(void **state)
 }
 
 // Texts for which a tokenizer without a grammar check takes quadratic time.
-static void hostile_texts_are_refused_in_linear_time(void **state)
+UNIT_TEST(hostile_texts_are_refused_in_linear_time)
 {
-    (void)state;
     const size_t size = 8 << 20;
     static const char *const patterns[] = {"[",       "{\"a\":", "\"a\":", "]",
                                            "\"\\u00", "[]",      "-",      "[{}"};
@@ -571,30 +550,4 @@ static void hostile_texts_are_refused_in_linear_time(void **state)
         assert_null(json_parse(text, size, size));
     }
     free(text);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(texts_of_the_grammar_are_accepted),
-        cmocka_unit_test(texts_outside_the_grammar_are_refused),
-        cmocka_unit_test(zero_bytes_are_refused_anywhere),
-        cmocka_unit_test(every_cut_of_a_document_is_refused),
-        cmocka_unit_test(nesting_is_accepted_to_32_and_no_deeper),
-        cmocka_unit_test(token_limit_counts_values_and_names),
-        cmocka_unit_test(members_are_found_by_name_on_their_level_only),
-        cmocka_unit_test(absent_values_are_taken_by_every_accessor),
-        cmocka_unit_test(raw_text_is_the_value_as_it_was_written),
-        cmocka_unit_test(walk_over_an_object_gives_values_and_names),
-        cmocka_unit_test(integers_are_taken_to_the_ends_of_their_range),
-        cmocka_unit_test(doubles_are_read_unless_out_of_range),
-        cmocka_unit_test(kinds_do_not_pass_for_each_other),
-        cmocka_unit_test(escapes_are_resolved),
-        cmocka_unit_test(text_needs_room_for_all_of_it_and_the_zero),
-        cmocka_unit_test(text_equality_is_of_the_whole_text),
-        cmocka_unit_test(hex_strings_have_exactly_the_wanted_size),
-        cmocka_unit_test(huge_containers_are_walked_in_linear_time),
-        cmocka_unit_test(hostile_texts_are_refused_in_linear_time),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,8 +1,6 @@
 #include "node/base/json/patch.h"
-#include <setjmp.h>
-#include <stdarg.h>
 #include <string.h>
-#include <cmocka.h>
+#include "tests/support/unit.h"
 
 // Returns whether the patch has words.
 static bool assert_patch(const char *before, const char *after, const char *wanted)
@@ -19,26 +17,23 @@ static bool assert_patch(const char *before, const char *after, const char *want
     return has_words;
 }
 
-static void only_changed_values_are_written(void **state)
+UNIT_TEST(only_changed_values_are_written)
 {
-    (void)state;
     assert_patch("{\"a\":[1]}", "{\"a\":[1]}", "{}");
     assert_patch("{\"a\":1,\"b\":[2,3]}", "{\"a\":1,\"b\":[2,null]}", "{\"1\":{\"1\":null}}");
     assert_patch("[1]", "[\"1\"]", "{\"0\":\"1\"}");
 }
 
-static void value_of_another_shape_is_replaced(void **state)
+UNIT_TEST(value_of_another_shape_is_replaced)
 {
-    (void)state;
     assert_patch("{\"a\":1}", "{\"b\":1}", "[{\"b\":1}]");
     assert_patch("{\"a\":1}", "{}", "[{}]");
     assert_patch("[null]", "[[]]", "{\"0\":[[]]}");
     assert_patch("{\"a\":1,\"7\":1}", "{\"a\":2,\"7\":1}", "[{\"a\":2,\"7\":1}]");
 }
 
-static void moved_items_are_not_repeated(void **state)
+UNIT_TEST(moved_items_are_not_repeated)
 {
-    (void)state;
     assert_patch("[1,2,3,4]", "[2,3,4,5]", "{\"shift\":1,\"length\":4,\"3\":5}");
     assert_patch("[4,3,2,1]", "[5,4,3,2]", "{\"shift\":-1,\"length\":4,\"0\":5}");
     assert_patch("[0,0,0,1]", "[0,0,0,2]", "{\"3\":2}");
@@ -46,21 +41,9 @@ static void moved_items_are_not_repeated(void **state)
     assert_patch("[]", "[\"\"]", "{\"shift\":0,\"length\":1,\"0\":\"\"}");
 }
 
-static void words_count_only_if_the_patch_has_them(void **state)
+UNIT_TEST(words_count_only_if_the_patch_has_them)
 {
-    (void)state;
     assert_false(assert_patch("[\"key\",\"1\"]", "[\"key\",\"20\"]", "{\"1\":\"20\"}"));
     assert_true(assert_patch("[1,1]", "[\"2\\\"\",3]", "{\"0\":\"2\\\"\",\"1\":3}"));
     assert_true(assert_patch("{}", "{\"a\":[1,\"key\"]}", "[{\"a\":[1,\"key\"]}]"));
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(only_changed_values_are_written),
-        cmocka_unit_test(value_of_another_shape_is_replaced),
-        cmocka_unit_test(moved_items_are_not_repeated),
-        cmocka_unit_test(words_count_only_if_the_patch_has_them),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,15 +1,10 @@
 // The scanner reads strings eight bytes at a time; json_test.c has the grammar.
-#include <stdarg.h>
-#include <stddef.h>
-#include <setjmp.h>
-#include <stdint.h>
-#include <cmocka.h>
 #include <stdlib.h>
 #include "node/base/json/scan.h"
+#include "tests/support/unit.h"
 
-static void each_byte_is_judged_at_each_place_of_a_long_string(void **state)
+UNIT_TEST(each_byte_is_judged_at_each_place_of_a_long_string)
 {
-    (void)state;
     for (size_t at = 1; at <= 24; at++) {
         for (int byte = 0; byte < 256; byte++) {
             char text[] = "\"xxxxxxxxxxxxxxxxxxxxxxxxxxx\"";
@@ -19,12 +14,4 @@ static void each_byte_is_judged_at_each_place_of_a_long_string(void **state)
             free(tokens);
         }
     }
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(each_byte_is_judged_at_each_place_of_a_long_string),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

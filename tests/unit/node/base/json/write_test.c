@@ -1,11 +1,9 @@
 #include "node/base/json/json.h"
 
 #include <math.h>
-#include <setjmp.h>
-#include <stdarg.h>
 #include <string.h>
-#include <cmocka.h>
 #include "tests/support/seeded.h"
+#include "tests/support/unit.h"
 
 #define COUNT_OF(array) (sizeof(array) / sizeof((array)[0]))
 
@@ -23,9 +21,8 @@ static void assert_written(struct buffer *buffer, const char *expected)
     buffer_clear(buffer);
 }
 
-static void commas_stand_between_values_and_nowhere_else(void **state)
+UNIT_TEST(commas_stand_between_values_and_nowhere_else)
 {
-    (void)state;
     struct buffer buffer;
     struct json_writer writer;
     begin(&writer, &buffer);
@@ -50,9 +47,8 @@ static void commas_stand_between_values_and_nowhere_else(void **state)
                    "\"text\":\"x\",\"none\":null,\"yes\":true,\"no\":false,\"hex\":\"00ff\"}");
 }
 
-static void outermost_values_need_no_container(void **state)
+UNIT_TEST(outermost_values_need_no_container)
 {
-    (void)state;
     struct buffer buffer;
     struct json_writer writer;
     begin(&writer, &buffer);
@@ -60,9 +56,8 @@ static void outermost_values_need_no_container(void **state)
     assert_written(&buffer, "\"a\"");
 }
 
-static void text_is_escaped_where_json_terminals_or_utf8_need_it(void **state)
+UNIT_TEST(text_is_escaped_where_json_terminals_or_utf8_need_it)
 {
-    (void)state;
     static const struct {
         const char *text;
         const char *json;
@@ -100,11 +95,10 @@ static void text_is_escaped_where_json_terminals_or_utf8_need_it(void **state)
 }
 
 // Long texts are examined eight bytes at a time.
-static void each_byte_is_written_alike_at_each_position(void **state)
+UNIT_TEST(each_byte_is_written_alike_at_each_position)
 {
     struct json_writer writer;
     struct buffer alone, among;
-    (void)state;
     for (unsigned byte = 0; byte < 256; byte++) {
         begin(&writer, &alone);
         json_write_text_sized(&writer, NULL, &(char){(char)byte}, 1);
@@ -122,9 +116,8 @@ static void each_byte_is_written_alike_at_each_position(void **state)
     }
 }
 
-static void sized_text_may_hold_zeros_and_ends_at_its_size(void **state)
+UNIT_TEST(sized_text_may_hold_zeros_and_ends_at_its_size)
 {
-    (void)state;
     struct buffer buffer;
     struct json_writer writer;
     begin(&writer, &buffer);
@@ -134,9 +127,8 @@ static void sized_text_may_hold_zeros_and_ends_at_its_size(void **state)
     assert_written(&buffer, "{\"a\\n\":\"x\\u0000y\\ufffd\\ufffd\"}");
 }
 
-static void doubles_are_short_and_give_the_same_number_again(void **state)
+UNIT_TEST(doubles_are_short_and_give_the_same_number_again)
 {
-    (void)state;
     static const struct {
         double value;
         const char *json;
@@ -181,9 +173,8 @@ static void doubles_are_short_and_give_the_same_number_again(void **state)
     }
 }
 
-static void estimates_have_nine_digits_and_amounts_all(void **state)
+UNIT_TEST(estimates_have_nine_digits_and_amounts_all)
 {
-    (void)state;
     struct buffer buffer;
     struct json_writer writer;
     begin(&writer, &buffer);
@@ -194,9 +185,8 @@ static void estimates_have_nine_digits_and_amounts_all(void **state)
     assert_written(&buffer, "999999999,1.23456789e+09,7.5,\"18446744073709551615\"");
 }
 
-static void long_hex_is_written_whole(void **state)
+UNIT_TEST(long_hex_is_written_whole)
 {
-    (void)state;
     uint8_t bytes[1000];
     uint64_t seed = 2;
     seeded_random(&seed, bytes, sizeof bytes);
@@ -212,9 +202,8 @@ static void long_hex_is_written_whole(void **state)
     buffer_clear(&buffer);
 }
 
-static void any_bytes_become_a_string_that_parses(void **state)
+UNIT_TEST(any_bytes_become_a_string_that_parses)
 {
-    (void)state;
     uint64_t seed = 3;
     for (int i = 0; i < 5000; i++) {
         char bytes[40];
@@ -230,9 +219,8 @@ static void any_bytes_become_a_string_that_parses(void **state)
     }
 }
 
-static void full_buffer_is_a_failure_not_half_a_document(void **state)
+UNIT_TEST(full_buffer_is_a_failure_not_half_a_document)
 {
-    (void)state;
     char array[16];
     struct buffer buffer;
     struct json_writer writer;
@@ -242,21 +230,4 @@ static void full_buffer_is_a_failure_not_half_a_document(void **state)
     json_write_text(&writer, NULL, "longer than sixteen");
     json_end_array(&writer);
     assert_true(buffer.failed);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(commas_stand_between_values_and_nowhere_else),
-        cmocka_unit_test(outermost_values_need_no_container),
-        cmocka_unit_test(text_is_escaped_where_json_terminals_or_utf8_need_it),
-        cmocka_unit_test(each_byte_is_written_alike_at_each_position),
-        cmocka_unit_test(sized_text_may_hold_zeros_and_ends_at_its_size),
-        cmocka_unit_test(doubles_are_short_and_give_the_same_number_again),
-        cmocka_unit_test(estimates_have_nine_digits_and_amounts_all),
-        cmocka_unit_test(long_hex_is_written_whole),
-        cmocka_unit_test(any_bytes_become_a_string_that_parses),
-        cmocka_unit_test(full_buffer_is_a_failure_not_half_a_document),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

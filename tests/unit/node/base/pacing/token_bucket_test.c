@@ -1,8 +1,5 @@
 #include "node/base/pacing/token_bucket.h"
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <cmocka.h>
+#include "tests/support/unit.h"
 
 static const struct token_limit limit = {.count = 3, .per_ms = 1000, .burst = 5};
 
@@ -11,9 +8,8 @@ static struct mono_time at(int64_t ms)
     return (struct mono_time){ms};
 }
 
-static void burst_is_available_at_once_and_never_more(void **state)
+UNIT_TEST(burst_is_available_at_once_and_never_more)
 {
-    (void)state;
     struct token_bucket bucket = {0};
     for (int64_t ms = 0; ms <= 60000; ms += 60000) {
         assert_false(token_bucket_take(&bucket, &limit, 6, at(ms)));
@@ -22,9 +18,8 @@ static void burst_is_available_at_once_and_never_more(void **state)
     }
 }
 
-static void rate_is_exact_however_often_the_caller_asks(void **state)
+UNIT_TEST(rate_is_exact_however_often_the_caller_asks)
 {
-    (void)state;
     struct token_bucket bucket = {0};
     unsigned taken = 0;
     for (int64_t ms = 0; ms <= 100000; ms++)
@@ -32,9 +27,8 @@ static void rate_is_exact_however_often_the_caller_asks(void **state)
     assert_int_equal(taken, 5 + 300);
 }
 
-static void overdraft_is_paid_before_the_next_work(void **state)
+UNIT_TEST(overdraft_is_paid_before_the_next_work)
 {
-    (void)state;
     struct token_bucket bucket = {0};
     struct mono_time when;
     assert_true(token_bucket_is_ready(&bucket, &limit, at(7000), &when));
@@ -46,23 +40,11 @@ static void overdraft_is_paid_before_the_next_work(void **state)
     assert_true(token_bucket_is_ready(&bucket, &limit, when, &when));
 }
 
-static void token_that_is_given_back_can_be_taken_again(void **state)
+UNIT_TEST(token_that_is_given_back_can_be_taken_again)
 {
-    (void)state;
     struct token_bucket bucket = {0};
     assert_true(token_bucket_take(&bucket, &limit, 5, at(0)));
     token_bucket_charge(&bucket, &limit, -1);
     assert_false(token_bucket_take(&bucket, &limit, 2, at(0)));
     assert_true(token_bucket_take(&bucket, &limit, 1, at(0)));
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(burst_is_available_at_once_and_never_more),
-        cmocka_unit_test(rate_is_exact_however_often_the_caller_asks),
-        cmocka_unit_test(overdraft_is_paid_before_the_next_work),
-        cmocka_unit_test(token_that_is_given_back_can_be_taken_again),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

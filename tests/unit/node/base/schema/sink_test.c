@@ -1,11 +1,8 @@
 // Rows as JSON: each type, each condition and each shape.
 #include "node/base/schema/sink.h"
 #include <math.h>
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
 #include <string.h>
-#include <cmocka.h>
+#include "tests/support/unit.h"
 
 // `wanted` has ' in place of ".
 static void assert_writes(const struct schema *schema, const void *row, const char *wanted)
@@ -37,7 +34,7 @@ struct values {
     uint8_t tag[2];
 };
 
-static void each_type_is_read_with_its_size_and_written_in_its_form(void **state)
+UNIT_TEST(each_type_is_read_with_its_size_and_written_in_its_form)
 {
     static const struct column columns[] = {
         COLUMN("flag", values, flag, BOOL, NULL),
@@ -59,7 +56,6 @@ static void each_type_is_read_with_its_size_and_written_in_its_form(void **state
     static const struct schema schema = SCHEMA(values, columns);
     struct values row = {true,    255,   65535,  -2,       0x0d00ffff, UINT64_MAX,
                          1.0 / 3, "abc", {7999}, {{0, 1}}, {{0xab}},   {1, 0xfe}};
-    (void)state;
     assert_writes(&schema, &row,
                   "'flag':true,'small':255,'port':65535,'level':-2,'bits':'0d00ffff',"
                   "'large':18446744073709551615,'sats':'18446744073709551615',"
@@ -77,7 +73,7 @@ struct maybe {
     bool is_known;
 };
 
-static void conditions_make_a_value_null_or_leave_it_out(void **state)
+UNIT_TEST(conditions_make_a_value_null_or_leave_it_out)
 {
     static const struct column columns[] = {
         COLUMN("a", maybe, text, TEXT, NULL, .omit = IF_UNSET),
@@ -89,7 +85,6 @@ static void conditions_make_a_value_null_or_leave_it_out(void **state)
         COLUMN("g", maybe, count, INTEGER, NULL, .omit = UNLESS(maybe, is_known)),
     };
     static const struct schema schema = SCHEMA(maybe, columns);
-    (void)state;
     assert_writes(&schema, &(struct maybe){NULL, 0, NAN, false},
                   "'b':null,'d':0,'e':null,'f':null");
     assert_writes(&schema, &(struct maybe){"", -1, 0, true},
@@ -122,7 +117,7 @@ static const struct column item_columns[] = {
 };
 static const struct schema object_schema = SCHEMA(item, item_columns);
 
-static void list_has_the_shape_of_its_rows_also_when_empty(void **state)
+UNIT_TEST(list_has_the_shape_of_its_rows_also_when_empty)
 {
     static const struct schema tuple = SCHEMA(item, item_columns, .shape = SCHEMA_TUPLE);
     static const struct schema value = SCHEMA(item, item_columns, .shape = SCHEMA_VALUE);
@@ -134,14 +129,13 @@ static void list_has_the_shape_of_its_rows_also_when_empty(void **state)
         LIST("values", put_items, value, NULL, .omit = IF_UNSET),
     };
     static const struct schema schema = SCHEMA(shelf, columns);
-    (void)state;
     assert_writes(&schema, &(struct shelf){items, 0}, "'objects':[],'pairs':{},'tuples':null");
     assert_writes(&schema, &(struct shelf){items, 2},
                   "'objects':[{'name':'x','count':1},{'name':'y','count':2}],"
                   "'pairs':{'x':1,'y':2},'tuples':[['x',1],['y',2]],'values':['x','y']");
 }
 
-static void row_is_nested_or_inline_and_may_be_missing(void **state)
+UNIT_TEST(row_is_nested_or_inline_and_may_be_missing)
 {
     static const struct column columns[] = {
         NESTED_BY("at", put_items, object_schema, NULL, .null = IF_UNSET),
@@ -149,7 +143,6 @@ static void row_is_nested_or_inline_and_may_be_missing(void **state)
         INLINE_AT(shelf, items, object_schema, .omit = IF_UNSET),
     };
     static const struct schema schema = SCHEMA(shelf, columns);
-    (void)state;
     assert_writes(&schema, &(struct shelf){NULL, 0}, "'at':null");
     assert_writes(&schema, &(struct shelf){items, 1},
                   "'at':{'name':'x','count':1},'by':{'name':'x','count':1},'name':'x','count':1");
@@ -161,13 +154,12 @@ static void put_late(struct sink *sink, const void *parent)
         SINK_PUT(sink, &items[0]);
 }
 
-static void late_read_in_a_nested_row_makes_the_whole_output_late(void **state)
+UNIT_TEST(late_read_in_a_nested_row_makes_the_whole_output_late)
 {
     static const struct column inner_columns[] = {NESTED_BY("by", put_late, object_schema, NULL)};
     static const struct schema inner = SCHEMA(shelf, inner_columns);
     static const struct column columns[] = {GROUP("group", shelf, inner, NULL)};
     static const struct schema schema = SCHEMA(shelf, columns);
-    (void)state;
     for (size_t count = 0; count < 2; count++) {
         char text[256];
         struct buffer out;
@@ -178,16 +170,4 @@ static void late_read_in_a_nested_row_makes_the_whole_output_late(void **state)
         SINK_PUT(&sink, (&(struct shelf){items, count}));
         assert_int_equal(sink.is_late, count == 0);
     }
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(each_type_is_read_with_its_size_and_written_in_its_form),
-        cmocka_unit_test(conditions_make_a_value_null_or_leave_it_out),
-        cmocka_unit_test(list_has_the_shape_of_its_rows_also_when_empty),
-        cmocka_unit_test(row_is_nested_or_inline_and_may_be_missing),
-        cmocka_unit_test(late_read_in_a_nested_row_makes_the_whole_output_late),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

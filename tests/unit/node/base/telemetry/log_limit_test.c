@@ -1,11 +1,9 @@
 #include "node/base/telemetry/log_limit.h"
 
-#include <setjmp.h>
-#include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
-#include <cmocka.h>
 #include "tests/support/test_log.h"
+#include "tests/support/unit.h"
 
 static size_t count_allowed(struct log_budget *budget, struct log *log, size_t lines, int64_t at_ms)
 {
@@ -15,9 +13,8 @@ static size_t count_allowed(struct log_budget *budget, struct log *log, size_t l
     return allowed;
 }
 
-static void lines_above_the_budget_are_counted_before_the_next_one(void **state)
+UNIT_TEST(lines_above_the_budget_are_counted_before_the_next_one)
 {
-    (void)state;
     struct test_log lines;
     struct log_budget budget = {0};
     struct log *log = test_log_new(&lines, LOG_INFO);
@@ -29,12 +26,4 @@ static void lines_above_the_budget_are_counted_before_the_next_one(void **state)
     assert_int_equal(count_allowed(&budget, log, 1000, 61000), 1000);
     assert_non_null(strstr(lines.last, "left_out=7"));
     log_free(log);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(lines_above_the_budget_are_counted_before_the_next_one),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,12 +1,10 @@
 #include "node/base/telemetry/log.h"
 
-#include <setjmp.h>
-#include <stdarg.h>
 #include <stdlib.h>
 #include <string.h>
-#include <cmocka.h>
 #include "node/base/json/json.h"
 #include "node/base/telemetry/log_warnings.h"
+#include "tests/support/unit.h"
 
 // The last line passed to the sink.
 struct capture {
@@ -52,9 +50,8 @@ static struct json *parse_line(const struct capture *capture)
     return json;
 }
 
-static void text_line_holds_time_level_part_event_and_fields(void **state)
+UNIT_TEST(text_line_holds_time_level_part_event_and_fields)
 {
-    (void)state;
     struct capture capture;
     struct log *log = open_log(&capture, LOG_FORM_TEXT);
     log_event(log, LOG_WARN, "stratum", "miner connected", LOG_TEXT("user", "bc1q.rig"),
@@ -69,9 +66,8 @@ static void text_line_holds_time_level_part_event_and_fields(void **state)
     log_free(log);
 }
 
-static void json_line_is_one_object_with_the_same_content(void **state)
+UNIT_TEST(json_line_is_one_object_with_the_same_content)
 {
-    (void)state;
     struct capture capture;
     struct log *log = open_log(&capture, LOG_FORM_JSON);
     log_event(log, LOG_INFO, "stratum", "miner \"connected\"", LOG_TEXT("user", "a b"),
@@ -86,9 +82,8 @@ static void json_line_is_one_object_with_the_same_content(void **state)
     log_free(log);
 }
 
-static void control_characters_never_reach_the_sink(void **state)
+UNIT_TEST(control_characters_never_reach_the_sink)
 {
-    (void)state;
     char hostile[256];
     for (int i = 0; i < 255; i++)
         hostile[i] = (char)(i + 1);
@@ -105,9 +100,8 @@ static void control_characters_never_reach_the_sink(void **state)
     }
 }
 
-static void text_values_that_could_pass_for_other_fields_are_quoted(void **state)
+UNIT_TEST(text_values_that_could_pass_for_other_fields_are_quoted)
 {
-    (void)state;
     static const struct {
         const char *value;
         const char *written;
@@ -132,9 +126,8 @@ static void text_values_that_could_pass_for_other_fields_are_quoted(void **state
     log_free(log);
 }
 
-static void levels_above_the_chosen_one_are_dropped(void **state)
+UNIT_TEST(levels_above_the_chosen_one_are_dropped)
 {
-    (void)state;
     struct capture capture;
     struct log *log = open_log(&capture, LOG_FORM_TEXT);
     for (int chosen = LOG_ERROR; chosen <= LOG_DEBUG; chosen++) {
@@ -149,9 +142,8 @@ static void levels_above_the_chosen_one_are_dropped(void **state)
     log_free(log);
 }
 
-static void silent_log_stays_silent(void **state)
+UNIT_TEST(silent_log_stays_silent)
 {
-    (void)state;
     struct log *log = log_new_silent();
     log_set_level(log, LOG_DEBUG);
     assert_false(log_wants(log, LOG_ERROR));
@@ -160,9 +152,8 @@ static void silent_log_stays_silent(void **state)
     log_free(NULL);
 }
 
-static void level_names_are_the_four_words(void **state)
+UNIT_TEST(level_names_are_the_four_words)
 {
-    (void)state;
     enum log_level level = LOG_ERROR;
     assert_true(log_level_from_text("debug", &level) && level == LOG_DEBUG);
     assert_true(log_level_from_text("info", &level) && level == LOG_INFO);
@@ -173,9 +164,8 @@ static void level_names_are_the_four_words(void **state)
     assert_false(log_level_from_text("information", &level));
 }
 
-static void long_text_is_cut_between_characters_and_the_line_says_so(void **state)
+UNIT_TEST(long_text_is_cut_between_characters_and_the_line_says_so)
 {
-    (void)state;
     char text[601] =
         "x"; // characters of two bytes begin at odd places: byte 512 is in the middle of one
     for (size_t i = 1; i + 1 < 600; i += 2)
@@ -202,9 +192,8 @@ static void long_text_is_cut_between_characters_and_the_line_says_so(void **stat
 }
 
 // Values of every size around the limit of a line; escaping makes them six times as long.
-static void lines_too_long_lose_whole_fields_and_stay_well_formed(void **state)
+UNIT_TEST(lines_too_long_lose_whole_fields_and_stay_well_formed)
 {
-    (void)state;
     char text[513];
     for (size_t size = 0; size <= 512; size++) {
         memset(text, '\x01', size);
@@ -232,9 +221,8 @@ static void lines_too_long_lose_whole_fields_and_stay_well_formed(void **state)
     }
 }
 
-static void stamps_follow_the_calendar(void **state)
+UNIT_TEST(stamps_follow_the_calendar)
 {
-    (void)state;
     static const struct {
         int64_t ms;
         const char *stamp;
@@ -258,9 +246,8 @@ static void stamps_follow_the_calendar(void **state)
     log_free(log);
 }
 
-static void newest_line_of_each_warning_is_remembered(void **state)
+UNIT_TEST(newest_line_of_each_warning_is_remembered)
 {
-    (void)state;
     static const char newest[] =
         "[{\"minutes_ago\":2,\"occurrences\":100,\"event\":\"b: often\",\"n\":99},"
         "{\"minutes_ago\":2,\"occurrences\":1,\"event\":\"a: z\"},";
@@ -279,22 +266,4 @@ static void newest_line_of_each_warning_is_remembered(void **state)
     assert_memory_equal(text, newest, strlen(newest));
     assert_non_null(strstr(text, "a: d\"}]"));
     log_free(log);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(text_line_holds_time_level_part_event_and_fields),
-        cmocka_unit_test(json_line_is_one_object_with_the_same_content),
-        cmocka_unit_test(control_characters_never_reach_the_sink),
-        cmocka_unit_test(text_values_that_could_pass_for_other_fields_are_quoted),
-        cmocka_unit_test(levels_above_the_chosen_one_are_dropped),
-        cmocka_unit_test(silent_log_stays_silent),
-        cmocka_unit_test(level_names_are_the_four_words),
-        cmocka_unit_test(long_text_is_cut_between_characters_and_the_line_says_so),
-        cmocka_unit_test(lines_too_long_lose_whole_fields_and_stay_well_formed),
-        cmocka_unit_test(stamps_follow_the_calendar),
-        cmocka_unit_test(newest_line_of_each_warning_is_remembered),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

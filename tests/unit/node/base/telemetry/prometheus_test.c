@@ -1,15 +1,13 @@
 #include "node/base/telemetry/prometheus.h"
 
 #include <math.h>
-#include <setjmp.h>
 #include <signal.h>
-#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/wait.h>
 #include <unistd.h>
-#include <cmocka.h>
+#include "tests/support/unit.h"
 
 struct test {
     struct buffer out;
@@ -42,7 +40,7 @@ static void assert_text(struct test *test, const char *wanted)
     buffer_reset(&test->out);
 }
 
-static void name_of_a_counter_ends_with_total(void **state)
+UNIT_TEST(name_of_a_counter_ends_with_total, set_up, tear_down)
 {
     struct test *test = *state;
     prometheus_write(&test->text, "a_total", "Things.", 3.5);
@@ -71,7 +69,7 @@ static void assert_number(struct test *test, double number, const char *wanted)
     assert_text(test, text);
 }
 
-static void numbers_that_are_not_finite_have_their_words(void **state)
+UNIT_TEST(numbers_that_are_not_finite_have_their_words, set_up, tear_down)
 {
     assert_number(*state, NAN, "NaN");
     assert_number(*state, INFINITY, "+Inf");
@@ -79,14 +77,14 @@ static void numbers_that_are_not_finite_have_their_words(void **state)
 }
 
 // 2^53 - 1, the last number that can be incremented exactly, and one without a short decimal form.
-static void large_and_odd_numbers_read_back_as_they_were(void **state)
+UNIT_TEST(large_and_odd_numbers_read_back_as_they_were, set_up, tear_down)
 {
     assert_number(*state, 9007199254740991.0, "9007199254740991");
     assert_number(*state, 0.1 + 0.2, "0.30000000000000004");
     assert_number(*state, 1e-9, "1e-09");
 }
 
-static void buckets_are_cumulative(void **state)
+UNIT_TEST(buckets_are_cumulative, set_up, tear_down)
 {
     struct test *test = *state;
     const struct prometheus_histogram histogram = {
@@ -117,7 +115,7 @@ static void buckets_are_cumulative(void **state)
                       "wait_seconds_count 4\n");
 }
 
-static void each_value_of_a_label_has_a_histogram_of_its_own(void **state)
+UNIT_TEST(each_value_of_a_label_has_a_histogram_of_its_own, set_up, tear_down)
 {
     struct test *test = *state;
     const struct prometheus_histogram none = {0},
@@ -138,7 +136,7 @@ static void each_value_of_a_label_has_a_histogram_of_its_own(void **state)
 }
 
 // The pool's name is chosen by the operator and used in a label.
-static void help_and_values_are_escaped(void **state)
+UNIT_TEST(help_and_values_are_escaped, set_up, tear_down)
 {
     struct test *test = *state;
     prometheus_begin(&test->text, "info", "Say \"yes\",\nor \\no.", "name");
@@ -148,9 +146,8 @@ static void help_and_values_are_escaped(void **state)
                       "info{name=\"a\\\"b\\\\c\\nd\"} 1\n");
 }
 
-static void writing_appends_and_a_full_buffer_says_so(void **state)
+UNIT_TEST(writing_appends_and_a_full_buffer_says_so, set_up, tear_down)
 {
-    (void)state;
     uint8_t room[48];
     struct buffer out;
     struct prometheus_text text = {.out = &out};
@@ -161,7 +158,7 @@ static void writing_appends_and_a_full_buffer_says_so(void **state)
     assert_true(out.failed);
 }
 
-static void invalid_name_ends_the_program(void **state)
+UNIT_TEST(invalid_name_ends_the_program, set_up, tear_down)
 {
     struct test *test = *state;
     pid_t child = fork();
@@ -175,21 +172,4 @@ static void invalid_name_ends_the_program(void **state)
     int status = 0;
     assert_int_equal(waitpid(child, &status, 0), child);
     assert_true(WIFSIGNALED(status) && WTERMSIG(status) == SIGABRT);
-}
-
-#define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        TEST(name_of_a_counter_ends_with_total),
-        TEST(numbers_that_are_not_finite_have_their_words),
-        TEST(large_and_odd_numbers_read_back_as_they_were),
-        TEST(buckets_are_cumulative),
-        TEST(each_value_of_a_label_has_a_histogram_of_its_own),
-        TEST(help_and_values_are_escaped),
-        TEST(writing_appends_and_a_full_buffer_says_so),
-        TEST(invalid_name_ends_the_program),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,9 +1,5 @@
 #include "node/base/text/calendar.h"
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
-#include <cmocka.h>
+#include "tests/support/unit.h"
 
 #define HOUR 3600
 
@@ -17,9 +13,8 @@ static void assert_day(int64_t day, enum calendar_unit unit, const char *wanted)
     assert_string_equal(text, wanted);
 }
 
-static void day_month_and_year_depend_on_the_time_zone(void **state)
+UNIT_TEST(day_month_and_year_depend_on_the_time_zone)
 {
-    (void)state;
     char text[CALENDAR_TEXT_SIZE];
     assert_day(calendar_day(NEW_YEARS_EVE, 0), CALENDAR_DAY, "2026-12-31");
     assert_day(calendar_day(NEW_YEARS_EVE, 0), CALENDAR_YEAR, "2026");
@@ -34,7 +29,7 @@ static void day_month_and_year_depend_on_the_time_zone(void **state)
     assert_int_equal(calendar_day(-1, 0), -1);
 }
 
-static void leap_days_are_in_their_years(void **state)
+UNIT_TEST(leap_days_are_in_their_years)
 {
     static const struct {
         const char *text;
@@ -46,7 +41,6 @@ static void leap_days_are_in_their_years(void **state)
         {"2026-01-00", 0}, {"26-01-01", 0},   {"2026-1-1", 0},   {"2026-01-01x", 0},
         {"1969", 0},       {"", 0},           {"01.02.2026", 0}, {"2026/01/02", 0},
     };
-    (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         int64_t first, end;
         bool is_valid = calendar_read_days(cases[i].text, &first, &end);
@@ -55,9 +49,8 @@ static void leap_days_are_in_their_years(void **state)
     }
 }
 
-static void every_day_reads_back_and_follows_the_one_before(void **state)
+UNIT_TEST(every_day_reads_back_and_follows_the_one_before)
 {
-    (void)state;
     int64_t first, end, next;
     assert_true(calendar_read_days("1970-01-01", &next, &end));
     assert_int_equal(next, 0);
@@ -74,7 +67,7 @@ static void every_day_reads_back_and_follows_the_one_before(void **state)
     }
 }
 
-static void time_zones_are_read_as_people_write_them(void **state)
+UNIT_TEST(time_zones_are_read_as_people_write_them)
 {
     static const struct {
         const char *text;
@@ -99,7 +92,6 @@ static void time_zones_are_read_as_people_write_them(void **state)
         {"+01:00x", 0, NULL},
         {"+123", 0, NULL},
     };
-    (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         int32_t offset_s;
         char text[CALENDAR_TEXT_SIZE];
@@ -111,15 +103,4 @@ static void time_zones_are_read_as_people_write_them(void **state)
         calendar_write_zone(offset_s, text);
         assert_string_equal(text, cases[i].written);
     }
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(day_month_and_year_depend_on_the_time_zone),
-        cmocka_unit_test(leap_days_are_in_their_years),
-        cmocka_unit_test(every_day_reads_back_and_follows_the_one_before),
-        cmocka_unit_test(time_zones_are_read_as_people_write_them),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,12 +1,8 @@
 // CSV files of payments, their cells and their notes.
 #include "node/base/text/payment_csv.h"
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
-#include <cmocka.h>
+#include "tests/support/unit.h"
 
 #define MARK "\xef\xbb\xbf"
 
@@ -24,7 +20,7 @@ static const struct column name_columns[] = {
     COLUMN("name", name_row, name, TEXT, NULL, .csv_head = "worker")};
 static const struct schema name_schema = SCHEMA(name_row, name_columns);
 
-static void text_stays_text_in_a_spreadsheet(void **state)
+UNIT_TEST(text_stays_text_in_a_spreadsheet)
 {
     static const char *const cells[][2] = {
         {"rig 1", "rig 1"},
@@ -46,7 +42,6 @@ static void text_stays_text_in_a_spreadsheet(void **state)
         {"=HYPERLINK(\"x\",\"y\")", "\"'=HYPERLINK(\"\"x\"\",\"\"y\"\")\""},
         {"Z\xc3\xbcrich", "Z\xc3\xbcrich"},
     };
-    (void)state;
     for (size_t i = 0; i < sizeof(cells) / sizeof(cells[0]); i++) {
         struct csv csv = {.form = CSV_COMMA};
         struct buffer out, wanted;
@@ -61,12 +56,11 @@ static void text_stays_text_in_a_spreadsheet(void **state)
     }
 }
 
-static void plain_text_is_neither_a_formula_nor_null_nor_the_end_of_a_file(void **state)
+UNIT_TEST(plain_text_is_neither_a_formula_nor_null_nor_the_end_of_a_file)
 {
     static const char *const names[] = {"=1+1", "007", "", "\\.", "a,\"b\"\nc"};
     struct csv csv = {.form = CSV_PLAIN};
     struct buffer out;
-    (void)state;
     buffer_init(&out, 1000);
     csv_begin(&csv, &name_schema, &out);
     for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++)
@@ -87,33 +81,6 @@ static const struct column portion_columns[] = {
     COLUMN("amount", portion, amount, TEXT, NULL, .unit = UNIT_AMOUNT, .csv_head = "amount"),
 };
 static const struct schema portion_schema = SCHEMA(portion, portion_columns);
-
-static void row_and_its_json_give_the_same_line(void **state)
-{
-    (void)state;
-    static const char text[] =
-        "{\"name\":null,\"hidden\":7,\"shares\":1.5e12,\"part\":0.125,\"amount\":\"-1.50\"}";
-    const struct portion portion = {NULL, "-1.50", 1.5e12, 0.125, 7};
-    struct json *json = json_parse(text, strlen(text), 20);
-    struct csv csv = {.form = CSV_DECIMAL_COMMA};
-    struct buffer out;
-    buffer_init(&out, 1000);
-    csv_begin(&csv, &portion_schema, &out);
-    CSV_ADD(&csv, &portion);
-    csv_add_json(&csv, json_root(json));
-    assert_written(&out, MARK "worker;shares;percent;amount\r\n"
-                              ";1500000000000;12,5000;-1,50\r\n"
-                              ";1500000000000;12,5000;-1,50\r\n");
-    csv.form = CSV_PLAIN;
-    buffer_init(&out, 1000);
-    csv_begin(&csv, &portion_schema, &out);
-    CSV_ADD(&csv, &portion);
-    csv_add_json(&csv, json_root(json));
-    assert_written(&out, "name,hidden,shares,part,amount\n"
-                         ",7,1.5e+12,0.125,-1.50\n"
-                         ",7,1.5e+12,0.125,-1.50\n");
-    json_free(json);
-}
 
 // Explorers show the last byte of a hash first.
 #define ZEROS "00000000000000000000000000000000000000000000000000000000000000"
@@ -144,9 +111,50 @@ static void assert_file(struct payment_csv *file, const char *wanted)
     payment_csv_clear(file);
 }
 
-static void file_has_the_separator_and_decimal_sign_of_the_country(void **state)
+UNIT_TEST(plain_file_has_utc_and_exact_amounts_and_leaves_notes_to_the_caller)
 {
-    (void)state;
+    struct zone zone;
+    struct payment_csv file = {.csv.form = CSV_PLAIN, .csv.zone = &zone};
+    zone_init_fixed(&zone, 3600);
+    payment_csv_add_note(&file, "A gap.");
+    payment_csv_add(&file, &(struct payment_csv_row){.coin = "BTC",
+                                                     .hash = {{0xef}},
+                                                     .address = "bc1q",
+                                                     .amount_sats = UINT64_MAX,
+                                                     .is_mature = true});
+    assert_file(&file, "time,coin,height,hash,amount,address,is_mature,txid\n"
+                       "1970-01-01T00:00:00Z,BTC,0," ZEROS "ef,184467440737.09551615,bc1q,true,\n"
+                       "2026-12-31T23:30:00Z,BTC,1," HASH ",0.06300000,bc1q,false," TXID "\n");
+}
+
+UNIT_TEST(row_and_its_json_give_the_same_line)
+{
+    static const char text[] =
+        "{\"name\":null,\"hidden\":7,\"shares\":1.5e12,\"part\":0.125,\"amount\":\"-1.50\"}";
+    const struct portion portion = {NULL, "-1.50", 1.5e12, 0.125, 7};
+    struct json *json = json_parse(text, strlen(text), 20);
+    struct csv csv = {.form = CSV_DECIMAL_COMMA};
+    struct buffer out;
+    buffer_init(&out, 1000);
+    csv_begin(&csv, &portion_schema, &out);
+    CSV_ADD(&csv, &portion);
+    csv_add_json(&csv, json_root(json));
+    assert_written(&out, MARK "worker;shares;percent;amount\r\n"
+                              ";1500000000000;12,5000;-1,50\r\n"
+                              ";1500000000000;12,5000;-1,50\r\n");
+    csv.form = CSV_PLAIN;
+    buffer_init(&out, 1000);
+    csv_begin(&csv, &portion_schema, &out);
+    CSV_ADD(&csv, &portion);
+    csv_add_json(&csv, json_root(json));
+    assert_written(&out, "name,hidden,shares,part,amount\n"
+                         ",7,1.5e+12,0.125,-1.50\n"
+                         ",7,1.5e+12,0.125,-1.50\n");
+    json_free(json);
+}
+
+UNIT_TEST(file_has_the_separator_and_decimal_sign_of_the_country)
+{
     struct error error;
     struct payment_csv file = {.csv.form = CSV_COMMA};
     assert_file(&file, MARK "date (UTC),coin,block,hash,amount,address,txid\r\n"
@@ -163,24 +171,7 @@ static void file_has_the_separator_and_decimal_sign_of_the_country(void **state)
                             ";0,06300000;bc1q;61000,50;3843,03;" TXID "\r\n");
 }
 
-static void plain_file_has_utc_and_exact_amounts_and_leaves_notes_to_the_caller(void **state)
-{
-    struct zone zone;
-    struct payment_csv file = {.csv.form = CSV_PLAIN, .csv.zone = &zone};
-    (void)state;
-    zone_init_fixed(&zone, 3600);
-    payment_csv_add_note(&file, "A gap.");
-    payment_csv_add(&file, &(struct payment_csv_row){.coin = "BTC",
-                                                     .hash = {{0xef}},
-                                                     .address = "bc1q",
-                                                     .amount_sats = UINT64_MAX,
-                                                     .is_mature = true});
-    assert_file(&file, "time,coin,height,hash,amount,address,is_mature,txid\n"
-                       "1970-01-01T00:00:00Z,BTC,0," ZEROS "ef,184467440737.09551615,bc1q,true,\n"
-                       "2026-12-31T23:30:00Z,BTC,1," HASH ",0.06300000,bc1q,false," TXID "\n");
-}
-
-static void rows_are_sorted_by_time_then_by_arrival_and_notes_follow_once(void **state)
+UNIT_TEST(rows_are_sorted_by_time_then_by_arrival_and_notes_follow_once)
 {
     static const struct payment_csv_row rows[] = {
         {.time_s = 2, .coin = "LTC", .height = 7, .hash = {{0xab}}, .address = "L"},
@@ -190,7 +181,6 @@ static void rows_are_sorted_by_time_then_by_arrival_and_notes_follow_once(void *
     };
     struct payment_csv file = {.csv.form = CSV_COMMA};
     struct buffer out;
-    (void)state;
     buffer_init(&out, 4000);
     payment_csv_add_note(&file, "A gap.");
     payment_csv_add_note(&file, "An address.");
@@ -208,7 +198,7 @@ static void rows_are_sorted_by_time_then_by_arrival_and_notes_follow_once(void *
     payment_csv_clear(&file);
 }
 
-static void old_prices_and_unused_lines_are_noted(void **state)
+UNIT_TEST(old_prices_and_unused_lines_are_noted)
 {
     static const char *const cases[][2] = {
         {"90", NULL},
@@ -219,7 +209,6 @@ static void old_prices_and_unused_lines_are_noted(void **state)
         {"2026-12-29,null\n2026-12-30,\n2026-12-31,90",
          "a date has no price in line 1 and in 1 more."},
     };
-    (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         struct error error;
         struct payment_csv file = {.csv.form = CSV_COMMA};
@@ -264,9 +253,8 @@ static void assert_import(const char *format, const char *wanted, const char *co
     payment_csv_clear(&file);
 }
 
-static void koinly_gets_one_row_for_each_transaction_in_utc(void **state)
+UNIT_TEST(koinly_gets_one_row_for_each_transaction_in_utc)
 {
-    (void)state;
     assert_import(
         "koinly",
         "Koinly Date,Amount,Currency,Net Worth Amount,Net Worth Currency,Tag,Description,TxHash\n"
@@ -275,9 +263,8 @@ static void koinly_gets_one_row_for_each_transaction_in_utc(void **state)
         (const char *[]){"A gap.", "are added up", "no transaction id (1)"});
 }
 
-static void cointracking_gets_an_id_for_each_payment_and_local_times(void **state)
+UNIT_TEST(cointracking_gets_an_id_for_each_payment_and_local_times)
 {
-    (void)state;
     assert_import(
         "cointracking",
         "Type,Buy Amount,Buy Currency,Sell Amount,Sell Currency,Fee,Fee Currency,Exchange,"
@@ -290,20 +277,4 @@ static void cointracking_gets_an_id_for_each_payment_and_local_times(void **stat
         "Mining,0.06300000,BTC,,,,,shoal,,Block 2 to bc1q,2027-01-01 00:30:00,," ZEROS
         "ef-bc1q,63.00,\n",
         (const char *[]){"A gap.", "no transaction id (1)", "account is EUR"});
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(text_stays_text_in_a_spreadsheet),
-        cmocka_unit_test(plain_text_is_neither_a_formula_nor_null_nor_the_end_of_a_file),
-        cmocka_unit_test(plain_file_has_utc_and_exact_amounts_and_leaves_notes_to_the_caller),
-        cmocka_unit_test(row_and_its_json_give_the_same_line),
-        cmocka_unit_test(file_has_the_separator_and_decimal_sign_of_the_country),
-        cmocka_unit_test(rows_are_sorted_by_time_then_by_arrival_and_notes_follow_once),
-        cmocka_unit_test(old_prices_and_unused_lines_are_noted),
-        cmocka_unit_test(koinly_gets_one_row_for_each_transaction_in_utc),
-        cmocka_unit_test(cointracking_gets_an_id_for_each_payment_and_local_times),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,12 +1,8 @@
 // Prices as owners type them, and as web sites and spreadsheets export them.
 #include "node/base/text/prices.h"
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <string.h>
-#include <cmocka.h>
 #include "node/base/text/calendar.h"
+#include "tests/support/unit.h"
 
 #define COUNT(array) (sizeof(array) / sizeof((array)[0]))
 #define HOUR_S       3600
@@ -37,7 +33,7 @@ static const char *price_of(const struct prices *prices, const char *date)
     return price_in(prices, 0, date, 0);
 }
 
-static void price_applies_from_its_day_until_the_next(void **state)
+UNIT_TEST(price_applies_from_its_day_until_the_next)
 {
     static const char *const tables[] = {
         "2026-01-01 61000 2026-02 58000.50",
@@ -56,7 +52,6 @@ static void price_applies_from_its_day_until_the_next(void **state)
         "2026/1/1\t61\u202f000\n20260201\t58'000.50",
         "Price,Date\n61000,1-Jan-26\n\"58,000.50\",1 February 2026\n",
     };
-    (void)state;
     for (size_t i = 0; i < COUNT(tables); i++) {
         struct prices prices = read_valid(tables[i]);
         assert_int_equal(prices.count, 2);
@@ -69,7 +64,7 @@ static void price_applies_from_its_day_until_the_next(void **state)
     }
 }
 
-static void exports_give_the_price_of_each_day(void **state)
+UNIT_TEST(exports_give_the_price_of_each_day)
 {
     static const char *const tables[] = {
         "snapped_at,price,market_cap,total_volume\n"
@@ -107,7 +102,6 @@ static void exports_give_the_price_of_each_day(void **state)
         "日期 Date,开盘 Open,收盘 Close\n2026-12-26,1,90.5\n2026-12-25,1,85.125\n",
         "Päivä;Hinta;Lähde\n26.12.2026;90,5;pörssi\n25.12.2026;85,125;pörssi\n",
     };
-    (void)state;
     for (size_t i = 0; i < COUNT(tables); i++) {
         struct prices prices = read_valid(tables[i]);
         assert_int_equal(prices.count, 2);
@@ -120,14 +114,13 @@ static void exports_give_the_price_of_each_day(void **state)
     }
 }
 
-static void one_price_keeps_its_digits(void **state)
+UNIT_TEST(one_price_keeps_its_digits)
 {
     static const char *const cases[][2] = {
         {"0.081", "0.081"},        {"2026", "2026"},         {"90,50,\n", "90.50"},
         {"61.000,50", "61000.50"}, {"1,234,567", "1234567"}, {"US$ 90", "90"},
         {"9.35e-05", "0.0000935"}, {"1.5E+3", "1500"},       {"1234,567", "1234.567"},
     };
-    (void)state;
     for (size_t i = 0; i < COUNT(cases); i++) {
         struct prices prices = read_valid(cases[i][0]);
         assert_string_equal(price_of(&prices, "1970"), cases[i][1]);
@@ -135,9 +128,8 @@ static void one_price_keeps_its_digits(void **state)
     }
 }
 
-static void date_is_in_the_zone_of_the_table_or_else_of_the_user(void **state)
+UNIT_TEST(date_is_in_the_zone_of_the_table_or_else_of_the_user)
 {
-    (void)state;
     struct prices plain = read_valid("2026-12-25 1 2026-12-26 2");
     struct prices utc = read_valid("2026-12-25 00:00:00 UTC,1\n2026-12-26 00:00:00 UTC,2");
     struct prices hours = read_valid("2026-12-25 09:00-05:00;1\n2026-12-25 10:00-05:00;2");
@@ -151,9 +143,8 @@ static void date_is_in_the_zone_of_the_table_or_else_of_the_user(void **state)
     prices_clear(&hours);
 }
 
-static void each_line_without_a_price_is_counted(void **state)
+UNIT_TEST(each_line_without_a_price_is_counted)
 {
-    (void)state;
     struct prices prices = read_valid("Litecoin\nDate,Close,Volume\n2026-12-24,null,null\n"
                                       "2026-12-25,80,1\n2026-12-25,81,1\n2026-12-25,81,1\n"
                                       "Date,Volume,Close\n2026-12-26,1,82\nSource: my exchange\n");
@@ -167,7 +158,7 @@ static void each_line_without_a_price_is_counted(void **state)
     prices_clear(&prices);
 }
 
-static void unclear_prices_are_refused_with_line_value_and_cause(void **state)
+UNIT_TEST(unclear_prices_are_refused_with_line_value_and_cause)
 {
     static const char *const cases[][2] = {
         {"61.000", "\"61.000\" is ambiguous: write 61000 for"},
@@ -202,7 +193,6 @@ static void unclear_prices_are_refused_with_line_value_and_cause(void **state)
         {"", "price"},
         {"Date,Price\n", "price"},
     };
-    (void)state;
     for (size_t i = 0; i < COUNT(cases); i++) {
         struct prices prices;
         struct error error;
@@ -212,12 +202,11 @@ static void unclear_prices_are_refused_with_line_value_and_cause(void **state)
     }
 }
 
-static void long_text_is_refused_before_its_end(void **state)
+UNIT_TEST(long_text_is_refused_before_its_end)
 {
     struct prices prices;
     struct error error;
     struct buffer text;
-    (void)state;
     buffer_init(&text, 100000);
     for (size_t i = 0; i < 5000; i++)
         write_text(&text, "a,b,c\n");
@@ -226,18 +215,4 @@ static void long_text_is_refused_before_its_end(void **state)
     assert_non_null(strstr(error.text, "line 1001: \"a,b,c\" is not a date with a price"));
     prices_clear(&prices);
     buffer_clear(&text);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(price_applies_from_its_day_until_the_next),
-        cmocka_unit_test(exports_give_the_price_of_each_day),
-        cmocka_unit_test(one_price_keeps_its_digits),
-        cmocka_unit_test(date_is_in_the_zone_of_the_table_or_else_of_the_user),
-        cmocka_unit_test(each_line_without_a_price_is_counted),
-        cmocka_unit_test(unclear_prices_are_refused_with_line_value_and_cause),
-        cmocka_unit_test(long_text_is_refused_before_its_end),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,9 +1,5 @@
 #include "node/base/text/table.h"
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
-#include <cmocka.h>
+#include "tests/support/unit.h"
 
 static void assert_written_in(struct text_table *table, size_t width, const char *text)
 {
@@ -22,9 +18,8 @@ static void assert_written(struct text_table *table, const char *text)
     assert_written_in(table, 0, text);
 }
 
-static void columns_are_as_wide_as_their_widest_cell(void **state)
+UNIT_TEST(columns_are_as_wide_as_their_widest_cell)
 {
-    (void)state;
     struct text_table *table = text_table_new("name|>count|note");
     text_table_add(table, "ana");
     text_table_add_format(table, "%d", 12345678);
@@ -37,15 +32,13 @@ static void columns_are_as_wide_as_their_widest_cell(void **state)
                           "benedict         1  \n");
 }
 
-static void table_without_rows_is_a_sentence(void **state)
+UNIT_TEST(table_without_rows_is_a_sentence)
 {
-    (void)state;
     assert_written(text_table_new("a|b"), "none\n");
 }
 
-static void cells_cannot_steer_the_terminal(void **state)
+UNIT_TEST(cells_cannot_steer_the_terminal)
 {
-    (void)state;
     struct text_table *table = text_table_new("a|b");
     text_table_add(table, "\x1b[2Jx\n\t\x7f");
     text_table_add(table, "\xc2\x9b"
@@ -54,9 +47,8 @@ static void cells_cannot_steer_the_terminal(void **state)
                           "?[2Jx???  ?31m caf\xc3\xa9\n");
 }
 
-static void width_is_counted_in_characters(void **state)
+UNIT_TEST(width_is_counted_in_characters)
 {
-    (void)state;
     struct text_table *table = text_table_new("a|b");
     text_table_add(table, "\xc3\xa9\xc3\xa9");
     text_table_add(table, "1");
@@ -82,9 +74,8 @@ static struct text_table *three_rows(void)
     return table;
 }
 
-static void rows_are_sorted_by_what_a_cell_stands_for(void **state)
+UNIT_TEST(rows_are_sorted_by_what_a_cell_stands_for)
 {
-    (void)state;
     struct text_table *table = three_rows();
     text_table_sort(table, 2, false);
     assert_written_in(table, 14, "name   rate*\ncy    2 kH/s\nana    9 H/s\nben    9 H/s\n");
@@ -96,9 +87,8 @@ static void rows_are_sorted_by_what_a_cell_stands_for(void **state)
     assert_written_in(table, 14, "name*    rate\nana     9 H/s\nben     9 H/s\ncy     2 kH/s\n");
 }
 
-static void narrow_terminal_gets_fewer_columns_and_shorter_texts(void **state)
+UNIT_TEST(narrow_terminal_gets_fewer_columns_and_shorter_texts)
 {
-    (void)state;
     assert_written_in(three_rows(), 80,
                       "name  device                rate  count\n"
                       "ana   a long device name   9 H/s      1\n"
@@ -111,25 +101,10 @@ static void narrow_terminal_gets_fewer_columns_and_shorter_texts(void **state)
                       "ben   a long device n…   9 H/s\n");
 }
 
-static void numbers_are_never_cut(void **state)
+UNIT_TEST(numbers_are_never_cut)
 {
-    (void)state;
     struct text_table *table = text_table_new("name|>count");
     text_table_add(table, "benedict");
     text_table_add(table, "1234567890");
     assert_written_in(table, 12, "name         count\nbened…  1234567890\n");
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(columns_are_as_wide_as_their_widest_cell),
-        cmocka_unit_test(table_without_rows_is_a_sentence),
-        cmocka_unit_test(cells_cannot_steer_the_terminal),
-        cmocka_unit_test(width_is_counted_in_characters),
-        cmocka_unit_test(rows_are_sorted_by_what_a_cell_stands_for),
-        cmocka_unit_test(narrow_terminal_gets_fewer_columns_and_shorter_texts),
-        cmocka_unit_test(numbers_are_never_cut),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,9 +1,5 @@
 #include "node/base/text/text.h"
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
-#include <cmocka.h>
+#include "tests/support/unit.h"
 
 static void assert_text(struct buffer *out, const char *text)
 {
@@ -21,9 +17,8 @@ static void assert_safe(const char *text, const char *safe)
     assert_text(&out, safe);
 }
 
-static void foreign_text_cannot_steer_the_terminal(void **state)
+UNIT_TEST(foreign_text_cannot_steer_the_terminal)
 {
-    (void)state;
     assert_safe("\x1b[2Jx\n\t\x7f", "?[2Jx???");
     assert_safe("\xc2\x9b"
                 "31m",
@@ -36,9 +31,8 @@ static void foreign_text_cannot_steer_the_terminal(void **state)
     assert_safe("caf\xc3\xa9 \xe6\xb1\xa0", "caf\xc3\xa9 \xe6\xb1\xa0");
 }
 
-static void bytes_that_are_no_utf8_become_question_marks(void **state)
+UNIT_TEST(bytes_that_are_no_utf8_become_question_marks)
 {
-    (void)state;
     assert_safe("\xff\xfe", "??");
     assert_safe("a\xc3", "a?");    // cut off
     assert_safe("\xc0\xaf", "??"); // not the shortest form of /
@@ -48,16 +42,14 @@ static void bytes_that_are_no_utf8_become_question_marks(void **state)
     assert_safe("\xf0\x9f\xa6\x91", "\xf0\x9f\xa6\x91");
 }
 
-static void accents_do_not_pile_up(void **state)
+UNIT_TEST(accents_do_not_pile_up)
 {
-    (void)state;
     assert_safe("e\xcc\x81\xcc\x81\xcc\x81\xcc\x81", "e\xcc\x81\xcc\x81??");
     assert_safe("\xcc\x81", "?");
 }
 
-static void width_is_what_a_terminal_shows(void **state)
+UNIT_TEST(width_is_what_a_terminal_shows)
 {
-    (void)state;
     assert_int_equal(text_width("abc"), 3);
     assert_int_equal(text_width("\xc3\xa9"), 1);
     assert_int_equal(text_width("e\xcc\x81"), 1);
@@ -75,9 +67,8 @@ static void assert_column(const char *text, size_t columns, const char *written)
     assert_text(&out, written);
 }
 
-static void column_is_filled_or_cut_to_its_width(void **state)
+UNIT_TEST(column_is_filled_or_cut_to_its_width)
 {
-    (void)state;
     assert_column("abc", 5, "abc  ");
     assert_column("abc", 3, "abc");
     assert_column("abcd", 3, "ab\xe2\x80\xa6");
@@ -87,9 +78,8 @@ static void column_is_filled_or_cut_to_its_width(void **state)
     assert_column("a\xe6\xb1\xa0\xe6\xb1\xa0", 3, "a\xe2\x80\xa6 ");
 }
 
-static void both_ends_stay_of_a_text_that_is_cut_in_its_middle(void **state)
+UNIT_TEST(both_ends_stay_of_a_text_that_is_cut_in_its_middle)
 {
-    (void)state;
     static const struct {
         const char *text, *cut;
         size_t columns;
@@ -113,18 +103,16 @@ static void both_ends_stay_of_a_text_that_is_cut_in_its_middle(void **state)
     }
 }
 
-static void paragraphs_are_wrapped_at_spaces(void **state)
+UNIT_TEST(paragraphs_are_wrapped_at_spaces)
 {
-    (void)state;
     struct buffer out;
     buffer_init(&out, 4096);
     text_wrap(&out, "one two three four\n\n as it  is, however long\nlast", 2, 10);
     assert_text(&out, "  one two\n  three\n  four\n\n   as it  is, however long\n  last\n");
 }
 
-static void distance_counts_edits(void **state)
+UNIT_TEST(distance_counts_edits)
 {
-    (void)state;
     assert_int_equal(text_distance("status", "status"), 0);
     assert_int_equal(text_distance("stats", "status"), 1);
     assert_int_equal(text_distance("", "abc"), 3);
@@ -134,19 +122,4 @@ static void distance_counts_edits(void **state)
     assert_true(text_is_nearer("dta", "data", &least));
     assert_int_equal(least, 1);
     assert_false(text_is_nearer("dta", "date", &least));
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(foreign_text_cannot_steer_the_terminal),
-        cmocka_unit_test(bytes_that_are_no_utf8_become_question_marks),
-        cmocka_unit_test(accents_do_not_pile_up),
-        cmocka_unit_test(width_is_what_a_terminal_shows),
-        cmocka_unit_test(column_is_filled_or_cut_to_its_width),
-        cmocka_unit_test(both_ends_stay_of_a_text_that_is_cut_in_its_middle),
-        cmocka_unit_test(paragraphs_are_wrapped_at_spaces),
-        cmocka_unit_test(distance_counts_edits),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

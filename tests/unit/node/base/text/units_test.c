@@ -1,12 +1,8 @@
 #include "node/base/text/units.h"
 #include <math.h>
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
-#include <cmocka.h>
+#include "tests/support/unit.h"
 
-static void hashrate_has_three_digits_and_a_prefix(void **state)
+UNIT_TEST(hashrate_has_three_digits_and_a_prefix)
 {
     static const struct {
         double rate;
@@ -30,7 +26,6 @@ static void hashrate_has_three_digits_and_a_prefix(void **state)
         {INFINITY, "-"},
         {1.5, "1.50 H/s"},
     };
-    (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         char text[UNITS_TEXT_SIZE];
         units_hashrate(cases[i].rate, text);
@@ -38,10 +33,9 @@ static void hashrate_has_three_digits_and_a_prefix(void **state)
     }
 }
 
-static void count_has_no_unit(void **state)
+UNIT_TEST(count_has_no_unit)
 {
     char text[UNITS_TEXT_SIZE];
-    (void)state;
     units_count(0, text);
     assert_string_equal(text, "0");
     units_count(6.98e-7, text);
@@ -50,7 +44,7 @@ static void count_has_no_unit(void **state)
     assert_string_equal(text, "65.5k");
 }
 
-static void time_is_told_by_its_two_largest_units(void **state)
+UNIT_TEST(time_is_told_by_its_two_largest_units)
 {
     static const struct {
         int64_t seconds;
@@ -59,7 +53,6 @@ static void time_is_told_by_its_two_largest_units(void **state)
         {-3, "0 s"},           {0, "0 s"},          {59, "59 s"},           {60, "1 min"},
         {3599, "59 min"},      {3600, "1 h 0 min"}, {86399, "23 h 59 min"}, {86400, "1 d 0 h"},
         {1000000, "11 d 13 h"}};
-    (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         char text[UNITS_TEXT_SIZE];
         units_duration(cases[i].seconds, text);
@@ -67,10 +60,9 @@ static void time_is_told_by_its_two_largest_units(void **state)
     }
 }
 
-static void moment_is_told_from_now(void **state)
+UNIT_TEST(moment_is_told_from_now)
 {
     char text[UNITS_TEXT_SIZE];
-    (void)state;
     units_ago(1000, 940, text);
     assert_string_equal(text, "1 min ago");
     units_ago(1000, 1005, text);
@@ -79,10 +71,9 @@ static void moment_is_told_from_now(void **state)
     assert_string_equal(text, "never");
 }
 
-static void coins_have_all_eight_digits(void **state)
+UNIT_TEST(coins_have_all_eight_digits)
 {
     char text[UNITS_TEXT_SIZE];
-    (void)state;
     units_coins(0, text);
     assert_string_equal(text, "0.00000000");
     units_coins(1, text);
@@ -93,7 +84,7 @@ static void coins_have_all_eight_digits(void **state)
     assert_string_equal(text, "184467440737.09551615");
 }
 
-static void hashrate_is_read_with_and_without_prefix(void **state)
+UNIT_TEST(hashrate_is_read_with_and_without_prefix)
 {
     static const struct {
         const char *text;
@@ -103,7 +94,6 @@ static void hashrate_is_read_with_and_without_prefix(void **state)
         {"7kH/s", 7000},     {"7K", 7000},       {"3E", 3e18},           {"1 H/s", 1},
         {"1,5th/s", 1.5e12}, {"2PH", 2e15},      {"500 g", 5e11},        {" 5", 5},
         {"5.T", 5e12},       {"1.200T", 1.2e12}, {"1 200 GH/s", 1.2e12}, {"1,200.5G", 1200.5e9}};
-    (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         double rate;
         struct error wrong;
@@ -112,12 +102,11 @@ static void hashrate_is_read_with_and_without_prefix(void **state)
     }
 }
 
-static void what_is_no_hashrate_is_refused(void **state)
+UNIT_TEST(what_is_no_hashrate_is_refused)
 {
     static const char *const texts[] = {
         "",    "T",     "0",    "-5T", "1.5X", "1.5 T H/s x", "nan",
         "inf", "1e400", "0x10", "$5",  "5TB",  "5 T per s",   "1,200 GH/s"};
-    (void)state;
     for (size_t i = 0; i < sizeof(texts) / sizeof(texts[0]); i++) {
         double rate;
         struct error wrong;
@@ -126,7 +115,7 @@ static void what_is_no_hashrate_is_refused(void **state)
     }
 }
 
-static void durations_are_read(void **state)
+UNIT_TEST(durations_are_read)
 {
     static const struct {
         const char *text;
@@ -135,7 +124,6 @@ static void durations_are_read(void **state)
                  {"12h", 43200}, {"90d", 7776000}, {"3650d", 315360000}};
     static const char *const wrong[] = {"",    "d",   "0",    "0d",    "-1",         "5y",
                                         "1dd", "1 d", "1.5h", "3651d", "9999999999", "1D"};
-    (void)state;
     int64_t seconds;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         assert_true(units_parse_duration(cases[i].text, &seconds));
@@ -145,19 +133,4 @@ static void durations_are_read(void **state)
         if (units_parse_duration(wrong[i], &seconds))
             fail_msg("\"%s\" was taken", wrong[i]);
     }
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(hashrate_has_three_digits_and_a_prefix),
-        cmocka_unit_test(count_has_no_unit),
-        cmocka_unit_test(time_is_told_by_its_two_largest_units),
-        cmocka_unit_test(moment_is_told_from_now),
-        cmocka_unit_test(coins_have_all_eight_digits),
-        cmocka_unit_test(hashrate_is_read_with_and_without_prefix),
-        cmocka_unit_test(what_is_no_hashrate_is_refused),
-        cmocka_unit_test(durations_are_read),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,6 +1,7 @@
 // The script hashes that have worked at a node, as a start reads them from the statements.
 #include "node/books/miners/mined_scripts.h"
 #include "node/books/miners/work_days.h"
+#include "tests/support/unit.h"
 #include "tests/unit/node/books/miners/miner_book_fixture.h"
 
 #define GUESTS_PER_DAY 2000
@@ -22,7 +23,7 @@ static void pass_day(struct fixture *fixture)
     }
 }
 
-static void guests_do_not_displace_an_idle_owner(void **state)
+UNIT_TEST(guests_do_not_displace_an_idle_owner, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     struct mined_scripts scripts = {.count = 0};
@@ -40,12 +41,4 @@ static void guests_do_not_displace_an_idle_owner(void **state)
         assert_int_equal(mined_scripts_has(&scripts, &payout), i <= GUESTS);
     }
     free(scripts.items);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test_setup_teardown(guests_do_not_displace_an_idle_owner, set_up, tear_down),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

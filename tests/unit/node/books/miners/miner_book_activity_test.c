@@ -1,4 +1,5 @@
 // What workers do, by their shares.
+#include "tests/support/unit.h"
 #include "tests/unit/node/books/miners/miner_book_fixture.h"
 
 static void expect(struct fixture *fixture, enum worker_state state, enum worker_activity activity)
@@ -24,7 +25,7 @@ static void reconnect(struct fixture *fixture, int64_t after_s)
     connect_as(fixture, 1, 1, "rig");
 }
 
-static void logins_change_the_state_but_are_no_work(void **state)
+UNIT_TEST(logins_change_the_state_but_are_no_work, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     connect_as(fixture, 1, 1, "rig");
@@ -40,7 +41,7 @@ static void logins_change_the_state_but_are_no_work(void **state)
     expect(fixture, WORKER_SILENT, ACTIVITY_WAITING);
 }
 
-static void idle_backup_has_not_stopped_unlike_a_miner_with_only_bad_shares(void **state)
+UNIT_TEST(idle_backup_has_not_stopped_unlike_a_miner_with_only_bad_shares, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     connect_as(fixture, 1, 1, "rig");
@@ -53,7 +54,7 @@ static void idle_backup_has_not_stopped_unlike_a_miner_with_only_bad_shares(void
     expect(fixture, WORKER_SILENT, ACTIVITY_STOPPED);
 }
 
-static void very_slow_miner_gets_its_time_after_a_reconnect_and_an_outage(void **state)
+UNIT_TEST(very_slow_miner_gets_its_time_after_a_reconnect_and_an_outage, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     connect_as(fixture, 1, 1, "rig");
@@ -69,7 +70,7 @@ static void very_slow_miner_gets_its_time_after_a_reconnect_and_an_outage(void *
     expect(fixture, WORKER_SILENT, ACTIVITY_STOPPED);
 }
 
-static void large_book_keeps_the_counts_of_the_owner(void **state)
+UNIT_TEST(large_book_keeps_the_counts_of_the_owner, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     fixture->workers_max = 10000;
@@ -89,15 +90,4 @@ static void large_book_keeps_the_counts_of_the_owner(void **state)
     assert_int_equal(counts.of[ACTIVITY_MINING], 0);
     assert_int_equal(counts.of[ACTIVITY_STOPPED], 1);
     assert_int_equal(counts.of[ACTIVITY_WAITING], 100);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        BOOK_TEST(logins_change_the_state_but_are_no_work),
-        BOOK_TEST(idle_backup_has_not_stopped_unlike_a_miner_with_only_bad_shares),
-        BOOK_TEST(very_slow_miner_gets_its_time_after_a_reconnect_and_an_outage),
-        BOOK_TEST(large_book_keeps_the_counts_of_the_owner),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

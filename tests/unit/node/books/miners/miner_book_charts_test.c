@@ -1,5 +1,6 @@
 // The last hour, the whole node and the best shares in the book of miners, also after a restart.
 #include <math.h>
+#include "tests/support/unit.h"
 #include "tests/unit/node/books/miners/miner_book_fixture.h"
 #include "node/books/miners/miner_book_parts.h"
 
@@ -51,7 +52,7 @@ static void mine(struct fixture *fixture, int seconds)
     }
 }
 
-static void history_of_the_node_begins_with_its_first_miner(void **state)
+UNIT_TEST(history_of_the_node_begins_with_its_first_miner, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     pass_s(fixture, 1200);
@@ -64,7 +65,7 @@ static void history_of_the_node_begins_with_its_first_miner(void **state)
     }
 }
 
-static void restart_keeps_the_last_hour_and_shows_the_stop(void **state)
+UNIT_TEST(restart_keeps_the_last_hour_and_shows_the_stop, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     pass_s(fixture, 100);
@@ -83,7 +84,7 @@ static void restart_keeps_the_last_hour_and_shows_the_stop(void **state)
     assert_int_equal(sum_of(fixture, 0, MINER_WEEK).accepted, 2 * 825);
 }
 
-static void jump_of_the_clock_leaves_no_gap_and_no_peak_in_the_last_hour(void **state)
+UNIT_TEST(jump_of_the_clock_leaves_no_gap_and_no_peak_in_the_last_hour, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     const int64_t jumps_s[] = {0, -1800, 600, 86400, -86400};
@@ -98,7 +99,7 @@ static void jump_of_the_clock_leaves_no_gap_and_no_peak_in_the_last_hour(void **
 }
 
 // The first shares stand for the millions that a large farm sends in an hour.
-static void history_of_a_large_node_loses_no_share_to_rounding(void **state)
+UNIT_TEST(history_of_a_large_node_loses_no_share_to_rounding, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     const struct stratum_checked_share many = {
@@ -116,7 +117,7 @@ static void history_of_a_large_node_loses_no_share_to_rounding(void **state)
     assert_near(sum_of(fixture, 0, MINER_WEEK).hashes / HASHES - (1 << 26), 2 * 10 * 1024);
 }
 
-static void best_share_of_a_clock_that_was_ahead_does_not_stay_in_the_future(void **state)
+UNIT_TEST(best_share_of_a_clock_that_was_ahead_does_not_stay_in_the_future, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     fixture->now.wall.ms += 365 * INT64_C(86400000);
@@ -130,7 +131,7 @@ static void best_share_of_a_clock_that_was_ahead_does_not_stay_in_the_future(voi
         assert_true(best.items[i].at.ms <= fixture->now.wall.ms);
 }
 
-static void ten_best_shares_outlive_a_restart(void **state)
+UNIT_TEST(ten_best_shares_outlive_a_restart, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     connect_as(fixture, 1, 1, "a");
@@ -153,7 +154,7 @@ static void ten_best_shares_outlive_a_restart(void **state)
 }
 
 // Saves the address with an empty list, and removes the last byte of the record: the list's size.
-static void record_of_an_earlier_release_gives_its_best_share(void **state)
+UNIT_TEST(record_of_an_earlier_release_gives_its_best_share, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     struct script payout = maker_script(1);
@@ -176,18 +177,4 @@ static void record_of_an_earlier_release_gives_its_best_share(void **state)
     assert_int_equal(best.count, 1);
     assert_near(best.items[0].difficulty, 9);
     assert_string_equal(best.items[0].worker, "a");
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        BOOK_TEST(history_of_the_node_begins_with_its_first_miner),
-        BOOK_TEST(restart_keeps_the_last_hour_and_shows_the_stop),
-        BOOK_TEST(jump_of_the_clock_leaves_no_gap_and_no_peak_in_the_last_hour),
-        BOOK_TEST(history_of_a_large_node_loses_no_share_to_rounding),
-        BOOK_TEST(best_share_of_a_clock_that_was_ahead_does_not_stay_in_the_future),
-        BOOK_TEST(ten_best_shares_outlive_a_restart),
-        BOOK_TEST(record_of_an_earlier_release_gives_its_best_share),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

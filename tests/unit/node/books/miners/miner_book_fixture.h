@@ -3,16 +3,12 @@
 #define SHOAL_TESTS_UNIT_NODE_BOOKS_MINERS_MINER_BOOK_FIXTURE_H
 
 #include <math.h>
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <cmocka.h>
 #include "node/books/miners/miner_book.h"
 #include "tests/support/share_maker.h"
+#include "tests/support/unit.h"
 
 #define BEGIN_S INT64_C(1700000400) // a multiple of ten minutes
 #define HASHES  4096.0              // of a share of difficulty 1
@@ -152,7 +148,5 @@ static inline void assert_near(double value, double wanted)
     if (fabs(value - wanted) > 1e-6 * (1 + fabs(wanted)))
         fail_msg("%.12g is not %.12g", value, wanted);
 }
-
-#define BOOK_TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
 
 #endif

@@ -1,5 +1,6 @@
 // The guests of a public node in the book of miners and in the days of work.
 #include "node/books/miners/work_days.h"
+#include "tests/support/unit.h"
 #include "tests/unit/node/books/miners/miner_book_fixture.h"
 
 static void mine_once(struct fixture *fixture, bool is_guest, uint32_t script, const char *name)
@@ -11,7 +12,7 @@ static void mine_once(struct fixture *fixture, bool is_guest, uint32_t script, c
     miner_book_gone(fixture->book, (struct channel_id){1}, fixture->now);
 }
 
-static void guests_get_half_of_the_addresses_and_give_way(void **state)
+UNIT_TEST(guests_get_half_of_the_addresses_and_give_way, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     mine_once(fixture, false, 1, "rig");
@@ -31,7 +32,7 @@ static void guests_get_half_of_the_addresses_and_give_way(void **state)
     assert_false(miner_book_is_full(fixture->book, fixture->now));
 }
 
-static void guests_with_the_address_of_the_owner_displace_none_of_its_workers(void **state)
+UNIT_TEST(guests_with_the_address_of_the_owner_displace_none_of_its_workers, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     struct worker_view worker;
@@ -52,7 +53,7 @@ static void guests_with_the_address_of_the_owner_displace_none_of_its_workers(vo
     assert_false(miner_book_is_full(fixture->book, fixture->now));
 }
 
-static void guest_cannot_pose_as_a_worker_of_the_owner(void **state)
+UNIT_TEST(guest_cannot_pose_as_a_worker_of_the_owner, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     struct worker_view worker;
@@ -81,7 +82,7 @@ static bool add_work(struct fixture *fixture, struct work_days *days, uint32_t s
     return found == FOUND_YES;
 }
 
-static void statements_take_a_limited_number_of_new_guests_a_day(void **state)
+UNIT_TEST(statements_take_a_limited_number_of_new_guests_a_day, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     struct work_days *days = work_days_new(&fixture->env, fixture->store);
@@ -94,7 +95,7 @@ static void statements_take_a_limited_number_of_new_guests_a_day(void **state)
     work_days_free(days);
 }
 
-static void connected_guests_give_their_addresses_to_the_owner(void **state)
+UNIT_TEST(connected_guests_give_their_addresses_to_the_owner, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     fixture->is_guest = true;
@@ -113,7 +114,7 @@ static void connected_guests_give_their_addresses_to_the_owner(void **state)
     assert_false(miner_book_is_full(fixture->book, fixture->now));
 }
 
-static void connected_guests_give_their_workers_to_the_owner(void **state)
+UNIT_TEST(connected_guests_give_their_workers_to_the_owner, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     char name[16];
@@ -150,7 +151,7 @@ static size_t add_names(struct fixture *fixture, struct work_days *days, uint32_
     return names;
 }
 
-static void guests_get_half_of_the_names_in_statements(void **state)
+UNIT_TEST(guests_get_half_of_the_names_in_statements, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     struct work_days *days = work_days_new(&fixture->env, fixture->store);
@@ -163,7 +164,7 @@ static void guests_get_half_of_the_names_in_statements(void **state)
     work_days_free(days);
 }
 
-static void guests_leave_half_of_the_budget_for_commits_of_statements(void **state)
+UNIT_TEST(guests_leave_half_of_the_budget_for_commits_of_statements, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     struct work_days *days = work_days_new(&fixture->env, fixture->store);
@@ -177,19 +178,4 @@ static void guests_leave_half_of_the_budget_for_commits_of_statements(void **sta
         assert_in_range(store_durable(fixture->store) - before, 29, 33);
     }
     work_days_free(days);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        BOOK_TEST(guests_get_half_of_the_addresses_and_give_way),
-        BOOK_TEST(guests_with_the_address_of_the_owner_displace_none_of_its_workers),
-        BOOK_TEST(guest_cannot_pose_as_a_worker_of_the_owner),
-        BOOK_TEST(statements_take_a_limited_number_of_new_guests_a_day),
-        BOOK_TEST(connected_guests_give_their_addresses_to_the_owner),
-        BOOK_TEST(connected_guests_give_their_workers_to_the_owner),
-        BOOK_TEST(guests_get_half_of_the_names_in_statements),
-        BOOK_TEST(guests_leave_half_of_the_budget_for_commits_of_statements),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

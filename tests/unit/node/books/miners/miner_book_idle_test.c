@@ -1,4 +1,5 @@
 // States of workers: away, silent, low, mining and inactive.
+#include "tests/support/unit.h"
 #include "tests/unit/node/books/miners/miner_book_fixture.h"
 
 static size_t count(struct fixture *fixture, enum worker_state state)
@@ -17,7 +18,7 @@ static void assert_state(struct fixture *fixture, const char *name, const char *
     assert_int_equal(worker.since.ms / 1000 - BEGIN_S, since_s);
 }
 
-static void worker_that_left_is_away_for_three_days(void **state)
+UNIT_TEST(worker_that_left_is_away_for_three_days, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     connect_as(fixture, 1, 1, "a");
@@ -37,7 +38,7 @@ static void worker_that_left_is_away_for_three_days(void **state)
     assert_state(fixture, "b", "inactive", 0);
 }
 
-static void only_worker_of_an_address_counts_as_away(void **state)
+UNIT_TEST(only_worker_of_an_address_counts_as_away, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     connect_as(fixture, 1, 1, "a");
@@ -59,7 +60,7 @@ static void bring_shares(struct fixture *fixture, uint64_t session, int count, i
     }
 }
 
-static void connected_worker_without_shares_is_silent_after_five_minutes(void **state)
+UNIT_TEST(connected_worker_without_shares_is_silent_after_five_minutes, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     connect_as(fixture, 1, 1, "a");
@@ -85,7 +86,7 @@ static void connected_worker_without_shares_is_silent_after_five_minutes(void **
     assert_state(fixture, "a", "mining", 590);
 }
 
-static void worker_at_a_third_of_its_usual_hashrate_is_low(void **state)
+UNIT_TEST(worker_at_a_third_of_its_usual_hashrate_is_low, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     connect_as(fixture, 1, 1, "a");
@@ -102,7 +103,7 @@ static void worker_at_a_third_of_its_usual_hashrate_is_low(void **state)
     assert_state(fixture, "a", "mining", 0);
 }
 
-static void slow_worker_has_ten_times_the_time_of_its_shares(void **state)
+UNIT_TEST(slow_worker_has_ten_times_the_time_of_its_shares, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     connect_as(fixture, 1, 1, "a");
@@ -119,7 +120,7 @@ static void slow_worker_has_ten_times_the_time_of_its_shares(void **state)
     assert_int_equal(count(fixture, WORKER_SILENT), 1);
 }
 
-static void proxy_is_not_silent_while_it_brings_shares_of_others(void **state)
+UNIT_TEST(proxy_is_not_silent_while_it_brings_shares_of_others, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     struct worker_view worker;
@@ -141,7 +142,7 @@ static bool has_worker(struct fixture *fixture, const char *name)
     return find_worker(fixture, 1, name, &worker);
 }
 
-static void worker_behind_a_proxy_mines_since_the_restart(void **state)
+UNIT_TEST(worker_behind_a_proxy_mines_since_the_restart, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     struct worker_view worker;
@@ -159,7 +160,7 @@ static void worker_behind_a_proxy_mines_since_the_restart(void **state)
     assert_int_equal(worker.since.ms, restarted_ms);
 }
 
-static void renamed_device_does_not_leave_its_old_name(void **state)
+UNIT_TEST(renamed_device_does_not_leave_its_old_name, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     connect_from(fixture, 1, 1, "old", "192.0.2.7:4000");
@@ -181,7 +182,7 @@ static void renamed_device_does_not_leave_its_old_name(void **state)
     assert_int_equal(count(fixture, WORKER_AWAY), 0);
 }
 
-static void device_that_leaves_others_at_its_address_is_away(void **state)
+UNIT_TEST(device_that_leaves_others_at_its_address_is_away, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     // Both mined at the same time.
@@ -205,7 +206,7 @@ static void device_that_leaves_others_at_its_address_is_away(void **state)
     assert_true(find_worker(fixture, 2, "d", &worker));
 }
 
-static void inactive_worker_is_forgotten_after_a_month(void **state)
+UNIT_TEST(inactive_worker_is_forgotten_after_a_month, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     connect_as(fixture, 1, 1, "a");
@@ -219,7 +220,7 @@ static void inactive_worker_is_forgotten_after_a_month(void **state)
     assert_false(has_worker(fixture, "a"));
 }
 
-static void absent_workers_can_be_removed(void **state)
+UNIT_TEST(absent_workers_can_be_removed, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     struct script payout = maker_script(1), other = maker_script(2);
@@ -239,22 +240,4 @@ static void absent_workers_can_be_removed(void **state)
     restart(fixture, 0);
     assert_false(has_worker(fixture, "a") || has_worker(fixture, "b"));
     assert_true(has_worker(fixture, "c"));
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        BOOK_TEST(worker_that_left_is_away_for_three_days),
-        BOOK_TEST(only_worker_of_an_address_counts_as_away),
-        BOOK_TEST(connected_worker_without_shares_is_silent_after_five_minutes),
-        BOOK_TEST(worker_at_a_third_of_its_usual_hashrate_is_low),
-        BOOK_TEST(slow_worker_has_ten_times_the_time_of_its_shares),
-        BOOK_TEST(proxy_is_not_silent_while_it_brings_shares_of_others),
-        BOOK_TEST(worker_behind_a_proxy_mines_since_the_restart),
-        BOOK_TEST(renamed_device_does_not_leave_its_old_name),
-        BOOK_TEST(device_that_leaves_others_at_its_address_is_away),
-        BOOK_TEST(inactive_worker_is_forgotten_after_a_month),
-        BOOK_TEST(absent_workers_can_be_removed),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

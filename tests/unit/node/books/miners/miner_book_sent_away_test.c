@@ -1,4 +1,5 @@
 // Workers whose session the node has ended.
+#include "tests/support/unit.h"
 #include "tests/unit/node/books/miners/miner_book_fixture.h"
 
 static bool is_sent_away(struct fixture *fixture, const char *name)
@@ -16,7 +17,7 @@ static void mine_as(struct fixture *fixture, uint64_t session, const char *name)
     judge(fixture, session, STRATUM_ACCEPTED, 3);
 }
 
-static void only_the_mining_workers_of_a_proxy_are_sent_away_with_it(void **state)
+UNIT_TEST(only_the_mining_workers_of_a_proxy_are_sent_away_with_it, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     connect_as(fixture, 1, 1, "proxy");
@@ -32,7 +33,7 @@ static void only_the_mining_workers_of_a_proxy_are_sent_away_with_it(void **stat
     assert_false(is_sent_away(fixture, "moved"));
 }
 
-static void mark_outlasts_restarts_and_ends_with_a_share(void **state)
+UNIT_TEST(mark_outlasts_restarts_and_ends_with_a_share, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     connect_as(fixture, 1, 1, "rig");
@@ -46,15 +47,4 @@ static void mark_outlasts_restarts_and_ends_with_a_share(void **state)
     mine_as(fixture, 1, "rig");
     restart(fixture, 5);
     assert_false(is_sent_away(fixture, "rig"));
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test_setup_teardown(only_the_mining_workers_of_a_proxy_are_sent_away_with_it,
-                                        set_up, tear_down),
-        cmocka_unit_test_setup_teardown(mark_outlasts_restarts_and_ends_with_a_share, set_up,
-                                        tear_down),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

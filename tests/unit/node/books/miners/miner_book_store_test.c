@@ -3,6 +3,7 @@
 #include "node/books/miners/miner_book_parts.h"
 #include "tests/support/raw_store.h"
 #include "tests/support/test_folder.h"
+#include "tests/support/unit.h"
 #include "tests/unit/node/books/miners/miner_book_fixture.h"
 
 #define OLD_WORKERS 3000u
@@ -77,7 +78,7 @@ static void put_old_record(struct fixture *fixture)
     buffer_clear(&out);
 }
 
-static void old_record_of_a_large_farm_opens_whole(void **state)
+UNIT_TEST(old_record_of_a_large_farm_opens_whole, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     struct worker_view worker;
@@ -114,7 +115,7 @@ static void put_figures(struct fixture *fixture, char name, struct shape shape)
     buffer_clear(&out);
 }
 
-static void worker_saved_with_other_verdicts_and_spans_is_kept(void **state)
+UNIT_TEST(worker_saved_with_other_verdicts_and_spans_is_kept, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     static const struct shape shapes[] = {{RATE_SPANS - 1, STRATUM_VERDICTS_COUNT - 1},
@@ -195,7 +196,7 @@ static bool assert_saved_again(void *store, const void *key, size_t key_size, co
     return true;
 }
 
-static void records_of_a_release_are_read_and_written_alike(void **state)
+UNIT_TEST(records_of_a_release_are_read_and_written_alike, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     struct now now = {{5000}, {RELEASED_AT_S * 1000}};
@@ -343,14 +344,14 @@ static void kill_migration_at_each_write(struct fixture *fixture, const char *re
     store_close(records);
 }
 
-static void migration_that_is_killed_at_any_write_keeps_all_charts(void **state)
+UNIT_TEST(migration_that_is_killed_at_any_write_keeps_all_charts, set_up, tear_down)
 {
     static const char *const releases[] = {"7ad9790", "7abf79fc", "b0f5d6d9", "6cc9c0f1"};
     for (size_t i = 0; i < sizeof(releases) / sizeof(releases[0]); i++)
         kill_migration_at_each_write(*state, releases[i]);
 }
 
-static void charts_of_releases_go_on_and_their_rings_expire(void **state)
+UNIT_TEST(charts_of_releases_go_on_and_their_rings_expire, set_up, tear_down)
 {
     static const char *const releases[] = {"7abf79fc", "b0f5d6d9", "6cc9c0f1"};
     struct fixture *fixture = *state;
@@ -370,16 +371,4 @@ static void charts_of_releases_go_on_and_their_rings_expire(void **state)
         assert_int_equal(record_any(fixture->store, RECORD_WORKER_HISTORY, RECORD_NO_KEY),
                          FOUND_NO);
     }
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        BOOK_TEST(old_record_of_a_large_farm_opens_whole),
-        BOOK_TEST(worker_saved_with_other_verdicts_and_spans_is_kept),
-        BOOK_TEST(records_of_a_release_are_read_and_written_alike),
-        BOOK_TEST(migration_that_is_killed_at_any_write_keeps_all_charts),
-        BOOK_TEST(charts_of_releases_go_on_and_their_rings_expire),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,9 +1,10 @@
 // The book of miners: what it remembers over connections, restarts and jumps of the clock, and what
 // it forgets.
+#include "tests/support/unit.h"
 #include "tests/unit/node/books/miners/miner_book_fixture.h"
 #include "tests/support/raw_store.h"
 
-static void figures_outlive_the_connection(void **state)
+UNIT_TEST(figures_outlive_the_connection, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     struct worker_view worker;
@@ -29,7 +30,24 @@ static void figures_outlive_the_connection(void **state)
     assert_string_equal(worker.facts->device, "bitaxe");
 }
 
-static void address_sums_up_its_workers(void **state)
+UNIT_TEST(devices_with_one_name_can_work_for_different_pools, set_up, tear_down)
+{
+    struct fixture *fixture = *state;
+    connect_as(fixture, 1, 1, "");
+    connect_as(fixture, 2, 1, "");
+    for (int i = 0; i < 400; i++) {
+        pass_s(fixture, 1);
+        fixture->foreign_percent = i % 4 == 0 ? 100 : 0;
+        judge(fixture, i % 4 == 0 ? 1 : 2, STRATUM_ACCEPTED, 3);
+    }
+    restart(fixture, 1);
+    assert_true(fabs(miner_book_parts(fixture->book, NULL, RATE_10M, fixture->now).foreign - 0.25) <
+                0.02);
+    struct miner_view miner = get_miner(fixture, 1);
+    assert_true(fabs(miner.foreign_hashrate_1d / miner.figures.hashrates[RATE_1D] - 0.25) < 0.01);
+}
+
+UNIT_TEST(address_sums_up_its_workers, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     struct worker_view first, second;
@@ -54,23 +72,6 @@ static void address_sums_up_its_workers(void **state)
     }
     assert_int_equal(miner.figures.shares[STRATUM_ACCEPTED], 900);
     assert_near(miner.figures.best_difficulty, 8);
-}
-
-static void devices_with_one_name_can_work_for_different_pools(void **state)
-{
-    struct fixture *fixture = *state;
-    connect_as(fixture, 1, 1, "");
-    connect_as(fixture, 2, 1, "");
-    for (int i = 0; i < 400; i++) {
-        pass_s(fixture, 1);
-        fixture->foreign_percent = i % 4 == 0 ? 100 : 0;
-        judge(fixture, i % 4 == 0 ? 1 : 2, STRATUM_ACCEPTED, 3);
-    }
-    restart(fixture, 1);
-    assert_true(fabs(miner_book_parts(fixture->book, NULL, RATE_10M, fixture->now).foreign - 0.25) <
-                0.02);
-    struct miner_view miner = get_miner(fixture, 1);
-    assert_true(fabs(miner.foreign_hashrate_1d / miner.figures.hashrates[RATE_1D] - 0.25) < 0.01);
 }
 
 struct stretch_list {
@@ -112,7 +113,7 @@ static uint32_t count_accepted(struct fixture *fixture, const char *worker)
     return accepted;
 }
 
-static void history_has_a_place_for_every_ten_minutes_of_a_day(void **state)
+UNIT_TEST(history_has_a_place_for_every_ten_minutes_of_a_day, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     connect_as(fixture, 1, 1, "rig");
@@ -136,7 +137,7 @@ static void history_has_a_place_for_every_ten_minutes_of_a_day(void **state)
     assert_int_equal(get_history(fixture, MINER_WEEK).count, 168);
 }
 
-static void stretch_of_a_beginner_begins_with_him(void **state)
+UNIT_TEST(stretch_of_a_beginner_begins_with_him, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     pass_s(fixture, 400); // of ten minutes
@@ -153,7 +154,7 @@ static void stretch_of_a_beginner_begins_with_him(void **state)
     assert_int_equal(list.items[143].passed_s, 450);
 }
 
-static void past_stretch_has_the_same_length_at_any_moment(void **state)
+UNIT_TEST(past_stretch_has_the_same_length_at_any_moment, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     pass_s(fixture, 400);
@@ -167,7 +168,7 @@ static void past_stretch_has_the_same_length_at_any_moment(void **state)
     }
 }
 
-static void what_is_older_than_the_history_falls_out_of_it(void **state)
+UNIT_TEST(what_is_older_than_the_history_falls_out_of_it, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     connect_as(fixture, 1, 1, "rig");
@@ -191,7 +192,7 @@ static void what_is_older_than_the_history_falls_out_of_it(void **state)
     assert_int_equal(accepted, 150);
 }
 
-static void restart_loses_nothing(void **state)
+UNIT_TEST(restart_loses_nothing, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     struct worker_view worker;
@@ -222,7 +223,7 @@ static void restart_loses_nothing(void **state)
     assert_int_equal(after.figures.shares[STRATUM_ACCEPTED], 630);
 }
 
-static void each_worker_has_a_history_that_outlives_a_restart(void **state)
+UNIT_TEST(each_worker_has_a_history_that_outlives_a_restart, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     connect_as(fixture, 1, 1, "a");
@@ -249,7 +250,7 @@ static void each_worker_has_a_history_that_outlives_a_restart(void **state)
     assert_int_equal(count_accepted(fixture, "b"), 1);
 }
 
-static void crash_loses_a_minute_of_the_histories_at_most(void **state)
+UNIT_TEST(crash_loses_a_minute_of_the_histories_at_most, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     connect_as(fixture, 1, 1, "a");
@@ -265,7 +266,7 @@ static void crash_loses_a_minute_of_the_histories_at_most(void **state)
     miner_book_free(crashed, fixture->now);
 }
 
-static void changes_are_kept_within_a_minute(void **state)
+UNIT_TEST(changes_are_kept_within_a_minute, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     struct buffer value;
@@ -281,7 +282,7 @@ static void changes_are_kept_within_a_minute(void **state)
     buffer_clear(&value);
 }
 
-static void speed_of_a_device_is_known_when_it_comes_back(void **state)
+UNIT_TEST(speed_of_a_device_is_known_when_it_comes_back, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     connect_as(fixture, 1, 1, "a");
@@ -301,7 +302,7 @@ static void speed_of_a_device_is_known_when_it_comes_back(void **state)
 }
 
 // Written by a version that kept more of them.
-static void workers_that_have_no_place_any_more_leave_others_their_speed(void **state)
+UNIT_TEST(workers_that_have_no_place_any_more_leave_others_their_speed, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     static const char *const names[] = {"a", "b", "c"};
@@ -318,7 +319,7 @@ static void workers_that_have_no_place_any_more_leave_others_their_speed(void **
     assert_near(miner_book_speed(fixture->book, (struct channel_id){5}), 2000);
 }
 
-static void broken_record_is_no_reason_not_to_start(void **state)
+UNIT_TEST(broken_record_is_no_reason_not_to_start, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     struct buffer value;
@@ -351,7 +352,7 @@ static void broken_record_is_no_reason_not_to_start(void **state)
     buffer_clear(&value);
 }
 
-static void idlest_address_is_forgotten_first(void **state)
+UNIT_TEST(idlest_address_is_forgotten_first, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     for (uint32_t i = 1; i <= 4; i++) { // as many as there may be
@@ -373,7 +374,7 @@ static void idlest_address_is_forgotten_first(void **state)
     assert_int_equal(miner_book_count(fixture->book), 4);
 }
 
-static void idlest_address_is_known_after_a_restart(void **state)
+UNIT_TEST(idlest_address_is_known_after_a_restart, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     static const uint32_t leaving[] = {3, 1, 4, 2};
@@ -391,7 +392,7 @@ static void idlest_address_is_known_after_a_restart(void **state)
     }
 }
 
-static void workers_beyond_the_most_count_for_their_address(void **state)
+UNIT_TEST(workers_beyond_the_most_count_for_their_address, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     struct worker_view worker;
@@ -414,7 +415,7 @@ static void workers_beyond_the_most_count_for_their_address(void **state)
     assert_false(find_worker(fixture, 1, "b", &worker));
 }
 
-static void invented_workers_push_out_each_other(void **state)
+UNIT_TEST(invented_workers_push_out_each_other, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     struct worker_view worker;
@@ -439,7 +440,7 @@ static void invented_workers_push_out_each_other(void **state)
     assert_int_equal(get_miner(fixture, 2).workers_count, 8);
 }
 
-static void workers_behind_a_proxy_are_told_apart(void **state)
+UNIT_TEST(workers_behind_a_proxy_are_told_apart, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     struct worker_view worker;
@@ -464,7 +465,7 @@ static void workers_behind_a_proxy_are_told_apart(void **state)
 }
 
 // Two thousand of them may share fifteen shares a minute.
-static void first_share_of_a_worker_behind_a_proxy_says_no_speed(void **state)
+UNIT_TEST(first_share_of_a_worker_behind_a_proxy_says_no_speed, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     struct worker_view worker;
@@ -481,7 +482,7 @@ static void first_share_of_a_worker_behind_a_proxy_says_no_speed(void **state)
     assert_true(fabs(worker.figures.hashrates[RATE_1D] / (2 * HASHES / 3600) - 1) < 0.03);
 }
 
-static void names_without_work_make_no_workers(void **state)
+UNIT_TEST(names_without_work_make_no_workers, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     connect_as(fixture, 1, 1, "a");
@@ -494,7 +495,7 @@ static void names_without_work_make_no_workers(void **state)
     assert_int_equal(get_miner(fixture, 1).workers_count, 1);
 }
 
-static void clock_that_is_set_back_breaks_nothing(void **state)
+UNIT_TEST(clock_that_is_set_back_breaks_nothing, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     connect_as(fixture, 1, 1, "rig");
@@ -509,23 +510,8 @@ static void clock_that_is_set_back_breaks_nothing(void **state)
     assert_true(isfinite(get_miner(fixture, 1).figures.hashrates[RATE_1M]));
 }
 
-static void history_goes_on_after_a_clock_that_was_far_ahead(void **state)
-{
-    struct fixture *fixture = *state;
-    connect_as(fixture, 1, 1, "rig");
-    fixture->now.wall.ms += INT64_C(365) * 86400 * 1000;
-    judge(fixture, 1, STRATUM_ACCEPTED, 3);
-    fixture->now.wall.ms -= INT64_C(365) * 86400 * 1000;
-    judge(fixture, 1, STRATUM_ACCEPTED, 3);
-    pass_s(fixture, 600);
-    judge(fixture, 1, STRATUM_ACCEPTED, 3);
-    struct stretch_list list = get_history(fixture, MINER_DAY);
-    assert_int_equal(list.items[142].accepted, 1);
-    assert_int_equal(list.items[143].accepted, 1);
-}
-
 // A test chain can be without a block for months, so nothing confirms the clock.
-static void new_book_counts_by_an_unconfirmed_clock(void **state)
+UNIT_TEST(new_book_counts_by_an_unconfirmed_clock, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     static const struct book_clock idle = {.block_at = {(BEGIN_S - 90 * INT64_C(86400)) * 1000}};
@@ -538,7 +524,7 @@ static void new_book_counts_by_an_unconfirmed_clock(void **state)
     assert_int_equal(get_history(fixture, MINER_DAY).items[143].accepted, 1);
 }
 
-static void chart_follows_the_clock_after_a_pause_without_a_full_node(void **state)
+UNIT_TEST(chart_follows_the_clock_after_a_pause_without_a_full_node, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     static const int64_t pauses_s[] = {0, 36000, 30 * INT64_C(86400)};
@@ -557,8 +543,23 @@ static void chart_follows_the_clock_after_a_pause_without_a_full_node(void **sta
     assert_int_equal(get_history(fixture, MINER_DAY).items[143].accepted, 1);
 }
 
+UNIT_TEST(history_goes_on_after_a_clock_that_was_far_ahead, set_up, tear_down)
+{
+    struct fixture *fixture = *state;
+    connect_as(fixture, 1, 1, "rig");
+    fixture->now.wall.ms += INT64_C(365) * 86400 * 1000;
+    judge(fixture, 1, STRATUM_ACCEPTED, 3);
+    fixture->now.wall.ms -= INT64_C(365) * 86400 * 1000;
+    judge(fixture, 1, STRATUM_ACCEPTED, 3);
+    pass_s(fixture, 600);
+    judge(fixture, 1, STRATUM_ACCEPTED, 3);
+    struct stretch_list list = get_history(fixture, MINER_DAY);
+    assert_int_equal(list.items[142].accepted, 1);
+    assert_int_equal(list.items[143].accepted, 1);
+}
+
 // The shares of a connection carry the team of its first user name, whichever worker sends them.
-static void worker_behind_a_proxy_has_the_team_of_its_connection(void **state)
+UNIT_TEST(worker_behind_a_proxy_has_the_team_of_its_connection, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     struct worker_view worker;
@@ -574,37 +575,4 @@ static void worker_behind_a_proxy_has_the_team_of_its_connection(void **state)
         assert_true(find_worker(fixture, 1, "a", &worker));
         assert_string_equal(worker.facts->team.name, team);
     }
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        BOOK_TEST(figures_outlive_the_connection),
-        BOOK_TEST(devices_with_one_name_can_work_for_different_pools),
-        BOOK_TEST(address_sums_up_its_workers),
-        BOOK_TEST(history_has_a_place_for_every_ten_minutes_of_a_day),
-        BOOK_TEST(stretch_of_a_beginner_begins_with_him),
-        BOOK_TEST(past_stretch_has_the_same_length_at_any_moment),
-        BOOK_TEST(what_is_older_than_the_history_falls_out_of_it),
-        BOOK_TEST(restart_loses_nothing),
-        BOOK_TEST(each_worker_has_a_history_that_outlives_a_restart),
-        BOOK_TEST(crash_loses_a_minute_of_the_histories_at_most),
-        BOOK_TEST(changes_are_kept_within_a_minute),
-        BOOK_TEST(speed_of_a_device_is_known_when_it_comes_back),
-        BOOK_TEST(workers_that_have_no_place_any_more_leave_others_their_speed),
-        BOOK_TEST(broken_record_is_no_reason_not_to_start),
-        BOOK_TEST(idlest_address_is_forgotten_first),
-        BOOK_TEST(idlest_address_is_known_after_a_restart),
-        BOOK_TEST(workers_beyond_the_most_count_for_their_address),
-        BOOK_TEST(invented_workers_push_out_each_other),
-        BOOK_TEST(workers_behind_a_proxy_are_told_apart),
-        BOOK_TEST(first_share_of_a_worker_behind_a_proxy_says_no_speed),
-        BOOK_TEST(names_without_work_make_no_workers),
-        BOOK_TEST(clock_that_is_set_back_breaks_nothing),
-        BOOK_TEST(new_book_counts_by_an_unconfirmed_clock),
-        BOOK_TEST(chart_follows_the_clock_after_a_pause_without_a_full_node),
-        BOOK_TEST(history_goes_on_after_a_clock_that_was_far_ahead),
-        BOOK_TEST(worker_behind_a_proxy_has_the_team_of_its_connection),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

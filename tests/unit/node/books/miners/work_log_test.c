@@ -3,6 +3,7 @@
 #include "node/books/miners/miner_book_parts.h"
 #include "node/books/miners/merge.h"
 #include "tests/support/hanging_store.h"
+#include "tests/support/unit.h"
 #include "tests/unit/node/books/miners/miner_book_fixture.h"
 
 #define FIRST_DAY  (BEGIN_S / WORK_DAY_S) // it ends 100 minutes after BEGIN_S
@@ -203,7 +204,7 @@ static void check_crash(const struct fixture *fixture, size_t writes, long sent)
 }
 
 // The run has a rest of a release, merges, midnight, a restart and a jump of two days.
-static void crash_at_any_write_counts_each_share_once(void **state)
+UNIT_TEST(crash_at_any_write_counts_each_share_once, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     struct recorder recorder;
@@ -230,7 +231,7 @@ static void crash_at_any_write_counts_each_share_once(void **state)
     recorder_clear(&recorder, fixture->store);
 }
 
-static void crash_keeps_hashrate_rejects_and_best_share(void **state)
+UNIT_TEST(crash_keeps_hashrate_rejects_and_best_share, set_up, tear_down)
 {
     struct fixture *fixture = *state, after;
     struct recorder recorder;
@@ -268,7 +269,7 @@ static void mine(struct fixture *fixture, int periods)
     }
 }
 
-static void late_reads_for_days_lose_nothing(void **state)
+UNIT_TEST(late_reads_for_days_lose_nothing, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     const struct script payout = maker_script(1);
@@ -292,7 +293,7 @@ static void late_reads_for_days_lose_nothing(void **state)
     }
 }
 
-static void full_disk_holds_back_all_but_the_log(void **state)
+UNIT_TEST(full_disk_holds_back_all_but_the_log, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     struct recorder recorder;
@@ -308,7 +309,7 @@ static void full_disk_holds_back_all_but_the_log(void **state)
     assert_shares(fixture, "rig", 30);
 }
 
-static void old_periods_merge_into_hours_and_days(void **state)
+UNIT_TEST(old_periods_merge_into_hours_and_days, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     mine(fixture, 30 * CHART_DAY_STEPS);
@@ -324,7 +325,7 @@ static void old_periods_merge_into_hours_and_days(void **state)
     assert_int_equal(in_statement(fixture, 1, "rig"), 30 * CHART_DAY_STEPS);
 }
 
-static void removed_worker_keeps_its_statement_and_loses_its_chart(void **state)
+UNIT_TEST(removed_worker_keeps_its_statement_and_loses_its_chart, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     const struct script payout = maker_script(1);
@@ -338,7 +339,7 @@ static void removed_worker_keeps_its_statement_and_loses_its_chart(void **state)
     assert_int_equal(in_statement(fixture, 1, "rig"), 32);
 }
 
-static void counts_of_a_period_can_exceed_16_bits(void **state)
+UNIT_TEST(counts_of_a_period_can_exceed_16_bits, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     connect_as(fixture, 1, 1, "rig");
@@ -371,13 +372,13 @@ static void farm_mines(struct fixture *fixture, uint32_t script, size_t workers)
         miner_book_gone(fixture->book, (struct channel_id){i + 100}, fixture->now);
 }
 
-static void largest_farm_keeps_all_rows_on_the_day_of_a_new_address(void **state)
+UNIT_TEST(largest_farm_keeps_all_rows_on_the_day_of_a_new_address, set_up, tear_down)
 {
     farm_mines(*state, 1, 100000);
     farm_mines(*state, 2, 100000);
 }
 
-static void farm_is_removed_in_steps_and_a_returning_worker_stays(void **state)
+UNIT_TEST(farm_is_removed_in_steps_and_a_returning_worker_stays, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     const struct script payout = maker_script(1);
@@ -395,7 +396,7 @@ static void farm_is_removed_in_steps_and_a_returning_worker_stays(void **state)
     assert_int_equal(in_statement(fixture, 1, "s000998"), 1);
 }
 
-static void idlest_farm_gives_way_in_steps(void **state)
+UNIT_TEST(idlest_farm_gives_way_in_steps, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     fixture->workers_max = 999;
@@ -408,7 +409,7 @@ static void idlest_farm_gives_way_in_steps(void **state)
         assert_int_equal(has_miner(fixture, script), script > 1);
 }
 
-static void evicted_farm_that_returns_displaces_the_next(void **state)
+UNIT_TEST(evicted_farm_that_returns_displaces_the_next, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     fixture->workers_max = 9999;
@@ -423,7 +424,7 @@ static void evicted_farm_that_returns_displaces_the_next(void **state)
     assert_shares(fixture, "s000400", 1);
 }
 
-static void evicted_address_stays_in_the_chart_of_the_node(void **state)
+UNIT_TEST(evicted_address_stays_in_the_chart_of_the_node, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     long of_node = 0;
@@ -435,7 +436,7 @@ static void evicted_address_stays_in_the_chart_of_the_node(void **state)
     assert_int_equal(of_node, 9);
 }
 
-static void clock_that_is_set_back_into_merged_periods_adds_to_the_charts(void **state)
+UNIT_TEST(clock_that_is_set_back_into_merged_periods_adds_to_the_charts, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     mine(fixture, 12);
@@ -451,7 +452,7 @@ static void clock_that_is_set_back_into_merged_periods_adds_to_the_charts(void *
     }
 }
 
-static void parts_of_a_day_share_one_read_until_it_changes(void **state)
+UNIT_TEST(parts_of_a_day_share_one_read_until_it_changes, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     const struct script payout = maker_script(1);
@@ -472,7 +473,7 @@ static void parts_of_a_day_share_one_read_until_it_changes(void **state)
     work_list_clear(&list);
 }
 
-static void farm_is_saved_whole_in_short_turns(void **state)
+UNIT_TEST(farm_is_saved_whole_in_short_turns, set_up, tear_down)
 {
     struct fixture *fixture = *state, after;
     struct recorder recorder;
@@ -493,7 +494,7 @@ static void farm_is_saved_whole_in_short_turns(void **state)
     recorder_clear(&recorder, fixture->store);
 }
 
-static void shortened_log_has_only_the_present_period(void **state)
+UNIT_TEST(shortened_log_has_only_the_present_period, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     const struct work_log *log = &fixture->book->days->log;
@@ -522,7 +523,7 @@ static uint32_t draw(struct fixture *fixture, uint32_t count)
     return number % count;
 }
 
-static void packed_steps_agree_with_an_array(void **state)
+UNIT_TEST(packed_steps_agree_with_an_array, set_up, tear_down)
 {
     enum { COUNT = 700 };
     struct steps *list = NULL;
@@ -554,7 +555,7 @@ static size_t count_entries(const struct fixture *fixture)
     return count;
 }
 
-static void past_addresses_give_way_to_the_new_one(void **state)
+UNIT_TEST(past_addresses_give_way_to_the_new_one, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     const struct work_table *table = &fixture->book->days->table;
@@ -569,7 +570,7 @@ static void past_addresses_give_way_to_the_new_one(void **state)
     assert_int_equal(in_statement(fixture, 1, "s000077"), 1);
 }
 
-static void shares_write_nothing_after_many_addresses_have_passed(void **state)
+UNIT_TEST(shares_write_nothing_after_many_addresses_have_passed, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     for (uint32_t script = WORK_ADDRESSES_MAX + 100; script > 0; script--)
@@ -585,7 +586,7 @@ static void shares_write_nothing_after_many_addresses_have_passed(void **state)
         assert_int_equal(in_statement(fixture, script, "rig"), script <= 2 ? 51 : 1);
 }
 
-static void names_without_work_leave_the_table(void **state)
+UNIT_TEST(names_without_work_leave_the_table, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     for (uint32_t i = 0; i < 1000; i++) {
@@ -600,7 +601,7 @@ static void names_without_work_leave_the_table(void **state)
     assert_int_equal(fixture->book->days->table.unlisted_count, 0);
 }
 
-static void invented_names_fill_neither_the_log_nor_the_next_start(void **state)
+UNIT_TEST(invented_names_fill_neither_the_log_nor_the_next_start, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     char name[16] = "proxy";
@@ -617,7 +618,7 @@ static void invented_names_fill_neither_the_log_nor_the_next_start(void **state)
 }
 
 // Each store has work in its days, and more in its log.
-static void changes_of_the_pool_count_each_share_once(void **state)
+UNIT_TEST(changes_of_the_pool_count_each_share_once, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     const struct pool pool = {.chain = chain_params_row(0)};
@@ -640,7 +641,7 @@ static void changes_of_the_pool_count_each_share_once(void **state)
 }
 
 // A repair drops the last records, which the day includes already.
-static void damaged_end_of_the_log_costs_no_later_work(void **state)
+UNIT_TEST(damaged_end_of_the_log_costs_no_later_work, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     const struct work_log *log = &fixture->book->days->log;
@@ -703,38 +704,6 @@ static void disturb(struct fixture *fixture, struct recorder *recorder, uint32_t
     }
 }
 
-// More addresses and names than the statistics keep, and a clock that jumps both ways.
-static void statements_stay_exact_in_any_order_of_failures(void **state)
-{
-    enum { SCRIPTS = 6, NAMES = 3 };
-    static const char *const names[NAMES] = {"", "rig", "rig2"};
-    struct fixture *fixture = *state;
-    fixture->workers_max = 7;
-    for (int run = 0; run < 10; run++) {
-        long sent[SCRIPTS][NAMES] = {{0}};
-        struct recorder recorder;
-        recorder_init(&recorder, fixture->store);
-        fixture->now.wall.ms = 1000 * BEGIN_S;
-        for (int step = 0; step < 200; step++) {
-            uint32_t script = draw(fixture, SCRIPTS), name = draw(fixture, NAMES);
-            uint64_t session = 1 + draw(fixture, 5);
-            miner_book_gone(fixture->book, (struct channel_id){session}, fixture->now);
-            connect_as(fixture, session, script, names[draw(fixture, NAMES)]);
-            submit(fixture, session, script, names[name]);
-            sent[script][name]++;
-            disturb(fixture, &recorder, script);
-        }
-        pass_s(fixture, 6 * WORK_DAY_S);
-        for (uint32_t i = 0; i < SCRIPTS * NAMES; i++)
-            assert_int_equal(in_statement(fixture, i / NAMES, names[i % NAMES]),
-                             sent[i / NAMES][i % NAMES]);
-        recorder_clear(&recorder, fixture->store);
-        stop(fixture);
-        fixture->store = store_memory_new();
-        open_book(fixture);
-    }
-}
-
 static void disturb_merge(struct fixture *fixture, struct recorder *recorder)
 {
     struct hanging_store hanging;
@@ -758,7 +727,7 @@ static void disturb_merge(struct fixture *fixture, struct recorder *recorder)
     }
 }
 
-static void charts_stay_exact_in_any_order_of_failures(void **state)
+UNIT_TEST(charts_stay_exact_in_any_order_of_failures, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     for (int run = 0; run < 3; run++) {
@@ -788,34 +757,34 @@ static void charts_stay_exact_in_any_order_of_failures(void **state)
     }
 }
 
-int main(void)
+// More addresses and names than the statistics keep, and a clock that jumps both ways.
+UNIT_TEST(statements_stay_exact_in_any_order_of_failures, set_up, tear_down)
 {
-    const struct CMUnitTest tests[] = {
-        BOOK_TEST(crash_at_any_write_counts_each_share_once),
-        BOOK_TEST(crash_keeps_hashrate_rejects_and_best_share),
-        BOOK_TEST(late_reads_for_days_lose_nothing),
-        BOOK_TEST(full_disk_holds_back_all_but_the_log),
-        BOOK_TEST(old_periods_merge_into_hours_and_days),
-        BOOK_TEST(removed_worker_keeps_its_statement_and_loses_its_chart),
-        BOOK_TEST(counts_of_a_period_can_exceed_16_bits),
-        BOOK_TEST(largest_farm_keeps_all_rows_on_the_day_of_a_new_address),
-        BOOK_TEST(farm_is_removed_in_steps_and_a_returning_worker_stays),
-        BOOK_TEST(idlest_farm_gives_way_in_steps),
-        BOOK_TEST(evicted_farm_that_returns_displaces_the_next),
-        BOOK_TEST(evicted_address_stays_in_the_chart_of_the_node),
-        BOOK_TEST(clock_that_is_set_back_into_merged_periods_adds_to_the_charts),
-        BOOK_TEST(parts_of_a_day_share_one_read_until_it_changes),
-        BOOK_TEST(farm_is_saved_whole_in_short_turns),
-        BOOK_TEST(shortened_log_has_only_the_present_period),
-        BOOK_TEST(packed_steps_agree_with_an_array),
-        BOOK_TEST(past_addresses_give_way_to_the_new_one),
-        BOOK_TEST(shares_write_nothing_after_many_addresses_have_passed),
-        BOOK_TEST(names_without_work_leave_the_table),
-        BOOK_TEST(invented_names_fill_neither_the_log_nor_the_next_start),
-        BOOK_TEST(changes_of_the_pool_count_each_share_once),
-        BOOK_TEST(damaged_end_of_the_log_costs_no_later_work),
-        BOOK_TEST(charts_stay_exact_in_any_order_of_failures),
-        BOOK_TEST(statements_stay_exact_in_any_order_of_failures),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    enum { SCRIPTS = 6, NAMES = 3 };
+    static const char *const names[NAMES] = {"", "rig", "rig2"};
+    struct fixture *fixture = *state;
+    fixture->workers_max = 7;
+    for (int run = 0; run < 10; run++) {
+        long sent[SCRIPTS][NAMES] = {{0}};
+        struct recorder recorder;
+        recorder_init(&recorder, fixture->store);
+        fixture->now.wall.ms = 1000 * BEGIN_S;
+        for (int step = 0; step < 200; step++) {
+            uint32_t script = draw(fixture, SCRIPTS), name = draw(fixture, NAMES);
+            uint64_t session = 1 + draw(fixture, 5);
+            miner_book_gone(fixture->book, (struct channel_id){session}, fixture->now);
+            connect_as(fixture, session, script, names[draw(fixture, NAMES)]);
+            submit(fixture, session, script, names[name]);
+            sent[script][name]++;
+            disturb(fixture, &recorder, script);
+        }
+        pass_s(fixture, 6 * WORK_DAY_S);
+        for (uint32_t i = 0; i < SCRIPTS * NAMES; i++)
+            assert_int_equal(in_statement(fixture, i / NAMES, names[i % NAMES]),
+                             sent[i / NAMES][i % NAMES]);
+        recorder_clear(&recorder, fixture->store);
+        stop(fixture);
+        fixture->store = store_memory_new();
+        open_book(fixture);
+    }
 }

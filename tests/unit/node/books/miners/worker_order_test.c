@@ -1,5 +1,6 @@
 // The order of many workers, and walks through it that take several turns.
 #include "node/books/miners/miner_book_parts.h"
+#include "tests/support/unit.h"
 #include "tests/unit/node/books/miners/miner_book_fixture.h"
 
 #define WORKERS (3 * WORKER_BLOCK_MAX + 1)
@@ -22,7 +23,7 @@ static size_t number_of(const struct worker *worker)
     return strtoul(worker->entry->name + 1, NULL, 10);
 }
 
-static void new_name_moves_the_pointers_of_one_small_block(void **state)
+UNIT_TEST(new_name_moves_the_pointers_of_one_small_block, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     connect_all(fixture);
@@ -49,7 +50,7 @@ static void expect_next(void *context, const struct script *payout, const struct
     assert_int_equal(number_of(worker), (*expected)++);
 }
 
-static void walk_in_steps_finds_each_worker_once_while_others_leave(void **state)
+UNIT_TEST(walk_in_steps_finds_each_worker_once_while_others_leave, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     struct worker_place place = {.name = ""};
@@ -80,7 +81,7 @@ static void make_large(struct fixture *fixture)
     }
 }
 
-static void large_book_counts_events_at_once_and_silence_in_a_round(void **state)
+UNIT_TEST(large_book_counts_events_at_once_and_silence_in_a_round, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     const struct script payout = maker_script(1);
@@ -105,7 +106,7 @@ static void large_book_counts_events_at_once_and_silence_in_a_round(void **state
     assert_near(miner_book_parts(fixture->book, &payout, RATE_1H, fixture->now).foreign, 0.25);
 }
 
-static void large_book_saves_its_workers_in_small_steps(void **state)
+UNIT_TEST(large_book_saves_its_workers_in_small_steps, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     make_large(fixture);
@@ -116,19 +117,4 @@ static void large_book_saves_its_workers_in_small_steps(void **state)
     miner_book_tick(fixture->book, fixture->now);
     // All are saved in a minute.
     assert_int_equal(fixture->book->workers_round.next - saved, WORKERS_COUNTED_AHEAD / 600 + 1);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test_setup_teardown(new_name_moves_the_pointers_of_one_small_block, set_up,
-                                        tear_down),
-        cmocka_unit_test_setup_teardown(walk_in_steps_finds_each_worker_once_while_others_leave,
-                                        set_up, tear_down),
-        cmocka_unit_test_setup_teardown(large_book_counts_events_at_once_and_silence_in_a_round,
-                                        set_up, tear_down),
-        cmocka_unit_test_setup_teardown(large_book_saves_its_workers_in_small_steps, set_up,
-                                        tear_down),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

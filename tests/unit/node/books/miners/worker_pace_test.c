@@ -1,12 +1,8 @@
 // When a worker counts as low or as having many rejects. Shares arrive at seeded random times.
 #include <math.h>
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <string.h>
-#include <cmocka.h>
 #include "node/books/miners/worker_pace.h"
+#include "tests/support/unit.h"
 
 #define HOUR_MS  (INT64_C(3600) * 1000)
 #define DAY_MS   (24 * HOUR_MS)
@@ -58,9 +54,8 @@ static bool mine(struct worker *worker, int64_t duration_ms, double part)
     return was_low;
 }
 
-static void worker_at_half_of_its_usual_hashrate_is_low_within_half_an_hour(void **state)
+UNIT_TEST(worker_at_half_of_its_usual_hashrate_is_low_within_half_an_hour)
 {
-    (void)state;
     for (uint64_t seed = 1; seed <= 50; seed++) {
         struct worker worker;
         begin(&worker, seed);
@@ -75,9 +70,8 @@ static void worker_at_half_of_its_usual_hashrate_is_low_within_half_an_hour(void
     }
 }
 
-static void lower_hashrate_becomes_usual_after_a_day(void **state)
+UNIT_TEST(lower_hashrate_becomes_usual_after_a_day)
 {
-    (void)state;
     struct worker worker;
     begin(&worker, 1);
     mine(&worker, DAY_MS, 1);
@@ -88,9 +82,8 @@ static void lower_hashrate_becomes_usual_after_a_day(void **state)
     assert_false(mine(&worker, DAY_MS, 0.4));
 }
 
-static void new_worker_has_no_usual_hashrate_for_six_hours(void **state)
+UNIT_TEST(new_worker_has_no_usual_hashrate_for_six_hours)
 {
-    (void)state;
     struct worker worker;
     begin(&worker, 1);
     mine(&worker, HOUR_MS, 1);
@@ -109,9 +102,8 @@ static double poisson_tail(double mean, double most)
 
 // Simulated for ten days of 100 workers; then computed for a year of 500, with an average of a day
 // that is a tenth too high: 15 shares a minute vary it by half a percent.
-static void luck_does_not_make_a_worker_low(void **state)
+UNIT_TEST(luck_does_not_make_a_worker_low)
 {
-    (void)state;
     for (uint64_t seed = 1; seed <= 100; seed++) {
         struct worker worker;
         begin(&worker, seed);
@@ -125,9 +117,8 @@ static void luck_does_not_make_a_worker_low(void **state)
     assert_true(poisson_tail(200, 200 * WORKER_LOW_PART * 1.1) * stretches < 1e-3);
 }
 
-static void tenth_of_rejected_shares_is_many(void **state)
+UNIT_TEST(tenth_of_rejected_shares_is_many)
 {
-    (void)state;
     struct worker worker;
     begin(&worker, 1);
     for (int i = 0; i < 3000; i++)
@@ -138,16 +129,4 @@ static void tenth_of_rejected_shares_is_many(void **state)
     assert_true(worker.pace.has_rejects);
     assert_true(fabs(worker.pace.rejected_part - 0.125) < 0.01);
     assert_false(worker.pace.is_low);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(worker_at_half_of_its_usual_hashrate_is_low_within_half_an_hour),
-        cmocka_unit_test(lower_hashrate_becomes_usual_after_a_day),
-        cmocka_unit_test(new_worker_has_no_usual_hashrate_for_six_hours),
-        cmocka_unit_test(luck_does_not_make_a_worker_low),
-        cmocka_unit_test(tenth_of_rejected_shares_is_many),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,13 +1,9 @@
 // The pairs of addresses and the auxiliary tips of the newest links.
 #include "node/books/payments/aux_book.h"
 #include <math.h>
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
-#include <cmocka.h>
+#include "tests/support/unit.h"
 #include "tests/unit/node/books/payments/late_read.h"
 #include "tests/unit/node/mining/chain_port/fixture.h"
 
@@ -91,7 +87,7 @@ static uint64_t count(const struct aux_book *book)
     return sum;
 }
 
-static void book_is_current_only_after_all_links_also_with_a_late_read(void **state)
+UNIT_TEST(book_is_current_only_after_all_links_also_with_a_late_read, set_up, tear_down)
 {
     struct test *test = *state;
     struct hanging_store hanging;
@@ -108,7 +104,7 @@ static void book_is_current_only_after_all_links_also_with_a_late_read(void **st
     assert_true(aux_book_is_current(test->book) && count(test->book) == 1006);
 }
 
-static void paid_part_is_that_of_the_work_with_an_auxiliary_address(void **state)
+UNIT_TEST(paid_part_is_that_of_the_work_with_an_auxiliary_address, set_up, tear_down)
 {
     struct test *test = *state;
     const struct script miner = maker_script(1), stranger = maker_script(9);
@@ -119,7 +115,7 @@ static void paid_part_is_that_of_the_work_with_an_auxiliary_address(void **state
     assert_true(aux_book_paid_part(test->book, &stranger) == 1);
 }
 
-static void bits_are_those_of_most_links_with_auxiliary_work(void **state)
+UNIT_TEST(bits_are_those_of_most_links_with_auxiliary_work, set_up, tear_down)
 {
     struct test *test = *state;
     static const uint32_t claimed[] = {0x1a010000, 0x207fffff, 0x1a010000, 0x1a010000, 0x17010000};
@@ -134,7 +130,7 @@ static void bits_are_those_of_most_links_with_auxiliary_work(void **state)
     assert_int_equal(aux_book_bits(test->book), 0x1a010000);
 }
 
-static void links_that_a_reorganisation_replaces_leave_the_book(void **state)
+UNIT_TEST(links_that_a_reorganisation_replaces_leave_the_book, set_up, tear_down)
 {
     struct test *test = *state;
     struct port_node other;
@@ -156,7 +152,7 @@ static void links_that_a_reorganisation_replaces_leave_the_book(void **state)
     port_node_close(&other);
 }
 
-static void book_has_the_window_that_the_next_block_pays_and_all_newer_links(void **state)
+UNIT_TEST(book_has_the_window_that_the_next_block_pays_and_all_newer_links, set_up, tear_down)
 {
     struct test *test = *state;
     struct sharechain *chain = test->node.chain;
@@ -185,7 +181,7 @@ static void assert_tips(const struct test *test, double known, double unknown, d
                 fabs(tips.none - none) < 1e-3);
 }
 
-static void last_60_links_are_compared_from_the_fourth_after_the_first_tip(void **state)
+UNIT_TEST(last_60_links_are_compared_from_the_fourth_after_the_first_tip, set_up, tear_down)
 {
     struct test *test = *state;
     mine(test, 2, 1, 9);
@@ -206,7 +202,7 @@ static void last_60_links_are_compared_from_the_fourth_after_the_first_tip(void 
     assert_tips(test, 59.0 / 60, 0, 1.0 / 60);
 }
 
-static void book_of_a_pool_with_one_coin_is_empty(void **state)
+UNIT_TEST(book_of_a_pool_with_one_coin_is_empty, set_up, tear_down)
 {
     struct test *test = *state;
     struct pool pool;
@@ -222,7 +218,7 @@ static void book_of_a_pool_with_one_coin_is_empty(void **state)
     port_node_close(&node);
 }
 
-static void shares_of_one_link_count_for_their_own_pair_and_tip(void **state)
+UNIT_TEST(shares_of_one_link_count_for_their_own_pair_and_tip, set_up, tear_down)
 {
     struct test *test = *state;
     follow(test, 1);
@@ -238,20 +234,4 @@ static void shares_of_one_link_count_for_their_own_pair_and_tip(void **state)
     follow(test, 1);
     const struct aux_tips tips = aux_book_tips(test->book);
     assert_true(count(test->book) == before + 2003 && tips.known > 0 && tips.unknown > 0);
-}
-
-int main(void)
-{
-#define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
-    const struct CMUnitTest tests[] = {
-        TEST(book_is_current_only_after_all_links_also_with_a_late_read),
-        TEST(paid_part_is_that_of_the_work_with_an_auxiliary_address),
-        TEST(bits_are_those_of_most_links_with_auxiliary_work),
-        TEST(links_that_a_reorganisation_replaces_leave_the_book),
-        TEST(book_has_the_window_that_the_next_block_pays_and_all_newer_links),
-        TEST(last_60_links_are_compared_from_the_fourth_after_the_first_tip),
-        TEST(book_of_a_pool_with_one_coin_is_empty),
-        TEST(shares_of_one_link_count_for_their_own_pair_and_tip),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,13 +1,9 @@
 // The records of transaction ids, with damage, late reads and more records than one step takes.
 #include "node/books/payments/coinbases.h"
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
-#include <cmocka.h>
 #include "tests/support/share_maker.h"
+#include "tests/support/unit.h"
 #include "tests/unit/node/books/payments/late_read.h"
 
 #define STEP_RECORDS 512
@@ -56,7 +52,7 @@ static void pay(struct store *store, int64_t height, size_t count)
     assert_true(payments_set(store, &block, true));
 }
 
-static void payment_gets_only_the_txid_of_its_own_block(void **state)
+UNIT_TEST(payment_gets_only_the_txid_of_its_own_block, set_up, tear_down)
 {
     struct store *store = *state;
     struct payment payments[] = {{.id = {{1}}, .height = 3}, {.id = {{1}}, .height = 5},
@@ -75,7 +71,7 @@ static void payment_gets_only_the_txid_of_its_own_block(void **state)
         assert_int_equal(payments[i].txid.bytes[0], txids[i]);
 }
 
-static void many_other_blocks_between_two_payments_cost_a_seek(void **state)
+UNIT_TEST(many_other_blocks_between_two_payments_cost_a_seek, set_up, tear_down)
 {
     struct store *store = *state;
     struct hanging_store hanging;
@@ -88,7 +84,7 @@ static void many_other_blocks_between_two_payments_cost_a_seek(void **state)
     hanging_store_respond(&hanging, store);
 }
 
-static void damaged_record_counts_as_absent_and_a_late_one_does_not(void **state)
+UNIT_TEST(damaged_record_counts_as_absent_and_a_late_one_does_not, set_up, tear_down)
 {
     struct store *store = *state;
     struct hanging_store hanging;
@@ -99,7 +95,7 @@ static void damaged_record_counts_as_absent_and_a_late_one_does_not(void **state
     hanging_store_respond(&hanging, store);
 }
 
-static void block_without_a_txid_does_not_replace_the_saved_one(void **state)
+UNIT_TEST(block_without_a_txid_does_not_replace_the_saved_one, set_up, tear_down)
 {
     struct block_coinbase coinbase = {.height = 5, .id = {{1}}};
     put(*state, 5, 1, 51, 1);
@@ -114,7 +110,7 @@ static enum found search_step(struct store *store)
     return coinbases_search(store, COIN_OWN, &(struct coinbase_search){.is_loaded = false});
 }
 
-static void search_takes_bounded_steps_and_continues_after_a_restart(void **state)
+UNIT_TEST(search_takes_bounded_steps_and_continues_after_a_restart, set_up, tear_down)
 {
     struct store *store = *state;
     for (int64_t height = 1; height <= STEP_BLOCKS + 1; height++)
@@ -132,9 +128,8 @@ static void search_takes_bounded_steps_and_continues_after_a_restart(void **stat
     assert_int_equal(get(store, 102), FOUND_NO);
 }
 
-static void late_read_of_the_search_skips_no_block(void **state)
+UNIT_TEST(late_read_of_the_search_skips_no_block, set_up, tear_down)
 {
-    (void)state;
     for (unsigned before = 0; before < 4; before++) {
         struct store *store = store_memory_new();
         struct coinbase_search search = {.is_loaded = false};
@@ -158,7 +153,7 @@ static enum found may_have(struct store *store, int64_t since_s, int64_t end_s)
     return coinbases_may_have_time(store, COIN_OWN, since_s, end_s);
 }
 
-static void period_is_empty_only_if_every_block_is_known_to_be_outside(void **state)
+UNIT_TEST(period_is_empty_only_if_every_block_is_known_to_be_outside, set_up, tear_down)
 {
     struct store *store = *state;
     struct hanging_store hanging;
@@ -180,7 +175,7 @@ static void period_is_empty_only_if_every_block_is_known_to_be_outside(void **st
     assert_int_equal(may_have(store, 101, 200), FOUND_YES);
 }
 
-static void period_is_not_compared_with_more_than_20000_blocks(void **state)
+UNIT_TEST(period_is_not_compared_with_more_than_20000_blocks, set_up, tear_down)
 {
     struct store *store = *state;
     assert_int_equal(search_step(store), FOUND_NO);
@@ -191,7 +186,7 @@ static void period_is_not_compared_with_more_than_20000_blocks(void **state)
     assert_int_equal(may_have(store, 101, 200), FOUND_YES);
 }
 
-static void unknown_txids_are_found_newest_first_in_bounded_steps(void **state)
+UNIT_TEST(unknown_txids_are_found_newest_first_in_bounded_steps, set_up, tear_down)
 {
     struct store *store = *state;
     struct hanging_store hanging;
@@ -207,21 +202,4 @@ static void unknown_txids_are_found_newest_first_in_bounded_steps(void **state)
     assert_int_equal(coinbases_next_unknown(store, &last), FOUND_LATER);
     assert_true(coinbases_next_unknown(store, &last) == FOUND_YES && last.height == 5);
     assert_int_equal(coinbases_next_unknown(store, &last), FOUND_NO);
-}
-
-int main(void)
-{
-#define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
-    const struct CMUnitTest tests[] = {
-        TEST(payment_gets_only_the_txid_of_its_own_block),
-        TEST(many_other_blocks_between_two_payments_cost_a_seek),
-        TEST(damaged_record_counts_as_absent_and_a_late_one_does_not),
-        TEST(block_without_a_txid_does_not_replace_the_saved_one),
-        TEST(search_takes_bounded_steps_and_continues_after_a_restart),
-        TEST(late_read_of_the_search_skips_no_block),
-        TEST(period_is_empty_only_if_every_block_is_known_to_be_outside),
-        TEST(period_is_not_compared_with_more_than_20000_blocks),
-        TEST(unknown_txids_are_found_newest_first_in_bounded_steps),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

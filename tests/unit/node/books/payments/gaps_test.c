@@ -1,21 +1,16 @@
 // Which gaps are joined.
 #include "node/books/payments/gaps.h"
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
-#include <cmocka.h>
+#include "tests/support/unit.h"
 
 static void add(struct gaps *gaps, enum gap_cause cause, int64_t since_s, int64_t until_s)
 {
     gaps_add(gaps, &(struct gap){cause, since_s, until_s});
 }
 
-static void gaps_join_only_if_they_touch_and_have_the_same_cause(void **state)
+UNIT_TEST(gaps_join_only_if_they_touch_and_have_the_same_cause)
 {
-    (void)state;
     struct gaps gaps = {.count = 0};
     add(&gaps, GAP_NO_SHARES, 10, 20);
     add(&gaps, GAP_NO_SHARES, 20, 30);
@@ -28,9 +23,8 @@ static void gaps_join_only_if_they_touch_and_have_the_same_cause(void **state)
     assert_true(gaps.count == 2 && gaps.items[1].since_s == 31);
 }
 
-static void full_list_joins_the_closest_gaps(void **state)
+UNIT_TEST(full_list_joins_the_closest_gaps)
 {
-    (void)state;
     for (int64_t close = 2; close <= GAPS_MAX + 1; close++) {
         struct gaps gaps = {.count = 0};
         for (int64_t i = 1; i <= GAPS_MAX + 1; i++) {
@@ -42,9 +36,8 @@ static void full_list_joins_the_closest_gaps(void **state)
     }
 }
 
-static void many_gaps_are_joined_and_still_cover_all(void **state)
+UNIT_TEST(many_gaps_are_joined_and_still_cover_all)
 {
-    (void)state;
     struct gaps gaps = {.count = 0};
     for (int64_t i = 1; i <= 200; i++)
         gaps_add(&gaps, &(struct gap){GAP_NO_SHARES, i * 77 % 201, i * 77 % 201});
@@ -53,14 +46,4 @@ static void many_gaps_are_joined_and_still_cover_all(void **state)
         i += time > gaps.items[i].until_s ? 1 : 0;
         assert_in_range(time, gaps.items[i].since_s, gaps.items[i].until_s);
     }
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(gaps_join_only_if_they_touch_and_have_the_same_cause),
-        cmocka_unit_test(full_list_joins_the_closest_gaps),
-        cmocka_unit_test(many_gaps_are_joined_and_still_cover_all),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -2,20 +2,14 @@
 #ifndef SHOAL_TESTS_UNIT_NODE_BOOKS_PAYMENTS_LEDGER_CASES_H
 #define SHOAL_TESTS_UNIT_NODE_BOOKS_PAYMENTS_LEDGER_CASES_H
 
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
-#include <cmocka.h>
 #include "node/books/payments/ledger_state.h"
 #include "tests/support/hanging_store.h"
 #include "tests/support/share_maker.h"
+#include "tests/support/unit.h"
 #include "tests/unit/node/books/payments/late_read.h"
 #include "tests/unit/node/mining/chain_port/fixture.h"
-
-#define LEDGER_TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
 
 struct test {
     struct pool pool;

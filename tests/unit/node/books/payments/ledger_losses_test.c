@@ -1,5 +1,6 @@
 // What strangers' shares can make the ledger list and store as lost.
 // tests/world/scenes/payments/lost_blocks_test.c has the verdicts of whole nodes.
+#include "tests/support/unit.h"
 #include "tests/unit/node/books/payments/ledger_cases.h"
 
 #define BITS      0x2000ffffu
@@ -42,7 +43,7 @@ static enum block_loss loss_of(const struct test *test, struct hash256 id)
     return ledger_find(test->ledger, COIN_AUX, &id)->loss.verdict;
 }
 
-static void delayed_share_is_no_stale_block(void **state)
+UNIT_TEST(delayed_share_is_no_stale_block, set_up, tear_down)
 {
     struct test *test = *state;
     see(test, 9, 0, BITS);
@@ -53,7 +54,7 @@ static void delayed_share_is_no_stale_block(void **state)
     assert_int_equal(loss_of(test, stale), LOSS_STALE);
 }
 
-static void bits_of_an_old_tip_do_not_count(void **state)
+UNIT_TEST(bits_of_an_old_tip_do_not_count, set_up, tear_down)
 {
     struct test *test = *state;
     for (uint32_t i = 0; i < TIP_TRAIL_MAX; i++)
@@ -68,7 +69,7 @@ static void bits_of_an_old_tip_do_not_count(void **state)
     assert_null(ledger_find(test->ledger, COIN_AUX, &second));
 }
 
-static void block_with_a_false_height_is_lost_after_an_hour(void **state)
+UNIT_TEST(block_with_a_false_height_is_lost_after_an_hour, set_up, tear_down)
 {
     struct test *test = *state;
     struct hash256 id = claim(test, 1000000, 0, enough);
@@ -79,7 +80,7 @@ static void block_with_a_false_height_is_lost_after_an_hour(void **state)
     assert_int_equal(loss_of(test, id), LOSS_UNDELIVERED);
 }
 
-static void one_daemon_that_takes_a_block_outweighs_a_rejection(void **state)
+UNIT_TEST(one_daemon_that_takes_a_block_outweighs_a_rejection, set_up, tear_down)
 {
     struct test *test = *state;
     struct block_report report = {
@@ -94,22 +95,8 @@ static void one_daemon_that_takes_a_block_outweighs_a_rejection(void **state)
     assert_int_equal(loss_of(test, report.hash), LOSS_RACE);
 }
 
-static void neither_claims_nor_races_displace_a_fault(void **state)
-{
-    struct test *test = *state;
-    see(test, 10, 0, BITS);
-    struct hash256 fault = claim(test, 10, 600, enough);
-    see(test, 11, 600, BITS);
-    for (uint32_t i = 0; i < 1200; i++)
-        claim(test, 12, 601 + i, i % 2 == 0 ? enough : too_little);
-    see(test, 12, 601, BITS);
-    reopen(test);
-    assert_int_equal(ledger_blocks(test->ledger, COIN_AUX).count, 500);
-    assert_int_equal(loss_of(test, fault), LOSS_STALE);
-}
-
 // Earlier releases stored fates, but no verdicts.
-static void old_find_without_a_verdict_is_history(void **state)
+UNIT_TEST(old_find_without_a_verdict_is_history, set_up, tear_down)
 {
     struct test *test = *state;
     const uint32_t month_s = 30 * 86400;
@@ -129,7 +116,7 @@ static void old_find_without_a_verdict_is_history(void **state)
 }
 
 // The node may have stopped before the daemon's answer.
-static void restart_makes_no_fault_of_a_find_without_a_fate(void **state)
+UNIT_TEST(restart_makes_no_fault_of_a_find_without_a_fate, set_up, tear_down)
 {
     struct test *test = *state;
     const struct ledger_block facts = {.coin = COIN_AUX,
@@ -142,6 +129,20 @@ static void restart_makes_no_fault_of_a_find_without_a_fate(void **state)
     see(test, 10, 300, BITS);
     see(test, 11, 310, BITS);
     assert_int_equal(loss_of(test, facts.id), LOSS_UNKNOWN);
+}
+
+UNIT_TEST(neither_claims_nor_races_displace_a_fault, set_up, tear_down)
+{
+    struct test *test = *state;
+    see(test, 10, 0, BITS);
+    struct hash256 fault = claim(test, 10, 600, enough);
+    see(test, 11, 600, BITS);
+    for (uint32_t i = 0; i < 1200; i++)
+        claim(test, 12, 601 + i, i % 2 == 0 ? enough : too_little);
+    see(test, 12, 601, BITS);
+    reopen(test);
+    assert_int_equal(ledger_blocks(test->ledger, COIN_AUX).count, 500);
+    assert_int_equal(loss_of(test, fault), LOSS_STALE);
 }
 
 // The verdict on a borrower's block that comes ten minutes after its rival.
@@ -162,7 +163,7 @@ static enum block_loss hand_over_late(struct test *test, uint8_t height, uint32_
     return block->loss.verdict;
 }
 
-static void lowest_difficulty_of_testnet4_proves_no_fault(void **state)
+UNIT_TEST(lowest_difficulty_of_testnet4_proves_no_fault, set_up, tear_down)
 {
     struct test *test = *state;
     static struct chain_params chain;
@@ -175,7 +176,7 @@ static void lowest_difficulty_of_testnet4_proves_no_fault(void **state)
     assert_int_equal(hand_over_late(test, 30, 0x1c00ffff), LOSS_STALE);
 }
 
-static void old_header_of_a_rival_makes_no_fault_of_a_watched_race(void **state)
+UNIT_TEST(old_header_of_a_rival_makes_no_fault_of_a_watched_race, set_up, tear_down)
 {
     struct test *test = *state;
     const struct ledger_block facts = {.coin = COIN_AUX,
@@ -191,7 +192,7 @@ static void old_header_of_a_rival_makes_no_fault_of_a_watched_race(void **state)
     assert_int_equal(loss_of(test, facts.id), LOSS_RACE);
 }
 
-static void find_is_doubted_while_the_lent_tip_stays_on_it(void **state)
+UNIT_TEST(find_is_doubted_while_the_lent_tip_stays_on_it, set_up, tear_down)
 {
     struct test *test = *state;
     const struct chain_params *toy = test->pool.chain;
@@ -214,21 +215,4 @@ static void find_is_doubted_while_the_lent_tip_stays_on_it(void **state)
         assert_false(ledger_loss_is_settled(test->ledger, block));
     }
     test->pool.chain = toy;
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        LEDGER_TEST(delayed_share_is_no_stale_block),
-        LEDGER_TEST(bits_of_an_old_tip_do_not_count),
-        LEDGER_TEST(block_with_a_false_height_is_lost_after_an_hour),
-        LEDGER_TEST(one_daemon_that_takes_a_block_outweighs_a_rejection),
-        LEDGER_TEST(old_find_without_a_verdict_is_history),
-        LEDGER_TEST(restart_makes_no_fault_of_a_find_without_a_fate),
-        LEDGER_TEST(neither_claims_nor_races_displace_a_fault),
-        LEDGER_TEST(lowest_difficulty_of_testnet4_proves_no_fault),
-        LEDGER_TEST(old_header_of_a_rival_makes_no_fault_of_a_watched_race),
-        LEDGER_TEST(find_is_doubted_while_the_lent_tip_stays_on_it),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,15 +1,11 @@
 // The blocks, finds and gaps of two stores that disagree. tests/unit/node/books/intake_test.c takes
 // in a whole store.
 #include "node/books/payments/ledger_merge.h"
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
-#include <cmocka.h>
 #include "node/books/payments/earlier_gaps.h"
 #include "node/books/payments/ledger_state.h"
+#include "tests/support/unit.h"
 #include "tests/unit/node/books/payments/late_read.h"
 #include "tests/unit/node/mining/chain_port/fixture.h"
 
@@ -119,7 +115,7 @@ static bool is_paid(const struct side *side, enum coin coin, uint8_t height)
     return payments_find_any(side->node.store, coin, &script) == FOUND_YES;
 }
 
-static void later_state_counts_and_an_orphan_keeps_the_payments_of_neither_store(void **state)
+UNIT_TEST(later_state_counts_and_an_orphan_keeps_the_payments_of_neither_store, set_up, tear_down)
 {
     static const enum block_state order[] = {BLOCK_PENDING, BLOCK_IN_CHAIN, BLOCK_ORPHANED,
                                              BLOCK_MATURE};
@@ -140,7 +136,7 @@ static void later_state_counts_and_an_orphan_keeps_the_payments_of_neither_store
     assert_int_equal(ledger_found(test->used.ledger, COIN_AUX).count, 16);
 }
 
-static void scanned_solo_block_keeps_its_miner_and_joins_its_find(void **state)
+UNIT_TEST(scanned_solo_block_keeps_its_miner_and_joins_its_find, set_up, tear_down)
 {
     struct test *test = *state;
     for (uint8_t height = 1; height <= 2; height++) {
@@ -156,7 +152,7 @@ static void scanned_solo_block_keeps_its_miner_and_joins_its_find(void **state)
     assert_int_equal(ledger_blocks(test->used.ledger, COIN_OWN).count, 2);
 }
 
-static void new_finds_get_the_next_numbers_of_their_coin_once(void **state)
+UNIT_TEST(new_finds_get_the_next_numbers_of_their_coin_once, set_up, tear_down)
 {
     struct test *test = *state;
     struct ledger_block *carried = add(&test->earlier, COIN_OWN, 3, SOLO, BLOCK_IN_CHAIN);
@@ -182,7 +178,7 @@ static void new_finds_get_the_next_numbers_of_their_coin_once(void **state)
     assert_true(earlier_book_has_miner(book, &finder) && !earlier_book_has_miner(book, &stranger));
 }
 
-static void find_of_equal_state_keeps_the_fate_of_the_store_in_use(void **state)
+UNIT_TEST(find_of_equal_state_keeps_the_fate_of_the_store_in_use, set_up, tear_down)
 {
     struct test *test = *state;
     struct ledger_block *block = add(&test->used, COIN_OWN, 1, SOLO, BLOCK_PENDING);
@@ -193,7 +189,7 @@ static void find_of_equal_state_keeps_the_fate_of_the_store_in_use(void **state)
     assert_true(find(&test->used, COIN_OWN, 1)->find.has_fate);
 }
 
-static void carried_block_is_the_pools_only_with_a_share_of_this_pool(void **state)
+UNIT_TEST(carried_block_is_the_pools_only_with_a_share_of_this_pool, set_up, tear_down)
 {
     struct test *test = *state;
     struct ledger_block *found = add(&test->earlier, COIN_OWN, 1, OF_POOL, BLOCK_IN_CHAIN);
@@ -207,7 +203,7 @@ static void carried_block_is_the_pools_only_with_a_share_of_this_pool(void **sta
     assert_true(ledger_is_pool_block(ledger_add(test->used.ledger, &facts)));
 }
 
-static void blocks_of_a_coin_that_the_pool_does_not_pay_wait_for_a_later_pool(void **state)
+UNIT_TEST(blocks_of_a_coin_that_the_pool_does_not_pay_wait_for_a_later_pool, set_up, tear_down)
 {
     struct test *test = *state;
     enum coin number = pool_coins_number(&test->plain.pool, &test->earlier.pool.aux_chain->params);
@@ -235,7 +231,7 @@ static void put_at(const struct side *side, uint8_t height, size_t key_size, con
                (struct bytes_view){(const uint8_t *)value, strlen(value)});
 }
 
-static void damaged_blocks_are_left_behind_and_damaged_states_count_as_pending(void **state)
+UNIT_TEST(damaged_blocks_are_left_behind_and_damaged_states_count_as_pending, set_up, tear_down)
 {
     struct test *test = *state;
     for (uint8_t height = 1; height <= 3; height++)
@@ -251,7 +247,7 @@ static void damaged_blocks_are_left_behind_and_damaged_states_count_as_pending(v
     assert_int_equal(find(&test->used, COIN_OWN, 3)->state, BLOCK_PENDING);
 }
 
-static void known_txid_replaces_only_an_unknown_one(void **state)
+UNIT_TEST(known_txid_replaces_only_an_unknown_one, set_up, tear_down)
 {
     // The txid in the store in use, in the earlier one, and afterwards; 0: unknown.
     static const uint8_t txids[][3] = {{0, 7, 7}, {5, 7, 5}, {5, 0, 5}, {0, 0, 0}};
@@ -273,7 +269,7 @@ static void known_txid_replaces_only_an_unknown_one(void **state)
                      FOUND_YES);
 }
 
-static void later_mark_of_missing_pairs_counts(void **state)
+UNIT_TEST(later_mark_of_missing_pairs_counts, set_up, tear_down)
 {
     struct test *test = *state;
     int64_t until_s;
@@ -286,7 +282,7 @@ static void later_mark_of_missing_pairs_counts(void **state)
     }
 }
 
-static void any_late_read_of_either_store_fails_the_merge(void **state)
+UNIT_TEST(any_late_read_of_either_store_fails_the_merge, set_up, tear_down)
 {
     struct test *test = *state;
     add(&test->earlier, COIN_OWN, 1, OF_POOL, BLOCK_ORPHANED);
@@ -304,7 +300,7 @@ static void any_late_read_of_either_store_fails_the_merge(void **state)
     }
 }
 
-static void any_late_read_fails_the_load_of_a_ledger(void **state)
+UNIT_TEST(any_late_read_fails_the_load_of_a_ledger, set_up, tear_down)
 {
     struct test *test = *state;
     struct side *side = &test->used;
@@ -340,7 +336,7 @@ static struct gaps gaps_of(const struct side *side, enum coin coin, int64_t age_
     return gaps;
 }
 
-static void pool_that_had_miners_here_leaves_a_gap_until_their_work_is_paid(void **state)
+UNIT_TEST(pool_that_had_miners_here_leaves_a_gap_until_their_work_is_paid, set_up, tear_down)
 {
     struct test *test = *state;
     const struct pool *pool = &test->earlier.pool;
@@ -364,21 +360,7 @@ static void pool_that_had_miners_here_leaves_a_gap_until_their_work_is_paid(void
     assert_int_equal(gaps_of(&test->plain, COIN_OWN, 2000).items[0].since_s, 1000);
 }
 
-static void ledger_takes_over_the_gaps_that_blocks_can_close(void **state)
-{
-    struct test *test = *state;
-    const int64_t at_s = test->earlier.pool.genesis_time;
-    const enum gap_cause causes[] = {GAP_JOINED_LATER, GAP_NO_SOLO, GAP_NO_SHARES, GAP_DAMAGED};
-    for (int64_t i = 0; i < 4; i++)
-        ledger_add_gap(test->earlier.ledger, COIN_OWN,
-                       &(struct gap){causes[i], at_s + i, at_s + i});
-    merge(&test->earlier, &test->used);
-    reopen(&test->used);
-    assert_int_equal(gaps_of(&test->used, COIN_OWN, 9).count, 4);
-    assert_int_equal(test->used.ledger->books[COIN_OWN].gaps.count, 3);
-}
-
-static void other_coin_is_a_gap_from_a_repair_until_its_store_is_taken_in_again(void **state)
+UNIT_TEST(other_coin_is_a_gap_from_a_repair_until_its_store_is_taken_in_again, set_up, tear_down)
 {
     struct test *test = *state;
     struct side *side = &test->plain;
@@ -396,7 +378,21 @@ static void other_coin_is_a_gap_from_a_repair_until_its_store_is_taken_in_again(
     assert_int_equal(gaps_of(side, coin, 9).count, 0);
 }
 
-static void gap_of_a_store_ends_with_its_last_change_if_that_time_is_plausible(void **state)
+UNIT_TEST(ledger_takes_over_the_gaps_that_blocks_can_close, set_up, tear_down)
+{
+    struct test *test = *state;
+    const int64_t at_s = test->earlier.pool.genesis_time;
+    const enum gap_cause causes[] = {GAP_JOINED_LATER, GAP_NO_SOLO, GAP_NO_SHARES, GAP_DAMAGED};
+    for (int64_t i = 0; i < 4; i++)
+        ledger_add_gap(test->earlier.ledger, COIN_OWN,
+                       &(struct gap){causes[i], at_s + i, at_s + i});
+    merge(&test->earlier, &test->used);
+    reopen(&test->used);
+    assert_int_equal(gaps_of(&test->used, COIN_OWN, 9).count, 4);
+    assert_int_equal(test->used.ledger->books[COIN_OWN].gaps.count, 3);
+}
+
+UNIT_TEST(gap_of_a_store_ends_with_its_last_change_if_that_time_is_plausible, set_up, tear_down)
 {
     static const int64_t times_s[][2] = {{500, 500}, {0, 1000}, {2000, 1000}};
     struct test *test = *state;
@@ -415,7 +411,7 @@ static void gap_of_a_store_ends_with_its_last_change_if_that_time_is_plausible(v
     }
 }
 
-static void gap_of_the_current_pool_and_damaged_gaps_are_not_stated(void **state)
+UNIT_TEST(gap_of_the_current_pool_and_damaged_gaps_are_not_stated, set_up, tear_down)
 {
     struct test *test = *state;
     struct store *store = test->earlier.node.store;
@@ -437,7 +433,7 @@ static void gap_of_the_current_pool_and_damaged_gaps_are_not_stated(void **state
     assert_int_equal(gaps_of(&test->used, COIN_OWN, 0).count, 1);
 }
 
-static void miners_of_earlier_pools_are_known_whatever_the_size_of_their_scripts(void **state)
+UNIT_TEST(miners_of_earlier_pools_are_known_whatever_the_size_of_their_scripts, set_up, tear_down)
 {
     struct test *test = *state;
     struct side *side = &test->plain;
@@ -462,7 +458,7 @@ static void miners_of_earlier_pools_are_known_whatever_the_size_of_their_scripts
     assert_false(earlier_book_has_miner(book, &(struct script){.size = 2, .bytes = {0x51, 0x20}}));
 }
 
-static void damaged_gap_is_replaced_and_that_of_an_unknown_coin_is_left_behind(void **state)
+UNIT_TEST(damaged_gap_is_replaced_and_that_of_an_unknown_coin_is_left_behind, set_up, tear_down)
 {
     struct test *test = *state;
     const uint8_t value[35] = {[8] = 1, [9] = 1}, damaged[9] = {9};
@@ -479,7 +475,8 @@ static void damaged_gap_is_replaced_and_that_of_an_unknown_coin_is_left_behind(v
                      test->plain.pool.chain->maturity);
 }
 
-static void coin_with_the_lowest_number_of_an_earlier_pool_is_not_the_auxiliary_one(void **state)
+UNIT_TEST(coin_with_the_lowest_number_of_an_earlier_pool_is_not_the_auxiliary_one, set_up,
+          tear_down)
 {
     struct test *test = *state;
     struct side earlier = test->earlier;
@@ -495,7 +492,7 @@ static void coin_with_the_lowest_number_of_an_earlier_pool_is_not_the_auxiliary_
         FOUND_YES);
 }
 
-static void damaged_find_of_the_store_in_use_keeps_its_number(void **state)
+UNIT_TEST(damaged_find_of_the_store_in_use_keeps_its_number, set_up, tear_down)
 {
     static const uint8_t first[8] = {[7] = 1};
     struct test *test = *state;
@@ -505,32 +502,4 @@ static void damaged_find_of_the_store_in_use_keeps_its_number(void **state)
     merge(&test->earlier, &test->used);
     assert_int_equal(ledger_found(test->used.ledger, COIN_OWN).count, 1);
     assert_int_equal(find(&test->used, COIN_OWN, 3)->find.number, 2);
-}
-
-int main(void)
-{
-#define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
-    const struct CMUnitTest tests[] = {
-        TEST(later_state_counts_and_an_orphan_keeps_the_payments_of_neither_store),
-        TEST(scanned_solo_block_keeps_its_miner_and_joins_its_find),
-        TEST(new_finds_get_the_next_numbers_of_their_coin_once),
-        TEST(find_of_equal_state_keeps_the_fate_of_the_store_in_use),
-        TEST(carried_block_is_the_pools_only_with_a_share_of_this_pool),
-        TEST(blocks_of_a_coin_that_the_pool_does_not_pay_wait_for_a_later_pool),
-        TEST(damaged_blocks_are_left_behind_and_damaged_states_count_as_pending),
-        TEST(known_txid_replaces_only_an_unknown_one),
-        TEST(later_mark_of_missing_pairs_counts),
-        TEST(any_late_read_of_either_store_fails_the_merge),
-        TEST(any_late_read_fails_the_load_of_a_ledger),
-        TEST(pool_that_had_miners_here_leaves_a_gap_until_their_work_is_paid),
-        TEST(other_coin_is_a_gap_from_a_repair_until_its_store_is_taken_in_again),
-        TEST(ledger_takes_over_the_gaps_that_blocks_can_close),
-        TEST(gap_of_a_store_ends_with_its_last_change_if_that_time_is_plausible),
-        TEST(gap_of_the_current_pool_and_damaged_gaps_are_not_stated),
-        TEST(miners_of_earlier_pools_are_known_whatever_the_size_of_their_scripts),
-        TEST(damaged_gap_is_replaced_and_that_of_an_unknown_coin_is_left_behind),
-        TEST(coin_with_the_lowest_number_of_an_earlier_pool_is_not_the_auxiliary_one),
-        TEST(damaged_find_of_the_store_in_use_keeps_its_number),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

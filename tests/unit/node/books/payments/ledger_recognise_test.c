@@ -1,11 +1,7 @@
 // Which blocks of the daemon's chain the ledger records, and which of them count as the pool's.
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdlib.h>
-#include <cmocka.h>
 #include "node/books/payments/ledger_state.h"
+#include "tests/support/unit.h"
 #include "tests/unit/node/mining/chain_port/fixture.h"
 
 #define TIP 1000 // of the auxiliary chain, when the node starts
@@ -118,7 +114,7 @@ static size_t count_payments(const struct test *test, uint32_t miner)
     return list.count;
 }
 
-static void block_is_paid_whoever_it_pays_and_is_not_of_the_pool(void **state)
+UNIT_TEST(block_is_paid_whoever_it_pays_and_is_not_of_the_pool, set_up, tear_down)
 {
     struct test *test = *state;
     const struct ledger_block *block =
@@ -139,7 +135,7 @@ static struct ledger_block *add_share(struct test *test, int64_t height)
                                                            .link_height = 1});
 }
 
-static void blocks_without_a_share_displace_none_of_the_pool(void **state)
+UNIT_TEST(blocks_without_a_share_displace_none_of_the_pool, set_up, tear_down)
 {
     struct test *test = *state;
     const int64_t last = LEDGER_SCANNED_MAX + 11;
@@ -155,7 +151,7 @@ static void blocks_without_a_share_displace_none_of_the_pool(void **state)
     assert_int_equal(count_payments(test, OUTSIDER), last);
 }
 
-static void scanned_block_survives_a_restart_before_the_daemon_confirms_it(void **state)
+UNIT_TEST(scanned_block_survives_a_restart_before_the_daemon_confirms_it, set_up, tear_down)
 {
     struct test *test = *state;
     show(test, 1, test->link_s, pay(MEMBER, 1000), pay(0, 0));
@@ -163,7 +159,7 @@ static void scanned_block_survives_a_restart_before_the_daemon_confirms_it(void 
     assert_non_null(ledger_find(test->ledger, COIN_AUX, &test->ids[1]));
 }
 
-static void settled_orphan_is_checked_again_when_the_scan_meets_it(void **state)
+UNIT_TEST(settled_orphan_is_checked_again_when_the_scan_meets_it, set_up, tear_down)
 {
     struct test *test = *state;
     const struct ledger_block *block = show(test, 1, test->link_s, pay(MEMBER, 1000), pay(0, 0));
@@ -174,7 +170,7 @@ static void settled_orphan_is_checked_again_when_the_scan_meets_it(void **state)
     assert_int_equal(block->state, BLOCK_MATURE);
 }
 
-static void block_that_the_scan_meets_again_costs_no_write_and_no_question(void **state)
+UNIT_TEST(block_that_the_scan_meets_again_costs_no_write_and_no_question, set_up, tear_down)
 {
     struct test *test = *state;
     struct chain_query_question question;
@@ -184,17 +180,4 @@ static void block_that_the_scan_meets_again_costs_no_write_and_no_question(void 
     show(test, TIP, test->link_s, pay(MEMBER, 1), pay(0, 0));
     assert_int_equal(ledger_questions(test->ledger, COIN_AUX, &question, 1), 0);
     assert_int_equal(store_durable(test->node.store), written);
-}
-
-int main(void)
-{
-#define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
-    const struct CMUnitTest tests[] = {
-        TEST(block_is_paid_whoever_it_pays_and_is_not_of_the_pool),
-        TEST(blocks_without_a_share_displace_none_of_the_pool),
-        TEST(scanned_block_survives_a_restart_before_the_daemon_confirms_it),
-        TEST(settled_orphan_is_checked_again_when_the_scan_meets_it),
-        TEST(block_that_the_scan_meets_again_costs_no_write_and_no_question),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,6 +1,7 @@
 // How the ledger renews the payments that a repair of the store has lost.
 // tests/world/scenes/operating/repair_test.c has whole nodes.
 #include "node/books/repair.h"
+#include "tests/support/unit.h"
 #include "tests/unit/node/books/payments/ledger_scan_fixture.h"
 
 static void lose_middle_payment(const struct test *test, int64_t height)
@@ -30,7 +31,7 @@ static void lose_payments(struct test *test, int64_t tip)
     assert_int_equal(count_middle_payments(test), 0);
 }
 
-static void renewal_takes_payments_from_memory_and_then_from_the_chain(void **state)
+UNIT_TEST(renewal_takes_payments_from_memory_and_then_from_the_chain, set_up, tear_down)
 {
     struct test *test = *state;
     lose_payments(test, 1000);
@@ -48,7 +49,7 @@ static void renewal_takes_payments_from_memory_and_then_from_the_chain(void **st
     assert_int_equal(count_gaps(test, GAP_DAMAGED, NULL), 0);
 }
 
-static void renewal_goes_back_more_than_a_week_also_if_the_scan_is_lost(void **state)
+UNIT_TEST(renewal_goes_back_more_than_a_week_also_if_the_scan_is_lost, set_up, tear_down)
 {
     struct test *test = *state;
     lose_payments(test, BLOCKS);
@@ -64,7 +65,7 @@ static void renewal_goes_back_more_than_a_week_also_if_the_scan_is_lost(void **s
         assert_int_equal(count_gaps(test, cause, NULL), 0);
 }
 
-static void renewal_leaves_out_the_time_before_the_first_start(void **state)
+UNIT_TEST(renewal_leaves_out_the_time_before_the_first_start, set_up, tear_down)
 {
     struct test *test = *state;
     restart(test, BLOCKS);
@@ -75,7 +76,7 @@ static void renewal_leaves_out_the_time_before_the_first_start(void **state)
     assert_int_equal(count_gaps(test, GAP_JOINED_LATER, NULL), 1);
 }
 
-static void mark_of_a_repair_stays_until_the_payments_in_memory_are_written(void **state)
+UNIT_TEST(mark_of_a_repair_stays_until_the_payments_in_memory_are_written, set_up, tear_down)
 {
     struct test *test = *state;
     struct store *store = test->node.store;
@@ -94,7 +95,7 @@ static void mark_of_a_repair_stays_until_the_payments_in_memory_are_written(void
 }
 
 // More ranges than the list has room for, which overlap.
-static void repeated_renewals_leave_no_block_unread(void **state)
+UNIT_TEST(repeated_renewals_leave_no_block_unread, set_up, tear_down)
 {
     struct test *test = *state;
     lose_payments(test, 1000);
@@ -107,16 +108,4 @@ static void repeated_renewals_leave_no_block_unread(void **state)
     assert_in_range(supply_all(test), 1000, 1100);
     assert_int_equal(count_middle_payments(test), 2);
     assert_int_equal(count_gaps(test, GAP_DAMAGED, NULL), 0);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        SCAN_TEST(renewal_takes_payments_from_memory_and_then_from_the_chain),
-        SCAN_TEST(renewal_goes_back_more_than_a_week_also_if_the_scan_is_lost),
-        SCAN_TEST(renewal_leaves_out_the_time_before_the_first_start),
-        SCAN_TEST(mark_of_a_repair_stays_until_the_payments_in_memory_are_written),
-        SCAN_TEST(repeated_renewals_leave_no_block_unread),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

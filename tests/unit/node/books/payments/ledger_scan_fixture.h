@@ -2,19 +2,13 @@
 #ifndef SHOAL_TESTS_UNIT_NODE_BOOKS_PAYMENTS_LEDGER_SCAN_FIXTURE_H
 #define SHOAL_TESTS_UNIT_NODE_BOOKS_PAYMENTS_LEDGER_SCAN_FIXTURE_H
 
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
-#include <cmocka.h>
 #include "node/books/payments/ledger_state.h"
 #include "node/coin/pow/sha256.h"
 #include "tests/support/share_maker.h"
+#include "tests/support/unit.h"
 #include "tests/unit/node/mining/chain_port/fixture.h"
-
-#define SCAN_TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
 
 // Block counts of the auxiliary chain, which has one block a minute.
 #define BLOCKS      16000

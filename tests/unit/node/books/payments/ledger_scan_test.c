@@ -1,6 +1,7 @@
 // Which blocks the ledger wants from a daemon whose chain is a table, and the gaps that it states
 // meanwhile. tests/world/scenes/payments/gaps_test.c has whole nodes.
 #include "tests/support/hanging_store.h"
+#include "tests/support/unit.h"
 #include "tests/unit/node/books/payments/late_read.h"
 #include "tests/unit/node/books/payments/ledger_scan_fixture.h"
 
@@ -14,7 +15,7 @@ static void assert_all_read(const struct test *test, int64_t low, int64_t high)
     assert_int_equal(count_gaps(test, GAP_NO_DAEMON, NULL), 0);
 }
 
-static void newest_blocks_come_first_and_restarts_lose_no_range(void **state)
+UNIT_TEST(newest_blocks_come_first_and_restarts_lose_no_range, set_up, tear_down)
 {
     struct test *test = *state;
     restart(test, 50);
@@ -34,7 +35,7 @@ static void newest_blocks_come_first_and_restarts_lose_no_range(void **state)
     assert_all_read(test, 1, 4050);
 }
 
-static void reorganisation_below_an_unread_range_is_read_again(void **state)
+UNIT_TEST(reorganisation_below_an_unread_range_is_read_again, set_up, tear_down)
 {
     struct test *test = *state;
     restart(test, 50);
@@ -47,7 +48,7 @@ static void reorganisation_below_an_unread_range_is_read_again(void **state)
     assert_all_read(test, 1, 2050);
 }
 
-static void scan_steps_back_over_blocks_that_a_reorganisation_has_replaced(void **state)
+UNIT_TEST(scan_steps_back_over_blocks_that_a_reorganisation_has_replaced, set_up, tear_down)
 {
     struct test *test = *state;
     restart(test, 50);
@@ -73,7 +74,7 @@ static void report_high_tip(struct test *test)
     memset(test->is_read, 0, sizeof(test->is_read));
 }
 
-static void scan_returns_from_a_tip_that_was_far_too_high(void **state)
+UNIT_TEST(scan_returns_from_a_tip_that_was_far_too_high, set_up, tear_down)
 {
     struct test *test = *state;
     restart(test, 1000);
@@ -86,7 +87,7 @@ static void scan_returns_from_a_tip_that_was_far_too_high(void **state)
     assert_all_read(test, 1001, 1020);
 }
 
-static void blocks_found_while_the_tip_was_far_too_high_are_read(void **state)
+UNIT_TEST(blocks_found_while_the_tip_was_far_too_high_are_read, set_up, tear_down)
 {
     struct test *test = *state;
     restart(test, 1000);
@@ -97,7 +98,7 @@ static void blocks_found_while_the_tip_was_far_too_high_are_read(void **state)
     assert_all_read(test, 1001, 2000);
 }
 
-static void first_start_with_a_tip_that_was_far_too_high_is_repeated(void **state)
+UNIT_TEST(first_start_with_a_tip_that_was_far_too_high_is_repeated, set_up, tear_down)
 {
     struct test *test = *state;
     report_high_tip(test);
@@ -107,7 +108,7 @@ static void first_start_with_a_tip_that_was_far_too_high_is_repeated(void **stat
     assert_int_equal(count_gaps(test, GAP_JOINED_LATER, NULL), 0);
 }
 
-static void orphan_of_a_tip_that_was_far_too_high_is_checked_again(void **state)
+UNIT_TEST(orphan_of_a_tip_that_was_far_too_high_is_checked_again, set_up, tear_down)
 {
     struct test *test = *state;
     restart(test, 1000);
@@ -123,7 +124,7 @@ static void orphan_of_a_tip_that_was_far_too_high_is_checked_again(void **state)
     assert_int_equal(block->state, BLOCK_MATURE);
 }
 
-static void daemon_that_lacks_some_blocks_does_not_move_the_scan(void **state)
+UNIT_TEST(daemon_that_lacks_some_blocks_does_not_move_the_scan, set_up, tear_down)
 {
     struct test *test = *state;
     restart(test, 1000);
@@ -133,7 +134,7 @@ static void daemon_that_lacks_some_blocks_does_not_move_the_scan(void **state)
     assert_int_equal(supply_all(test), 1);
 }
 
-static void gap_of_a_pruned_daemon_closes_and_a_first_start_reads_a_week(void **state)
+UNIT_TEST(gap_of_a_pruned_daemon_closes_and_a_first_start_reads_a_week, set_up, tear_down)
 {
     struct test *test = *state;
     test->pruned_below = BLOCKS - 300;
@@ -149,7 +150,7 @@ static void gap_of_a_pruned_daemon_closes_and_a_first_start_reads_a_week(void **
     assert_gap(test, GAP_JOINED_LATER, 0, BLOCKS - WEEK_BLOCKS + 1);
 }
 
-static void first_daemon_of_a_borrower_is_read_from_a_week_before_its_first_block(void **state)
+UNIT_TEST(first_daemon_of_a_borrower_is_read_from_a_week_before_its_first_block, set_up, tear_down)
 {
     struct test *test = *state;
     const int64_t first = BLOCKS - 1440;
@@ -165,7 +166,7 @@ static void first_daemon_of_a_borrower_is_read_from_a_week_before_its_first_bloc
     assert_gap(test, GAP_JOINED_LATER, 0, first - WEEK_BLOCKS + 1);
 }
 
-static void damaged_block_does_not_hide_older_ones(void **state)
+UNIT_TEST(damaged_block_does_not_hide_older_ones, set_up, tear_down)
 {
     struct test *test = *state;
     test->damaged = 950;
@@ -179,7 +180,7 @@ static void damaged_block_does_not_hide_older_ones(void **state)
     assert_all_read(test, 1, 2000);
 }
 
-static void many_refused_blocks_are_all_read_later(void **state)
+UNIT_TEST(many_refused_blocks_are_all_read_later, set_up, tear_down)
 {
     struct test *test = *state;
     restart(test, 1);
@@ -237,7 +238,7 @@ static void put_released_gap(const struct test *test, enum gap_cause cause, int6
                (struct bytes_view){value.data, value.size});
 }
 
-static void released_gaps_are_found_by_their_times(void **state)
+UNIT_TEST(released_gaps_are_found_by_their_times, set_up, tear_down)
 {
     struct test *test = *state;
     struct gaps gaps;
@@ -258,7 +259,7 @@ static void released_gaps_are_found_by_their_times(void **state)
     assert_all_read(test, BLOCKS - 10, BLOCKS);
 }
 
-static void released_gap_of_a_first_start_closes_for_a_week(void **state)
+UNIT_TEST(released_gap_of_a_first_start_closes_for_a_week, set_up, tear_down)
 {
     struct test *test = *state;
     put_released_gap(test, GAP_NO_BLOCKS, 0, BLOCKS - 300);
@@ -301,7 +302,7 @@ static void assert_txids_from(const struct test *test, int64_t lowest)
     free(list.items);
 }
 
-static void released_payments_get_their_transaction_ids_newest_first(void **state)
+UNIT_TEST(released_payments_get_their_transaction_ids_newest_first, set_up, tear_down)
 {
     struct test *test = *state;
     struct hanging_store hanging;
@@ -323,7 +324,7 @@ static void released_payments_get_their_transaction_ids_newest_first(void **stat
 }
 
 // A tax file reads no payments for days on which no block is listed.
-static void daemon_on_another_branch_hides_no_payment(void **state)
+UNIT_TEST(daemon_on_another_branch_hides_no_payment, set_up, tear_down)
 {
     struct test *test = *state;
     put_released_payments(test, 5);
@@ -340,7 +341,7 @@ static void daemon_on_another_branch_hides_no_payment(void **state)
 }
 
 // An earlier release has run on the store after this one, and has saved two mature blocks.
-static void blocks_saved_after_the_search_are_listed_too(void **state)
+UNIT_TEST(blocks_saved_after_the_search_are_listed_too, set_up, tear_down)
 {
     struct test *test = *state;
     struct coinbase_output output = {1000, maker_aux_script(2)};
@@ -365,7 +366,7 @@ static void blocks_saved_after_the_search_are_listed_too(void **state)
     assert_txids_from(test, 1);
 }
 
-static void rare_payments_have_their_transaction_ids(void **state)
+UNIT_TEST(rare_payments_have_their_transaction_ids, set_up, tear_down)
 {
     struct test *test = *state;
     for (int64_t height = 1; height <= 1200; height++) {
@@ -382,7 +383,7 @@ static void rare_payments_have_their_transaction_ids(void **state)
     assert_txids_from(test, 1);
 }
 
-static void solo_payment_has_the_time_of_its_header_also_after_a_restart(void **state)
+UNIT_TEST(solo_payment_has_the_time_of_its_header_also_after_a_restart, set_up, tear_down)
 {
     struct test *test = *state;
     const struct script script = maker_aux_script(2);
@@ -406,7 +407,7 @@ static void solo_payment_has_the_time_of_its_header_also_after_a_restart(void **
     assert_txids_from(test, 1);
 }
 
-static void late_read_does_not_hide_a_block_that_has_payments(void **state)
+UNIT_TEST(late_read_does_not_hide_a_block_that_has_payments, set_up, tear_down)
 {
     struct test *test = *state;
     struct hanging_store hanging;
@@ -436,7 +437,7 @@ static void read_except(struct test *test, int64_t tip, int64_t damaged)
     test->damaged = 0;
 }
 
-static void scan_skips_after_a_day_and_returns_after_256_blocks(void **state)
+UNIT_TEST(scan_skips_after_a_day_and_returns_after_256_blocks, set_up, tear_down)
 {
     struct test *test = *state;
     read_except(test, 300, 0);
@@ -447,7 +448,7 @@ static void scan_skips_after_a_day_and_returns_after_256_blocks(void **state)
     assert_int_equal(supply(test), 1);
 }
 
-static void daemon_below_the_beginning_of_the_pool_is_not_scanned(void **state)
+UNIT_TEST(daemon_below_the_beginning_of_the_pool_is_not_scanned, set_up, tear_down)
 {
     struct test *test = *state;
     int64_t height;
@@ -467,14 +468,14 @@ static void daemon_below_the_beginning_of_the_pool_is_not_scanned(void **state)
     assert_int_equal(height, 20161);
 }
 
-static void refused_block_costs_only_its_own_mark(void **state)
+UNIT_TEST(refused_block_costs_only_its_own_mark, set_up, tear_down)
 {
     struct test *test = *state;
     read_except(test, 302, 301);
     assert_true(book_of(test)->scan.marks[300 % SCAN_MARKS] != 0);
 }
 
-static void block_that_was_read_late_lets_the_scan_step_back_over_it(void **state)
+UNIT_TEST(block_that_was_read_late_lets_the_scan_step_back_over_it, set_up, tear_down)
 {
     struct test *test = *state;
     read_except(test, 50, 50);
@@ -500,7 +501,7 @@ static uint32_t mark_after_reading(struct test *test, int64_t scan_height, uint3
     return book->scan.marks[50];
 }
 
-static void unread_block_takes_no_place_of_another_mark(void **state)
+UNIT_TEST(unread_block_takes_no_place_of_another_mark, set_up, tear_down)
 {
     struct test *test = *state;
     restart(test, 400);
@@ -510,7 +511,7 @@ static void unread_block_takes_no_place_of_another_mark(void **state)
     assert_int_not_equal(mark_after_reading(test, 49 + SCAN_MARKS, 0), 0);
 }
 
-static void reorganisation_below_a_range_costs_256_blocks_more_once(void **state)
+UNIT_TEST(reorganisation_below_a_range_costs_256_blocks_more_once, set_up, tear_down)
 {
     struct test *test = *state;
     read_except(test, 500, 0);
@@ -520,7 +521,7 @@ static void reorganisation_below_a_range_costs_256_blocks_more_once(void **state
     assert_int_equal(supply_all(test), 1500 + SCAN_MARKS);
 }
 
-static void range_ends_at_the_first_block_whatever_its_mark_and_needs_no_gap_there(void **state)
+UNIT_TEST(range_ends_at_the_first_block_whatever_its_mark_and_needs_no_gap_there, set_up, tear_down)
 {
     struct test *test = *state;
     read_except(test, 2, 1);
@@ -530,7 +531,7 @@ static void range_ends_at_the_first_block_whatever_its_mark_and_needs_no_gap_the
     assert_int_equal(book_of(test)->unread.count + count_gaps(test, GAP_JOINED_LATER, NULL), 0);
 }
 
-static void range_that_cannot_be_split_stays_whole(void **state)
+UNIT_TEST(range_that_cannot_be_split_stays_whole, set_up, tear_down)
 {
     struct test *test = *state;
     read_except(test, 10, 0);
@@ -542,7 +543,7 @@ static void range_that_cannot_be_split_stays_whole(void **state)
     assert_int_equal(book_of(test)->unread.count, UNREAD_MAX);
 }
 
-static void end_and_cause_of_a_range_survive_a_restart(void **state)
+UNIT_TEST(end_and_cause_of_a_range_survive_a_restart, set_up, tear_down)
 {
     struct test *test = *state;
     restart(test, 2000);
@@ -555,7 +556,7 @@ static void end_and_cause_of_a_range_survive_a_restart(void **state)
     assert_int_equal(count_gaps(test, GAP_NO_BLOCKS, NULL), 1);
 }
 
-static void late_read_leaves_an_unread_block_unread(void **state)
+UNIT_TEST(late_read_leaves_an_unread_block_unread, set_up, tear_down)
 {
     struct test *test = *state;
     struct hanging_store hanging;
@@ -569,7 +570,7 @@ static void late_read_leaves_an_unread_block_unread(void **state)
     assert_int_equal(supply(test), 100);
 }
 
-static void released_gap_is_read_to_three_hours_before_it_and_no_other_block(void **state)
+UNIT_TEST(released_gap_is_read_to_three_hours_before_it_and_no_other_block, set_up, tear_down)
 {
     struct test *test = *state;
     put_released_gap(test, GAP_NO_BLOCKS, 1000, BLOCKS - 3000);
@@ -585,7 +586,8 @@ static void released_gap_is_read_to_three_hours_before_it_and_no_other_block(voi
     assert_int_equal(count_gaps(test, GAP_JOINED_LATER, NULL), 0);
 }
 
-static void released_gap_without_an_end_closes_for_the_week_before_the_newest_header(void **state)
+UNIT_TEST(released_gap_without_an_end_closes_for_the_week_before_the_newest_header, set_up,
+          tear_down)
 {
     struct test *test = *state;
     struct sharechain *chain = test->node.chain;
@@ -601,7 +603,7 @@ static void released_gap_without_an_end_closes_for_the_week_before_the_newest_he
 }
 
 // An earlier release stopped after it had chosen its first block, and before it had read that.
-static void skipped_beginning_is_a_gap_up_to_the_first_block_if_that_is_newer(void **state)
+UNIT_TEST(skipped_beginning_is_a_gap_up_to_the_first_block_if_that_is_newer, set_up, tear_down)
 {
     struct test *test = *state;
     for (int64_t until = 12; until >= 0; until -= 12) {
@@ -619,7 +621,7 @@ static void skipped_beginning_is_a_gap_up_to_the_first_block_if_that_is_newer(vo
     assert_gap(test, GAP_JOINED_LATER, 0, 11);
 }
 
-static void time_away_is_a_gap_from_the_start_if_it_exceeds_two_hours(void **state)
+UNIT_TEST(time_away_is_a_gap_from_the_start_if_it_exceeds_two_hours, set_up, tear_down)
 {
     struct test *test = *state;
     struct gaps gaps;
@@ -649,7 +651,7 @@ static int64_t seek(const struct test *test)
     return ledger_txid_height(test->ledger, COIN_AUX, &height) ? height : 0;
 }
 
-static void txid_is_requested_from_a_daemon_that_has_the_height_until_it_refuses(void **state)
+UNIT_TEST(txid_is_requested_from_a_daemon_that_has_the_height_until_it_refuses, set_up, tear_down)
 {
     struct test *test = *state;
     put_released_payments(test, 5);
@@ -671,7 +673,7 @@ static void txid_is_requested_from_a_daemon_that_has_the_height_until_it_refuses
     assert_txids_from(test, 6);
 }
 
-static void block_whose_txid_is_known_is_not_requested(void **state)
+UNIT_TEST(block_whose_txid_is_known_is_not_requested, set_up, tear_down)
 {
     struct test *test = *state;
     struct coinbase_output output = {1000, maker_aux_script(2)};
@@ -685,7 +687,7 @@ static void block_whose_txid_is_known_is_not_requested(void **state)
     assert_int_equal(seek(test), 0);
 }
 
-static void range_ends_with_a_block_that_is_hours_older_than_the_pool(void **state)
+UNIT_TEST(range_ends_with_a_block_that_is_hours_older_than_the_pool, set_up, tear_down)
 {
     struct test *test = *state;
     uint8_t bytes[HEADER_SIZE];
@@ -695,7 +697,7 @@ static void range_ends_with_a_block_that_is_hours_older_than_the_pool(void **sta
     assert_int_equal(book_of(test)->unread.count, 0);
 }
 
-static void start_migrates_nothing_without_a_released_gap(void **state)
+UNIT_TEST(start_migrates_nothing_without_a_released_gap, set_up, tear_down)
 {
     struct test *test = *state;
     put_released_scan(test, 30, 30);
@@ -720,7 +722,7 @@ static size_t count_solo_payments(struct test *test)
 }
 
 // Returns the number of requests.
-static void blocks_that_a_release_has_scanned_are_searched_once_for_solo_blocks(void **state)
+UNIT_TEST(blocks_that_a_release_has_scanned_are_searched_once_for_solo_blocks, set_up, tear_down)
 {
     struct test *test = *state;
     const uint8_t key[] = {COIN_AUX, 0};
@@ -749,7 +751,7 @@ static void blocks_that_a_release_has_scanned_are_searched_once_for_solo_blocks(
     assert_int_equal(supply_all(test) + count_gaps(test, GAP_NO_SOLO, NULL), 0);
 }
 
-static void backlog_that_a_release_has_begun_is_finished(void **state)
+UNIT_TEST(backlog_that_a_release_has_begun_is_finished, set_up, tear_down)
 {
     struct test *test = *state;
     put_released_scan(test, 1000, 1000);
@@ -763,7 +765,7 @@ static void backlog_that_a_release_has_begun_is_finished(void **state)
     assert_int_equal(supply_all(test) + count_gaps(test, GAP_NO_SOLO, NULL), 0);
 }
 
-static void solo_blocks_have_their_own_limit_and_keep_their_payments(void **state)
+UNIT_TEST(solo_blocks_have_their_own_limit_and_keep_their_payments, set_up, tear_down)
 {
     struct test *test = *state;
     struct coinbase_output output = {1000, maker_aux_script(2)};
@@ -784,7 +786,7 @@ static void solo_blocks_have_their_own_limit_and_keep_their_payments(void **stat
     assert_non_null(ledger_find(test->ledger, COIN_AUX, &test->ids[1]));
 }
 
-static void gap_of_a_block_that_a_release_has_left_out_is_read_again(void **state)
+UNIT_TEST(gap_of_a_block_that_a_release_has_left_out_is_read_again, set_up, tear_down)
 {
     struct test *test = *state;
     put_released_scan(test, BLOCKS, BLOCKS);
@@ -798,53 +800,4 @@ static void gap_of_a_block_that_a_release_has_left_out_is_read_again(void **stat
     assert_in_range(supply_all(test), 1, 500);
     assert_int_equal(count_middle_payments(test), 2);
     assert_int_equal(count_gaps(test, GAP_NO_SHARES, NULL), 0);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        SCAN_TEST(newest_blocks_come_first_and_restarts_lose_no_range),
-        SCAN_TEST(reorganisation_below_an_unread_range_is_read_again),
-        SCAN_TEST(scan_steps_back_over_blocks_that_a_reorganisation_has_replaced),
-        SCAN_TEST(scan_returns_from_a_tip_that_was_far_too_high),
-        SCAN_TEST(blocks_found_while_the_tip_was_far_too_high_are_read),
-        SCAN_TEST(first_start_with_a_tip_that_was_far_too_high_is_repeated),
-        SCAN_TEST(orphan_of_a_tip_that_was_far_too_high_is_checked_again),
-        SCAN_TEST(daemon_that_lacks_some_blocks_does_not_move_the_scan),
-        SCAN_TEST(gap_of_a_pruned_daemon_closes_and_a_first_start_reads_a_week),
-        SCAN_TEST(first_daemon_of_a_borrower_is_read_from_a_week_before_its_first_block),
-        SCAN_TEST(damaged_block_does_not_hide_older_ones),
-        SCAN_TEST(many_refused_blocks_are_all_read_later),
-        SCAN_TEST(released_gaps_are_found_by_their_times),
-        SCAN_TEST(released_gap_of_a_first_start_closes_for_a_week),
-        SCAN_TEST(released_payments_get_their_transaction_ids_newest_first),
-        SCAN_TEST(daemon_on_another_branch_hides_no_payment),
-        SCAN_TEST(blocks_saved_after_the_search_are_listed_too),
-        SCAN_TEST(rare_payments_have_their_transaction_ids),
-        SCAN_TEST(solo_payment_has_the_time_of_its_header_also_after_a_restart),
-        SCAN_TEST(late_read_does_not_hide_a_block_that_has_payments),
-        SCAN_TEST(scan_skips_after_a_day_and_returns_after_256_blocks),
-        SCAN_TEST(daemon_below_the_beginning_of_the_pool_is_not_scanned),
-        SCAN_TEST(refused_block_costs_only_its_own_mark),
-        SCAN_TEST(block_that_was_read_late_lets_the_scan_step_back_over_it),
-        SCAN_TEST(unread_block_takes_no_place_of_another_mark),
-        SCAN_TEST(reorganisation_below_a_range_costs_256_blocks_more_once),
-        SCAN_TEST(range_ends_at_the_first_block_whatever_its_mark_and_needs_no_gap_there),
-        SCAN_TEST(range_that_cannot_be_split_stays_whole),
-        SCAN_TEST(end_and_cause_of_a_range_survive_a_restart),
-        SCAN_TEST(late_read_leaves_an_unread_block_unread),
-        SCAN_TEST(released_gap_is_read_to_three_hours_before_it_and_no_other_block),
-        SCAN_TEST(released_gap_without_an_end_closes_for_the_week_before_the_newest_header),
-        SCAN_TEST(skipped_beginning_is_a_gap_up_to_the_first_block_if_that_is_newer),
-        SCAN_TEST(time_away_is_a_gap_from_the_start_if_it_exceeds_two_hours),
-        SCAN_TEST(txid_is_requested_from_a_daemon_that_has_the_height_until_it_refuses),
-        SCAN_TEST(block_whose_txid_is_known_is_not_requested),
-        SCAN_TEST(range_ends_with_a_block_that_is_hours_older_than_the_pool),
-        SCAN_TEST(start_migrates_nothing_without_a_released_gap),
-        SCAN_TEST(blocks_that_a_release_has_scanned_are_searched_once_for_solo_blocks),
-        SCAN_TEST(backlog_that_a_release_has_begun_is_finished),
-        SCAN_TEST(solo_blocks_have_their_own_limit_and_keep_their_payments),
-        SCAN_TEST(gap_of_a_block_that_a_release_has_left_out_is_read_again),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

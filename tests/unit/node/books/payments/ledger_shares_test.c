@@ -1,12 +1,8 @@
 // The blocks that the ledger finds in the shares of a merged pool.
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
-#include <cmocka.h>
 #include "node/books/payments/ledger_state.h"
+#include "tests/support/unit.h"
 #include "tests/unit/node/books/payments/late_read.h"
 #include "tests/unit/node/mining/chain_port/fixture.h"
 
@@ -154,7 +150,7 @@ static size_t count_blocks(const struct test *test, enum coin coin)
     return ledger_blocks(test->ledger, coin).count;
 }
 
-static void late_read_only_delays_a_block_and_its_txid(void **state)
+UNIT_TEST(late_read_only_delays_a_block_and_its_txid, set_up, tear_down)
 {
     struct test *test = *state;
     const struct mined blocks[] = {mine_block(test, 5, false), mine_block(test, 0, false)};
@@ -173,7 +169,7 @@ static void late_read_only_delays_a_block_and_its_txid(void **state)
     }
 }
 
-static void only_a_block_of_the_best_headers_is_stored_and_it_is_read_once(void **state)
+UNIT_TEST(only_a_block_of_the_best_headers_is_stored_and_it_is_read_once, set_up, tear_down)
 {
     struct test *test = *state;
     const struct mined beside = mine_block(test, 0, false), best = mine_block(test, 0, true);
@@ -186,7 +182,7 @@ static void only_a_block_of_the_best_headers_is_stored_and_it_is_read_once(void 
     assert_int_equal(store_durable(test->node.store), written);
 }
 
-static void without_a_daemon_the_headers_decide_a_race_but_pay_nothing(void **state)
+UNIT_TEST(without_a_daemon_the_headers_decide_a_race_but_pay_nothing, set_up, tear_down)
 {
     struct test *test = *state;
     const struct mined loser = mine_block(test, 0, false), winner = mine_block(test, 0, false);
@@ -205,7 +201,7 @@ static void without_a_daemon_the_headers_decide_a_race_but_pay_nothing(void **st
     assert_int_equal(payments_find(test->node.store, find(test, &winner), &time), FOUND_NO);
 }
 
-static void find_gets_the_facts_of_its_share(void **state)
+UNIT_TEST(find_gets_the_facts_of_its_share, set_up, tear_down)
 {
     struct test *test = *state;
     const struct mined mined = mine_block(test, 0, false);
@@ -217,7 +213,7 @@ static void find_gets_the_facts_of_its_share(void **state)
     assert_int_equal(block->link_height, 1);
 }
 
-static void each_call_adds_one_block_and_waits_for_the_daemon_to_check_it(void **state)
+UNIT_TEST(each_call_adds_one_block_and_waits_for_the_daemon_to_check_it, set_up, tear_down)
 {
     struct test *test = *state;
     for (int i = 0; i < 3; i++)
@@ -244,7 +240,7 @@ static int64_t links_for_next_block(struct test *test, struct mined *mined)
     return work < 0 ? -1 : (int64_t)(work * tip.height / u256_to_double(&tip.credits_to) + 0.5);
 }
 
-static void work_for_a_block_counts_from_the_last_one_that_was_in_the_chain(void **state)
+UNIT_TEST(work_for_a_block_counts_from_the_last_one_that_was_in_the_chain, set_up, tear_down)
 {
     struct test *test = *state;
     struct mined last;
@@ -263,7 +259,7 @@ static void work_for_a_block_counts_from_the_last_one_that_was_in_the_chain(void
     assert_true(ledger_block_work(0x04923456) == 0); // a negative target
 }
 
-static void node_that_has_joined_later_leaves_its_oldest_blocks_to_the_scan(void **state)
+UNIT_TEST(node_that_has_joined_later_leaves_its_oldest_blocks_to_the_scan, set_up, tear_down)
 {
     struct test *test = *state;
     struct port_node joined;
@@ -292,7 +288,7 @@ static void node_that_has_joined_later_leaves_its_oldest_blocks_to_the_scan(void
     port_node_close(&joined);
 }
 
-static void late_outputs_and_headers_only_delay_a_block(void **state)
+UNIT_TEST(late_outputs_and_headers_only_delay_a_block, set_up, tear_down)
 {
     struct test *test = *state;
     for (unsigned late = 1; late <= 4; late++) {
@@ -306,7 +302,7 @@ static void late_outputs_and_headers_only_delay_a_block(void **state)
     }
 }
 
-static void share_without_its_previous_header_is_skipped(void **state)
+UNIT_TEST(share_without_its_previous_header_is_skipped, set_up, tear_down)
 {
     struct test *test = *state;
     mine_block(test, 0, false);
@@ -316,7 +312,7 @@ static void share_without_its_previous_header_is_skipped(void **state)
     assert_int_equal(count_blocks(test, COIN_OWN), 0);
 }
 
-static void work_is_unknown_if_a_share_or_its_anchor_is_gone(void **state)
+UNIT_TEST(work_is_unknown_if_a_share_or_its_anchor_is_gone, set_up, tear_down)
 {
     struct test *test = *state;
     const struct mined mined = mine_block(test, 0, false);
@@ -330,7 +326,7 @@ static void work_is_unknown_if_a_share_or_its_anchor_is_gone(void **state)
 }
 
 // A miner can build a block on an older link than that of the block before it.
-static void work_is_unknown_if_the_last_block_has_a_later_anchor(void **state)
+UNIT_TEST(work_is_unknown_if_the_last_block_has_a_later_anchor, set_up, tear_down)
 {
     struct test *test = *state;
     const struct mined mined = mine_block(test, 0, false), later = mine_block(test, 0, false);
@@ -341,23 +337,4 @@ static void work_is_unknown_if_the_last_block_has_a_later_anchor(void **state)
     ledger_store_block(test->ledger, ledger_add(test->ledger, &last));
     follow(test);
     assert_true(find(test, &mined)->work_done < 0);
-}
-
-int main(void)
-{
-#define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
-    const struct CMUnitTest tests[] = {
-        TEST(late_read_only_delays_a_block_and_its_txid),
-        TEST(only_a_block_of_the_best_headers_is_stored_and_it_is_read_once),
-        TEST(without_a_daemon_the_headers_decide_a_race_but_pay_nothing),
-        TEST(find_gets_the_facts_of_its_share),
-        TEST(each_call_adds_one_block_and_waits_for_the_daemon_to_check_it),
-        TEST(work_for_a_block_counts_from_the_last_one_that_was_in_the_chain),
-        TEST(node_that_has_joined_later_leaves_its_oldest_blocks_to_the_scan),
-        TEST(late_outputs_and_headers_only_delay_a_block),
-        TEST(share_without_its_previous_header_is_skipped),
-        TEST(work_is_unknown_if_a_share_or_its_anchor_is_gone),
-        TEST(work_is_unknown_if_the_last_block_has_a_later_anchor),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

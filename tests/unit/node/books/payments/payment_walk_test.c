@@ -1,14 +1,10 @@
 // Pages of the payments to many addresses: complete for each period, and cheap for a short one.
 #include "node/books/payments/payment_walk.h"
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
-#include <cmocka.h>
 #include "node/books/payments/coinbases.h"
 #include "tests/support/share_maker.h"
+#include "tests/support/unit.h"
 #include "tests/unit/node/books/payments/late_read.h"
 
 #define DAY_S     86400
@@ -108,10 +104,9 @@ static enum found every_seventh(void *context, const struct script *script, stru
     return address % 7 == 0 ? FOUND_YES : FOUND_NO;
 }
 
-static void pages_have_each_payment_of_the_period_once_also_with_late_reads(void **state)
+UNIT_TEST(pages_have_each_payment_of_the_period_once_also_with_late_reads)
 {
     static const int64_t periods[][2] = {{-9999, 9999}, {20, 21}, {5, 45}, {198, 210}, {-20, 0}};
-    (void)state;
     struct store *store = new_store();
     struct hanging_store hanging;
     store_end_start(store);
@@ -132,18 +127,16 @@ static void pages_have_each_payment_of_the_period_once_also_with_late_reads(void
 }
 
 // Reading all payments takes five pages.
-static void payments_of_other_days_are_skipped(void **state)
+UNIT_TEST(payments_of_other_days_are_skipped)
 {
-    (void)state;
     struct store *store = new_store();
     assert_in_range(walk_all(store, walk_of(-20, -10), NULL).pages, 1, 2);
     assert_in_range(walk_all(store, walk_of(300, 400), NULL).pages, 1, 2);
     store_close(store);
 }
 
-static void days_without_a_block_read_no_payment_once_all_blocks_are_listed(void **state)
+UNIT_TEST(days_without_a_block_read_no_payment_once_all_blocks_are_listed)
 {
-    (void)state;
     struct store *store = new_store();
     struct hanging_store hanging;
     struct coinbase_output output = {7, maker_script(5)};
@@ -164,10 +157,9 @@ static void days_without_a_block_read_no_payment_once_all_blocks_are_listed(void
     store_close(store);
 }
 
-static void cursor_of_another_walk_is_refused(void **state)
+UNIT_TEST(cursor_of_another_walk_is_refused)
 {
     static const char *const texts[] = {"", "xy", "00000000ffffffff", "00000000ffffffff00", "000"};
-    (void)state;
     struct payment_walk walk = walk_of(0, 1);
     for (size_t i = 0; i < sizeof(texts) / sizeof(texts[0]); i++)
         assert_false(payment_walk_resume(&walk, texts[i]));
@@ -186,9 +178,8 @@ static void pay_one(struct store *store, struct script script, uint32_t height, 
     assert_true(payments_set(store, &block, true));
 }
 
-static void period_has_its_first_second_and_not_its_end(void **state)
+UNIT_TEST(period_has_its_first_second_and_not_its_end)
 {
-    (void)state;
     struct store *store = store_memory_new();
     struct payment_walk walk = walk_of(0, 1);
     struct payment_page page;
@@ -212,9 +203,8 @@ static void put_raw(struct store *store, const uint8_t *key, size_t key_size, si
                (struct bytes_view){value, value_size});
 }
 
-static void damaged_records_and_scripts_without_an_address_are_passed(void **state)
+UNIT_TEST(damaged_records_and_scripts_without_an_address_are_passed)
 {
-    (void)state;
     struct store *store = store_memory_new();
     uint8_t key[PAYMENTS_KEY_SIZE_MAX + 5] = {COIN_AUX};
     put_raw(store, key, 40, 13); // of an empty script
@@ -238,9 +228,8 @@ static enum found none_of_them(void *calls, const struct script *script, struct 
     return FOUND_NO;
 }
 
-static void page_ends_after_200_seeks_or_4000_records(void **state)
+UNIT_TEST(page_ends_after_200_seeks_or_4000_records)
 {
-    (void)state;
     struct store *store = store_memory_new();
     struct payment_walk walk = walk_of(0, 1);
     struct payment_page page;
@@ -280,17 +269,15 @@ static size_t count_beside(size_t wrong, int64_t offset_s)
     return count;
 }
 
-static void heights_are_skipped_only_after_four_payments_that_are_two_days_outside(void **state)
+UNIT_TEST(heights_are_skipped_only_after_four_payments_that_are_two_days_outside)
 {
-    (void)state;
     assert_true(count_beside(3, -9 * DAY_S) == 1 && count_beside(3, 9 * DAY_S) == 1);
     assert_true(count_beside(4, -2 * DAY_S) == 1 && count_beside(4, 3 * DAY_S - 1) == 1);
     assert_true(count_beside(4, -2 * DAY_S - 1) == 0 && count_beside(4, 3 * DAY_S) == 0);
 }
 
-static void block_whose_time_is_near_the_period_may_have_payments_in_it(void **state)
+UNIT_TEST(block_whose_time_is_near_the_period_may_have_payments_in_it)
 {
-    (void)state;
     struct store *store = store_memory_new();
     pay_one(store, maker_script(1), 1, BEGIN_S);
     assert_int_equal(coinbases_search(store, COIN_AUX, &(struct coinbase_search){0}), FOUND_NO);
@@ -304,9 +291,8 @@ static void block_whose_time_is_near_the_period_may_have_payments_in_it(void **s
     store_close(store);
 }
 
-static void cursor_that_is_too_long_or_not_hex_is_refused(void **state)
+UNIT_TEST(cursor_that_is_too_long_or_not_hex_is_refused)
 {
-    (void)state;
     struct payment_walk walk = walk_of(0, 1);
     char text[PAYMENT_WALK_CURSOR_SIZE + 2] = {0};
     memset(text, '0', sizeof(text) - 1);
@@ -318,9 +304,8 @@ static void cursor_that_is_too_long_or_not_hex_is_refused(void **state)
     assert_false(payment_walk_resume(&walk, text));
 }
 
-static void late_read_ends_the_page_and_a_later_page_does_not_check_the_period(void **state)
+UNIT_TEST(late_read_ends_the_page_and_a_later_page_does_not_check_the_period)
 {
-    (void)state;
     struct store *store = store_memory_new();
     struct payment_walk walk = walk_of(0, 1);
     struct payment_page page;
@@ -350,9 +335,8 @@ static enum found filter_late(void *context, const struct script *script, struct
     return is_repeated ? FOUND_YES : FOUND_LATER;
 }
 
-static void late_answer_of_the_filter_ends_the_page_and_skips_no_address(void **state)
+UNIT_TEST(late_answer_of_the_filter_ends_the_page_and_skips_no_address)
 {
-    (void)state;
     struct store *store = store_memory_new();
     struct script asked = {.size = 0};
     pay(store, 1, BEGIN_S);
@@ -364,23 +348,4 @@ static void late_answer_of_the_filter_ends_the_page_and_skips_no_address(void **
     assert_true(all.count > 0 && late.count == all.count && late.sats == all.sats);
     assert_true(late.pages >= all.count);
     store_close(store);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(pages_have_each_payment_of_the_period_once_also_with_late_reads),
-        cmocka_unit_test(payments_of_other_days_are_skipped),
-        cmocka_unit_test(days_without_a_block_read_no_payment_once_all_blocks_are_listed),
-        cmocka_unit_test(cursor_of_another_walk_is_refused),
-        cmocka_unit_test(period_has_its_first_second_and_not_its_end),
-        cmocka_unit_test(damaged_records_and_scripts_without_an_address_are_passed),
-        cmocka_unit_test(page_ends_after_200_seeks_or_4000_records),
-        cmocka_unit_test(heights_are_skipped_only_after_four_payments_that_are_two_days_outside),
-        cmocka_unit_test(block_whose_time_is_near_the_period_may_have_payments_in_it),
-        cmocka_unit_test(cursor_that_is_too_long_or_not_hex_is_refused),
-        cmocka_unit_test(late_read_ends_the_page_and_a_later_page_does_not_check_the_period),
-        cmocka_unit_test(late_answer_of_the_filter_ends_the_page_and_skips_no_address),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,13 +1,9 @@
 // The records of payments and of pairs of addresses, with damage and late reads.
 #include "node/books/payments/payments.h"
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
-#include <cmocka.h>
 #include "tests/support/share_maker.h"
+#include "tests/support/unit.h"
 #include "tests/unit/node/books/payments/late_read.h"
 
 static int set_up(void **state)
@@ -59,7 +55,7 @@ static struct bytes_view first_key(uint8_t bytes[100], size_t extra)
     return (struct bytes_view){bytes, key.size + 2 + 32 + extra};
 }
 
-static void late_read_changes_no_payment(void **state)
+UNIT_TEST(late_read_changes_no_payment, set_up, tear_down)
 {
     struct store *store = *state;
     struct hanging_store hanging;
@@ -78,7 +74,7 @@ static void late_read_changes_no_payment(void **state)
     assert_true(time_paid(store, 0) == 77 && time_paid(store, 1) == 77);
 }
 
-static void interrupted_change_of_two_payments_is_completed_with_their_time(void **state)
+UNIT_TEST(interrupted_change_of_two_payments_is_completed_with_their_time, set_up, tear_down)
 {
     struct store *store = *state;
     assert_true(set(store, 1, 77, true));
@@ -89,7 +85,7 @@ static void interrupted_change_of_two_payments_is_completed_with_their_time(void
     assert_int_equal(time_paid(store, 1), 0);
 }
 
-static void payments_that_agree_are_not_written_again(void **state)
+UNIT_TEST(payments_that_agree_are_not_written_again, set_up, tear_down)
 {
     struct store *store = *state;
     assert_true(set(store, 2, 77, false) && set(store, 0, 77, true));
@@ -100,7 +96,7 @@ static void payments_that_agree_are_not_written_again(void **state)
     assert_int_equal(store_durable(store), written);
 }
 
-static void damaged_records_are_no_payments(void **state)
+UNIT_TEST(damaged_records_are_no_payments, set_up, tear_down)
 {
     struct store *store = *state;
     const uint8_t value[13] = {1, 66};
@@ -125,7 +121,7 @@ static void damaged_records_are_no_payments(void **state)
     assert_int_equal(time_paid(NULL, 0), 0); // a program without a store
 }
 
-static void payees_come_in_pages_without_the_scripts_that_have_no_address(void **state)
+UNIT_TEST(payees_come_in_pages_without_the_scripts_that_have_no_address, set_up, tear_down)
 {
     struct store *store = *state;
     struct coinbase_output output = {1, {.size = 1, .bytes = {0x6a}}};
@@ -150,9 +146,8 @@ static void payees_come_in_pages_without_the_scripts_that_have_no_address(void *
 }
 
 // Each of these keys would make the walk return to an earlier script, or overflow one.
-static void damaged_key_ends_the_list_of_payees(void **state)
+UNIT_TEST(damaged_key_ends_the_list_of_payees, set_up, tear_down)
 {
-    (void)state;
     for (int kind = 0; kind < 3; kind++) {
         struct store *store = store_memory_new();
         struct payments_scripts page;
@@ -171,14 +166,14 @@ static void damaged_key_ends_the_list_of_payees(void **state)
     }
 }
 
-static void miner_without_an_auxiliary_address_has_no_pair(void **state)
+UNIT_TEST(miner_without_an_auxiliary_address_has_no_pair, set_up, tear_down)
 {
     payments_add_pair(*state, &(struct payee){.payout = maker_script(1)});
     payments_add_pair(NULL, &(struct payee){maker_script(1), maker_aux_script(1)});
     assert_int_equal(record_any(*state, RECORD_PAIR, RECORD_NO_KEY), FOUND_NO);
 }
 
-static void mark_of_missing_pairs_goes_only_when_each_payee_has_one(void **state)
+UNIT_TEST(mark_of_missing_pairs_goes_only_when_each_payee_has_one, set_up, tear_down)
 {
     struct store *store = *state;
     struct hanging_store hanging;
@@ -201,20 +196,4 @@ static void mark_of_missing_pairs_goes_only_when_each_payee_has_one(void **state
     assert_int_equal(payments_check_pair(store, &paired), FOUND_YES);
     assert_int_equal(payments_check_pair(store, &paired), FOUND_NO);
     assert_true(payments_read_unpaired(store, &until_s) == FOUND_NO && until_s == 0);
-}
-
-int main(void)
-{
-#define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
-    const struct CMUnitTest tests[] = {
-        TEST(late_read_changes_no_payment),
-        TEST(interrupted_change_of_two_payments_is_completed_with_their_time),
-        TEST(payments_that_agree_are_not_written_again),
-        TEST(damaged_records_are_no_payments),
-        TEST(payees_come_in_pages_without_the_scripts_that_have_no_address),
-        TEST(damaged_key_ends_the_list_of_payees),
-        TEST(miner_without_an_auxiliary_address_has_no_pair),
-        TEST(mark_of_missing_pairs_goes_only_when_each_payee_has_one),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

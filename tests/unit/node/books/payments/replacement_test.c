@@ -1,13 +1,9 @@
 // The books of blocks, payments and auxiliary addresses when the node changes to a chain without a
 // common link.
 #include "node/books/payments/ledger.h"
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdlib.h>
-#include <cmocka.h>
 #include "node/books/payments/aux_book.h"
+#include "tests/support/unit.h"
 #include "tests/unit/node/mining/chain_port/fixture.h"
 
 static void grow(struct port_node *node, uint32_t links, uint32_t block_links, int64_t *clock_s)
@@ -43,9 +39,8 @@ static bool is_recorded(const struct ledger *ledger, const struct hash256 *id)
     return block != NULL && ledger_is_pool_block(block) && block->outputs_count > 0;
 }
 
-static void blocks_of_both_chains_are_known_after_a_replacement(void **state)
+UNIT_TEST(blocks_of_both_chains_are_known_after_a_replacement)
 {
-    (void)state;
     struct pool pool;
     struct port_node large, small;
     port_pool(&pool);
@@ -99,9 +94,8 @@ static uint64_t follow_aux(struct aux_book *book, size_t *steps)
     return shares;
 }
 
-static void auxiliary_addresses_are_those_of_the_new_chain(void **state)
+UNIT_TEST(auxiliary_addresses_are_those_of_the_new_chain)
 {
-    (void)state;
     struct pool pool;
     struct port_node large, small;
     size_t steps;
@@ -129,13 +123,4 @@ static void auxiliary_addresses_are_those_of_the_new_chain(void **state)
     aux_book_free(ours);
     port_node_close(&large);
     port_node_close(&small);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(blocks_of_both_chains_are_known_after_a_replacement),
-        cmocka_unit_test(auxiliary_addresses_are_those_of_the_new_chain),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

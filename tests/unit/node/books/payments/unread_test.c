@@ -1,12 +1,8 @@
 // The ranges of unread blocks. A block's time is 100 s for each height.
 #include "node/books/payments/unread.h"
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
-#include <cmocka.h>
+#include "tests/support/unit.h"
 
 #define TIP 100000
 
@@ -31,9 +27,8 @@ static int64_t next(struct unread *unread, int64_t tip)
     return unread_next(unread, tip, &height) == NULL ? 0 : height;
 }
 
-static void touching_ranges_join_and_only_a_new_cause_begins_a_gap(void **state)
+UNIT_TEST(touching_ranges_join_and_only_a_new_cause_begins_a_gap)
 {
-    (void)state;
     struct unread unread = {.count = 0};
     struct unread_range refused = range_of(31, 31);
     refused.cause = GAP_NO_BLOCKS;
@@ -47,9 +42,8 @@ static void touching_ranges_join_and_only_a_new_cause_begins_a_gap(void **state)
     assert_int_equal(unread.count, 2);
 }
 
-static void range_that_is_known_by_its_times_joins_no_other(void **state)
+UNIT_TEST(range_that_is_known_by_its_times_joins_no_other)
 {
-    (void)state;
     struct unread unread = {.count = 0};
     struct unread_range timed = range_of(1, 30);
     timed.stop_s = 500;
@@ -67,9 +61,8 @@ static void fill(struct unread *unread, int64_t count, int64_t close)
         add(unread, range_of(20 * i + (i == close ? -5 : 1), 20 * i + 10));
 }
 
-static void full_list_joins_its_two_closest_ranges(void **state)
+UNIT_TEST(full_list_joins_its_two_closest_ranges)
 {
-    (void)state;
     struct unread unread;
     fill(&unread, UNREAD_MAX, 7);
     assert_int_equal(unread.count, UNREAD_MAX);
@@ -81,9 +74,8 @@ static void full_list_joins_its_two_closest_ranges(void **state)
     }
 }
 
-static void outage_is_open_until_the_scan_reads_a_block(void **state)
+UNIT_TEST(outage_is_open_until_the_scan_reads_a_block)
 {
-    (void)state;
     struct unread unread = {.count = 0};
     assert_false(unread_has_open_outage(&unread));
     add(&unread, range_of(1, 5));
@@ -97,9 +89,8 @@ static void outage_is_open_until_the_scan_reads_a_block(void **state)
     assert_false(unread_has_open_outage(&unread));
 }
 
-static void requests_stay_within_the_range_and_the_chain_and_end_after_three_refusals(void **state)
+UNIT_TEST(requests_stay_within_the_range_and_the_chain_and_end_after_three_refusals)
 {
-    (void)state;
     struct unread unread = {.count = 0};
     add(&unread, range_of(10, 20));
     add(&unread, range_of(30, 31));
@@ -117,9 +108,8 @@ static void requests_stay_within_the_range_and_the_chain_and_end_after_three_ref
     assert_int_equal(next(&unread, TIP), 31);
 }
 
-static void refused_blocks_get_a_range_of_their_own_if_there_is_room(void **state)
+UNIT_TEST(refused_blocks_get_a_range_of_their_own_if_there_is_room)
 {
-    (void)state;
     struct unread unread;
     struct unread_range *items = unread.items;
     fill(&unread, UNREAD_MAX - 1, -1);
@@ -140,9 +130,8 @@ static struct unread timed(int64_t low, int64_t high, int64_t until_s)
     return (struct unread){{{.low = low, .high = high, .until_s = until_s, .stop_s = 1}}, 1};
 }
 
-static void only_a_clearly_newer_block_narrows_a_range_that_is_known_by_its_times(void **state)
+UNIT_TEST(only_a_clearly_newer_block_narrows_a_range_that_is_known_by_its_times)
 {
-    (void)state;
     struct unread unread = {{range_of(1, 100)}, 1};
     assert_false(unread_seek(unread.items, 1000000));
     unread = timed(1, 100, 0);
@@ -161,9 +150,8 @@ static void only_a_clearly_newer_block_narrows_a_range_that_is_known_by_its_time
     assert_int_equal(next(&unread, TIP), 68);
 }
 
-static void bisection_ends_when_its_bounds_meet(void **state)
+UNIT_TEST(bisection_ends_when_its_bounds_meet)
 {
-    (void)state;
     for (int is_refused = 0; is_refused < 2; is_refused++) {
         struct unread unread = timed(1, 3, 500);
         assert_true(unread_seek(unread.items, 1000000));
@@ -176,9 +164,8 @@ static void bisection_ends_when_its_bounds_meet(void **state)
     }
 }
 
-static void range_that_is_known_by_its_times_never_grows(void **state)
+UNIT_TEST(range_that_is_known_by_its_times_never_grows)
 {
-    (void)state;
     struct unread unread = timed(1, 100, 0);
     unread_take(&unread, unread.items, 500);
     assert_int_equal(unread.items[0].until_s, 500);
@@ -188,9 +175,8 @@ static void range_that_is_known_by_its_times_never_grows(void **state)
     assert_int_equal(unread.items[0].until_s, 400);
 }
 
-static void cut_opens_only_the_ranges_that_it_shortens(void **state)
+UNIT_TEST(cut_opens_only_the_ranges_that_it_shortens)
 {
-    (void)state;
     struct unread unread = {{range_of(10, 20)}, 1};
     unread_cut(&unread, 20);
     assert_int_equal(unread.items[0].until_s, 2100);
@@ -208,30 +194,11 @@ static int64_t gap_end(bool is_first, int64_t until_s, int64_t now_s)
     return gaps.count == 0 ? -1 : gaps.items[0].until_s;
 }
 
-static void gap_never_ends_before_it_begins_and_none_is_older_than_the_pool(void **state)
+UNIT_TEST(gap_never_ends_before_it_begins_and_none_is_older_than_the_pool)
 {
-    (void)state;
     assert_int_equal(gap_end(false, 0, 5000), 5000);
     assert_int_equal(gap_end(false, 900, 5000), 1000);
     assert_int_equal(gap_end(true, 0, 900), 1000);
     assert_int_equal(gap_end(true, 1001, 5000), 1001);
     assert_int_equal(gap_end(true, 1000, 5000), -1);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(touching_ranges_join_and_only_a_new_cause_begins_a_gap),
-        cmocka_unit_test(range_that_is_known_by_its_times_joins_no_other),
-        cmocka_unit_test(full_list_joins_its_two_closest_ranges),
-        cmocka_unit_test(outage_is_open_until_the_scan_reads_a_block),
-        cmocka_unit_test(requests_stay_within_the_range_and_the_chain_and_end_after_three_refusals),
-        cmocka_unit_test(refused_blocks_get_a_range_of_their_own_if_there_is_room),
-        cmocka_unit_test(only_a_clearly_newer_block_narrows_a_range_that_is_known_by_its_times),
-        cmocka_unit_test(bisection_ends_when_its_bounds_meet),
-        cmocka_unit_test(range_that_is_known_by_its_times_never_grows),
-        cmocka_unit_test(cut_opens_only_the_ranges_that_it_shortens),
-        cmocka_unit_test(gap_never_ends_before_it_begins_and_none_is_older_than_the_pool),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

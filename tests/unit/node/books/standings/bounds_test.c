@@ -1,15 +1,11 @@
 // What standings cost however many addresses and teams there are, and what of a kept state is
 // believed.
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
-#include <cmocka.h>
 #include "node/coin/pow/sha256.h"
 #include "node/books/standings/state.h"
 #include "tests/support/share_maker.h"
+#include "tests/support/unit.h"
 
 #define FIRST_TIME 1700000000u
 #define PER_LINK   100u
@@ -76,9 +72,8 @@ static void count_link(struct test *test, uint32_t first)
     state_count(&test->state, &link);
 }
 
-static void addresses_and_teams_stay_bounded_and_the_largest_stay(void **state)
+UNIT_TEST(addresses_and_teams_stay_bounded_and_the_largest_stay)
 {
-    (void)state;
     struct test test;
     test_open(&test, 1);
     const uint32_t miners = 5 * STANDINGS_ADDRESSES_MAX / PER_LINK * PER_LINK;
@@ -101,9 +96,8 @@ static void addresses_and_teams_stay_bounded_and_the_largest_stay(void **state)
     test_close(&test);
 }
 
-static void who_was_forgotten_begins_anew(void **state)
+UNIT_TEST(who_was_forgotten_begins_anew)
 {
-    (void)state;
     struct test test;
     test_open(&test, 2);
     count_link(&test, 0);
@@ -130,9 +124,8 @@ static void encode(const struct test *test, struct buffer *out)
     assert_false(out->failed);
 }
 
-static void state_comes_back_as_it_was(void **state)
+UNIT_TEST(state_comes_back_as_it_was)
 {
-    (void)state;
     struct test one, other;
     struct buffer bytes, again;
     test_open(&one, 3);
@@ -162,9 +155,8 @@ static void state_comes_back_as_it_was(void **state)
 }
 
 // Up to format version 3, the sum followed the milestones.
-static void state_without_a_round_is_read(void **state)
+UNIT_TEST(state_without_a_round_is_read)
 {
-    (void)state;
     struct test one, other;
     struct buffer bytes;
     struct hash256 sum;
@@ -186,9 +178,8 @@ static void state_without_a_round_is_read(void **state)
     test_close(&other);
 }
 
-static void cut_or_spoiled_state_is_not_believed(void **state)
+UNIT_TEST(cut_or_spoiled_state_is_not_believed)
 {
-    (void)state;
     struct test one, other;
     struct buffer bytes;
     test_open(&one, 5);
@@ -210,9 +201,8 @@ static void cut_or_spoiled_state_is_not_believed(void **state)
 }
 
 // With a sum that is right, the reading itself has to hold.
-static void state_that_breaks_its_form_is_not_read(void **state)
+UNIT_TEST(state_that_breaks_its_form_is_not_read)
 {
-    (void)state;
     struct test one, other;
     struct buffer bytes;
     test_open(&one, 8);
@@ -237,9 +227,8 @@ static void state_that_breaks_its_form_is_not_read(void **state)
     test_close(&other);
 }
 
-static void only_the_newest_milestones_are_kept(void **state)
+UNIT_TEST(only_the_newest_milestones_are_kept)
 {
-    (void)state;
     struct test test;
     test_open(&test, 7);
     struct milestone milestone = {.kind = MILESTONE_BLOCK};
@@ -250,18 +239,4 @@ static void only_the_newest_milestones_are_kept(void **state)
     }
     assert_true(test.state.milestones_count >= STANDINGS_MILESTONES_MAX);
     test_close(&test);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(addresses_and_teams_stay_bounded_and_the_largest_stay),
-        cmocka_unit_test(who_was_forgotten_begins_anew),
-        cmocka_unit_test(state_comes_back_as_it_was),
-        cmocka_unit_test(state_without_a_round_is_read),
-        cmocka_unit_test(cut_or_spoiled_state_is_not_believed),
-        cmocka_unit_test(state_that_breaks_its_form_is_not_read),
-        cmocka_unit_test(only_the_newest_milestones_are_kept),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

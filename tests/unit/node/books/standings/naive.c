@@ -1,9 +1,7 @@
+#include "tests/support/unit.h"
 #include "tests/unit/node/books/standings/naive.h"
-#include <setjmp.h>
-#include <stdarg.h>
 #include <stdlib.h>
 #include <string.h>
-#include <cmocka.h>
 #include "node/coin/pow/target.h"
 
 static struct naive_credit *append(struct naive *naive)

@@ -2,16 +2,12 @@
 // whole chain computed anew.
 #include "node/books/standings/standings.h"
 #include <math.h>
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
-#include <cmocka.h>
 #include "node/books/standings/state.h"
 #include "tests/support/hanging_store.h"
 #include "tests/support/raw_store.h"
+#include "tests/support/unit.h"
 #include "tests/unit/node/mining/chain_port/fixture.h"
 #include "tests/unit/node/books/standings/naive.h"
 
@@ -221,9 +217,8 @@ static void race(struct two_followers *pair)
     learn(pair, &pair->a, &pair->b);
 }
 
-static void incremental_standings_are_those_of_the_whole_chain(void **state)
+UNIT_TEST(incremental_standings_are_those_of_the_whole_chain)
 {
-    (void)state;
     for (uint64_t seed = 1; seed <= 12; seed++) {
         struct two_followers pair;
         struct standings_stats a, b;
@@ -243,9 +238,8 @@ static void incremental_standings_are_those_of_the_whole_chain(void **state)
     }
 }
 
-static void restart_comes_to_the_same_state(void **state)
+UNIT_TEST(restart_comes_to_the_same_state)
 {
-    (void)state;
     struct two_followers pair;
     pair_open(&pair, 21);
     learn(&pair, &pair.a, &pair.b);
@@ -289,9 +283,8 @@ static uint32_t since_height(const struct follower *follower)
     return view.since;
 }
 
-static void state_of_an_earlier_release_is_read_and_then_replaced(void **state)
+UNIT_TEST(state_of_an_earlier_release_is_read_and_then_replaced)
 {
-    (void)state;
     struct two_followers pair;
     struct buffer bytes;
     struct state_encoder encoder = {.parts_done = 0};
@@ -319,9 +312,8 @@ static void state_of_an_earlier_release_is_read_and_then_replaced(void **state)
     pair_close(&pair);
 }
 
-static void either_slot_is_enough(void **state)
+UNIT_TEST(either_slot_is_enough)
 {
-    (void)state;
     for (uint8_t slot = 0; slot < 2; slot++) {
         struct two_followers pair;
         pair_open(&pair, 23);
@@ -344,9 +336,8 @@ static bool note_largest(void *context, const void *key, size_t key_size, const 
     return true;
 }
 
-static void long_chain_is_counted_in_steps_and_saved_once_in_small_records(void **state)
+UNIT_TEST(long_chain_is_counted_in_steps_and_saved_once_in_small_records)
 {
-    (void)state;
     struct two_followers pair;
     size_t steps = 1, largest = 0;
     pair_open(&pair, 24);
@@ -400,9 +391,8 @@ static void assert_carried_over(struct two_followers *pair)
     }
 }
 
-static void deep_reorganisation_of_a_pruned_chain_keeps_the_counts(void **state)
+UNIT_TEST(deep_reorganisation_of_a_pruned_chain_keeps_the_counts)
 {
-    (void)state;
     struct two_followers pair;
     pair_open(&pair, 25);
     grow_old(&pair);
@@ -417,9 +407,8 @@ static void deep_reorganisation_of_a_pruned_chain_keeps_the_counts(void **state)
     pair_close(&pair);
 }
 
-static void chain_without_a_common_link_keeps_the_counts(void **state)
+UNIT_TEST(chain_without_a_common_link_keeps_the_counts)
 {
-    (void)state;
     struct two_followers pair;
     pair_open(&pair, 26);
     grow(&pair, &pair.a, 1000, SPACING);
@@ -432,9 +421,8 @@ static void chain_without_a_common_link_keeps_the_counts(void **state)
     pair_close(&pair);
 }
 
-static void pruned_links_stay_counted(void **state)
+UNIT_TEST(pruned_links_stay_counted)
 {
-    (void)state;
     struct two_followers pair;
     pair_open(&pair, 31);
     learn(&pair, &pair.a, &pair.b);
@@ -454,9 +442,8 @@ static void pruned_links_stay_counted(void **state)
     pair_close(&pair);
 }
 
-static void standings_without_kept_states_say_from_where_they_are_known(void **state)
+UNIT_TEST(standings_without_kept_states_say_from_where_they_are_known)
 {
-    (void)state;
     struct two_followers pair;
     pair_open(&pair, 32);
     grow(&pair, &pair.a, 480, SPACING);
@@ -479,9 +466,8 @@ static void standings_without_kept_states_say_from_where_they_are_known(void **s
     pair_close(&pair);
 }
 
-static void pruned_start_counts_from_where_credits_are_known(void **state)
+UNIT_TEST(pruned_start_counts_from_where_credits_are_known)
 {
-    (void)state;
     struct two_followers pair;
     pair_open(&pair, 33);
     grow(&pair, &pair.a, 700, SPACING);
@@ -494,9 +480,8 @@ static void pruned_start_counts_from_where_credits_are_known(void **state)
     pair_close(&pair);
 }
 
-static void nothing_is_known_of_an_empty_chain(void **state)
+UNIT_TEST(nothing_is_known_of_an_empty_chain)
 {
-    (void)state;
     struct two_followers pair;
     pair_open(&pair, 41);
     struct standings_view view;
@@ -513,9 +498,8 @@ static void nothing_is_known_of_an_empty_chain(void **state)
     pair_close(&pair);
 }
 
-static void credited_work_is_that_of_the_links_credits(void **state)
+UNIT_TEST(credited_work_is_that_of_the_links_credits)
 {
-    (void)state;
     struct two_followers pair;
     pair_open(&pair, 42);
     grow(&pair, &pair.a, 40, SPACING);
@@ -533,9 +517,8 @@ static void credited_work_is_that_of_the_links_credits(void **state)
     pair_close(&pair);
 }
 
-static void one_is_found_by_itself(void **state)
+UNIT_TEST(one_is_found_by_itself)
 {
-    (void)state;
     struct two_followers pair;
     pair_open(&pair, 43);
     grow(&pair, &pair.a, 40, SPACING);
@@ -558,24 +541,4 @@ static void one_is_found_by_itself(void **state)
     assert_false(standings_find(pair.a.standings, &nobody, STANDINGS_DAY, &nobody));
     free(teams);
     pair_close(&pair);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(incremental_standings_are_those_of_the_whole_chain),
-        cmocka_unit_test(restart_comes_to_the_same_state),
-        cmocka_unit_test(state_of_an_earlier_release_is_read_and_then_replaced),
-        cmocka_unit_test(either_slot_is_enough),
-        cmocka_unit_test(long_chain_is_counted_in_steps_and_saved_once_in_small_records),
-        cmocka_unit_test(deep_reorganisation_of_a_pruned_chain_keeps_the_counts),
-        cmocka_unit_test(chain_without_a_common_link_keeps_the_counts),
-        cmocka_unit_test(pruned_links_stay_counted),
-        cmocka_unit_test(standings_without_kept_states_say_from_where_they_are_known),
-        cmocka_unit_test(pruned_start_counts_from_where_credits_are_known),
-        cmocka_unit_test(nothing_is_known_of_an_empty_chain),
-        cmocka_unit_test(credited_work_is_that_of_the_links_credits),
-        cmocka_unit_test(one_is_found_by_itself),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,25 +1,20 @@
 // Commands without a running node, and commands with wrong arguments: exit status and output.
 #include "node/cli/command/line.h"
 #include <fcntl.h>
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
-#include <cmocka.h>
 #include "node/cli/command/password_prompt.h"
 #include "node/io/start_failure.h"
 #include "node/io/start_mark.h"
 #include "node/setup/notice.h"
 #include "tests/support/test_folder.h"
+#include "tests/support/unit.h"
 #include "tests/unit/node/cli/command/run.h"
 
-static void question_without_a_node_says_where_it_was_asked(void **state)
+UNIT_TEST(question_without_a_node_says_where_it_was_asked)
 {
-    (void)state;
     static const char *const names[] = {"status",  "miners", "blocks", "luck", "credits",
                                         "daemons", "peers",  "dht",    "chain"};
     for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
@@ -44,9 +39,8 @@ static void question_without_a_node_says_where_it_was_asked(void **state)
     assert_fails(&payouts, EXIT_MISUSED, "comma|semicolon|decimal-comma");
 }
 
-static void status_of_a_starting_node_asks_for_no_restart(void **state)
+UNIT_TEST(status_of_a_starting_node_asks_for_no_restart)
 {
-    (void)state;
     const struct test_folder folder = test_folder_new();
     char data[TEST_PATH_SIZE];
     struct said said;
@@ -67,9 +61,8 @@ static void status_of_a_starting_node_asks_for_no_restart(void **state)
     test_folder_remove(&folder);
 }
 
-static void status_of_a_node_that_waits_for_its_setup_is_page_and_code(void **state)
+UNIT_TEST(status_of_a_node_that_waits_for_its_setup_is_page_and_code)
 {
-    (void)state;
     const struct test_folder folder = test_folder_new();
     const char *data = folder.path;
     char path[TEST_PATH_SIZE];
@@ -93,9 +86,8 @@ static void status_of_a_node_that_waits_for_its_setup_is_page_and_code(void **st
     test_folder_remove(&folder);
 }
 
-static void node_without_its_files_does_not_start(void **state)
+UNIT_TEST(node_without_its_files_does_not_start)
 {
-    (void)state;
     struct run what = {"node", ARGV("--daemon", "http://a")};
     assert_fails(&what, EXIT_MISUSED, "pool: missing");
     assert_fails(&what, EXIT_MISUSED, "shoal node --setup");
@@ -105,9 +97,8 @@ static void node_without_its_files_does_not_start(void **state)
     assert_fails(&what, EXIT_MISUSED, "config: cannot read \"/nowhere/c\"");
 }
 
-static void values_in_force_are_printed(void **state)
+UNIT_TEST(values_in_force_are_printed)
 {
-    (void)state;
     struct said said;
     struct run what = {"config",
                        ARGV("--pool", "p", "--daemon", "http://a", "--log-level", "warn")};
@@ -135,9 +126,103 @@ static void write_name(const char *name, bool is_roff, char out[64])
     out[size] = '\0';
 }
 
-static void every_command_is_in_the_help_the_manual_and_the_completions(void **state)
+static int run_with_input(const struct run *what, const char *input, struct said *said)
 {
-    (void)state;
+    int file = temporary_file(), old = dup(STDIN_FILENO);
+    assert_int_equal(pwrite(file, input, strlen(input), 0), strlen(input));
+    dup2(file, STDIN_FILENO);
+    int status = run(what, said);
+    dup2(old, STDIN_FILENO);
+    close(old);
+    close(file);
+    return status;
+}
+
+// Without a running node, the commands use its files.
+UNIT_TEST(accounts_are_made_and_removed_while_no_node_runs)
+{
+    const struct test_folder folder = test_folder_new();
+    const char *data = folder.path;
+    char path[TEST_PATH_SIZE];
+    struct said *said = malloc(sizeof(*said));
+    assert_non_null(said);
+    struct run what = {"account", ARGV("add", "alice", "--role", "admin", "--data", data)};
+    assert_int_equal(run_with_input(&what, "too short\n", said), EXIT_FAILED);
+    assert_non_null(strstr(said->error, "fewer than 10 characters"));
+    assert_int_equal(run_with_input(&what, "", said), EXIT_FAILED);
+    assert_non_null(strstr(said->error, "the password is missing"));
+    assert_int_equal(run_with_input(&what, "correct horse battery\n", said), EXIT_OK);
+    assert_int_equal(run_with_input(&what, "correct horse battery\n", said), EXIT_FAILED);
+    assert_non_null(strstr(said->error, "already"));
+    what =
+        (struct run){"token", ARGV("create", "--role", "viewer", "--label", "x", "--data", data)};
+    assert_int_equal(run(&what, said), EXIT_OK);
+    assert_int_equal(strncmp(said->out, "shoal_", 6), 0);
+    what = (struct run){"account", ARGV("remove", "alice", "--data", data)};
+    assert_int_equal(run(&what, said), EXIT_OK);
+    assert_int_equal(run(&what, said), EXIT_FAILED);
+    what = (struct run){"audit", ARGV("--data", data)};
+    assert_int_equal(run(&what, said), EXIT_OK);
+    assert_non_null(strstr(said->out, "accounts/remove"));
+    assert_null(strstr(said->out, "argon2"));
+    what = (struct run){"drain", ARGV("--data", data)};
+    assert_int_equal(run(&what, said), EXIT_UNREACHED);
+    static const char *const names[] = {"accounts.json", "accounts.lock", "audit.log"};
+    for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++)
+        assert_int_equal(unlink(test_folder_file(&folder, names[i], path)), 0);
+    assert_int_equal(rmdir(data), 0); // it has no other file
+    free(said);
+}
+
+UNIT_TEST(wrong_words_of_an_operator_are_named)
+{
+    struct run what = {"ban", ARGV("192.0.2.1", "--for", "5y", "--data", "/x")};
+    assert_fails(&what, EXIT_MISUSED, "\"5y\" must be a duration");
+    what = (struct run){"log-level", ARGV("loud")};
+    assert_fails(&what, EXIT_MISUSED, "must be one of error|warn|info|debug");
+    what = (struct run){"token", ARGV("create", "--role", "god", "--label", "x")};
+    assert_fails(&what, EXIT_MISUSED, "must be one of viewer|operator|admin");
+    what = (struct run){"account", ARGV("add", "bob", "--data", "/nowhere/at")};
+    assert_fails(&what, EXIT_FAILED, "/nowhere/at");
+}
+
+static void assert_password(const char *bytes, size_t size, const char *password)
+{
+    int ends[2], old = dup(STDIN_FILENO);
+    char out[PASSWORD_PROMPT_SIZE];
+    assert_int_equal(pipe(ends), 0);
+    assert_int_equal(write(ends[1], bytes, size), size);
+    close(ends[1]);
+    dup2(ends[0], STDIN_FILENO);
+    close(ends[0]);
+    assert_true(password_prompt_read("", out));
+    dup2(old, STDIN_FILENO);
+    close(old);
+    assert_string_equal(out, password);
+}
+
+UNIT_TEST(password_from_any_shell_is_the_same)
+{
+    static const char wide[] = "\xff\xfe \0s\0e\0\"\0\r\0\n";
+    assert_password(" se\"\n", 5, " se\"");
+    assert_password(" se\"\r\n", 6, " se\"");
+    assert_password("\ufeff se\"", 7, " se\"");
+    assert_password(wide, sizeof(wide), " se\"");
+}
+
+UNIT_TEST(pasted_words_are_taken_as_meant)
+{
+    struct said said;
+    struct run new = {"pool", ARGV("new", "--chain", "“regtest”", "--name=\u00a0reef", "--hashrate",
+                                   "'1M'", "--anchor-height", "0", "--anchor-header", ANCHOR, "-")};
+    assert_int_equal(run(&new, &said), EXIT_OK);
+    assert_non_null(strstr(said.out, "\nname = reef\n"));
+    struct run dash = {"pool", ARGV("check", "p", "—daemon")};
+    assert_fails(&dash, EXIT_MISUSED, "it contains U+2014, a dash instead of a hyphen");
+}
+
+UNIT_TEST(every_command_is_in_the_help_the_manual_and_the_completions)
+{
     static const struct {
         const char *name;
         const char *argument; // NULL: none
@@ -168,9 +253,8 @@ static void every_command_is_in_the_help_the_manual_and_the_completions(void **s
     free(said);
 }
 
-static void first_help_fits_a_terminal_and_leads_to_the_rest(void **state)
+UNIT_TEST(first_help_fits_a_terminal_and_leads_to_the_rest)
 {
-    (void)state;
     struct said said;
     struct run what = {"help", ARGV(NULL)};
     assert_int_equal(run(&what, &said), EXIT_OK);
@@ -182,9 +266,8 @@ static void first_help_fits_a_terminal_and_leads_to_the_rest(void **state)
     assert_non_null(strstr(said.out, "\"shoal help --all\""));
 }
 
-static void flags_that_may_be_left_out_stand_in_brackets(void **state)
+UNIT_TEST(flags_that_may_be_left_out_stand_in_brackets)
 {
-    (void)state;
     struct said said;
     struct run what = {"help", ARGV("account")};
     assert_int_equal(run(&what, &said), EXIT_OK);
@@ -194,9 +277,8 @@ static void flags_that_may_be_left_out_stand_in_brackets(void **state)
     assert_non_null(strstr(said.out, "create --role viewer|operator|admin --label TEXT [--"));
 }
 
-static void every_flag_is_shown_with_hyphens(void **state)
+UNIT_TEST(every_flag_is_shown_with_hyphens)
 {
-    (void)state;
     struct said said;
     struct run what = {"help", ARGV("pool")};
     assert_int_equal(run(&what, &said), EXIT_OK);
@@ -209,9 +291,45 @@ static void every_flag_is_shown_with_hyphens(void **state)
     assert_null(strstr(said.out, "--link_spacing"));
 }
 
-static void shells_complete_the_names_of_built_in_pools(void **state)
+UNIT_TEST(split_fallback_and_tor_are_topics_and_hints)
 {
-    (void)state;
+    static const struct {
+        const char *word, *flag, *setting;
+    } topics[] = {{"split", "--split=90", "upstream-share"},
+                  {"fallback", "--fallback", "upstream-url"},
+                  {"Fall-Back", "--failover-url", "upstream-url"},
+                  {"Tor", "--tor", "proxy"}};
+    static const char *const shells[] = {"bash", "zsh", "fish"};
+    struct said said;
+    for (size_t i = 0; i < sizeof(topics) / sizeof(topics[0]); i++) {
+        assert_int_equal(run(&(struct run){"help", ARGV(topics[i].word)}, &said), EXIT_OK);
+        assert_non_null(strstr(said.out, topics[i].setting));
+        assert_fails(&(struct run){"config", ARGV(topics[i].flag)}, EXIT_MISUSED,
+                     topics[i].setting);
+        assert_fails(&(struct run){"status", ARGV(topics[i].flag)}, EXIT_MISUSED,
+                     topics[i].setting);
+    }
+    for (size_t i = 0; i < sizeof(shells) / sizeof(shells[0]); i++) {
+        assert_int_equal(run(&(struct run){"completion", ARGV(shells[i])}, &said), EXIT_OK);
+        assert_non_null(strstr(said.out, " split fallback tor"));
+    }
+}
+
+UNIT_TEST(version_names_copyright_and_licence)
+{
+    struct said said;
+    struct run what = {"version", ARGV(NULL)};
+    assert_int_equal(run(&what, &said), EXIT_OK);
+    assert_string_equal(said.out, "shoal " SHOAL_VERSION "\n"
+                                  "Commit: unknown\n"
+                                  "Copyright (c) 2026 The shoal developers\n"
+                                  "Licence: MIT\n");
+    what.argv = ARGV("1");
+    assert_fails(&what, EXIT_MISUSED, "unexpected argument \"1\"");
+}
+
+UNIT_TEST(shells_complete_the_names_of_built_in_pools)
+{
     static const char *const wanted[][2] = {
         {"bash", "--pool) _shoal_files -f 'bitcoin bitcoincash litecoin "},
         {"bash", "files=-f words='bitcoin bitcoincash litecoin "},
@@ -225,9 +343,8 @@ static void shells_complete_the_names_of_built_in_pools(void **state)
     }
 }
 
-static void command_that_is_none_is_told_from_one_that_may_be_meant(void **state)
+UNIT_TEST(command_that_is_none_is_told_from_one_that_may_be_meant)
 {
-    (void)state;
     struct run what = {"help", ARGV("stats")};
     assert_fails(&what, EXIT_MISUSED, "did you mean \"status\"?");
     what.argv = ARGV("splt");
@@ -264,166 +381,4 @@ static void command_that_is_none_is_told_from_one_that_may_be_meant(void **state
     assert_fails(&what, EXIT_MISUSED, "flags begin with --");
     what.argv = ARGV("--", "--json");
     assert_fails(&what, EXIT_MISUSED, "unexpected argument \"--json\"");
-}
-
-static void split_fallback_and_tor_are_topics_and_hints(void **state)
-{
-    (void)state;
-    static const struct {
-        const char *word, *flag, *setting;
-    } topics[] = {{"split", "--split=90", "upstream-share"},
-                  {"fallback", "--fallback", "upstream-url"},
-                  {"Fall-Back", "--failover-url", "upstream-url"},
-                  {"Tor", "--tor", "proxy"}};
-    static const char *const shells[] = {"bash", "zsh", "fish"};
-    struct said said;
-    for (size_t i = 0; i < sizeof(topics) / sizeof(topics[0]); i++) {
-        assert_int_equal(run(&(struct run){"help", ARGV(topics[i].word)}, &said), EXIT_OK);
-        assert_non_null(strstr(said.out, topics[i].setting));
-        assert_fails(&(struct run){"config", ARGV(topics[i].flag)}, EXIT_MISUSED,
-                     topics[i].setting);
-        assert_fails(&(struct run){"status", ARGV(topics[i].flag)}, EXIT_MISUSED,
-                     topics[i].setting);
-    }
-    for (size_t i = 0; i < sizeof(shells) / sizeof(shells[0]); i++) {
-        assert_int_equal(run(&(struct run){"completion", ARGV(shells[i])}, &said), EXIT_OK);
-        assert_non_null(strstr(said.out, " split fallback tor"));
-    }
-}
-
-static void version_names_copyright_and_licence(void **state)
-{
-    (void)state;
-    struct said said;
-    struct run what = {"version", ARGV(NULL)};
-    assert_int_equal(run(&what, &said), EXIT_OK);
-    assert_string_equal(said.out, "shoal " SHOAL_VERSION "\n"
-                                  "Commit: unknown\n"
-                                  "Copyright (c) 2026 The shoal developers\n"
-                                  "Licence: MIT\n");
-    what.argv = ARGV("1");
-    assert_fails(&what, EXIT_MISUSED, "unexpected argument \"1\"");
-}
-
-static int run_with_input(const struct run *what, const char *input, struct said *said)
-{
-    int file = temporary_file(), old = dup(STDIN_FILENO);
-    assert_int_equal(pwrite(file, input, strlen(input), 0), strlen(input));
-    dup2(file, STDIN_FILENO);
-    int status = run(what, said);
-    dup2(old, STDIN_FILENO);
-    close(old);
-    close(file);
-    return status;
-}
-
-// Without a running node, the commands use its files.
-static void accounts_are_made_and_removed_while_no_node_runs(void **state)
-{
-    (void)state;
-    const struct test_folder folder = test_folder_new();
-    const char *data = folder.path;
-    char path[TEST_PATH_SIZE];
-    struct said *said = malloc(sizeof(*said));
-    assert_non_null(said);
-    struct run what = {"account", ARGV("add", "alice", "--role", "admin", "--data", data)};
-    assert_int_equal(run_with_input(&what, "too short\n", said), EXIT_FAILED);
-    assert_non_null(strstr(said->error, "fewer than 10 characters"));
-    assert_int_equal(run_with_input(&what, "", said), EXIT_FAILED);
-    assert_non_null(strstr(said->error, "the password is missing"));
-    assert_int_equal(run_with_input(&what, "correct horse battery\n", said), EXIT_OK);
-    assert_int_equal(run_with_input(&what, "correct horse battery\n", said), EXIT_FAILED);
-    assert_non_null(strstr(said->error, "already"));
-    what =
-        (struct run){"token", ARGV("create", "--role", "viewer", "--label", "x", "--data", data)};
-    assert_int_equal(run(&what, said), EXIT_OK);
-    assert_int_equal(strncmp(said->out, "shoal_", 6), 0);
-    what = (struct run){"account", ARGV("remove", "alice", "--data", data)};
-    assert_int_equal(run(&what, said), EXIT_OK);
-    assert_int_equal(run(&what, said), EXIT_FAILED);
-    what = (struct run){"audit", ARGV("--data", data)};
-    assert_int_equal(run(&what, said), EXIT_OK);
-    assert_non_null(strstr(said->out, "accounts/remove"));
-    assert_null(strstr(said->out, "argon2"));
-    what = (struct run){"drain", ARGV("--data", data)};
-    assert_int_equal(run(&what, said), EXIT_UNREACHED);
-    static const char *const names[] = {"accounts.json", "accounts.lock", "audit.log"};
-    for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++)
-        assert_int_equal(unlink(test_folder_file(&folder, names[i], path)), 0);
-    assert_int_equal(rmdir(data), 0); // it has no other file
-    free(said);
-}
-
-static void wrong_words_of_an_operator_are_named(void **state)
-{
-    (void)state;
-    struct run what = {"ban", ARGV("192.0.2.1", "--for", "5y", "--data", "/x")};
-    assert_fails(&what, EXIT_MISUSED, "\"5y\" must be a duration");
-    what = (struct run){"log-level", ARGV("loud")};
-    assert_fails(&what, EXIT_MISUSED, "must be one of error|warn|info|debug");
-    what = (struct run){"token", ARGV("create", "--role", "god", "--label", "x")};
-    assert_fails(&what, EXIT_MISUSED, "must be one of viewer|operator|admin");
-    what = (struct run){"account", ARGV("add", "bob", "--data", "/nowhere/at")};
-    assert_fails(&what, EXIT_FAILED, "/nowhere/at");
-}
-
-static void assert_password(const char *bytes, size_t size, const char *password)
-{
-    int ends[2], old = dup(STDIN_FILENO);
-    char out[PASSWORD_PROMPT_SIZE];
-    assert_int_equal(pipe(ends), 0);
-    assert_int_equal(write(ends[1], bytes, size), size);
-    close(ends[1]);
-    dup2(ends[0], STDIN_FILENO);
-    close(ends[0]);
-    assert_true(password_prompt_read("", out));
-    dup2(old, STDIN_FILENO);
-    close(old);
-    assert_string_equal(out, password);
-}
-
-static void password_from_any_shell_is_the_same(void **state)
-{
-    (void)state;
-    static const char wide[] = "\xff\xfe \0s\0e\0\"\0\r\0\n";
-    assert_password(" se\"\n", 5, " se\"");
-    assert_password(" se\"\r\n", 6, " se\"");
-    assert_password("\ufeff se\"", 7, " se\"");
-    assert_password(wide, sizeof(wide), " se\"");
-}
-
-static void pasted_words_are_taken_as_meant(void **state)
-{
-    (void)state;
-    struct said said;
-    struct run new = {"pool", ARGV("new", "--chain", "“regtest”", "--name=\u00a0reef", "--hashrate",
-                                   "'1M'", "--anchor-height", "0", "--anchor-header", ANCHOR, "-")};
-    assert_int_equal(run(&new, &said), EXIT_OK);
-    assert_non_null(strstr(said.out, "\nname = reef\n"));
-    struct run dash = {"pool", ARGV("check", "p", "—daemon")};
-    assert_fails(&dash, EXIT_MISUSED, "it contains U+2014, a dash instead of a hyphen");
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(question_without_a_node_says_where_it_was_asked),
-        cmocka_unit_test(status_of_a_starting_node_asks_for_no_restart),
-        cmocka_unit_test(status_of_a_node_that_waits_for_its_setup_is_page_and_code),
-        cmocka_unit_test(node_without_its_files_does_not_start),
-        cmocka_unit_test(values_in_force_are_printed),
-        cmocka_unit_test(accounts_are_made_and_removed_while_no_node_runs),
-        cmocka_unit_test(wrong_words_of_an_operator_are_named),
-        cmocka_unit_test(password_from_any_shell_is_the_same),
-        cmocka_unit_test(pasted_words_are_taken_as_meant),
-        cmocka_unit_test(every_command_is_in_the_help_the_manual_and_the_completions),
-        cmocka_unit_test(first_help_fits_a_terminal_and_leads_to_the_rest),
-        cmocka_unit_test(flags_that_may_be_left_out_stand_in_brackets),
-        cmocka_unit_test(every_flag_is_shown_with_hyphens),
-        cmocka_unit_test(split_fallback_and_tor_are_topics_and_hints),
-        cmocka_unit_test(version_names_copyright_and_licence),
-        cmocka_unit_test(shells_complete_the_names_of_built_in_pools),
-        cmocka_unit_test(command_that_is_none_is_told_from_one_that_may_be_meant),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,15 +1,10 @@
 // Reading the anchor of a new pool from a daemon, which runs on its own thread here.
 #include <math.h>
 #include <pthread.h>
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
-#include <cmocka.h>
 #include "node/cli/command/line.h"
 #include "node/cli/command/table.h"
 #include "node/io/daemon/daemon.h"
@@ -19,6 +14,7 @@
 #include "sharechain/pool/built_in.h"
 #include "tests/support/fake_daemon.h"
 #include "tests/support/test_folder.h"
+#include "tests/support/unit.h"
 
 struct daemon_thread {
     pthread_t thread;
@@ -91,71 +87,6 @@ static uint32_t anchor_height(size_t blocks, int64_t early_height)
     return pool.anchor_height;
 }
 
-static void anchor_is_the_last_one_that_is_deep(void **state)
-{
-    (void)state;
-    assert_int_equal(anchor_height(100, 0), 0);
-    assert_int_equal(anchor_height(4032 + 143, 0), 2016);
-    assert_int_equal(anchor_height(4032 + 144, 0), 4032);
-}
-
-// The coin compares a header's time with the eleven headers before it; the pool starts at its
-// anchor.
-static void anchor_is_none_that_the_pool_could_not_go_on_from(void **state)
-{
-    (void)state;
-    assert_int_equal(anchor_height(4300, 4033), 2016);
-    assert_int_equal(anchor_height(4300, 4042), 2016);
-    assert_int_equal(anchor_height(4300, 4043), 4032);
-    assert_int_equal(anchor_height(2300, 2017), 0);
-}
-
-// Bitcoin Knots 29.4.1 still reports its chain as "main".
-static void pool_is_not_anchored_in_the_chain_of_other_rules(void **state)
-{
-    (void)state;
-    struct daemon_thread thread;
-    struct pool pool;
-    struct error error = {0};
-    struct fake_daemon_settings settings = {
-        .error_method = "getblocktemplate",
-        .error_code = -8,
-        .error_message = "Support for 'blake2b' rule requires explicit client support"};
-    start(&thread, &settings, 300);
-    assert_false(ask_for("regtest", &thread, &pool, &error));
-    assert_non_null(strstr(error.text, "is not on Bitcoin's chain"));
-    assert_non_null(strstr(error.text, "Use Bitcoin Core"));
-    clear(&thread);
-    settings.error_code = -9;
-    settings.error_message = "Bitcoin is not connected!";
-    start(&thread, &settings, 300);
-    assert_true(ask_for("regtest", &thread, &pool, &error));
-    clear(&thread);
-}
-
-static void check_tells_closed_port_wrong_chain_and_usable_daemon_apart(void **state)
-{
-    (void)state;
-    struct daemon_thread thread;
-    struct pool_daemon_state found;
-    char url[64];
-    struct error error = {0};
-    const struct pool_daemon daemon = {.url = url};
-    start(&thread, &(struct fake_daemon_settings){0}, 7);
-    snprintf(url, sizeof(url), "http://127.0.0.1:%u", fake_daemon_port(thread.daemon));
-    assert_false(
-        pool_daemon_check(&daemon, chain_params_by_name("testnet4"), NULL, &found, &error));
-    assert_true(found.is_reached && found.is_accepted);
-    assert_non_null(strstr(error.text, "the pool uses testnet4"));
-    assert_true(pool_daemon_check(&daemon, chain_params_by_name("regtest"), NULL, &found, &error));
-    assert_int_equal(found.height, 7);
-    net_wake_send(thread.end);
-    pthread_join(thread.thread, NULL);
-    clear(&thread);
-    assert_false(pool_daemon_check(&daemon, chain_params_by_name("regtest"), NULL, &found, &error));
-    assert_false(found.is_reached);
-}
-
 // Runs "shoal pool upgrade" against a daemon of 5000 blocks.
 static int upgrade(const char *old_path, const char *new_path)
 {
@@ -216,13 +147,6 @@ static void assert_successor_of(uint8_t version)
     test_folder_remove(&folder);
 }
 
-static void successor_keeps_all_settings_but_those_of_grains(void **state)
-{
-    (void)state;
-    assert_successor_of(1);
-    assert_successor_of(2);
-}
-
 // The chain that the setup detects on an unusual port; with a pool, its verdict on the daemon.
 static struct trial_daemon try_daemon(const struct fake_daemon_settings *settings, const char *name)
 {
@@ -242,9 +166,8 @@ static struct trial_daemon try_daemon(const struct fake_daemon_settings *setting
     return found;
 }
 
-static void first_block_names_the_coin_of_a_syncing_daemon_on_any_port(void **state)
+UNIT_TEST(first_block_names_the_coin_of_a_syncing_daemon_on_any_port)
 {
-    (void)state;
     const struct fake_daemon_settings settings = {
         .chain = "main",
         .says_syncing = true,
@@ -269,9 +192,8 @@ static struct fake_daemon_settings on_main(int64_t height, const char *id)
                                          .recorded_body = CASH_NODE};
 }
 
-static void fork_block_names_the_coin_and_the_program_only_before_it(void **state)
+UNIT_TEST(fork_block_names_the_coin_and_the_program_only_before_it)
 {
-    (void)state;
     struct fake_daemon_settings settings = on_main(500000, OTHER_ID);
     assert_string_equal(try_daemon(&settings, NULL).chain->name, "bitcoin");
     settings = on_main(500000, CASH_FORK);
@@ -326,16 +248,6 @@ static double block_work_shown(int64_t height, uint32_t fast_time)
     return strtod(strchr(member, ':') + 1, NULL);
 }
 
-static void daemon_that_syncs_slow_blocks_gives_the_odds_of_fast_ones(void **state)
-{
-    (void)state;
-    double of_anchor = block_work_shown(500000, UINT32_MAX);
-    assert_true(of_anchor > 1e20);
-    assert_int_equal(lround(of_anchor / block_work_shown(500000, 1001)), 10);
-    assert_int_equal(lround(block_work_shown(1000000, 1001) / 0x1p32), 5);
-    assert_int_equal(lround(block_work_shown(1000000, 1000) / 0x1p32), 50);
-}
-
 static void assert_refused_for(const char *pool, int64_t height, const char *id, const char *words)
 {
     const struct fake_daemon_settings settings = on_main(height, id);
@@ -345,18 +257,16 @@ static void assert_refused_for(const char *pool, int64_t height, const char *id,
         fail_msg("%s", found.error.text);
 }
 
-static void daemon_of_another_coin_than_the_pools_is_named(void **state)
+UNIT_TEST(daemon_of_another_coin_than_the_pools_is_named)
 {
-    (void)state;
     assert_refused_for("bitcoin", 500000, CASH_FORK, "but your full node is on Bitcoin Cash.");
     assert_refused_for("bitcoincash", 500000, OTHER_ID, "but your full node is on Bitcoin.");
     assert_refused_for("bitcoincash", 600000, CASH_FORK, "but your full node is on Bitcoin SV.");
     assert_refused_for("bitcoin", 970000, OTHER_ID, "without the pool's anchor block");
 }
 
-static void anchor_that_the_daemon_does_not_show_is_no_other_chain(void **state)
+UNIT_TEST(anchor_that_the_daemon_does_not_show_is_no_other_chain)
 {
-    (void)state;
     const struct fake_daemon_settings settings = on_main(970000, NULL);
     struct trial_daemon found = try_daemon(&settings, "bitcoin");
     assert_non_null(strstr(found.error.text, "rejected getblockhash"));
@@ -375,9 +285,8 @@ static void assert_no_new_pool(const char *chain, struct fake_daemon_settings se
         fail_msg("%s", error.text);
 }
 
-static void new_pool_needs_a_synced_daemon_of_its_coin(void **state)
+UNIT_TEST(new_pool_needs_a_synced_daemon_of_its_coin)
 {
-    (void)state;
     assert_no_new_pool("bitcoin", on_main(500000, CASH_FORK), "of Bitcoin Cash, not of Bitcoin:");
     assert_no_new_pool("bitcoincash", on_main(970000, OTHER_ID), "of Bitcoin, not of Bitcoin Cash");
     // bchd and btcd do not report an initial download.
@@ -389,9 +298,8 @@ static void new_pool_needs_a_synced_daemon_of_its_coin(void **state)
     assert_no_new_pool("bitcoin", settings, "still downloads the chain");
 }
 
-static void expired_daemon_has_accepted_the_password(void **state)
+UNIT_TEST(expired_daemon_has_accepted_the_password)
 {
-    (void)state;
     const struct fake_daemon_settings settings = {
         .error_method = "getblockchaininfo", .error_code = -100, .error_message = "Use expire=0."};
     struct trial_daemon found = try_daemon(&settings, NULL);
@@ -400,9 +308,84 @@ static void expired_daemon_has_accepted_the_password(void **state)
     assert_null(strstr(found.error.text, "expire=0"));
 }
 
-static void refusal_of_the_settings_is_passed_on_unchanged(void **state)
+UNIT_TEST(anchor_is_the_last_one_that_is_deep)
 {
-    (void)state;
+    assert_int_equal(anchor_height(100, 0), 0);
+    assert_int_equal(anchor_height(4032 + 143, 0), 2016);
+    assert_int_equal(anchor_height(4032 + 144, 0), 4032);
+}
+
+UNIT_TEST(daemon_that_syncs_slow_blocks_gives_the_odds_of_fast_ones)
+{
+    double of_anchor = block_work_shown(500000, UINT32_MAX);
+    assert_true(of_anchor > 1e20);
+    assert_int_equal(lround(of_anchor / block_work_shown(500000, 1001)), 10);
+    assert_int_equal(lround(block_work_shown(1000000, 1001) / 0x1p32), 5);
+    assert_int_equal(lround(block_work_shown(1000000, 1000) / 0x1p32), 50);
+}
+
+// The coin compares a header's time with the eleven headers before it; the pool starts at its
+// anchor.
+UNIT_TEST(anchor_is_none_that_the_pool_could_not_go_on_from)
+{
+    assert_int_equal(anchor_height(4300, 4033), 2016);
+    assert_int_equal(anchor_height(4300, 4042), 2016);
+    assert_int_equal(anchor_height(4300, 4043), 4032);
+    assert_int_equal(anchor_height(2300, 2017), 0);
+}
+
+// Bitcoin Knots 29.4.1 still reports its chain as "main".
+UNIT_TEST(pool_is_not_anchored_in_the_chain_of_other_rules)
+{
+    struct daemon_thread thread;
+    struct pool pool;
+    struct error error = {0};
+    struct fake_daemon_settings settings = {
+        .error_method = "getblocktemplate",
+        .error_code = -8,
+        .error_message = "Support for 'blake2b' rule requires explicit client support"};
+    start(&thread, &settings, 300);
+    assert_false(ask_for("regtest", &thread, &pool, &error));
+    assert_non_null(strstr(error.text, "is not on Bitcoin's chain"));
+    assert_non_null(strstr(error.text, "Use Bitcoin Core"));
+    clear(&thread);
+    settings.error_code = -9;
+    settings.error_message = "Bitcoin is not connected!";
+    start(&thread, &settings, 300);
+    assert_true(ask_for("regtest", &thread, &pool, &error));
+    clear(&thread);
+}
+
+UNIT_TEST(check_tells_closed_port_wrong_chain_and_usable_daemon_apart)
+{
+    struct daemon_thread thread;
+    struct pool_daemon_state found;
+    char url[64];
+    struct error error = {0};
+    const struct pool_daemon daemon = {.url = url};
+    start(&thread, &(struct fake_daemon_settings){0}, 7);
+    snprintf(url, sizeof(url), "http://127.0.0.1:%u", fake_daemon_port(thread.daemon));
+    assert_false(
+        pool_daemon_check(&daemon, chain_params_by_name("testnet4"), NULL, &found, &error));
+    assert_true(found.is_reached && found.is_accepted);
+    assert_non_null(strstr(error.text, "the pool uses testnet4"));
+    assert_true(pool_daemon_check(&daemon, chain_params_by_name("regtest"), NULL, &found, &error));
+    assert_int_equal(found.height, 7);
+    net_wake_send(thread.end);
+    pthread_join(thread.thread, NULL);
+    clear(&thread);
+    assert_false(pool_daemon_check(&daemon, chain_params_by_name("regtest"), NULL, &found, &error));
+    assert_false(found.is_reached);
+}
+
+UNIT_TEST(successor_keeps_all_settings_but_those_of_grains)
+{
+    assert_successor_of(1);
+    assert_successor_of(2);
+}
+
+UNIT_TEST(refusal_of_the_settings_is_passed_on_unchanged)
+{
     struct error error, cause;
     struct daemon_client client = {.http = NULL};
     struct pool pool = {.chain = chain_params_by_name("regtest")};
@@ -432,32 +415,10 @@ static uint32_t anchor_before_fast_blocks(int64_t height, uint32_t after_s)
     return pool.anchor_height;
 }
 
-static void anchor_is_the_last_one_over_a_day_before_fast_blocks(void **state)
+UNIT_TEST(anchor_is_the_last_one_over_a_day_before_fast_blocks)
 {
-    (void)state;
     assert_int_equal(anchor_before_fast_blocks(10080, 86401), 10080);
     assert_int_equal(anchor_before_fast_blocks(6048, 86401), 6048);
     assert_int_equal(anchor_before_fast_blocks(6048, 86400), 4032);
     assert_int_equal(anchor_before_fast_blocks(0, 0), 0);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(first_block_names_the_coin_of_a_syncing_daemon_on_any_port),
-        cmocka_unit_test(fork_block_names_the_coin_and_the_program_only_before_it),
-        cmocka_unit_test(daemon_of_another_coin_than_the_pools_is_named),
-        cmocka_unit_test(anchor_that_the_daemon_does_not_show_is_no_other_chain),
-        cmocka_unit_test(new_pool_needs_a_synced_daemon_of_its_coin),
-        cmocka_unit_test(expired_daemon_has_accepted_the_password),
-        cmocka_unit_test(anchor_is_the_last_one_that_is_deep),
-        cmocka_unit_test(daemon_that_syncs_slow_blocks_gives_the_odds_of_fast_ones),
-        cmocka_unit_test(anchor_is_none_that_the_pool_could_not_go_on_from),
-        cmocka_unit_test(pool_is_not_anchored_in_the_chain_of_other_rules),
-        cmocka_unit_test(check_tells_closed_port_wrong_chain_and_usable_daemon_apart),
-        cmocka_unit_test(successor_keeps_all_settings_but_those_of_grains),
-        cmocka_unit_test(refusal_of_the_settings_is_passed_on_unchanged),
-        cmocka_unit_test(anchor_is_the_last_one_over_a_day_before_fast_blocks),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

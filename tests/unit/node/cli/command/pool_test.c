@@ -1,18 +1,14 @@
 // `shoal pool` without a coin daemon: exit status and output.
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
-#include <cmocka.h>
 #include "node/base/encoding/u256.h"
 #include "node/io/pool/choices.h"
 #include "node/io/pool/file.h"
 #include "node/coin/pow/target.h"
 #include "tests/support/test_folder.h"
+#include "tests/support/unit.h"
 #include "tests/unit/node/cli/command/run.h"
 #include "tests/unit/node/config/values/invitation_sample.h"
 
@@ -20,9 +16,8 @@
     "--chain", "regtest", "--name", "reef", "--hashrate", "1M", "--anchor-height", "0",            \
         "--anchor-header", ANCHOR
 
-static void pool_new_writes_a_file_that_check_takes(void **state)
+UNIT_TEST(pool_new_writes_a_file_that_check_takes)
 {
-    (void)state;
     char path[] = "/tmp/shoal-pool-XXXXXX", again[80];
     int file = mkstemp(path);
     close(file);
@@ -48,9 +43,8 @@ static void pool_new_writes_a_file_that_check_takes(void **state)
 
 #define CHAIN(name) "new", "--chain", name, "--name", "reef", "--anchor-header", ANCHOR, "-"
 
-static void new_pool_mines_dogecoin_with_litecoin(void **state)
+UNIT_TEST(new_pool_mines_dogecoin_with_litecoin)
 {
-    (void)state;
     const struct {
         const char *const *argv;
         const char *line, *advice;
@@ -72,9 +66,8 @@ static void new_pool_mines_dogecoin_with_litecoin(void **state)
     }
 }
 
-static void new_pool_has_the_sizes_of_its_chain(void **state)
+UNIT_TEST(new_pool_has_the_sizes_of_its_chain)
 {
-    (void)state;
     const struct {
         const char *const *argv;
         unsigned version, grains, room, blocks, outputs;
@@ -105,9 +98,8 @@ static void new_pool_has_the_sizes_of_its_chain(void **state)
     }
 }
 
-static void pool_of_version_1_is_shown_with_its_upgrade(void **state)
+UNIT_TEST(pool_of_version_1_is_shown_with_its_upgrade)
 {
-    (void)state;
     const struct test_folder folder = test_folder_new();
     char path[TEST_PATH_SIZE];
     struct said said;
@@ -136,9 +128,8 @@ static void pool_of_version_1_is_shown_with_its_upgrade(void **state)
     test_folder_remove(&folder);
 }
 
-static void pool_new_refuses_what_is_wrong(void **state)
+UNIT_TEST(pool_new_refuses_what_is_wrong)
 {
-    (void)state;
     const struct {
         const char *const *argv;
         int status;
@@ -181,118 +172,8 @@ static void pool_new_refuses_what_is_wrong(void **state)
     }
 }
 
-static void pool_check_names_file_line_and_key(void **state)
+UNIT_TEST(show_and_check_take_an_invitation_and_do_not_repeat_it)
 {
-    (void)state;
-    char path[] = "/tmp/shoal-pool-XXXXXX", part[80];
-    int file = mkstemp(path);
-    static const char text[] = "name = reef\nlink_spacing = 0\n";
-    assert_int_equal(write(file, text, sizeof(text) - 1), sizeof(text) - 1);
-    close(file);
-    struct run what = {"pool", ARGV("check", path)};
-    snprintf(part, sizeof(part), "%s:2: link_spacing: ", path);
-    assert_fails(&what, EXIT_FAILED, part);
-    unlink(path);
-    what.argv = ARGV("check", "/nowhere");
-    assert_fails(&what, EXIT_FAILED, "cannot read \"/nowhere\": No such file");
-    what.argv = ARGV("show");
-    assert_fails(&what, EXIT_MISUSED, "POOL is missing: shoal pool show POOL");
-    what.argv = ARGV("check", "a", "b");
-    assert_fails(&what, EXIT_MISUSED, "unexpected argument \"b\"");
-    what.argv = ARGV("check", "a", "--name", "b");
-    assert_fails(&what, EXIT_MISUSED, "unknown flag --name");
-    what.argv = ARGV("make");
-    assert_fails(&what, EXIT_MISUSED, "shoal pool new, upgrade, show, check or secret");
-    what.argv = ARGV("check", "/tmp");
-    assert_fails(&what, EXIT_FAILED,
-                 "cannot read \"/tmp\": Is a directory; Docker creates one if the file");
-}
-
-static void secret_is_new_each_time_and_taken_by_the_configuration(void **state)
-{
-    (void)state;
-    struct said first, second;
-    struct run what = {"pool", ARGV("secret")};
-    assert_int_equal(run(&what, &first), EXIT_OK);
-    assert_int_equal(run(&what, &second), EXIT_OK);
-    assert_int_equal(strlen(first.out), 65);
-    assert_int_equal(strspn(first.out, "0123456789abcdef"), 64);
-    assert_string_not_equal(first.out, second.out);
-    first.out[64] = '\0';
-    what =
-        (struct run){"config", ARGV("--pool", "p", "--daemon", "http://a", "--secret", first.out)};
-    assert_int_equal(run(&what, &second), EXIT_OK);
-    assert_null(strstr(second.out, first.out));
-    what = (struct run){"pool", ARGV("secret", "32")};
-    assert_fails(&what, EXIT_MISUSED, "unexpected argument \"32\"");
-}
-
-static void easiest_bits_fit_a_tenth_of_the_hashrate(void **state)
-{
-    (void)state;
-    struct u256 target;
-    assert_true(target_expand(pool_easiest_bits(1e15, 30), &target));
-    struct u256 work = target_work(&target);
-    double hashes = u256_to_double(&work);
-    assert_true(hashes > 0.99 * 3e15 && hashes < 1.01 * 3e15);
-    assert_true(
-        target_expand(pool_easiest_bits(1e6, 1),
-                      &target)); // the target never becomes harder: it fits the whole hashrate
-    work = target_work(&target);
-    hashes = u256_to_double(&work);
-    assert_true(hashes > 0.99 * 1e6 && hashes < 1.01 * 1e6);
-    assert_int_equal(pool_easiest_bits(1e-3, 30), 0x21008000);
-    assert_true(target_bits_are_canonical(pool_easiest_bits(1e23, 3600)));
-}
-
-static void show_names_the_hashrate_for_which_the_pool_was_made(void **state)
-{
-    (void)state;
-    static const char *const cases[][3] = {
-        {"500G", "30", " 500 GH/s"}, {"1P", "7", " 1.00 PH/s"}, {"12.5T", "1", " 12.5 TH/s"}};
-    const struct test_folder folder = test_folder_new();
-    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
-        char path[TEST_PATH_SIZE];
-        struct said said;
-        test_folder_file(&folder, cases[i][0], path);
-        struct run new = {"pool",
-                          ARGV("new", path, "--chain=regtest", "--name=reef", "--anchor-header",
-                               ANCHOR, "--hashrate", cases[i][0], "--link-spacing", cases[i][1])};
-        assert_int_equal(run(&new, &said), EXIT_OK);
-        assert_int_equal(run(&(struct run){"pool", ARGV("show", path)}, &said), EXIT_OK);
-        assert_non_null(strstr(said.error, cases[i][2]));
-    }
-    test_folder_remove(&folder);
-}
-
-static void pool_on_a_test_chain_fits_one_core(void **state)
-{
-    (void)state;
-    static const char *const chains[][2] = {{"regtest", "1M"}, {"litecoin-regtest", "2k"}};
-    for (size_t i = 0; i < 2; i++) {
-        struct said said[2];
-        char hashrate[32];
-        snprintf(hashrate, sizeof(hashrate), "--hashrate=%s", chains[i][1]);
-        const char *const argv[] = {"new",        "--name",          "reef", "--chain",
-                                    chains[i][0], "--genesis-time",  "1",    "--anchor-height",
-                                    "0",          "--anchor-header", ANCHOR, "-",
-                                    NULL};
-        const char *const same[] = {"new",        "--name",
-                                    "reef",       "--chain",
-                                    chains[i][0], "--genesis-time",
-                                    "1",          "--anchor-height",
-                                    "0",          "--anchor-header",
-                                    ANCHOR,       "-",
-                                    hashrate,     NULL};
-        assert_int_equal(run(&(struct run){"pool", argv}, &said[0]), EXIT_OK);
-        assert_int_equal(run(&(struct run){"pool", same}, &said[1]), EXIT_OK);
-        assert_string_equal(said[0].out, said[1].out);
-    }
-}
-
-static void show_and_check_take_an_invitation_and_do_not_repeat_it(void **state)
-{
-    (void)state;
     static struct said said;
     static const char sample[] = SAMPLE;
     char head[sizeof(sample)], tail[sizeof(sample)], part[13];
@@ -320,6 +201,110 @@ static void show_and_check_take_an_invitation_and_do_not_repeat_it(void **state)
     close(ends[0]);
 }
 
+UNIT_TEST(pool_check_names_file_line_and_key)
+{
+    char path[] = "/tmp/shoal-pool-XXXXXX", part[80];
+    int file = mkstemp(path);
+    static const char text[] = "name = reef\nlink_spacing = 0\n";
+    assert_int_equal(write(file, text, sizeof(text) - 1), sizeof(text) - 1);
+    close(file);
+    struct run what = {"pool", ARGV("check", path)};
+    snprintf(part, sizeof(part), "%s:2: link_spacing: ", path);
+    assert_fails(&what, EXIT_FAILED, part);
+    unlink(path);
+    what.argv = ARGV("check", "/nowhere");
+    assert_fails(&what, EXIT_FAILED, "cannot read \"/nowhere\": No such file");
+    what.argv = ARGV("show");
+    assert_fails(&what, EXIT_MISUSED, "POOL is missing: shoal pool show POOL");
+    what.argv = ARGV("check", "a", "b");
+    assert_fails(&what, EXIT_MISUSED, "unexpected argument \"b\"");
+    what.argv = ARGV("check", "a", "--name", "b");
+    assert_fails(&what, EXIT_MISUSED, "unknown flag --name");
+    what.argv = ARGV("make");
+    assert_fails(&what, EXIT_MISUSED, "shoal pool new, upgrade, show, check or secret");
+    what.argv = ARGV("check", "/tmp");
+    assert_fails(&what, EXIT_FAILED,
+                 "cannot read \"/tmp\": Is a directory; Docker creates one if the file");
+}
+
+UNIT_TEST(secret_is_new_each_time_and_taken_by_the_configuration)
+{
+    struct said first, second;
+    struct run what = {"pool", ARGV("secret")};
+    assert_int_equal(run(&what, &first), EXIT_OK);
+    assert_int_equal(run(&what, &second), EXIT_OK);
+    assert_int_equal(strlen(first.out), 65);
+    assert_int_equal(strspn(first.out, "0123456789abcdef"), 64);
+    assert_string_not_equal(first.out, second.out);
+    first.out[64] = '\0';
+    what =
+        (struct run){"config", ARGV("--pool", "p", "--daemon", "http://a", "--secret", first.out)};
+    assert_int_equal(run(&what, &second), EXIT_OK);
+    assert_null(strstr(second.out, first.out));
+    what = (struct run){"pool", ARGV("secret", "32")};
+    assert_fails(&what, EXIT_MISUSED, "unexpected argument \"32\"");
+}
+
+UNIT_TEST(easiest_bits_fit_a_tenth_of_the_hashrate)
+{
+    struct u256 target;
+    assert_true(target_expand(pool_easiest_bits(1e15, 30), &target));
+    struct u256 work = target_work(&target);
+    double hashes = u256_to_double(&work);
+    assert_true(hashes > 0.99 * 3e15 && hashes < 1.01 * 3e15);
+    assert_true(
+        target_expand(pool_easiest_bits(1e6, 1),
+                      &target)); // the target never becomes harder: it fits the whole hashrate
+    work = target_work(&target);
+    hashes = u256_to_double(&work);
+    assert_true(hashes > 0.99 * 1e6 && hashes < 1.01 * 1e6);
+    assert_int_equal(pool_easiest_bits(1e-3, 30), 0x21008000);
+    assert_true(target_bits_are_canonical(pool_easiest_bits(1e23, 3600)));
+}
+
+UNIT_TEST(show_names_the_hashrate_for_which_the_pool_was_made)
+{
+    static const char *const cases[][3] = {
+        {"500G", "30", " 500 GH/s"}, {"1P", "7", " 1.00 PH/s"}, {"12.5T", "1", " 12.5 TH/s"}};
+    const struct test_folder folder = test_folder_new();
+    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+        char path[TEST_PATH_SIZE];
+        struct said said;
+        test_folder_file(&folder, cases[i][0], path);
+        struct run new = {"pool",
+                          ARGV("new", path, "--chain=regtest", "--name=reef", "--anchor-header",
+                               ANCHOR, "--hashrate", cases[i][0], "--link-spacing", cases[i][1])};
+        assert_int_equal(run(&new, &said), EXIT_OK);
+        assert_int_equal(run(&(struct run){"pool", ARGV("show", path)}, &said), EXIT_OK);
+        assert_non_null(strstr(said.error, cases[i][2]));
+    }
+    test_folder_remove(&folder);
+}
+
+UNIT_TEST(pool_on_a_test_chain_fits_one_core)
+{
+    static const char *const chains[][2] = {{"regtest", "1M"}, {"litecoin-regtest", "2k"}};
+    for (size_t i = 0; i < 2; i++) {
+        struct said said[2];
+        char hashrate[32];
+        snprintf(hashrate, sizeof(hashrate), "--hashrate=%s", chains[i][1]);
+        const char *const argv[] = {"new",        "--name",          "reef", "--chain",
+                                    chains[i][0], "--genesis-time",  "1",    "--anchor-height",
+                                    "0",          "--anchor-header", ANCHOR, "-",
+                                    NULL};
+        const char *const same[] = {"new",        "--name",
+                                    "reef",       "--chain",
+                                    chains[i][0], "--genesis-time",
+                                    "1",          "--anchor-height",
+                                    "0",          "--anchor-header",
+                                    ANCHOR,       "-",
+                                    hashrate,     NULL};
+        assert_int_equal(run(&(struct run){"pool", argv}, &said[0]), EXIT_OK);
+        assert_int_equal(run(&(struct run){"pool", same}, &said[1]), EXIT_OK);
+        assert_string_equal(said[0].out, said[1].out);
+    }
+}
+
 // ANCHOR with the time 2027-05-14 12:00 UTC.
 #define LATE_ANCHOR                                                                                \
     "0100000000000000000000000000000000000000000000000000000000000000000000003ba3edfd7a7b12b27ac7" \
@@ -327,9 +312,8 @@ static void show_and_check_take_an_invitation_and_do_not_repeat_it(void **state)
 #define LATE                                                                                       \
     "new", "--chain", "bitcoincash-regtest", "--name", "reef", "--anchor-header", LATE_ANCHOR
 
-static void pool_with_a_late_anchor_is_shown_but_not_made_or_started(void **state)
+UNIT_TEST(pool_with_a_late_anchor_is_shown_but_not_made_or_started)
 {
-    (void)state;
     static const char reason[] = "block 2016 is not from before 2027-05-14 12:00 UTC";
     struct test_folder folder = test_folder_new();
     char path[TEST_PATH_SIZE];
@@ -354,23 +338,4 @@ static void pool_with_a_late_anchor_is_shown_but_not_made_or_started(void **stat
     assert_fails(&(struct run){"pool", ARGV("check", path)}, EXIT_FAILED, reason);
     assert_fails(&(struct run){"node", node}, EXIT_FAILED, reason);
     test_folder_remove(&folder);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(pool_new_writes_a_file_that_check_takes),
-        cmocka_unit_test(new_pool_mines_dogecoin_with_litecoin),
-        cmocka_unit_test(new_pool_has_the_sizes_of_its_chain),
-        cmocka_unit_test(pool_of_version_1_is_shown_with_its_upgrade),
-        cmocka_unit_test(pool_new_refuses_what_is_wrong),
-        cmocka_unit_test(show_and_check_take_an_invitation_and_do_not_repeat_it),
-        cmocka_unit_test(pool_check_names_file_line_and_key),
-        cmocka_unit_test(secret_is_new_each_time_and_taken_by_the_configuration),
-        cmocka_unit_test(easiest_bits_fit_a_tenth_of_the_hashrate),
-        cmocka_unit_test(show_names_the_hashrate_for_which_the_pool_was_made),
-        cmocka_unit_test(pool_on_a_test_chain_fits_one_core),
-        cmocka_unit_test(pool_with_a_late_anchor_is_shown_but_not_made_or_started),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

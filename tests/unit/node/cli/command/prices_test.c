@@ -1,13 +1,9 @@
 // Prices go to the right coin where the name of one coin begins with that of another.
 #include "node/cli/command/prices.h"
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <cmocka.h>
 #include "tests/support/test_folder.h"
+#include "tests/support/unit.h"
 
 #define EARLIER ((enum coin)2) // Bitcoin, after a change to a pool on Bitcoin Cash
 
@@ -42,9 +38,8 @@ static int coin_of_file(const struct test_folder *folder, const char *name, cons
     return coin_of(path, usual);
 }
 
-static void coin_is_named_in_one_word_or_two(void **state)
+UNIT_TEST(coin_is_named_in_one_word_or_two)
 {
-    (void)state;
     const char *const cash[] = {"BCH=400", "bitcoincash=400", "Bitcoin Cash=400",
                                 "bitcoin-cash=400", "bitcoin_cash=400"};
     for (size_t i = 0; i < sizeof(cash) / sizeof(cash[0]); i++)
@@ -52,9 +47,8 @@ static void coin_is_named_in_one_word_or_two(void **state)
     assert_int_equal(coin_of("Bitcoin=60000", COIN_OWN), EARLIER);
 }
 
-static void file_of_one_coin_is_refused_for_the_other(void **state)
+UNIT_TEST(file_of_one_coin_is_refused_for_the_other)
 {
-    (void)state;
     static const struct {
         const char *name, *heading;
         enum coin coin;
@@ -75,9 +69,8 @@ static void file_of_one_coin_is_refused_for_the_other(void **state)
 }
 
 // The node has never mined the coin in the name.
-static void file_of_a_foreign_coin_is_refused(void **state)
+UNIT_TEST(file_of_a_foreign_coin_is_refused)
 {
-    (void)state;
     static const struct {
         const char *name;
         int coin;
@@ -89,14 +82,4 @@ static void file_of_a_foreign_coin_is_refused(void **state)
     for (size_t i = 0; i < sizeof(files) / sizeof(files[0]); i++)
         assert_int_equal(coin_of_file(&folder, files[i].name, "", COIN_OWN), files[i].coin);
     test_folder_remove(&folder);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(coin_is_named_in_one_word_or_two),
-        cmocka_unit_test(file_of_one_coin_is_refused_for_the_other),
-        cmocka_unit_test(file_of_a_foreign_coin_is_refused),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

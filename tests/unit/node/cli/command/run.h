@@ -1,4 +1,4 @@
-// Runs a command in the test's own process and captures its output. Include it after cmocka.h.
+// Runs a command in the test's own process and captures its output. Include it after unit.h.
 #ifndef SHOAL_TESTS_UNIT_NODE_CLI_COMMAND_RUN_H
 #define SHOAL_TESTS_UNIT_NODE_CLI_COMMAND_RUN_H
 

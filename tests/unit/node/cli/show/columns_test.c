@@ -1,11 +1,7 @@
 // Tables and lines in the terminal follow from the columns of a schema.
 #include "node/cli/show/columns.h"
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <string.h>
-#include <cmocka.h>
+#include "tests/support/unit.h"
 
 struct fan {
     const char *name;
@@ -58,9 +54,8 @@ static void assert_table(const char *list, size_t width, const char *wanted)
     json_free(json);
 }
 
-static void column_with_a_head_follows_the_layout_in_its_unit(void **state)
+UNIT_TEST(column_with_a_head_follows_the_layout_in_its_unit)
 {
-    (void)state;
     assert_table("[{\"speed\":900,\"name\":\"left\",\"secret\":7,\"hashrate\":2.5e12,"
                  "\"earned_sats\":\"50000\",\"seen_at\":955,\"delay_ms\":12,\"is_loud\":true},"
                  "{\"speed\":0,\"name\":\"right\",\"secret\":7,\"hashrate\":0,"
@@ -71,17 +66,15 @@ static void column_with_a_head_follows_the_layout_in_its_unit(void **state)
                  "right    0          -  0.00000000     never      -  no\n");
 }
 
-static void column_that_an_older_node_lacks_is_left_out(void **state)
+UNIT_TEST(column_that_an_older_node_lacks_is_left_out)
 {
-    (void)state;
     assert_table("[{\"name\":\"left\",\"delay_ms\":12}]", 0,
                  "fan   rpm  delay\n"
                  "left    0  12 ms\n");
 }
 
-static void appended_column_is_dropped_on_a_narrow_terminal(void **state)
+UNIT_TEST(appended_column_is_dropped_on_a_narrow_terminal)
 {
-    (void)state;
     assert_table("[{\"name\":\"left\",\"speed\":900,\"delay_ms\":12}]", 12,
                  "fan   rpm\n"
                  "left  900\n");
@@ -98,9 +91,8 @@ static const struct column room_columns[] = {
 };
 static const struct schema room_schema = SCHEMA(room, room_columns);
 
-static void member_with_a_head_gets_a_line_unless_it_is_skipped(void **state)
+UNIT_TEST(member_with_a_head_gets_a_line_unless_it_is_skipped)
 {
-    (void)state;
     struct json *json = parse("{\"now\":1000,\"doors\":2,\"fan\":{\"name\":\"left\",\"speed\":900,"
                               "\"secret\":7,\"seen_at\":955}}");
     struct buffer text;
@@ -110,15 +102,4 @@ static void member_with_a_head_gets_a_line_unless_it_is_skipped(void **state)
                           "seen         45 s ago\n"
                           "doors        2\n");
     json_free(json);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(column_with_a_head_follows_the_layout_in_its_unit),
-        cmocka_unit_test(column_that_an_older_node_lacks_is_left_out),
-        cmocka_unit_test(appended_column_is_dropped_on_a_narrow_terminal),
-        cmocka_unit_test(member_with_a_head_gets_a_line_unless_it_is_skipped),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

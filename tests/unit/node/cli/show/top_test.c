@@ -1,11 +1,7 @@
 #include "node/cli/show/top.h"
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <string.h>
-#include <cmocka.h>
+#include "tests/support/unit.h"
 
 #define STATUS                                                                                     \
     "{\"document\":\"status\",\"now\":45296,\"version\":\"1\",\"pool\":{\"name\":\"reef\","        \
@@ -59,7 +55,21 @@ static void assert_order(const char *text, const char *const names[4])
     }
 }
 
-static void overview_shows_pool_and_miners(void **state)
+UNIT_TEST(verdict_and_a_miner_stay_visible_and_an_old_verdict_is_hidden, set_up, tear_down)
+{
+    struct top *top = *state;
+    static const char status[] = "{\"verdict\":{\"label\":\"Working\",\"title\":\"4 miners\"}}";
+    top_set_document(top, "status", status, strlen(status));
+    top_resize(top, 80, 9);
+    const char *text = drawn(top);
+    assert_non_null(strstr(text, "Working: 4 miners"));
+    assert_non_null(strstr(text, "ben"));
+    top_set_problem(top, "no node answers");
+    top_resize(top, 80, 24);
+    assert_null(strstr(drawn(top), "Working"));
+}
+
+UNIT_TEST(overview_shows_pool_and_miners, set_up, tear_down)
 {
     struct top *top = *state;
     const char *text = drawn(top);
@@ -70,7 +80,7 @@ static void overview_shows_pool_and_miners(void **state)
     assert_null(strstr(text, "c\x1by"));
 }
 
-static void overview_leaves_room_for_miners_on_a_small_terminal(void **state)
+UNIT_TEST(overview_leaves_room_for_miners_on_a_small_terminal, set_up, tear_down)
 {
     struct top *top = *state;
     static const char status[] =
@@ -85,21 +95,7 @@ static void overview_leaves_room_for_miners_on_a_small_terminal(void **state)
     assert_order(drawn(top), (const char *const[4]){"ben", "dee", "ana", "c?y"});
 }
 
-static void verdict_and_a_miner_stay_visible_and_an_old_verdict_is_hidden(void **state)
-{
-    struct top *top = *state;
-    static const char status[] = "{\"verdict\":{\"label\":\"Working\",\"title\":\"4 miners\"}}";
-    top_set_document(top, "status", status, strlen(status));
-    top_resize(top, 80, 9);
-    const char *text = drawn(top);
-    assert_non_null(strstr(text, "Working: 4 miners"));
-    assert_non_null(strstr(text, "ben"));
-    top_set_problem(top, "no node answers");
-    top_resize(top, 80, 24);
-    assert_null(strstr(drawn(top), "Working"));
-}
-
-static void line_with_a_long_label_fits_into_80_columns(void **state)
+UNIT_TEST(line_with_a_long_label_fits_into_80_columns, set_up, tear_down)
 {
     struct top *top = *state;
     static const char status[] = "{\"document\":\"status\",\"pool\":{\"aux_chain\":"
@@ -111,7 +107,7 @@ static void line_with_a_long_label_fits_into_80_columns(void **state)
     assert_true(strlen("dogecoin-regtest ") + strcspn(text, "\x1b") <= 80);
 }
 
-static void what_has_not_changed_is_not_drawn_again(void **state)
+UNIT_TEST(what_has_not_changed_is_not_drawn_again, set_up, tear_down)
 {
     struct top *top = *state;
     drawn(top);
@@ -128,7 +124,7 @@ static void what_has_not_changed_is_not_drawn_again(void **state)
 }
 
 // Behind a full line the cursor stands on its last character, which would go.
-static void nothing_is_erased_behind_a_line(void **state)
+UNIT_TEST(nothing_is_erased_behind_a_line, set_up, tear_down)
 {
     struct top *top = *state;
     size_t erased = 0;
@@ -139,7 +135,7 @@ static void nothing_is_erased_behind_a_line(void **state)
     assert_true(erased > 4);
 }
 
-static void list_is_sorted_by_the_chosen_column(void **state)
+UNIT_TEST(list_is_sorted_by_the_chosen_column, set_up, tear_down)
 {
     struct top *top = *state;
     assert_int_equal(type(top, "m"), TOP_REQUEST);
@@ -150,7 +146,7 @@ static void list_is_sorted_by_the_chosen_column(void **state)
     assert_order(drawn(top), (const char *const[4]){"ana", "ben", "c?y", "dee"});
 }
 
-static void absent_workers_have_a_view(void **state)
+UNIT_TEST(absent_workers_have_a_view, set_up, tear_down)
 {
     struct top *top = *state;
     static const char workers[] = "{\"document\":\"workers\",\"now\":45296,\"workers\":["
@@ -161,7 +157,7 @@ static void absent_workers_have_a_view(void **state)
     assert_non_null(strstr(drawn(top), "rig7"));
 }
 
-static void list_scrolls_as_far_as_it_goes(void **state)
+UNIT_TEST(list_scrolls_as_far_as_it_goes, set_up, tear_down)
 {
     struct top *top = *state;
     type(top, "m");
@@ -178,7 +174,7 @@ static void list_scrolls_as_far_as_it_goes(void **state)
     assert_non_null(strstr(drawn(top), "ben"));
 }
 
-static void keys_do_what_they_say(void **state)
+UNIT_TEST(keys_do_what_they_say, set_up, tear_down)
 {
     struct top *top = *state;
     static const struct {
@@ -195,7 +191,7 @@ static void keys_do_what_they_say(void **state)
         assert_int_equal(type(top, cases[i].keys), cases[i].action);
 }
 
-static void each_view_says_what_it_needs(void **state)
+UNIT_TEST(each_view_says_what_it_needs, set_up, tear_down)
 {
     struct top *top = *state;
     static const char keys[] = "omyphb";
@@ -212,7 +208,7 @@ static void each_view_says_what_it_needs(void **state)
     }
 }
 
-static void payouts_of_a_block_that_pays_its_finder_are_explained(void **state)
+UNIT_TEST(payouts_of_a_block_that_pays_its_finder_are_explained, set_up, tear_down)
 {
     struct top *top = *state;
     static const char none[] = "{\"next_block\":null}",
@@ -262,7 +258,7 @@ static void show_payouts_of_both_coins(struct top *top, int own, int aux)
     top_set_document(top, "payouts", text, strlen(text));
 }
 
-static void payouts_of_both_coins_share_the_screen(void **state)
+UNIT_TEST(payouts_of_both_coins_share_the_screen, set_up, tear_down)
 {
     struct top *top = *state;
     type(top, "y");
@@ -286,7 +282,7 @@ static void payouts_of_both_coins_share_the_screen(void **state)
     assert_non_null(strstr(text, "doge15"));
 }
 
-static void blocks_of_both_coins_are_listed(void **state)
+UNIT_TEST(blocks_of_both_coins_are_listed, set_up, tear_down)
 {
     struct top *top = *state;
     static const char blocks[] =
@@ -304,7 +300,7 @@ static void blocks_of_both_coins_are_listed(void **state)
 }
 
 // A pool with an auxiliary chain has one more column, but only while the list has rows.
-static void list_sorted_by_its_last_column_can_become_empty(void **state)
+UNIT_TEST(list_sorted_by_its_last_column_can_become_empty, set_up, tear_down)
 {
     struct top *top = *state;
     static const char none[] = "{\"miners\":[]}",
@@ -317,7 +313,7 @@ static void list_sorted_by_its_last_column_can_become_empty(void **state)
     assert_non_null(strstr(drawn(top), "No miner is connected."));
 }
 
-static void problem_is_shown_until_the_next_document(void **state)
+UNIT_TEST(problem_is_shown_until_the_next_document, set_up, tear_down)
 {
     struct top *top = *state;
     top_set_problem(top, "no node answers\x1b[2J");
@@ -334,7 +330,7 @@ static void problem_is_shown_until_the_next_document(void **state)
     assert_null(strstr(text, "(old)"));
 }
 
-static void any_size_and_any_document_can_be_drawn(void **state)
+UNIT_TEST(any_size_and_any_document_can_be_drawn, set_up, tear_down)
 {
     struct top *top = *state;
     static const char *const wrong[] = {"", "[", "[]", "{}", "{\"miners\":7}", "{\"miners\":[1]}"};
@@ -351,34 +347,4 @@ static void any_size_and_any_document_can_be_drawn(void **state)
     }
     top_resize(top, 100000, 100000);
     drawn(top);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test_setup_teardown(
-            verdict_and_a_miner_stay_visible_and_an_old_verdict_is_hidden, set_up, tear_down),
-        cmocka_unit_test_setup_teardown(overview_shows_pool_and_miners, set_up, tear_down),
-        cmocka_unit_test_setup_teardown(overview_leaves_room_for_miners_on_a_small_terminal, set_up,
-                                        tear_down),
-        cmocka_unit_test_setup_teardown(line_with_a_long_label_fits_into_80_columns, set_up,
-                                        tear_down),
-        cmocka_unit_test_setup_teardown(what_has_not_changed_is_not_drawn_again, set_up, tear_down),
-        cmocka_unit_test_setup_teardown(nothing_is_erased_behind_a_line, set_up, tear_down),
-        cmocka_unit_test_setup_teardown(list_is_sorted_by_the_chosen_column, set_up, tear_down),
-        cmocka_unit_test_setup_teardown(absent_workers_have_a_view, set_up, tear_down),
-        cmocka_unit_test_setup_teardown(list_scrolls_as_far_as_it_goes, set_up, tear_down),
-        cmocka_unit_test_setup_teardown(keys_do_what_they_say, set_up, tear_down),
-        cmocka_unit_test_setup_teardown(each_view_says_what_it_needs, set_up, tear_down),
-        cmocka_unit_test_setup_teardown(payouts_of_a_block_that_pays_its_finder_are_explained,
-                                        set_up, tear_down),
-        cmocka_unit_test_setup_teardown(payouts_of_both_coins_share_the_screen, set_up, tear_down),
-        cmocka_unit_test_setup_teardown(blocks_of_both_coins_are_listed, set_up, tear_down),
-        cmocka_unit_test_setup_teardown(list_sorted_by_its_last_column_can_become_empty, set_up,
-                                        tear_down),
-        cmocka_unit_test_setup_teardown(problem_is_shown_until_the_next_document, set_up,
-                                        tear_down),
-        cmocka_unit_test_setup_teardown(any_size_and_any_document_can_be_drawn, set_up, tear_down),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

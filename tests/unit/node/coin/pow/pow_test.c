@@ -1,14 +1,10 @@
 // The table of algorithms: each row computes the hash of its name.
-#include <stdarg.h>
-#include <stddef.h>
-#include <setjmp.h>
-#include <stdint.h>
-#include <cmocka.h>
 #include <errno.h>
 #include <openssl/sha.h>
 #include <sodium.h>
 #include <string.h>
 #include "node/coin/pow/pow.h"
+#include "tests/support/unit.h"
 
 enum { HEADERS = 5 };
 
@@ -49,21 +45,18 @@ static void assert_hashes_as(enum pow_kind kind,
     pow_memory_free(memory);
 }
 
-static void the_sha256d_row_hashes_as_openssl_does(void **context)
+UNIT_TEST(the_sha256d_row_hashes_as_openssl_does)
 {
-    (void)context;
     assert_hashes_as(POW_SHA256D, expect_sha256d);
 }
 
-static void the_scrypt_row_hashes_as_libsodium_does(void **context)
+UNIT_TEST(the_scrypt_row_hashes_as_libsodium_does)
 {
-    (void)context;
     assert_hashes_as(POW_SCRYPT, expect_scrypt);
 }
 
-static void rows_describe_their_algorithms(void **context)
+UNIT_TEST(rows_describe_their_algorithms)
 {
-    (void)context;
     const struct pow_algorithm *sha256d = pow_algorithm(POW_SHA256D);
     assert_int_equal(sha256d->kind, POW_SHA256D);
     assert_string_equal(sha256d->name, "sha256d");
@@ -76,21 +69,9 @@ static void rows_describe_their_algorithms(void **context)
     assert_int_equal(scrypt->difficulty_scale, 65536);
 }
 
-static void freeing_no_memory_is_fine(void **context)
+UNIT_TEST(freeing_no_memory_is_fine)
 {
-    (void)context;
     errno = EIO; // as in the clean-up after a failure
     pow_memory_free(NULL);
     assert_int_equal(errno, EIO);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(the_sha256d_row_hashes_as_openssl_does),
-        cmocka_unit_test(the_scrypt_row_hashes_as_libsodium_does),
-        cmocka_unit_test(rows_describe_their_algorithms),
-        cmocka_unit_test(freeing_no_memory_is_fine),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

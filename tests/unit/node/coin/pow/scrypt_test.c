@@ -1,16 +1,12 @@
 // scrypt compared with libsodium and a Litecoin header, for every implementation that this machine
 // supports.
-#include <stdarg.h>
-#include <stddef.h>
-#include <setjmp.h>
-#include <stdint.h>
-#include <cmocka.h>
 #include <errno.h>
 #include <sodium.h>
 #include <string.h>
 #include "node/base/encoding/hex.h"
 #include "node/coin/pow/cpu.h"
 #include "node/coin/pow/scrypt.h"
+#include "tests/support/unit.h"
 
 enum { HEADERS = 35 }; // two groups of the widest path and three more
 
@@ -60,9 +56,11 @@ static void assert_first_hashes(const struct fixture *fixture, const struct hash
     assert_memory_equal(hashes[count].bytes, untouched.bytes, 32);
 }
 
-static void litecoins_test_header_has_its_known_hash(void **context)
+UNIT_GROUP(set_up, tear_down);
+
+UNIT_TEST(litecoins_test_header_has_its_known_hash)
 {
-    struct fixture *fixture = *context;
+    struct fixture *fixture = *state;
     uint8_t header[80];
     assert_true(
         hex_decode("020000004c1271c211717198227392b029a64a7971931d351b387bb80db027f270411e39"
@@ -76,9 +74,9 @@ static void litecoins_test_header_has_its_known_hash(void **context)
     assert_string_equal(text, "00000000002bef4107f882f6115e0b01f348d21195dacd3582aa2dabd7985806");
 }
 
-static void one_header_hashes_as_libsodium_does(void **context)
+UNIT_TEST(one_header_hashes_as_libsodium_does)
 {
-    struct fixture *fixture = *context;
+    struct fixture *fixture = *state;
     for (size_t i = 0; i < HEADERS; i++) {
         struct hash256 hash;
         scrypt_1024(fixture->memory, fixture->headers[i], &hash);
@@ -86,9 +84,9 @@ static void one_header_hashes_as_libsodium_does(void **context)
     }
 }
 
-static void any_count_of_headers_hashes_as_libsodium_does(void **context)
+UNIT_TEST(any_count_of_headers_hashes_as_libsodium_does)
 {
-    struct fixture *fixture = *context;
+    struct fixture *fixture = *state;
     for (size_t count = 0; count <= HEADERS; count++) {
         struct hash256 hashes[HEADERS + 1];
         memset(hashes, 0xee, sizeof hashes);
@@ -97,9 +95,9 @@ static void any_count_of_headers_hashes_as_libsodium_does(void **context)
     }
 }
 
-static void every_implementation_hashes_as_libsodium_does(void **context)
+UNIT_TEST(every_implementation_hashes_as_libsodium_does)
 {
-    struct fixture *fixture = *context;
+    struct fixture *fixture = *state;
     static const size_t counts[] = {0, 1, 2, 3, 4, 5, 7, 8, 9, 15, 16, 17, 31, 32, 33, HEADERS};
     for (size_t k = 0; k < sizeof implementations / sizeof implementations[0]; k++) {
         for (size_t i = 0; i < sizeof counts / sizeof counts[0]; i++) {
@@ -116,9 +114,9 @@ static void every_implementation_hashes_as_libsodium_does(void **context)
     }
 }
 
-static void a_memory_full_of_other_work_changes_nothing(void **context)
+UNIT_TEST(a_memory_full_of_other_work_changes_nothing)
 {
-    struct fixture *fixture = *context;
+    struct fixture *fixture = *state;
     struct hash256 hashes[HEADERS];
     scrypt_1024_many(fixture->memory, (const uint8_t(*)[80])fixture->headers, HEADERS, hashes);
     struct scrypt_memory *fresh = scrypt_memory_new();
@@ -131,9 +129,9 @@ static void a_memory_full_of_other_work_changes_nothing(void **context)
     assert_true(hash_equal(&from_used, &hashes[3]));
 }
 
-static void the_widest_implementation_is_used_and_unknown_ones_are_refused(void **context)
+UNIT_TEST(the_widest_implementation_is_used_and_unknown_ones_are_refused)
 {
-    struct fixture *fixture = *context;
+    struct fixture *fixture = *state;
     struct hash256 hash = {{1}}, before = hash;
     assert_false(scrypt_1024_many_with("avx2", fixture->memory,
                                        (const uint8_t(*)[80])fixture->headers, 1, &hash));
@@ -152,24 +150,9 @@ static void the_widest_implementation_is_used_and_unknown_ones_are_refused(void 
     assert_int_equal(scrypt_lanes(), lanes);
 }
 
-static void freeing_no_memory_is_fine(void **context)
+UNIT_TEST(freeing_no_memory_is_fine)
 {
-    (void)context;
     errno = EIO; // as in the clean-up after a failure
     scrypt_memory_free(NULL);
     assert_int_equal(errno, EIO);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(litecoins_test_header_has_its_known_hash),
-        cmocka_unit_test(one_header_hashes_as_libsodium_does),
-        cmocka_unit_test(any_count_of_headers_hashes_as_libsodium_does),
-        cmocka_unit_test(every_implementation_hashes_as_libsodium_does),
-        cmocka_unit_test(a_memory_full_of_other_work_changes_nothing),
-        cmocka_unit_test(the_widest_implementation_is_used_and_unknown_ones_are_refused),
-        cmocka_unit_test(freeing_no_memory_is_fine),
-    };
-    return cmocka_run_group_tests(tests, set_up, tear_down);
 }

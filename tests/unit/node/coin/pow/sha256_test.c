@@ -1,16 +1,12 @@
 // SHA-256 compared with libsodium and the NIST examples, for every implementation that this machine
 // supports.
-#include <stdarg.h>
-#include <stddef.h>
-#include <setjmp.h>
-#include <stdint.h>
-#include <cmocka.h>
 #include <sodium.h>
 #include <stdlib.h>
 #include <string.h>
 #include "node/base/encoding/hex.h"
 #include "node/coin/pow/cpu.h"
 #include "node/coin/pow/sha256.h"
+#include "tests/support/unit.h"
 
 enum { SIZE_MAX_TESTED = 300 };
 

@@ -1,16 +1,12 @@
 // Compact bits, work and difficulty compared with OpenSSL's big numbers and known values of
 // Bitcoin.
-#include <stdarg.h>
-#include <stddef.h>
-#include <setjmp.h>
-#include <stdint.h>
-#include <cmocka.h>
 #include <float.h>
 #include <math.h>
 #include <openssl/bn.h>
 #include <string.h>
 #include "node/coin/pow/target.h"
 #include "tests/support/seeded.h"
+#include "tests/support/unit.h"
 
 static struct u256 from_hex(const char *hex)
 {
@@ -64,9 +60,8 @@ static void assert_equals_bn(const struct u256 *value, const BIGNUM *expected)
     BN_free(bn);
 }
 
-static void known_bits_expand_and_compact(void **context)
+UNIT_TEST(known_bits_expand_and_compact)
 {
-    (void)context;
     static const struct {
         uint32_t bits;
         const char *target;
@@ -107,9 +102,8 @@ static void known_bits_expand_and_compact(void **context)
     }
 }
 
-static void negative_zero_and_overflowing_bits_are_refused(void **context)
+UNIT_TEST(negative_zero_and_overflowing_bits_are_refused)
 {
-    (void)context;
     static const uint32_t refused[] = {
         0x00000000, 0x00123456, 0x00923456, 0x01003456, 0x02000056, 0x03000000, 0x04000000, // zero
         0x01fedcba, 0x04923456, 0x1d80ffff, 0x20ffffff, 0x04800000, 0xffffffff, // negative
@@ -122,9 +116,8 @@ static void negative_zero_and_overflowing_bits_are_refused(void **context)
     }
 }
 
-static void any_bits_expand_to_mantissa_times_a_power_of_256(void **context)
+UNIT_TEST(any_bits_expand_to_mantissa_times_a_power_of_256)
 {
-    (void)context;
     uint64_t random = 1;
     size_t expanded = 0;
     for (size_t i = 0; i < 20000; i++) {
@@ -143,9 +136,8 @@ static void any_bits_expand_to_mantissa_times_a_power_of_256(void **context)
     assert_true(expanded > 5000);
 }
 
-static void compacting_keeps_the_leading_bytes_and_rounds_down(void **context)
+UNIT_TEST(compacting_keeps_the_leading_bytes_and_rounds_down)
 {
-    (void)context;
     uint64_t random = 2;
     for (size_t i = 0; i < 5000; i++) {
         struct u256 target, back, error;
@@ -168,9 +160,8 @@ static void compacting_keeps_the_leading_bytes_and_rounds_down(void **context)
     assert_int_equal(target_compact(&all), 0x2100ffff);
 }
 
-static void work_is_two_to_the_256_over_target_plus_one(void **context)
+UNIT_TEST(work_is_two_to_the_256_over_target_plus_one)
 {
-    (void)context;
     uint64_t random = 3;
     for (size_t i = 0; i < 3000; i++) {
         struct u256 target;
@@ -190,9 +181,8 @@ static void work_is_two_to_the_256_over_target_plus_one(void **context)
     }
 }
 
-static void work_at_the_ends_is_right(void **context)
+UNIT_TEST(work_at_the_ends_is_right)
 {
-    (void)context;
     struct u256 target = u256_max(), work = target_work(&target);
     assert_int_equal(u256_low_u64(&work), 1);
     assert_int_equal(u256_bit_length(&work), 1);
@@ -204,9 +194,8 @@ static void work_at_the_ends_is_right(void **context)
     assert_u256_hex(&work, "0000000000000000000000000000000000000000000000000000000100010001");
 }
 
-static void a_hash_is_a_little_endian_number_that_may_equal_the_target(void **context)
+UNIT_TEST(a_hash_is_a_little_endian_number_that_may_equal_the_target)
 {
-    (void)context;
     struct u256 target =
         from_hex("00000000000000000000000000000000000000000000000000000000000100ff");
     struct hash256 hash = {{0xff, 0x00, 0x01}};
@@ -221,9 +210,8 @@ static void a_hash_is_a_little_endian_number_that_may_equal_the_target(void **co
     assert_u256_hex(&value, "01000000000000000000000000000000000000000000000000000000000100fe");
 }
 
-static void known_difficulties_are_met(void **context)
+UNIT_TEST(known_difficulties_are_met)
 {
-    (void)context;
     const struct pow_algorithm *sha256d = pow_algorithm(POW_SHA256D);
     const struct pow_algorithm *scrypt = pow_algorithm(POW_SCRYPT);
     struct u256 target = target_from_difficulty(1, sha256d);
@@ -261,9 +249,8 @@ static double any_difficulty(uint64_t *random)
     }
 }
 
-static void any_difficulty_gives_the_exact_quotient_rounded_down_and_kept_in_range(void **context)
+UNIT_TEST(any_difficulty_gives_the_exact_quotient_rounded_down_and_kept_in_range)
 {
-    (void)context;
     uint64_t random = 4;
     struct u256 max = u256_max();
     BIGNUM *max_bn = to_bn(&max), *one_bn = scaled_bn(1, 0);
@@ -291,9 +278,8 @@ static void any_difficulty_gives_the_exact_quotient_rounded_down_and_kept_in_ran
     BN_free(one_bn);
 }
 
-static void extreme_difficulties_stay_in_range(void **context)
+UNIT_TEST(extreme_difficulties_stay_in_range)
 {
-    (void)context;
     const struct pow_algorithm *sha256d = pow_algorithm(POW_SHA256D);
     struct u256 one = u256_from_u64(1), max = u256_max(), target;
     target = target_from_difficulty(DBL_MAX, sha256d);
@@ -311,9 +297,8 @@ static void extreme_difficulties_stay_in_range(void **context)
     assert_int_equal(u256_compare(&target, &max), 0);
 }
 
-static void difficulty_survives_the_way_to_a_target_and_back(void **context)
+UNIT_TEST(difficulty_survives_the_way_to_a_target_and_back)
 {
-    (void)context;
     uint64_t random = 5;
     for (size_t i = 0; i < 2000; i++) {
         const struct pow_algorithm *algorithm = pow_algorithm(i % 2 ? POW_SCRYPT : POW_SHA256D);
@@ -322,22 +307,4 @@ static void difficulty_survives_the_way_to_a_target_and_back(void **context)
         struct u256 target = target_from_difficulty(difficulty, algorithm);
         assert_true(fabs(target_to_difficulty(&target, algorithm) / difficulty - 1) < 1e-14);
     }
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(known_bits_expand_and_compact),
-        cmocka_unit_test(negative_zero_and_overflowing_bits_are_refused),
-        cmocka_unit_test(any_bits_expand_to_mantissa_times_a_power_of_256),
-        cmocka_unit_test(compacting_keeps_the_leading_bytes_and_rounds_down),
-        cmocka_unit_test(work_is_two_to_the_256_over_target_plus_one),
-        cmocka_unit_test(work_at_the_ends_is_right),
-        cmocka_unit_test(a_hash_is_a_little_endian_number_that_may_equal_the_target),
-        cmocka_unit_test(known_difficulties_are_met),
-        cmocka_unit_test(any_difficulty_gives_the_exact_quotient_rounded_down_and_kept_in_range),
-        cmocka_unit_test(extreme_difficulties_stay_in_range),
-        cmocka_unit_test(difficulty_survives_the_way_to_a_target_and_back),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

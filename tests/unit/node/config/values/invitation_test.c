@@ -1,14 +1,10 @@
 // The format of invitations: its fields and its limits.
 #include "node/config/values/invitation_text.h"
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <cmocka.h>
 #include "node/coin/bech32.h"
+#include "tests/support/unit.h"
 #include "tests/unit/node/config/values/invitation_sample.h"
 
 #define BYTES_32     "0123456789abcdef0123456789abcdef"
@@ -44,9 +40,8 @@ static void assert_refused(const uint8_t *fields, size_t size, const char *cause
         fail_msg("\"%s\" is not in \"%s\"", cause, got.error.text);
 }
 
-static void sample_is_read_and_written_byte_for_byte(void **state)
+UNIT_TEST(sample_is_read_and_written_byte_for_byte)
 {
-    (void)state;
     struct reading got;
     char text[INVITATION_TEXT_SIZE];
     assert_int_equal(read_text(SAMPLE, &got), INVITATION_OK);
@@ -59,9 +54,8 @@ static void sample_is_read_and_written_byte_for_byte(void **state)
     assert_string_equal(text, SAMPLE);
 }
 
-static void fields_come_in_any_order_and_unknown_odd_ones_are_skipped(void **state)
+UNIT_TEST(fields_come_in_any_order_and_unknown_odd_ones_are_skipped)
 {
-    (void)state;
     struct reading got;
     assert_int_equal(read_fields(FIELDS("\7\2xy" SECRET SEED POOL "\377\0" SEED SEED SEED), &got),
                      INVITATION_OK);
@@ -71,9 +65,8 @@ static void fields_come_in_any_order_and_unknown_odd_ones_are_skipped(void **sta
     assert_false(got.invitation.has_rendezvous);
 }
 
-static void malformed_fields_are_refused_with_the_cause(void **state)
+UNIT_TEST(malformed_fields_are_refused_with_the_cause)
 {
-    (void)state;
     static const uint8_t zero_secret[3 + 2 + 32] = {0, 1, 'p', 2, 32};
     assert_refused(FIELDS(POOL "\4\0"), "unknown type 4, which needs a newer release");
     assert_refused(FIELDS(""), "no pool");
@@ -95,9 +88,8 @@ static void malformed_fields_are_refused_with_the_cause(void **state)
     assert_refused(FIELDS(POOL "\5"), "last field is cut short");
 }
 
-static void checksum_of_plain_bech32_is_refused(void **state)
+UNIT_TEST(checksum_of_plain_bech32_is_refused)
 {
-    (void)state;
     struct reading got;
     uint8_t values[16];
     char text[32];
@@ -106,9 +98,8 @@ static void checksum_of_plain_bech32_is_refused(void **state)
 }
 
 // 631 bytes take 1,022 characters, and 632 bytes 1,024.
-static void invitation_has_at_most_1023_characters(void **state)
+UNIT_TEST(invitation_has_at_most_1023_characters)
 {
-    (void)state;
     struct reading got;
     uint8_t fields[632] = {0, 255, [257] = 7, 255, [514] = 7, 115};
     char host[224], text[INVITATION_TEXT_SIZE];
@@ -122,16 +113,4 @@ static void invitation_has_at_most_1023_characters(void **state)
     assert_true(invitation_encode(&got.invitation, text));
     assert_true(invitation_add_seed(&got.invitation, text_span_of(host), fields));
     assert_false(invitation_encode(&got.invitation, text));
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(sample_is_read_and_written_byte_for_byte),
-        cmocka_unit_test(fields_come_in_any_order_and_unknown_odd_ones_are_skipped),
-        cmocka_unit_test(malformed_fields_are_refused_with_the_cause),
-        cmocka_unit_test(checksum_of_plain_bech32_is_refused),
-        cmocka_unit_test(invitation_has_at_most_1023_characters),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,16 +1,12 @@
 // Invitations as people bring them. INVITATION_ROUNDS sets the number of random ones.
 #include "node/config/values/invitation_text.h"
 #include <ctype.h>
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <cmocka.h>
 #include "node/base/encoding/hex.h"
 #include "tests/sim/random.h"
+#include "tests/support/unit.h"
 #include "tests/unit/node/config/values/invitation_sample.h"
 
 #define TEXT_SIZE           16384
@@ -74,9 +70,8 @@ static void write_mailed(struct random *random, const char *text, struct buffer 
     write_text(out, PICK(random, after));
 }
 
-static void random_invitation_survives_the_mail_and_no_typing_error(void **state)
+UNIT_TEST(random_invitation_survives_the_mail_and_no_typing_error)
 {
-    (void)state;
     const char *rounds = getenv("INVITATION_ROUNDS");
     for (uint64_t seed = 0; seed < (rounds == NULL ? 2000 : strtoull(rounds, NULL, 10)); seed++) {
         struct random random;
@@ -100,9 +95,8 @@ static void random_invitation_survives_the_mail_and_no_typing_error(void **state
     }
 }
 
-static void invitation_that_is_cut_short_is_refused_as_such(void **state)
+UNIT_TEST(invitation_that_is_cut_short_is_refused_as_such)
 {
-    (void)state;
     char text[TEXT_SIZE];
     for (int size = 7; size < (int)strlen(sample); size++) {
         snprintf(text, sizeof(text), "%.*s", size, sample);
@@ -112,9 +106,8 @@ static void invitation_that_is_cut_short_is_refused_as_such(void **state)
         assert_result(sample + skipped, INVITATION_REFUSED, "cut short at its beginning");
 }
 
-static void mistyped_invitation_is_refused_as_such(void **state)
+UNIT_TEST(mistyped_invitation_is_refused_as_such)
 {
-    (void)state;
     char text[TEXT_SIZE];
     for (int i = 0; sample[i] != '\0'; i++) {
         const char *other = sample[i] == 'x' ? "y" : "x";
@@ -127,9 +120,8 @@ static void mistyped_invitation_is_refused_as_such(void **state)
     assert_result(text, INVITATION_REFUSED, "b, i, o or 1");
 }
 
-static void text_has_one_invitation_however_often(void **state)
+UNIT_TEST(text_has_one_invitation_however_often)
 {
-    (void)state;
     char other[INVITATION_TEXT_SIZE], text[TEXT_SIZE];
     assert_result("[shoal1qzxq...](https://a.example/#" SAMPLE ") " SAMPLE, INVITATION_OK, "");
     assert_true(invitation_encode(&(struct invitation){.pool_size = 1}, other));
@@ -137,9 +129,8 @@ static void text_has_one_invitation_however_often(void **state)
     assert_result(text, INVITATION_REFUSED, "two different invitations");
 }
 
-static void paths_and_names_are_no_invitations(void **state)
+UNIT_TEST(paths_and_names_are_no_invitations)
 {
-    (void)state;
     static const char *const texts[] = {"",
                                         "litecoin",
                                         "/srv/shoal1/pool",
@@ -151,9 +142,8 @@ static void paths_and_names_are_no_invitations(void **state)
         assert_result(texts[i], INVITATION_ABSENT, "not an invitation");
 }
 
-static void messages_lose_invitations_and_keep_addresses_and_hashes(void **state)
+UNIT_TEST(messages_lose_invitations_and_keep_addresses_and_hashes)
 {
-    (void)state;
     static const char kept[] = "bc1qw508d6qejxtdg4y5r3zarvary0c5xw7kv8f3t4 " SAMPLE_POOL_ID
                                " 1BvBMSEYstWetqTFn5Au4m4GFg7xJaNVN2 stratum-connections"
                                " qr6m7j9njldwwzlg9v7v53unlr4jkmx6eylep8ekg2"
@@ -169,17 +159,4 @@ static void messages_lose_invitations_and_keep_addresses_and_hashes(void **state
              sample + SAMPLE_SECRET_AT);
     invitation_text_hide(message, sizeof(message));
     assert_ptr_equal(strstr(message, "bchreg:*** pool:***;"), message);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(random_invitation_survives_the_mail_and_no_typing_error),
-        cmocka_unit_test(invitation_that_is_cut_short_is_refused_as_such),
-        cmocka_unit_test(mistyped_invitation_is_refused_as_such),
-        cmocka_unit_test(text_has_one_invitation_however_often),
-        cmocka_unit_test(paths_and_names_are_no_invitations),
-        cmocka_unit_test(messages_lose_invitations_and_keep_addresses_and_hashes),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,11 +1,7 @@
 // Addresses of fall-back pools as pools publish them and operators type them.
 #include "node/config/values/pool_url.h"
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <string.h>
-#include <cmocka.h>
+#include "tests/support/unit.h"
 
 static const struct {
     const char *text, *host;
@@ -23,9 +19,8 @@ static const struct {
     {"stratum+tls://solo.example.org:4333", "solo.example.org", 4333, true},
 };
 
-static void published_addresses_are_accepted(void **state)
+UNIT_TEST(published_addresses_are_accepted)
 {
-    (void)state;
     for (size_t i = 0; i < sizeof(valid) / sizeof(valid[0]); i++) {
         struct pool_url pool;
         struct error wrong;
@@ -37,9 +32,8 @@ static void published_addresses_are_accepted(void **state)
     }
 }
 
-static void word_stands_for_the_own_pool(void **state)
+UNIT_TEST(word_stands_for_the_own_pool)
 {
-    (void)state;
     struct pool_url pool;
     struct error wrong;
     assert_true(pool_url_parse("Pool", &pool, &wrong));
@@ -66,9 +60,8 @@ static const struct {
     {"", "no valid port"},
 };
 
-static void other_addresses_are_explained(void **state)
+UNIT_TEST(other_addresses_are_explained)
 {
-    (void)state;
     for (size_t i = 0; i < sizeof(invalid) / sizeof(invalid[0]); i++) {
         struct pool_url pool;
         struct error wrong;
@@ -79,9 +72,8 @@ static void other_addresses_are_explained(void **state)
     }
 }
 
-static void name_has_host_and_port(void **state)
+UNIT_TEST(name_has_host_and_port)
 {
-    (void)state;
     static const char *const names[][2] = {
         {"stratum+ssl://solo.example.org:4333#xnsub", "solo.example.org:4333"},
         {"stratum+tcp://[2001:db8::1]:3333", "[2001:db8::1]:3333"},
@@ -91,15 +83,4 @@ static void name_has_host_and_port(void **state)
         pool_url_name(names[i][0], name);
         assert_string_equal(name, names[i][1]);
     }
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(published_addresses_are_accepted),
-        cmocka_unit_test(word_stands_for_the_own_pool),
-        cmocka_unit_test(other_addresses_are_explained),
-        cmocka_unit_test(name_has_host_and_port),
-    };
-    return cmocka_run_group_tests_name("pool_url", tests, NULL, NULL);
 }

@@ -1,9 +1,10 @@
 // The key proxy as people type it, its password, and the keys that it switches off.
 #include "node/config/values/proxy_url.h"
 #include "node/config/table.h"
+#include "tests/support/unit.h"
 #include "tests/unit/node/config/fixture.h"
 
-static void typed_forms_give_one_proxy(void **state)
+UNIT_TEST(typed_forms_give_one_proxy, set_up, tear_down)
 {
     static const char *const forms[][3] = {
         {"127.0.0.1:9050", "socks5://127.0.0.1:9050", "127.0.0.1:9050"},
@@ -25,7 +26,7 @@ static void typed_forms_give_one_proxy(void **state)
     assert_string_equal(proxy.password, "a@b/c#d");
 }
 
-static void refusal_names_the_cause_and_no_password(void **state)
+UNIT_TEST(refusal_names_the_cause_and_no_password, set_up, tear_down)
 {
     static const char *const wrong[][2] = {
         {"http://ana:hidden@127.0.0.1:8118", "is an HTTP proxy"},
@@ -50,7 +51,7 @@ static void refusal_names_the_cause_and_no_password(void **state)
     }
 }
 
-static void password_is_saved_but_not_shown(void **state)
+UNIT_TEST(password_is_saved_but_not_shown, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     char shown[64] = "", saved[64] = "";
@@ -74,7 +75,7 @@ static void assert_reveals_nothing(const struct config *config)
         config->peer_listen.count + config->peer_public.count + config->rendezvous_node.count, 0);
 }
 
-static void keys_that_reveal_the_node_are_off(void **state)
+UNIT_TEST(keys_that_reveal_the_node_are_off, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     assert_true(READ(fixture, REQUIRED, "--proxy", "tor:9050", "--upnp=0", "--rendezvous=auto"));
@@ -89,15 +90,4 @@ static void keys_that_reveal_the_node_are_off(void **state)
                         "peer-listen, peer-public, peer-entry, peer-proof, upnp, rendezvous, "
                         "rendezvous-node, stratum-public: ignored, because proxy is set and hides "
                         "this node");
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test_setup_teardown(typed_forms_give_one_proxy, set_up, tear_down),
-        cmocka_unit_test_setup_teardown(refusal_names_the_cause_and_no_password, set_up, tear_down),
-        cmocka_unit_test_setup_teardown(password_is_saved_but_not_shown, set_up, tear_down),
-        cmocka_unit_test_setup_teardown(keys_that_reveal_the_node_are_off, set_up, tear_down),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,11 +1,7 @@
 // Receivers of notifications as operators write them.
 #include "node/config/values/receiver.h"
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <string.h>
-#include <cmocka.h>
+#include "tests/support/unit.h"
 
 static const struct {
     const char *text;
@@ -80,9 +76,8 @@ static const struct {
      "smtp://127.0.0.1:25", "", "", "ana@example.org", "e-mail, ana@example.org"},
 };
 
-static void receivers_are_recognised(void **state)
+UNIT_TEST(receivers_are_recognised)
 {
-    (void)state;
     for (size_t i = 0; i < sizeof(valid) / sizeof(valid[0]); i++) {
         struct receiver receiver;
         struct error wrong;
@@ -100,9 +95,8 @@ static void receivers_are_recognised(void **state)
     }
 }
 
-static void sender_of_mails_is_the_account_or_the_receiver(void **state)
+UNIT_TEST(sender_of_mails_is_the_account_or_the_receiver)
 {
-    (void)state;
     struct receiver receiver;
     struct error wrong;
     assert_true(receiver_parse("smtps://a@x.org:p@x.org/b@y.org", &receiver, &wrong));
@@ -142,9 +136,8 @@ static const struct {
     {"a b https://example.org/", "more than an address"},
 };
 
-static void wrong_receivers_are_explained(void **state)
+UNIT_TEST(wrong_receivers_are_explained)
 {
-    (void)state;
     for (size_t i = 0; i < sizeof(invalid) / sizeof(invalid[0]); i++) {
         struct receiver receiver;
         struct error wrong;
@@ -153,14 +146,4 @@ static void wrong_receivers_are_explained(void **state)
         if (strstr(wrong.text, invalid[i].wrong) == NULL)
             fail_msg("\"%s\": \"%s\"", invalid[i].text, wrong.text);
     }
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(receivers_are_recognised),
-        cmocka_unit_test(sender_of_mails_is_the_account_or_the_receiver),
-        cmocka_unit_test(wrong_receivers_are_explained),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,15 +1,11 @@
 // Templates, long-polls, fail-over and the watchdog, with fake daemons and all their faults.
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
 #include <stdio.h>
 #include <string.h>
-#include <cmocka.h>
+#include "tests/support/unit.h"
 #include "tests/unit/node/io/daemon/harness.h"
 
-static void template_of_a_working_daemon_arrives(void **state)
+UNIT_TEST(template_of_a_working_daemon_arrives)
 {
-    (void)state;
     struct harness harness;
     harness_init(&harness, 1);
     harness_start(&harness);
@@ -48,9 +44,8 @@ static bool has_longpoll_waiting(struct harness *harness)
     return fake_daemon_longpolls(harness->daemons[0]) == 1;
 }
 
-static void new_block_comes_by_long_poll_not_by_poll(void **state)
+UNIT_TEST(new_block_comes_by_long_poll_not_by_poll)
 {
-    (void)state;
     struct harness harness;
     harness_init(&harness, 1);
     harness.config.poll_ms = 60000;
@@ -69,9 +64,8 @@ static void new_block_comes_by_long_poll_not_by_poll(void **state)
     harness_clear(&harness);
 }
 
-static void poll_finds_a_new_block_where_there_is_no_long_poll(void **state)
+UNIT_TEST(poll_finds_a_new_block_where_there_is_no_long_poll)
 {
-    (void)state;
     struct harness harness;
     harness_init(&harness, 1);
     harness.config.refresh_ms = 60000;
@@ -91,10 +85,29 @@ static bool has_failed_ten_times(struct harness *harness)
     return harness_daemon_view(harness, 0).failures_count >= 10;
 }
 
-// Each abandoned long-poll occupies one of bitcoind's few threads for a minute.
-static void daemon_that_fails_again_and_again_is_not_filled_with_longpolls(void **state)
+static bool has_no_longpoll(struct harness *harness)
 {
-    (void)state;
+    return has_work(harness) && !harness_daemon_view(harness, 0).has_longpoll;
+}
+
+UNIT_TEST(long_poll_that_never_waits_is_given_up)
+{
+    struct harness harness;
+    harness_init(&harness, 1);
+    fake_daemon_settings(harness.daemons[0])->longpoll_never_waits = true;
+    harness_start(&harness);
+    harness_run_until(&harness, has_no_longpoll);
+    size_t calls = fake_daemon_calls(harness.daemons[0], "getblocktemplate");
+    assert_true(calls >= 4 && calls < 40);
+    assert_int_equal(test_log_count(&harness.lines, "it answers at once"), 1);
+    fake_daemon_mine(harness.daemons[0], 1, 1);
+    harness_run_until(&harness, has_height_12);
+    harness_clear(&harness);
+}
+
+// Each abandoned long-poll occupies one of bitcoind's few threads for a minute.
+UNIT_TEST(daemon_that_fails_again_and_again_is_not_filled_with_longpolls)
+{
     struct harness harness;
     harness_init(&harness, 1);
     harness.config.poll_ms = 20;
@@ -113,35 +126,13 @@ static void daemon_that_fails_again_and_again_is_not_filled_with_longpolls(void 
     harness_clear(&harness);
 }
 
-static bool has_no_longpoll(struct harness *harness)
-{
-    return has_work(harness) && !harness_daemon_view(harness, 0).has_longpoll;
-}
-
-static void long_poll_that_never_waits_is_given_up(void **state)
-{
-    (void)state;
-    struct harness harness;
-    harness_init(&harness, 1);
-    fake_daemon_settings(harness.daemons[0])->longpoll_never_waits = true;
-    harness_start(&harness);
-    harness_run_until(&harness, has_no_longpoll);
-    size_t calls = fake_daemon_calls(harness.daemons[0], "getblocktemplate");
-    assert_true(calls >= 4 && calls < 40);
-    assert_int_equal(test_log_count(&harness.lines, "it answers at once"), 1);
-    fake_daemon_mine(harness.daemons[0], 1, 1);
-    harness_run_until(&harness, has_height_12);
-    harness_clear(&harness);
-}
-
 static bool has_three_templates(struct harness *harness)
 {
     return harness->templates_count >= 3;
 }
 
-static void template_is_refreshed_without_a_new_block(void **state)
+UNIT_TEST(template_is_refreshed_without_a_new_block)
 {
-    (void)state;
     struct harness harness;
     harness_init(&harness, 1);
     harness_start(&harness);
@@ -151,9 +142,8 @@ static void template_is_refreshed_without_a_new_block(void **state)
     harness_clear(&harness);
 }
 
-static void work_stays_safe_while_the_tip_is_confirmed(void **state)
+UNIT_TEST(work_stays_safe_while_the_tip_is_confirmed)
 {
-    (void)state;
     struct harness harness;
     harness_init(&harness, 1);
     harness_hurry(&harness);
@@ -199,9 +189,8 @@ static bool first_is_down_second_works(struct harness *harness)
            harness_daemon_view(harness, 0).error.text[0] != '\0';
 }
 
-static void daemon_that_is_broken_from_the_start_is_passed_over(void **state)
+UNIT_TEST(daemon_that_is_broken_from_the_start_is_passed_over)
 {
-    (void)state;
     for (size_t i = 0; i < FAULTS_COUNT; i++) {
         struct harness harness;
         harness_init(&harness, 2);
@@ -221,9 +210,8 @@ static void daemon_that_is_broken_from_the_start_is_passed_over(void **state)
 
 // The only daemon fails while it is in use: work stops within the limit and resumes when the daemon
 // recovers.
-static void work_ends_and_comes_back(void **state)
+UNIT_TEST(work_ends_and_comes_back)
 {
-    (void)state;
     for (size_t i = 0; i < FAULTS_COUNT; i++) {
         struct harness harness;
         harness_init(&harness, 1);
@@ -244,9 +232,8 @@ static void work_ends_and_comes_back(void **state)
     }
 }
 
-static void fault_of_a_single_method_is_a_fault_too(void **state)
+UNIT_TEST(fault_of_a_single_method_is_a_fault_too)
 {
-    (void)state;
     static const char *const methods[] = {"getblocktemplate", "getblockchaininfo"};
     for (size_t i = 0; i < 2; i++) {
         struct harness harness;
@@ -266,9 +253,8 @@ static void fault_of_a_single_method_is_a_fault_too(void **state)
     }
 }
 
-static void killed_daemon_is_failed_over_and_returned_to_after_good_minutes(void **state)
+UNIT_TEST(killed_daemon_is_failed_over_and_returned_to_after_good_minutes)
 {
-    (void)state;
     struct harness harness;
     harness_init(&harness, 2);
     harness_start(&harness);
@@ -291,9 +277,8 @@ static void killed_daemon_is_failed_over_and_returned_to_after_good_minutes(void
     harness_clear(&harness);
 }
 
-static void preferred_daemon_is_waited_for_at_the_start(void **state)
+UNIT_TEST(preferred_daemon_is_waited_for_at_the_start)
 {
-    (void)state;
     struct harness harness;
     harness_init(&harness, 3);
     harness_start(&harness);
@@ -303,9 +288,8 @@ static void preferred_daemon_is_waited_for_at_the_start(void **state)
     harness_clear(&harness);
 }
 
-static void daemon_of_another_chain_is_refused_with_what_to_do(void **state)
+UNIT_TEST(daemon_of_another_chain_is_refused_with_what_to_do)
 {
-    (void)state;
     struct harness harness;
     harness_init(&harness, 2);
     fake_daemon_settings(harness.daemons[0])->chain = "test";
@@ -318,9 +302,8 @@ static void daemon_of_another_chain_is_refused_with_what_to_do(void **state)
     harness_clear(&harness);
 }
 
-static void daemon_that_changes_its_chain_is_left(void **state)
+UNIT_TEST(daemon_that_changes_its_chain_is_left)
 {
-    (void)state;
     struct harness harness;
     harness_init(&harness, 1);
     harness_hurry(&harness);
@@ -338,9 +321,8 @@ static bool first_has_error(struct harness *harness)
     return harness_daemon_view(harness, 0).error.text[0] != '\0';
 }
 
-static void words_of_the_daemon_are_translated(void **state)
+UNIT_TEST(words_of_the_daemon_are_translated)
 {
-    (void)state;
     static const struct {
         int64_t code;
         const char *message;
@@ -377,9 +359,8 @@ static void words_of_the_daemon_are_translated(void **state)
     }
 }
 
-static void daemon_that_still_downloads_is_used_only_for_want_of_another(void **state)
+UNIT_TEST(daemon_that_still_downloads_is_used_only_for_want_of_another)
 {
-    (void)state;
     struct harness harness;
     harness_init(&harness, 2);
     fake_daemon_settings(harness.daemons[0])->says_syncing = true;
@@ -397,9 +378,8 @@ static bool has_failed_often(struct harness *harness)
     return harness_daemon_view(harness, 0).failures_count >= 10;
 }
 
-static void trouble_is_logged_once_not_at_every_try(void **state)
+UNIT_TEST(trouble_is_logged_once_not_at_every_try)
 {
-    (void)state;
     struct harness harness;
     harness_init(&harness, 1);
     harness_hurry(&harness);
@@ -416,9 +396,8 @@ static void trouble_is_logged_once_not_at_every_try(void **state)
     harness_clear(&harness);
 }
 
-static void daemon_that_gives_no_template_is_chosen_without_a_word(void **state)
+UNIT_TEST(daemon_that_gives_no_template_is_chosen_without_a_word)
 {
-    (void)state;
     struct harness harness;
     harness_init(&harness, 1);
     harness_hurry(&harness);
@@ -432,9 +411,8 @@ static void daemon_that_gives_no_template_is_chosen_without_a_word(void **state)
     harness_clear(&harness);
 }
 
-static void tries_become_rarer(void **state)
+UNIT_TEST(tries_become_rarer)
 {
-    (void)state;
     struct harness harness;
     harness_init(&harness, 1);
     harness.config.backoff_min_ms = 20;
@@ -449,9 +427,8 @@ static void tries_become_rarer(void **state)
     harness_clear(&harness);
 }
 
-static void templates_that_stay_behind_their_own_tip_lead_to_another_daemon(void **state)
+UNIT_TEST(templates_that_stay_behind_their_own_tip_lead_to_another_daemon)
 {
-    (void)state;
     struct harness harness;
     harness_init(&harness, 2);
     fake_daemon_settings(harness.daemons[0])->template_is_stuck = true;
@@ -467,9 +444,8 @@ static void templates_that_stay_behind_their_own_tip_lead_to_another_daemon(void
     harness_clear(&harness);
 }
 
-static void templates_that_stay_behind_end_the_work_where_there_is_no_other(void **state)
+UNIT_TEST(templates_that_stay_behind_end_the_work_where_there_is_no_other)
 {
-    (void)state;
     struct harness harness;
     harness_init(&harness, 1);
     harness.config.behind_after_ms = 60000; // the watchdog alone
@@ -482,9 +458,8 @@ static void templates_that_stay_behind_end_the_work_where_there_is_no_other(void
     harness_clear(&harness);
 }
 
-static void daemon_behind_the_others_is_left(void **state)
+UNIT_TEST(daemon_behind_the_others_is_left)
 {
-    (void)state;
     for (int tells_no_work = 0; tells_no_work < 2; tells_no_work++) {
         struct harness harness;
         harness_init(&harness, 2);
@@ -509,9 +484,8 @@ static bool has_height_14(struct harness *harness)
     return harness->template_height == 14;
 }
 
-static void daemon_that_lags_does_not_lead_back_to_an_older_tip(void **state)
+UNIT_TEST(daemon_that_lags_does_not_lead_back_to_an_older_tip)
 {
-    (void)state;
     struct harness harness;
     harness_init(&harness, 2);
     fake_daemon_mine(harness.daemons[0], 2, 1);
@@ -533,9 +507,8 @@ static bool is_back_at_11(struct harness *harness)
     return harness->template_height == 11;
 }
 
-static void older_tip_is_taken_when_nobody_confirms_the_newer_one(void **state)
+UNIT_TEST(older_tip_is_taken_when_nobody_confirms_the_newer_one)
 {
-    (void)state;
     struct harness harness;
     harness_init(&harness, 2);
     fake_daemon_mine(harness.daemons[0], 2, 1);
@@ -548,9 +521,8 @@ static void older_tip_is_taken_when_nobody_confirms_the_newer_one(void **state)
     harness_clear(&harness);
 }
 
-static void reorganisation_of_the_active_daemon_is_followed(void **state)
+UNIT_TEST(reorganisation_of_the_active_daemon_is_followed)
 {
-    (void)state;
     struct harness harness;
     harness_init(&harness, 1);
     harness_start(&harness);
@@ -560,36 +532,4 @@ static void reorganisation_of_the_active_daemon_is_followed(void **state)
     harness_run_until(&harness, has_height_12);
     assert_false(hash_equal(&old, &harness.template_prev));
     harness_clear(&harness);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(template_of_a_working_daemon_arrives),
-        cmocka_unit_test(new_block_comes_by_long_poll_not_by_poll),
-        cmocka_unit_test(poll_finds_a_new_block_where_there_is_no_long_poll),
-        cmocka_unit_test(long_poll_that_never_waits_is_given_up),
-        cmocka_unit_test(daemon_that_fails_again_and_again_is_not_filled_with_longpolls),
-        cmocka_unit_test(template_is_refreshed_without_a_new_block),
-        cmocka_unit_test(work_stays_safe_while_the_tip_is_confirmed),
-        cmocka_unit_test(daemon_that_is_broken_from_the_start_is_passed_over),
-        cmocka_unit_test(work_ends_and_comes_back),
-        cmocka_unit_test(fault_of_a_single_method_is_a_fault_too),
-        cmocka_unit_test(killed_daemon_is_failed_over_and_returned_to_after_good_minutes),
-        cmocka_unit_test(preferred_daemon_is_waited_for_at_the_start),
-        cmocka_unit_test(daemon_of_another_chain_is_refused_with_what_to_do),
-        cmocka_unit_test(daemon_that_changes_its_chain_is_left),
-        cmocka_unit_test(words_of_the_daemon_are_translated),
-        cmocka_unit_test(daemon_that_still_downloads_is_used_only_for_want_of_another),
-        cmocka_unit_test(trouble_is_logged_once_not_at_every_try),
-        cmocka_unit_test(daemon_that_gives_no_template_is_chosen_without_a_word),
-        cmocka_unit_test(tries_become_rarer),
-        cmocka_unit_test(templates_that_stay_behind_their_own_tip_lead_to_another_daemon),
-        cmocka_unit_test(templates_that_stay_behind_end_the_work_where_there_is_no_other),
-        cmocka_unit_test(daemon_behind_the_others_is_left),
-        cmocka_unit_test(daemon_that_lags_does_not_lead_back_to_an_older_tip),
-        cmocka_unit_test(older_tip_is_taken_when_nobody_confirms_the_newer_one),
-        cmocka_unit_test(reorganisation_of_the_active_daemon_is_followed),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

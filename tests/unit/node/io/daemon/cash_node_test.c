@@ -1,12 +1,8 @@
 // Answers that were recorded from Bitcoin Cash Node 28.0.1 on regtest.
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <string.h>
-#include <cmocka.h>
 #include "node/io/daemon/activation.h"
+#include "tests/support/unit.h"
 #include "tests/unit/node/io/daemon/harness.h"
 
 #define PADDING_SIZE 324
@@ -73,9 +69,8 @@ static bool has_error(struct harness *harness)
     return harness_daemon_view(harness, 0).error.text[0] != '\0';
 }
 
-static void template_is_mined_whole(void **state)
+UNIT_TEST(template_is_mined_whole)
 {
-    (void)state;
     struct harness harness;
     char padding[2 * PADDING_SIZE + 1] = "", body[sizeof template_format + 2 * sizeof padding];
     for (size_t i = 0; i + 1 < sizeof padding; i++)
@@ -88,9 +83,8 @@ static void template_is_mined_whole(void **state)
     harness_clear(&harness);
 }
 
-static void expiry_is_announced_and_reported_without_the_advice_to_ignore_it(void **state)
+UNIT_TEST(expiry_is_announced_and_reported_without_the_advice_to_ignore_it)
 {
-    (void)state;
     struct harness harness;
     struct fake_daemon_settings *settings = begin(&harness, "getblockchaininfo", 200, expiring);
     harness_run_until(&harness, has_work);
@@ -105,9 +99,8 @@ static void expiry_is_announced_and_reported_without_the_advice_to_ignore_it(voi
     harness_clear(&harness);
 }
 
-static void only_headers_of_a_parked_branch_are_ignored(void **state)
+UNIT_TEST(only_headers_of_a_parked_branch_are_ignored)
 {
-    (void)state;
     for (int64_t height = 122; height <= 123; height++) {
         struct harness harness;
         struct fake_daemon_settings *settings = begin(&harness, "getchaintips", 200, branches);
@@ -125,9 +118,8 @@ static void only_headers_of_a_parked_branch_are_ignored(void **state)
     ",\"mempool_activation_mtp\":" #time "}"
 
 // These members are of later releases, and not recorded.
-static void odd_announcement_never_stops_the_work(void **state)
+UNIT_TEST(odd_announcement_never_stops_the_work)
 {
-    (void)state;
     static const struct {
         const char *member;
         bool warns, may_be_early;
@@ -151,15 +143,4 @@ static void odd_announcement_never_stops_the_work(void **state)
         assert_int_equal(activation_may_be_early(harness.backend), cases[i].may_be_early);
         harness_clear(&harness);
     }
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(template_is_mined_whole),
-        cmocka_unit_test(expiry_is_announced_and_reported_without_the_advice_to_ignore_it),
-        cmocka_unit_test(only_headers_of_a_parked_branch_are_ignored),
-        cmocka_unit_test(odd_announcement_never_stops_the_work),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,10 +1,6 @@
 // Queries about the daemon's chain. World tests read its blocks.
 #include "node/io/daemon/chain_query.h"
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
-#include <cmocka.h>
+#include "tests/support/unit.h"
 #include "tests/unit/node/io/daemon/harness.h"
 
 #define HEIGHTS 50
@@ -43,9 +39,8 @@ static void begin(struct harness *harness)
     harness_run_until(harness, has_work);
 }
 
-static void heights_are_asked_for_together_or_one_by_one(void **state)
+UNIT_TEST(heights_are_asked_for_together_or_one_by_one)
 {
-    (void)state;
     for (int kind = BATCH_TAKEN; kind <= BATCH_REFUSED; kind++) {
         struct harness harness;
         struct answers answers = {.count = 0};
@@ -69,9 +64,8 @@ static void heights_are_asked_for_together_or_one_by_one(void **state)
     }
 }
 
-static void daemon_reports_which_blocks_it_has(void **state)
+UNIT_TEST(daemon_reports_which_blocks_it_has)
 {
-    (void)state;
     struct harness harness;
     struct answers answers = {.count = 0};
     struct chain_query_tip tip;
@@ -121,9 +115,8 @@ static void begin_with_swap(struct harness *harness, enum fake_batch batch)
     harness_run_until(harness, is_on_long_chain);
 }
 
-static void daemon_that_loses_the_anchor_is_refused_with_its_answers_and_its_tip(void **state)
+UNIT_TEST(daemon_that_loses_the_anchor_is_refused_with_its_answers_and_its_tip)
 {
-    (void)state;
     for (int kind = BATCH_TAKEN; kind <= BATCH_REFUSED; kind++) {
         struct harness harness;
         struct answers answers = {.count = 0};
@@ -140,9 +133,8 @@ static void daemon_that_loses_the_anchor_is_refused_with_its_answers_and_its_tip
     }
 }
 
-static void tip_of_a_daemon_that_the_probe_refuses_is_not_used(void **state)
+UNIT_TEST(tip_of_a_daemon_that_the_probe_refuses_is_not_used)
 {
-    (void)state;
     struct harness harness;
     harness_init(&harness, 2);
     harness.config.unsafe_after_ms = 3600000;
@@ -156,9 +148,8 @@ static void tip_of_a_daemon_that_the_probe_refuses_is_not_used(void **state)
 }
 
 // The fake daemon has no getblock.
-static void only_an_error_reply_counts_as_a_refusal_of_a_block(void **state)
+UNIT_TEST(only_an_error_reply_counts_as_a_refusal_of_a_block)
 {
-    (void)state;
     struct harness harness;
     struct answers answers = {.count = 0};
     const struct chain_query_events events = {&answers, on_answered, on_block};
@@ -173,16 +164,4 @@ static void only_an_error_reply_counts_as_a_refusal_of_a_block(void **state)
     harness_run_until(&harness, is_idle);
     assert_int_equal(answers.refusals, 1);
     harness_clear(&harness);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(heights_are_asked_for_together_or_one_by_one),
-        cmocka_unit_test(daemon_reports_which_blocks_it_has),
-        cmocka_unit_test(daemon_that_loses_the_anchor_is_refused_with_its_answers_and_its_tip),
-        cmocka_unit_test(tip_of_a_daemon_that_the_probe_refuses_is_not_used),
-        cmocka_unit_test(only_an_error_reply_counts_as_a_refusal_of_a_block),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

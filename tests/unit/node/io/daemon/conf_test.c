@@ -1,15 +1,10 @@
 // A daemon's configuration file is read as the daemon reads it.
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <string.h>
-#include <cmocka.h>
 #include "node/io/daemon/conf.h"
+#include "tests/support/unit.h"
 
-static void password_for_regtest_is_found(void **state)
+UNIT_TEST(password_for_regtest_is_found)
 {
-    (void)state;
     static const char *const cases[][2] = {
         {"", ""},
         {"rpcpassword=a=b.c", "a=b.c"},
@@ -29,9 +24,8 @@ static void password_for_regtest_is_found(void **state)
     }
 }
 
-static void key_of_a_pasted_line_is_skipped(void **state)
+UNIT_TEST(key_of_a_pasted_line_is_skipped)
 {
-    (void)state;
     static const char *const cases[][2] = {
         {"rpcuser=a.b=c", "a.b=c"},
         {"-RPCUser = a", "a"},
@@ -47,9 +41,8 @@ static void key_of_a_pasted_line_is_skipped(void **state)
 
 #define HASH "0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef"
 
-static void wrong_part_of_the_file_in_a_login_is_named(void **state)
+UNIT_TEST(wrong_part_of_the_file_in_a_login_is_named)
 {
-    (void)state;
     static const char *const cases[][3] = {
         {"ada", "5a82$" HASH, "Your password"},
         {"ada", "rpcauth=ada:5a82$" HASH, "Your password"},
@@ -62,14 +55,4 @@ static void wrong_part_of_the_file_in_a_login_is_named(void **state)
         assert_non_null(strstr(daemon_conf_login_mistake(cases[i][0], cases[i][1]), cases[i][2]));
     assert_null(daemon_conf_login_mistake("rpcuser", HASH));
     assert_null(daemon_conf_login_mistake("ada", "pa$5a82"));
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(password_for_regtest_is_found),
-        cmocka_unit_test(key_of_a_pasted_line_is_skipped),
-        cmocka_unit_test(wrong_part_of_the_file_in_a_login_is_named),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

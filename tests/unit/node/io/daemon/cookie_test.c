@@ -1,12 +1,8 @@
 // The advice about a cookie file that cannot be read names only options that the daemon has.
 #include <errno.h>
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <string.h>
-#include <cmocka.h>
 #include "node/io/daemon/cookie.h"
+#include "tests/support/unit.h"
 
 static bool advises(const struct chain_params *params, int reason, const char *text)
 {
@@ -17,9 +13,8 @@ static bool advises(const struct chain_params *params, int reason, const char *t
     return strstr(error.text, text) != NULL;
 }
 
-static void only_bitcoind_can_share_its_cookie_with_a_group(void **state)
+UNIT_TEST(only_bitcoind_can_share_its_cookie_with_a_group)
 {
-    (void)state;
     const struct chain_params *params;
     for (size_t i = 0; (params = chain_params_row(i)) != NULL; i++)
         assert_int_equal(advises(params, EACCES, "rpccookieperms=group (from Bitcoin Core 28)"),
@@ -29,9 +24,8 @@ static void only_bitcoind_can_share_its_cookie_with_a_group(void **state)
     assert_false(advises(NULL, EACCES, "rpccookieperms"));
 }
 
-static void password_is_advised_for_a_cookie_of_another_user(void **state)
+UNIT_TEST(password_is_advised_for_a_cookie_of_another_user)
 {
-    (void)state;
     assert_true(advises(chain_params_by_name("bitcoin"), EACCES, "rpcpassword, for Bitcoin Core"));
     assert_true(advises(chain_params_by_name("litecoin"), EACCES,
                         "set rpcauth, or rpcuser and rpcpassword, for Litecoin Core"));
@@ -40,19 +34,8 @@ static void password_is_advised_for_a_cookie_of_another_user(void **state)
     assert_false(advises(chain_params_by_name("devchain"), EACCES, "rpcauth"));
 }
 
-static void missing_cookie_may_mean_that_the_daemon_has_a_password(void **state)
+UNIT_TEST(missing_cookie_may_mean_that_the_daemon_has_a_password)
 {
-    (void)state;
     assert_true(advises(chain_params_by_name("litecoin"), ENOENT,
                         "start Litecoin Core; if it has an rpcpassword it writes no cookie file"));
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(only_bitcoind_can_share_its_cookie_with_a_group),
-        cmocka_unit_test(password_is_advised_for_a_cookie_of_another_user),
-        cmocka_unit_test(missing_cookie_may_mean_that_the_daemon_has_a_password),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,16 +1,12 @@
 // Address and authentication of a daemon: URLs, users, cookie files, and no secret in messages.
 #include <fcntl.h>
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
-#include <cmocka.h>
 #include "node/coin/chain_params.h"
 #include "node/io/daemon/daemon.h"
+#include "tests/support/unit.h"
 #include "tests/unit/node/io/daemon/harness.h"
 
 static bool is_refused(struct harness *harness)
@@ -25,9 +21,8 @@ static bool is_unreached(struct harness *harness)
 }
 
 // The advice contains an option only if the daemon supports it.
-static void advice_fits_the_daemon_of_the_chain(void **state)
+UNIT_TEST(advice_fits_the_daemon_of_the_chain)
 {
-    (void)state;
     static const struct {
         const char *chain, *advice;
     } cases[] = {{"regtest", "start Bitcoin Core with server=1, or"},
@@ -45,9 +40,8 @@ static void advice_fits_the_daemon_of_the_chain(void **state)
     }
 }
 
-static void user_and_password_are_taken_from_the_config(void **state)
+UNIT_TEST(user_and_password_are_taken_from_the_config)
 {
-    (void)state;
     struct harness harness;
     harness_init(&harness, 1);
     harness.config.daemons[0].user = "alice";
@@ -59,9 +53,8 @@ static void user_and_password_are_taken_from_the_config(void **state)
     harness_clear(&harness);
 }
 
-static void password_without_a_user_is_sent(void **state)
+UNIT_TEST(password_without_a_user_is_sent)
 {
-    (void)state;
     struct harness harness;
     harness_init(&harness, 1);
     harness.config.daemons[0].password = "opensesame";
@@ -72,9 +65,8 @@ static void password_without_a_user_is_sent(void **state)
     harness_clear(&harness);
 }
 
-static void user_and_password_are_taken_from_the_url_and_never_shown(void **state)
+UNIT_TEST(user_and_password_are_taken_from_the_url_and_never_shown)
 {
-    (void)state;
     struct harness harness;
     harness_init(&harness, 1);
     snprintf(harness.urls[0], sizeof(harness.urls[0]), "http://alice:opensesame@127.0.0.1:%u",
@@ -117,9 +109,8 @@ static bool has_no_error(struct harness *harness)
     return !has_error(harness);
 }
 
-static void cookie_file_is_read_and_read_again_when_the_daemon_starts_anew(void **state)
+UNIT_TEST(cookie_file_is_read_and_read_again_when_the_daemon_starts_anew)
 {
-    (void)state;
     struct harness harness;
     char path[64];
     snprintf(path, sizeof(path), "/tmp/shoal-cookie-test-%d", (int)getpid());
@@ -153,9 +144,8 @@ static void cookie_file_is_read_and_read_again_when_the_daemon_starts_anew(void 
 }
 
 // A pipe without a writer stands for the disk that does not respond.
-static void blocked_cookie_file_delays_no_other_daemon(void **state)
+UNIT_TEST(blocked_cookie_file_delays_no_other_daemon)
 {
-    (void)state;
     struct harness harness;
     char path[64];
     snprintf(path, sizeof(path), "/tmp/shoal-cookie-test-%d", (int)getpid());
@@ -178,9 +168,8 @@ static void blocked_cookie_file_delays_no_other_daemon(void **state)
     harness_clear(&harness);
 }
 
-static void refusals_of_the_http_server_name_the_setting_to_change(void **state)
+UNIT_TEST(refusals_of_the_http_server_name_the_setting_to_change)
 {
-    (void)state;
     static const struct {
         int status;
         const char *text;
@@ -206,9 +195,8 @@ static void refusals_of_the_http_server_name_the_setting_to_change(void **state)
     }
 }
 
-static void file_that_is_no_cookie_is_told(void **state)
+UNIT_TEST(file_that_is_no_cookie_is_told)
 {
-    (void)state;
     struct harness harness;
     char path[64];
     snprintf(path, sizeof(path), "/tmp/shoal-cookie-test-%d", (int)getpid());
@@ -240,9 +228,8 @@ static void assert_rule(const struct fake_daemon_settings *settings, const char 
     harness_clear(&harness);
 }
 
-static void rule_that_is_not_known_is_named_with_what_to_do(void **state)
+UNIT_TEST(rule_that_is_not_known_is_named_with_what_to_do)
 {
-    (void)state;
     struct fake_daemon_settings settings = {
         .error_method = "getblocktemplate",
         .error_code = -8,
@@ -259,9 +246,8 @@ static void rule_that_is_not_known_is_named_with_what_to_do(void **state)
 }
 
 // Both call their chain "main", and here "regtest".
-static void litecoind_in_place_of_dogecoind_is_named(void **state)
+UNIT_TEST(litecoind_in_place_of_dogecoind_is_named)
 {
-    (void)state;
     struct harness harness;
     harness_init(&harness, 1);
     harness.config.params = &aux_chain_by_name("dogecoin-regtest")->params;
@@ -277,9 +263,8 @@ static void litecoind_in_place_of_dogecoind_is_named(void **state)
     harness_clear(&harness);
 }
 
-static void auxiliary_daemon_on_another_chain_is_named_as_such(void **state)
+UNIT_TEST(auxiliary_daemon_on_another_chain_is_named_as_such)
 {
-    (void)state;
     struct harness harness;
     harness_init(&harness, 1);
     harness.config.params = &aux_chain_by_name("dogecoin-regtest")->params;
@@ -293,9 +278,8 @@ static void auxiliary_daemon_on_another_chain_is_named_as_such(void **state)
     harness_clear(&harness);
 }
 
-static void url_without_a_port_goes_to_the_usual_one(void **state)
+UNIT_TEST(url_without_a_port_goes_to_the_usual_one)
 {
-    (void)state;
     struct harness harness;
     harness_init(&harness, 1);
     harness.config.daemons[0].url = "http://127.0.0.1";
@@ -314,9 +298,8 @@ static void assert_refused(struct harness *harness, const char *part)
     assert_null(strstr(error.text, "opensesame"));
 }
 
-static void wrong_configs_are_refused_with_what_would_be_right(void **state)
+UNIT_TEST(wrong_configs_are_refused_with_what_would_be_right)
 {
-    (void)state;
     struct harness harness;
     char long_text[600];
     memset(long_text, 'a', sizeof(long_text) - 1);
@@ -341,9 +324,8 @@ static void wrong_configs_are_refused_with_what_would_be_right(void **state)
     harness_clear(&harness);
 }
 
-static void backend_may_be_freed_at_any_moment(void **state)
+UNIT_TEST(backend_may_be_freed_at_any_moment)
 {
-    (void)state;
     for (int64_t ms = 0; ms < 40; ms++) {
         struct harness harness;
         harness_init(&harness, 2);
@@ -369,16 +351,14 @@ static void assert_rules(const struct chain_params *params, const char *expected
     assert_string_equal(text, expected);
 }
 
-static void dogecoind_is_sent_the_rule_segwit_and_bitcoin_cash_none(void **state)
+UNIT_TEST(dogecoind_is_sent_the_rule_segwit_and_bitcoin_cash_none)
 {
-    (void)state;
     assert_rules(&aux_chain_by_name("dogecoin")->params, "{\"rules\":[\"segwit\"]}");
     assert_rules(chain_params_by_name("bitcoincash"), "{}");
 }
 
-static void proxy_may_deny_all_block_ids_but_that_of_the_anchor(void **state)
+UNIT_TEST(proxy_may_deny_all_block_ids_but_that_of_the_anchor)
 {
-    (void)state;
     static const int statuses[] = {403, 404};
     for (size_t i = 0; i < 4; i++) {
         struct harness harness;
@@ -401,9 +381,8 @@ static void proxy_may_deny_all_block_ids_but_that_of_the_anchor(void **state)
     }
 }
 
-static void pasted_keys_are_removed_only_if_the_daemon_rejects_them(void **state)
+UNIT_TEST(pasted_keys_are_removed_only_if_the_daemon_rejects_them)
 {
-    (void)state;
     // alice:opensesame, and alice:rpcpassword=opensesame
     static const char *const required[] = {"Basic YWxpY2U6b3BlbnNlc2FtZQ==",
                                            "Basic YWxpY2U6cnBjcGFzc3dvcmQ9b3BlbnNlc2FtZQ=="};
@@ -420,28 +399,4 @@ static void pasted_keys_are_removed_only_if_the_daemon_rejects_them(void **state
         harness_run_until(&harness, has_work);
         harness_clear(&harness);
     }
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(advice_fits_the_daemon_of_the_chain),
-        cmocka_unit_test(user_and_password_are_taken_from_the_config),
-        cmocka_unit_test(password_without_a_user_is_sent),
-        cmocka_unit_test(user_and_password_are_taken_from_the_url_and_never_shown),
-        cmocka_unit_test(cookie_file_is_read_and_read_again_when_the_daemon_starts_anew),
-        cmocka_unit_test(blocked_cookie_file_delays_no_other_daemon),
-        cmocka_unit_test(refusals_of_the_http_server_name_the_setting_to_change),
-        cmocka_unit_test(file_that_is_no_cookie_is_told),
-        cmocka_unit_test(rule_that_is_not_known_is_named_with_what_to_do),
-        cmocka_unit_test(litecoind_in_place_of_dogecoind_is_named),
-        cmocka_unit_test(auxiliary_daemon_on_another_chain_is_named_as_such),
-        cmocka_unit_test(url_without_a_port_goes_to_the_usual_one),
-        cmocka_unit_test(wrong_configs_are_refused_with_what_would_be_right),
-        cmocka_unit_test(backend_may_be_freed_at_any_moment),
-        cmocka_unit_test(dogecoind_is_sent_the_rule_segwit_and_bitcoin_cash_none),
-        cmocka_unit_test(proxy_may_deny_all_block_ids_but_that_of_the_anchor),
-        cmocka_unit_test(pasted_keys_are_removed_only_if_the_daemon_rejects_them),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,10 +1,8 @@
+#include "tests/support/unit.h"
 #include "tests/unit/node/io/daemon/harness.h"
-#include <setjmp.h>
-#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <cmocka.h>
 #include "tests/support/simulated_time.h"
 #include "tests/support/test_loop.h"
 

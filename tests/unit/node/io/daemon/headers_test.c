@@ -1,11 +1,7 @@
 // Fetching headers: short and long gaps, with and without batches, during reorganisations and
 // failures.
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <string.h>
-#include <cmocka.h>
+#include "tests/support/unit.h"
 #include "tests/unit/node/io/daemon/harness.h"
 
 static bool is_finished(struct harness *harness)
@@ -43,9 +39,8 @@ static void assert_fetched(struct harness *harness, size_t count)
         assert_true(hash_equal(&harness->headers_last, &tip));
 }
 
-static void known_tip_is_finished_at_once(void **state)
+UNIT_TEST(known_tip_is_finished_at_once)
 {
-    (void)state;
     struct harness harness;
     harness_init(&harness, 1);
     know_chain(&harness, 10);
@@ -56,9 +51,8 @@ static void known_tip_is_finished_at_once(void **state)
     harness_clear(&harness);
 }
 
-static void short_gaps_cost_one_call_per_header(void **state)
+UNIT_TEST(short_gaps_cost_one_call_per_header)
 {
-    (void)state;
     for (int64_t gap = 1; gap <= 8; gap++) {
         struct harness harness;
         harness_init(&harness, 1);
@@ -74,9 +68,8 @@ static void short_gaps_cost_one_call_per_header(void **state)
     }
 }
 
-static void gap_of_thousands_is_closed_in_batches(void **state)
+UNIT_TEST(gap_of_thousands_is_closed_in_batches)
 {
-    (void)state;
     struct harness harness;
     harness_init(&harness, 1);
     fake_daemon_mine(harness.daemons[0], 4990, 1);
@@ -92,9 +85,8 @@ static void gap_of_thousands_is_closed_in_batches(void **state)
     harness_clear(&harness);
 }
 
-static void every_foot_of_a_long_gap_is_found(void **state)
+UNIT_TEST(every_foot_of_a_long_gap_is_found)
 {
-    (void)state;
     static const int64_t known[] = {0, 1, 2, 63, 64, 65, 299, 300, 301, 389, 390};
     for (size_t i = 0; i < sizeof(known) / sizeof(known[0]); i++) {
         struct harness harness;
@@ -108,9 +100,8 @@ static void every_foot_of_a_long_gap_is_found(void **state)
     }
 }
 
-static void daemons_without_batches_are_asked_singly(void **state)
+UNIT_TEST(daemons_without_batches_are_asked_singly)
 {
-    (void)state;
     static const enum fake_batch kinds[] = {BATCH_REFUSED, BATCH_HTTP_400, BATCH_RESETS};
     for (size_t i = 0; i < 3; i++) {
         struct harness harness;
@@ -131,9 +122,8 @@ static bool is_slow(struct harness *harness)
     return harness_daemon_view(harness, 0).is_slow;
 }
 
-static void batches_are_tried_again_once_a_daemon_turns_out_to_be_slow(void **state)
+UNIT_TEST(batches_are_tried_again_once_a_daemon_turns_out_to_be_slow)
 {
-    (void)state;
     struct harness harness;
     harness_init(&harness, 1);
     harness.config.template_timeout_ms = 60000;
@@ -157,9 +147,8 @@ static void batches_are_tried_again_once_a_daemon_turns_out_to_be_slow(void **st
     harness_clear(&harness);
 }
 
-static void batch_that_lacks_a_reply_is_tried_again_later(void **state)
+UNIT_TEST(batch_that_lacks_a_reply_is_tried_again_later)
 {
-    (void)state;
     struct harness harness;
     harness_init(&harness, 1);
     fake_daemon_mine(harness.daemons[0], 90, 1);
@@ -176,9 +165,8 @@ static void batch_that_lacks_a_reply_is_tried_again_later(void **state)
     harness_clear(&harness);
 }
 
-static void fork_is_followed_down_to_where_it_left(void **state)
+UNIT_TEST(fork_is_followed_down_to_where_it_left)
 {
-    (void)state;
     static const size_t depths[] = {1, 5, 9, 70};
     for (size_t i = 0; i < 4; i++) {
         struct harness harness;
@@ -193,9 +181,8 @@ static void fork_is_followed_down_to_where_it_left(void **state)
     }
 }
 
-static void headers_below_the_floor_are_never_asked_for(void **state)
+UNIT_TEST(headers_below_the_floor_are_never_asked_for)
 {
-    (void)state;
     struct harness harness;
     harness_init(&harness, 1);
     fake_daemon_mine(harness.daemons[0], 290, 1);
@@ -208,9 +195,8 @@ static void headers_below_the_floor_are_never_asked_for(void **state)
     harness_clear(&harness);
 }
 
-static void chain_without_the_anchor_is_told(void **state)
+UNIT_TEST(chain_without_the_anchor_is_told)
 {
-    (void)state;
     static const int64_t floors[] = {5, 200, 400}; // reached step by step, by height, above the tip
     for (size_t i = 0; i < 3; i++) {
         struct harness harness;
@@ -225,9 +211,8 @@ static void chain_without_the_anchor_is_told(void **state)
     }
 }
 
-static void tip_that_the_daemon_does_not_know_is_told(void **state)
+UNIT_TEST(tip_that_the_daemon_does_not_know_is_told)
 {
-    (void)state;
     struct harness harness;
     harness_init(&harness, 1);
     know_chain(&harness, 10);
@@ -241,9 +226,8 @@ static void tip_that_the_daemon_does_not_know_is_told(void **state)
     harness_clear(&harness);
 }
 
-static void tip_off_the_best_chain_with_a_long_gap_is_told(void **state)
+UNIT_TEST(tip_off_the_best_chain_with_a_long_gap_is_told)
 {
-    (void)state;
     struct harness harness;
     harness_init(&harness, 1);
     fake_daemon_mine(harness.daemons[0], 90, 1);
@@ -264,9 +248,8 @@ static bool has_some_headers(struct harness *harness)
     return harness->headers_count >= 200;
 }
 
-static void daemon_that_dies_meanwhile_is_replaced(void **state)
+UNIT_TEST(daemon_that_dies_meanwhile_is_replaced)
 {
-    (void)state;
     struct harness harness;
     harness_init(&harness, 2);
     fake_daemon_mine(harness.daemons[0], 1990, 1);
@@ -284,9 +267,8 @@ static void daemon_that_dies_meanwhile_is_replaced(void **state)
     harness_clear(&harness);
 }
 
-static void reorganisation_meanwhile_is_followed_by_the_next_wish(void **state)
+UNIT_TEST(reorganisation_meanwhile_is_followed_by_the_next_wish)
 {
-    (void)state;
     struct harness harness;
     harness_init(&harness, 1);
     fake_daemon_mine(harness.daemons[0], 1990, 1);
@@ -307,9 +289,8 @@ static void reorganisation_meanwhile_is_followed_by_the_next_wish(void **state)
     harness_clear(&harness);
 }
 
-static void later_wish_takes_the_place_of_an_earlier_one(void **state)
+UNIT_TEST(later_wish_takes_the_place_of_an_earlier_one)
 {
-    (void)state;
     struct harness harness;
     harness_init(&harness, 1);
     fake_daemon_mine(harness.daemons[0], 1990, 1);
@@ -327,9 +308,8 @@ static void later_wish_takes_the_place_of_an_earlier_one(void **state)
     harness_clear(&harness);
 }
 
-static void backend_may_be_freed_in_the_middle(void **state)
+UNIT_TEST(backend_may_be_freed_in_the_middle)
 {
-    (void)state;
     for (int64_t ms = 0; ms < 30; ms++) {
         struct harness harness;
         harness_init(&harness, 1);
@@ -340,27 +320,4 @@ static void backend_may_be_freed_in_the_middle(void **state)
         harness_expect_silent_end(&harness);
         harness_clear(&harness);
     }
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(known_tip_is_finished_at_once),
-        cmocka_unit_test(short_gaps_cost_one_call_per_header),
-        cmocka_unit_test(gap_of_thousands_is_closed_in_batches),
-        cmocka_unit_test(every_foot_of_a_long_gap_is_found),
-        cmocka_unit_test(daemons_without_batches_are_asked_singly),
-        cmocka_unit_test(batches_are_tried_again_once_a_daemon_turns_out_to_be_slow),
-        cmocka_unit_test(batch_that_lacks_a_reply_is_tried_again_later),
-        cmocka_unit_test(fork_is_followed_down_to_where_it_left),
-        cmocka_unit_test(headers_below_the_floor_are_never_asked_for),
-        cmocka_unit_test(chain_without_the_anchor_is_told),
-        cmocka_unit_test(tip_that_the_daemon_does_not_know_is_told),
-        cmocka_unit_test(tip_off_the_best_chain_with_a_long_gap_is_told),
-        cmocka_unit_test(daemon_that_dies_meanwhile_is_replaced),
-        cmocka_unit_test(reorganisation_meanwhile_is_followed_by_the_next_wish),
-        cmocka_unit_test(later_wish_takes_the_place_of_an_earlier_one),
-        cmocka_unit_test(backend_may_be_freed_in_the_middle),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,12 +1,8 @@
 // Templates and blocks of Bitcoin Cash whose text is longer than any answer that the node keeps.
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <string.h>
-#include <cmocka.h>
 #include "node/coin/block_payouts.h"
 #include "node/io/daemon/chain_query.h"
+#include "tests/support/unit.h"
 #include "tests/unit/node/io/daemon/harness.h"
 
 #define LONG_MS 600000 // no time limit may end during the transfer
@@ -32,9 +28,8 @@ static void begin(struct harness *harness, struct buffer *body, const char *meth
     harness_run_until(harness, has_work);
 }
 
-static void template_gives_an_empty_block_and_a_warning(void **state)
+UNIT_TEST(template_gives_an_empty_block_and_a_warning)
 {
-    (void)state;
     struct harness harness;
     struct buffer body;
     struct backend_view view;
@@ -63,9 +58,8 @@ static bool is_idle(struct harness *harness)
     return !chain_query_is_busy(harness->backend);
 }
 
-static void block_is_read_as_far_as_its_coinbase_can_reach(void **state)
+UNIT_TEST(block_is_read_as_far_as_its_coinbase_can_reach)
 {
-    (void)state;
     struct harness harness;
     struct buffer body;
     size_t size = 0;
@@ -77,13 +71,4 @@ static void block_is_read_as_far_as_its_coinbase_can_reach(void **state)
     assert_int_equal(size, BLOCK_PAYOUTS_SIZE_MAX);
     harness_clear(&harness);
     buffer_clear(&body);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(template_gives_an_empty_block_and_a_warning),
-        cmocka_unit_test(block_is_read_as_far_as_its_coinbase_can_reach),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,12 +1,8 @@
 // Which coin the blocks of a daemon show, for each coin that a pool can want.
 #include "node/io/daemon/lineage.h"
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <string.h>
-#include <cmocka.h>
+#include "tests/support/unit.h"
 
 #define BITCOIN_0  "000000000019d6689c085ae165831e934ff763ae46a2a6c172b3f1b60a8ce26f"
 #define LITECOIN_0 "12a765e31ffd4059bada1e25190f6e98c99d9714d334efa41a195a7e7e04bfe2"
@@ -50,9 +46,8 @@ static struct lineage check(const char *chain, const struct ids *ids, int64_t ti
     return lineage;
 }
 
-static void other_coin_is_named_as_soon_as_the_daemon_has_a_block_of_its_own(void **state)
+UNIT_TEST(other_coin_is_named_as_soon_as_the_daemon_has_a_block_of_its_own)
 {
-    (void)state;
     static const struct {
         const char *chain;
         const struct ids *ids;
@@ -89,9 +84,8 @@ static void other_coin_is_named_as_soon_as_the_daemon_has_a_block_of_its_own(voi
     }
 }
 
-static void anchor_refuses_a_fork_that_the_table_lacks(void **state)
+UNIT_TEST(anchor_refuses_a_fork_that_the_table_lacks)
 {
-    (void)state;
     struct error error;
     const struct ids later = {{BITCOIN_0, CASH_1, CASH_2, CASH_3, OTHER}};
     struct lineage lineage = check("bitcoincash", &later, 969695);
@@ -112,9 +106,8 @@ static const char *hint(const char *chain, const char *subversion)
     return lineage_hint(chain_params_by_name(chain), subversion)->name;
 }
 
-static void program_is_a_hint_while_the_blocks_fit_two_chains(void **state)
+UNIT_TEST(program_is_a_hint_while_the_blocks_fit_two_chains)
 {
-    (void)state;
     assert_true(is_open("bitcoin", &cash, 478558));
     assert_true(is_open("regtest", &(struct ids){{REGTEST_0}}, SYNCED));
     assert_false(is_open("bitcoin", &bitcoin, 478559));
@@ -124,14 +117,4 @@ static void program_is_a_hint_while_the_blocks_fit_two_chains(void **state)
     assert_string_equal(hint("bitcoin", "/bchd:0.22.2(EB32.0)/"), "bitcoincash");
     assert_string_equal(hint("regtest", "/Bitcoin Cash Node:28.0.1/"), "bitcoincash-regtest");
     assert_string_equal(hint("bitcoincash", "/Satoshi:29.0.0(Bitcoin Cash Node)/"), "bitcoin");
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(other_coin_is_named_as_soon_as_the_daemon_has_a_block_of_its_own),
-        cmocka_unit_test(anchor_refuses_a_fork_that_the_table_lacks),
-        cmocka_unit_test(program_is_a_hint_while_the_blocks_fit_two_chains),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,10 +1,6 @@
 // Requests after a new block, and their order.
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <string.h>
-#include <cmocka.h>
+#include "tests/support/unit.h"
 #include "tests/unit/node/io/daemon/harness.h"
 
 static bool has_longpoll_waiting(struct harness *harness)
@@ -36,9 +32,8 @@ static bool has_two_templates(struct harness *harness)
 
 // While the daemon creates a template it answers nothing else, such as the request for the new
 // block's header.
-static void new_block_costs_the_daemon_one_template(void **state)
+UNIT_TEST(new_block_costs_the_daemon_one_template)
 {
-    (void)state;
     struct harness harness;
     begin(&harness);
     backend_refresh(harness.backend);
@@ -60,9 +55,8 @@ static bool was_asked_for_three_templates(struct harness *harness)
 }
 
 // On a slow connection a full template takes seconds, one with an empty mempool does not.
-static void template_that_a_new_block_has_overtaken_is_not_taken(void **state)
+UNIT_TEST(template_that_a_new_block_has_overtaken_is_not_taken)
 {
-    (void)state;
     struct harness harness;
     begin(&harness);
     fake_daemon_settings(harness.daemons[0])->template_delay_ms = 150;
@@ -102,9 +96,8 @@ static void take_the_last_thread(struct harness *harness)
 }
 
 // Like bitcoind with rpcthreads=1, where found blocks would have to wait for the long-poll.
-static void longpolls_that_take_the_last_thread_pause_longer_each_time(void **state)
+UNIT_TEST(longpolls_that_take_the_last_thread_pause_longer_each_time)
 {
-    (void)state;
     struct harness harness;
     harness_init(&harness, 1);
     harness.config.longpoll_left_ms = 50;
@@ -126,9 +119,8 @@ static void longpolls_that_take_the_last_thread_pause_longer_each_time(void **st
 }
 
 // For instance because of a slow disk: it had answered other calls during the long-poll.
-static void longpoll_is_not_to_blame_for_a_daemon_that_hangs(void **state)
+UNIT_TEST(longpoll_is_not_to_blame_for_a_daemon_that_hangs)
 {
-    (void)state;
     struct harness harness;
     harness_init(&harness, 1);
     harness.config.longpoll_left_ms = 50;
@@ -155,9 +147,8 @@ static bool has_given_up_longpolls(struct harness *harness)
 }
 
 // As bitcoind 28 after a restart.
-static void long_poll_that_waits_from_the_next_block_on_is_used(void **state)
+UNIT_TEST(long_poll_that_waits_from_the_next_block_on_is_used)
 {
-    (void)state;
     struct harness harness;
     harness_init(&harness, 1);
     fake_daemon_settings(harness.daemons[0])->longpoll_never_waits = true;
@@ -195,9 +186,8 @@ static bool has_provisional(struct harness *harness)
 }
 
 // While the daemon creates a template it answers nothing else, so the header is requested first.
-static void new_tip_and_its_header_arrive_before_the_template(void **state)
+UNIT_TEST(new_tip_and_its_header_arrive_before_the_template)
 {
-    (void)state;
     struct harness harness;
     begin_with_tips(&harness);
     harness_start(&harness);
@@ -216,9 +206,8 @@ static void new_tip_and_its_header_arrive_before_the_template(void **state)
 }
 
 // As after a block of this node: the answer to submitblock comes before the new tip.
-static void template_under_way_is_not_requested_again_for_its_tip(void **state)
+UNIT_TEST(template_under_way_is_not_requested_again_for_its_tip)
 {
-    (void)state;
     struct harness harness;
     begin_with_tips(&harness);
     harness_start(&harness);
@@ -237,9 +226,8 @@ static bool was_asked_for_two_templates(struct harness *harness)
     return fake_daemon_calls(harness->daemons[0], "getblocktemplate") == 2;
 }
 
-static void template_of_an_older_tip_does_not_replace_a_provisional_one(void **state)
+UNIT_TEST(template_of_an_older_tip_does_not_replace_a_provisional_one)
 {
-    (void)state;
     struct harness harness;
     begin_with_tips(&harness);
     harness_start(&harness);
@@ -260,9 +248,8 @@ static bool was_asked_for_four_templates(struct harness *harness)
 }
 
 // Two daemons behind one address, for instance. The miners would return to the old block.
-static void template_behind_the_daemons_tip_does_not_replace_a_provisional_one(void **state)
+UNIT_TEST(template_behind_the_daemons_tip_does_not_replace_a_provisional_one)
 {
-    (void)state;
     struct harness harness;
     begin_with_tips(&harness);
     harness.config.poll_ms = 20;
@@ -293,9 +280,8 @@ static void assert_gets_longpolls(struct harness *harness)
     harness_clear(harness);
 }
 
-static void daemon_that_cannot_wait_for_a_height_gets_long_polls(void **state)
+UNIT_TEST(daemon_that_cannot_wait_for_a_height_gets_long_polls)
 {
-    (void)state;
     struct harness harness;
     begin_with_tips(&harness);
     fake_daemon_settings(harness.daemons[0])->has_no_wait = true;
@@ -303,9 +289,8 @@ static void daemon_that_cannot_wait_for_a_height_gets_long_polls(void **state)
 }
 
 // Like bitcoind whose rpcwhitelist lacks the method: an HTTP answer without a body.
-static void daemon_that_must_not_wait_for_a_height_gets_long_polls(void **state)
+UNIT_TEST(daemon_that_must_not_wait_for_a_height_gets_long_polls)
 {
-    (void)state;
     struct harness harness;
     begin_with_tips(&harness);
     fake_daemon_settings(harness.daemons[0])->fault = FAULT_EMPTY;
@@ -319,9 +304,8 @@ static bool has_refused_a_wait(struct harness *harness)
     return fake_daemon_settings(harness->daemons[0])->recorded_calls > 0;
 }
 
-static void wait_for_a_height_is_repeated_after_a_full_queue(void **state)
+UNIT_TEST(wait_for_a_height_is_repeated_after_a_full_queue)
 {
-    (void)state;
     struct harness harness;
     harness_init(&harness, 1);
     harness.has_tips = true;
@@ -337,9 +321,8 @@ static void wait_for_a_height_is_repeated_after_a_full_queue(void **state)
     harness_clear(&harness);
 }
 
-static void testnet4_daemon_gets_long_polls(void **state)
+UNIT_TEST(testnet4_daemon_gets_long_polls)
 {
-    (void)state;
     struct harness harness;
     begin_with_tips(&harness);
     harness.config.params = chain_params_by_name("testnet4");
@@ -357,9 +340,8 @@ static struct hash256 mine_silently(struct harness *harness)
     return fake_daemon_tip(daemon);
 }
 
-static void reported_block_has_work_at_once(void **state)
+UNIT_TEST(reported_block_has_work_at_once)
 {
-    (void)state;
     struct harness harness;
     begin(&harness);
     struct hash256 tip = mine_silently(&harness);
@@ -377,9 +359,8 @@ static bool was_polled(struct harness *harness)
     return fake_daemon_calls(harness->daemons[0], "getbestblockhash") == 1;
 }
 
-static void unknown_block_costs_one_small_request(void **state)
+UNIT_TEST(unknown_block_costs_one_small_request)
 {
-    (void)state;
     struct harness harness;
     const struct hash256 unknown = {.bytes = {1}};
     begin(&harness);
@@ -393,9 +374,8 @@ static void unknown_block_costs_one_small_request(void **state)
     harness_clear(&harness);
 }
 
-static void block_reported_during_a_poll_is_polled_for_again(void **state)
+UNIT_TEST(block_reported_during_a_poll_is_polled_for_again)
 {
-    (void)state;
     struct harness harness;
     const struct hash256 unknown = {.bytes = {1}};
     begin(&harness);
@@ -405,27 +385,4 @@ static void block_reported_during_a_poll_is_polled_for_again(void **state)
     backend_check_tip(harness.backend, &tip);
     harness_run_until(&harness, has_height_12);
     harness_clear(&harness);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(new_block_costs_the_daemon_one_template),
-        cmocka_unit_test(template_that_a_new_block_has_overtaken_is_not_taken),
-        cmocka_unit_test(longpolls_that_take_the_last_thread_pause_longer_each_time),
-        cmocka_unit_test(longpoll_is_not_to_blame_for_a_daemon_that_hangs),
-        cmocka_unit_test(long_poll_that_waits_from_the_next_block_on_is_used),
-        cmocka_unit_test(new_tip_and_its_header_arrive_before_the_template),
-        cmocka_unit_test(template_under_way_is_not_requested_again_for_its_tip),
-        cmocka_unit_test(template_of_an_older_tip_does_not_replace_a_provisional_one),
-        cmocka_unit_test(template_behind_the_daemons_tip_does_not_replace_a_provisional_one),
-        cmocka_unit_test(daemon_that_cannot_wait_for_a_height_gets_long_polls),
-        cmocka_unit_test(daemon_that_must_not_wait_for_a_height_gets_long_polls),
-        cmocka_unit_test(wait_for_a_height_is_repeated_after_a_full_queue),
-        cmocka_unit_test(testnet4_daemon_gets_long_polls),
-        cmocka_unit_test(reported_block_has_work_at_once),
-        cmocka_unit_test(unknown_block_costs_one_small_request),
-        cmocka_unit_test(block_reported_during_a_poll_is_polled_for_again),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,16 +1,12 @@
 // The node's own login, and the configuration that it offers for each daemon.
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <string.h>
 #include <unistd.h>
-#include <cmocka.h>
 #include "node/io/daemon/cookie.h"
 #include "node/io/daemon/local.h"
 #include "node/io/daemon/own_login.h"
 #include "node/io/private_file.h"
 #include "tests/support/test_folder.h"
+#include "tests/support/unit.h"
 
 static void assert_conf(const struct chain_params *chain, const char *proxy, const char *wanted)
 {
@@ -21,9 +17,8 @@ static void assert_conf(const struct chain_params *chain, const char *proxy, con
     assert_string_equal(text, wanted);
 }
 
-static void configuration_fits_the_chain_and_the_proxy(void **state)
+UNIT_TEST(configuration_fits_the_chain_and_the_proxy)
 {
-    (void)state;
     assert_conf(chain_params_by_name("bitcoincash"), "",
                 "disablewallet=1\nprune=5000\nblockmaxsize=4000000\nserver=1\nrpcauth=A\n");
     assert_conf(chain_params_by_name("testnet4"), "",
@@ -32,9 +27,8 @@ static void configuration_fits_the_chain_and_the_proxy(void **state)
                 "disablewallet=1\nprune=5000\nproxy=[::1]:9050\nlisten=0\nserver=1\nrpcauth=A\n");
 }
 
-static void damaged_login_is_reported_and_a_deleted_one_is_replaced(void **state)
+UNIT_TEST(damaged_login_is_reported_and_a_deleted_one_is_replaced)
 {
-    (void)state;
     struct test_folder folder = test_folder_new();
     const char *data = folder.path;
     char path[COOKIE_PATH_SIZE];
@@ -49,13 +43,4 @@ static void damaged_login_is_reported_and_a_deleted_one_is_replaced(void **state
     assert_true(own_login_open(data, &second, &error));
     assert_string_not_equal(first.rpcauth, second.rpcauth);
     test_folder_remove(&folder);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(configuration_fits_the_chain_and_the_proxy),
-        cmocka_unit_test(damaged_login_is_reported_and_a_deleted_one_is_replaced),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

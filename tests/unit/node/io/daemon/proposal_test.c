@@ -1,12 +1,8 @@
 // The verdict that each answer to a proposal gives.
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <string.h>
-#include <cmocka.h>
 #include "node/io/daemon/proposal.h"
 #include "tests/support/test_loop.h"
+#include "tests/support/unit.h"
 #include "tests/unit/node/io/daemon/harness.h"
 
 #define RESULT(json)  "{\"result\":" json ",\"error\":null,\"id\":1}"
@@ -38,7 +34,7 @@ static struct proposal *propose(struct harness *harness, int status, const char 
     return proposal;
 }
 
-static void only_an_answer_about_the_block_is_a_verdict_on_it(void **state)
+UNIT_TEST(only_an_answer_about_the_block_is_a_verdict_on_it)
 {
     static const struct {
         int status;
@@ -57,7 +53,6 @@ static void only_an_answer_about_the_block_is_a_verdict_on_it(void **state)
         {502, "<html>Bad Gateway</html>", PROPOSAL_INCONCLUSIVE, "HTTP 502"},
         {413, "<html>Too Large</html>", PROPOSAL_REFUSED, "allow 32 MB"},
     };
-    (void)state;
     for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
         struct harness harness;
         harness_init(&harness, 1);
@@ -71,10 +66,9 @@ static void only_an_answer_about_the_block_is_a_verdict_on_it(void **state)
     }
 }
 
-static void pasted_login_is_sent_in_the_form_that_has_worked(void **state)
+UNIT_TEST(pasted_login_is_sent_in_the_form_that_has_worked)
 {
     struct harness harness;
-    (void)state;
     harness_init(&harness, 1);
     struct fake_daemon_settings *settings = fake_daemon_settings(harness.daemons[0]);
     settings->authorization = "Basic YWxpY2U6b3BlbnNlc2FtZQ=="; // alice:opensesame
@@ -85,13 +79,4 @@ static void pasted_login_is_sent_in_the_form_that_has_worked(void **state)
     assert_int_equal(settings->refused_logins, 0);
     proposal_free(proposal);
     harness_clear(&harness);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(only_an_answer_about_the_block_is_a_verdict_on_it),
-        cmocka_unit_test(pasted_login_is_sent_in_the_form_that_has_worked),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

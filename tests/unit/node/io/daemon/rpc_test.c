@@ -1,14 +1,10 @@
 // The JSON-RPC codec: calls, and replies in both versions and of unusual servers.
 #include "node/io/daemon/rpc.h"
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
 #include <string.h>
-#include <cmocka.h>
+#include "tests/support/unit.h"
 
-static void call_is_written_in_the_first_form(void **state)
+UNIT_TEST(call_is_written_in_the_first_form)
 {
-    (void)state;
     struct buffer out;
     struct json_writer writer;
     buffer_init(&out, 1000);
@@ -24,9 +20,8 @@ static void call_is_written_in_the_first_form(void **state)
     buffer_clear(&out);
 }
 
-static void batch_is_an_array_of_calls(void **state)
+UNIT_TEST(batch_is_an_array_of_calls)
 {
-    (void)state;
     struct buffer out;
     struct json_writer writer;
     buffer_init(&out, 1000);
@@ -81,9 +76,8 @@ static const struct reply_case cases[] = {
     {"\"x\"", false, false, 0, "", "", -1},
 };
 
-static void replies_of_every_form_are_read(void **state)
+UNIT_TEST(replies_of_every_form_are_read)
 {
-    (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         const struct reply_case *wanted = &cases[i];
         struct json *json = json_parse(wanted->text, strlen(wanted->text), 100);
@@ -104,9 +98,8 @@ static void replies_of_every_form_are_read(void **state)
     }
 }
 
-static void long_message_is_cut(void **state)
+UNIT_TEST(long_message_is_cut)
 {
-    (void)state;
     char text[1000];
     memset(text, 'a', sizeof(text));
     memcpy(text, "{\"error\":{\"message\":\"", 21);
@@ -116,15 +109,4 @@ static void long_message_is_cut(void **state)
     assert_true(rpc_read_reply(json_root(json), &reply));
     assert_int_equal(strlen(reply.message), RPC_MESSAGE_SIZE - 1);
     json_free(json);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(call_is_written_in_the_first_form),
-        cmocka_unit_test(batch_is_an_array_of_calls),
-        cmocka_unit_test(replies_of_every_form_are_read),
-        cmocka_unit_test(long_message_is_cut),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

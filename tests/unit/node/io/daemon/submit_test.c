@@ -1,12 +1,8 @@
 // Submitting found blocks: to all daemons at once, their results, and daemons that are not
 // reachable.
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <string.h>
-#include <cmocka.h>
 #include "node/base/encoding/hex.h"
+#include "tests/support/unit.h"
 #include "tests/unit/node/io/daemon/harness.h"
 
 static bool has_report_of_each(struct harness *harness)
@@ -14,9 +10,8 @@ static bool has_report_of_each(struct harness *harness)
     return harness->reports_count >= harness->daemons_count;
 }
 
-static void words_of_the_daemons_become_fates(void **state)
+UNIT_TEST(words_of_the_daemons_become_fates)
 {
-    (void)state;
     static const struct {
         const char *result;
         enum block_fate fate;
@@ -56,9 +51,8 @@ static void words_of_the_daemons_become_fates(void **state)
     }
 }
 
-static void block_that_does_not_decode_is_rejected_but_a_busy_daemon_is_asked_again(void **state)
+UNIT_TEST(block_that_does_not_decode_is_rejected_but_a_busy_daemon_is_asked_again)
 {
-    (void)state;
     struct harness harness;
     harness_init(&harness, 1);
     struct fake_daemon_settings *settings = fake_daemon_settings(harness.daemons[0]);
@@ -89,9 +83,8 @@ static void block_that_does_not_decode_is_rejected_but_a_busy_daemon_is_asked_ag
 }
 
 // Temporary reasons: the parent is still on its way, or the daemon's clock is behind.
-static void passing_words_are_asked_about_again(void **state)
+UNIT_TEST(passing_words_are_asked_about_again)
 {
-    (void)state;
     static const struct {
         const char *result;
         enum block_fate fate; // if the reason persists
@@ -125,9 +118,8 @@ static void passing_words_are_asked_about_again(void **state)
     }
 }
 
-static void last_daemon_that_judges_is_told_as_such(void **state)
+UNIT_TEST(last_daemon_that_judges_is_told_as_such)
 {
-    (void)state;
     struct harness harness;
     harness_init(&harness, 2);
     harness_start(&harness);
@@ -152,9 +144,8 @@ static void last_daemon_that_judges_is_told_as_such(void **state)
     harness_clear(&harness);
 }
 
-static void block_goes_to_every_daemon_at_once_and_whole(void **state)
+UNIT_TEST(block_goes_to_every_daemon_at_once_and_whole)
 {
-    (void)state;
     struct harness harness;
     harness_init(&harness, 3);
     harness_hurry(&harness);
@@ -185,9 +176,8 @@ static void block_goes_to_every_daemon_at_once_and_whole(void **state)
     harness_clear(&harness);
 }
 
-static void faults_delay_a_block_but_do_not_lose_it(void **state)
+UNIT_TEST(faults_delay_a_block_but_do_not_lose_it)
 {
-    (void)state;
     static const enum fake_fault faults[] = {FAULT_HANG,  FAULT_GARBAGE,       FAULT_HTTP_500,
                                              FAULT_EMPTY, FAULT_CLOSE_AT_ONCE, FAULT_CLOSE_MID_BODY,
                                              FAULT_RESET};
@@ -214,9 +204,8 @@ static void faults_delay_a_block_but_do_not_lose_it(void **state)
 #define SUBMIT_FOR_MS 1700
 #define AFTER_TRY_MS  800
 
-static void block_is_sent_again_as_soon_as_the_daemon_is_back(void **state)
+UNIT_TEST(block_is_sent_again_as_soon_as_the_daemon_is_back)
 {
-    (void)state;
     struct harness harness;
     harness_init(&harness, 1);
     harness.config.submit_for_ms = SUBMIT_FOR_MS;
@@ -231,9 +220,8 @@ static void block_is_sent_again_as_soon_as_the_daemon_is_back(void **state)
     harness_clear(&harness);
 }
 
-static void block_is_sent_again_as_soon_as_the_daemon_has_another_tip(void **state)
+UNIT_TEST(block_is_sent_again_as_soon_as_the_daemon_has_another_tip)
 {
-    (void)state;
     struct harness harness;
     harness_init(&harness, 1);
     harness.config.submit_for_ms = SUBMIT_FOR_MS;
@@ -251,9 +239,8 @@ static void block_is_sent_again_as_soon_as_the_daemon_has_another_tip(void **sta
 }
 
 // After a crash a daemon may lack several found blocks.
-static void block_is_sent_again_as_soon_as_the_daemon_has_the_one_below(void **state)
+UNIT_TEST(block_is_sent_again_as_soon_as_the_daemon_has_the_one_below)
 {
-    (void)state;
     struct harness harness;
     harness_init(&harness, 1);
     harness.config.submit_for_ms = SUBMIT_FOR_MS;
@@ -284,9 +271,8 @@ static bool has_submit(struct harness *harness)
     return submits(harness) > 0;
 }
 
-static void repeated_blocks_go_one_at_a_time_but_delay_no_new_block(void **state)
+UNIT_TEST(repeated_blocks_go_one_at_a_time_but_delay_no_new_block)
 {
-    (void)state;
     struct harness harness;
     harness_init(&harness, 1);
     harness.config.submit_for_ms = harness.config.template_timeout_ms = 60000;
@@ -309,9 +295,8 @@ static void repeated_blocks_go_one_at_a_time_but_delay_no_new_block(void **state
     harness_clear(&harness);
 }
 
-static void repeated_block_waits_for_the_result_of_its_parent(void **state)
+UNIT_TEST(repeated_block_waits_for_the_result_of_its_parent)
 {
-    (void)state;
     struct harness harness;
     harness_init(&harness, 1);
     harness.config.submit_for_ms = 60000;
@@ -342,9 +327,8 @@ static bool is_second_known(struct harness *harness)
 }
 
 // bitcoind would lose blocks if it got one while reindexing.
-static void daemon_that_reads_its_chain_gets_no_block_before_it_is_done(void **state)
+UNIT_TEST(daemon_that_reads_its_chain_gets_no_block_before_it_is_done)
 {
-    (void)state;
     struct harness harness;
     harness_init(&harness, 2);
     harness.config.probe_ms = 50;
@@ -377,9 +361,8 @@ static bool is_first_syncing(struct harness *harness)
 }
 
 // After a crash the daemon is probed less often than the pending block is retried.
-static void daemon_that_starts_anew_says_first_whether_it_reads_its_chain(void **state)
+UNIT_TEST(daemon_that_starts_anew_says_first_whether_it_reads_its_chain)
 {
-    (void)state;
     struct harness harness;
     harness_init(&harness, 1);
     harness.config.backoff_min_ms = 1500;
@@ -399,9 +382,8 @@ static void daemon_that_starts_anew_says_first_whether_it_reads_its_chain(void *
 }
 
 // A stored block is submitted before the state of the daemon is known.
-static void block_of_an_earlier_life_waits_for_the_first_word_of_the_daemon(void **state)
+UNIT_TEST(block_of_an_earlier_life_waits_for_the_first_word_of_the_daemon)
 {
-    (void)state;
     struct harness harness;
     harness_init(&harness, 1);
     harness.config.submit_for_ms = 20000;
@@ -417,9 +399,8 @@ static void block_of_an_earlier_life_waits_for_the_first_word_of_the_daemon(void
 }
 
 // Sending megabytes over a slow connection takes longer than any other call.
-static void block_that_takes_long_has_more_time_with_each_try(void **state)
+UNIT_TEST(block_that_takes_long_has_more_time_with_each_try)
 {
-    (void)state;
     struct harness harness;
     harness_init(&harness, 1);
     harness.config.template_timeout_ms = 100;
@@ -434,9 +415,8 @@ static void block_that_takes_long_has_more_time_with_each_try(void **state)
     harness_clear(&harness);
 }
 
-static void block_that_reaches_nobody_is_given_up_after_its_time(void **state)
+UNIT_TEST(block_that_reaches_nobody_is_given_up_after_its_time)
 {
-    (void)state;
     struct harness harness;
     harness_init(&harness, 2);
     harness.config.submit_for_ms = 300;
@@ -460,9 +440,8 @@ static bool has_height_12(struct harness *harness)
     return harness->template_height == 12;
 }
 
-static void accepted_block_brings_a_fresh_template_at_once(void **state)
+UNIT_TEST(accepted_block_brings_a_fresh_template_at_once)
 {
-    (void)state;
     struct harness harness;
     harness_init(&harness, 1);
     harness.config.poll_ms = 60000;
@@ -481,9 +460,8 @@ static void accepted_block_brings_a_fresh_template_at_once(void **state)
     harness_clear(&harness);
 }
 
-static void backend_may_be_freed_with_blocks_on_their_way(void **state)
+UNIT_TEST(backend_may_be_freed_with_blocks_on_their_way)
 {
-    (void)state;
     for (int64_t ms = 0; ms < 20; ms++) {
         struct harness harness;
         harness_init(&harness, 2);
@@ -495,29 +473,4 @@ static void backend_may_be_freed_with_blocks_on_their_way(void **state)
         harness_expect_silent_end(&harness);
         harness_clear(&harness);
     }
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(words_of_the_daemons_become_fates),
-        cmocka_unit_test(block_that_does_not_decode_is_rejected_but_a_busy_daemon_is_asked_again),
-        cmocka_unit_test(passing_words_are_asked_about_again),
-        cmocka_unit_test(last_daemon_that_judges_is_told_as_such),
-        cmocka_unit_test(block_goes_to_every_daemon_at_once_and_whole),
-        cmocka_unit_test(faults_delay_a_block_but_do_not_lose_it),
-        cmocka_unit_test(block_is_sent_again_as_soon_as_the_daemon_is_back),
-        cmocka_unit_test(block_is_sent_again_as_soon_as_the_daemon_has_another_tip),
-        cmocka_unit_test(block_is_sent_again_as_soon_as_the_daemon_has_the_one_below),
-        cmocka_unit_test(repeated_blocks_go_one_at_a_time_but_delay_no_new_block),
-        cmocka_unit_test(repeated_block_waits_for_the_result_of_its_parent),
-        cmocka_unit_test(daemon_that_reads_its_chain_gets_no_block_before_it_is_done),
-        cmocka_unit_test(daemon_that_starts_anew_says_first_whether_it_reads_its_chain),
-        cmocka_unit_test(block_of_an_earlier_life_waits_for_the_first_word_of_the_daemon),
-        cmocka_unit_test(block_that_takes_long_has_more_time_with_each_try),
-        cmocka_unit_test(block_that_reaches_nobody_is_given_up_after_its_time),
-        cmocka_unit_test(accepted_block_brings_a_fresh_template_at_once),
-        cmocka_unit_test(backend_may_be_freed_with_blocks_on_their_way),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

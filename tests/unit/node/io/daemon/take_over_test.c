@@ -1,12 +1,8 @@
 // Replacing the daemons while the node runs: no found block is lost, and no work is served without
 // a confirmed tip.
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <string.h>
-#include <cmocka.h>
 #include "node/io/daemon/internal.h"
+#include "tests/support/unit.h"
 #include "tests/unit/node/io/daemon/harness.h"
 
 // Configures this fake daemon as the only one.
@@ -33,9 +29,8 @@ static void submit(struct backend *backend, uint8_t number)
     backend_submit_block(backend, &id, block, sizeof(block));
 }
 
-static void block_on_its_way_arrives_after_the_change(void **state)
+UNIT_TEST(block_on_its_way_arrives_after_the_change)
 {
-    (void)state;
     struct harness harness;
     harness_init(&harness, 2);
     use_daemon(&harness, 0);
@@ -54,9 +49,8 @@ static void block_on_its_way_arrives_after_the_change(void **state)
     harness_clear(&harness);
 }
 
-static void those_left_take_blocks_and_are_asked_for_nothing(void **state)
+UNIT_TEST(those_left_take_blocks_and_are_asked_for_nothing)
 {
-    (void)state;
     struct harness harness;
     harness_init(&harness, 2);
     use_daemon(&harness, 0);
@@ -78,9 +72,8 @@ static void those_left_take_blocks_and_are_asked_for_nothing(void **state)
     harness_clear(&harness);
 }
 
-static void work_goes_on_without_a_break(void **state)
+UNIT_TEST(work_goes_on_without_a_break)
 {
-    (void)state;
     struct harness harness;
     harness_init(&harness, 2);
     use_daemon(&harness, 0);
@@ -103,9 +96,8 @@ static bool has_height_14(struct harness *harness)
     return harness->template_height == 14;
 }
 
-static void older_tip_of_the_new_ones_is_not_gone_back_to(void **state)
+UNIT_TEST(older_tip_of_the_new_ones_is_not_gone_back_to)
 {
-    (void)state;
     struct harness harness;
     harness_init(&harness, 2);
     fake_daemon_mine(harness.daemons[0], 2, 1);
@@ -121,9 +113,8 @@ static void older_tip_of_the_new_ones_is_not_gone_back_to(void **state)
     harness_clear(&harness);
 }
 
-static void work_of_those_left_ends_when_the_new_ones_are_silent(void **state)
+UNIT_TEST(work_of_those_left_ends_when_the_new_ones_are_silent)
 {
-    (void)state;
     struct harness harness;
     harness_init(&harness, 2);
     harness_hurry(&harness);
@@ -138,9 +129,8 @@ static void work_of_those_left_ends_when_the_new_ones_are_silent(void **state)
 }
 
 // A fall-back pool can be configured while the node runs.
-static void shorter_limit_holds_for_the_daemons_in_use(void **state)
+UNIT_TEST(shorter_limit_holds_for_the_daemons_in_use)
 {
-    (void)state;
     struct harness harness;
     harness_init(&harness, 1);
     harness_hurry(&harness);
@@ -156,9 +146,8 @@ static void shorter_limit_holds_for_the_daemons_in_use(void **state)
     harness_clear(&harness);
 }
 
-static void work_of_a_replaced_process_ends_without_a_daemon(void **state)
+UNIT_TEST(work_of_a_replaced_process_ends_without_a_daemon)
 {
-    (void)state;
     struct harness harness;
     harness_init(&harness, 1);
     harness_hurry(&harness);
@@ -172,18 +161,4 @@ static void work_of_a_replaced_process_ends_without_a_daemon(void **state)
     block_template_release(block_template);
     harness_run_until(&harness, is_unsafe);
     harness_clear(&harness);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(block_on_its_way_arrives_after_the_change),
-        cmocka_unit_test(those_left_take_blocks_and_are_asked_for_nothing),
-        cmocka_unit_test(work_goes_on_without_a_break),
-        cmocka_unit_test(older_tip_of_the_new_ones_is_not_gone_back_to),
-        cmocka_unit_test(work_of_those_left_ends_when_the_new_ones_are_silent),
-        cmocka_unit_test(shorter_limit_holds_for_the_daemons_in_use),
-        cmocka_unit_test(work_of_a_replaced_process_ends_without_a_daemon),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

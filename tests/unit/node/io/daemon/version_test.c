@@ -1,11 +1,7 @@
 // The version of a daemon: the warning about an old one, and daemons that do not report theirs.
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <string.h>
-#include <cmocka.h>
+#include "tests/support/unit.h"
 #include "tests/unit/node/io/daemon/harness.h"
 
 // Recorded from Debian's litecoind 0.21.2.1 with -uacomment=hello, without the list of networks.
@@ -63,9 +59,8 @@ static bool is_down(struct harness *harness)
     return harness_daemon_view(harness, 0).state == DAEMON_DOWN;
 }
 
-static void only_releases_without_the_newest_rule_get_a_warning(void **state)
+UNIT_TEST(only_releases_without_the_newest_rule_get_a_warning)
 {
-    (void)state;
     static const struct {
         const char *answer, *warning;
     } cases[] = {
@@ -94,9 +89,8 @@ static void only_releases_without_the_newest_rule_get_a_warning(void **state)
 #define NAMED(version, name)                                                                       \
     "{\"result\":{\"version\":" #version ",\"subversion\":\"" name "\"},\"error\":null,\"id\":1}"
 
-static void only_bitcoin_cash_node_is_compared_with_its_releases(void **state)
+UNIT_TEST(only_bitcoin_cash_node_is_compared_with_its_releases)
 {
-    (void)state;
     struct harness harness;
     begin(&harness, "bitcoincash", 200, NAMED(28000100, "/Bitcoin Cash Node:28.0.1(EB32.0)/"));
     harness_run_until(&harness, has_warning);
@@ -129,18 +123,16 @@ static void begin_sync_of_new_knots(struct harness *harness, const char *chain)
     fake_daemon_mine(harness->daemons[0], 1, 0);
 }
 
-static void knots_may_sync_a_test_chain(void **state)
+UNIT_TEST(knots_may_sync_a_test_chain)
 {
-    (void)state;
     struct harness harness;
     begin_sync_of_new_knots(&harness, "testnet4");
     harness_run_until(&harness, is_syncing);
     harness_clear(&harness);
 }
 
-static void knots_that_has_left_bitcoin_does_not_count_as_syncing(void **state)
+UNIT_TEST(knots_that_has_left_bitcoin_does_not_count_as_syncing)
 {
-    (void)state;
     struct harness harness;
     begin_sync_of_new_knots(&harness, "bitcoin");
     harness_run_until(&harness, is_down);
@@ -157,9 +149,8 @@ static struct daemon_view warn(struct harness *harness, const char *text)
     return harness_daemon_view(harness, 0);
 }
 
-static void warnings_are_passed_on_without_the_advice_to_ignore_the_expiry(void **state)
+UNIT_TEST(warnings_are_passed_on_without_the_advice_to_ignore_the_expiry)
 {
-    (void)state;
     struct harness harness;
     char text[600];
     begin(&harness, "bitcoincash", 403, "");
@@ -183,18 +174,16 @@ static void warnings_are_passed_on_without_the_advice_to_ignore_the_expiry(void 
 }
 
 // Those of other coins are mostly about version bits that miners set.
-static void warnings_of_daemons_that_do_not_expire_are_no_problem(void **state)
+UNIT_TEST(warnings_of_daemons_that_do_not_expire_are_no_problem)
 {
-    (void)state;
     struct harness harness;
     begin(&harness, "bitcoin", 403, "");
     assert_string_equal(warn(&harness, "Unknown new rules activated").notice.text, "");
     harness_clear(&harness);
 }
 
-static void daemon_of_a_test_chain_is_never_too_old(void **state)
+UNIT_TEST(daemon_of_a_test_chain_is_never_too_old)
 {
-    (void)state;
     struct harness harness;
     begin(&harness, "litecoin-regtest", 200, debian);
     harness_run_until(&harness, has_answered);
@@ -203,9 +192,8 @@ static void daemon_of_a_test_chain_is_never_too_old(void **state)
     harness_clear(&harness);
 }
 
-static void daemon_that_denies_the_call_works_and_is_asked_again_after_its_restart(void **state)
+UNIT_TEST(daemon_that_denies_the_call_works_and_is_asked_again_after_its_restart)
 {
-    (void)state;
     struct harness harness;
     const struct fake_daemon_settings *settings = begin(&harness, "litecoin", 403, "");
     harness_run_until(&harness, has_probed_often);
@@ -219,19 +207,4 @@ static void daemon_that_denies_the_call_works_and_is_asked_again_after_its_resta
     answer_with(&harness, 200, debian);
     harness_run_until(&harness, has_warning);
     harness_clear(&harness);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(only_releases_without_the_newest_rule_get_a_warning),
-        cmocka_unit_test(only_bitcoin_cash_node_is_compared_with_its_releases),
-        cmocka_unit_test(knots_may_sync_a_test_chain),
-        cmocka_unit_test(knots_that_has_left_bitcoin_does_not_count_as_syncing),
-        cmocka_unit_test(warnings_are_passed_on_without_the_advice_to_ignore_the_expiry),
-        cmocka_unit_test(warnings_of_daemons_that_do_not_expire_are_no_problem),
-        cmocka_unit_test(daemon_of_a_test_chain_is_never_too_old),
-        cmocka_unit_test(daemon_that_denies_the_call_works_and_is_asked_again_after_its_restart),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

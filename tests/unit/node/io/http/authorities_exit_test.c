@@ -1,15 +1,11 @@
 // A program of its own, because only the first use of OpenSSL in a process decides about its exit.
 #include <openssl/crypto.h>
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/wait.h>
 #include <unistd.h>
-#include <cmocka.h>
 #include "node/io/http/authorities.h"
+#include "tests/support/unit.h"
 
 static void on_cleanup(void)
 {
@@ -32,17 +28,8 @@ static int status_of_exit(bool is_prepared)
     return status;
 }
 
-static void exit_frees_nothing_that_an_abandoned_thread_may_use(void **state)
+UNIT_TEST(exit_frees_nothing_that_an_abandoned_thread_may_use)
 {
-    (void)state;
     assert_int_not_equal(status_of_exit(false), 0);
     assert_int_equal(status_of_exit(true), 0);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(exit_frees_nothing_that_an_abandoned_thread_may_use),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

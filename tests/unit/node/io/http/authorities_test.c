@@ -3,18 +3,14 @@
 #include <curl/curl.h>
 #include <dlfcn.h>
 #include <pthread.h>
-#include <setjmp.h>
-#include <stdarg.h>
 #include <stdatomic.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
-#include <cmocka.h>
 #include "node/io/http/client.h"
 #include "tests/support/test_loop.h"
+#include "tests/support/unit.h"
 #include "tests/unit/node/io/http/secure_server.h"
 
 #define LIMIT_MS 30000
@@ -126,7 +122,7 @@ static enum http_result ask(struct https_pair *w)
     return w->result;
 }
 
-static void certificates_are_not_read_by_the_loop(void **state)
+UNIT_TEST(certificates_are_not_read_by_the_loop, set_up, tear_down)
 {
     struct https_pair *w = *state;
     enum http_result result = ask(w);
@@ -138,7 +134,7 @@ static void certificates_are_not_read_by_the_loop(void **state)
     assert_int_equal(w->opened_by_loop, 0);
 }
 
-static void authority_that_was_missing_is_found_after_its_installation(void **state)
+UNIT_TEST(authority_that_was_missing_is_found_after_its_installation, set_up, tear_down)
 {
     struct https_pair *w = *state;
     char other[sizeof(w->path) + 8];
@@ -150,7 +146,7 @@ static void authority_that_was_missing_is_found_after_its_installation(void **st
     assert_int_equal(w->opened_by_loop, 0);
 }
 
-static void own_file_is_trusted_once_it_can_be_read(void **state)
+UNIT_TEST(own_file_is_trusted_once_it_can_be_read, set_up, tear_down)
 {
     struct https_pair *w = *state;
     char own[sizeof(w->path) + 8];
@@ -171,7 +167,7 @@ static void own_file_is_trusted_once_it_can_be_read(void **state)
     assert_int_equal(w->opened_by_loop, 0);
 }
 
-static void cancelled_request_does_not_wait_for_certificates(void **state)
+UNIT_TEST(cancelled_request_does_not_wait_for_certificates, set_up, tear_down)
 {
     struct https_pair *w = *state;
     const struct http_call request = {.url = "https://127.0.0.1:1/",
@@ -183,16 +179,4 @@ static void cancelled_request_does_not_wait_for_certificates(void **state)
     assert_non_null(exchange);
     http_exchange_cancel(exchange);
     assert_int_equal(ask(w), HTTP_OK);
-}
-
-int main(void)
-{
-#define AUTHORITIES_TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
-    const struct CMUnitTest tests[] = {
-        AUTHORITIES_TEST(certificates_are_not_read_by_the_loop),
-        AUTHORITIES_TEST(authority_that_was_missing_is_found_after_its_installation),
-        AUTHORITIES_TEST(own_file_is_trusted_once_it_can_be_read),
-        AUTHORITIES_TEST(cancelled_request_does_not_wait_for_certificates),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

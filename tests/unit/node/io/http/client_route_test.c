@@ -2,19 +2,15 @@
 // connection that went around the proxy would reach nothing else.
 #include "node/io/http/client_route.h"
 #include <netdb.h>
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <cmocka.h>
 #include "node/io/http/client_stream.h"
 #include "node/io/http/client.h"
 #include "node/io/http/mail.h"
 #include "node/io/net/lane.h"
 #include "node/io/net/resolve.h"
+#include "tests/support/unit.h"
 #include "tests/unit/node/io/net/scripted_proxy.h"
 
 #define HERE       "socks5://127.0.0.1"
@@ -54,7 +50,8 @@ static struct outcome request(struct scripted_proxy *proxy, enum net_party party
     return outcome;
 }
 
-static void request_uses_the_proxy_whatever_the_environment_says(void **state)
+UNIT_TEST(request_uses_the_proxy_whatever_the_environment_says, scripted_proxy_set_up,
+          scripted_proxy_tear_down)
 {
     struct scripted_proxy *proxy = *state;
     scripted_proxy_use(proxy, "socks5://ana:p%40:/s@127.0.0.1");
@@ -66,7 +63,8 @@ static void request_uses_the_proxy_whatever_the_environment_says(void **state)
 }
 
 // The proxy's port stands for the server.
-static void daemon_and_private_receiver_are_asked_directly(void **state)
+UNIT_TEST(daemon_and_private_receiver_are_asked_directly, scripted_proxy_set_up,
+          scripted_proxy_tear_down)
 {
     struct scripted_proxy *proxy = *state;
     char url[64];
@@ -79,7 +77,8 @@ static void daemon_and_private_receiver_are_asked_directly(void **state)
     assert_int_equal(request(proxy, NET_PARTY_DAEMON, url).status, 302);
 }
 
-static void failed_request_names_the_proxy_or_the_target(void **state)
+UNIT_TEST(failed_request_names_the_proxy_or_the_target, scripted_proxy_set_up,
+          scripted_proxy_tear_down)
 {
     struct scripted_proxy *proxy = *state;
     const char *url = "http://hook.localhost:1/";
@@ -101,7 +100,8 @@ static struct client_route route_of(struct scripted_proxy *proxy, const char *ur
     return route;
 }
 
-static void route_follows_the_host_that_libcurl_reads(void **state)
+UNIT_TEST(route_follows_the_host_that_libcurl_reads, scripted_proxy_set_up,
+          scripted_proxy_tear_down)
 {
     static const char *const public[] = {"http://0xcb007107/", "http://127.0.0.1@hook.example/",
                                          "http://hook.example#@nas/", "smtp://[2001:db8::7]",
@@ -138,7 +138,8 @@ static struct outcome open_stream(struct scripted_proxy *proxy, const char *host
     return outcome;
 }
 
-static void stream_to_a_private_pool_has_its_tls_inside_the_proxy(void **state)
+UNIT_TEST(stream_to_a_private_pool_has_its_tls_inside_the_proxy, scripted_proxy_set_up,
+          scripted_proxy_tear_down)
 {
     struct scripted_proxy *proxy = *state;
     scripted_proxy_use(proxy, HERE);
@@ -190,7 +191,7 @@ static struct mail_answer send_mail(struct scripted_proxy *proxy, const char *ur
     return mailing.answer;
 }
 
-static void mail_uses_the_proxy(void **state)
+UNIT_TEST(mail_uses_the_proxy, scripted_proxy_set_up, scripted_proxy_tear_down)
 {
     struct scripted_proxy *proxy = *state;
     const char *url = "smtp://mail.localhost:1";
@@ -205,7 +206,7 @@ static void mail_uses_the_proxy(void **state)
 }
 
 // 0.0.0.0 stands for the public address of a name: it is not private, but leads to this machine.
-static void private_route_dials_no_other_address(void **state)
+UNIT_TEST(private_route_dials_no_other_address, scripted_proxy_set_up, scripted_proxy_tear_down)
 {
     struct scripted_proxy *proxy = *state;
     char url[64];
@@ -248,7 +249,8 @@ static void on_dial_closed(void *context, struct net_connection *connection, con
     net_loop_stop(context);
 }
 
-static void onion_address_without_a_proxy_is_not_looked_up(void **state)
+UNIT_TEST(onion_address_without_a_proxy_is_not_looked_up, scripted_proxy_set_up,
+          scripted_proxy_tear_down)
 {
     static const char *const hosts[] = {"abc.onion", "www.ABC.Onion.", "abc.%6fnion"};
     static const struct net_connection_events events = {.closed = on_dial_closed};
@@ -274,23 +276,10 @@ static void onion_address_without_a_proxy_is_not_looked_up(void **state)
     assert_true(*lookups_count() > 0);
 }
 
-#define TEST(name)                                                                                 \
-    cmocka_unit_test_setup_teardown(name, scripted_proxy_set_up, scripted_proxy_tear_down)
-
 int main(void)
 {
-    const struct CMUnitTest tests[] = {
-        TEST(request_uses_the_proxy_whatever_the_environment_says),
-        TEST(daemon_and_private_receiver_are_asked_directly),
-        TEST(failed_request_names_the_proxy_or_the_target),
-        TEST(route_follows_the_host_that_libcurl_reads),
-        TEST(stream_to_a_private_pool_has_its_tls_inside_the_proxy),
-        TEST(mail_uses_the_proxy),
-        TEST(private_route_dials_no_other_address),
-        TEST(onion_address_without_a_proxy_is_not_looked_up),
-    };
     setenv("no_proxy", "*", 1);
     setenv("NO_PROXY", "*", 1);
     setenv("ALL_PROXY", "socks5://127.0.0.1:1", 1);
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return unit_run("tests", NULL);
 }

@@ -1,19 +1,15 @@
 // Outbound connections to a server on the same loop, with and without TLS.
 #include "node/io/http/client_stream.h"
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
-#include <cmocka.h>
 #include <curl/curl.h>
 #include "node/io/net/tcp.h"
 #include "node/io/net/tls_stream.h"
 #include "tests/support/test_folder.h"
 #include "tests/support/test_loop.h"
+#include "tests/support/unit.h"
 
 #define LIMIT_MS   60000
 #define TIMEOUT_MS 30000
@@ -169,7 +165,7 @@ static int tear_down(void **state)
     return 0;
 }
 
-static void bytes_go_both_ways(void **state)
+UNIT_TEST(bytes_go_both_ways, set_up, tear_down)
 {
     struct stream_pair *pair = *state;
     connect_to(pair, "localhost", net_listener_port(pair->listener));
@@ -182,7 +178,7 @@ static void bytes_go_both_ways(void **state)
     assert_string_equal(pair->reason, "closed by the server");
 }
 
-static void unknown_certificate_is_refused(void **state)
+UNIT_TEST(unknown_certificate_is_refused, set_up, tear_down)
 {
     struct stream_pair *pair = *state;
     add_tls(pair);
@@ -221,17 +217,17 @@ static void assert_trusted_through(struct stream_pair *pair, const char *variabl
     assert_string_equal(pair->received, "hello pool");
 }
 
-static void certificate_in_the_own_file_is_accepted(void **state)
+UNIT_TEST(certificate_in_the_own_file_is_accepted, set_up, tear_down)
 {
     assert_trusted_through(*state, "SSL_CERT_FILE", false);
 }
 
-static void certificate_in_an_own_folder_is_accepted(void **state)
+UNIT_TEST(certificate_in_an_own_folder_is_accepted, set_up, tear_down)
 {
     assert_trusted_through(*state, "SSL_CERT_DIR", true);
 }
 
-static void system_needs_no_authorities(void **state)
+UNIT_TEST(system_needs_no_authorities, set_up, tear_down)
 {
     curl_version_info_data *library = curl_version_info(CURLVERSION_NOW);
     const char *system = library->cainfo;
@@ -241,7 +237,7 @@ static void system_needs_no_authorities(void **state)
     library->cainfo = system;
 }
 
-static void unreadable_own_file_is_named(void **state)
+UNIT_TEST(unreadable_own_file_is_named, set_up, tear_down)
 {
     struct stream_pair *pair = *state;
     add_tls(pair);
@@ -252,7 +248,7 @@ static void unreadable_own_file_is_named(void **state)
     assert_non_null(strstr(pair->reason, "cannot read a certificate from SSL_CERT_FILE=/missing/"));
 }
 
-static void closed_port_is_reported(void **state)
+UNIT_TEST(closed_port_is_reported, set_up, tear_down)
 {
     struct stream_pair *pair = *state;
     uint16_t port = net_listener_port(pair->listener);
@@ -265,7 +261,7 @@ static void closed_port_is_reported(void **state)
     assert_string_not_equal(pair->reason, "");
 }
 
-static void stream_can_be_closed_while_connecting(void **state)
+UNIT_TEST(stream_can_be_closed_while_connecting, set_up, tear_down)
 {
     struct stream_pair *pair = *state;
     connect_to(pair, "127.0.0.1", net_listener_port(pair->listener));
@@ -288,7 +284,7 @@ static void on_flood(void *context, struct now now)
     net_timer_start(pair->flood, now.mono);
 }
 
-static void server_that_reads_nothing_is_left(void **state)
+UNIT_TEST(server_that_reads_nothing_is_left, set_up, tear_down)
 {
     struct stream_pair *pair = *state;
     pair->is_silent = true;
@@ -299,22 +295,4 @@ static void server_that_reads_nothing_is_left(void **state)
     net_timer_free(pair->flood);
     assert_int_equal(pair->connected, 1);
     assert_int_equal(pair->closed, 1);
-}
-
-#define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        TEST(bytes_go_both_ways),
-        TEST(unknown_certificate_is_refused),
-        TEST(certificate_in_the_own_file_is_accepted),
-        TEST(certificate_in_an_own_folder_is_accepted),
-        TEST(system_needs_no_authorities),
-        TEST(unreadable_own_file_is_named),
-        TEST(closed_port_is_reported),
-        TEST(stream_can_be_closed_while_connecting),
-        TEST(server_that_reads_nothing_is_left),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -4,19 +4,15 @@
 #include <netdb.h>
 #include <poll.h>
 #include <sched.h>
-#include <setjmp.h>
-#include <stdarg.h>
 #include <stdatomic.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
 #include <unistd.h>
-#include <cmocka.h>
 #include "tests/support/fake_daemon_http.h"
 #include "tests/support/test_loop.h"
+#include "tests/support/unit.h"
 
 #define LIMIT_MS 60000
 
@@ -140,9 +136,8 @@ static struct seen *ask(struct http_pair *pair, int64_t timeout_ms)
     return &pair->seen[0];
 }
 
-static void post_carries_body_and_credentials(void **state)
+UNIT_TEST(post_carries_body_and_credentials)
 {
-    (void)state;
     struct http_pair pair;
     pair_init(&pair);
     struct http_call request = request_to(&pair, 0, 1000);
@@ -186,28 +181,10 @@ ssize_t send(int descriptor, const void *data, size_t size, int flags)
     return sendto(descriptor, data, size, flags, NULL, 0);
 }
 
-static void notification_has_a_user_agent_and_its_long_answer_is_cut(void **state)
-{
-    (void)state;
-    struct http_pair pair;
-    pair_init(&pair);
-    struct http_call request = request_to(&pair, 0, 5000);
-    request.user_agent = "shoal/1";
-    request.reply_size_max = 4;
-    request.cuts_reply = true;
-    assert_non_null(http_client_start(pair.client, &request));
-    net_loop_run(pair.loop);
-    assert_non_null(strstr(last_head(), "\r\nUser-Agent: shoal/1\r\n"));
-    assert_int_equal(pair.seen[0].status, 200);
-    assert_string_equal(pair.seen[0].body, "{\"fi");
-    pair_clear(&pair);
-}
-
 // A found block. Data that is not offered to the socket at once waits for the next turns of the
 // loop.
-static void body_of_megabytes_is_not_sent_by_small_pieces(void **state)
+UNIT_TEST(body_of_megabytes_is_not_sent_by_small_pieces)
 {
-    (void)state;
     struct http_pair pair;
     const size_t size = 8u << 20;
     char *body = malloc(size);
@@ -226,9 +203,24 @@ static void body_of_megabytes_is_not_sent_by_small_pieces(void **state)
     free(body);
 }
 
-static void get_has_no_body(void **state)
+UNIT_TEST(notification_has_a_user_agent_and_its_long_answer_is_cut)
 {
-    (void)state;
+    struct http_pair pair;
+    pair_init(&pair);
+    struct http_call request = request_to(&pair, 0, 5000);
+    request.user_agent = "shoal/1";
+    request.reply_size_max = 4;
+    request.cuts_reply = true;
+    assert_non_null(http_client_start(pair.client, &request));
+    net_loop_run(pair.loop);
+    assert_non_null(strstr(last_head(), "\r\nUser-Agent: shoal/1\r\n"));
+    assert_int_equal(pair.seen[0].status, 200);
+    assert_string_equal(pair.seen[0].body, "{\"fi");
+    pair_clear(&pair);
+}
+
+UNIT_TEST(get_has_no_body)
+{
     struct http_pair pair;
     pair_init(&pair);
     struct http_call request = request_to(&pair, 0, 1000);
@@ -241,9 +233,8 @@ static void get_has_no_body(void **state)
     pair_clear(&pair);
 }
 
-static void every_fault_has_its_result(void **state)
+UNIT_TEST(every_fault_has_its_result)
 {
-    (void)state;
     static const struct {
         enum fake_fault fault;
         enum http_result result;
@@ -278,9 +269,8 @@ static void every_fault_has_its_result(void **state)
     }
 }
 
-static void nobody_there_is_refused_and_an_unknown_name_is_said(void **state)
+UNIT_TEST(nobody_there_is_refused_and_an_unknown_name_is_said)
 {
-    (void)state;
     struct http_pair pair;
     pair_init(&pair);
     fake_http_free(pair.server);
@@ -332,9 +322,8 @@ int getaddrinfo(const char *host, const char *service, const struct addrinfo *hi
     return code;
 }
 
-static void host_with_another_address_is_found_at_the_next_connection(void **state)
+UNIT_TEST(host_with_another_address_is_found_at_the_next_connection)
 {
-    (void)state;
     struct http_pair pair;
     pair_init(&pair);
     snprintf(pair.url, sizeof(pair.url), "http://daemon.test:%u/", fake_http_port(pair.server));
@@ -346,9 +335,8 @@ static void host_with_another_address_is_found_at_the_next_connection(void **sta
     pair_clear(&pair);
 }
 
-static void slow_lookup_does_not_block_the_loop(void **state)
+UNIT_TEST(slow_lookup_does_not_block_the_loop)
 {
-    (void)state;
     struct http_pair pair;
     int ends[2];
     assert_int_equal(pipe(ends), 0);
@@ -369,9 +357,8 @@ static void slow_lookup_does_not_block_the_loop(void **state)
     close(ends[0]);
 }
 
-static void second_address_of_a_host_is_used_if_the_first_refuses(void **state)
+UNIT_TEST(second_address_of_a_host_is_used_if_the_first_refuses)
 {
-    (void)state;
     struct http_pair pair;
     pair_init(&pair);
     snprintf(pair.url, sizeof(pair.url), "http://daemon.test:%u/", fake_http_port(pair.server));
@@ -388,9 +375,8 @@ static void on_pulse(void *context, struct now now)
     net_timer_start(pair->pulse, (struct mono_time){now.mono.ms + 5});
 }
 
-static void many_requests_wait_together_and_the_loop_goes_on(void **state)
+UNIT_TEST(many_requests_wait_together_and_the_loop_goes_on)
 {
-    (void)state;
     struct http_pair pair;
     pair_init(&pair);
     pair.fault = FAULT_HANG;
@@ -413,9 +399,8 @@ static void many_requests_wait_together_and_the_loop_goes_on(void **state)
     pair_clear(&pair);
 }
 
-static void cancelled_request_is_not_answered(void **state)
+UNIT_TEST(cancelled_request_is_not_answered)
 {
-    (void)state;
     struct http_pair pair;
     pair_init(&pair);
     pair.fault = FAULT_HANG;
@@ -432,9 +417,8 @@ static void cancelled_request_is_not_answered(void **state)
     assert_int_equal(pair.seen[1].count, 0);
 }
 
-static void freed_client_answers_nothing_any_more(void **state)
+UNIT_TEST(freed_client_answers_nothing_any_more)
 {
-    (void)state;
     struct http_pair pair;
     pair_init(&pair);
     pair.fault = FAULT_HANG;
@@ -445,9 +429,8 @@ static void freed_client_answers_nothing_any_more(void **state)
     free(request.context);
 }
 
-static void connection_is_kept_for_the_next_request(void **state)
+UNIT_TEST(connection_is_kept_for_the_next_request)
 {
-    (void)state;
     struct http_pair pair;
     pair_init(&pair);
     for (int i = 0; i < 5; i++) {
@@ -459,9 +442,8 @@ static void connection_is_kept_for_the_next_request(void **state)
 }
 
 // The daemon closes a kept connection at the moment it is used again: the request is repeated.
-static void connection_that_was_closed_meanwhile_is_made_again(void **state)
+UNIT_TEST(connection_that_was_closed_meanwhile_is_made_again)
 {
-    (void)state;
     static const enum fake_fault faults[] = {FAULT_CLOSE_AT_ONCE, FAULT_RESET};
     for (size_t i = 0; i < 2; i++) {
         struct http_pair pair;
@@ -476,9 +458,8 @@ static void connection_that_was_closed_meanwhile_is_made_again(void **state)
     }
 }
 
-static void answer_within_its_cap_is_taken_and_one_byte_more_refused(void **state)
+UNIT_TEST(answer_within_its_cap_is_taken_and_one_byte_more_refused)
 {
-    (void)state;
     struct http_pair pair;
     pair_init(&pair);
     for (size_t cap = 9; cap <= 10; cap++) {
@@ -492,9 +473,8 @@ static void answer_within_its_cap_is_taken_and_one_byte_more_refused(void **stat
     pair_clear(&pair);
 }
 
-static void environment_names_no_proxy(void **state)
+UNIT_TEST(environment_names_no_proxy)
 {
-    (void)state;
     struct http_pair pair;
     pair_init(&pair);
     setenv("http_proxy", "http://127.0.0.1:1", 1);
@@ -503,9 +483,8 @@ static void environment_names_no_proxy(void **state)
     pair_clear(&pair);
 }
 
-static void only_http_urls_are_taken(void **state)
+UNIT_TEST(only_http_urls_are_taken)
 {
-    (void)state;
     struct http_pair pair;
     pair_init(&pair);
     static const char *const urls[] = {
@@ -520,9 +499,8 @@ static void only_http_urls_are_taken(void **state)
     pair_clear(&pair);
 }
 
-static void url_is_split_into_what_may_be_shown_and_secrets(void **state)
+UNIT_TEST(url_is_split_into_what_may_be_shown_and_secrets)
 {
-    (void)state;
     struct http_url url;
     assert_true(http_url_parse("http://bob:p%40ss@node.lan", 8332, &url));
     assert_string_equal(url.url, "http://node.lan:8332/");
@@ -539,29 +517,4 @@ static void url_is_split_into_what_may_be_shown_and_secrets(void **state)
     memcpy(text, "http://", 7);
     text[sizeof(text) - 1] = '\0';
     assert_false(http_url_parse(text, 8332, &url));
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(post_carries_body_and_credentials),
-        cmocka_unit_test(body_of_megabytes_is_not_sent_by_small_pieces),
-        cmocka_unit_test(notification_has_a_user_agent_and_its_long_answer_is_cut),
-        cmocka_unit_test(get_has_no_body),
-        cmocka_unit_test(every_fault_has_its_result),
-        cmocka_unit_test(nobody_there_is_refused_and_an_unknown_name_is_said),
-        cmocka_unit_test(host_with_another_address_is_found_at_the_next_connection),
-        cmocka_unit_test(slow_lookup_does_not_block_the_loop),
-        cmocka_unit_test(second_address_of_a_host_is_used_if_the_first_refuses),
-        cmocka_unit_test(many_requests_wait_together_and_the_loop_goes_on),
-        cmocka_unit_test(cancelled_request_is_not_answered),
-        cmocka_unit_test(freed_client_answers_nothing_any_more),
-        cmocka_unit_test(connection_is_kept_for_the_next_request),
-        cmocka_unit_test(connection_that_was_closed_meanwhile_is_made_again),
-        cmocka_unit_test(answer_within_its_cap_is_taken_and_one_byte_more_refused),
-        cmocka_unit_test(environment_names_no_proxy),
-        cmocka_unit_test(only_http_urls_are_taken),
-        cmocka_unit_test(url_is_split_into_what_may_be_shown_and_secrets),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,12 +1,9 @@
 // The server's thread sweeps its connections by the clock, so this test sweeps one of its own.
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
 #include <stdlib.h>
 #include <sys/socket.h>
 #include <unistd.h>
-#include <cmocka.h>
 #include "node/io/http/internal.h"
+#include "tests/support/unit.h"
 
 #define TICKET 7
 
@@ -16,9 +13,8 @@ static void on_abandoned(void *loop, uint64_t ticket)
     net_loop_stop(loop);
 }
 
-static void held_request_is_abandoned_when_its_client_has_left(void **state)
+UNIT_TEST(held_request_is_abandoned_when_its_client_has_left)
 {
-    (void)state;
     struct error error;
     int ends[2];
     struct net_loop *loop = net_loop_new();
@@ -49,9 +45,8 @@ static void held_request_is_abandoned_when_its_client_has_left(void **state)
     log_free(options.log);
 }
 
-static void large_body_needs_the_latest_upload_key_before_it_expires(void **state)
+UNIT_TEST(large_body_needs_the_latest_upload_key_before_it_expires)
 {
-    (void)state;
     struct http_core core = {.loop = net_loop_new(), .options.body_size_max = 10};
     const struct http_request first = {.query = "upload=a1"}, second = {.query = "upload=b2"};
     assert_int_equal(http_core_body_limit(&core, &first), 10);
@@ -64,13 +59,4 @@ static void large_body_needs_the_latest_upload_key_before_it_expires(void **stat
     core.upload_until.ms -= HTTP_UPLOAD_IDLE_MS;
     assert_int_equal(http_core_body_limit(&core, &second), 10);
     net_loop_free(core.loop);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(held_request_is_abandoned_when_its_client_has_left),
-        cmocka_unit_test(large_body_needs_the_latest_upload_key_before_it_expires),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -6,13 +6,11 @@
 #include <gnutls/gnutls.h>
 #include <gnutls/x509.h>
 #include <pthread.h>
-#include <setjmp.h>
-#include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/socket.h>
 #include <unistd.h>
-#include <cmocka.h>
+#include "tests/support/unit.h"
 
 struct server {
     int listener;
@@ -129,9 +127,8 @@ static struct mail_answer send_to(struct server *server)
     return answer;
 }
 
-static void server_gets_account_addresses_and_text(void **state)
+UNIT_TEST(server_gets_account_addresses_and_text)
 {
-    (void)state;
     struct server server = {.host = "LocalHost"};
     struct mail_answer answer = send_to(&server);
     assert_true(answer.is_accepted);
@@ -143,9 +140,8 @@ static void server_gets_account_addresses_and_text(void **state)
                                             "DATA\r\nSubject: a\r\n\r\nText\r\n.\r\n"));
 }
 
-static void refusal_has_the_code_of_the_server(void **state)
+UNIT_TEST(refusal_has_the_code_of_the_server)
 {
-    (void)state;
     struct server server = {.recipient_answer = "550-no such user\r\n550 see our help"};
     struct mail_answer answer = send_to(&server);
     assert_false(answer.is_accepted || answer.is_after_text);
@@ -159,9 +155,8 @@ static void refusal_has_the_code_of_the_server(void **state)
 }
 
 // libcurl resolves names below .localhost to loopback by itself.
-static void name_that_only_begins_like_this_machine_gets_no_plain_password(void **state)
+UNIT_TEST(name_that_only_begins_like_this_machine_gets_no_plain_password)
 {
-    (void)state;
     static const char *const hosts[] = {"localhost.mail.localhost", "127.mail.localhost"};
     for (size_t i = 0; i < 2; i++) {
         struct server server = {.host = hosts[i]};
@@ -196,9 +191,8 @@ static gnutls_certificate_credentials_t make_certificate(void)
     return certificate;
 }
 
-static void certificate_is_checked_only_where_a_password_leaves_the_machine(void **state)
+UNIT_TEST(certificate_is_checked_only_where_a_password_leaves_the_machine)
 {
-    (void)state;
     struct server relay = {.has_starttls = true, .certificate = make_certificate()};
     struct server near = relay, far = relay, far_with_password = relay;
     far.host = far_with_password.host = "mail.localhost";
@@ -228,23 +222,10 @@ curl_version_info_data *curl_version_info(CURLversion age)
     return *is_minimal() ? &minimal : real(age);
 }
 
-static void library_without_smtp_is_named(void **state)
+UNIT_TEST(library_without_smtp_is_named)
 {
-    (void)state;
     *is_minimal() = true;
     struct mail_answer answer = mail_send(&(struct mail){.url = "smtp://127.0.0.1:1"});
     *is_minimal() = false;
     assert_non_null(strstr(answer.text, "libcurl has no SMTP"));
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(server_gets_account_addresses_and_text),
-        cmocka_unit_test(refusal_has_the_code_of_the_server),
-        cmocka_unit_test(name_that_only_begins_like_this_machine_gets_no_plain_password),
-        cmocka_unit_test(certificate_is_checked_only_where_a_password_leaves_the_machine),
-        cmocka_unit_test(library_without_smtp_is_named),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,12 +1,8 @@
 #include "node/io/http/request.h"
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <cmocka.h>
+#include "tests/support/unit.h"
 
-static void lists_are_searched_word_by_word(void **state)
+UNIT_TEST(lists_are_searched_word_by_word)
 {
-    (void)state;
     assert_true(http_list_has("gzip, deflate, br", "gzip"));
     assert_true(http_list_has("deflate,GZIP;q=0.5", "gzip"));
     assert_true(http_list_has(" , gzip ", "gzip"));
@@ -15,12 +11,4 @@ static void lists_are_searched_word_by_word(void **state)
     assert_false(http_list_has("xgzip, gzipx", "gzip"));
     assert_false(http_list_has("", "gzip"));
     assert_false(http_list_has(",,,", "gzip"));
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(lists_are_searched_word_by_word),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

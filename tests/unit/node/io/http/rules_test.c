@@ -1,16 +1,14 @@
 // What the server itself answers, over loopback: limits, foreign sites, header fields for browsers
 // and caches, and WebSockets. server_test.c covers connections and streams.
 #include <errno.h>
-#include <setjmp.h>
-#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
 #include <unistd.h>
-#include <cmocka.h>
 #include "node/io/http/server.h"
 #include "tests/support/test_loop.h"
+#include "tests/support/unit.h"
 #include "tests/unit/node/io/net/tcp_pair.h"
 
 #define TURNS_MAX 30000 // of a millisecond, for one answer
@@ -156,7 +154,7 @@ static void expect_problem(struct fixture *fixture, const char *status, const ch
     expect(fixture, detail);
 }
 
-static void each_limit_is_named_in_its_refusal(void **state)
+UNIT_TEST(each_limit_is_named_in_its_refusal, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     char fields[70 * 6 + 1] = "";
@@ -178,7 +176,7 @@ static void each_limit_is_named_in_its_refusal(void **state)
     expect_end(fixture);
 }
 
-static void only_own_hosts_are_served(void **state)
+UNIT_TEST(only_own_hosts_are_served, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     static const char *const own[] = {"[::1]:8080", "192.0.2.1", "Pool.Example.Org:443"};
@@ -191,7 +189,7 @@ static void only_own_hosts_are_served(void **state)
     }
 }
 
-static void other_sites_change_nothing(void **state)
+UNIT_TEST(other_sites_change_nothing, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     request(fixture, "POST / HTTP/1.1\r\n" HOST "Origin: http://evil.example\r\n\r\n");
@@ -202,7 +200,7 @@ static void other_sites_change_nothing(void **state)
     expect(fixture, "[/ 0]");
 }
 
-static void names_of_the_home_network_need_a_proxy_on_loopback(void **state)
+UNIT_TEST(names_of_the_home_network_need_a_proxy_on_loopback, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     unsigned port = http_server_port(fixture->server);
@@ -222,7 +220,7 @@ static void names_of_the_home_network_need_a_proxy_on_loopback(void **state)
     expect(fixture, "[/ 0]");
 }
 
-static void own_page_changes_the_node_through_a_proxy_that_replaces_host(void **state)
+UNIT_TEST(own_page_changes_the_node_through_a_proxy_that_replaces_host, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     static const char format[] = "POST / HTTP/1.1\r\nHost: 127.0.0.1:8080\r\nOrigin: %s\r\n%s\r\n";
@@ -240,7 +238,15 @@ static void own_page_changes_the_node_through_a_proxy_that_replaces_host(void **
     expect_problem(fixture, "HTTP/1.1 403 ", "Origin is null");
 }
 
-static void no_site_gets_permission_to_send_own_fields(void **state)
+UNIT_TEST(page_of_a_refusal_has_no_markup_of_the_client_and_stays_below_a_path, set_up, tear_down)
+{
+    struct fixture *fixture = *state;
+    request(fixture, "GET /a/b HTTP/1.1\r\nHost: <b>.example\r\nAccept: text/html\r\n\r\n");
+    expect(fixture, "Host: ?b?.example");
+    expect(fixture, "href=\"../style.css\"");
+}
+
+UNIT_TEST(no_site_gets_permission_to_send_own_fields, set_up_with_friend, tear_down)
 {
     struct fixture *fixture = *state;
     request(fixture, "OPTIONS / HTTP/1.1\r\n" HOST "Origin: " FRIEND "\r\n"
@@ -250,15 +256,7 @@ static void no_site_gets_permission_to_send_own_fields(void **state)
     assert_false(has(fixture, "access-control-allow-headers"));
 }
 
-static void page_of_a_refusal_has_no_markup_of_the_client_and_stays_below_a_path(void **state)
-{
-    struct fixture *fixture = *state;
-    request(fixture, "GET /a/b HTTP/1.1\r\nHost: <b>.example\r\nAccept: text/html\r\n\r\n");
-    expect(fixture, "Host: ?b?.example");
-    expect(fixture, "href=\"../style.css\"");
-}
-
-static void answers_and_refusals_restrict_the_browser(void **state)
+UNIT_TEST(answers_and_refusals_restrict_the_browser, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     static const char *const hosts[] = {"localhost", "evil.example"};
@@ -275,7 +273,7 @@ static void answers_and_refusals_restrict_the_browser(void **state)
     }
 }
 
-static void configured_site_may_embed_and_read_without_cookies(void **state)
+UNIT_TEST(configured_site_may_embed_and_read_without_cookies, set_up_with_friend, tear_down)
 {
     struct fixture *fixture = *state;
     request(fixture, "GET / HTTP/1.1\r\n" HOST "Origin: " FRIEND "\r\n\r\n");
@@ -289,7 +287,7 @@ static void configured_site_may_embed_and_read_without_cookies(void **state)
     assert_false(has(fixture, "access-control"));
 }
 
-static void known_body_is_not_sent_again(void **state)
+UNIT_TEST(known_body_is_not_sent_again, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     char etag[HTTP_ETAG_SIZE];
@@ -308,7 +306,7 @@ static void known_body_is_not_sent_again(void **state)
     expect(fixture, "[/b 0]");
 }
 
-static void client_that_waits_before_its_body_is_asked_for_it(void **state)
+UNIT_TEST(client_that_waits_before_its_body_is_asked_for_it, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     request(fixture,
@@ -318,7 +316,7 @@ static void client_that_waits_before_its_body_is_asked_for_it(void **state)
     expect(fixture, "[/ 2]");
 }
 
-static void requests_may_come_byte_by_byte_or_many_at_once(void **state)
+UNIT_TEST(requests_may_come_byte_by_byte_or_many_at_once, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     char text[64];
@@ -341,7 +339,7 @@ static void requests_may_come_byte_by_byte_or_many_at_once(void **state)
     assert_non_null(at);
 }
 
-static void junk_ends_the_connection(void **state)
+UNIT_TEST(junk_ends_the_connection, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     request(fixture, "\x16\x03\x01\x02\x01\xfc\x03\x03\r\n\r\n");
@@ -350,7 +348,7 @@ static void junk_ends_the_connection(void **state)
 }
 
 // The answer to the first request shows that the server has read the piece after it.
-static void request_that_is_cut_off_gets_no_answer(void **state)
+UNIT_TEST(request_that_is_cut_off_gets_no_answer, set_up, tear_down)
 {
     static const char *const pieces[] = {"GET /cut HT", "GET /cut HTTP/1.1\r\n" HOST,
                                          "POST /cut HTTP/1.1\r\n" HOST
@@ -383,7 +381,7 @@ static void publish(const struct fixture *fixture)
 }
 
 // The frames of the client have the mask 0.
-static void web_socket_gets_messages_and_answers_ping_and_close(void **state)
+UNIT_TEST(web_socket_gets_messages_and_answers_ping_and_close, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     open_socket(fixture);
@@ -396,7 +394,7 @@ static void web_socket_gets_messages_and_answers_ping_and_close(void **state)
     expect_end(fixture);
 }
 
-static void wrong_handshakes_get_no_web_socket(void **state)
+UNIT_TEST(wrong_handshakes_get_no_web_socket, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     request(fixture, UPGRADE HOST KEY VERSION "Origin: https://evil.example\r\n\r\n");
@@ -410,7 +408,7 @@ static void wrong_handshakes_get_no_web_socket(void **state)
     expect(fixture, "upgrade: websocket\r\n"); // RFC 9110, 15.5.22
 }
 
-static void web_socket_ends_for_a_wrong_frame_or_much_input(void **state)
+UNIT_TEST(web_socket_ends_for_a_wrong_frame_or_much_input, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     static const uint8_t frame[4008] = {0x81, 0xfe, 4000 >> 8, 4000 & 255};
@@ -424,7 +422,7 @@ static void web_socket_ends_for_a_wrong_frame_or_much_input(void **state)
     expect_end(fixture);
 }
 
-static void input_after_the_request_of_a_stream_is_ignored(void **state)
+UNIT_TEST(input_after_the_request_of_a_stream_is_ignored, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     request(fixture, "GET /events HTTP/1.1\r\n" HOST "\r\n%020000d", 0);
@@ -434,33 +432,4 @@ static void input_after_the_request_of_a_stream_is_ignored(void **state)
         turn(fixture);
     publish(fixture);
     expect(fixture, "id: 1\nevent: news\ndata: [42]\n\n");
-}
-
-#define RULE_TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        RULE_TEST(each_limit_is_named_in_its_refusal),
-        RULE_TEST(only_own_hosts_are_served),
-        RULE_TEST(other_sites_change_nothing),
-        RULE_TEST(names_of_the_home_network_need_a_proxy_on_loopback),
-        RULE_TEST(own_page_changes_the_node_through_a_proxy_that_replaces_host),
-        RULE_TEST(page_of_a_refusal_has_no_markup_of_the_client_and_stays_below_a_path),
-        cmocka_unit_test_setup_teardown(no_site_gets_permission_to_send_own_fields,
-                                        set_up_with_friend, tear_down),
-        RULE_TEST(answers_and_refusals_restrict_the_browser),
-        cmocka_unit_test_setup_teardown(configured_site_may_embed_and_read_without_cookies,
-                                        set_up_with_friend, tear_down),
-        RULE_TEST(known_body_is_not_sent_again),
-        RULE_TEST(client_that_waits_before_its_body_is_asked_for_it),
-        RULE_TEST(requests_may_come_byte_by_byte_or_many_at_once),
-        RULE_TEST(junk_ends_the_connection),
-        RULE_TEST(request_that_is_cut_off_gets_no_answer),
-        RULE_TEST(web_socket_gets_messages_and_answers_ping_and_close),
-        RULE_TEST(wrong_handshakes_get_no_web_socket),
-        RULE_TEST(web_socket_ends_for_a_wrong_frame_or_much_input),
-        RULE_TEST(input_after_the_request_of_a_stream_is_ignored),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

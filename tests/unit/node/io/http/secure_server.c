@@ -1,10 +1,7 @@
+#include "tests/support/unit.h"
 #include "tests/unit/node/io/http/secure_server.h"
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <cmocka.h>
 #include "node/io/http/server.h"
 
 struct secure_server {

@@ -2,16 +2,13 @@
 #include "node/io/http/server.h"
 #include <arpa/inet.h>
 #include <errno.h>
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
 #include <unistd.h>
-#include <cmocka.h>
 #include "tests/support/test_loop.h"
+#include "tests/support/unit.h"
 #include "tests/unit/node/io/http/texts.h"
 #include "tests/unit/node/io/net/tcp_pair.h"
 
@@ -158,7 +155,7 @@ static void assert_ended(struct fixture *fixture, int client)
     close(client);
 }
 
-static void request_and_body_reach_the_handler(void **state)
+UNIT_TEST(request_and_body_reach_the_handler, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     int client = dial(fixture);
@@ -181,7 +178,7 @@ static void assert_answer(struct fixture *fixture, const char *request, const ch
 
 // Requests of load balancers and monitors. Browsers always send Host, so a request without it does
 // not come from a page.
-static void health_check_is_answered_with_any_host_or_none(void **state)
+UNIT_TEST(health_check_is_answered_with_any_host_or_none, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     static const struct {
@@ -204,7 +201,7 @@ static void health_check_is_answered_with_any_host_or_none(void **state)
         assert_answer(fixture, cases[i].request, cases[i].answer);
 }
 
-static void host_of_an_absolute_target_is_the_one_that_counts(void **state)
+UNIT_TEST(host_of_an_absolute_target_is_the_one_that_counts, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     static const struct {
@@ -221,7 +218,7 @@ static void host_of_an_absolute_target_is_the_one_that_counts(void **state)
 }
 
 // libmicrohttpd accepts these; the server refuses them, as a proxy may parse them differently.
-static void heads_that_can_be_read_in_two_ways_are_refused(void **state)
+UNIT_TEST(heads_that_can_be_read_in_two_ways_are_refused, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     static const struct {
@@ -273,7 +270,7 @@ static void assert_served(struct fixture *fixture)
 }
 
 // Some clients have disconnected, which is not visible if half of a head was their last data.
-static void who_began_to_ask_long_ago_gives_way_to_who_asks(void **state)
+UNIT_TEST(who_began_to_ask_long_ago_gives_way_to_who_asks, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     int clients[HTTP_CONNECTIONS_MAX + 50];
@@ -287,7 +284,7 @@ static void who_began_to_ask_long_ago_gives_way_to_who_asks(void **state)
         close(clients[i]);
 }
 
-static void clients_that_do_not_read_their_answers_give_way(void **state)
+UNIT_TEST(clients_that_do_not_read_their_answers_give_way, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     int clients[HTTP_CONNECTIONS_MAX];
@@ -302,7 +299,7 @@ static void clients_that_do_not_read_their_answers_give_way(void **state)
         close(clients[i]);
 }
 
-static void answer_may_come_later_and_the_next_request_waits(void **state)
+UNIT_TEST(answer_may_come_later_and_the_next_request_waits, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     struct buffer body;
@@ -330,7 +327,7 @@ static void answer_may_come_later_and_the_next_request_waits(void **state)
     close(client);
 }
 
-static void answer_to_a_client_that_is_gone_is_dropped(void **state)
+UNIT_TEST(answer_to_a_client_that_is_gone_is_dropped, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     struct buffer body;
@@ -351,7 +348,7 @@ static void answer_to_a_client_that_is_gone_is_dropped(void **state)
     buffer_clear(&body);
 }
 
-static void answer_for_everybody_is_given_again_while_it_is_good(void **state)
+UNIT_TEST(answer_for_everybody_is_given_again_while_it_is_good, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     static const struct {
@@ -376,7 +373,7 @@ static void answer_for_everybody_is_given_again_while_it_is_good(void **state)
     close(client);
 }
 
-static void large_answer_is_whole_and_one_too_large_is_500(void **state)
+UNIT_TEST(large_answer_is_whole_and_one_too_large_is_500, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     size_t size;
@@ -419,7 +416,7 @@ static void wait_closed(struct fixture *fixture, uint64_t ticket)
 }
 
 // More messages than the queue takes: the reader gets all of them in order or is disconnected.
-static void flood_of_messages_reaches_the_reader_or_ends_it(void **state)
+UNIT_TEST(flood_of_messages_reaches_the_reader_or_ends_it, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     char wanted[32];
@@ -446,7 +443,7 @@ static void flood_of_messages_reaches_the_reader_or_ends_it(void **state)
     close(open_stream(fixture)); // the next one is served
 }
 
-static void stream_gets_the_kinds_that_it_wants(void **state)
+UNIT_TEST(stream_gets_the_kinds_that_it_wants, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     size_t size;
@@ -465,7 +462,7 @@ static void stream_gets_the_kinds_that_it_wants(void **state)
     close(client);
 }
 
-static void reader_that_does_not_read_is_dropped_and_others_are_not(void **state)
+UNIT_TEST(reader_that_does_not_read_is_dropped_and_others_are_not, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     struct http_server_counts counts = {0};
@@ -495,7 +492,7 @@ static void reader_that_does_not_read_is_dropped_and_others_are_not(void **state
 }
 
 // The missed messages at the start of a stream may exceed its queue limit.
-static void beginning_of_a_stream_may_be_large(void **state)
+UNIT_TEST(beginning_of_a_stream_may_be_large, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     struct http_server_counts counts;
@@ -517,7 +514,7 @@ static void beginning_of_a_stream_may_be_large(void **state)
     wait_closed(fixture, fixture->opened);
 }
 
-static void stream_is_ended_by_its_ticket(void **state)
+UNIT_TEST(stream_is_ended_by_its_ticket, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     int other = open_stream(fixture);
@@ -534,7 +531,7 @@ static void stream_is_ended_by_its_ticket(void **state)
     close(other);
 }
 
-static void closing_ends_streams_and_requests_under_way(void **state)
+UNIT_TEST(closing_ends_streams_and_requests_under_way, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     int stream = open_stream(fixture);
@@ -548,7 +545,7 @@ static void closing_ends_streams_and_requests_under_way(void **state)
     assert_ended(fixture, held);
 }
 
-static void address_that_is_none_or_taken_is_refused(void **state)
+UNIT_TEST(address_that_is_none_or_taken_is_refused, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     char address[64];
@@ -563,7 +560,7 @@ static void address_that_is_none_or_taken_is_refused(void **state)
     assert_non_null(strstr(error.text, "port is in use"));
 }
 
-static void slow_requests_get_a_turn_each(void **state)
+UNIT_TEST(slow_requests_get_a_turn_each, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     struct http_server_counts counts = {.requests = 0};
@@ -579,30 +576,4 @@ static void slow_requests_get_a_turn_each(void **state)
         close(clients[i]);
     }
     assert_int_equal(fixture->slow_turns, 4);
-}
-
-int main(void)
-{
-#define SERVER_TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
-    const struct CMUnitTest tests[] = {
-        SERVER_TEST(request_and_body_reach_the_handler),
-        SERVER_TEST(health_check_is_answered_with_any_host_or_none),
-        SERVER_TEST(host_of_an_absolute_target_is_the_one_that_counts),
-        SERVER_TEST(heads_that_can_be_read_in_two_ways_are_refused),
-        SERVER_TEST(who_began_to_ask_long_ago_gives_way_to_who_asks),
-        SERVER_TEST(clients_that_do_not_read_their_answers_give_way),
-        SERVER_TEST(answer_may_come_later_and_the_next_request_waits),
-        SERVER_TEST(answer_to_a_client_that_is_gone_is_dropped),
-        SERVER_TEST(answer_for_everybody_is_given_again_while_it_is_good),
-        SERVER_TEST(large_answer_is_whole_and_one_too_large_is_500),
-        SERVER_TEST(flood_of_messages_reaches_the_reader_or_ends_it),
-        SERVER_TEST(stream_gets_the_kinds_that_it_wants),
-        SERVER_TEST(reader_that_does_not_read_is_dropped_and_others_are_not),
-        SERVER_TEST(beginning_of_a_stream_may_be_large),
-        SERVER_TEST(stream_is_ended_by_its_ticket),
-        SERVER_TEST(closing_ends_streams_and_requests_under_way),
-        SERVER_TEST(address_that_is_none_or_taken_is_refused),
-        cmocka_unit_test_setup_teardown(slow_requests_get_a_turn_each, set_up, tear_down),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -2,14 +2,10 @@
 #ifndef SHOAL_TESTS_UNIT_NODE_IO_HTTP_TEXTS_H
 #define SHOAL_TESTS_UNIT_NODE_IO_HTTP_TEXTS_H
 
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <string.h>
 #include <sys/socket.h>
-#include <cmocka.h>
 #include "node/base/bytes.h"
+#include "tests/support/unit.h"
 
 // Writes in large pieces, because sanitizers make each call slow.
 static inline void write_digits(struct buffer *out, size_t size)

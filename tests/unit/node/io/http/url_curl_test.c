@@ -1,18 +1,14 @@
 // Compares node/base/addresses/url.h with the installed libcurl, on seeded URLs. Nothing is
 // connected.
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <string.h>
-#include <cmocka.h>
 #include <curl/curl.h>
 #include <strings.h>
 #include "node/base/addresses/ip.h"
 #include "node/base/addresses/url.h"
 #include "node/io/http/client.h"
 #include "tests/support/seeded.h"
+#include "tests/support/unit.h"
 
 #define ROUNDS           20000
 #define TEXT_SIZE        256
@@ -76,9 +72,8 @@ static void assert_host(const char *text, const char *of_curl)
         fail_msg("%s has the host %s, but %s in libcurl", text, host, of_curl);
 }
 
-static void libcurl_gets_the_host_that_the_rules_have_seen(void **state)
+UNIT_TEST(libcurl_gets_the_host_that_the_rules_have_seen)
 {
-    (void)state;
     struct seeded rng = {1};
     size_t compared = 0;
     for (size_t i = 0; i < ROUNDS; i++) {
@@ -97,9 +92,8 @@ static void libcurl_gets_the_host_that_the_rules_have_seen(void **state)
 }
 
 // Earlier releases gave the configured text to libcurl.
-static void valid_url_means_what_it_means_to_libcurl(void **state)
+UNIT_TEST(valid_url_means_what_it_means_to_libcurl)
 {
-    (void)state;
     static const CURLUPart parts[] = {CURLUPART_SCHEME, CURLUPART_ZONEID, CURLUPART_PORT,
                                       CURLUPART_PATH, CURLUPART_QUERY};
     struct seeded rng = {2};
@@ -121,13 +115,4 @@ static void valid_url_means_what_it_means_to_libcurl(void **state)
             assert_string_equal(found, expected);
         }
     }
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(libcurl_gets_the_host_that_the_rules_have_seen),
-        cmocka_unit_test(valid_url_means_what_it_means_to_libcurl),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

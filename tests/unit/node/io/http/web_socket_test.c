@@ -1,10 +1,7 @@
 #include "node/io/http/web_socket.h"
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
 #include <string.h>
-#include <cmocka.h>
 #include "node/io/http/server.h"
+#include "tests/support/unit.h"
 
 struct fixture {
     struct web_socket_reader reader;
@@ -40,17 +37,15 @@ static unsigned read_all(const void *data, size_t size, struct buffer *answer)
     return code;
 }
 
-static void key_of_the_rfc_gets_the_answer_of_the_rfc(void **state)
+UNIT_TEST(key_of_the_rfc_gets_the_answer_of_the_rfc)
 {
-    (void)state;
     char accept[WEB_SOCKET_ACCEPT_SIZE];
     assert_true(web_socket_accept("dGhlIHNhbXBsZSBub25jZQ==", accept));
     assert_string_equal(accept, "s3pPLMBiTxaQ9kYGzzhZRbK+xOo=");
 }
 
-static void keys_that_are_not_16_bytes_are_refused(void **state)
+UNIT_TEST(keys_that_are_not_16_bytes_are_refused)
 {
-    (void)state;
     char accept[WEB_SOCKET_ACCEPT_SIZE];
     static const char *const keys[] = {"", "dGhlIHNhbXBsZSBub25jZQ=", "dGhlIHNhbXBsZSBub25jZQ===",
                                        "dGhlIHNhbXBsZSBub25jZQQQ", "dGhl!HNhbXBsZSBub25jZQ=="};
@@ -58,9 +53,8 @@ static void keys_that_are_not_16_bytes_are_refused(void **state)
         assert_false(web_socket_accept(keys[i], accept));
 }
 
-static void frames_have_the_length_in_its_shortest_form(void **state)
+UNIT_TEST(frames_have_the_length_in_its_shortest_form)
 {
-    (void)state;
     static const uint8_t data[70000] = {1};
     static const struct {
         size_t size, head_size;
@@ -80,9 +74,8 @@ static void frames_have_the_length_in_its_shortest_form(void **state)
     }
 }
 
-static void ping_is_answered_with_what_was_in_it(void **state)
+UNIT_TEST(ping_is_answered_with_what_was_in_it)
 {
-    (void)state;
     // "Hello" with the mask of RFC 6455, 5.7.
     static const uint8_t ping[] = {0x89, 0x85, 0x37, 0xfa, 0x21, 0x3d,
                                    0x7f, 0x9f, 0x4d, 0x51, 0x58};
@@ -94,9 +87,8 @@ static void ping_is_answered_with_what_was_in_it(void **state)
     buffer_clear(&answer);
 }
 
-static void close_is_answered_and_ends_it(void **state)
+UNIT_TEST(close_is_answered_and_ends_it)
 {
-    (void)state;
     static const uint8_t close[] = {0x88, 0x82, 0, 0, 0, 0, 0x03, 0xe8};
     static const uint8_t wanted[] = {0x88, 0x02, 0x03, 0xe8};
     struct buffer answer;
@@ -106,9 +98,8 @@ static void close_is_answered_and_ends_it(void **state)
     buffer_clear(&answer);
 }
 
-static void what_a_client_says_is_passed_over(void **state)
+UNIT_TEST(what_a_client_says_is_passed_over)
 {
-    (void)state;
     // A text in two frames with a pong between them, then an empty binary.
     static const uint8_t data[] = {0x01, 0x81, 1, 2, 3, 4, 'x',  0x8a, 0x80, 1, 2, 3, 4,
                                    0x80, 0x80, 1, 2, 3, 4, 0x82, 0x80, 1,    2, 3, 4};
@@ -118,9 +109,8 @@ static void what_a_client_says_is_passed_over(void **state)
     buffer_clear(&answer);
 }
 
-static void frames_against_the_rules_end_it(void **state)
+UNIT_TEST(frames_against_the_rules_end_it)
 {
-    (void)state;
     static const struct {
         uint8_t data[14];
         size_t size;
@@ -144,9 +134,8 @@ static void frames_against_the_rules_end_it(void **state)
     }
 }
 
-static void message_is_framed_for_both_kinds_of_stream(void **state)
+UNIT_TEST(message_is_framed_for_both_kinds_of_stream)
 {
-    (void)state;
     static const char event[] = "id: 7\nevent: link\ndata: {\"a\":1}\n\n";
     static const char frame[] = "\x81\x07{\"a\":1}";
     struct buffer out;
@@ -164,19 +153,4 @@ static void message_is_framed_for_both_kinds_of_stream(void **state)
     http_message_unref(message);
     static const char large[HTTP_MESSAGE_SIZE_MAX] = {0};
     assert_null(http_message_new("link", 7, large, sizeof(large)));
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(key_of_the_rfc_gets_the_answer_of_the_rfc),
-        cmocka_unit_test(keys_that_are_not_16_bytes_are_refused),
-        cmocka_unit_test(frames_have_the_length_in_its_shortest_form),
-        cmocka_unit_test(ping_is_answered_with_what_was_in_it),
-        cmocka_unit_test(close_is_answered_and_ends_it),
-        cmocka_unit_test(what_a_client_says_is_passed_over),
-        cmocka_unit_test(frames_against_the_rules_end_it),
-        cmocka_unit_test(message_is_framed_for_both_kinds_of_stream),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -2,12 +2,8 @@
 #include "node/io/net/lane.h"
 #include <pthread.h>
 #include <semaphore.h>
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdlib.h>
-#include <cmocka.h>
+#include "tests/support/unit.h"
 
 #define LONG_MS  60000 // never reached
 #define JOBS_MAX 8
@@ -124,7 +120,7 @@ static void assert_calls(const struct job *job, int done_count, int given_up, in
     assert_int_equal(job->freed, freed);
 }
 
-static void tasks_run_in_order_on_another_thread_and_end_on_the_loop(void **state)
+UNIT_TEST(tasks_run_in_order_on_another_thread_and_end_on_the_loop, set_up, tear_down)
 {
     struct test *test = open_lane(state, JOBS_MAX, 1);
     for (size_t i = 0; i < JOBS_MAX; i++)
@@ -139,7 +135,7 @@ static void tasks_run_in_order_on_another_thread_and_end_on_the_loop(void **stat
     }
 }
 
-static void full_lane_refuses_until_a_task_is_reported(void **state)
+UNIT_TEST(full_lane_refuses_until_a_task_is_reported, set_up, tear_down)
 {
     struct test *test = open_lane(state, 10, 1);
     struct net_task heavy = task_of(&test->jobs[0]);
@@ -154,7 +150,7 @@ static void full_lane_refuses_until_a_task_is_reported(void **state)
     assert_true(net_lane_submit(test->lane, &heavy));
 }
 
-static void threads_run_side_by_side_each_with_its_number(void **state)
+UNIT_TEST(threads_run_side_by_side_each_with_its_number, set_up, tear_down)
 {
     struct test *test = open_lane(state, 3, 2);
     block(test, 0, 0);
@@ -169,7 +165,7 @@ static void threads_run_side_by_side_each_with_its_number(void **state)
     assert_calls(&test->jobs[2], 1, 0, 0);
 }
 
-static void late_tasks_are_given_up_and_commit_nothing(void **state)
+UNIT_TEST(late_tasks_are_given_up_and_commit_nothing, set_up, tear_down)
 {
     struct test *test = open_lane(state, 2, 1);
     block(test, 0, 1);
@@ -194,7 +190,7 @@ static void open_gate(void *context, struct now now)
     sem_post(&test->gate);
 }
 
-static void committed_task_is_never_given_up(void **state)
+UNIT_TEST(committed_task_is_never_given_up, set_up, tear_down)
 {
     struct test *test = open_lane(state, 1, 1);
     struct net_timer *after_limit = net_timer_new(test->loop, open_gate, test);
@@ -207,7 +203,7 @@ static void committed_task_is_never_given_up(void **state)
     net_timer_free(after_limit);
 }
 
-static void settling_reports_ended_tasks_and_gives_up_the_others(void **state)
+UNIT_TEST(settling_reports_ended_tasks_and_gives_up_the_others, set_up, tear_down)
 {
     struct test *test = *state;
     test->lane = net_lane_new(&(struct net_lane_options){.load_max = 3});
@@ -221,7 +217,7 @@ static void settling_reports_ended_tasks_and_gives_up_the_others(void **state)
     sem_post(&test->gate);
 }
 
-static void blocked_task_delays_neither_other_lanes_nor_the_end(void **state)
+UNIT_TEST(blocked_task_delays_neither_other_lanes_nor_the_end, set_up, tear_down)
 {
     struct test *test = open_lane(state, 3, 1);
     struct net_lane *blocked = test->lane;
@@ -249,7 +245,7 @@ static void free_lane(struct test *test)
     test->lane = NULL;
 }
 
-static void done_may_free_its_lane(void **state)
+UNIT_TEST(done_may_free_its_lane, set_up, tear_down)
 {
     struct test *test = open_lane(state, 2, 1);
     test->after_done = free_lane;
@@ -267,7 +263,7 @@ static void submit_next_and_await_it(struct test *test)
     net_loop_stop(test->loop);
 }
 
-static void task_that_done_submits_is_reported_in_a_later_turn(void **state)
+UNIT_TEST(task_that_done_submits_is_reported_in_a_later_turn, set_up, tear_down)
 {
     struct test *test = open_lane(state, 1, 1);
     test->after_done = submit_next_and_await_it;
@@ -285,7 +281,7 @@ static void *submit_without_done(void *data)
     return net_lane_submit(job->test->lane, &task) ? job : NULL;
 }
 
-static void any_thread_may_submit_a_task_without_done(void **state)
+UNIT_TEST(any_thread_may_submit_a_task_without_done, set_up, tear_down)
 {
     struct test *test = *state;
     pthread_t threads[JOBS_MAX];
@@ -299,22 +295,4 @@ static void any_thread_may_submit_a_task_without_done(void **state)
         assert_true(test->jobs[i].has_run);
         assert_calls(&test->jobs[i], 0, 0, 1);
     }
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-#define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
-        TEST(tasks_run_in_order_on_another_thread_and_end_on_the_loop),
-        TEST(full_lane_refuses_until_a_task_is_reported),
-        TEST(threads_run_side_by_side_each_with_its_number),
-        TEST(late_tasks_are_given_up_and_commit_nothing),
-        TEST(committed_task_is_never_given_up),
-        TEST(settling_reports_ended_tasks_and_gives_up_the_others),
-        TEST(blocked_task_delays_neither_other_lanes_nor_the_end),
-        TEST(done_may_free_its_lane),
-        TEST(task_that_done_submits_is_reported_in_a_later_turn),
-        TEST(any_thread_may_submit_a_task_without_done),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -3,10 +3,6 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <netinet/in.h>
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/resource.h>
@@ -14,13 +10,12 @@
 #include <sys/stat.h>
 #include <sys/un.h>
 #include <unistd.h>
-#include <cmocka.h>
 #include "tests/support/test_loop.h"
+#include "tests/support/unit.h"
 #include "tests/unit/node/io/net/tcp_pair.h"
 
-static void star_listens_for_both_families(void **state)
+UNIT_TEST(star_listens_for_both_families)
 {
-    (void)state;
     struct tcp_pair pair;
     tcp_pair_init(&pair, "*:0", 0);
     tcp_pair_echo(&pair, "127.0.0.1", net_listener_port(pair.listener));
@@ -30,9 +25,8 @@ static void star_listens_for_both_families(void **state)
     tcp_pair_clear(&pair);
 }
 
-static void each_family_has_a_listener_of_its_own_if_it_wants(void **state)
+UNIT_TEST(each_family_has_a_listener_of_its_own_if_it_wants)
 {
-    (void)state;
     struct tcp_pair pair;
     tcp_pair_init(&pair, "0.0.0.0:0", 0);
     char address[32];
@@ -50,9 +44,8 @@ static void each_family_has_a_listener_of_its_own_if_it_wants(void **state)
 }
 
 // The address of such a connection is no longer available, so it is not reported.
-static void connection_that_was_reset_before_it_was_accepted_is_none(void **state)
+UNIT_TEST(connection_that_was_reset_before_it_was_accepted_is_none)
 {
-    (void)state;
     struct tcp_pair pair;
     tcp_pair_init(&pair, "127.0.0.1:0", 0);
     int client = plain_client(net_listener_port(pair.listener));
@@ -70,9 +63,8 @@ static void make_socket_path(struct tcp_pair *pair, char address[80])
     snprintf(address, 80, "unix:%s", pair->socket_path);
 }
 
-static void unix_socket_is_private_and_removed(void **state)
+UNIT_TEST(unix_socket_is_private_and_removed)
 {
-    (void)state;
     struct tcp_pair paths;
     struct tcp_pair pair;
     char address[80];
@@ -87,9 +79,8 @@ static void unix_socket_is_private_and_removed(void **state)
     assert_int_not_equal(stat(paths.socket_path, &status), 0);
 }
 
-static void socket_of_a_dead_process_is_replaced_but_no_other_file(void **state)
+UNIT_TEST(socket_of_a_dead_process_is_replaced_but_no_other_file)
 {
-    (void)state;
     struct tcp_pair paths;
     struct tcp_pair pair;
     char address[80];
@@ -121,9 +112,8 @@ static void socket_of_a_dead_process_is_replaced_but_no_other_file(void **state)
     unlink(paths.socket_path);
 }
 
-static void errors_of_listening_say_what_to_do(void **state)
+UNIT_TEST(errors_of_listening_say_what_to_do)
 {
-    (void)state;
     struct tcp_pair pair;
     tcp_pair_init(&pair, "127.0.0.1:0", 0);
     char taken[32];
@@ -163,9 +153,8 @@ static void errors_of_listening_say_what_to_do(void **state)
     tcp_pair_clear(&pair);
 }
 
-static void connections_beyond_the_limit_are_reset_and_counted(void **state)
+UNIT_TEST(connections_beyond_the_limit_are_reset_and_counted)
 {
-    (void)state;
     struct tcp_pair pair;
     tcp_pair_init(&pair, "127.0.0.1:0", 2);
     int clients[4];
@@ -189,9 +178,8 @@ static void connections_beyond_the_limit_are_reset_and_counted(void **state)
     tcp_pair_clear(&pair);
 }
 
-static void connection_refused_by_its_receiver_tells_nothing(void **state)
+UNIT_TEST(connection_refused_by_its_receiver_tells_nothing)
 {
-    (void)state;
     struct tcp_pair pair;
     tcp_pair_init(&pair, "127.0.0.1:0", 0);
     pair.resets_accepted = true;
@@ -203,9 +191,8 @@ static void connection_refused_by_its_receiver_tells_nothing(void **state)
     tcp_pair_clear(&pair);
 }
 
-static void lack_of_descriptors_refuses_newcomers_and_keeps_the_rest(void **state)
+UNIT_TEST(lack_of_descriptors_refuses_newcomers_and_keeps_the_rest)
 {
-    (void)state;
     struct rlimit before;
     assert_int_equal(getrlimit(RLIMIT_NOFILE, &before), 0);
     struct tcp_pair pair;
@@ -228,9 +215,8 @@ static void lack_of_descriptors_refuses_newcomers_and_keeps_the_rest(void **stat
     tcp_pair_clear(&pair);
 }
 
-static void miners_leave_descriptors_to_other_listeners(void **state)
+UNIT_TEST(miners_leave_descriptors_to_other_listeners)
 {
-    (void)state;
     struct rlimit before;
     struct tcp_pair pair;
     struct error error;
@@ -280,9 +266,8 @@ static void say(struct tcp_pair *pair, int client, const char *text)
     tcp_pair_run_for(pair, 20);
 }
 
-static void proxied_connection_is_of_whom_its_header_names(void **state)
+UNIT_TEST(proxied_connection_is_of_whom_its_header_names)
 {
-    (void)state;
     struct tcp_pair pair;
     struct net_listener *listener = listen_proxied(&pair);
     char text[NET_ADDRESS_TEXT_SIZE];
@@ -304,9 +289,8 @@ static void proxied_connection_is_of_whom_its_header_names(void **state)
 }
 
 // Extensions of the largest size, such as certificates, arrive in several parts.
-static void extensions_of_a_proxy_header_are_skipped(void **state)
+UNIT_TEST(extensions_of_a_proxy_header_are_skipped)
 {
-    (void)state;
     static const char start[] = "\r\n\r\n\0\r\nQUIT\n\x21\x11\xff\xff"
                                 "\xc0\x00\x02\x07\xc6\x33\x64\x01\x9d\x78\x0d\x05";
     static char header[16 + 65535 + 5];
@@ -333,9 +317,8 @@ static void extensions_of_a_proxy_header_are_skipped(void **state)
     tcp_pair_clear(&pair);
 }
 
-static void proxied_connection_may_be_refused_by_its_receiver(void **state)
+UNIT_TEST(proxied_connection_may_be_refused_by_its_receiver)
 {
-    (void)state;
     struct tcp_pair pair;
     struct net_listener *listener = listen_proxied(&pair);
     pair.resets_accepted = true;
@@ -348,9 +331,8 @@ static void proxied_connection_may_be_refused_by_its_receiver(void **state)
     tcp_pair_clear(&pair);
 }
 
-static void who_sends_no_header_to_a_proxied_listener_is_reset(void **state)
+UNIT_TEST(who_sends_no_header_to_a_proxied_listener_is_reset)
 {
-    (void)state;
     struct tcp_pair pair;
     struct net_listener *listener = listen_proxied(&pair);
     int client = plain_client(net_listener_port(listener));
@@ -394,9 +376,8 @@ static uint16_t connect_from_listener(struct tcp_pair *pair, const struct net_li
     return net_connection_peer(pair->server.connection)->port;
 }
 
-static void connections_leave_from_the_listening_port_which_stays_taken(void **state)
+UNIT_TEST(connections_leave_from_the_listening_port_which_stays_taken)
 {
-    (void)state;
     struct tcp_pair pair;
     char address[32];
     struct error error;
@@ -421,9 +402,8 @@ static void connections_leave_from_the_listening_port_which_stays_taken(void **s
     tcp_pair_clear(&pair);
 }
 
-static void ipv6_connection_leaves_from_the_listening_port(void **state)
+UNIT_TEST(ipv6_connection_leaves_from_the_listening_port)
 {
-    (void)state;
     struct tcp_pair pair;
     struct error error;
     tcp_pair_init(&pair, "127.0.0.1:0", 0);
@@ -441,27 +421,4 @@ static void ipv6_connection_leaves_from_the_listening_port(void **state)
     assert_int_equal(connect_from_listener(&pair, ipv6, "::1"), net_listener_port(ipv6));
     net_listener_close(ipv6);
     tcp_pair_clear(&pair);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(star_listens_for_both_families),
-        cmocka_unit_test(each_family_has_a_listener_of_its_own_if_it_wants),
-        cmocka_unit_test(connection_that_was_reset_before_it_was_accepted_is_none),
-        cmocka_unit_test(unix_socket_is_private_and_removed),
-        cmocka_unit_test(socket_of_a_dead_process_is_replaced_but_no_other_file),
-        cmocka_unit_test(errors_of_listening_say_what_to_do),
-        cmocka_unit_test(connections_beyond_the_limit_are_reset_and_counted),
-        cmocka_unit_test(connection_refused_by_its_receiver_tells_nothing),
-        cmocka_unit_test(lack_of_descriptors_refuses_newcomers_and_keeps_the_rest),
-        cmocka_unit_test(miners_leave_descriptors_to_other_listeners),
-        cmocka_unit_test(proxied_connection_is_of_whom_its_header_names),
-        cmocka_unit_test(extensions_of_a_proxy_header_are_skipped),
-        cmocka_unit_test(proxied_connection_may_be_refused_by_its_receiver),
-        cmocka_unit_test(who_sends_no_header_to_a_proxied_listener_is_reset),
-        cmocka_unit_test(connections_leave_from_the_listening_port_which_stays_taken),
-        cmocka_unit_test(ipv6_connection_leaves_from_the_listening_port),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

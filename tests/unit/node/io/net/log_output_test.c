@@ -1,18 +1,14 @@
 // A log whose reader pauses, and the last lines before a crash.
 #include "node/io/net/log_output.h"
 #include <sched.h>
-#include <setjmp.h>
 #include <signal.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/resource.h>
 #include <sys/wait.h>
 #include <unistd.h>
-#include <cmocka.h>
+#include "tests/support/unit.h"
 
 #define LINES_COUNT 40000 // more than a pipe and the queue hold
 
@@ -50,9 +46,8 @@ static uint64_t read_lines(FILE *reader, uint64_t count)
     return dropped;
 }
 
-static void unread_pipe_does_not_block_logging(void **state)
+UNIT_TEST(unread_pipe_does_not_block_logging)
 {
-    (void)state;
     int ends[2];
     assert_int_equal(pipe(ends), 0);
     struct log_output *output = log_output_new(ends[1], LOG_INFO, LOG_FORM_TEXT);
@@ -70,9 +65,8 @@ static void unread_pipe_does_not_block_logging(void **state)
 }
 
 // A limit of the process stands for the full disk.
-static void lines_that_were_not_written_are_reported_once_writing_works(void **state)
+UNIT_TEST(lines_that_were_not_written_are_reported_once_writing_works)
 {
-    (void)state;
     struct rlimit old, none;
     FILE *file = tmpfile();
     struct log_output *output = log_output_new(fileno(file), LOG_INFO, LOG_FORM_TEXT);
@@ -99,9 +93,8 @@ static void crash(int file)
     abort();
 }
 
-static void lines_before_a_crash_are_written(void **state)
+UNIT_TEST(lines_before_a_crash_are_written)
 {
-    (void)state;
     int ends[2];
     assert_int_equal(pipe(ends), 0);
     pid_t child = fork();
@@ -115,14 +108,4 @@ static void lines_before_a_crash_are_written(void **state)
     assert_int_equal(waitpid(child, &status, 0), child);
     assert_true(WIFSIGNALED(status) && WTERMSIG(status) == SIGABRT);
     fclose(reader);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(unread_pipe_does_not_block_logging),
-        cmocka_unit_test(lines_that_were_not_written_are_reported_once_writing_works),
-        cmocka_unit_test(lines_before_a_crash_are_written),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,13 +1,9 @@
 // The loop: timers, wake-ups from threads, signals, clocks, random numbers.
 #include "node/io/net/loop.h"
 #include <pthread.h>
-#include <setjmp.h>
 #include <signal.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <string.h>
-#include <cmocka.h>
+#include "tests/support/unit.h"
 
 struct trace {
     struct net_loop *loop;
@@ -48,9 +44,8 @@ static struct mono_time after(struct net_loop *loop, int64_t ms)
     return (struct mono_time){net_loop_now(loop).mono.ms + ms};
 }
 
-static void timers_fire_in_the_order_of_their_deadlines(void **state)
+UNIT_TEST(timers_fire_in_the_order_of_their_deadlines)
 {
-    (void)state;
     struct trace trace = {.loop = net_loop_new()};
     trace.timers[0] = net_timer_new(trace.loop, fire_a, &trace);
     trace.timers[1] = net_timer_new(trace.loop, fire_b, &trace);
@@ -65,9 +60,8 @@ static void timers_fire_in_the_order_of_their_deadlines(void **state)
     net_loop_free(trace.loop);
 }
 
-static void deadline_at_the_beginning_of_time_is_due_at_once(void **state)
+UNIT_TEST(deadline_at_the_beginning_of_time_is_due_at_once)
 {
-    (void)state;
     struct trace trace = {.loop = net_loop_new()};
     trace.timers[0] = net_timer_new(trace.loop, fire_a, &trace);
     trace.timers[2] = net_timer_new(trace.loop, fire_last, &trace);
@@ -80,9 +74,8 @@ static void deadline_at_the_beginning_of_time_is_due_at_once(void **state)
     net_loop_free(trace.loop);
 }
 
-static void timer_that_is_moved_fires_once_and_a_stopped_one_never(void **state)
+UNIT_TEST(timer_that_is_moved_fires_once_and_a_stopped_one_never)
 {
-    (void)state;
     struct trace trace = {.loop = net_loop_new()};
     trace.timers[0] = net_timer_new(trace.loop, fire_a, &trace);
     trace.timers[1] = net_timer_new(trace.loop, fire_b, &trace);
@@ -107,9 +100,8 @@ static void fire_and_free(void *context, struct now now)
     note(trace, 'f');
 }
 
-static void timer_may_be_freed_by_its_own_callback(void **state)
+UNIT_TEST(timer_may_be_freed_by_its_own_callback)
 {
-    (void)state;
     struct trace trace = {.loop = net_loop_new()};
     trace.timers[0] = net_timer_new(trace.loop, fire_and_free, &trace);
     net_timer_start(trace.timers[0], (struct mono_time){0}); // long past
@@ -143,9 +135,8 @@ static void hear(void *context)
     note(&pieces->trace, '!');
 }
 
-static void who_calls_is_heard_between_the_pieces_of_a_timers_work(void **state)
+UNIT_TEST(who_calls_is_heard_between_the_pieces_of_a_timers_work)
 {
-    (void)state;
     struct pieces pieces = {.trace.loop = net_loop_new(), .left = 4};
     pieces.wake = net_wake_new(pieces.trace.loop, hear, &pieces);
     pieces.trace.timers[0] = net_timer_new(pieces.trace.loop, do_piece, &pieces);
@@ -167,9 +158,8 @@ static void start_others(void *context, struct now now)
     trace->timers[1] = NULL;
 }
 
-static void timers_started_for_now_can_be_stopped_and_freed(void **state)
+UNIT_TEST(timers_started_for_now_can_be_stopped_and_freed)
 {
-    (void)state;
     struct trace trace = {.loop = net_loop_new()};
     struct net_timer *first = net_timer_new(trace.loop, start_others, &trace);
     trace.timers[0] = net_timer_new(trace.loop, fire_a, &trace);
@@ -191,9 +181,8 @@ static void count_turn(void *context, struct now now)
     trace->turns++;
 }
 
-static void end_of_turn_is_called_before_the_loop_sleeps(void **state)
+UNIT_TEST(end_of_turn_is_called_before_the_loop_sleeps)
 {
-    (void)state;
     struct trace trace = {.loop = net_loop_new()};
     struct net_timer *timer = net_timer_new(trace.loop, fire_last, &trace);
     net_loop_each_turn(trace.loop, count_turn, &trace);
@@ -225,9 +214,8 @@ static void on_bell(void *context)
     net_loop_stop(bell->loop);
 }
 
-static void sleep_is_no_work(void **state)
+UNIT_TEST(sleep_is_no_work)
 {
-    (void)state;
     struct trace trace = {.loop = net_loop_new()};
     trace.timers[2] = net_timer_new(trace.loop, fire_last, &trace);
     uint64_t begin_ns = net_clock_ns();
@@ -241,9 +229,8 @@ static void sleep_is_no_work(void **state)
     net_loop_free(trace.loop);
 }
 
-static void another_thread_wakes_the_loop(void **state)
+UNIT_TEST(another_thread_wakes_the_loop)
 {
-    (void)state;
     struct bell bell = {.loop = net_loop_new()};
     pthread_t thread;
     bell.wake = net_wake_new(bell.loop, on_bell, &bell);
@@ -281,9 +268,8 @@ static void raise_first(void *context, struct now now)
     raise(SIGINT);
 }
 
-static void signals_come_as_calls_on_the_loop(void **state)
+UNIT_TEST(signals_come_as_calls_on_the_loop)
 {
-    (void)state;
     struct caught caught = {.loop = net_loop_new()};
     struct net_timer *timer = net_timer_new(caught.loop, raise_first, NULL);
     struct net_timer *keep = net_timer_new(caught.loop, fire_last, NULL);
@@ -300,9 +286,8 @@ static void signals_come_as_calls_on_the_loop(void **state)
     net_loop_free(caught.loop);
 }
 
-static void system_randomness_differs_from_call_to_call(void **state)
+UNIT_TEST(system_randomness_differs_from_call_to_call)
 {
-    (void)state;
     struct env env;
     struct log *log = log_new_silent();
     uint8_t a[32] = {0};
@@ -315,9 +300,8 @@ static void system_randomness_differs_from_call_to_call(void **state)
     log_free(log);
 }
 
-static void wall_clock_is_after_2020_and_now_agrees_with_it(void **state)
+UNIT_TEST(wall_clock_is_after_2020_and_now_agrees_with_it)
 {
-    (void)state;
     struct net_loop *loop = net_loop_new();
     int64_t wall_ms = net_wall_clock(NULL).ms;
     int64_t now_ms = net_loop_now(loop).wall.ms;
@@ -326,9 +310,8 @@ static void wall_clock_is_after_2020_and_now_agrees_with_it(void **state)
     net_loop_free(loop);
 }
 
-static void renewed_clocks_are_of_the_same_moment(void **state)
+UNIT_TEST(renewed_clocks_are_of_the_same_moment)
 {
-    (void)state;
     struct net_loop *loop = net_loop_new();
     net_loop_renew_now(loop);
     int64_t renewed_ms = net_wall_clock(NULL).ms;
@@ -336,24 +319,4 @@ static void renewed_clocks_are_of_the_same_moment(void **state)
         continue; // work of at most a millisecond
     assert_true(net_loop_now(loop).wall.ms <= renewed_ms);
     net_loop_free(loop);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(timers_fire_in_the_order_of_their_deadlines),
-        cmocka_unit_test(deadline_at_the_beginning_of_time_is_due_at_once),
-        cmocka_unit_test(timer_that_is_moved_fires_once_and_a_stopped_one_never),
-        cmocka_unit_test(timer_may_be_freed_by_its_own_callback),
-        cmocka_unit_test(who_calls_is_heard_between_the_pieces_of_a_timers_work),
-        cmocka_unit_test(timers_started_for_now_can_be_stopped_and_freed),
-        cmocka_unit_test(end_of_turn_is_called_before_the_loop_sleeps),
-        cmocka_unit_test(sleep_is_no_work),
-        cmocka_unit_test(another_thread_wakes_the_loop),
-        cmocka_unit_test(signals_come_as_calls_on_the_loop),
-        cmocka_unit_test(system_randomness_differs_from_call_to_call),
-        cmocka_unit_test(wall_clock_is_after_2020_and_now_agrees_with_it),
-        cmocka_unit_test(renewed_clocks_are_of_the_same_moment),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,23 +1,18 @@
 // Messages with descriptors between two ends of a socket pair.
 #include "node/io/net/message.h"
 #include <fcntl.h>
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <sys/resource.h>
 #include <sys/socket.h>
 #include <unistd.h>
-#include <cmocka.h>
+#include "tests/support/unit.h"
 
 static void open_pair(int pair[2])
 {
     assert_int_equal(socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, pair), 0);
 }
 
-static void message_arrives_with_its_files(void **state)
+UNIT_TEST(message_arrives_with_its_files)
 {
-    (void)state;
     int pair[2];
     static const char content[] = "state";
     struct net_message sent = {.text = "files", .files_count = NET_FILES_MAX}, received;
@@ -44,9 +39,8 @@ static void message_arrives_with_its_files(void **state)
     close(pair[1]);
 }
 
-static void files_above_the_limit_do_not_arrive(void **state)
+UNIT_TEST(files_above_the_limit_do_not_arrive)
 {
-    (void)state;
     int pair[2];
     struct rlimit limit, lower;
     struct net_message message = {.text = "files", .files_count = 50};
@@ -63,13 +57,4 @@ static void files_above_the_limit_do_not_arrive(void **state)
     assert_int_equal(message.files_count, 0);
     close(pair[0]);
     close(pair[1]);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(message_arrives_with_its_files),
-        cmocka_unit_test(files_above_the_limit_do_not_arrive),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,18 +1,14 @@
 // Port mappings with a simulated router that implements a minimum of UPnP.
 #include "node/io/net/port_map.h"
 #include <sched.h>
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/wait.h>
 #include <unistd.h>
-#include <cmocka.h>
 #include "tests/support/fake_daemon_http.h"
 #include "tests/support/test_loop.h"
+#include "tests/support/unit.h"
 
 #define LIMIT_MS       8000
 #define MAPPINGS_MAX   8
@@ -251,107 +247,6 @@ static void assert_outside(const struct home_network *home, const char *expected
     assert_string_equal(text, expected);
 }
 
-static void both_protocols_are_led_here_and_taken_away_at_the_end(void **state)
-{
-    struct home_network *home = *state;
-    begin(home, 0);
-    run_until_stopped(home);
-    assert_outside(home, "203.0.113.77:8400");
-    assert_int_equal(home->mappings_count, 2);
-    assert_int_equal(home->mappings[0].inside, 8400);
-    assert_int_equal(home->mappings[0].lease, NET_PORT_MAP_LEASE_S);
-    assert_string_equal(home->mappings[0].protocol, "TCP");
-    assert_string_equal(home->mappings[1].protocol, "UDP");
-    home->stop_when_removed = 2;
-    net_port_map_stop(home->map);
-    run_until_stopped(home);
-    assert_int_equal(home->mappings_count, 0);
-}
-
-static void lease_is_renewed_at_half_its_time(void **state)
-{
-    struct home_network *home = *state;
-    home->stop_when_added = 4; // two for the first time, two for the second
-    begin(home, 1);
-    run_until_stopped(home);
-    assert_int_equal(home->mapped_count, 1); // nothing changed
-}
-
-static void taken_port_is_passed_over(void **state)
-{
-    struct home_network *home = *state;
-    home->taken_port = 8400;
-    begin(home, 0);
-    run_until_stopped(home);
-    assert_outside(home, "203.0.113.77:8401");
-    assert_int_equal(home->mappings[0].inside, 8400);
-}
-
-static void router_that_knows_no_leases_gets_none(void **state)
-{
-    struct home_network *home = *state;
-    home->is_only_permanent = true;
-    begin(home, 0);
-    run_until_stopped(home);
-    assert_int_equal(home->mapped_count, 1);
-    assert_int_equal(home->mappings_count, 2);
-    assert_int_equal(home->mappings[1].lease, 0);
-}
-
-static void half_a_mapping_is_none(void **state)
-{
-    struct home_network *home = *state;
-    home->udp_error = 501;
-    begin(home, 0);
-    run_until_stopped(home);
-    assert_int_equal(home->mapped_count, 0);
-    assert_int_equal(home->mappings_count, 0); // the TCP mapping was removed
-    assert_non_null(strstr(home->reason, "501"));
-}
-
-static void router_without_a_connection_is_said(void **state)
-{
-    struct home_network *home = *state;
-    home->is_disconnected = true;
-    begin(home, 0);
-    run_until_stopped(home);
-    assert_non_null(strstr(home->reason, "not connected"));
-}
-
-static void router_with_an_address_that_is_none_is_said(void **state)
-{
-    struct home_network *home = *state;
-    home->outside = "300.1.2.3";
-    begin(home, 0);
-    run_until_stopped(home);
-    assert_int_equal(home->mapped_count, 0);
-    assert_int_equal(home->mappings_count, 0);
-    assert_int_equal(home->failed_count, 1);
-}
-
-static void router_that_is_not_there_is_said(void **state)
-{
-    struct home_network *home = *state;
-    fake_http_free(home->router);
-    home->router = NULL;
-    begin(home, 0);
-    run_until_stopped(home);
-    assert_non_null(strstr(home->reason, "no answer to UPnP"));
-}
-
-static void nobody_waits_for_a_router_that_hangs(void **state)
-{
-    struct home_network *home = *state;
-    home->is_hanging = true;
-    begin(home, 0);
-    run_until_stopped(home);
-    // The thread waits for the answer to its first request for some time.
-    net_port_map_stop(home->map);
-    net_port_map_free(home->map);
-    home->map = NULL;
-    assert_int_equal(home->mapped_count, 0);
-}
-
 // In a process with a network namespace of its own, which has no route. miniupnpc prints errors of
 // the socket to standard error, so the search must not reach it.
 static void search_in_namespace(struct home_network *home, int errors)
@@ -373,7 +268,8 @@ static void search_in_namespace(struct home_network *home, int errors)
               : 1);
 }
 
-static void machine_without_a_route_is_not_searched(void **state)
+// First: it forks, and later tests leave threads.
+UNIT_TEST(machine_without_a_route_is_not_searched, set_up, tear_down)
 {
     int pipes[2], status = 0;
     char errors[256];
@@ -392,7 +288,108 @@ static void machine_without_a_route_is_not_searched(void **state)
     assert_int_equal(WEXITSTATUS(status), 0);
 }
 
-static void check_maps_again_only_after_a_new_address_or_a_restart(void **state)
+UNIT_TEST(both_protocols_are_led_here_and_taken_away_at_the_end, set_up, tear_down)
+{
+    struct home_network *home = *state;
+    begin(home, 0);
+    run_until_stopped(home);
+    assert_outside(home, "203.0.113.77:8400");
+    assert_int_equal(home->mappings_count, 2);
+    assert_int_equal(home->mappings[0].inside, 8400);
+    assert_int_equal(home->mappings[0].lease, NET_PORT_MAP_LEASE_S);
+    assert_string_equal(home->mappings[0].protocol, "TCP");
+    assert_string_equal(home->mappings[1].protocol, "UDP");
+    home->stop_when_removed = 2;
+    net_port_map_stop(home->map);
+    run_until_stopped(home);
+    assert_int_equal(home->mappings_count, 0);
+}
+
+UNIT_TEST(lease_is_renewed_at_half_its_time, set_up, tear_down)
+{
+    struct home_network *home = *state;
+    home->stop_when_added = 4; // two for the first time, two for the second
+    begin(home, 1);
+    run_until_stopped(home);
+    assert_int_equal(home->mapped_count, 1); // nothing changed
+}
+
+UNIT_TEST(taken_port_is_passed_over, set_up, tear_down)
+{
+    struct home_network *home = *state;
+    home->taken_port = 8400;
+    begin(home, 0);
+    run_until_stopped(home);
+    assert_outside(home, "203.0.113.77:8401");
+    assert_int_equal(home->mappings[0].inside, 8400);
+}
+
+UNIT_TEST(router_that_knows_no_leases_gets_none, set_up, tear_down)
+{
+    struct home_network *home = *state;
+    home->is_only_permanent = true;
+    begin(home, 0);
+    run_until_stopped(home);
+    assert_int_equal(home->mapped_count, 1);
+    assert_int_equal(home->mappings_count, 2);
+    assert_int_equal(home->mappings[1].lease, 0);
+}
+
+UNIT_TEST(half_a_mapping_is_none, set_up, tear_down)
+{
+    struct home_network *home = *state;
+    home->udp_error = 501;
+    begin(home, 0);
+    run_until_stopped(home);
+    assert_int_equal(home->mapped_count, 0);
+    assert_int_equal(home->mappings_count, 0); // the TCP mapping was removed
+    assert_non_null(strstr(home->reason, "501"));
+}
+
+UNIT_TEST(router_without_a_connection_is_said, set_up, tear_down)
+{
+    struct home_network *home = *state;
+    home->is_disconnected = true;
+    begin(home, 0);
+    run_until_stopped(home);
+    assert_non_null(strstr(home->reason, "not connected"));
+}
+
+UNIT_TEST(router_with_an_address_that_is_none_is_said, set_up, tear_down)
+{
+    struct home_network *home = *state;
+    home->outside = "300.1.2.3";
+    begin(home, 0);
+    run_until_stopped(home);
+    assert_int_equal(home->mapped_count, 0);
+    assert_int_equal(home->mappings_count, 0);
+    assert_int_equal(home->failed_count, 1);
+}
+
+UNIT_TEST(router_that_is_not_there_is_said, set_up, tear_down)
+{
+    struct home_network *home = *state;
+    fake_http_free(home->router);
+    home->router = NULL;
+    begin(home, 0);
+    run_until_stopped(home);
+    assert_non_null(strstr(home->reason, "no answer to UPnP"));
+}
+
+UNIT_TEST(nobody_waits_for_a_router_that_hangs, set_up, tear_down)
+{
+    struct home_network *home = *state;
+    home->is_hanging = true;
+    begin(home, 0);
+    run_until_stopped(home);
+    // The thread waits for the answer to its first request for some time.
+    net_port_map_stop(home->map);
+    net_port_map_free(home->map);
+    home->map = NULL;
+    assert_int_equal(home->mapped_count, 0);
+}
+
+UNIT_TEST(check_maps_again_only_after_a_new_address_or_a_restart, set_up, tear_down)
 {
     struct home_network *home = *state;
     home->check_ms = 1;
@@ -408,26 +405,4 @@ static void check_maps_again_only_after_a_new_address_or_a_restart(void **state)
     run_until_stopped(home);
     assert_int_equal(home->mappings_count, 2);
     assert_int_equal(home->failed_count, 0);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        // First: it forks, and later tests leave threads.
-        cmocka_unit_test_setup_teardown(machine_without_a_route_is_not_searched, set_up, tear_down),
-        cmocka_unit_test_setup_teardown(both_protocols_are_led_here_and_taken_away_at_the_end,
-                                        set_up, tear_down),
-        cmocka_unit_test_setup_teardown(lease_is_renewed_at_half_its_time, set_up, tear_down),
-        cmocka_unit_test_setup_teardown(taken_port_is_passed_over, set_up, tear_down),
-        cmocka_unit_test_setup_teardown(router_that_knows_no_leases_gets_none, set_up, tear_down),
-        cmocka_unit_test_setup_teardown(half_a_mapping_is_none, set_up, tear_down),
-        cmocka_unit_test_setup_teardown(router_without_a_connection_is_said, set_up, tear_down),
-        cmocka_unit_test_setup_teardown(router_with_an_address_that_is_none_is_said, set_up,
-                                        tear_down),
-        cmocka_unit_test_setup_teardown(router_that_is_not_there_is_said, set_up, tear_down),
-        cmocka_unit_test_setup_teardown(nobody_waits_for_a_router_that_hangs, set_up, tear_down),
-        cmocka_unit_test_setup_teardown(check_maps_again_only_after_a_new_address_or_a_restart,
-                                        set_up, tear_down),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,11 +1,7 @@
 // Headers of both versions of the PROXY protocol: complete, in pieces and invalid.
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <string.h>
-#include <cmocka.h>
 #include "node/io/net/proxy_header.h"
+#include "tests/support/unit.h"
 
 #define SIGNATURE "\r\n\r\n\0\r\nQUIT\n"
 #define TCP4_BODY "\xc0\x00\x02\x07\xc6\x33\x64\x01\x9d\x78\x0d\x05"
@@ -39,9 +35,8 @@ static const struct sample samples[] = {
 
 static const struct net_address balancer = {.ip = {IP_V6, {[15] = 1}}, .port = 5};
 
-static void header_is_read_however_much_of_it_has_come(void **state)
+UNIT_TEST(header_is_read_however_much_of_it_has_come)
 {
-    (void)state;
     for (size_t i = 0; i < sizeof(samples) / sizeof(samples[0]); i++) {
         const struct sample *sample = &samples[i];
         const uint8_t *bytes = (const uint8_t *)sample->bytes;
@@ -68,9 +63,8 @@ static void header_is_read_however_much_of_it_has_come(void **state)
 
 #define BAD(reason, bytes) {bytes, sizeof(bytes) - 1, PROXY_HEADER_##reason}
 
-static void what_is_no_header_is_refused(void **state)
+UNIT_TEST(what_is_no_header_is_refused)
 {
-    (void)state;
     static const struct {
         const char *bytes;
         size_t size;
@@ -104,13 +98,4 @@ static void what_is_no_header_is_refused(void **state)
             fail_msg("not %s: %s", proxy_header_result_text(bad[i].result), bad[i].bytes);
         assert_true(ip_equal(&source.ip, &balancer.ip));
     }
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(header_is_read_however_much_of_it_has_come),
-        cmocka_unit_test(what_is_no_header_is_refused),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

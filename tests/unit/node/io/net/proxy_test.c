@@ -1,17 +1,13 @@
 // Connections through a proxy that works, stalls or lies, and the rule for those that stay direct.
 #include "node/io/net/proxy.h"
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <cmocka.h>
 #include "node/io/net/resolve.h"
 #include "node/io/net/udp.h"
 #include "tests/support/simulated_time.h"
 #include "tests/support/test_loop.h"
+#include "tests/support/unit.h"
 #include "tests/unit/node/io/net/scripted_proxy.h"
 
 #define HERE "socks5://127.0.0.1"
@@ -78,7 +74,8 @@ static const struct net_proxy_view *view_of(struct scripted_proxy *proxy)
 
 static const struct script working = {{ANSWERS_LOGIN, ANSWER(REPLY_CONNECTED), ANSWER("")}};
 
-static void name_and_login_reach_the_proxy_as_they_are(void **state)
+UNIT_TEST(name_and_login_reach_the_proxy_as_they_are, scripted_proxy_set_up,
+          scripted_proxy_tear_down)
 {
     struct scripted_proxy *proxy = *state;
     scripted_proxy_use(proxy, "socks5://ana:p%40ss@127.0.0.1");
@@ -92,7 +89,7 @@ static void name_and_login_reach_the_proxy_as_they_are(void **state)
     assert_null(strstr(view_of(proxy)->name, "ana"));
 }
 
-static void each_connection_has_a_login_of_its_own(void **state)
+UNIT_TEST(each_connection_has_a_login_of_its_own, scripted_proxy_set_up, scripted_proxy_tear_down)
 {
     struct scripted_proxy *proxy = *state;
     uint8_t first[64];
@@ -103,7 +100,8 @@ static void each_connection_has_a_login_of_its_own(void **state)
     assert_memory_not_equal(first, proxy->messages[1].bytes, sizeof(first));
 }
 
-static void target_bytes_follow_a_reply_of_any_form_in_any_pieces(void **state)
+UNIT_TEST(target_bytes_follow_a_reply_of_any_form_in_any_pieces, scripted_proxy_set_up,
+          scripted_proxy_tear_down)
 {
     static const struct script scripts[] = {
         {{ANSWERS_LOGIN, ANSWER(REPLY_CONNECTED "hello")}},
@@ -128,7 +126,8 @@ static void target_bytes_follow_a_reply_of_any_form_in_any_pieces(void **state)
     }
 }
 
-static void owner_that_closes_gets_only_the_last_event(void **state)
+UNIT_TEST(owner_that_closes_gets_only_the_last_event, scripted_proxy_set_up,
+          scripted_proxy_tear_down)
 {
     struct scripted_proxy *proxy = *state;
     struct owner owner = {.loop = proxy->loop, .closes_at_once = true};
@@ -154,7 +153,58 @@ static void owner_that_closes_gets_only_the_last_event(void **state)
     }
 }
 
-static void failure_is_that_of_the_proxy_or_of_the_target(void **state)
+// The configuration replaces this name, but it is the only one that needs no name server.
+UNIT_TEST(proxy_may_have_a_name, scripted_proxy_set_up, scripted_proxy_tear_down)
+{
+    struct scripted_proxy *proxy = *state;
+    struct owner owner = {.loop = proxy->loop};
+    scripted_proxy_use(proxy, HERE);
+    snprintf(net_loop_proxy(proxy->loop)->url.host, CONFIG_HOST_SIZE, "localhost");
+    net_connection_close(begin(&owner, "127.0.0.1")); // during the look-up
+    net_loop_run(proxy->loop);
+    assert_int_equal(owner.closed, 1);
+    assert_int_equal(dial(proxy, working).connected, 1);
+    assert_int_equal(proxy->connections_count, 1);
+}
+
+UNIT_TEST(only_daemons_and_own_private_hosts_stay_direct, scripted_proxy_set_up,
+          scripted_proxy_tear_down)
+{
+    static const char *const private[] = {"127.0.0.1", "::1",        "192.168.1.5",
+                                          "fd00::5",   "100.64.0.9", "nas",
+                                          "localhost", "ntfy.LAN",   "nas.local"};
+    static const char *const public[] = {"203.0.113.7",  "2001:db8::7",  "::ffff:203.0.113.7",
+                                         "ntfy.example", "lan.example",  "10.0.0.1.example",
+                                         "3405803783",   "nas.a.ts.net", ""};
+    struct scripted_proxy *proxy = *state;
+    struct net_loop *loop = proxy->loop;
+    assert_null(net_proxy_find(loop, NET_PARTY_STRANGER, public[0]));
+    scripted_proxy_use(proxy, HERE);
+    for (size_t i = 0; i < sizeof(private) / sizeof(private[0]); i++) {
+        assert_non_null(net_proxy_find(loop, NET_PARTY_STRANGER, private[i]));
+        assert_null(net_proxy_find(loop, NET_PARTY_OWN, private[i]));
+    }
+    for (size_t i = 0; i < sizeof(public) / sizeof(public[0]); i++) {
+        assert_non_null(net_proxy_find(loop, NET_PARTY_OWN, public[i]));
+        assert_null(net_proxy_find(loop, NET_PARTY_DAEMON, public[i]));
+    }
+    assert_non_null(net_proxy_find(loop, NET_PARTY_OWN, "abc.onion"));
+    assert_non_null(net_proxy_find(loop, NET_PARTY_DAEMON, "abc.ONION."));
+}
+
+UNIT_TEST(loop_with_a_proxy_has_no_datagrams_and_no_look_ups, scripted_proxy_set_up,
+          scripted_proxy_tear_down)
+{
+    struct scripted_proxy *proxy = *state;
+    struct error error;
+    scripted_proxy_use(proxy, HERE);
+    assert_null(net_udp_open(proxy->loop, "127.0.0.1:0", NULL, NULL, &error));
+    assert_null(net_resolve_begin(proxy->loop, "localhost", 1, NULL, NULL));
+}
+
+// last: it replaces the clock
+UNIT_TEST(failure_is_that_of_the_proxy_or_of_the_target, scripted_proxy_set_up,
+          scripted_proxy_tear_down)
 {
     static const struct {
         struct script script;
@@ -195,69 +245,4 @@ static void failure_is_that_of_the_proxy_or_of_the_target(void **state)
     scripted_proxy_stop(proxy);
     assert_non_null(strstr(dial(proxy, working).reason, "is not usable: connection refused"));
     assert_int_equal(view_of(proxy)->state, NET_PROXY_DOWN);
-}
-
-// The configuration replaces this name, but it is the only one that needs no name server.
-static void proxy_may_have_a_name(void **state)
-{
-    struct scripted_proxy *proxy = *state;
-    struct owner owner = {.loop = proxy->loop};
-    scripted_proxy_use(proxy, HERE);
-    snprintf(net_loop_proxy(proxy->loop)->url.host, CONFIG_HOST_SIZE, "localhost");
-    net_connection_close(begin(&owner, "127.0.0.1")); // during the look-up
-    net_loop_run(proxy->loop);
-    assert_int_equal(owner.closed, 1);
-    assert_int_equal(dial(proxy, working).connected, 1);
-    assert_int_equal(proxy->connections_count, 1);
-}
-
-static void only_daemons_and_own_private_hosts_stay_direct(void **state)
-{
-    static const char *const private[] = {"127.0.0.1", "::1",        "192.168.1.5",
-                                          "fd00::5",   "100.64.0.9", "nas",
-                                          "localhost", "ntfy.LAN",   "nas.local"};
-    static const char *const public[] = {"203.0.113.7",  "2001:db8::7",  "::ffff:203.0.113.7",
-                                         "ntfy.example", "lan.example",  "10.0.0.1.example",
-                                         "3405803783",   "nas.a.ts.net", ""};
-    struct scripted_proxy *proxy = *state;
-    struct net_loop *loop = proxy->loop;
-    assert_null(net_proxy_find(loop, NET_PARTY_STRANGER, public[0]));
-    scripted_proxy_use(proxy, HERE);
-    for (size_t i = 0; i < sizeof(private) / sizeof(private[0]); i++) {
-        assert_non_null(net_proxy_find(loop, NET_PARTY_STRANGER, private[i]));
-        assert_null(net_proxy_find(loop, NET_PARTY_OWN, private[i]));
-    }
-    for (size_t i = 0; i < sizeof(public) / sizeof(public[0]); i++) {
-        assert_non_null(net_proxy_find(loop, NET_PARTY_OWN, public[i]));
-        assert_null(net_proxy_find(loop, NET_PARTY_DAEMON, public[i]));
-    }
-    assert_non_null(net_proxy_find(loop, NET_PARTY_OWN, "abc.onion"));
-    assert_non_null(net_proxy_find(loop, NET_PARTY_DAEMON, "abc.ONION."));
-}
-
-static void loop_with_a_proxy_has_no_datagrams_and_no_look_ups(void **state)
-{
-    struct scripted_proxy *proxy = *state;
-    struct error error;
-    scripted_proxy_use(proxy, HERE);
-    assert_null(net_udp_open(proxy->loop, "127.0.0.1:0", NULL, NULL, &error));
-    assert_null(net_resolve_begin(proxy->loop, "localhost", 1, NULL, NULL));
-}
-
-#define TEST(name)                                                                                 \
-    cmocka_unit_test_setup_teardown(name, scripted_proxy_set_up, scripted_proxy_tear_down)
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        TEST(name_and_login_reach_the_proxy_as_they_are),
-        TEST(each_connection_has_a_login_of_its_own),
-        TEST(target_bytes_follow_a_reply_of_any_form_in_any_pieces),
-        TEST(owner_that_closes_gets_only_the_last_event),
-        TEST(proxy_may_have_a_name),
-        TEST(only_daemons_and_own_private_hosts_stay_direct),
-        TEST(loop_with_a_proxy_has_no_datagrams_and_no_look_ups),
-        TEST(failure_is_that_of_the_proxy_or_of_the_target), // last: it replaces the clock
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

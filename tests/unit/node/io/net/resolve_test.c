@@ -1,12 +1,8 @@
 // Resolving names that need no name server.
 #include "node/io/net/resolve.h"
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <string.h>
-#include <cmocka.h>
+#include "tests/support/unit.h"
 
 struct answer {
     struct net_loop *loop;
@@ -38,9 +34,8 @@ static struct answer resolve(const char *host, uint16_t port)
     return answer;
 }
 
-static void literal_is_its_own_address(void **state)
+UNIT_TEST(literal_is_its_own_address)
 {
-    (void)state;
     struct answer answer = resolve("127.0.0.9", 8400);
     assert_int_equal(answer.count, 1);
     assert_string_equal(answer.text[0], "127.0.0.9:8400");
@@ -49,9 +44,8 @@ static void literal_is_its_own_address(void **state)
     assert_string_equal(answer.text[0], "[2001:db8::1]:1");
 }
 
-static void name_in_the_hosts_file_is_found_once_per_address(void **state)
+UNIT_TEST(name_in_the_hosts_file_is_found_once_per_address)
 {
-    (void)state;
     struct answer answer = resolve("localhost", 7);
     assert_true(answer.count >= 1);
     for (size_t i = 0; i < answer.count; i++) {
@@ -62,9 +56,8 @@ static void name_in_the_hosts_file_is_found_once_per_address(void **state)
     }
 }
 
-static void what_cannot_be_a_name_is_refused(void **state)
+UNIT_TEST(what_cannot_be_a_name_is_refused)
 {
-    (void)state;
     struct net_loop *loop = net_loop_new();
     char name[300];
     memset(name, 'a', sizeof(name));
@@ -73,24 +66,12 @@ static void what_cannot_be_a_name_is_refused(void **state)
     net_loop_free(loop);
 }
 
-static void cancelled_request_is_never_answered(void **state)
+UNIT_TEST(cancelled_request_is_never_answered)
 {
-    (void)state;
     struct answer answer = {.loop = net_loop_new()};
     struct net_resolve *resolve =
         net_resolve_begin(answer.loop, "127.0.0.1", 1, on_resolved, &answer);
     net_resolve_cancel(resolve);
     net_loop_free(answer.loop);
     assert_int_equal(answer.calls, 0);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(literal_is_its_own_address),
-        cmocka_unit_test(name_in_the_hosts_file_is_found_once_per_address),
-        cmocka_unit_test(what_cannot_be_a_name_is_refused),
-        cmocka_unit_test(cancelled_request_is_never_answered),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,9 +1,5 @@
 #include "node/io/net/service.h"
 #include <poll.h>
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -12,8 +8,8 @@
 #include <sys/un.h>
 #include <sys/wait.h>
 #include <unistd.h>
-#include <cmocka.h>
 #include "node/io/net/message.h"
+#include "tests/support/unit.h"
 
 // Opens the socket of a service manager and sets NOTIFY_SOCKET to `name`.
 static int manager_open(const char *name)
@@ -41,9 +37,8 @@ static void assert_told(int file, const char *lines)
     assert_string_equal(text, lines);
 }
 
-static void manager_hears_what_it_is_told(void **state)
+UNIT_TEST(manager_hears_what_it_is_told)
 {
-    (void)state;
     char path[64];
     snprintf(path, sizeof(path), "/tmp/shoal-notify-%d", (int)getpid());
     int file = manager_open(path);
@@ -57,9 +52,8 @@ static void manager_hears_what_it_is_told(void **state)
 }
 
 // The manager learns of the new process first, then closes the descriptor of the barrier.
-static void service_passes_to_another_process(void **state)
+UNIT_TEST(service_passes_to_another_process)
 {
-    (void)state;
     char name[64];
     struct net_message message;
     snprintf(name, sizeof(name), "@shoal-notify-%d", (int)getpid());
@@ -92,9 +86,8 @@ static int next_main_process(int file, int *sender)
 }
 
 // This process is the manager. Each message must come from the main process of that moment.
-static void successor_of_an_earlier_release_is_announced_again_as_child_of_the_manager(void **state)
+UNIT_TEST(successor_of_an_earlier_release_is_announced_again_as_child_of_the_manager)
 {
-    (void)state;
     char name[64];
     int sender;
     struct net_message barrier;
@@ -129,9 +122,8 @@ static void successor_of_an_earlier_release_is_announced_again_as_child_of_the_m
     close(file);
 }
 
-static void socket_without_a_file_is_reached(void **state)
+UNIT_TEST(socket_without_a_file_is_reached)
 {
-    (void)state;
     char name[64];
     snprintf(name, sizeof(name), "@shoal-notify-%d", (int)getpid());
     int file = manager_open(name);
@@ -140,18 +132,16 @@ static void socket_without_a_file_is_reached(void **state)
     close(file);
 }
 
-static void without_a_manager_nothing_happens(void **state)
+UNIT_TEST(without_a_manager_nothing_happens)
 {
-    (void)state;
     unsetenv("NOTIFY_SOCKET");
     assert_true(net_service_notify("READY=1"));
     setenv("NOTIFY_SOCKET", "", 1);
     assert_true(net_service_notify("READY=1"));
 }
 
-static void address_that_is_none_is_a_failure(void **state)
+UNIT_TEST(address_that_is_none_is_a_failure)
 {
-    (void)state;
     char longer[200];
     memset(longer, 'x', sizeof(longer) - 1);
     longer[0] = '/';
@@ -163,9 +153,8 @@ static void address_that_is_none_is_a_failure(void **state)
     }
 }
 
-static void manager_that_does_not_read_stops_nobody(void **state)
+UNIT_TEST(manager_that_does_not_read_stops_nobody)
 {
-    (void)state;
     char name[64];
     snprintf(name, sizeof(name), "@shoal-notify-full-%d", (int)getpid());
     int file = manager_open(name);
@@ -176,9 +165,8 @@ static void manager_that_does_not_read_stops_nobody(void **state)
     close(file);
 }
 
-static void watchdog_is_only_for_the_process_that_is_meant(void **state)
+UNIT_TEST(watchdog_is_only_for_the_process_that_is_meant)
 {
-    (void)state;
     char pid[32];
     unsetenv("WATCHDOG_PID");
     unsetenv("WATCHDOG_USEC");
@@ -197,9 +185,8 @@ static void watchdog_is_only_for_the_process_that_is_meant(void **state)
     }
 }
 
-static void watchdog_waits_for_a_restart_within_the_process(void **state)
+UNIT_TEST(watchdog_waits_for_a_restart_within_the_process)
 {
-    (void)state;
     char name[64];
     snprintf(name, sizeof(name), "@shoal-restart-%d", (int)getpid());
     int file = manager_open(name);
@@ -216,21 +203,4 @@ static void watchdog_waits_for_a_restart_within_the_process(void **state)
     log_free(log);
     net_loop_free(loop);
     close(file);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(manager_hears_what_it_is_told),
-        cmocka_unit_test(service_passes_to_another_process),
-        cmocka_unit_test(
-            successor_of_an_earlier_release_is_announced_again_as_child_of_the_manager),
-        cmocka_unit_test(socket_without_a_file_is_reached),
-        cmocka_unit_test(without_a_manager_nothing_happens),
-        cmocka_unit_test(address_that_is_none_is_a_failure),
-        cmocka_unit_test(manager_that_does_not_read_stops_nobody),
-        cmocka_unit_test(watchdog_is_only_for_the_process_that_is_meant),
-        cmocka_unit_test(watchdog_waits_for_a_restart_within_the_process),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

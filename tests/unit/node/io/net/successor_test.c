@@ -2,24 +2,19 @@
 #include "node/io/net/successor.h"
 #include <fcntl.h>
 #include <poll.h>
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/socket.h>
 #include <sys/wait.h>
 #include <unistd.h>
-#include <cmocka.h>
 #include "node/io/net/inherited.h"
 #include "node/io/net/message.h"
 #include "node/io/net/tcp.h"
+#include "tests/support/unit.h"
 
 // A listener of this process stands for one of the old process: it has no close-on-exec flag.
-static void listener_continues_with_an_inherited_socket(void **state)
+UNIT_TEST(listener_continues_with_an_inherited_socket)
 {
-    (void)state;
     int files[64];
     char address[64];
     struct error error;
@@ -44,9 +39,8 @@ static void listener_continues_with_an_inherited_socket(void **state)
     log_free(log);
 }
 
-static void sockets_that_are_not_wanted_any_more_are_closed(void **state)
+UNIT_TEST(sockets_that_are_not_wanted_any_more_are_closed)
 {
-    (void)state;
     int files[64];
     struct error error;
     struct log *log = log_new_silent();
@@ -83,9 +77,8 @@ static int run_successor(struct net_predecessor *predecessor)
                : EXIT_FAILURE;
 }
 
-static void successor_gets_no_other_files_and_blocks_nothing(void **state)
+UNIT_TEST(successor_gets_no_other_files_and_blocks_nothing)
 {
-    (void)state;
 #ifdef SHOAL_EMULATED
     skip(); // the kernel cannot start this program
 #endif
@@ -116,9 +109,8 @@ static void successor_gets_no_other_files_and_blocks_nothing(void **state)
     close(locks[1]);
 }
 
-static void successor_under_a_service_manager_is_no_child_and_can_be_ended(void **state)
+UNIT_TEST(successor_under_a_service_manager_is_no_child_and_can_be_ended)
 {
-    (void)state;
 #ifdef SHOAL_EMULATED
     skip(); // the kernel cannot start this program
 #endif
@@ -158,9 +150,8 @@ static size_t size_of_early_errors(void)
     return size;
 }
 
-static void early_lines_of_a_successor_count_only_until_it_has_started(void **state)
+UNIT_TEST(early_lines_of_a_successor_count_only_until_it_has_started)
 {
-    (void)state;
 #ifdef SHOAL_EMULATED
     skip(); // the kernel cannot start this program
 #endif
@@ -175,12 +166,5 @@ int main(void)
     struct net_predecessor predecessor;
     if (net_predecessor_find(&predecessor))
         return run_successor(&predecessor);
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(listener_continues_with_an_inherited_socket),
-        cmocka_unit_test(sockets_that_are_not_wanted_any_more_are_closed),
-        cmocka_unit_test(successor_gets_no_other_files_and_blocks_nothing),
-        cmocka_unit_test(successor_under_a_service_manager_is_no_child_and_can_be_ended),
-        cmocka_unit_test(early_lines_of_a_successor_count_only_until_it_has_started),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return unit_run("tests", NULL);
 }

@@ -1,14 +1,12 @@
+#include "tests/support/unit.h"
 #include "tests/unit/node/io/net/tcp_pair.h"
 #include <arpa/inet.h>
 #include <netinet/in.h>
-#include <setjmp.h>
-#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
 #include <unistd.h>
-#include <cmocka.h>
 #include "tests/support/test_loop.h"
 
 #define LIMIT_MS 60000

@@ -3,16 +3,12 @@
 #include <errno.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/socket.h>
 #include <unistd.h>
-#include <cmocka.h>
 #include "tests/support/simulated_time.h"
+#include "tests/support/unit.h"
 #include "tests/unit/node/io/net/tcp_pair.h"
 
 // Returns a plain client whose connection has been accepted.
@@ -24,9 +20,8 @@ static int tcp_pair_init_with_client(struct tcp_pair *pair)
     return client;
 }
 
-static void echo_over_ipv4_knows_the_peer(void **state)
+UNIT_TEST(echo_over_ipv4_knows_the_peer)
 {
-    (void)state;
     struct tcp_pair pair;
     char text[NET_ADDRESS_TEXT_SIZE];
     tcp_pair_init(&pair, "127.0.0.1:0", 0);
@@ -42,9 +37,8 @@ static void echo_over_ipv4_knows_the_peer(void **state)
     tcp_pair_clear(&pair);
 }
 
-static void echo_over_ipv6_knows_the_peer(void **state)
+UNIT_TEST(echo_over_ipv6_knows_the_peer)
 {
-    (void)state;
     struct tcp_pair pair;
     char text[NET_ADDRESS_TEXT_SIZE];
     tcp_pair_init(&pair, "[::1]:0", 0);
@@ -71,9 +65,8 @@ static int unheard_ms_of_peer(uint16_t port)
     return -1;
 }
 
-static void peer_that_lost_its_power_is_given_up_within_a_minute(void **state)
+UNIT_TEST(peer_that_lost_its_power_is_given_up_within_a_minute)
 {
-    (void)state;
     struct tcp_pair pair;
     tcp_pair_init(&pair, "127.0.0.1:0", 0);
     tcp_pair_echo(&pair, "127.0.0.1", net_listener_port(pair.listener));
@@ -82,9 +75,8 @@ static void peer_that_lost_its_power_is_given_up_within_a_minute(void **state)
     tcp_pair_clear(&pair);
 }
 
-static void refused_connection_is_told_as_closed(void **state)
+UNIT_TEST(refused_connection_is_told_as_closed)
 {
-    (void)state;
     struct tcp_pair pair;
     tcp_pair_init(&pair, "127.0.0.1:0", 0);
     uint16_t port = net_listener_port(pair.listener);
@@ -101,9 +93,8 @@ static void refused_connection_is_told_as_closed(void **state)
 }
 
 // A host name, and a multicast address: connecting fails at once, and nothing is sent.
-static void host_that_cannot_be_connected_to_is_told_as_closed(void **state)
+UNIT_TEST(host_that_cannot_be_connected_to_is_told_as_closed)
 {
-    (void)state;
     static const char *const hosts[] = {"localhost", "224.0.0.1"};
     static const char *const reasons[] = {"invalid argument", "network is unreachable"};
     for (size_t i = 0; i < sizeof(hosts) / sizeof(hosts[0]); i++) {
@@ -118,9 +109,8 @@ static void host_that_cannot_be_connected_to_is_told_as_closed(void **state)
     }
 }
 
-static void dialing_ends_at_its_timeout_and_may_be_ended_before(void **state)
+UNIT_TEST(dialing_ends_at_its_timeout_and_may_be_ended_before)
 {
-    (void)state;
     struct tcp_pair pair;
     tcp_pair_init(&pair, "127.0.0.1:0", 0);
     // A listener with a full backlog does not answer, so connecting hangs.
@@ -156,9 +146,8 @@ static void dialing_ends_at_its_timeout_and_may_be_ended_before(void **state)
         close(fillers[i]);
 }
 
-static void slow_reader_is_queued_then_drained(void **state)
+UNIT_TEST(slow_reader_is_queued_then_drained)
 {
-    (void)state;
     struct tcp_pair pair;
     int client = tcp_pair_init_with_client(&pair);
     static uint8_t block[1 << 18];
@@ -195,9 +184,8 @@ static void slow_reader_is_queued_then_drained(void **state)
     tcp_pair_clear(&pair);
 }
 
-static void peer_that_never_reads_is_reset_at_the_cap(void **state)
+UNIT_TEST(peer_that_never_reads_is_reset_at_the_cap)
 {
-    (void)state;
     struct tcp_pair pair;
     int client = tcp_pair_init_with_client(&pair);
     static uint8_t block[1 << 18];
@@ -220,9 +208,8 @@ static void peer_that_never_reads_is_reset_at_the_cap(void **state)
 }
 
 // While reading is paused, only a write shows that the peer has disconnected.
-static void peer_that_has_gone_is_no_slow_reader_and_its_last_words_are_read(void **state)
+UNIT_TEST(peer_that_has_gone_is_no_slow_reader_and_its_last_words_are_read)
 {
-    (void)state;
     struct tcp_pair pair;
     int client = tcp_pair_init_with_client(&pair);
     net_connection_pause(pair.server.connection, true);
@@ -240,9 +227,8 @@ static void peer_that_has_gone_is_no_slow_reader_and_its_last_words_are_read(voi
     tcp_pair_clear(&pair);
 }
 
-static void close_delivers_the_last_words_to_a_peer_that_still_talks(void **state)
+UNIT_TEST(close_delivers_the_last_words_to_a_peer_that_still_talks)
 {
-    (void)state;
     struct tcp_pair pair;
     int client = tcp_pair_init_with_client(&pair);
     // Because of the unread bytes, a plain close() would send a reset.
@@ -265,36 +251,8 @@ static void close_delivers_the_last_words_to_a_peer_that_still_talks(void **stat
     tcp_pair_clear(&pair);
 }
 
-// Discarding a flood would occupy the loop until the connection is reset.
-static void closing_connection_stops_reading_a_flood(void **state)
+UNIT_TEST(peer_that_ends_its_sending_side_still_gets_queued_answers)
 {
-    (void)state;
-    simulated_time_start(); // the connection ends at a timer of some seconds
-    struct tcp_pair pair;
-    int client = tcp_pair_init_with_client(&pair);
-    net_connection_write(pair.server.connection, "last words", 10);
-    net_connection_close(pair.server.connection);
-    static uint8_t block[1 << 18];
-    size_t sent = 0;
-    for (size_t refusals = 0; refusals < 5;) {
-        ssize_t size = send(client, block, sizeof(block), MSG_DONTWAIT | MSG_NOSIGNAL);
-        assert_true(size > 0 || errno == EAGAIN);
-        sent += size > 0 ? (size_t)size : 0;
-        assert_true(sent < 64u << 20); // far more than the kernel's buffers
-        refusals = size > 0 ? 0 : refusals + 1;
-        tcp_pair_run_for(&pair, 2);
-    }
-    assert_int_equal(recv(client, block, sizeof(block), 0), 10);
-    pair.stop_when_closed = &pair.server;
-    net_loop_run(pair.loop);
-    assert_string_equal(pair.server.reason, "closed by this node");
-    close(client);
-    tcp_pair_clear(&pair);
-}
-
-static void peer_that_ends_its_sending_side_still_gets_queued_answers(void **state)
-{
-    (void)state;
     struct tcp_pair pair;
     int client = tcp_pair_init_with_client(&pair);
     static uint8_t block[1 << 18];
@@ -325,9 +283,8 @@ static void peer_that_ends_its_sending_side_still_gets_queued_answers(void **sta
     tcp_pair_clear(&pair);
 }
 
-static void reset_drops_at_once(void **state)
+UNIT_TEST(reset_drops_at_once)
 {
-    (void)state;
     struct tcp_pair pair;
     int client = tcp_pair_init_with_client(&pair);
     net_connection_reset(pair.server.connection);
@@ -343,9 +300,8 @@ static void reset_drops_at_once(void **state)
     tcp_pair_clear(&pair);
 }
 
-static void paused_connection_receives_nothing_until_resumed(void **state)
+UNIT_TEST(paused_connection_receives_nothing_until_resumed)
 {
-    (void)state;
     struct tcp_pair pair;
     int client = tcp_pair_init_with_client(&pair);
     net_connection_pause(pair.server.connection, true);
@@ -359,9 +315,8 @@ static void paused_connection_receives_nothing_until_resumed(void **state)
     tcp_pair_clear(&pair);
 }
 
-static void loop_that_is_freed_ends_what_is_open(void **state)
+UNIT_TEST(loop_that_is_freed_ends_what_is_open)
 {
-    (void)state;
     struct tcp_pair pair;
     tcp_pair_init(&pair, "127.0.0.1:0", 0);
     tcp_pair_echo(&pair, "127.0.0.1", net_listener_port(pair.listener));
@@ -371,25 +326,29 @@ static void loop_that_is_freed_ends_what_is_open(void **state)
     assert_string_equal(pair.server.reason, "shutting down");
 }
 
-int main(void)
+// Discarding a flood would occupy the loop until the connection is reset.
+// This one is last, because the clock stays simulated.
+UNIT_TEST(closing_connection_stops_reading_a_flood)
 {
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(echo_over_ipv4_knows_the_peer),
-        cmocka_unit_test(echo_over_ipv6_knows_the_peer),
-        cmocka_unit_test(peer_that_lost_its_power_is_given_up_within_a_minute),
-        cmocka_unit_test(refused_connection_is_told_as_closed),
-        cmocka_unit_test(host_that_cannot_be_connected_to_is_told_as_closed),
-        cmocka_unit_test(dialing_ends_at_its_timeout_and_may_be_ended_before),
-        cmocka_unit_test(slow_reader_is_queued_then_drained),
-        cmocka_unit_test(peer_that_never_reads_is_reset_at_the_cap),
-        cmocka_unit_test(peer_that_has_gone_is_no_slow_reader_and_its_last_words_are_read),
-        cmocka_unit_test(close_delivers_the_last_words_to_a_peer_that_still_talks),
-        cmocka_unit_test(peer_that_ends_its_sending_side_still_gets_queued_answers),
-        cmocka_unit_test(reset_drops_at_once),
-        cmocka_unit_test(paused_connection_receives_nothing_until_resumed),
-        cmocka_unit_test(loop_that_is_freed_ends_what_is_open),
-        // This one is last, because the clock stays simulated.
-        cmocka_unit_test(closing_connection_stops_reading_a_flood),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    simulated_time_start(); // the connection ends at a timer of some seconds
+    struct tcp_pair pair;
+    int client = tcp_pair_init_with_client(&pair);
+    net_connection_write(pair.server.connection, "last words", 10);
+    net_connection_close(pair.server.connection);
+    static uint8_t block[1 << 18];
+    size_t sent = 0;
+    for (size_t refusals = 0; refusals < 5;) {
+        ssize_t size = send(client, block, sizeof(block), MSG_DONTWAIT | MSG_NOSIGNAL);
+        assert_true(size > 0 || errno == EAGAIN);
+        sent += size > 0 ? (size_t)size : 0;
+        assert_true(sent < 64u << 20); // far more than the kernel's buffers
+        refusals = size > 0 ? 0 : refusals + 1;
+        tcp_pair_run_for(&pair, 2);
+    }
+    assert_int_equal(recv(client, block, sizeof(block), 0), 10);
+    pair.stop_when_closed = &pair.server;
+    net_loop_run(pair.loop);
+    assert_string_equal(pair.server.reason, "closed by this node");
+    close(client);
+    tcp_pair_clear(&pair);
 }

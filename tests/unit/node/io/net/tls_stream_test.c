@@ -4,17 +4,13 @@
 #include <netinet/in.h>
 #include <netinet/tcp.h>
 #include <pthread.h>
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
 #include <unistd.h>
-#include <cmocka.h>
 #include "node/io/net/turn.h"
+#include "tests/support/unit.h"
 #include "tests/unit/node/io/net/tcp_pair.h"
 
 #define TLS_1_2    "NORMAL:-VERS-ALL:+VERS-TLS1.2"
@@ -229,9 +225,8 @@ static void client_free(struct client *client)
     free(client);
 }
 
-static void both_versions_work_with_and_without_server_name(void **state)
+UNIT_TEST(both_versions_work_with_and_without_server_name)
 {
-    (void)state;
     static const char *const versions[] = {TLS_1_2, TLS_1_3, TLS_1_2 ":-GROUP-ALL:+GROUP-SECP256R1",
                                            TLS_1_2 ":-CIPHER-ALL:+AES-128-CBC"};
     for (size_t i = 0; i < 2 * sizeof(versions) / sizeof(versions[0]); i++) {
@@ -250,9 +245,8 @@ static void both_versions_work_with_and_without_server_name(void **state)
     }
 }
 
-static void last_bytes_arrive_before_an_orderly_end(void **state)
+UNIT_TEST(last_bytes_arrive_before_an_orderly_end)
 {
-    (void)state;
     struct tls_pair *pair = open_pair(answer_and_close);
     struct client *client = client_new(TLS_1_2);
     client->wanted = 0;
@@ -264,9 +258,8 @@ static void last_bytes_arrive_before_an_orderly_end(void **state)
     close_pair(pair);
 }
 
-static void unsent_bytes_are_counted_and_drained_is_reported(void **state)
+UNIT_TEST(unsent_bytes_are_counted_and_drained_is_reported)
 {
-    (void)state;
     struct tls_pair *pair = open_pair(send_much);
     struct client *client = client_new(TLS_1_3);
     client->wanted = LARGE_SIZE;
@@ -277,9 +270,8 @@ static void unsent_bytes_are_counted_and_drained_is_reported(void **state)
     close_pair(pair);
 }
 
-static void returning_client_resumes_its_session(void **state)
+UNIT_TEST(returning_client_resumes_its_session)
 {
-    (void)state;
     static const char *const versions[] = {TLS_1_2, TLS_1_3};
     for (size_t i = 0; i < 2; i++) {
         struct tls_pair *pair = open_pair(echo);
@@ -294,9 +286,8 @@ static void returning_client_resumes_its_session(void **state)
     }
 }
 
-static void refusals_name_the_cause(void **state)
+UNIT_TEST(refusals_name_the_cause)
 {
-    (void)state;
     static const struct {
         const char *priorities;
         bool is_checking;
@@ -337,9 +328,8 @@ static void close_on_first(void *context, struct net_connection *connection, con
     tls_stream_close(connection);
 }
 
-static void connection_can_end_during_a_handshake(void **state)
+UNIT_TEST(connection_can_end_during_a_handshake)
 {
-    (void)state;
     receive *const ends[] = {reset_on_first, close_on_first};
     for (size_t i = 0; i < 2; i++) {
         struct tls_pair *pair = open_pair(echo);
@@ -371,9 +361,8 @@ static void echo_then_defer(void *context, struct net_connection *connection, co
     echo(context, connection, data, size);
 }
 
-static void deferred_answer_precedes_an_end_in_the_same_read(void **state)
+UNIT_TEST(deferred_answer_precedes_an_end_in_the_same_read)
 {
-    (void)state;
     struct tls_pair *pair = open_pair(echo_then_defer);
     struct client *client = client_new(TLS_1_3);
     client->has_last_word = true;
@@ -381,18 +370,4 @@ static void deferred_answer_precedes_an_end_in_the_same_read(void **state)
     assert_int_equal(client->last, 4);
     client_free(client);
     close_pair(pair);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(both_versions_work_with_and_without_server_name),
-        cmocka_unit_test(last_bytes_arrive_before_an_orderly_end),
-        cmocka_unit_test(unsent_bytes_are_counted_and_drained_is_reported),
-        cmocka_unit_test(returning_client_resumes_its_session),
-        cmocka_unit_test(refusals_name_the_cause),
-        cmocka_unit_test(connection_can_end_during_a_handshake),
-        cmocka_unit_test(deferred_answer_precedes_an_end_in_the_same_read),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,14 +1,10 @@
 // Certificate and key files of a server.
 #include "node/io/net/tls.h"
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
-#include <cmocka.h>
+#include "tests/support/unit.h"
 
 // openssl req -x509 -newkey ed25519 -nodes -subj /CN=x -days 36500
 static const char key_text[] =
@@ -39,9 +35,8 @@ static void write_utf16(char path[32], const char *text)
     fclose(file);
 }
 
-static void files_that_powershell_joined_are_read(void **state)
+UNIT_TEST(files_that_powershell_joined_are_read)
 {
-    (void)state;
     char certificate[32], key[32];
     struct error error;
     write_utf16(certificate, certificate_text);
@@ -54,10 +49,4 @@ static void files_that_powershell_joined_are_read(void **state)
     assert_non_null(strstr(error.text, "http-tls-cert"));
     unlink(certificate);
     unlink(key);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {cmocka_unit_test(files_that_powershell_joined_are_read)};
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

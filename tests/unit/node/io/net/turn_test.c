@@ -1,13 +1,9 @@
 // Turns of the loop while many clients send at once.
 #include <sys/resource.h>
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <sys/socket.h>
 #include <unistd.h>
-#include <cmocka.h>
 #include "node/io/net/turn.h"
+#include "tests/support/unit.h"
 #include "tests/unit/node/io/net/tcp_pair.h"
 
 #define CLIENTS 100
@@ -151,9 +147,18 @@ static void assert_preferred_is_read_early(bool is_listener_patient)
     close_crowd(&crowd);
 }
 
-static void backlog_takes_many_turns_and_lets_a_new_connection_in(void **state)
+UNIT_TEST(preferred_connection_does_not_wait_until_a_burst_is_read)
 {
-    (void)state;
+    assert_preferred_is_read_early(true);
+}
+
+UNIT_TEST(demoted_connections_wait_and_get_half_of_the_descriptors)
+{
+    assert_preferred_is_read_early(false);
+}
+
+UNIT_TEST(backlog_takes_many_turns_and_lets_a_new_connection_in)
+{
     struct crowd crowd;
     open_crowd(&crowd, true);
     for (size_t i = 0; i < CLIENTS - 1; i++)
@@ -165,9 +170,8 @@ static void backlog_takes_many_turns_and_lets_a_new_connection_in(void **state)
     close_crowd(&crowd);
 }
 
-static void next_batch_follows_the_rest_that_the_owner_wants(void **state)
+UNIT_TEST(next_batch_follows_the_rest_that_the_owner_wants)
 {
-    (void)state;
     struct crowd crowd;
     open_crowd(&crowd, true);
     assert_false(net_turn_after_batch(crowd.pair.loop, on_batch_ended, &crowd));
@@ -182,37 +186,8 @@ static void next_batch_follows_the_rest_that_the_owner_wants(void **state)
     close_crowd(&crowd);
 }
 
-static void backlog_waits_for_urgent_work_of_the_owner(void **state)
+UNIT_TEST(deferred_answer_precedes_an_end_in_the_same_batch)
 {
-    (void)state;
-    struct crowd crowd;
-    open_crowd(&crowd, true);
-    for (size_t i = 0; i < CLIENTS; i++)
-        net_connection_prefer(crowd.connections[i]);
-    crowd.pause.least_ms = 10;
-    int64_t begun_ms = net_loop_now(crowd.pair.loop).mono.ms;
-    send_and_run(&crowd, 1000);
-    assert_true(crowd.batches > 3);
-    assert_true(net_loop_now(crowd.pair.loop).mono.ms >=
-                begun_ms + 2 * (int64_t)crowd.pause.least_ms);
-    close_crowd(&crowd);
-}
-
-static void preferred_connection_does_not_wait_until_a_burst_is_read(void **state)
-{
-    (void)state;
-    assert_preferred_is_read_early(true);
-}
-
-static void demoted_connections_wait_and_get_half_of_the_descriptors(void **state)
-{
-    (void)state;
-    assert_preferred_is_read_early(false);
-}
-
-static void deferred_answer_precedes_an_end_in_the_same_batch(void **state)
-{
-    (void)state;
     static char bytes[4096]; // Full reads prolong the batch.
     struct crowd crowd;
     open_crowd(&crowd, true);
@@ -226,15 +201,17 @@ static void deferred_answer_precedes_an_end_in_the_same_batch(void **state)
     close_crowd(&crowd);
 }
 
-int main(void)
+UNIT_TEST(backlog_waits_for_urgent_work_of_the_owner)
 {
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(preferred_connection_does_not_wait_until_a_burst_is_read),
-        cmocka_unit_test(demoted_connections_wait_and_get_half_of_the_descriptors),
-        cmocka_unit_test(backlog_takes_many_turns_and_lets_a_new_connection_in),
-        cmocka_unit_test(next_batch_follows_the_rest_that_the_owner_wants),
-        cmocka_unit_test(deferred_answer_precedes_an_end_in_the_same_batch),
-        cmocka_unit_test(backlog_waits_for_urgent_work_of_the_owner),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    struct crowd crowd;
+    open_crowd(&crowd, true);
+    for (size_t i = 0; i < CLIENTS; i++)
+        net_connection_prefer(crowd.connections[i]);
+    crowd.pause.least_ms = 10;
+    int64_t begun_ms = net_loop_now(crowd.pair.loop).mono.ms;
+    send_and_run(&crowd, 1000);
+    assert_true(crowd.batches > 3);
+    assert_true(net_loop_now(crowd.pair.loop).mono.ms >=
+                begun_ms + 2 * (int64_t)crowd.pause.least_ms);
+    close_crowd(&crowd);
 }

@@ -1,16 +1,12 @@
 // Datagram sockets on loopback: both address families, refusals, dropped datagrams, and a flood
 // that must not block other events.
 #include "node/io/net/udp.h"
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <cmocka.h>
 #include "node/io/net/uv_state.h"
 #include "tests/support/test_loop.h"
+#include "tests/support/unit.h"
 
 #define LIMIT_MS 5000
 
@@ -99,7 +95,7 @@ static struct net_address loopback(const struct receiver *receiver, const struct
     return address_of(text);
 }
 
-static void datagram_arrives_with_its_sender(void **state)
+UNIT_TEST(datagram_arrives_with_its_sender, set_up, tear_down)
 {
     struct receiver *receiver = *state;
     struct net_udp *a = open_udp(receiver, "127.0.0.1:0"), *b = open_udp(receiver, "0.0.0.0:0");
@@ -119,7 +115,7 @@ static void datagram_arrives_with_its_sender(void **state)
     net_udp_close(b);
 }
 
-static void both_families_have_the_same_port(void **state)
+UNIT_TEST(both_families_have_the_same_port, set_up, tear_down)
 {
     struct receiver *receiver = *state;
     struct net_udp *v4 = open_udp(receiver, "0.0.0.0:0");
@@ -142,7 +138,7 @@ static void both_families_have_the_same_port(void **state)
     net_udp_close(v6);
 }
 
-static void other_family_is_counted_and_dropped(void **state)
+UNIT_TEST(other_family_is_counted_and_dropped, set_up, tear_down)
 {
     struct receiver *receiver = *state;
     struct net_udp *v4 = open_udp(receiver, "127.0.0.1:0");
@@ -154,7 +150,7 @@ static void other_family_is_counted_and_dropped(void **state)
     net_udp_close(v4);
 }
 
-static void datagram_that_does_not_fit_is_counted_and_dropped(void **state)
+UNIT_TEST(datagram_that_does_not_fit_is_counted_and_dropped, set_up, tear_down)
 {
     struct receiver *receiver = *state;
     struct net_udp *udp = open_udp(receiver, "127.0.0.1:0");
@@ -166,7 +162,24 @@ static void datagram_that_does_not_fit_is_counted_and_dropped(void **state)
     net_udp_close(udp);
 }
 
-static void flood_is_taken_in_portions(void **state)
+// A node probes for IPv6 with port 0, also during a live upgrade.
+UNIT_TEST(port_0_leaves_an_inherited_socket_to_its_address, set_up, tear_down)
+{
+    struct receiver *receiver = *state;
+    struct sockaddr_in bound = {.sin_family = AF_INET, .sin_addr.s_addr = htonl(INADDR_LOOPBACK)};
+    socklen_t size = sizeof(bound);
+    char address[32];
+    int inherited = socket(AF_INET, SOCK_DGRAM, 0);
+    assert_int_equal(bind(inherited, (struct sockaddr *)&bound, size), 0);
+    assert_int_equal(getsockname(inherited, (struct sockaddr *)&bound, &size), 0);
+    struct net_udp *probe = open_udp(receiver, "127.0.0.1:0");
+    assert_int_not_equal(test_loop_udp_port(receiver->loop, probe), ntohs(bound.sin_port));
+    net_udp_close(probe);
+    snprintf(address, sizeof(address), "127.0.0.1:%u", (unsigned)ntohs(bound.sin_port));
+    net_udp_close(open_udp(receiver, address));
+}
+
+UNIT_TEST(flood_is_taken_in_portions, set_up, tear_down)
 {
     struct receiver *receiver = *state;
     struct net_udp *a = open_udp(receiver, "127.0.0.1:0"), *b = open_udp(receiver, "127.0.0.1:0");
@@ -180,7 +193,7 @@ static void flood_is_taken_in_portions(void **state)
     net_udp_close(b);
 }
 
-static void address_nobody_can_bind_is_refused_with_a_sentence(void **state)
+UNIT_TEST(address_nobody_can_bind_is_refused_with_a_sentence, set_up, tear_down)
 {
     struct receiver *receiver = *state;
     static const char *const addresses[][2] = {
@@ -202,38 +215,4 @@ static void address_nobody_can_bind_is_refused_with_a_sentence(void **state)
     assert_null(net_udp_open(receiver->loop, address, on_received, receiver, &error));
     assert_non_null(strstr(error.text, "port is in use"));
     net_udp_close(first);
-}
-
-// A node probes for IPv6 with port 0, also during a live upgrade.
-static void port_0_leaves_an_inherited_socket_to_its_address(void **state)
-{
-    struct receiver *receiver = *state;
-    struct sockaddr_in bound = {.sin_family = AF_INET, .sin_addr.s_addr = htonl(INADDR_LOOPBACK)};
-    socklen_t size = sizeof(bound);
-    char address[32];
-    int inherited = socket(AF_INET, SOCK_DGRAM, 0);
-    assert_int_equal(bind(inherited, (struct sockaddr *)&bound, size), 0);
-    assert_int_equal(getsockname(inherited, (struct sockaddr *)&bound, &size), 0);
-    struct net_udp *probe = open_udp(receiver, "127.0.0.1:0");
-    assert_int_not_equal(test_loop_udp_port(receiver->loop, probe), ntohs(bound.sin_port));
-    net_udp_close(probe);
-    snprintf(address, sizeof(address), "127.0.0.1:%u", (unsigned)ntohs(bound.sin_port));
-    net_udp_close(open_udp(receiver, address));
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test_setup_teardown(datagram_arrives_with_its_sender, set_up, tear_down),
-        cmocka_unit_test_setup_teardown(both_families_have_the_same_port, set_up, tear_down),
-        cmocka_unit_test_setup_teardown(other_family_is_counted_and_dropped, set_up, tear_down),
-        cmocka_unit_test_setup_teardown(datagram_that_does_not_fit_is_counted_and_dropped, set_up,
-                                        tear_down),
-        cmocka_unit_test_setup_teardown(port_0_leaves_an_inherited_socket_to_its_address, set_up,
-                                        tear_down),
-        cmocka_unit_test_setup_teardown(flood_is_taken_in_portions, set_up, tear_down),
-        cmocka_unit_test_setup_teardown(address_nobody_can_bind_is_refused_with_a_sentence, set_up,
-                                        tear_down),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

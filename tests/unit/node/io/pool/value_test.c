@@ -1,16 +1,12 @@
 // Files and names of built-in pools as the value of the key `pool`.
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
-#include <cmocka.h>
 #include "node/io/pool/value.h"
 #include "sharechain/pool/built_in.h"
 #include "tests/support/test_folder.h"
+#include "tests/support/unit.h"
 
 #define LITECOIN_ID "272096428f1d5edbfb5d966e44f246ee635b41ebcff3ffc027f10cdb6a502a30"
 
@@ -41,9 +37,8 @@ static void assert_refused(const char *value, const char *cause)
 }
 
 // Another id is another pool, which has none of the nodes.
-static void ids_of_the_built_in_pools_never_change(void **state)
+UNIT_TEST(ids_of_the_built_in_pools_never_change)
 {
-    (void)state;
     assert_id("bitcoin", "9da64cfc54c4ad0e659524411c226ed1d3d81ea07e9c28638601a5ae7a04908b");
     assert_id("litecoin", LITECOIN_ID);
     assert_id("testnet4", "a545a8633d0de046925f88d333822624ee1d6d0162b061f7430b993e253007a7");
@@ -56,16 +51,14 @@ static void ids_of_the_built_in_pools_never_change(void **state)
     assert_id("LiteCoin", LITECOIN_ID);
 }
 
-static void unknown_name_lists_all_names(void **state)
+UNIT_TEST(unknown_name_lists_all_names)
 {
-    (void)state;
     for (size_t i = 0; pool_built_in_name(i) != NULL; i++)
         assert_refused("dogecoin", pool_built_in_name(i));
 }
 
-static void file_of_that_name_wins_and_only_its_id_counts(void **state)
+UNIT_TEST(file_of_that_name_wins_and_only_its_id_counts)
 {
-    (void)state;
     struct error error;
     struct pool_error wrong;
     struct pool pool = read_value("litecoin");
@@ -80,17 +73,15 @@ static void file_of_that_name_wins_and_only_its_id_counts(void **state)
     assert_int_equal(unlink("copy") | unlink("litecoin"), 0);
 }
 
-static void directory_of_that_name_is_no_file(void **state)
+UNIT_TEST(directory_of_that_name_is_no_file)
 {
-    (void)state;
     assert_int_equal(mkdir("litecoin", 0700), 0);
     assert_id("litecoin", LITECOIN_ID);
     assert_int_equal(rmdir("litecoin"), 0);
 }
 
-static void missing_file_never_joins_a_public_pool(void **state)
+UNIT_TEST(missing_file_never_joins_a_public_pool)
 {
-    (void)state;
     assert_refused("./litecoin", "No such file");
     assert_int_equal(symlink("missing", "litecoin"), 0);
     assert_refused("litecoin", "No such file");
@@ -102,14 +93,7 @@ int main(void)
     const struct test_folder folder = test_folder_new();
     if (chdir(folder.path) != 0)
         return 1;
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(ids_of_the_built_in_pools_never_change),
-        cmocka_unit_test(unknown_name_lists_all_names),
-        cmocka_unit_test(file_of_that_name_wins_and_only_its_id_counts),
-        cmocka_unit_test(directory_of_that_name_is_no_file),
-        cmocka_unit_test(missing_file_never_joins_a_public_pool),
-    };
-    int failed = cmocka_run_group_tests(tests, NULL, NULL);
+    int failed = unit_run("tests", NULL);
     test_folder_remove(&folder);
     return failed;
 }

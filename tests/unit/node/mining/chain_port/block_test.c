@@ -1,16 +1,12 @@
 // Whole blocks from peers: only the complete block of a known share is submitted to a daemon.
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
-#include <cmocka.h>
 #include "node/coin/header.h"
 #include "node/coin/tx.h"
 #include "node/coin/pow/sha256.h"
 #include "node/coin/pow/target.h"
 #include "tests/support/hanging_store.h"
+#include "tests/support/unit.h"
 #include "tests/unit/node/mining/chain_port/fixture.h"
 
 #define TXS_MAX 4
@@ -212,9 +208,47 @@ static void mark_as_hogex(struct scene *scene, size_t i)
     make_block(scene);
 }
 
-static void whole_block_of_a_valid_share_is_one(void **state)
+// The header of an old block still proves its work, but every daemon has the block.
+UNIT_TEST(old_block_is_not_awaited)
 {
-    (void)state;
+    struct scene scene;
+    scene_open(&scene, 2, false);
+    const struct network_chain *table = &scene.node.table;
+    struct header_chain *headers = sharechain_headers(scene.node.chain);
+    const struct hash256 unknown = {{1}};
+    assert_int_equal(table->awaits_block(table->context, &unknown, COIN_OWN), FOUND_NO);
+    for (uint32_t i = 0; i < 3; i++) {
+        uint8_t header[HEADER_SIZE];
+        const struct header_node *best = header_chain_best(headers);
+        // After the first header its height equals that of the best one, after the second it is
+        // lower.
+        assert_int_equal(table->awaits_block(table->context, &scene.id, COIN_OWN), found_if(i < 2));
+        maker_header(scene.node.chain, best, best->time + 60, i, header);
+        assert_int_equal(sharechain_add_header(scene.node.chain, header), VERDICT_VALID);
+    }
+    // Headers that the daemon does not have make no block old.
+    struct header header;
+    header_decode(scene.share.header, &header);
+    chain_port_set_daemon_tip(scene.node.port, &header.prev);
+    assert_int_equal(table->awaits_block(table->context, &scene.id, COIN_OWN), FOUND_YES);
+    port_node_close(&scene.node);
+}
+
+UNIT_TEST(new_block_is_checked_without_the_disk)
+{
+    struct scene scene;
+    struct hanging_store hanging;
+    scene_open(&scene, 2, false);
+    const struct network_chain *table = &scene.node.table;
+    hanging_store_hang(&hanging, scene.node.store);
+    assert_int_equal(table->awaits_block(table->context, &scene.id, COIN_OWN), FOUND_YES);
+    assert_true(is_block(&scene));
+    hanging_store_respond(&hanging, scene.node.store);
+    port_node_close(&scene.node);
+}
+
+UNIT_TEST(whole_block_of_a_valid_share_is_one)
+{
     for (size_t count = 1; count <= TXS_MAX; count++) {
         for (int has_witness = 0; has_witness < 2; has_witness++) {
             struct scene scene;
@@ -225,9 +259,8 @@ static void whole_block_of_a_valid_share_is_one(void **state)
     }
 }
 
-static void changed_block_is_none(void **state)
+UNIT_TEST(changed_block_is_none)
 {
-    (void)state;
     struct scene scene;
     scene_open(&scene, 3, true);
     // Changes each byte in turn: header, count, transactions and witnesses are all committed to.
@@ -248,10 +281,68 @@ static void changed_block_is_none(void **state)
     port_node_close(&scene.node);
 }
 
-// Three transactions have the same merkle root as these with the third one repeated.
-static void block_with_a_repeated_end_is_none(void **state)
+static bool admits_empty(struct scene *scene, int64_t at_ms)
 {
-    (void)state;
+    const struct chain_block block = {COIN_OWN, scene->block, scene->block_size};
+    struct hash256 id;
+    return scene->node.table.admit_empty_block(scene->node.port, &block, &id,
+                                               (struct now){.mono = {at_ms}});
+}
+
+// Gives the block these bits, and the next nonce that meets or misses them.
+static void mine_again(struct scene *scene, uint32_t bits, bool has_work)
+{
+    struct header header;
+    header_decode(scene->block, &header);
+    header.bits = bits;
+    do {
+        header.nonce++;
+        header_encode(&header, scene->block);
+        header_id(scene->block, &scene->id);
+    } while (target_bits_are_met(&scene->id, bits) != has_work);
+}
+
+UNIT_TEST(block_without_a_share_must_be_empty_and_have_the_required_work)
+{
+    struct scene scene;
+    struct header header;
+    scene_open(&scene, 1, false);
+    header_decode(scene.block, &header);
+    for (size_t i = HEADER_SIZE; i < scene.block_size; i++) {
+        scene.block[i] ^= 1;
+        assert_false(admits_empty(&scene, 0));
+        scene.block[i] ^= 1;
+    }
+    mine_again(&scene, header.bits, false);
+    assert_false(admits_empty(&scene, 0));
+    mine_again(&scene, header.bits - 1, true);
+    assert_false(admits_empty(&scene, 0));
+    mine_again(&scene, header.bits, true);
+    assert_true(admits_empty(&scene, 0));
+    scene.block[4] ^= 1; // its prev is unknown
+    mine_again(&scene, header.bits, true);
+    assert_false(admits_empty(&scene, 0));
+    port_node_close(&scene.node);
+}
+
+UNIT_TEST(repeated_and_cheap_empty_blocks_are_limited)
+{
+    struct scene scene;
+    struct header header;
+    scene_open(&scene, 1, false);
+    header_decode(scene.block, &header);
+    for (size_t i = 0; i <= CHAIN_PORT_EMPTY_BLOCKS; i++) {
+        mine_again(&scene, header.bits, true);
+        assert_int_equal(admits_empty(&scene, 0), i < CHAIN_PORT_EMPTY_BLOCKS);
+        assert_false(admits_empty(&scene, CHAIN_PORT_EMPTY_MS - 1));
+    }
+    assert_true(admits_empty(&scene, CHAIN_PORT_EMPTY_MS));
+    port_node_close(&scene.node);
+}
+
+// Three transactions have the same merkle root as these with the third one repeated.
+UNIT_TEST(block_with_a_repeated_end_is_none)
+{
     struct scene scene;
     scene_open(&scene, 3, false);
     memcpy(scene.txs[3], scene.txs[2], sizeof(scene.txs[3]));
@@ -265,9 +356,8 @@ static void block_with_a_repeated_end_is_none(void **state)
     port_node_close(&scene.node);
 }
 
-static void flag_of_mweb_on_another_chain_is_an_alteration(void **state)
+UNIT_TEST(flag_of_mweb_on_another_chain_is_an_alteration)
 {
-    (void)state;
     struct scene scene;
     scene_open(&scene, 3, true);
     mark_as_hogex(&scene, 2);
@@ -275,9 +365,8 @@ static void flag_of_mweb_on_another_chain_is_an_alteration(void **state)
     port_node_close(&scene.node);
 }
 
-static void only_the_mweb_data_of_a_litecoin_block_is_unchecked(void **state)
+UNIT_TEST(only_the_mweb_data_of_a_litecoin_block_is_unchecked)
 {
-    (void)state;
     const size_t mweb_size = 20;
     struct scene scene;
     scene_open(&scene, 4, true);
@@ -306,9 +395,8 @@ static void only_the_mweb_data_of_a_litecoin_block_is_unchecked(void **state)
     port_node_close(&scene.node);
 }
 
-static void block_of_another_share_is_none(void **state)
+UNIT_TEST(block_of_another_share_is_none)
 {
-    (void)state;
     struct scene scene;
     scene_open(&scene, 2, false);
     struct hash256 id = scene.id;
@@ -319,50 +407,8 @@ static void block_of_another_share_is_none(void **state)
     port_node_close(&scene.node);
 }
 
-// The header of an old block still proves its work, but every daemon has the block.
-static void old_block_is_not_awaited(void **state)
+UNIT_TEST(count_of_transactions_must_fit_the_bytes)
 {
-    (void)state;
-    struct scene scene;
-    scene_open(&scene, 2, false);
-    const struct network_chain *table = &scene.node.table;
-    struct header_chain *headers = sharechain_headers(scene.node.chain);
-    const struct hash256 unknown = {{1}};
-    assert_int_equal(table->awaits_block(table->context, &unknown, COIN_OWN), FOUND_NO);
-    for (uint32_t i = 0; i < 3; i++) {
-        uint8_t header[HEADER_SIZE];
-        const struct header_node *best = header_chain_best(headers);
-        // After the first header its height equals that of the best one, after the second it is
-        // lower.
-        assert_int_equal(table->awaits_block(table->context, &scene.id, COIN_OWN), found_if(i < 2));
-        maker_header(scene.node.chain, best, best->time + 60, i, header);
-        assert_int_equal(sharechain_add_header(scene.node.chain, header), VERDICT_VALID);
-    }
-    // Headers that the daemon does not have make no block old.
-    struct header header;
-    header_decode(scene.share.header, &header);
-    chain_port_set_daemon_tip(scene.node.port, &header.prev);
-    assert_int_equal(table->awaits_block(table->context, &scene.id, COIN_OWN), FOUND_YES);
-    port_node_close(&scene.node);
-}
-
-static void new_block_is_checked_without_the_disk(void **state)
-{
-    (void)state;
-    struct scene scene;
-    struct hanging_store hanging;
-    scene_open(&scene, 2, false);
-    const struct network_chain *table = &scene.node.table;
-    hanging_store_hang(&hanging, scene.node.store);
-    assert_int_equal(table->awaits_block(table->context, &scene.id, COIN_OWN), FOUND_YES);
-    assert_true(is_block(&scene));
-    hanging_store_respond(&hanging, scene.node.store);
-    port_node_close(&scene.node);
-}
-
-static void count_of_transactions_must_fit_the_bytes(void **state)
-{
-    (void)state;
     struct scene scene;
     scene_open(&scene, 2, false);
     const struct chain_block none = {COIN_OWN, NULL, 0};
@@ -376,9 +422,8 @@ static void count_of_transactions_must_fit_the_bytes(void **state)
 }
 
 // A witness changes no txid, so the header does not show that it was added or removed.
-static void witnesses_and_their_nonce_must_be_as_the_share_states(void **state)
+UNIT_TEST(witnesses_and_their_nonce_must_be_as_the_share_states)
 {
-    (void)state;
     struct scene scene;
     scene_open(&scene, 3, false);
     make_tx(&scene, 1, true);
@@ -393,67 +438,6 @@ static void witnesses_and_their_nonce_must_be_as_the_share_states(void **state)
     scene.sizes[0] = size - 36;
     make_block(&scene);
     assert_false(is_block(&scene));
-    port_node_close(&scene.node);
-}
-
-static bool admits_empty(struct scene *scene, int64_t at_ms)
-{
-    const struct chain_block block = {COIN_OWN, scene->block, scene->block_size};
-    struct hash256 id;
-    return scene->node.table.admit_empty_block(scene->node.port, &block, &id,
-                                               (struct now){.mono = {at_ms}});
-}
-
-// Gives the block these bits, and the next nonce that meets or misses them.
-static void mine_again(struct scene *scene, uint32_t bits, bool has_work)
-{
-    struct header header;
-    header_decode(scene->block, &header);
-    header.bits = bits;
-    do {
-        header.nonce++;
-        header_encode(&header, scene->block);
-        header_id(scene->block, &scene->id);
-    } while (target_bits_are_met(&scene->id, bits) != has_work);
-}
-
-static void block_without_a_share_must_be_empty_and_have_the_required_work(void **state)
-{
-    (void)state;
-    struct scene scene;
-    struct header header;
-    scene_open(&scene, 1, false);
-    header_decode(scene.block, &header);
-    for (size_t i = HEADER_SIZE; i < scene.block_size; i++) {
-        scene.block[i] ^= 1;
-        assert_false(admits_empty(&scene, 0));
-        scene.block[i] ^= 1;
-    }
-    mine_again(&scene, header.bits, false);
-    assert_false(admits_empty(&scene, 0));
-    mine_again(&scene, header.bits - 1, true);
-    assert_false(admits_empty(&scene, 0));
-    mine_again(&scene, header.bits, true);
-    assert_true(admits_empty(&scene, 0));
-    scene.block[4] ^= 1; // its prev is unknown
-    mine_again(&scene, header.bits, true);
-    assert_false(admits_empty(&scene, 0));
-    port_node_close(&scene.node);
-}
-
-static void repeated_and_cheap_empty_blocks_are_limited(void **state)
-{
-    (void)state;
-    struct scene scene;
-    struct header header;
-    scene_open(&scene, 1, false);
-    header_decode(scene.block, &header);
-    for (size_t i = 0; i <= CHAIN_PORT_EMPTY_BLOCKS; i++) {
-        mine_again(&scene, header.bits, true);
-        assert_int_equal(admits_empty(&scene, 0), i < CHAIN_PORT_EMPTY_BLOCKS);
-        assert_false(admits_empty(&scene, CHAIN_PORT_EMPTY_MS - 1));
-    }
-    assert_true(admits_empty(&scene, CHAIN_PORT_EMPTY_MS));
     port_node_close(&scene.node);
 }
 
@@ -504,9 +488,8 @@ static enum found awaits_aux(struct scene *scene, uint8_t tip, uint32_t bits)
     return scene->node.table.awaits_block(scene->node.port, &scene->id, COIN_AUX);
 }
 
-static void auxiliary_block_counts_only_on_a_recent_tip_of_the_daemon_with_its_bits(void **state)
+UNIT_TEST(auxiliary_block_counts_only_on_a_recent_tip_of_the_daemon_with_its_bits)
 {
-    (void)state;
     struct scene scene;
     struct aux_chain aux_chain;
     aux_open(&scene, &aux_chain, AUX_BITS, 3);
@@ -522,9 +505,8 @@ static void auxiliary_block_counts_only_on_a_recent_tip_of_the_daemon_with_its_b
     port_node_close(&scene.node);
 }
 
-static void changed_auxiliary_block_is_none(void **state)
+UNIT_TEST(changed_auxiliary_block_is_none)
 {
-    (void)state;
     struct scene scene;
     struct aux_chain aux_chain;
     aux_open(&scene, &aux_chain, AUX_BITS, 3);
@@ -554,9 +536,8 @@ static void changed_auxiliary_block_is_none(void **state)
     port_node_close(&scene.node);
 }
 
-static void share_without_the_work_of_a_block_is_none_and_may_wait_for_the_disk(void **state)
+UNIT_TEST(share_without_the_work_of_a_block_is_none_and_may_wait_for_the_disk)
 {
-    (void)state;
     struct scene scene;
     struct hanging_store hanging;
     struct made_share made;
@@ -581,9 +562,8 @@ static void share_without_the_work_of_a_block_is_none_and_may_wait_for_the_disk(
 }
 
 // With the coinbase there are three leaves, so a copy of the last one gives the same branch.
-static void auxiliary_block_with_a_repeated_end_is_none(void **state)
+UNIT_TEST(auxiliary_block_with_a_repeated_end_is_none)
 {
-    (void)state;
     struct scene scene;
     struct aux_chain aux_chain;
     aux_open(&scene, &aux_chain, AUX_BITS, 2);
@@ -597,36 +577,11 @@ static void auxiliary_block_with_a_repeated_end_is_none(void **state)
     port_node_close(&scene.node);
 }
 
-static void whole_block_of_a_share_that_lacks_the_work_is_none(void **state)
+UNIT_TEST(whole_block_of_a_share_that_lacks_the_work_is_none)
 {
-    (void)state;
     struct scene scene;
     open_hard_chain(&scene);
     scene_mine(&scene, 2, false);
     assert_false(is_block(&scene));
     port_node_close(&scene.node);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(old_block_is_not_awaited),
-        cmocka_unit_test(new_block_is_checked_without_the_disk),
-        cmocka_unit_test(whole_block_of_a_valid_share_is_one),
-        cmocka_unit_test(changed_block_is_none),
-        cmocka_unit_test(block_without_a_share_must_be_empty_and_have_the_required_work),
-        cmocka_unit_test(repeated_and_cheap_empty_blocks_are_limited),
-        cmocka_unit_test(block_with_a_repeated_end_is_none),
-        cmocka_unit_test(flag_of_mweb_on_another_chain_is_an_alteration),
-        cmocka_unit_test(only_the_mweb_data_of_a_litecoin_block_is_unchecked),
-        cmocka_unit_test(block_of_another_share_is_none),
-        cmocka_unit_test(count_of_transactions_must_fit_the_bytes),
-        cmocka_unit_test(witnesses_and_their_nonce_must_be_as_the_share_states),
-        cmocka_unit_test(auxiliary_block_counts_only_on_a_recent_tip_of_the_daemon_with_its_bits),
-        cmocka_unit_test(changed_auxiliary_block_is_none),
-        cmocka_unit_test(share_without_the_work_of_a_block_is_none_and_may_wait_for_the_disk),
-        cmocka_unit_test(auxiliary_block_with_a_repeated_end_is_none),
-        cmocka_unit_test(whole_block_of_a_share_that_lacks_the_work_is_none),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

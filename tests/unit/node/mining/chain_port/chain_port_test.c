@@ -1,14 +1,10 @@
 // The share-chain as the network uses it: nodes that catch up by dht/sync, and what the rules of
 // the table in dht/gossip/chain.h refuse.
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
-#include <cmocka.h>
 #include "node/base/limits.h"
 #include "tests/support/header_counts.h"
+#include "tests/support/unit.h"
 #include "tests/unit/node/mining/chain_port/fixture.h"
 
 #define SOURCE 7
@@ -56,9 +52,8 @@ static void grow(struct pair *pair, struct port_node *node, uint32_t links, uint
     pair->sync.clock_s = pair->clock_s;
 }
 
-static void node_that_knows_nothing_learns_all_from_another(void **state)
+UNIT_TEST(node_that_knows_nothing_learns_all_from_another)
 {
-    (void)state;
     struct pair pair;
     pair_open(&pair, 1);
     grow(&pair, &pair.a, 300, 5);
@@ -82,9 +77,8 @@ static void node_that_knows_nothing_learns_all_from_another(void **state)
     pair_close(&pair);
 }
 
-static void ten_thousand_grains_are_learnt(void **state)
+UNIT_TEST(ten_thousand_grains_are_learnt)
 {
-    (void)state;
     struct pair pair;
     pair_open(&pair, 20);
     grow(&pair, &pair.a, 500, 20);
@@ -96,9 +90,8 @@ static void ten_thousand_grains_are_learnt(void **state)
     pair_close(&pair);
 }
 
-static void month_of_absence_is_made_up_for(void **state)
+UNIT_TEST(month_of_absence_is_made_up_for)
 {
-    (void)state;
     struct pair pair;
     pair_open(&pair, 30);
     grow(&pair, &pair.a, 100, 2);
@@ -112,9 +105,8 @@ static void month_of_absence_is_made_up_for(void **state)
     pair_close(&pair);
 }
 
-static void shorter_fork_gives_way_and_keeps_its_grains(void **state)
+UNIT_TEST(shorter_fork_gives_way_and_keeps_its_grains)
 {
-    (void)state;
     struct pair pair;
     pair_open(&pair, 40);
     grow(&pair, &pair.a, 60, 3);
@@ -135,9 +127,8 @@ static void shorter_fork_gives_way_and_keeps_its_grains(void **state)
     pair_close(&pair);
 }
 
-static void deep_fork_is_followed_only_with_the_daemon(void **state)
+UNIT_TEST(deep_fork_is_followed_only_with_the_daemon)
 {
-    (void)state;
     struct pair pair;
     pair_open(&pair, 50);
     struct port_growth growth = {.links = 370, .seconds = 30, .block_links = 20, .scripts = 3};
@@ -162,9 +153,8 @@ static void deep_fork_is_followed_only_with_the_daemon(void **state)
     pair_close(&pair);
 }
 
-static void deep_fork_of_a_borrower_needs_the_best_header(void **state)
+UNIT_TEST(deep_fork_of_a_borrower_needs_the_best_header)
 {
-    (void)state;
     for (uint32_t block_links = 10; block_links <= 40; block_links += 30) {
         struct pair pair;
         pair_open(&pair, 50);
@@ -213,9 +203,8 @@ static enum verdict give_with(struct port_node *node, const struct made_share *m
     return node->table.add_share(node->table.context, &arrival, port_now(clock_s));
 }
 
-static void link_ahead_of_the_clock_is_held_until_its_time(void **state)
+UNIT_TEST(link_ahead_of_the_clock_is_held_until_its_time)
 {
-    (void)state;
     struct pair pair;
     pair_open(&pair, 60);
     struct made_share made = make(&pair.a, MAKER_LINK, pair.clock_s);
@@ -239,9 +228,8 @@ static void link_ahead_of_the_clock_is_held_until_its_time(void **state)
     pair_close(&pair);
 }
 
-static void grain_ahead_of_the_clock_is_taken(void **state)
+UNIT_TEST(grain_ahead_of_the_clock_is_taken)
 {
-    (void)state;
     struct pair pair;
     pair_open(&pair, 61);
     grow(&pair, &pair.a, 20, 1);
@@ -253,9 +241,8 @@ static void grain_ahead_of_the_clock_is_taken(void **state)
     pair_close(&pair);
 }
 
-static void held_links_are_bounded_and_forgotten_with_their_source(void **state)
+UNIT_TEST(held_links_are_bounded_and_forgotten_with_their_source)
 {
-    (void)state;
     struct pair pair;
     pair_open(&pair, 62);
     struct made_share made = make(&pair.a, MAKER_LINK, pair.clock_s);
@@ -275,9 +262,8 @@ static void held_links_are_bounded_and_forgotten_with_their_source(void **state)
     pair_close(&pair);
 }
 
-static void shares_far_from_the_tip_are_ignored(void **state)
+UNIT_TEST(shares_far_from_the_tip_are_ignored)
 {
-    (void)state;
     struct pair pair;
     pair_open(&pair, 63);
     struct made_share old = make(&pair.a, MAKER_LINK, pair.clock_s);
@@ -300,9 +286,8 @@ static void shares_far_from_the_tip_are_ignored(void **state)
     pair_close(&pair);
 }
 
-static void body_of_another_share_is_refused(void **state)
+UNIT_TEST(body_of_another_share_is_refused)
 {
-    (void)state;
     struct pair pair;
     pair_open(&pair, 64);
     struct made_share made = make(&pair.a, MAKER_LINK, pair.clock_s);
@@ -321,9 +306,8 @@ static void body_of_another_share_is_refused(void **state)
     pair_close(&pair);
 }
 
-static void link_is_told_once_and_without_its_body_as_a_share(void **state)
+UNIT_TEST(link_is_told_once_and_without_its_body_as_a_share)
 {
-    (void)state;
     struct pair pair;
     pair_open(&pair, 65);
     struct made_share made = make(&pair.a, MAKER_LINK, pair.clock_s);
@@ -356,9 +340,8 @@ static void link_is_told_once_and_without_its_body_as_a_share(void **state)
     pair_close(&pair);
 }
 
-static void what_is_missing_is_named_with_who_wants_it(void **state)
+UNIT_TEST(what_is_missing_is_named_with_who_wants_it)
 {
-    (void)state;
     struct pair pair;
     pair_open(&pair, 66);
     struct made_share chain[4];
@@ -384,9 +367,8 @@ static void what_is_missing_is_named_with_who_wants_it(void **state)
     pair_close(&pair);
 }
 
-static void share_on_an_unknown_block_names_its_header(void **state)
+UNIT_TEST(share_on_an_unknown_block_names_its_header)
 {
-    (void)state;
     struct pair pair;
     pair_open(&pair, 67);
     struct made_share made;
@@ -410,9 +392,8 @@ static void share_on_an_unknown_block_names_its_header(void **state)
     pair_close(&pair);
 }
 
-static void headers_that_do_not_connect_take_no_place(void **state)
+UNIT_TEST(headers_that_do_not_connect_take_no_place)
 {
-    (void)state;
     struct pair pair;
     pair_open(&pair, 68);
     uint8_t headers[3][HEADER_SIZE];
@@ -450,9 +431,8 @@ static enum verdict give_orphan(struct port_node *node, const struct made_share 
 }
 
 // If a caller gets fewer ids than it has room for, the list is complete.
-static void all_that_is_missing_is_named(void **state)
+UNIT_TEST(all_that_is_missing_is_named)
 {
-    (void)state;
     struct pair pair;
     pair_open(&pair, 70);
     struct made_share made = make(&pair.a, MAKER_LINK, pair.clock_s);
@@ -470,9 +450,8 @@ static void all_that_is_missing_is_named(void **state)
 
 // A scrypt hash takes 170 us, and waiting shares cause no penalty. Without a limit, many peers
 // could use up the processor with them.
-static void slow_hashes_of_shares_that_wait_are_bounded(void **state)
+UNIT_TEST(slow_hashes_of_shares_that_wait_are_bounded)
 {
-    (void)state;
     struct pair pair;
     struct port_node slow;
     pair_open(&pair, 71);
@@ -495,9 +474,8 @@ static void slow_hashes_of_shares_that_wait_are_bounded(void **state)
 }
 
 // A hostile source floods the node; objects of other sources stay.
-static void lying_source_loses_first(void **state)
+UNIT_TEST(lying_source_loses_first)
 {
-    (void)state;
     struct pair pair;
     pair_open(&pair, 69);
     struct made_share first = make(&pair.a, MAKER_LINK, pair.clock_s);
@@ -517,9 +495,8 @@ static void lying_source_loses_first(void **state)
     pair_close(&pair);
 }
 
-static void ids_of_a_slower_side_are_plausible_and_junk_is_not(void **state)
+UNIT_TEST(ids_of_a_slower_side_are_plausible_and_junk_is_not)
 {
-    (void)state;
     struct pair pair;
     pair_open(&pair, 70);
     struct network_chain *table = &pair.a.table;
@@ -539,9 +516,8 @@ static void ids_of_a_slower_side_are_plausible_and_junk_is_not(void **state)
     pair_close(&pair);
 }
 
-static void proof_refuses_what_does_not_follow(void **state)
+UNIT_TEST(proof_refuses_what_does_not_follow)
 {
-    (void)state;
     struct pair pair;
     pair_open(&pair, 71);
     grow(&pair, &pair.a, 3, 0);
@@ -576,31 +552,4 @@ static void proof_refuses_what_does_not_follow(void **state)
     to->proof_free(proof);
     buffer_clear(&out);
     pair_close(&pair);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(node_that_knows_nothing_learns_all_from_another),
-        cmocka_unit_test(ten_thousand_grains_are_learnt),
-        cmocka_unit_test(month_of_absence_is_made_up_for),
-        cmocka_unit_test(shorter_fork_gives_way_and_keeps_its_grains),
-        cmocka_unit_test(deep_fork_is_followed_only_with_the_daemon),
-        cmocka_unit_test(deep_fork_of_a_borrower_needs_the_best_header),
-        cmocka_unit_test(link_ahead_of_the_clock_is_held_until_its_time),
-        cmocka_unit_test(grain_ahead_of_the_clock_is_taken),
-        cmocka_unit_test(held_links_are_bounded_and_forgotten_with_their_source),
-        cmocka_unit_test(shares_far_from_the_tip_are_ignored),
-        cmocka_unit_test(body_of_another_share_is_refused),
-        cmocka_unit_test(link_is_told_once_and_without_its_body_as_a_share),
-        cmocka_unit_test(what_is_missing_is_named_with_who_wants_it),
-        cmocka_unit_test(share_on_an_unknown_block_names_its_header),
-        cmocka_unit_test(headers_that_do_not_connect_take_no_place),
-        cmocka_unit_test(all_that_is_missing_is_named),
-        cmocka_unit_test(slow_hashes_of_shares_that_wait_are_bounded),
-        cmocka_unit_test(lying_source_loses_first),
-        cmocka_unit_test(ids_of_a_slower_side_are_plausible_and_junk_is_not),
-        cmocka_unit_test(proof_refuses_what_does_not_follow),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

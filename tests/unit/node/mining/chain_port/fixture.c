@@ -1,12 +1,10 @@
 #include "tests/support/count_entry.h"
 #include "tests/support/raw_store.h"
+#include "tests/support/unit.h"
 #include "tests/unit/node/mining/chain_port/fixture.h"
-#include <setjmp.h>
-#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <cmocka.h>
 #include "node/mining/chain_port/state.h"
 #include "sharechain/headers/state.h"
 

@@ -1,14 +1,10 @@
 // Headers from peers, on a chain with the rules of testnet4 and a minimum difficulty of two hashes.
 // Some tests change the rule for bits to ASERT.
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <string.h>
-#include <cmocka.h>
 #include "node/mining/chain_port/state.h"
 #include "sharechain/state.h"
 #include "tests/support/hanging_store.h"
+#include "tests/support/unit.h"
 #include "tests/unit/node/mining/chain_port/fixture.h"
 
 #define SOURCE      7
@@ -95,9 +91,8 @@ static size_t flood(struct scene *scene)
     return 0;
 }
 
-static void cheap_forks_come_from_a_budget(void **state)
+UNIT_TEST(cheap_forks_come_from_a_budget)
 {
-    (void)state;
     struct scene scene;
     scene_open(&scene, REAL_BITS);
     const struct header_node *anchor = best_of(&scene.peer);
@@ -116,9 +111,8 @@ static void cheap_forks_come_from_a_budget(void **state)
     scene_close(&scene);
 }
 
-static void header_over_the_budget_is_not_checked(void **state)
+UNIT_TEST(header_over_the_budget_is_not_checked)
 {
-    (void)state;
     struct scene scene;
     struct header header;
     uint8_t bytes[HEADER_SIZE];
@@ -136,9 +130,8 @@ static void header_over_the_budget_is_not_checked(void **state)
 }
 
 // testnet4 begins at the minimum difficulty, and most of its later blocks have it too.
-static void cheap_history_is_fetched_whole(void **state)
+UNIT_TEST(cheap_history_is_fetched_whole)
 {
-    (void)state;
     struct scene scene;
     scene_open(&scene, EASY_BITS);
     // A retarget from such an easy target overflows, and its header then takes at least as many
@@ -159,9 +152,8 @@ static void cheap_history_is_fetched_whole(void **state)
     scene_close(&scene);
 }
 
-static void headers_ahead_of_the_clock_do_not_move_the_cut(void **state)
+UNIT_TEST(headers_ahead_of_the_clock_do_not_move_the_cut)
 {
-    (void)state;
     struct scene scene;
     uint8_t headers[200][HEADER_SIZE];
     scene_open(&scene, REAL_BITS);
@@ -202,9 +194,8 @@ static enum verdict verdict_on(const struct scene *scene, const struct header_no
     return header_chain_verdict(sharechain_headers(scene->node.chain), &header->id);
 }
 
-static void asert_header_far_easier_than_the_anchor_comes_only_from_the_daemon(void **state)
+UNIT_TEST(asert_header_far_easier_than_the_anchor_comes_only_from_the_daemon)
 {
-    (void)state;
     struct scene scene;
     uint8_t headers[3][HEADER_SIZE];
     const struct header_node *anchor = open_asert(&scene);
@@ -235,9 +226,8 @@ static void asert_header_far_easier_than_the_anchor_comes_only_from_the_daemon(v
 
 // The late header has the anchor's bits. Each share on it would be a block, and blocks are kept and
 // recorded whatever they cost.
-static void asert_header_whose_children_are_cheap_is_ignored(void **state)
+UNIT_TEST(asert_header_whose_children_are_cheap_is_ignored)
 {
-    (void)state;
     struct scene scene;
     const struct header_node *anchor = open_asert(&scene);
     scene.clock_s += 100 * HALF_LIFE_S;
@@ -248,9 +238,8 @@ static void asert_header_whose_children_are_cheap_is_ignored(void **state)
 }
 
 // On other chains, a rival of a known header may have any time.
-static void asert_header_three_hours_ahead_is_ignored_until_its_time(void **state)
+UNIT_TEST(asert_header_three_hours_ahead_is_ignored_until_its_time)
 {
-    (void)state;
     struct scene scene;
     const struct header_node *anchor = open_asert(&scene);
     extend(&scene);
@@ -306,9 +295,8 @@ static void remove_work(const struct scene *scene, struct made_share *made)
     share_encode(&share, &out);
 }
 
-static void share_with_work_pays_for_its_stale_header(void **state)
+UNIT_TEST(share_with_work_pays_for_its_stale_header)
 {
-    (void)state;
     struct scene scene;
     scene_open(&scene, EASY_BITS);
     grow_pool(&scene);
@@ -326,9 +314,8 @@ static void share_with_work_pays_for_its_stale_header(void **state)
     scene_close(&scene);
 }
 
-static void chain_on_stale_headers_is_fetched_in_a_flood(void **state)
+UNIT_TEST(chain_on_stale_headers_is_fetched_in_a_flood)
 {
-    (void)state;
     struct scene scene;
     scene_open(&scene, EASY_BITS);
     grow_pool(&scene);
@@ -368,9 +355,8 @@ static void wait_and_respond(struct scene *scene, const struct hanging_store *ha
     port_node_tidy(&scene->node, scene->clock_s);
 }
 
-static void header_on_a_parent_that_is_late_is_added_when_the_disk_answers(void **state)
+UNIT_TEST(header_on_a_parent_that_is_late_is_added_when_the_disk_answers)
 {
-    (void)state;
     struct scene scene;
     struct hanging_store hanging;
     scene_open(&scene, EASY_BITS);
@@ -392,9 +378,8 @@ static void header_on_a_parent_that_is_late_is_added_when_the_disk_answers(void 
     scene_close(&scene);
 }
 
-static void share_on_a_header_that_is_late_is_judged_when_the_disk_answers(void **state)
+UNIT_TEST(share_on_a_header_that_is_late_is_judged_when_the_disk_answers)
 {
-    (void)state;
     struct scene scene;
     struct hanging_store hanging;
     struct hash256 id;
@@ -429,9 +414,8 @@ static void share_on_a_header_that_is_late_is_judged_when_the_disk_answers(void 
     scene_close(&scene);
 }
 
-static void answer_ends_at_its_first_invalid_header(void **state)
+UNIT_TEST(answer_ends_at_its_first_invalid_header)
 {
-    (void)state;
     struct scene scene;
     struct header header;
     uint8_t headers[2][HEADER_SIZE];
@@ -445,9 +429,8 @@ static void answer_ends_at_its_first_invalid_header(void **state)
     scene_close(&scene);
 }
 
-static void share_pays_only_for_the_last_eight_ancestors_of_its_header(void **state)
+UNIT_TEST(share_pays_only_for_the_last_eight_ancestors_of_its_header)
 {
-    (void)state;
     struct scene scene;
     uint8_t headers[9][HEADER_SIZE], apart[2][HEADER_SIZE];
     scene_open(&scene, EASY_BITS);
@@ -474,9 +457,8 @@ static void share_pays_only_for_the_last_eight_ancestors_of_its_header(void **st
     scene_close(&scene);
 }
 
-static void proof_pays_for_headers_only_with_a_link_near_the_own_target(void **state)
+UNIT_TEST(proof_pays_for_headers_only_with_a_link_near_the_own_target)
 {
-    (void)state;
     struct scene scene;
     scene_open(&scene, REAL_BITS);
     extend(&scene);
@@ -492,9 +474,8 @@ static void proof_pays_for_headers_only_with_a_link_near_the_own_target(void **s
 }
 
 // The first header after the anchor is U. Its children are exactly 2560 times easier.
-static void asert_limit_is_ten_times_higher_for_fast_headers(void **state)
+UNIT_TEST(asert_limit_is_ten_times_higher_for_fast_headers)
 {
-    (void)state;
     struct scene scene;
     const struct header_node *anchor = open_asert_at(&scene, 0x1f080000);
     scene.params.fast_time = anchor->time + 1;
@@ -510,9 +491,8 @@ static void asert_limit_is_ten_times_higher_for_fast_headers(void **state)
 }
 
 // The budget decides before the check, so a wrong header shows whether its bits count as real work.
-static void fast_header_has_real_work_with_a_tenth_of_the_difficulty(void **state)
+UNIT_TEST(fast_header_has_real_work_with_a_tenth_of_the_difficulty)
 {
-    (void)state;
     struct scene scene;
     struct header header;
     uint8_t bytes[HEADER_SIZE];
@@ -528,27 +508,4 @@ static void fast_header_has_real_work_with_a_tenth_of_the_difficulty(void **stat
         assert_int_equal(give(&scene, bytes, 1), i == 0 ? VERDICT_INVALID : VERDICT_IGNORED);
     }
     scene_close(&scene);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(cheap_forks_come_from_a_budget),
-        cmocka_unit_test(header_over_the_budget_is_not_checked),
-        cmocka_unit_test(cheap_history_is_fetched_whole),
-        cmocka_unit_test(headers_ahead_of_the_clock_do_not_move_the_cut),
-        cmocka_unit_test(asert_header_far_easier_than_the_anchor_comes_only_from_the_daemon),
-        cmocka_unit_test(asert_header_whose_children_are_cheap_is_ignored),
-        cmocka_unit_test(asert_header_three_hours_ahead_is_ignored_until_its_time),
-        cmocka_unit_test(share_with_work_pays_for_its_stale_header),
-        cmocka_unit_test(chain_on_stale_headers_is_fetched_in_a_flood),
-        cmocka_unit_test(header_on_a_parent_that_is_late_is_added_when_the_disk_answers),
-        cmocka_unit_test(share_on_a_header_that_is_late_is_judged_when_the_disk_answers),
-        cmocka_unit_test(answer_ends_at_its_first_invalid_header),
-        cmocka_unit_test(share_pays_only_for_the_last_eight_ancestors_of_its_header),
-        cmocka_unit_test(proof_pays_for_headers_only_with_a_link_near_the_own_target),
-        cmocka_unit_test(asert_limit_is_ten_times_higher_for_fast_headers),
-        cmocka_unit_test(fast_header_has_real_work_with_a_tenth_of_the_difficulty),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,15 +1,11 @@
 // Memory that a single hostile peer can occupy by using all limits at once (docs/protocol/p2p.md,
 // Limits), measured at the allocator, with a real share-chain and network engine.
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
-#include <cmocka.h>
 #include "dht/gossip/peer_message.h"
 #include "dht/gossip/serve.h"
 #include "tests/support/heap.h"
+#include "tests/support/unit.h"
 #include "tests/unit/dht/network/fixture.h"
 #include "tests/unit/node/mining/chain_port/fixture.h"
 
@@ -194,9 +190,8 @@ static void write_half_a_frame(struct siege *siege)
     buffer_clear(&frame);
 }
 
-static void peer_that_does_its_worst_holds_half_a_megabyte(void **state)
+UNIT_TEST(peer_that_does_its_worst_holds_half_a_megabyte)
 {
-    (void)state;
     struct siege siege;
     siege_begin(&siege);
     be_asked(&siege);
@@ -215,12 +210,4 @@ static void peer_that_does_its_worst_holds_half_a_megabyte(void **state)
     assert_false(siege.attacker->is_closed);
     assert_in_range(held_by(&siege), HELD_LEAST, HELD_MAX);
     siege_end(&siege);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(peer_that_does_its_worst_holds_half_a_megabyte),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

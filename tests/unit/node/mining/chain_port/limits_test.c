@@ -4,11 +4,11 @@
 #include "node/mining/chain_port/state.h"
 #include "sharechain/state.h"
 #include "tests/support/test_log.h"
+#include "tests/support/unit.h"
 #include "tests/unit/sharechain/history_fixture.h"
 
-static void plausible_ids_end_at_the_easiest_grain_or_at_half_of_all(void **state)
+UNIT_TEST(plausible_ids_end_at_the_easiest_grain_or_at_half_of_all)
 {
-    (void)state;
     static const struct {
         uint32_t bits;
         uint16_t grains;
@@ -34,9 +34,8 @@ static void plausible_ids_end_at_the_easiest_grain_or_at_half_of_all(void **stat
 }
 
 // A node whose start fails frees parts that it has not made.
-static void freeing_nothing_is_allowed(void **state)
+UNIT_TEST(freeing_nothing_is_allowed)
 {
-    (void)state;
     errno = EIO; // as in the clean-up after a failure
     chain_port_free(NULL);
     port_proof_free(NULL);
@@ -45,7 +44,7 @@ static void freeing_nothing_is_allowed(void **state)
 }
 
 // Sync takes all shares from one peer while it cannot check them.
-static void only_the_other_chain_can_be_unconfirmed(void **state)
+VERSION_TEST(only_the_other_chain_can_be_unconfirmed, 1)
 {
     struct pair pair;
     pair_open(&pair, state, 1);
@@ -62,7 +61,7 @@ static void only_the_other_chain_can_be_unconfirmed(void **state)
     pair_close(&pair);
 }
 
-static void held_links_of_other_sources_stay_when_one_is_forgotten(void **state)
+VERSION_TEST(held_links_of_other_sources_stay_when_one_is_forgotten, 1)
 {
     struct pair pair;
     pair_open(&pair, state, 1);
@@ -136,7 +135,7 @@ static struct chain_proof *prove(struct pair *pair)
 }
 
 // A start without these headers would be too high or too low.
-static void late_header_delays_a_proof_and_the_choice_of_its_start(void **state)
+VERSION_TEST(late_header_delays_a_proof_and_the_choice_of_its_start, 1)
 {
     struct pair pair;
     struct chain_plan plan;
@@ -153,7 +152,7 @@ static void late_header_delays_a_proof_and_the_choice_of_its_start(void **state)
     pair_close(&pair);
 }
 
-static void older_proof_is_accepted_and_freed_beside_a_newer_one(void **state)
+VERSION_TEST(older_proof_is_accepted_and_freed_beside_a_newer_one, 1)
 {
     struct pair pair;
     struct chain_plan plan;
@@ -179,7 +178,7 @@ static void begin_other_chain(struct pair *pair)
 }
 
 // A proof from such a link would continue the other chain, although the own one can take its links.
-static void locator_leaves_out_links_of_the_other_chain_that_the_own_one_has(void **state)
+VERSION_TEST(locator_leaves_out_links_of_the_other_chain_that_the_own_one_has, 1)
 {
     struct pair pair;
     struct hash256 ids[CHAIN_LOCATOR_MAX];
@@ -194,7 +193,7 @@ static void locator_leaves_out_links_of_the_other_chain_that_the_own_one_has(voi
 }
 
 // A peer can repeat its proof at no cost.
-static void refusals_of_a_deep_fork_are_all_counted_and_logged_within_a_budget(void **state)
+VERSION_TEST(refusals_of_a_deep_fork_are_all_counted_and_logged_within_a_budget, 1)
 {
     struct pair pair;
     struct chain_plan plan;
@@ -238,7 +237,7 @@ static struct chain_proof *prove_from_tip(struct pair *pair, uint32_t oldest)
     return proof;
 }
 
-static void start_that_saves_few_links_is_taken_only_if_the_peer_has_pruned_them(void **state)
+VERSION_TEST(start_that_saves_few_links_is_taken_only_if_the_peer_has_pruned_them, 1)
 {
     struct pair pair;
     struct chain_plan plan;
@@ -261,7 +260,7 @@ static void start_that_saves_few_links_is_taken_only_if_the_peer_has_pruned_them
     pair_close(&pair);
 }
 
-static void late_tip_of_the_daemon_delays_a_replacement_and_never_refuses_it(void **state)
+VERSION_TEST(late_tip_of_the_daemon_delays_a_replacement_and_never_refuses_it, 3)
 {
     struct pair pair;
     pair_open(&pair, state, 1);
@@ -283,21 +282,4 @@ static void late_tip_of_the_daemon_delays_a_replacement_and_never_refuses_it(voi
     assert_true(port_sync_end(&pair.sync));
     assert_tip(&pair.b, &proven);
     pair_close(&pair);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(plausible_ids_end_at_the_easiest_grain_or_at_half_of_all),
-        cmocka_unit_test(freeing_nothing_is_allowed),
-        IN_VERSION(only_the_other_chain_can_be_unconfirmed, 1),
-        IN_VERSION(held_links_of_other_sources_stay_when_one_is_forgotten, 1),
-        IN_VERSION(late_header_delays_a_proof_and_the_choice_of_its_start, 1),
-        IN_VERSION(older_proof_is_accepted_and_freed_beside_a_newer_one, 1),
-        IN_VERSION(locator_leaves_out_links_of_the_other_chain_that_the_own_one_has, 1),
-        IN_VERSION(refusals_of_a_deep_fork_are_all_counted_and_logged_within_a_budget, 1),
-        IN_VERSION(start_that_saves_few_links_is_taken_only_if_the_peer_has_pruned_them, 1),
-        IN_VERSION(late_tip_of_the_daemon_delays_a_replacement_and_never_refuses_it, 3),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -3,6 +3,7 @@
 #include <string.h>
 #include "node/mining/chain_port/state.h"
 #include "sharechain/state.h"
+#include "tests/support/unit.h"
 #include "tests/unit/sharechain/history_fixture.h"
 
 #define LINKS 12 // of a new pair; the first six build on one block, and the others on a second one
@@ -74,9 +75,8 @@ static void close_with(struct pair *pair, struct chain_proof *proof)
     pair_close(pair);
 }
 
-static void skeleton_that_does_not_follow_causes_no_request_for_its_header(void **state)
+UNIT_TEST(skeleton_that_does_not_follow_causes_no_request_for_its_header)
 {
-    (void)state;
     struct pair pair, foreign;
     struct chain_proof_state ignored;
     open_in(&pair, 3, 1);
@@ -92,9 +92,8 @@ static void skeleton_that_does_not_follow_causes_no_request_for_its_header(void 
     close_with(&pair, proof);
 }
 
-static void proof_may_begin_at_any_link_in_version_3(void **state)
+UNIT_TEST(proof_may_begin_at_any_link_in_version_3)
 {
-    (void)state;
     struct pair pair;
     struct hash256 id;
     open_in(&pair, 3, 1);
@@ -110,9 +109,8 @@ static void proof_may_begin_at_any_link_in_version_3(void **state)
     close_with(&pair, proof);
 }
 
-static void skeleton_without_the_work_of_a_link_is_refused(void **state)
+UNIT_TEST(skeleton_without_the_work_of_a_link_is_refused)
 {
-    (void)state;
     struct pair pair;
     unsigned refused = 0;
     open_in(&pair, 1, 1);
@@ -126,9 +124,8 @@ static void skeleton_without_the_work_of_a_link_is_refused(void **state)
     pair_close(&pair);
 }
 
-static void only_version_3_limits_the_length_of_a_proof(void **state)
+UNIT_TEST(only_version_3_limits_the_length_of_a_proof)
 {
-    (void)state;
     for (uint8_t version = 1; version <= 3; version += 2) {
         struct pair pair;
         open_in(&pair, version, 1);
@@ -142,10 +139,8 @@ static void only_version_3_limits_the_length_of_a_proof(void **state)
     }
 }
 
-static void locator_leaves_out_the_links_that_a_pruned_peer_cannot_continue_in_version_3(
-    void **state)
+UNIT_TEST(locator_leaves_out_the_links_that_a_pruned_peer_cannot_continue_in_version_3)
 {
-    (void)state;
     for (uint8_t version = 1; version <= 3; version += 2) {
         struct pair pair;
         struct hash256 ids[CHAIN_LOCATOR_MAX];
@@ -159,9 +154,8 @@ static void locator_leaves_out_the_links_that_a_pruned_peer_cannot_continue_in_v
     }
 }
 
-static void chain_is_followed_only_while_it_has_more_work(void **state)
+UNIT_TEST(chain_is_followed_only_while_it_has_more_work)
 {
-    (void)state;
     struct pair pair;
     struct chain_plan plan;
     open_in(&pair, 1, 1);
@@ -177,9 +171,8 @@ static void chain_is_followed_only_while_it_has_more_work(void **state)
     close_with(&pair, proof);
 }
 
-static void anchor_on_the_proven_chain_needs_no_side_body(void **state)
+UNIT_TEST(anchor_on_the_proven_chain_needs_no_side_body)
 {
-    (void)state;
     struct pair pair;
     struct hash256 id;
     open_in(&pair, 1, 1);
@@ -194,9 +187,8 @@ static void anchor_on_the_proven_chain_needs_no_side_body(void **state)
     close_with(&pair, proof);
 }
 
-static void stuck_link_causes_one_start_from_the_base_an_hour_unless_the_clock_is_slow(void **state)
+UNIT_TEST(stuck_link_causes_one_start_from_the_base_an_hour_unless_the_clock_is_slow)
 {
-    (void)state;
     struct pair pair;
     open_in(&pair, 1, 1);
     port_node_give_headers(&pair.b, &pair.a);
@@ -225,9 +217,8 @@ static struct chain_proof *begin_beside(struct pair *pair, uint8_t version, stru
     return proof;
 }
 
-static void complete_chain_waits_half_a_minute_for_the_daemon_in_version_3(void **state)
+UNIT_TEST(complete_chain_waits_half_a_minute_for_the_daemon_in_version_3)
 {
-    (void)state;
     struct pair pair;
     struct chain_plan plan;
     struct chain_proof *proof = begin_beside(&pair, 3, &plan);
@@ -241,9 +232,8 @@ static void complete_chain_waits_half_a_minute_for_the_daemon_in_version_3(void 
     close_with(&pair, proof);
 }
 
-static void shallow_fork_needs_no_daemon_in_version_1(void **state)
+UNIT_TEST(shallow_fork_needs_no_daemon_in_version_1)
 {
-    (void)state;
     struct pair pair;
     struct chain_plan plan;
     struct chain_proof *proof = begin_beside(&pair, 1, &plan);
@@ -252,9 +242,8 @@ static void shallow_fork_needs_no_daemon_in_version_1(void **state)
     close_with(&pair, proof);
 }
 
-static void chain_from_link_1_takes_nothing_on_trust(void **state)
+UNIT_TEST(chain_from_link_1_takes_nothing_on_trust)
 {
-    (void)state;
     struct pair pair;
     struct chain_plan plan;
     struct chain_proof *proof = begin_beside(&pair, 1, &plan);
@@ -270,9 +259,8 @@ static void chain_from_link_1_takes_nothing_on_trust(void **state)
     close_with(&pair, proof);
 }
 
-static void other_chain_is_discarded_after_the_clock_was_set_back_by_a_day(void **state)
+UNIT_TEST(other_chain_is_discarded_after_the_clock_was_set_back_by_a_day)
 {
-    (void)state;
     struct pair pair;
     struct chain_plan plan;
     struct chain_proof *proof = begin_beside(&pair, 1, &plan);
@@ -287,9 +275,8 @@ static void other_chain_is_discarded_after_the_clock_was_set_back_by_a_day(void 
     close_with(&pair, proof);
 }
 
-static void port_lets_go_of_a_chain_that_the_share_chain_has_discarded(void **state)
+UNIT_TEST(port_lets_go_of_a_chain_that_the_share_chain_has_discarded)
 {
-    (void)state;
     struct pair pair;
     struct chain_plan plan;
     struct chain_proof *proof = begin_beside(&pair, 1, &plan);
@@ -299,9 +286,8 @@ static void port_lets_go_of_a_chain_that_the_share_chain_has_discarded(void **st
     close_with(&pair, proof);
 }
 
-static void proof_continues_the_other_chain_as_long_as_that_exists(void **state)
+UNIT_TEST(proof_continues_the_other_chain_as_long_as_that_exists)
 {
-    (void)state;
     struct pair pair;
     struct chain_plan plan;
     struct hash256 ids[CHAIN_LOCATOR_MAX];
@@ -332,9 +318,8 @@ static void proof_continues_the_other_chain_as_long_as_that_exists(void **state)
     close_with(&pair, proof);
 }
 
-static void forgetting_a_fetch_or_a_source_empties_the_other_chain_too(void **state)
+UNIT_TEST(forgetting_a_fetch_or_a_source_empties_the_other_chain_too)
 {
-    (void)state;
     struct pair pair;
     struct chain_plan plan;
     struct sharechain_counts counts;
@@ -352,9 +337,8 @@ static void forgetting_a_fetch_or_a_source_empties_the_other_chain_too(void **st
     close_with(&pair, proof);
 }
 
-static void skeleton_on_an_invalid_header_is_refused(void **state)
+UNIT_TEST(skeleton_on_an_invalid_header_is_refused)
 {
-    (void)state;
     struct pair pair;
     struct hash256 no_work;
     open_in(&pair, 1, 1);
@@ -369,9 +353,8 @@ static void skeleton_on_an_invalid_header_is_refused(void **state)
     close_with(&pair, proof);
 }
 
-static void dropped_proof_begins_no_chain_and_only_a_better_one_is_stored_next(void **state)
+UNIT_TEST(dropped_proof_begins_no_chain_and_only_a_better_one_is_stored_next)
 {
-    (void)state;
     for (uint32_t own_links = 0; own_links <= 2 * LINKS; own_links += 2 * LINKS) {
         struct pair pair;
         struct chain_plan plan;
@@ -392,9 +375,8 @@ static void dropped_proof_begins_no_chain_and_only_a_better_one_is_stored_next(v
     }
 }
 
-static void proof_begins_anew_after_the_links_that_the_other_chain_has(void **state)
+UNIT_TEST(proof_begins_anew_after_the_links_that_the_other_chain_has)
 {
-    (void)state;
     struct pair pair;
     struct chain_plan plan;
     port_proof_free(begin_beside(&pair, 3, &plan));
@@ -429,9 +411,8 @@ static void lengthen(struct trail *trail, size_t count)
     }
 }
 
-static void long_proof_of_version_1_forgets_only_links_far_below_its_start(void **state)
+UNIT_TEST(long_proof_of_version_1_forgets_only_links_far_below_its_start)
 {
-    (void)state;
     static const struct {
         uint8_t version;
         uint32_t links;
@@ -464,9 +445,8 @@ static void long_proof_of_version_1_forgets_only_links_far_below_its_start(void 
     }
 }
 
-static void long_proof_that_must_fit_memory_keeps_no_more_skeletons(void **state)
+UNIT_TEST(long_proof_that_must_fit_memory_keeps_no_more_skeletons)
 {
-    (void)state;
     struct pair pair;
     open_in(&pair, 3, 1);
     port_node_give_headers(&pair.b, &pair.a);
@@ -484,9 +464,8 @@ static void long_proof_that_must_fit_memory_keeps_no_more_skeletons(void **state
     close_with(&pair, proof);
 }
 
-static void headers_stay_from_the_lowest_link_of_all_proofs(void **state)
+UNIT_TEST(headers_stay_from_the_lowest_link_of_all_proofs)
 {
-    (void)state;
     struct pair pair;
     open_in(&pair, 3, 1);
     port_node_give_headers(&pair.b, &pair.a);
@@ -500,9 +479,8 @@ static void headers_stay_from_the_lowest_link_of_all_proofs(void **state)
     close_with(&pair, high);
 }
 
-static void proof_does_not_continue_an_other_chain_that_has_begun_anew(void **state)
+UNIT_TEST(proof_does_not_continue_an_other_chain_that_has_begun_anew)
 {
-    (void)state;
     for (uint8_t version = 1; version <= 3; version += 2) {
         struct pair pair;
         struct chain_plan plan;
@@ -522,9 +500,8 @@ static void proof_does_not_continue_an_other_chain_that_has_begun_anew(void **st
     }
 }
 
-static void proof_does_not_begin_anew_at_the_root_of_the_other_chain(void **state)
+UNIT_TEST(proof_does_not_begin_anew_at_the_root_of_the_other_chain)
 {
-    (void)state;
     struct pair pair;
     struct chain_plan plan;
     port_proof_free(begin_beside(&pair, 3, &plan));
@@ -540,36 +517,4 @@ static void proof_does_not_begin_anew_at_the_root_of_the_other_chain(void **stat
     other->root = root;
     assert_int_equal(proof->from_height, margin + 2);
     close_with(&pair, proof);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(skeleton_that_does_not_follow_causes_no_request_for_its_header),
-        cmocka_unit_test(proof_may_begin_at_any_link_in_version_3),
-        cmocka_unit_test(skeleton_without_the_work_of_a_link_is_refused),
-        cmocka_unit_test(only_version_3_limits_the_length_of_a_proof),
-        cmocka_unit_test(
-            locator_leaves_out_the_links_that_a_pruned_peer_cannot_continue_in_version_3),
-        cmocka_unit_test(chain_is_followed_only_while_it_has_more_work),
-        cmocka_unit_test(anchor_on_the_proven_chain_needs_no_side_body),
-        cmocka_unit_test(
-            stuck_link_causes_one_start_from_the_base_an_hour_unless_the_clock_is_slow),
-        cmocka_unit_test(complete_chain_waits_half_a_minute_for_the_daemon_in_version_3),
-        cmocka_unit_test(shallow_fork_needs_no_daemon_in_version_1),
-        cmocka_unit_test(chain_from_link_1_takes_nothing_on_trust),
-        cmocka_unit_test(other_chain_is_discarded_after_the_clock_was_set_back_by_a_day),
-        cmocka_unit_test(port_lets_go_of_a_chain_that_the_share_chain_has_discarded),
-        cmocka_unit_test(proof_continues_the_other_chain_as_long_as_that_exists),
-        cmocka_unit_test(forgetting_a_fetch_or_a_source_empties_the_other_chain_too),
-        cmocka_unit_test(skeleton_on_an_invalid_header_is_refused),
-        cmocka_unit_test(dropped_proof_begins_no_chain_and_only_a_better_one_is_stored_next),
-        cmocka_unit_test(proof_begins_anew_after_the_links_that_the_other_chain_has),
-        cmocka_unit_test(long_proof_of_version_1_forgets_only_links_far_below_its_start),
-        cmocka_unit_test(long_proof_that_must_fit_memory_keeps_no_more_skeletons),
-        cmocka_unit_test(headers_stay_from_the_lowest_link_of_all_proofs),
-        cmocka_unit_test(proof_does_not_continue_an_other_chain_that_has_begun_anew),
-        cmocka_unit_test(proof_does_not_begin_anew_at_the_root_of_the_other_chain),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -2,6 +2,7 @@
 #include "node/coin/pow/target.h"
 #include "node/mining/chain_port/state.h"
 #include "tests/support/hanging_store.h"
+#include "tests/support/unit.h"
 #include "tests/unit/sharechain/history_fixture.h"
 
 static void open_pair(struct pair *pair)
@@ -41,9 +42,8 @@ static struct made_share make_scrypt_link(struct pair *pair)
     }
 }
 
-static void wrong_body_is_a_fault_until_the_link_has_its_own(void **state)
+UNIT_TEST(wrong_body_is_a_fault_until_the_link_has_its_own)
 {
-    (void)state;
     struct pair pair;
     open_pair(&pair);
     struct made_share grain = pair_make(&pair, &pair.a, MAKER_GRAIN);
@@ -65,9 +65,8 @@ static void wrong_body_is_a_fault_until_the_link_has_its_own(void **state)
     pair_close(&pair);
 }
 
-static void only_a_credited_share_with_the_tag_proves_work(void **state)
+UNIT_TEST(only_a_credited_share_with_the_tag_proves_work)
 {
-    (void)state;
     struct pair pair;
     struct hanging_store hanging;
     uint8_t tag[SHARE_NODE_TAG_SIZE];
@@ -88,9 +87,8 @@ static void only_a_credited_share_with_the_tag_proves_work(void **state)
     pair_close(&pair);
 }
 
-static void tip_of_an_unpruned_chain_serves_from_link_1(void **state)
+UNIT_TEST(tip_of_an_unpruned_chain_serves_from_link_1)
 {
-    (void)state;
     struct pair pair;
     struct chain_tip tip;
     open_pair(&pair);
@@ -102,9 +100,8 @@ static void tip_of_an_unpruned_chain_serves_from_link_1(void **state)
     pair_close(&pair);
 }
 
-static void budget_for_slow_hashes_spares_decidable_and_fetched_shares(void **state)
+UNIT_TEST(budget_for_slow_hashes_spares_decidable_and_fetched_shares)
 {
-    (void)state;
     struct pair pair;
     struct chain_params params;
     const struct token_limit limit = {.count = 100, .per_ms = 1000, .burst = 400};
@@ -131,9 +128,8 @@ static void count_hash(void *context, uint64_t token, const uint8_t header[HEADE
     ++*(unsigned *)context;
 }
 
-static void fast_hashes_need_no_hasher(void **state)
+UNIT_TEST(fast_hashes_need_no_hasher)
 {
-    (void)state;
     struct pair pair;
     unsigned hashes = 0;
     open_pair(&pair);
@@ -143,9 +139,8 @@ static void fast_hashes_need_no_hasher(void **state)
     pair_close(&pair);
 }
 
-static void result_of_the_hasher_is_used_once_it_has_arrived(void **state)
+UNIT_TEST(result_of_the_hasher_is_used_once_it_has_arrived)
 {
-    (void)state;
     struct pair pair;
     struct chain_params params;
     struct hash256 no_work;
@@ -180,9 +175,8 @@ static void result_of_the_hasher_is_used_once_it_has_arrived(void **state)
     pair_close(&pair);
 }
 
-static void answer_has_only_32_new_headers_hashed_on_the_loop(void **state)
+UNIT_TEST(answer_has_only_32_new_headers_hashed_on_the_loop)
 {
-    (void)state;
     struct pair pair;
     struct chain_params params;
     uint8_t headers[34][HEADER_SIZE];
@@ -212,9 +206,8 @@ static uint64_t much_pending(const struct store *store)
     return 9u << 20;
 }
 
-static void tidying_waits_while_the_disk_lags(void **state)
+UNIT_TEST(tidying_waits_while_the_disk_lags)
 {
-    (void)state;
     struct pair pair;
     open_pair(&pair);
     const struct store_kind *kind = pair.a.store->kind;
@@ -234,9 +227,8 @@ static void tidying_waits_while_the_disk_lags(void **state)
     pair_close(&pair);
 }
 
-static void tidying_takes_one_step_a_second_while_the_disk_is_silent(void **state)
+UNIT_TEST(tidying_takes_one_step_a_second_while_the_disk_is_silent)
 {
-    (void)state;
     struct pair pair;
     struct hanging_store hanging;
     open_pair(&pair);
@@ -251,9 +243,8 @@ static void tidying_takes_one_step_a_second_while_the_disk_is_silent(void **stat
     pair_close(&pair);
 }
 
-static void fetched_share_is_kept_however_far_from_the_tip(void **state)
+UNIT_TEST(fetched_share_is_kept_however_far_from_the_tip)
 {
-    (void)state;
     struct pair pair;
     open_pair(&pair);
     pair_grow(&pair, &pair.a, pair.pool.horizon);
@@ -267,9 +258,8 @@ static void fetched_share_is_kept_however_far_from_the_tip(void **state)
     pair_close(&pair);
 }
 
-static void late_reads_are_repeated_once_a_second_or_when_the_disk_answers(void **state)
+UNIT_TEST(late_reads_are_repeated_once_a_second_or_when_the_disk_answers)
 {
-    (void)state;
     struct pair pair;
     open_pair(&pair);
     struct chain_port *port = pair.a.port;
@@ -312,9 +302,8 @@ static bool holds(const struct pair *pair, uint32_t number)
     return port_holds(pair->b.port, &id);
 }
 
-static void held_links_are_dropped_from_the_source_that_holds_most(void **state)
+UNIT_TEST(held_links_are_dropped_from_the_source_that_holds_most)
 {
-    (void)state;
     struct pair pair;
     open_pair(&pair);
     hold(&pair, 1, 1, CHAIN_PORT_HELD_BODY + 1);
@@ -332,9 +321,8 @@ static void held_links_are_dropped_from_the_source_that_holds_most(void **state)
     pair_close(&pair);
 }
 
-static void held_link_lacks_nothing_and_keeps_its_body(void **state)
+UNIT_TEST(held_link_lacks_nothing_and_keeps_its_body)
 {
-    (void)state;
     struct pair pair;
     struct hash256 id;
     uint32_t source;
@@ -358,24 +346,4 @@ static void held_link_lacks_nothing_and_keeps_its_body(void **state)
         made_share_clear(&made);
     }
     pair_close(&pair);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(wrong_body_is_a_fault_until_the_link_has_its_own),
-        cmocka_unit_test(only_a_credited_share_with_the_tag_proves_work),
-        cmocka_unit_test(tip_of_an_unpruned_chain_serves_from_link_1),
-        cmocka_unit_test(budget_for_slow_hashes_spares_decidable_and_fetched_shares),
-        cmocka_unit_test(fast_hashes_need_no_hasher),
-        cmocka_unit_test(result_of_the_hasher_is_used_once_it_has_arrived),
-        cmocka_unit_test(answer_has_only_32_new_headers_hashed_on_the_loop),
-        cmocka_unit_test(tidying_waits_while_the_disk_lags),
-        cmocka_unit_test(tidying_takes_one_step_a_second_while_the_disk_is_silent),
-        cmocka_unit_test(fetched_share_is_kept_however_far_from_the_tip),
-        cmocka_unit_test(late_reads_are_repeated_once_a_second_or_when_the_disk_answers),
-        cmocka_unit_test(held_links_are_dropped_from_the_source_that_holds_most),
-        cmocka_unit_test(held_link_lacks_nothing_and_keeps_its_body),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

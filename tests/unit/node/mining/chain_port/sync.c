@@ -1,12 +1,10 @@
 // The engine in dht/sync between two nodes of fixture.h.
-#include <setjmp.h>
-#include <stdarg.h>
 #include <stdlib.h>
-#include <cmocka.h>
 #include "dht/gossip/serve.h"
 #include "dht/sync/sync.h"
 #include "node/mining/chain_port/state.h"
 #include "sharechain/state.h"
+#include "tests/support/unit.h"
 #include "tests/unit/node/mining/chain_port/fixture.h"
 
 #define REQUESTS_MAX 64

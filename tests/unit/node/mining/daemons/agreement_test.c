@@ -1,13 +1,9 @@
 // A postponed upgrade on the real chain of Bitcoin Cash, whose bits follow ASERT.
 #include "node/mining/daemons/agreement.h"
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
-#include <cmocka.h>
 #include "node/mining/work/daemon_mint.h"
 #include "sharechain/pool/built_in.h"
 #include "tests/support/share_maker.h"
+#include "tests/support/unit.h"
 
 #define SLOW_SUBSIDY 312500000
 
@@ -62,9 +58,8 @@ static void assert_solo_by_old_rules(struct scene *scene)
     block_template_release(made);
 }
 
-static void daemon_without_the_upgrade_differs_from_the_first_fast_block_on(void **state)
+UNIT_TEST(daemon_without_the_upgrade_differs_from_the_first_fast_block_on)
 {
-    (void)state;
     struct env env;
     struct maker_random random;
     struct pool pool;
@@ -103,12 +98,4 @@ static void daemon_without_the_upgrade_differs_from_the_first_fast_block_on(void
     sharechain_free(chain);
     store_close(store);
     maker_env_clear(&env);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(daemon_without_the_upgrade_differs_from_the_first_fast_block_on),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

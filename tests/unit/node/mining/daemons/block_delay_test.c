@@ -1,10 +1,6 @@
 // The auxiliary chain, whose blocks any share can name. The scenes cover headers.
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
-#include <cmocka.h>
 #include "node/mining/daemons/block_delay.h"
+#include "tests/support/unit.h"
 
 static void note(struct block_delay *block_delay, uint8_t id, int64_t height, int total)
 {
@@ -17,9 +13,8 @@ static int follow(struct block_delay *block_delay, uint8_t height, int total)
                                    total);
 }
 
-static void overlapping_delays_count_once_from_the_first_news(void **state)
+UNIT_TEST(overlapping_delays_count_once_from_the_first_news)
 {
-    (void)state;
     struct block_delay block_delay = {.count = 0};
     follow(&block_delay, 1, 0);
     note(&block_delay, 2, 2, 10);
@@ -30,9 +25,8 @@ static void overlapping_delays_count_once_from_the_first_news(void **state)
     assert_int_equal(follow(&block_delay, 4, 40), 10);
 }
 
-static void invented_blocks_neither_count_nor_fill_the_list_for_good(void **state)
+UNIT_TEST(invented_blocks_neither_count_nor_fill_the_list_for_good)
 {
-    (void)state;
     struct block_delay block_delay = {.count = 0};
     follow(&block_delay, 1, 0);
     note(&block_delay, 99, 2, 0);
@@ -42,23 +36,12 @@ static void invented_blocks_neither_count_nor_fill_the_list_for_good(void **stat
     assert_int_equal(follow(&block_delay, 2, 30), 5);
 }
 
-static void time_without_a_source_does_not_count(void **state)
+UNIT_TEST(time_without_a_source_does_not_count)
 {
-    (void)state;
     struct block_delay block_delay = {.count = 0};
     follow(&block_delay, 1, 0);
     note(&block_delay, 2, 2, 10);
     block_delay_interrupt(&block_delay);
     note(&block_delay, 2, 2, 20);
     assert_int_equal(follow(&block_delay, 2, 30), 0);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(overlapping_delays_count_once_from_the_first_news),
-        cmocka_unit_test(invented_blocks_neither_count_nor_fill_the_list_for_good),
-        cmocka_unit_test(time_without_a_source_does_not_count),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,13 +1,9 @@
 // How long the bytes of a found block are kept, and when they go to the daemons again.
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
-#include <cmocka.h>
 #include "tests/support/hanging_store.h"
 #include "tests/support/test_log.h"
+#include "tests/support/unit.h"
 #include "tests/unit/node/node_fixture.h"
 
 static const uint8_t bytes[] = "the whole block";
@@ -36,7 +32,8 @@ static size_t submissions(struct node_fixture *fixture)
     return view.submissions_count;
 }
 
-static void refused_block_is_kept_until_every_daemon_has_refused_it(void **state)
+UNIT_TEST(refused_block_is_kept_until_every_daemon_has_refused_it, node_fixture_set_up,
+          node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     struct ledger_block *block = keep_block(fixture);
@@ -48,7 +45,7 @@ static void refused_block_is_kept_until_every_daemon_has_refused_it(void **state
     assert_false(block->find.is_kept);
 }
 
-static void taken_block_is_kept_until_it_is_mature(void **state)
+UNIT_TEST(taken_block_is_kept_until_it_is_mature, node_fixture_set_up, node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     struct ledger_block *block = keep_block(fixture);
@@ -60,7 +57,8 @@ static void taken_block_is_kept_until_it_is_mature(void **state)
     assert_false(block->find.is_kept);
 }
 
-static void block_that_a_daemon_has_lost_goes_to_it_again(void **state)
+UNIT_TEST(block_that_a_daemon_has_lost_goes_to_it_again, node_fixture_set_up,
+          node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     struct ledger_block *block = keep_block(fixture);
@@ -81,7 +79,8 @@ static void block_that_a_daemon_has_lost_goes_to_it_again(void **state)
     }
 }
 
-static void block_is_not_submitted_again_during_its_first_submission(void **state)
+UNIT_TEST(block_is_not_submitted_again_during_its_first_submission, node_fixture_set_up,
+          node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     struct ledger *ledger = fixture->node.books.ledger;
@@ -94,7 +93,8 @@ static void block_is_not_submitted_again_during_its_first_submission(void **stat
     assert_int_equal(submissions(fixture), 0);
 }
 
-static void block_that_nobody_took_goes_to_the_daemons_at_the_next_start(void **state)
+UNIT_TEST(block_that_nobody_took_goes_to_the_daemons_at_the_next_start, node_fixture_set_up,
+          node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     judge(fixture, keep_block(fixture), BLOCK_ACCEPTED, true);
@@ -107,7 +107,8 @@ static void block_that_nobody_took_goes_to_the_daemons_at_the_next_start(void **
     assert_int_equal(submissions(fixture), 2);
 }
 
-static void block_is_submitted_again_when_the_disk_has_supplied_its_bytes(void **state)
+UNIT_TEST(block_is_submitted_again_when_the_disk_has_supplied_its_bytes, node_fixture_set_up,
+          node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     struct idle_node *node = &fixture->node;
@@ -121,7 +122,8 @@ static void block_is_submitted_again_when_the_disk_has_supplied_its_bytes(void *
     assert_int_equal(submissions(fixture), 1);
 }
 
-static void block_outside_the_chain_is_submitted_again_only_if_no_daemon_was_reached(void **state)
+UNIT_TEST(block_outside_the_chain_is_submitted_again_only_if_no_daemon_was_reached,
+          node_fixture_set_up, node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     struct ledger_block *block = keep_block(fixture);
@@ -136,7 +138,7 @@ static void block_outside_the_chain_is_submitted_again_only_if_no_daemon_was_rea
     assert_int_equal(block->find.offer, OFFER_NONE);
 }
 
-static void bytes_of_an_orphan_go_when_it_cannot_return(void **state)
+UNIT_TEST(bytes_of_an_orphan_go_when_it_cannot_return, node_fixture_set_up, node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     struct ledger_block *block = keep_block(fixture);
@@ -148,7 +150,7 @@ static void bytes_of_an_orphan_go_when_it_cannot_return(void **state)
 }
 
 // After a restart it is watched, too, and no daemon has it in its chain.
-static void refused_block_is_not_told_as_an_orphan(void **state)
+UNIT_TEST(refused_block_is_not_told_as_an_orphan, node_fixture_set_up, node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     struct ledger_block *block = keep_block(fixture);
@@ -159,7 +161,7 @@ static void refused_block_is_not_told_as_an_orphan(void **state)
 }
 
 // Another node of the pool gave it to its daemon while ours was away.
-static void block_that_others_delivered_is_known(void **state)
+UNIT_TEST(block_that_others_delivered_is_known, node_fixture_set_up, node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     struct ledger_block *block = keep_block(fixture);
@@ -168,7 +170,8 @@ static void block_that_others_delivered_is_known(void **state)
     assert_int_equal(block->find.fate, BLOCK_KNOWN);
 }
 
-static void copy_that_a_peer_relays_cannot_decide_the_fate_of_an_own_block(void **state)
+UNIT_TEST(copy_that_a_peer_relays_cannot_decide_the_fate_of_an_own_block, node_fixture_set_up,
+          node_fixture_tear_down)
 {
     static const uint8_t altered[HEADER_SIZE + 1] = {0};
     struct node_fixture *fixture = *state;
@@ -210,7 +213,8 @@ static void end_observing(struct node_fixture *fixture, struct observed *observe
     free(observed);
 }
 
-static void each_change_of_state_is_published_and_an_orphan_is_logged_once(void **state)
+UNIT_TEST(each_change_of_state_is_published_and_an_orphan_is_logged_once, node_fixture_set_up,
+          node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     struct ledger_block *block = keep_block(fixture);
@@ -226,7 +230,8 @@ static void each_change_of_state_is_published_and_an_orphan_is_logged_once(void 
     end_observing(fixture, observed);
 }
 
-static void result_of_a_block_of_a_peer_is_only_logged_and_a_good_one_is_no_warning(void **state)
+UNIT_TEST(result_of_a_block_of_a_peer_is_only_logged_and_a_good_one_is_no_warning,
+          node_fixture_set_up, node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     struct node_blocks *blocks = &fixture->node.mining.coins[COIN_OWN].blocks;
@@ -255,7 +260,8 @@ static uint64_t count_measured(const struct prometheus_histogram *times)
     return count;
 }
 
-static void time_to_the_first_answer_of_a_daemon_is_measured_once(void **state)
+UNIT_TEST(time_to_the_first_answer_of_a_daemon_is_measured_once, node_fixture_set_up_merged,
+          node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     const struct prometheus_histogram *times =
@@ -287,7 +293,8 @@ static void place_above_chain(struct node_fixture *fixture, const struct ledger_
                           &(struct chain_query_question){.height = block->height}, NULL);
 }
 
-static void bytes_stay_until_the_daemon_has_shown_a_final_state(void **state)
+UNIT_TEST(bytes_stay_until_the_daemon_has_shown_a_final_state, node_fixture_set_up,
+          node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     struct hanging_store hanging;
@@ -302,7 +309,8 @@ static void bytes_stay_until_the_daemon_has_shown_a_final_state(void **state)
     assert_true(block->state == BLOCK_IN_CHAIN && block->find.is_kept);
 }
 
-static void late_offer_keeps_its_cause_and_waits_for_a_daemon(void **state)
+UNIT_TEST(late_offer_keeps_its_cause_and_waits_for_a_daemon, node_fixture_set_up,
+          node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     struct node_blocks *blocks = &fixture->node.mining.coins[COIN_OWN].blocks;
@@ -328,7 +336,7 @@ static void late_offer_keeps_its_cause_and_waits_for_a_daemon(void **state)
     end_observing(fixture, observed);
 }
 
-static void block_without_bytes_costs_no_read(void **state)
+UNIT_TEST(block_without_bytes_costs_no_read, node_fixture_set_up, node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     struct node_blocks *blocks = &fixture->node.mining.coins[COIN_OWN].blocks;
@@ -347,31 +355,4 @@ static void block_without_bytes_costs_no_read(void **state)
     fixture->node.books.ledger = NULL; // the daemons are opened before the books
     blocks_resume(blocks);
     fixture->node.books.ledger = ledger;
-}
-
-#define NODE_TEST(f) cmocka_unit_test_setup_teardown(f, node_fixture_set_up, node_fixture_tear_down)
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        NODE_TEST(refused_block_is_kept_until_every_daemon_has_refused_it),
-        NODE_TEST(taken_block_is_kept_until_it_is_mature),
-        NODE_TEST(block_that_a_daemon_has_lost_goes_to_it_again),
-        NODE_TEST(block_is_not_submitted_again_during_its_first_submission),
-        NODE_TEST(block_that_nobody_took_goes_to_the_daemons_at_the_next_start),
-        NODE_TEST(block_is_submitted_again_when_the_disk_has_supplied_its_bytes),
-        NODE_TEST(block_outside_the_chain_is_submitted_again_only_if_no_daemon_was_reached),
-        NODE_TEST(bytes_of_an_orphan_go_when_it_cannot_return),
-        NODE_TEST(refused_block_is_not_told_as_an_orphan),
-        NODE_TEST(block_that_others_delivered_is_known),
-        NODE_TEST(copy_that_a_peer_relays_cannot_decide_the_fate_of_an_own_block),
-        NODE_TEST(each_change_of_state_is_published_and_an_orphan_is_logged_once),
-        NODE_TEST(result_of_a_block_of_a_peer_is_only_logged_and_a_good_one_is_no_warning),
-        cmocka_unit_test_setup_teardown(time_to_the_first_answer_of_a_daemon_is_measured_once,
-                                        node_fixture_set_up_merged, node_fixture_tear_down),
-        NODE_TEST(bytes_stay_until_the_daemon_has_shown_a_final_state),
-        NODE_TEST(late_offer_keeps_its_cause_and_waits_for_a_daemon),
-        NODE_TEST(block_without_bytes_costs_no_read),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

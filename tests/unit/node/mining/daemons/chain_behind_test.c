@@ -1,9 +1,5 @@
 // The rules of chains whose real blocks are too hard for a test. tests/world has the others.
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
-#include <cmocka.h>
+#include "tests/support/unit.h"
 #include "tests/unit/node/node_fixture.h"
 
 #define MINUTE_MS INT64_C(60000)
@@ -30,7 +26,8 @@ static enum behind_state judge(struct node_fixture *fixture, struct look *look, 
     return look->behind.state;
 }
 
-static void headers_below_the_usual_difficulty_do_not_lead(void **state)
+UNIT_TEST(headers_below_the_usual_difficulty_do_not_lead, node_fixture_set_up_merged,
+          node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     const struct header_chain *headers = sharechain_headers(fixture->node.sharechain);
@@ -43,7 +40,8 @@ static void headers_below_the_usual_difficulty_do_not_lead(void **state)
     assert_int_equal(judge(fixture, &look, 60), BEHIND_NO);
 }
 
-static void auxiliary_daemon_is_behind_after_twenty_minutes_without_any_share(void **state)
+UNIT_TEST(auxiliary_daemon_is_behind_after_twenty_minutes_without_any_share,
+          node_fixture_set_up_merged, node_fixture_tear_down)
 {
     struct look look = {.coin = COIN_AUX,
                         .newest = {.prev = {{1}}, .time = 1360, .min_time = 1000}};
@@ -56,14 +54,16 @@ static void auxiliary_daemon_is_behind_after_twenty_minutes_without_any_share(vo
     assert_int_equal(judge(*state, &look, 50), BEHIND_PROVEN);
 }
 
-static void old_auxiliary_tip_counts_from_before_the_start(void **state)
+UNIT_TEST(old_auxiliary_tip_counts_from_before_the_start, node_fixture_set_up_merged,
+          node_fixture_tear_down)
 {
     struct look look = {.coin = COIN_AUX,
                         .newest = {.prev = {{1}}, .time = 3400, .min_time = 1000}};
     assert_int_equal(judge(*state, &look, 0), BEHIND_PROVEN);
 }
 
-static void block_of_a_borrower_is_no_sign_of_life(void **state)
+UNIT_TEST(block_of_a_borrower_is_no_sign_of_life, node_fixture_set_up_merged,
+          node_fixture_tear_down)
 {
     struct look look = {.coin = COIN_AUX,
                         .newest = {.prev = {{1}}, .time = 1360, .min_time = 1000},
@@ -72,18 +72,4 @@ static void block_of_a_borrower_is_no_sign_of_life(void **state)
     look.newest.prev.bytes[0]++;
     judge(*state, &look, 10);
     assert_int_equal(judge(*state, &look, 20), BEHIND_PROVEN);
-}
-
-#define LAG_TEST(name)                                                                             \
-    cmocka_unit_test_setup_teardown(name, node_fixture_set_up_merged, node_fixture_tear_down)
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        LAG_TEST(headers_below_the_usual_difficulty_do_not_lead),
-        LAG_TEST(auxiliary_daemon_is_behind_after_twenty_minutes_without_any_share),
-        LAG_TEST(old_auxiliary_tip_counts_from_before_the_start),
-        LAG_TEST(block_of_a_borrower_is_no_sign_of_life),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

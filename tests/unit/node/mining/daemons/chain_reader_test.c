@@ -1,17 +1,13 @@
 // The requests that the reader sends, and their times. This file replaces the daemons
 // (daemon/chain_query.h) and the event loop; the ledger is the real one.
 #include "node/mining/daemons/chain_reader.h"
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
-#include <cmocka.h>
 #include "node/books/payments/coinbases.h"
 #include "node/mining/daemons/daemons.h"
 #include "tests/support/hanging_store.h"
 #include "tests/support/test_log.h"
+#include "tests/support/unit.h"
 #include "tests/unit/node/mining/chain_port/fixture.h"
 
 #define BEGIN_MS 1000000
@@ -236,7 +232,7 @@ static size_t count_warnings(const struct test *test)
     return test_log_count(&test->lines, "does not supply a block");
 }
 
-static void daemon_gets_a_pause_after_a_slow_block_and_before_the_newest_one(void **state)
+UNIT_TEST(daemon_gets_a_pause_after_a_slow_block_and_before_the_newest_one, set_up, tear_down)
 {
     struct test *test = *state;
     test->backend.tip = 3;
@@ -254,7 +250,7 @@ static void daemon_gets_a_pause_after_a_slow_block_and_before_the_newest_one(voi
     assert_pause(test, 3000);
 }
 
-static void incomplete_answer_and_a_shorter_chain_are_asked_again_after_a_second(void **state)
+UNIT_TEST(incomplete_answer_and_a_shorter_chain_are_asked_again_after_a_second, set_up, tear_down)
 {
     struct test *test = *state;
     ledger_add(test->books.ledger, &(struct ledger_block){.coin = COIN_AUX, .height = 5});
@@ -271,7 +267,7 @@ static void incomplete_answer_and_a_shorter_chain_are_asked_again_after_a_second
     assert_true(turn(test, 0) && test->backend.count == 0 && test->backend.height == 1);
 }
 
-static void answer_about_another_height_does_not_name_the_wanted_block(void **state)
+UNIT_TEST(answer_about_another_height_does_not_name_the_wanted_block, set_up, tear_down)
 {
     struct test *test = *state;
     ledger_add(test->books.ledger, &(struct ledger_block){COIN_AUX, id_at(5), .height = 5});
@@ -281,7 +277,8 @@ static void answer_about_another_height_does_not_name_the_wanted_block(void **st
     expect_block(test, 1, 0);
 }
 
-static void daemon_that_fails_five_times_is_replaced_and_only_the_last_leaves_a_gap(void **state)
+UNIT_TEST(daemon_that_fails_five_times_is_replaced_and_only_the_last_leaves_a_gap, set_up,
+          tear_down)
 {
     struct test *test = *state;
     test->backend.working = 3;
@@ -299,7 +296,7 @@ static void daemon_that_fails_five_times_is_replaced_and_only_the_last_leaves_a_
     expect_block(test, 2, 0);
 }
 
-static void daemon_that_has_refused_is_asked_again_if_no_other_is_left(void **state)
+UNIT_TEST(daemon_that_has_refused_is_asked_again_if_no_other_is_left, set_up, tear_down)
 {
     struct test *test = *state;
     test->backend.working = 3;
@@ -322,7 +319,7 @@ static void leave_two_unread(struct test *test)
     assert_int_equal(count_warnings(test), 1);
 }
 
-static void refused_blocks_are_requested_at_doubling_times_and_from_a_new_daemon(void **state)
+UNIT_TEST(refused_blocks_are_requested_at_doubling_times_and_from_a_new_daemon, set_up, tear_down)
 {
     struct test *test = *state;
     leave_two_unread(test);
@@ -341,7 +338,7 @@ static void refused_blocks_are_requested_at_doubling_times_and_from_a_new_daemon
     assert_true(turn(test, 1));
 }
 
-static void new_gap_shortens_the_wait_of_earlier_ones(void **state)
+UNIT_TEST(new_gap_shortens_the_wait_of_earlier_ones, set_up, tear_down)
 {
     struct test *test = *state;
     leave_two_unread(test);
@@ -355,7 +352,7 @@ static void new_gap_shortens_the_wait_of_earlier_ones(void **state)
     assert_true(turn(test, 60000));
 }
 
-static void daemon_that_had_an_old_block_is_asked_first_for_old_blocks_only(void **state)
+UNIT_TEST(daemon_that_had_an_old_block_is_asked_first_for_old_blocks_only, set_up, tear_down)
 {
     struct test *test = *state;
     leave_two_unread(test);
@@ -369,7 +366,7 @@ static void daemon_that_had_an_old_block_is_asked_first_for_old_blocks_only(void
     expect_block(test, 1, 1);
 }
 
-static void block_that_the_ledger_no_longer_wants_is_dropped(void **state)
+UNIT_TEST(block_that_the_ledger_no_longer_wants_is_dropped, set_up, tear_down)
 {
     struct test *test = *state;
     expect_block(test, 1, 0);
@@ -397,7 +394,7 @@ static void finish_scan(struct test *test)
     }
 }
 
-static void silent_store_gets_no_blocks(void **state)
+UNIT_TEST(silent_store_gets_no_blocks, set_up, tear_down)
 {
     struct test *test = *state;
     struct hanging_store hanging;
@@ -407,7 +404,7 @@ static void silent_store_gets_no_blocks(void **state)
     assert_true(turn(test, 0));
 }
 
-static void reader_pauses_between_txids(void **state)
+UNIT_TEST(reader_pauses_between_txids, set_up, tear_down)
 {
     struct test *test = *state;
     struct hanging_store hanging;
@@ -426,7 +423,7 @@ static void reader_pauses_between_txids(void **state)
     assert_int_equal(test->loop.timer.at.ms, MONO_NEVER.ms);
 }
 
-static void scan_is_a_gap_after_five_seconds_behind_or_at_once_without_a_daemon(void **state)
+UNIT_TEST(scan_is_a_gap_after_five_seconds_behind_or_at_once_without_a_daemon, set_up, tear_down)
 {
     struct test *test = *state;
     for (int i = 0; i < 2; i++) {
@@ -448,7 +445,7 @@ static void scan_is_a_gap_after_five_seconds_behind_or_at_once_without_a_daemon(
     assert_int_equal(count_gaps(test), 1);
 }
 
-static void pool_with_one_coin_has_no_auxiliary_chain_to_read(void **state)
+UNIT_TEST(pool_with_one_coin_has_no_auxiliary_chain_to_read, set_up, tear_down)
 {
     struct test *test = *state;
     struct pool pool;
@@ -462,7 +459,7 @@ static void pool_with_one_coin_has_no_auxiliary_chain_to_read(void **state)
     assert_string_equal(chain_reader_name(&test->reader), pool.chain->name);
 }
 
-static void questions_go_on_without_a_pause_while_no_block_is_wanted(void **state)
+UNIT_TEST(questions_go_on_without_a_pause_while_no_block_is_wanted, set_up, tear_down)
 {
     struct test *test = *state;
     finish_scan(test);
@@ -473,7 +470,7 @@ static void questions_go_on_without_a_pause_while_no_block_is_wanted(void **stat
     }
 }
 
-static void block_that_is_wanted_for_another_reason_begins_with_the_daemon_in_use(void **state)
+UNIT_TEST(block_that_is_wanted_for_another_reason_begins_with_the_daemon_in_use, set_up, tear_down)
 {
     struct test *test = *state;
     finish_scan(test);
@@ -486,7 +483,7 @@ static void block_that_is_wanted_for_another_reason_begins_with_the_daemon_in_us
     expect_block(test, test->backend.tip, 0);
 }
 
-static void backlog_of_a_release_is_read_downwards_after_new_blocks(void **state)
+UNIT_TEST(backlog_of_a_release_is_read_downwards_after_new_blocks, set_up, tear_down)
 {
     struct test *test = *state;
     const uint8_t backlog_key[] = {COIN_AUX, 0};
@@ -505,28 +502,4 @@ static void backlog_of_a_release_is_read_downwards_after_new_blocks(void **state
         supply(test, true);
     }
     assert_false(turn(test, 10000));
-}
-
-int main(void)
-{
-#define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
-    const struct CMUnitTest tests[] = {
-        TEST(daemon_gets_a_pause_after_a_slow_block_and_before_the_newest_one),
-        TEST(incomplete_answer_and_a_shorter_chain_are_asked_again_after_a_second),
-        TEST(answer_about_another_height_does_not_name_the_wanted_block),
-        TEST(daemon_that_fails_five_times_is_replaced_and_only_the_last_leaves_a_gap),
-        TEST(daemon_that_has_refused_is_asked_again_if_no_other_is_left),
-        TEST(refused_blocks_are_requested_at_doubling_times_and_from_a_new_daemon),
-        TEST(new_gap_shortens_the_wait_of_earlier_ones),
-        TEST(daemon_that_had_an_old_block_is_asked_first_for_old_blocks_only),
-        TEST(block_that_the_ledger_no_longer_wants_is_dropped),
-        TEST(silent_store_gets_no_blocks),
-        TEST(reader_pauses_between_txids),
-        TEST(scan_is_a_gap_after_five_seconds_behind_or_at_once_without_a_daemon),
-        TEST(pool_with_one_coin_has_no_auxiliary_chain_to_read),
-        TEST(questions_go_on_without_a_pause_while_no_block_is_wanted),
-        TEST(block_that_is_wanted_for_another_reason_begins_with_the_daemon_in_use),
-        TEST(backlog_of_a_release_is_read_downwards_after_new_blocks),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

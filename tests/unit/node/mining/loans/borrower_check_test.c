@@ -1,11 +1,7 @@
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdlib.h>
-#include <cmocka.h>
 #include "node/mining/loans/borrower_check.h"
 #include "tests/support/share_maker.h"
+#include "tests/support/unit.h"
 
 #define SUBSIDY   UINT64_C(5000000000)
 #define VALUE_MAX (UINT64_C(1) << 53)
@@ -98,7 +94,7 @@ static struct loan_check check(struct headers *headers, enum coin coin,
         assert_int_equal(check(*state, coin, &altered).verdict, wanted);                           \
     } while (0)
 
-static void template_must_follow_the_rules_of_shares(void **state)
+UNIT_TEST(template_must_follow_the_rules_of_shares, set_up, tear_down)
 {
     struct headers *headers = *state;
     ASSERT_VERDICT(COIN_OWN, height, 1, LOAN_INVALID);
@@ -116,7 +112,7 @@ static void template_must_follow_the_rules_of_shares(void **state)
     ASSERT_VERDICT(COIN_OWN, has_witness, false, LOAN_CURRENT);
 }
 
-static void unknown_prev_is_fetched_and_an_invalid_one_refused(void **state)
+UNIT_TEST(unknown_prev_is_fetched_and_an_invalid_one_refused, set_up, tear_down)
 {
     struct headers *headers = *state;
     uint8_t bytes[HEADER_SIZE];
@@ -131,7 +127,7 @@ static void unknown_prev_is_fetched_and_an_invalid_one_refused(void **state)
     assert_int_equal(check(headers, COIN_OWN, &lent).verdict, LOAN_INVALID);
 }
 
-static void prev_with_less_work_is_behind_and_at_last_unusable(void **state)
+UNIT_TEST(prev_with_less_work_is_behind_and_at_last_unusable, set_up, tear_down)
 {
     struct headers *headers = *state;
     const struct block_template lent = good(headers, COIN_OWN);
@@ -151,7 +147,7 @@ static void use_testnet4_rules(struct headers *headers)
     headers->params.bits_limit = EASY_BITS;
 }
 
-static void cheap_headers_of_testnet4_leave_a_template_usable(void **state)
+UNIT_TEST(cheap_headers_of_testnet4_leave_a_template_usable, set_up, tear_down)
 {
     struct headers *headers = *state;
     const struct header_node *best = headers->tip;
@@ -161,7 +157,7 @@ static void cheap_headers_of_testnet4_leave_a_template_usable(void **state)
     ASSERT_VERDICT(COIN_OWN, bits, HARD_BITS, LOAN_BEHIND);
 }
 
-static void bits_of_another_time_are_no_fault_on_testnet4(void **state)
+UNIT_TEST(bits_of_another_time_are_no_fault_on_testnet4, set_up, tear_down)
 {
     struct headers *headers = *state;
     use_testnet4_rules(headers);
@@ -171,7 +167,7 @@ static void bits_of_another_time_are_no_fault_on_testnet4(void **state)
     ASSERT_VERDICT(COIN_OWN, bits, EASY_BITS, LOAN_CURRENT);
 }
 
-static void auxiliary_template_must_fit_into_a_share(void **state)
+UNIT_TEST(auxiliary_template_must_fit_into_a_share, set_up, tear_down)
 {
     struct headers *headers = *state;
     ASSERT_VERDICT(COIN_AUX, branch.count, AUX_BRANCH_MAX, LOAN_CURRENT);
@@ -182,7 +178,7 @@ static void auxiliary_template_must_fit_into_a_share(void **state)
     ASSERT_VERDICT(COIN_AUX, prev.bytes[0], 0, LOAN_INVALID);
 }
 
-static void auxiliary_time_and_bits_must_be_plausible(void **state)
+UNIT_TEST(auxiliary_time_and_bits_must_be_plausible, set_up, tear_down)
 {
     const struct headers *headers = *state;
     uint32_t clock = (uint32_t)headers->clock_s;
@@ -193,7 +189,7 @@ static void auxiliary_time_and_bits_must_be_plausible(void **state)
     ASSERT_VERDICT(COIN_AUX, bits, 0x203fffc1, LOAN_UNUSABLE);
 }
 
-static void auxiliary_tip_below_the_one_in_use_is_behind(void **state)
+UNIT_TEST(auxiliary_tip_below_the_one_in_use_is_behind, set_up, tear_down)
 {
     struct headers *headers = *state;
     headers->aux_height = 5000;
@@ -202,7 +198,7 @@ static void auxiliary_tip_below_the_one_in_use_is_behind(void **state)
 }
 
 // Another lender has a new tip every 20 s, more than the node remembers.
-static void auxiliary_tip_of_twenty_minutes_is_unusable_except_on_a_test_chain(void **state)
+UNIT_TEST(auxiliary_tip_of_twenty_minutes_is_unusable_except_on_a_test_chain, set_up, tear_down)
 {
     struct headers *headers = *state;
     for (uint8_t i = 0; i < 60; i++) {
@@ -215,23 +211,4 @@ static void auxiliary_tip_of_twenty_minutes_is_unusable_except_on_a_test_chain(v
     ASSERT_VERDICT(COIN_AUX, prev.bytes[0], 1, LOAN_UNUSABLE);
     headers->clock_s--;
     ASSERT_VERDICT(COIN_AUX, prev.bytes[0], 1, LOAN_CURRENT);
-}
-
-#define HEADERS_TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
-
-int main(void)
-{
-
-    const struct CMUnitTest tests[] = {
-        HEADERS_TEST(template_must_follow_the_rules_of_shares),
-        HEADERS_TEST(unknown_prev_is_fetched_and_an_invalid_one_refused),
-        HEADERS_TEST(prev_with_less_work_is_behind_and_at_last_unusable),
-        HEADERS_TEST(cheap_headers_of_testnet4_leave_a_template_usable),
-        HEADERS_TEST(bits_of_another_time_are_no_fault_on_testnet4),
-        HEADERS_TEST(auxiliary_template_must_fit_into_a_share),
-        HEADERS_TEST(auxiliary_time_and_bits_must_be_plausible),
-        HEADERS_TEST(auxiliary_tip_below_the_one_in_use_is_behind),
-        HEADERS_TEST(auxiliary_tip_of_twenty_minutes_is_unusable_except_on_a_test_chain),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

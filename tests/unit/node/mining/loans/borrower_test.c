@@ -1,13 +1,9 @@
 // The test plays the network. The borrower has a loop of its own, so no other part runs.
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdlib.h>
-#include <cmocka.h>
 #include "node/mining/loans/borrower_handed.h"
 #include "tests/support/simulated_time.h"
 #include "tests/support/test_loop.h"
+#include "tests/support/unit.h"
 #include "tests/unit/node/node_fixture.h"
 
 #define DELIVERY_MS 45000
@@ -116,7 +112,7 @@ static void lose_lender(struct loan *loan, enum coin coin)
     loan->events.lender_left(loan->events.context, coin, &lender, LOAN_END_DISCONNECTED, true);
 }
 
-static void malformed_template_is_invalid(void **state)
+UNIT_TEST(malformed_template_is_invalid, set_up, tear_down)
 {
     struct loan *loan = *state;
     const struct bytes_view bytes = {(const uint8_t *)"x", 1};
@@ -124,7 +120,7 @@ static void malformed_template_is_invalid(void **state)
                      LOAN_INVALID);
 }
 
-static void minimum_time_of_a_lender_is_never_ahead_of_the_clock(void **state)
+UNIT_TEST(minimum_time_of_a_lender_is_never_ahead_of_the_clock, set_up, tear_down)
 {
     struct loan *loan = *state;
     const struct block_template lent = {
@@ -134,7 +130,7 @@ static void minimum_time_of_a_lender_is_never_ahead_of_the_clock(void **state)
     assert_in_range(loan->newest.min_time, 1, clock_of(loan));
 }
 
-static void free_changes_of_the_tip_are_limited_and_the_last_one_counts(void **state)
+UNIT_TEST(free_changes_of_the_tip_are_limited_and_the_last_one_counts, set_up, tear_down)
 {
     struct loan *loan = *state;
     for (uint8_t tip = 1; tip <= 100; tip++)
@@ -151,7 +147,7 @@ static void free_changes_of_the_tip_are_limited_and_the_last_one_counts(void **s
     assert_int_equal(loan->newest.height, 100);
 }
 
-static void template_of_a_lost_lender_serves_as_long_as_that_of_a_daemon(void **state)
+UNIT_TEST(template_of_a_lost_lender_serves_as_long_as_that_of_a_daemon, set_up, tear_down)
 {
     struct loan *loan = *state;
     for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++) {
@@ -194,7 +190,7 @@ static void renew_after(struct loan *loan, int64_t ms)
     pass_template(loan, COIN_AUX, &renewed);
 }
 
-static void block_is_undelivered_if_the_lender_stays_on_its_prev(void **state)
+UNIT_TEST(block_is_undelivered_if_the_lender_stays_on_its_prev, set_up, tear_down)
 {
     expect_function_call(__wrap_swarm_leave_lender);
     struct loan *loan = *state;
@@ -220,28 +216,28 @@ static enum block_fate fate_after_tip(struct loan *loan, int64_t ms, int64_t hei
     return find->fate;
 }
 
-static void block_is_undelivered_if_a_rival_comes_too_late_for_a_race(void **state)
+UNIT_TEST(block_is_undelivered_if_a_rival_comes_too_late_for_a_race, set_up, tear_down)
 {
     expect_function_call(__wrap_swarm_leave_lender);
     assert_int_equal(fate_after_tip(*state, 15000, 2, 2), BLOCK_UNREACHABLE);
 }
 
-static void rival_within_a_race_excuses_a_lender(void **state)
+UNIT_TEST(rival_within_a_race_excuses_a_lender, set_up, tear_down)
 {
     assert_int_equal(fate_after_tip(*state, 14000, 2, 2), BLOCK_UNREACHABLE);
 }
 
-static void block_that_is_delivered_late_excuses_a_lender(void **state)
+UNIT_TEST(block_that_is_delivered_late_excuses_a_lender, set_up, tear_down)
 {
     assert_int_equal(fate_after_tip(*state, 30000, 2, 0xb1), BLOCK_ACCEPTED);
 }
 
-static void late_tip_that_may_follow_the_block_excuses_a_lender(void **state)
+UNIT_TEST(late_tip_that_may_follow_the_block_excuses_a_lender, set_up, tear_down)
 {
     assert_int_equal(fate_after_tip(*state, 30000, 3, 3), BLOCK_ACCEPTED);
 }
 
-static void rival_after_a_break_of_the_loan_excuses_a_lender(void **state)
+UNIT_TEST(rival_after_a_break_of_the_loan_excuses_a_lender, set_up, tear_down)
 {
     struct loan *loan = *state;
     lend(loan, COIN_AUX, 1);
@@ -254,7 +250,7 @@ static void rival_after_a_break_of_the_loan_excuses_a_lender(void **state)
 }
 
 // The node borrows again when the verdict is due, and the lender is still on the block's prev.
-static void new_tip_of_a_daemon_excuses_a_lender(void **state)
+UNIT_TEST(new_tip_of_a_daemon_excuses_a_lender, set_up, tear_down)
 {
     struct loan *loan = *state;
     lend(loan, COIN_AUX, 1);
@@ -267,7 +263,7 @@ static void new_tip_of_a_daemon_excuses_a_lender(void **state)
     assert_int_equal(find->fate, BLOCK_ACCEPTED);
 }
 
-static void node_without_a_lender_blames_none(void **state)
+UNIT_TEST(node_without_a_lender_blames_none, set_up, tear_down)
 {
     struct loan *loan = *state;
     lend(loan, COIN_AUX, 1);
@@ -277,7 +273,7 @@ static void node_without_a_lender_blames_none(void **state)
     assert_int_equal(find->fate, BLOCK_ACCEPTED);
 }
 
-static void block_on_a_tip_that_is_being_replaced_blames_no_lender(void **state)
+UNIT_TEST(block_on_a_tip_that_is_being_replaced_blames_no_lender, set_up, tear_down)
 {
     struct loan *loan = *state;
     lend(loan, COIN_AUX, 1);
@@ -288,7 +284,7 @@ static void block_on_a_tip_that_is_being_replaced_blames_no_lender(void **state)
     assert_int_equal(find->fate, BLOCK_UNREACHABLE);
 }
 
-static void further_blocks_do_not_push_out_the_verdict_on_the_first(void **state)
+UNIT_TEST(further_blocks_do_not_push_out_the_verdict_on_the_first, set_up, tear_down)
 {
     expect_function_calls(__wrap_swarm_leave_lender, HANDED_MAX);
     struct loan *loan = *state;
@@ -303,7 +299,7 @@ static void further_blocks_do_not_push_out_the_verdict_on_the_first(void **state
     assert_int_equal(find->fate, BLOCK_UNREACHABLE);
 }
 
-static void late_template_of_a_lender_does_not_replace_that_of_a_daemon(void **state)
+UNIT_TEST(late_template_of_a_lender_does_not_replace_that_of_a_daemon, set_up, tear_down)
 {
     struct loan *loan = *state;
     borrower_want(loan->borrower, COIN_OWN, false);
@@ -311,7 +307,7 @@ static void late_template_of_a_lender_does_not_replace_that_of_a_daemon(void **s
     assert_int_equal(loan->new_blocks, 0);
 }
 
-static void solo_needs_a_peer_that_takes_a_block_without_a_share(void **state)
+UNIT_TEST(solo_needs_a_peer_that_takes_a_block_without_a_share, set_up, tear_down)
 {
     struct loan *loan = *state;
     struct loan_tip tip = {.prev =
@@ -328,7 +324,7 @@ static void solo_needs_a_peer_that_takes_a_block_without_a_share(void **state)
     assert_true(borrower_can_deliver_solo(loan->borrower));
 }
 
-static void auxiliary_template_ends_when_its_tip_is_twenty_minutes_old(void **state)
+UNIT_TEST(auxiliary_template_ends_when_its_tip_is_twenty_minutes_old, set_up, tear_down)
 {
     struct loan *loan = *state;
     const struct chain_params *toy = loan->fixture.pool.chain;
@@ -343,29 +339,8 @@ static void auxiliary_template_ends_when_its_tip_is_twenty_minutes_old(void **st
     loan->fixture.pool.chain = toy;
 }
 
-#define LOAN_TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
-
 int main(void)
 {
     simulated_time_start();
-    const struct CMUnitTest tests[] = {
-        LOAN_TEST(malformed_template_is_invalid),
-        LOAN_TEST(minimum_time_of_a_lender_is_never_ahead_of_the_clock),
-        LOAN_TEST(free_changes_of_the_tip_are_limited_and_the_last_one_counts),
-        LOAN_TEST(template_of_a_lost_lender_serves_as_long_as_that_of_a_daemon),
-        LOAN_TEST(block_is_undelivered_if_the_lender_stays_on_its_prev),
-        LOAN_TEST(block_is_undelivered_if_a_rival_comes_too_late_for_a_race),
-        LOAN_TEST(rival_within_a_race_excuses_a_lender),
-        LOAN_TEST(block_that_is_delivered_late_excuses_a_lender),
-        LOAN_TEST(late_tip_that_may_follow_the_block_excuses_a_lender),
-        LOAN_TEST(rival_after_a_break_of_the_loan_excuses_a_lender),
-        LOAN_TEST(new_tip_of_a_daemon_excuses_a_lender),
-        LOAN_TEST(node_without_a_lender_blames_none),
-        LOAN_TEST(block_on_a_tip_that_is_being_replaced_blames_no_lender),
-        LOAN_TEST(further_blocks_do_not_push_out_the_verdict_on_the_first),
-        LOAN_TEST(late_template_of_a_lender_does_not_replace_that_of_a_daemon),
-        LOAN_TEST(solo_needs_a_peer_that_takes_a_block_without_a_share),
-        LOAN_TEST(auxiliary_template_ends_when_its_tip_is_twenty_minutes_old),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return unit_run("tests", NULL);
 }

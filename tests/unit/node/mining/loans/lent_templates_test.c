@@ -1,12 +1,8 @@
 // The templates that a lender keeps: for how long, and within which bounds.
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
-#include <cmocka.h>
 #include "dht/loans/loan.h"
 #include "node/coin/block_template_parse.h"
 #include "node/mining/loans/lent_templates.h"
+#include "tests/support/unit.h"
 
 #define BITS  0x1d00ffff
 #define STEPS 200
@@ -73,9 +69,8 @@ static void pass(struct shelf *shelf, int64_t ms)
     lent_templates_expire(&shelf->lent, shelf->now);
 }
 
-static void template_is_found_by_tip_bits_and_merkle_root(void **state)
+UNIT_TEST(template_is_found_by_tip_bits_and_merkle_root)
 {
-    (void)state;
     struct shelf shelf = shelf_new(1000);
     lend(&shelf, (struct name){1, 1});
     assert_true(has(&shelf, (struct name){1, 1}));
@@ -87,9 +82,8 @@ static void template_is_found_by_tip_bits_and_merkle_root(void **state)
 }
 
 // The first template is a provisional one. Without transactions, both give the same merkle root.
-static void template_is_found_by_its_witness_commitment(void **state)
+UNIT_TEST(template_is_found_by_its_witness_commitment)
 {
-    (void)state;
     struct shelf shelf = shelf_new(0);
     struct block_template *made[2];
     for (size_t i = 0; i < 2; i++) {
@@ -108,9 +102,8 @@ static void template_is_found_by_its_witness_commitment(void **state)
     lent_templates_clear(&shelf.lent);
 }
 
-static void lent_template_outlasts_its_offer_and_others_do_not(void **state)
+UNIT_TEST(lent_template_outlasts_its_offer_and_others_do_not)
 {
-    (void)state;
     struct shelf shelf = shelf_new(1000);
     lend(&shelf, (struct name){1, 1});
     pass(&shelf, 2 * LOAN_KEPT_MS);
@@ -129,9 +122,8 @@ static void lent_template_outlasts_its_offer_and_others_do_not(void **state)
     assert_int_equal(shelf.lent.count, 0);
 }
 
-static void template_on_an_earlier_tip_stays_for_a_minute(void **state)
+UNIT_TEST(template_on_an_earlier_tip_stays_for_a_minute)
 {
-    (void)state;
     struct shelf shelf = shelf_new(1000);
     lend(&shelf, (struct name){1, 1});
     lend(&shelf, (struct name){2, 1});
@@ -142,9 +134,8 @@ static void template_on_an_earlier_tip_stays_for_a_minute(void **state)
     lent_templates_clear(&shelf.lent);
 }
 
-static void same_transactions_are_kept_once(void **state)
+UNIT_TEST(same_transactions_are_kept_once)
 {
-    (void)state;
     struct shelf shelf = shelf_new(1000);
     lend(&shelf, (struct name){1, 1});
     offer(&shelf, (struct name){1, 1});
@@ -171,9 +162,8 @@ static size_t lend_in_steps(struct shelf *shelf, int64_t step_ms)
     return fresh_count;
 }
 
-static void bounds_delay_new_transactions_and_break_no_promise(void **state)
+UNIT_TEST(bounds_delay_new_transactions_and_break_no_promise)
 {
-    (void)state;
     static const struct {
         uint32_t size;
         int64_t step_ms;
@@ -189,9 +179,8 @@ static void bounds_delay_new_transactions_and_break_no_promise(void **state)
     }
 }
 
-static void template_of_another_block_always_has_room(void **state)
+UNIT_TEST(template_of_another_block_always_has_room)
 {
-    (void)state;
     struct shelf shelf = shelf_new(LENT_SIZE_MAX / 5 * 2);
     lend(&shelf, (struct name){1, 1});
     lend(&shelf, (struct name){1, 2});
@@ -202,18 +191,4 @@ static void template_of_another_block_always_has_room(void **state)
     shelf.bits = 0x207fffff;
     assert_int_equal(lend(&shelf, (struct name){2, 6}), 6);
     lent_templates_clear(&shelf.lent);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(template_is_found_by_tip_bits_and_merkle_root),
-        cmocka_unit_test(template_is_found_by_its_witness_commitment),
-        cmocka_unit_test(lent_template_outlasts_its_offer_and_others_do_not),
-        cmocka_unit_test(template_on_an_earlier_tip_stays_for_a_minute),
-        cmocka_unit_test(same_transactions_are_kept_once),
-        cmocka_unit_test(bounds_delay_new_transactions_and_break_no_promise),
-        cmocka_unit_test(template_of_another_block_always_has_room),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,14 +1,10 @@
 // Handshakes of Stratum V2 on a worker thread: each miner gets its own answer, a few in each turn
 // of the loop.
 #include "node/mining/miners/handshakes.h"
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <cmocka.h>
+#include "tests/support/unit.h"
 
 #define HELLOS 500
 #define DAY_MS (INT64_C(86400) * 1000)
@@ -123,7 +119,7 @@ static int compare_fresh_keys(const void *a, const void *b)
     return memcmp(left->answer, right->answer, sizeof(struct ellswift));
 }
 
-static void crowd_is_answered_a_few_in_each_turn(void **state)
+UNIT_TEST(crowd_is_answered_a_few_in_each_turn, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     for (size_t i = 0; i < HELLOS; i++)
@@ -139,7 +135,7 @@ static void crowd_is_answered_a_few_in_each_turn(void **state)
         assert_int_not_equal(compare_fresh_keys(&fixture->clients[i - 1], &fixture->clients[i]), 0);
 }
 
-static void certificate_follows_the_clock(void **state)
+UNIT_TEST(certificate_follows_the_clock, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     // Hours, days of sleep, and a clock that was a year ahead.
@@ -157,7 +153,7 @@ static void certificate_follows_the_clock(void **state)
 }
 
 // The lane's thread has the old keys at that moment, because it makes its stock.
-static void new_keys_serve_the_next_handshake_and_are_not_renewed(void **state)
+UNIT_TEST(new_keys_serve_the_next_handshake_and_are_not_renewed, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     static const uint8_t authority[CURVE_SECRET_SIZE] = {2};
@@ -179,7 +175,7 @@ static void new_keys_serve_the_next_handshake_and_are_not_renewed(void **state)
 }
 
 // Devices that give up and connect again would otherwise wait behind their own old handshakes.
-static void client_that_left_costs_nothing(void **state)
+UNIT_TEST(client_that_left_costs_nothing, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     fixture->left_until = HELLOS - 3;
@@ -191,7 +187,7 @@ static void client_that_left_costs_nothing(void **state)
     finish(fixture, HELLOS - 1);
 }
 
-static void full_queue_refuses_and_ends_with_the_node(void **state)
+UNIT_TEST(full_queue_refuses_and_ends_with_the_node, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     static const uint8_t hello[V2_NOISE_HELLO_SIZE];
@@ -203,17 +199,4 @@ static void full_queue_refuses_and_ends_with_the_node(void **state)
     fixture->handshakes = NULL;
     net_loop_run(fixture->loop);
     assert_int_equal(fixture->answered, 0);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-#define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
-        TEST(crowd_is_answered_a_few_in_each_turn),
-        TEST(certificate_follows_the_clock),
-        TEST(new_keys_serve_the_next_handshake_and_are_not_renewed),
-        TEST(client_that_left_costs_nothing),
-        TEST(full_queue_refuses_and_ends_with_the_node),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

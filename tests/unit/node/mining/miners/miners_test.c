@@ -1,18 +1,14 @@
 // Sockets of miners: whom the engine takes them for.
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
 #include <sys/un.h>
 #include <unistd.h>
-#include <cmocka.h>
 #include "node/mining/miners/tls.h"
 #include "tests/support/test_folder.h"
 #include "tests/support/test_loop.h"
+#include "tests/support/unit.h"
 #include "tests/unit/node/node_fixture.h"
 
 #define LIMIT_MS  60000
@@ -135,7 +131,7 @@ static void flood(struct test *test, const char *address, const char *head)
 }
 
 // All miners on a unix socket have the same address.
-static void one_bad_miner_on_a_unix_socket_does_not_ban_the_others(void **state)
+UNIT_TEST(one_bad_miner_on_a_unix_socket_does_not_ban_the_others, set_up, tear_down)
 {
     struct test *test = *state;
     flood(test, test->node.config.stratum_listen.items[0], "");
@@ -144,7 +140,7 @@ static void one_bad_miner_on_a_unix_socket_does_not_ban_the_others(void **state)
     assert_memory_equal(test->heard.data, "{\"id\":1,\"result\":[[", 18);
 }
 
-static void one_bad_miner_behind_a_load_balancer_is_banned_alone(void **state)
+UNIT_TEST(one_bad_miner_behind_a_load_balancer_is_banned_alone, set_up, tear_down)
 {
     struct test *test = *state;
     const char *balancer = test->node.config.stratum_listen_proxied.items[0];
@@ -215,7 +211,7 @@ static void leave_crowd(struct crowd *crowd)
     run_crowd(crowd, 0);
 }
 
-static void turn_of_the_loop_opens_and_closes_few_connections(void **state)
+UNIT_TEST(turn_of_the_loop_opens_and_closes_few_connections, set_up, tear_down)
 {
     struct crowd crowd;
     connect_crowd(&crowd, *state);
@@ -225,7 +221,7 @@ static void turn_of_the_loop_opens_and_closes_few_connections(void **state)
 }
 
 // The end of a connection can arrive together with its last bytes.
-static void last_lines_of_a_crowd_are_processed(void **state)
+UNIT_TEST(last_lines_of_a_crowd_are_processed, set_up, tear_down)
 {
     struct crowd crowd;
     struct stratum_totals totals;
@@ -245,7 +241,7 @@ static void find_first(void *context, const struct stratum_session_line *session
         *first = session->channel.number;
 }
 
-static void share_is_answered_before_the_logins_of_a_crowd(void **state)
+UNIT_TEST(share_is_answered_before_the_logins_of_a_crowd, set_up, tear_down)
 {
     struct crowd crowd;
     struct stratum_events events;
@@ -268,7 +264,7 @@ static void share_is_answered_before_the_logins_of_a_crowd(void **state)
     leave_crowd(&crowd);
 }
 
-static void flood_leaves_the_turn_to_others(void **state)
+UNIT_TEST(flood_leaves_the_turn_to_others, set_up, tear_down)
 {
     struct crowd crowd;
     struct buffer lines;
@@ -292,7 +288,7 @@ static void flood_leaves_the_turn_to_others(void **state)
 }
 
 // Shares are counted at the end of the turn, which a session does not always live to see.
-static void last_share_before_a_disconnect_is_counted(void **state)
+UNIT_TEST(last_share_before_a_disconnect_is_counted, set_up, tear_down)
 {
     struct test *test = *state;
     struct idle_node *node = &test->node.node;
@@ -332,7 +328,7 @@ static size_t read_file(const char *path, char text[4096])
 }
 
 // A miner that checks the certificate has to be told about another one.
-static void certificate_for_miners_is_made_once(void **state)
+UNIT_TEST(certificate_for_miners_is_made_once, set_up, tear_down)
 {
     struct test *test = *state;
     struct idle_node *node = &test->node.node;
@@ -353,24 +349,4 @@ static void certificate_for_miners_is_made_once(void **state)
     miners_tls_free(tls);
     assert_int_equal(read_file(path, found), 100);
     unlink(path);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test_setup_teardown(one_bad_miner_on_a_unix_socket_does_not_ban_the_others,
-                                        set_up, tear_down),
-        cmocka_unit_test_setup_teardown(one_bad_miner_behind_a_load_balancer_is_banned_alone,
-                                        set_up, tear_down),
-        cmocka_unit_test_setup_teardown(turn_of_the_loop_opens_and_closes_few_connections, set_up,
-                                        tear_down),
-        cmocka_unit_test_setup_teardown(last_lines_of_a_crowd_are_processed, set_up, tear_down),
-        cmocka_unit_test_setup_teardown(share_is_answered_before_the_logins_of_a_crowd, set_up,
-                                        tear_down),
-        cmocka_unit_test_setup_teardown(flood_leaves_the_turn_to_others, set_up, tear_down),
-        cmocka_unit_test_setup_teardown(last_share_before_a_disconnect_is_counted, set_up,
-                                        tear_down),
-        cmocka_unit_test_setup_teardown(certificate_for_miners_is_made_once, set_up, tear_down),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,20 +1,16 @@
 // The file with the secret of the authority key: created once, for its user alone, and read as
 // people copy it. The world's scene `certificate` has the files of an offline authority.
 #include "node/mining/miners/v2_keys.h"
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
-#include <cmocka.h>
 #include "node/io/net/loop.h"
 #include "stratum/v2/url.h"
 #include "tests/support/test_folder.h"
 #include "tests/support/test_log.h"
+#include "tests/support/unit.h"
 
 // The pair in the example configuration of SRI's pool.
 #define SECRET "mkDLTBBRxdBv998612qipDYoTK3YUrqLe8uWw7gu3iXbSrn2n"
@@ -64,7 +60,7 @@ static void write_file(const struct fixture *fixture, const void *content, size_
     fclose(file);
 }
 
-static void first_start_creates_the_key_of_all_later_ones(void **state)
+UNIT_TEST(first_start_creates_the_key_of_all_later_ones, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     uint8_t first[CURVE_SECRET_SIZE];
@@ -80,7 +76,7 @@ static void first_start_creates_the_key_of_all_later_ones(void **state)
     assert_memory_equal(fixture->keys.secret, first, sizeof(first));
 }
 
-static void key_of_another_pool_is_accepted_as_people_paste_it(void **state)
+UNIT_TEST(key_of_another_pool_is_accepted_as_people_paste_it, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     static const char *const contents[] = {
@@ -102,7 +98,7 @@ static void key_of_another_pool_is_accepted_as_people_paste_it(void **state)
     }
 }
 
-static void damaged_file_is_refused_with_the_way_out(void **state)
+UNIT_TEST(damaged_file_is_refused_with_the_way_out, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     char large[1000];
@@ -126,7 +122,7 @@ static void damaged_file_is_refused_with_the_way_out(void **state)
     }
 }
 
-static void file_of_another_user_that_others_can_read_is_refused(void **state)
+UNIT_TEST(file_of_another_user_that_others_can_read_is_refused, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     write_file(fixture, SECRET, sizeof(SECRET) - 1);
@@ -142,24 +138,11 @@ static void file_of_another_user_that_others_can_read_is_refused(void **state)
 }
 
 // As on a full disk: miners with Stratum V1 do not need the key at all.
-static void unwritable_folder_does_not_stop_the_node(void **state)
+UNIT_TEST(unwritable_folder_does_not_stop_the_node, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     struct curve_x key;
     assert_int_equal(rmdir(fixture->folder.path), 0);
     assert_true(open_file(fixture));
     assert_true(curve_public(fixture->keys.secret, &key));
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-#define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
-        TEST(first_start_creates_the_key_of_all_later_ones),
-        TEST(key_of_another_pool_is_accepted_as_people_paste_it),
-        TEST(damaged_file_is_refused_with_the_way_out),
-        TEST(file_of_another_user_that_others_can_read_is_refused),
-        TEST(unwritable_folder_does_not_stop_the_node),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

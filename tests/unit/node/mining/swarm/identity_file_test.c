@@ -1,18 +1,14 @@
 // The key file: file mode, reading back, and errors for invalid files.
 #include "node/mining/swarm/identity_file.h"
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
-#include <cmocka.h>
 #include "node/io/net/loop.h"
 #include "tests/support/test_folder.h"
 #include "tests/support/test_log.h"
+#include "tests/support/unit.h"
 
 struct fixture {
     struct test_folder folder;
@@ -58,7 +54,7 @@ static enum identity_file read_file(struct fixture *fixture, unsigned bits, stru
     return result;
 }
 
-static void written_identity_is_read_back(void **state)
+UNIT_TEST(written_identity_is_read_back, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     struct identity read;
@@ -73,7 +69,7 @@ static void written_identity_is_read_back(void **state)
     assert_true(identity_file_write(fixture->folder.path, &fixture->identity, &fixture->error));
 }
 
-static void file_is_for_its_user_alone(void **state)
+UNIT_TEST(file_is_for_its_user_alone, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     struct identity read;
@@ -91,7 +87,7 @@ static void file_is_for_its_user_alone(void **state)
     assert_non_null(strstr(fixture->logged.last, "mode=0660"));
 }
 
-static void mode_of_a_linked_file_is_not_changed(void **state)
+UNIT_TEST(mode_of_a_linked_file_is_not_changed, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     struct identity read;
@@ -110,7 +106,7 @@ static void mode_of_a_linked_file_is_not_changed(void **state)
     unlink(target);
 }
 
-static void harder_puzzle_is_not_solved_by_an_easier_one(void **state)
+UNIT_TEST(harder_puzzle_is_not_solved_by_an_easier_one, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     struct identity read;
@@ -128,7 +124,7 @@ static void change(const struct fixture *fixture, long offset, const char *byte,
     fclose(file);
 }
 
-static void damage_is_said(void **state)
+UNIT_TEST(damage_is_said, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     struct identity read;
@@ -142,7 +138,7 @@ static void damage_is_said(void **state)
     assert_non_null(strstr(fixture->error.text, "not a key file"));
 }
 
-static void file_of_another_size_is_refused(void **state)
+UNIT_TEST(file_of_another_size_is_refused, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     struct identity read;
@@ -155,24 +151,9 @@ static void file_of_another_size_is_refused(void **state)
     assert_int_equal(read_file(fixture, IDENTITY_PUZZLE_BITS_TEST, &read), IDENTITY_FILE_FAILED);
 }
 
-static void folder_that_is_not_there_is_said(void **state)
+UNIT_TEST(folder_that_is_not_there_is_said, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     assert_false(identity_file_write("/nowhere/at/all", &fixture->identity, &fixture->error));
     assert_non_null(strstr(fixture->error.text, "/nowhere/at/all"));
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test_setup_teardown(written_identity_is_read_back, set_up, tear_down),
-        cmocka_unit_test_setup_teardown(file_is_for_its_user_alone, set_up, tear_down),
-        cmocka_unit_test_setup_teardown(mode_of_a_linked_file_is_not_changed, set_up, tear_down),
-        cmocka_unit_test_setup_teardown(harder_puzzle_is_not_solved_by_an_easier_one, set_up,
-                                        tear_down),
-        cmocka_unit_test_setup_teardown(damage_is_said, set_up, tear_down),
-        cmocka_unit_test_setup_teardown(file_of_another_size_is_refused, set_up, tear_down),
-        cmocka_unit_test_setup_teardown(folder_that_is_not_there_is_said, set_up, tear_down),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

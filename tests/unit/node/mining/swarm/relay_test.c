@@ -1,12 +1,10 @@
 // The moment at which the swarm starts to time a relay. A world cannot show it, because its turns
 // take no time.
-#include <setjmp.h>
-#include <stdarg.h>
 #include <stdio.h>
-#include <cmocka.h>
 #include "node/mining/swarm/state.h"
 #include "tests/support/test_folder.h"
 #include "tests/support/test_loop.h"
+#include "tests/support/unit.h"
 #include "tests/unit/node/node_fixture.h"
 
 static bool has_network(void *context)
@@ -16,7 +14,7 @@ static bool has_network(void *context)
 }
 
 // The engine writes a block at once, so the end of the turn would time some later message.
-static void found_block_is_timed_before_its_turn_ends(void **state)
+UNIT_TEST(found_block_is_timed_before_its_turn_ends, node_fixture_set_up, node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     struct swarm *swarm = fixture->node.mining.swarm;
@@ -41,13 +39,4 @@ static void found_block_is_timed_before_its_turn_ends(void **state)
     test_folder_remove(&data);
     assert_int_equal(owed, 1);
     assert_int_equal(stream.shares_owed, 1); // and only once
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test_setup_teardown(found_block_is_timed_before_its_turn_ends,
-                                        node_fixture_set_up, node_fixture_tear_down),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,16 +1,11 @@
 // A node without peers: configuration errors, when mining may start, stored data, and its seed
 // address. tests/world/scenes/network/cluster_test.c tests connected nodes.
 #include "node/mining/swarm/swarm.h"
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
-#include <cmocka.h>
 #include "dht/network/state.h"
 #include "node/base/encoding/hex.h"
 #include "node/config/check.h"
@@ -21,6 +16,7 @@
 #include "tests/support/raw_store.h"
 #include "tests/support/test_folder.h"
 #include "tests/support/test_loop.h"
+#include "tests/support/unit.h"
 #include "tests/unit/node/node_fixture.h"
 
 #define KEY      "0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef"
@@ -94,7 +90,7 @@ static void run_until_begun(struct test *test)
     assert_true(test_loop_run_until(test->fixture.node.loop, has_begun, test, LIMIT_MS));
 }
 
-static void node_that_knows_nobody_is_told_what_to_give(void **state)
+UNIT_TEST(node_that_knows_nobody_is_told_what_to_give, set_up, tear_down)
 {
     struct test *test = *state;
     assert_false(try_open(test));
@@ -102,7 +98,7 @@ static void node_that_knows_nobody_is_told_what_to_give(void **state)
     assert_non_null(strstr(test->error.text, "--first-node"));
 }
 
-static void first_node_of_its_pool_may_mint_as_soon_as_it_has_an_identity(void **state)
+UNIT_TEST(first_node_of_its_pool_may_mint_as_soon_as_it_has_an_identity, set_up, tear_down)
 {
     struct test *test = *state;
     test->fixture.config.is_first_node = true;
@@ -114,7 +110,7 @@ static void first_node_of_its_pool_may_mint_as_soon_as_it_has_an_identity(void *
     swarm_stop(swarm);
 }
 
-static void node_that_has_met_nobody_may_not_mint(void **state)
+UNIT_TEST(node_that_has_met_nobody_may_not_mint, set_up, tear_down)
 {
     struct test *test = *state;
     add_text(&test->fixture.config.seed, "127.0.0.1:9/" KEY);
@@ -144,7 +140,7 @@ static void tick_later(struct test *test, int64_t ms)
     network_tick(test->fixture.node.mining.swarm->network, later);
 }
 
-static void first_node_of_a_new_pool_misses_nobody(void **state)
+UNIT_TEST(first_node_of_a_new_pool_misses_nobody, set_up, tear_down)
 {
     struct test *test = *state;
     test->fixture.config.is_first_node = true;
@@ -158,7 +154,7 @@ static void first_node_of_a_new_pool_misses_nobody(void **state)
     assert_null(swarm_problem(swarm).text);
 }
 
-static void first_node_misses_the_others_once_it_has_a_seed(void **state)
+UNIT_TEST(first_node_misses_the_others_once_it_has_a_seed, set_up, tear_down)
 {
     struct test *test = *state;
     test->fixture.config.is_first_node = true;
@@ -187,17 +183,17 @@ static void assert_finds_seed_that_moved(struct test *test, bool has_peer)
     assert_int_equal(swarm->resolved_count, 2);
 }
 
-static void seed_with_another_address_is_found_while_there_is_no_peer(void **state)
+UNIT_TEST(seed_with_another_address_is_found_while_there_is_no_peer, set_up, tear_down)
 {
     assert_finds_seed_that_moved(*state, false);
 }
 
-static void seed_with_another_address_is_found_beside_other_peers(void **state)
+UNIT_TEST(seed_with_another_address_is_found_beside_other_peers, set_up, tear_down)
 {
     assert_finds_seed_that_moved(*state, true);
 }
 
-static void identity_and_mark_are_the_same_after_a_restart(void **state)
+UNIT_TEST(identity_and_mark_are_the_same_after_a_restart, set_up, tear_down)
 {
     struct test *test = *state;
     struct idle_node *node = &test->fixture.node;
@@ -224,7 +220,7 @@ static void identity_and_mark_are_the_same_after_a_restart(void **state)
     assert_memory_equal(swarm_node_tag(node->mining.swarm), expected, sizeof(expected));
 }
 
-static void damaged_identity_is_no_start(void **state)
+UNIT_TEST(damaged_identity_is_no_start, set_up, tear_down)
 {
     struct test *test = *state;
     char path[CONFIG_TEXT_SIZE + 32];
@@ -239,7 +235,7 @@ static void damaged_identity_is_no_start(void **state)
     assert_non_null(strstr(test->error.text, path));
 }
 
-static void seed_line_names_the_best_address_that_is_known(void **state)
+UNIT_TEST(seed_line_names_the_best_address_that_is_known, set_up, tear_down)
 {
     struct test *test = *state;
     struct config *config = &test->fixture.config;
@@ -269,62 +265,12 @@ static void seed_line_names_the_best_address_that_is_known(void **state)
     assert_ptr_equal(strstr(text, expected), text);
 }
 
-static void public_address_needs_a_port(void **state)
-{
-    struct test *test = *state;
-    test->fixture.config.is_first_node = true;
-    add_text(&test->fixture.config.peer_public, "203.0.113.5");
-    assert_false(try_open(test));
-    assert_non_null(strstr(test->error.text, "peer-public: \"203.0.113.5\" has no port"));
-}
-
 static bool is_banned(struct test *test, const struct ip *address)
 {
     struct swarm_view view;
     swarm_view(test->fixture.node.mining.swarm, &view);
     return peers_is_banned(network_peers(view.network), address,
                            net_loop_now(test->fixture.node.loop));
-}
-
-static void bans_of_the_operator_hold_after_a_restart_until_they_end(void **state)
-{
-    struct test *test = *state;
-    struct idle_node *node = &test->fixture.node;
-    const struct ip banned = ip_v4((const uint8_t[4]){192, 0, 2, 1});
-    const struct ip over = ip_v4((const uint8_t[4]){192, 0, 2, 2});
-    int64_t now_s = wall_seconds(net_loop_now(node->loop).wall);
-    struct ban_list left = {.items = NULL};
-    test->fixture.config.is_first_node = true;
-    bans_keep(node->store, BANS_NODES, &banned, now_s + 3600);
-    bans_keep(node->store, BANS_NODES, &over, now_s - 1);
-    open_swarm(test);
-    run_until_begun(test);
-    assert_true(is_banned(test, &banned));
-    assert_false(is_banned(test, &over));
-    assert_true(bans_remove_ended(node->store, net_loop_now(node->loop).wall));
-    assert_true(bans_load(node->store, BANS_NODES, &left));
-    assert_int_equal(left.count, 1);
-    ban_list_clear(&left);
-    bans_forget(node->store, BANS_NODES, &banned);
-    open_swarm(test);
-    assert_false(is_banned(test, &banned));
-}
-
-static void neighbours_in_ipv6_are_banned_and_forgotten_one_by_one(void **state)
-{
-    struct test *test = *state;
-    struct idle_node *node = &test->fixture.node;
-    const struct ip first = ip_v6((const uint8_t[16]){0x20, 1, 0x0d, 0xb8, 0, 0, 0, 1});
-    const struct ip second = ip_v6((const uint8_t[16]){0x20, 1, 0x0d, 0xb8, 0, 0, 0, 2});
-    int64_t until_s = wall_seconds(net_loop_now(node->loop).wall) + 3600;
-    test->fixture.config.is_first_node = true;
-    bans_keep(node->store, BANS_NODES, &first, until_s);
-    bans_keep(node->store, BANS_NODES, &second, until_s);
-    bans_forget(node->store, BANS_NODES, &second);
-    open_swarm(test);
-    run_until_begun(test);
-    assert_true(is_banned(test, &first));
-    assert_false(is_banned(test, &second));
 }
 
 // Adds a grain with this node_tag to the chain; returns its bytes.
@@ -403,7 +349,69 @@ static bool job_is_of_team(struct test *test)
     return true;
 }
 
-static void share_of_a_team_proves_nothing_and_one_job_in_eight_makes_up_for_it(void **state)
+UNIT_TEST(node_without_proof_names_the_team_in_every_job, set_up, tear_down)
+{
+    struct test *test = *state;
+    test->fixture.config.is_first_node = true;
+    node_fixture_grow(&test->fixture, 3, 7);
+    node_fixture_mint(&test->fixture);
+    assert_true(swarm_open(test->fixture.node.mining.swarm, &test->error));
+    run_until_begun(test);
+    for (size_t i = 0; i < 16; i++)
+        assert_true(job_is_of_team(test));
+}
+
+UNIT_TEST(public_address_needs_a_port, set_up, tear_down)
+{
+    struct test *test = *state;
+    test->fixture.config.is_first_node = true;
+    add_text(&test->fixture.config.peer_public, "203.0.113.5");
+    assert_false(try_open(test));
+    assert_non_null(strstr(test->error.text, "peer-public: \"203.0.113.5\" has no port"));
+}
+
+UNIT_TEST(bans_of_the_operator_hold_after_a_restart_until_they_end, set_up, tear_down)
+{
+    struct test *test = *state;
+    struct idle_node *node = &test->fixture.node;
+    const struct ip banned = ip_v4((const uint8_t[4]){192, 0, 2, 1});
+    const struct ip over = ip_v4((const uint8_t[4]){192, 0, 2, 2});
+    int64_t now_s = wall_seconds(net_loop_now(node->loop).wall);
+    struct ban_list left = {.items = NULL};
+    test->fixture.config.is_first_node = true;
+    bans_keep(node->store, BANS_NODES, &banned, now_s + 3600);
+    bans_keep(node->store, BANS_NODES, &over, now_s - 1);
+    open_swarm(test);
+    run_until_begun(test);
+    assert_true(is_banned(test, &banned));
+    assert_false(is_banned(test, &over));
+    assert_true(bans_remove_ended(node->store, net_loop_now(node->loop).wall));
+    assert_true(bans_load(node->store, BANS_NODES, &left));
+    assert_int_equal(left.count, 1);
+    ban_list_clear(&left);
+    bans_forget(node->store, BANS_NODES, &banned);
+    open_swarm(test);
+    assert_false(is_banned(test, &banned));
+}
+
+UNIT_TEST(neighbours_in_ipv6_are_banned_and_forgotten_one_by_one, set_up, tear_down)
+{
+    struct test *test = *state;
+    struct idle_node *node = &test->fixture.node;
+    const struct ip first = ip_v6((const uint8_t[16]){0x20, 1, 0x0d, 0xb8, 0, 0, 0, 1});
+    const struct ip second = ip_v6((const uint8_t[16]){0x20, 1, 0x0d, 0xb8, 0, 0, 0, 2});
+    int64_t until_s = wall_seconds(net_loop_now(node->loop).wall) + 3600;
+    test->fixture.config.is_first_node = true;
+    bans_keep(node->store, BANS_NODES, &first, until_s);
+    bans_keep(node->store, BANS_NODES, &second, until_s);
+    bans_forget(node->store, BANS_NODES, &second);
+    open_swarm(test);
+    run_until_begun(test);
+    assert_true(is_banned(test, &first));
+    assert_false(is_banned(test, &second));
+}
+
+UNIT_TEST(share_of_a_team_proves_nothing_and_one_job_in_eight_makes_up_for_it, set_up, tear_down)
 {
     struct test *test = *state;
     struct idle_node *node = &test->fixture.node;
@@ -430,18 +438,6 @@ static void share_of_a_team_proves_nothing_and_one_job_in_eight_makes_up_for_it(
         assert_true(job_is_of_team(test));
 }
 
-static void node_without_proof_names_the_team_in_every_job(void **state)
-{
-    struct test *test = *state;
-    test->fixture.config.is_first_node = true;
-    node_fixture_grow(&test->fixture, 3, 7);
-    node_fixture_mint(&test->fixture);
-    assert_true(swarm_open(test->fixture.node.mining.swarm, &test->error));
-    run_until_begun(test);
-    for (size_t i = 0; i < 16; i++)
-        assert_true(job_is_of_team(test));
-}
-
 // The fixture's coin with U = 1 and the switch of bitcoincash.
 static struct swarm *begin_with_fast_blocks(struct test *test)
 {
@@ -457,7 +453,7 @@ static struct swarm *begin_with_fast_blocks(struct test *test)
 }
 
 // network/switch_test.c shows that only nodes with a lower switch warn.
-static void hello_names_the_switch_of_the_coin(void **state)
+UNIT_TEST(hello_names_the_switch_of_the_coin, set_up, tear_down)
 {
     struct swarm *swarm = begin_with_fast_blocks(*state);
     assert_int_equal(swarm->network->config.switch_level, 1003500);
@@ -465,7 +461,7 @@ static void hello_names_the_switch_of_the_coin(void **state)
     swarm_stop(swarm);
 }
 
-static void warning_names_the_first_block_of_the_level(void **state)
+UNIT_TEST(warning_names_the_first_block_of_the_level, set_up, tear_down)
 {
     struct swarm *swarm = begin_with_fast_blocks(*state);
     swarm_rules_change(swarm, (struct level){502});
@@ -482,7 +478,7 @@ static int64_t topic_height_after(struct test *test, uint32_t blocks)
                                   &node->mining.swarm->topic_block);
 }
 
-static void topic_keys_change_every_144_levels(void **state)
+UNIT_TEST(topic_keys_change_every_144_levels, set_up, tear_down)
 {
     struct swarm *swarm = begin_with_fast_blocks(*state);
     assert_int_equal(topic_height_after(*state, 1480), 0); // the end of level 149
@@ -490,41 +486,4 @@ static void topic_keys_change_every_144_levels(void **state)
     assert_int_equal(topic_height_after(*state, 1439), 1431);
     assert_int_equal(topic_height_after(*state, 1), 2871);
     swarm_stop(swarm);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test_setup_teardown(node_that_knows_nobody_is_told_what_to_give, set_up,
-                                        tear_down),
-        cmocka_unit_test_setup_teardown(
-            first_node_of_its_pool_may_mint_as_soon_as_it_has_an_identity, set_up, tear_down),
-        cmocka_unit_test_setup_teardown(node_that_has_met_nobody_may_not_mint, set_up, tear_down),
-        cmocka_unit_test_setup_teardown(first_node_of_a_new_pool_misses_nobody, set_up, tear_down),
-        cmocka_unit_test_setup_teardown(first_node_misses_the_others_once_it_has_a_seed, set_up,
-                                        tear_down),
-        cmocka_unit_test_setup_teardown(seed_with_another_address_is_found_while_there_is_no_peer,
-                                        set_up, tear_down),
-        cmocka_unit_test_setup_teardown(seed_with_another_address_is_found_beside_other_peers,
-                                        set_up, tear_down),
-        cmocka_unit_test_setup_teardown(identity_and_mark_are_the_same_after_a_restart, set_up,
-                                        tear_down),
-        cmocka_unit_test_setup_teardown(damaged_identity_is_no_start, set_up, tear_down),
-        cmocka_unit_test_setup_teardown(seed_line_names_the_best_address_that_is_known, set_up,
-                                        tear_down),
-        cmocka_unit_test_setup_teardown(node_without_proof_names_the_team_in_every_job, set_up,
-                                        tear_down),
-        cmocka_unit_test_setup_teardown(public_address_needs_a_port, set_up, tear_down),
-        cmocka_unit_test_setup_teardown(bans_of_the_operator_hold_after_a_restart_until_they_end,
-                                        set_up, tear_down),
-        cmocka_unit_test_setup_teardown(neighbours_in_ipv6_are_banned_and_forgotten_one_by_one,
-                                        set_up, tear_down),
-        cmocka_unit_test_setup_teardown(
-            share_of_a_team_proves_nothing_and_one_job_in_eight_makes_up_for_it, set_up, tear_down),
-        cmocka_unit_test_setup_teardown(hello_names_the_switch_of_the_coin, set_up, tear_down),
-        cmocka_unit_test_setup_teardown(warning_names_the_first_block_of_the_level, set_up,
-                                        tear_down),
-        cmocka_unit_test_setup_teardown(topic_keys_change_every_144_levels, set_up, tear_down),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

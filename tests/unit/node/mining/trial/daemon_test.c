@@ -1,27 +1,14 @@
 // The first start in a browser gives the advice for the daemon that the settings suggest.
 #include "node/mining/trial/daemon.h"
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <string.h>
-#include <cmocka.h>
+#include "tests/support/unit.h"
 
 // The node sends no call without the cookie.
-static void cookie_path_names_the_daemon_on_an_unusual_port(void **state)
+UNIT_TEST(cookie_path_names_the_daemon_on_an_unusual_port)
 {
-    (void)state;
     struct trial_daemon found = {.chain = NULL};
     const struct pool_daemon daemon = {.url = "http://127.0.0.1:1",
                                        .cookie_file = "/nowhere/litecoin/.cookie"};
     assert_false(trial_daemon_detect(&daemon, &found));
     assert_non_null(strstr(found.error.text, "start Litecoin Core"));
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(cookie_path_names_the_daemon_on_an_unusual_port),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,15 +1,10 @@
 // The limits of a live upgrade that a world cannot reach. This file replaces getpid.
 #include "node/mining/upgrade/upgrade.h"
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
 #include <unistd.h>
-#include <cmocka.h>
 #include "node/base/memory.h"
 #include "node/io/net/message.h"
 #include "node/io/net/successor.h"
@@ -17,6 +12,7 @@
 #include "node/mining/upgrade/state.h"
 #include "node/mining/upgrade/takeover.h"
 #include "stratum/hand_over/save.h"
+#include "tests/support/unit.h"
 #include "tests/unit/node/node_fixture.h"
 
 static pid_t *own_id(void)
@@ -35,9 +31,8 @@ static void on_replaced(void *context)
     (void)context;
 }
 
-static void first_process_of_a_container_refuses_an_upgrade(void **state)
+UNIT_TEST(first_process_of_a_container_refuses_an_upgrade)
 {
-    (void)state;
     struct node_core core = {.store = store_memory_new()};
     struct error error;
     struct node_upgrade upgrade = {.mining = memory_new(1, sizeof(struct mining)),
@@ -54,9 +49,8 @@ static void first_process_of_a_container_refuses_an_upgrade(void **state)
     free(upgrade.mining);
 }
 
-static void connections_beyond_the_limit_are_not_handed_over(void **state)
+UNIT_TEST(connections_beyond_the_limit_are_not_handed_over)
 {
-    (void)state;
     struct upgrade_connections connections = {.items = NULL};
     for (uint64_t i = 0; i <= UPGRADE_CONNECTIONS_MAX; i++) {
         const struct miners_connection connection = {.session = i};
@@ -67,9 +61,8 @@ static void connections_beyond_the_limit_are_not_handed_over(void **state)
     free(connections.items);
 }
 
-static void connection_over_a_unix_socket_gets_no_ip_address(void **state)
+UNIT_TEST(connection_over_a_unix_socket_gets_no_ip_address)
 {
-    (void)state;
     struct miners_connection items[] = {{.peer.is_unix = true}, {.peer.ip = {IP_V4, {10}}}};
     struct upgrade_connections read = {.items = NULL};
     struct buffer bytes;
@@ -116,7 +109,8 @@ static void send_state(const struct idle_node *node, int socket)
     buffer_clear(&bytes);
 }
 
-static void state_of_a_process_that_has_ended_is_not_taken(void **state)
+UNIT_TEST(state_of_a_process_that_has_ended_is_not_taken, node_fixture_set_up,
+          node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     int ends[2];
@@ -128,7 +122,8 @@ static void state_of_a_process_that_has_ended_is_not_taken(void **state)
     takeover_free(takeover);
 }
 
-static void takeover_fails_if_it_cannot_say_that_it_is_ready(void **state)
+UNIT_TEST(takeover_fails_if_it_cannot_say_that_it_is_ready, node_fixture_set_up,
+          node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     int ends[2];
@@ -208,33 +203,17 @@ static const char *fail_to_switch(struct idle_node *node, struct net_message ans
     return node->upgrade.problem.text;
 }
 
-static void switch_fails_if_the_state_cannot_be_sent(void **state)
+UNIT_TEST(switch_fails_if_the_state_cannot_be_sent, node_fixture_set_up, node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     const struct net_message answer = {.text = UPGRADE_READY};
     assert_non_null(strstr(fail_to_switch(&fixture->node, answer, true), "did not become ready"));
 }
 
-static void switch_fails_with_the_reason_of_the_new_process(void **state)
+UNIT_TEST(switch_fails_with_the_reason_of_the_new_process, node_fixture_set_up,
+          node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     const struct net_message answer = {.text = UPGRADE_FAILED_PREFIX "no room"};
     assert_string_equal(fail_to_switch(&fixture->node, answer, false), "no room");
-}
-
-#define WITH_NODE(name)                                                                            \
-    cmocka_unit_test_setup_teardown(name, node_fixture_set_up, node_fixture_tear_down)
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(first_process_of_a_container_refuses_an_upgrade),
-        cmocka_unit_test(connections_beyond_the_limit_are_not_handed_over),
-        cmocka_unit_test(connection_over_a_unix_socket_gets_no_ip_address),
-        WITH_NODE(state_of_a_process_that_has_ended_is_not_taken),
-        WITH_NODE(takeover_fails_if_it_cannot_say_that_it_is_ready),
-        WITH_NODE(switch_fails_if_the_state_cannot_be_sent),
-        WITH_NODE(switch_fails_with_the_reason_of_the_new_process),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

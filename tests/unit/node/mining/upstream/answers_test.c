@@ -1,9 +1,7 @@
 // When rejected shares are the fault of a pool, and when they are not.
 #include "node/mining/upstream/answers.h"
-#include <setjmp.h>
-#include <stdarg.h>
 #include <stdlib.h>
-#include <cmocka.h>
+#include "tests/support/unit.h"
 
 #define SAMPLE_MS 5000
 #define MINUTE_MS INT64_C(60000)
@@ -58,7 +56,7 @@ static bool samples(struct rig *rig, uint64_t miner, bool is_rejected, unsigned 
     return has_failed;
 }
 
-static void only_miner_fails_the_pool_with_twelve_bad_samples_of_twenty(void **state)
+UNIT_TEST(only_miner_fails_the_pool_with_twelve_bad_samples_of_twenty, set_up, tear_down)
 {
     struct rig *rig = *state;
     for (int i = 0; i < 50; i++)
@@ -68,14 +66,14 @@ static void only_miner_fails_the_pool_with_twelve_bad_samples_of_twenty(void **s
     assert_true(samples(rig, 0, true, 1));
 }
 
-static void burst_of_rejections_is_one_sample(void **state)
+UNIT_TEST(burst_of_rejections_is_one_sample, set_up, tear_down)
 {
     struct rig *rig = *state;
     for (int i = 0; i < 1000; i++, rig->now.mono.ms++)
         assert_false(answer(rig, 0, true));
 }
 
-static void sample_follows_most_of_its_answers(void **state)
+UNIT_TEST(sample_follows_most_of_its_answers, set_up, tear_down)
 {
     struct rig *rig = *state;
     for (int i = 0; i < 30; i++) {
@@ -85,7 +83,7 @@ static void sample_follows_most_of_its_answers(void **state)
     }
 }
 
-static void verdict_is_due_once_in_a_sample_and_only_after_a_rejection(void **state)
+UNIT_TEST(verdict_is_due_once_in_a_sample_and_only_after_a_rejection, set_up, tear_down)
 {
     struct rig *rig = *state;
     assert_true(samples(rig, 0, true, 12));
@@ -93,7 +91,7 @@ static void verdict_is_due_once_in_a_sample_and_only_after_a_rejection(void **st
     assert_false(samples(rig, 0, false, 1));
 }
 
-static void single_suspect_waits_five_minutes_for_the_other_miners(void **state)
+UNIT_TEST(single_suspect_waits_five_minutes_for_the_other_miners, set_up, tear_down)
 {
     struct rig *rig = *state;
     rig->miners = 2;
@@ -102,7 +100,7 @@ static void single_suspect_waits_five_minutes_for_the_other_miners(void **state)
     assert_true(samples(rig, 0, true, 1));
 }
 
-static void accepted_share_of_another_miner_protects_the_pool_for_half_an_hour(void **state)
+UNIT_TEST(accepted_share_of_another_miner_protects_the_pool_for_half_an_hour, set_up, tear_down)
 {
     struct rig *rig = *state;
     rig->miners = 2;
@@ -112,7 +110,7 @@ static void accepted_share_of_another_miner_protects_the_pool_for_half_an_hour(v
     assert_true(samples(rig, 0, true, 1));
 }
 
-static void slow_miner_confirms_the_suspect_with_three_rejections(void **state)
+UNIT_TEST(slow_miner_confirms_the_suspect_with_three_rejections, set_up, tear_down)
 {
     struct rig *rig = *state;
     rig->miners = 2;
@@ -123,7 +121,7 @@ static void slow_miner_confirms_the_suspect_with_three_rejections(void **state)
     assert_true(samples(rig, 0, true, 1));
 }
 
-static void miner_with_many_connections_cannot_outvote_a_recent_proof(void **state)
+UNIT_TEST(miner_with_many_connections_cannot_outvote_a_recent_proof, set_up, tear_down)
 {
     struct rig *rig = *state;
     rig->miners = 4;
@@ -134,7 +132,7 @@ static void miner_with_many_connections_cannot_outvote_a_recent_proof(void **sta
     assert_true(samples(rig, 0, true, 1));
 }
 
-static void miners_that_have_left_have_no_vote(void **state)
+UNIT_TEST(miners_that_have_left_have_no_vote, set_up, tear_down)
 {
     struct rig *rig = *state;
     rig->miners = 2;
@@ -143,7 +141,7 @@ static void miners_that_have_left_have_no_vote(void **state)
         assert_false(samples(rig, miner, true, 12));
 }
 
-static void lucky_miners_of_a_farm_do_not_protect_the_pool(void **state)
+UNIT_TEST(lucky_miners_of_a_farm_do_not_protect_the_pool, set_up, tear_down)
 {
     struct rig *rig = *state;
     rig->miners = MINERS;
@@ -152,7 +150,7 @@ static void lucky_miners_of_a_farm_do_not_protect_the_pool(void **state)
     assert_true(samples(rig, 0, true, 9));
 }
 
-static void pool_that_turns_bad_for_slow_miners_fails_within_minutes(void **state)
+UNIT_TEST(pool_that_turns_bad_for_slow_miners_fails_within_minutes, set_up, tear_down)
 {
     struct rig *rig = *state;
     rig->miners = MINERS;
@@ -164,7 +162,7 @@ static void pool_that_turns_bad_for_slow_miners_fails_within_minutes(void **stat
     assert_in_range(miner * SAMPLE_MS, 2 * MINUTE_MS, 3 * MINUTE_MS);
 }
 
-static void burst_of_rejections_for_many_miners_does_not_fail_the_pool(void **state)
+UNIT_TEST(burst_of_rejections_for_many_miners_does_not_fail_the_pool, set_up, tear_down)
 {
     struct rig *rig = *state;
     rig->miners = MINERS;
@@ -172,7 +170,7 @@ static void burst_of_rejections_for_many_miners_does_not_fail_the_pool(void **st
         assert_false(answer(rig, miner, true));
 }
 
-static void single_rejections_confirm_a_suspect_only_from_a_dozen_miners(void **state)
+UNIT_TEST(single_rejections_confirm_a_suspect_only_from_a_dozen_miners, set_up, tear_down)
 {
     struct rig *rig = *state;
     rig->miners = MINERS;
@@ -181,7 +179,7 @@ static void single_rejections_confirm_a_suspect_only_from_a_dozen_miners(void **
         assert_int_equal(samples(rig, miner, true, 1), miner == 11);
 }
 
-static void few_rejections_of_two_miners_make_no_suspect(void **state)
+UNIT_TEST(few_rejections_of_two_miners_make_no_suspect, set_up, tear_down)
 {
     struct rig *rig = *state;
     rig->miners = 2;
@@ -189,7 +187,7 @@ static void few_rejections_of_two_miners_make_no_suspect(void **state)
     assert_false(samples(rig, 1, true, 11));
 }
 
-static void miners_without_recent_answers_are_forgotten(void **state)
+UNIT_TEST(miners_without_recent_answers_are_forgotten, set_up, tear_down)
 {
     struct rig *rig = *state;
     for (uint64_t miner = 0; miner < 1000; miner++, rig->now.mono.ms += MINUTE_MS)
@@ -197,7 +195,7 @@ static void miners_without_recent_answers_are_forgotten(void **state)
     assert_in_range(rig->answers.count, 30, 128);
 }
 
-static void verdict_is_due_only_for_a_rejection_while_something_is_suspect(void **state)
+UNIT_TEST(verdict_is_due_only_for_a_rejection_while_something_is_suspect, set_up, tear_down)
 {
     struct rig *rig = *state;
     assert_false(answers_suspect_miner(&rig->answers, 0));
@@ -210,7 +208,7 @@ static void verdict_is_due_only_for_a_rejection_while_something_is_suspect(void 
 }
 
 // A new block makes the shares of many miners stale at once.
-static void crowd_that_is_rejected_in_one_moment_does_not_fail_the_pool(void **state)
+UNIT_TEST(crowd_that_is_rejected_in_one_moment_does_not_fail_the_pool, set_up, tear_down)
 {
     struct rig *rig = *state;
     rig->miners = 20;
@@ -219,7 +217,7 @@ static void crowd_that_is_rejected_in_one_moment_does_not_fail_the_pool(void **s
     assert_false(blames(rig, 1, 20));
 }
 
-static void large_site_is_forgotten_in_steps(void **state)
+UNIT_TEST(large_site_is_forgotten_in_steps, set_up, tear_down)
 {
     enum { SITE = 8192 };
     struct rig *rig = *state;
@@ -231,31 +229,4 @@ static void large_site_is_forgotten_in_steps(void **state)
     for (uint64_t miner = 0; miner < 300; miner++)
         answer(rig, miner, false);
     assert_int_equal(rig->answers.count, 300);
-}
-
-#define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        TEST(only_miner_fails_the_pool_with_twelve_bad_samples_of_twenty),
-        TEST(burst_of_rejections_is_one_sample),
-        TEST(sample_follows_most_of_its_answers),
-        TEST(verdict_is_due_once_in_a_sample_and_only_after_a_rejection),
-        TEST(single_suspect_waits_five_minutes_for_the_other_miners),
-        TEST(accepted_share_of_another_miner_protects_the_pool_for_half_an_hour),
-        TEST(slow_miner_confirms_the_suspect_with_three_rejections),
-        TEST(miner_with_many_connections_cannot_outvote_a_recent_proof),
-        TEST(miners_that_have_left_have_no_vote),
-        TEST(lucky_miners_of_a_farm_do_not_protect_the_pool),
-        TEST(pool_that_turns_bad_for_slow_miners_fails_within_minutes),
-        TEST(burst_of_rejections_for_many_miners_does_not_fail_the_pool),
-        TEST(single_rejections_confirm_a_suspect_only_from_a_dozen_miners),
-        TEST(few_rejections_of_two_miners_make_no_suspect),
-        TEST(miners_without_recent_answers_are_forgotten),
-        TEST(verdict_is_due_only_for_a_rejection_while_something_is_suspect),
-        TEST(crowd_that_is_rejected_in_one_moment_does_not_fail_the_pool),
-        TEST(large_site_is_forgotten_in_steps),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,11 +1,7 @@
 // Choice among several pools: fail-over, the slow way back, and pools that keep failing.
 #include "node/mining/upstream/choice.h"
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdio.h>
-#include <cmocka.h>
+#include "tests/support/unit.h"
 
 #define MINUTE_MS 60000
 
@@ -53,9 +49,8 @@ static size_t pool_of(const struct rig *rig)
     return choice_pool_for(&rig->choice, 0, rig->now);
 }
 
-static void third_pool_follows_two_that_fail(void **state)
+UNIT_TEST(third_pool_follows_two_that_fail)
 {
-    (void)state;
     struct rig rig = make_rig(3);
     assert_int_equal(pool_of(&rig), 0);
     fail_pool(&rig, 0);
@@ -68,9 +63,8 @@ static void third_pool_follows_two_that_fail(void **state)
     assert_int_equal(pool_of(&rig), 0);
 }
 
-static void only_pool_is_tried_again_ever_more_slowly(void **state)
+UNIT_TEST(only_pool_is_tried_again_ever_more_slowly)
 {
-    (void)state;
     struct rig rig = make_rig(1);
     int64_t waits[6];
     for (size_t i = 0; i < 6; i++) {
@@ -85,9 +79,8 @@ static void only_pool_is_tried_again_ever_more_slowly(void **state)
     assert_int_equal(waits[5], CHOICE_RETRY_MAX_MS);
 }
 
-static void better_pool_must_work_for_five_minutes(void **state)
+UNIT_TEST(better_pool_must_work_for_five_minutes)
 {
-    (void)state;
     struct rig rig = make_rig(2);
     fail_pool(&rig, 0);
     choice_worked(&rig.choice, 1, rig.now);
@@ -99,9 +92,8 @@ static void better_pool_must_work_for_five_minutes(void **state)
     assert_int_equal(pool_of(&rig), 0);
 }
 
-static void one_failed_test_starts_the_five_minutes_again(void **state)
+UNIT_TEST(one_failed_test_starts_the_five_minutes_again)
 {
-    (void)state;
     struct rig rig = make_rig(2);
     fail_pool(&rig, 0);
     assert_int_equal(pass(&rig, 4 * MINUTE_MS, 1), 0);
@@ -111,9 +103,8 @@ static void one_failed_test_starts_the_five_minutes_again(void **state)
 }
 
 // A pool that works only until its miners are back.
-static void pool_that_keeps_failing_gets_the_miners_ever_less_often(void **state)
+UNIT_TEST(pool_that_keeps_failing_gets_the_miners_ever_less_often)
 {
-    (void)state;
     struct rig rig = make_rig(2);
     unsigned returns = 0;
     fail_pool(&rig, 0);
@@ -126,9 +117,8 @@ static void pool_that_keeps_failing_gets_the_miners_ever_less_often(void **state
     assert_in_range(returns, 7, 9);
 }
 
-static void return_that_lasts_is_forgiven(void **state)
+UNIT_TEST(return_that_lasts_is_forgiven)
 {
-    (void)state;
     struct rig rig = make_rig(2);
     fail_pool(&rig, 0);
     for (size_t i = 0; i < 3; i++) {
@@ -143,9 +133,8 @@ static void return_that_lasts_is_forgiven(void **state)
     assert_int_equal(pass(&rig, 6 * MINUTE_MS, 1), 1);
 }
 
-static void returns_are_a_minute_apart(void **state)
+UNIT_TEST(returns_are_a_minute_apart)
 {
-    (void)state;
     struct rig rig = make_rig(3);
     fail_pool(&rig, 0);
     fail_pool(&rig, 1);
@@ -158,9 +147,8 @@ static void returns_are_a_minute_apart(void **state)
     assert_int_equal(pool_of(&rig), 0);
 }
 
-static void pool_that_was_not_tested_is_unknown(void **state)
+UNIT_TEST(pool_that_was_not_tested_is_unknown)
 {
-    (void)state;
     struct rig rig = make_rig(2);
     fail_pool(&rig, 0);
     assert_int_equal(pass(&rig, 2 * MINUTE_MS, 1), 0);
@@ -170,9 +158,8 @@ static void pool_that_was_not_tested_is_unknown(void **state)
     assert_int_equal(pass(&rig, 2 * MINUTE_MS, 1), 1);
 }
 
-static void refused_miner_gets_another_pool_and_the_others_stay(void **state)
+UNIT_TEST(refused_miner_gets_another_pool_and_the_others_stay)
 {
-    (void)state;
     struct rig rig = make_rig(2);
     assert_int_equal(choice_pool_for(&rig.choice, 1, rig.now), 1);
     assert_int_equal(pool_of(&rig), 0);
@@ -180,9 +167,8 @@ static void refused_miner_gets_another_pool_and_the_others_stay(void **state)
     assert_int_equal(choice_retry_at(&rig.choice, 3).ms, INT64_MAX);
 }
 
-static void suspended_pool_is_not_tested_before_its_time(void **state)
+UNIT_TEST(suspended_pool_is_not_tested_before_its_time)
 {
-    (void)state;
     struct rig rig = make_rig(3);
     choice_suspend(&rig.choice, 0, rig.now);
     fail_pool(&rig, 1);
@@ -201,9 +187,8 @@ static void assert_suspended_for(struct rig *rig, int64_t ms)
     choice_worked(&rig->choice, 0, rig->now);
 }
 
-static void suspension_doubles_until_the_pool_has_lasted_an_hour(void **state)
+UNIT_TEST(suspension_doubles_until_the_pool_has_lasted_an_hour)
 {
-    (void)state;
     struct rig rig = make_rig(1);
     for (int i = 0; i < 5; i++)
         assert_suspended_for(&rig, i < 4 ? CHOICE_SUSPEND_MS << i : CHOICE_SUSPEND_MAX_MS);
@@ -211,18 +196,16 @@ static void suspension_doubles_until_the_pool_has_lasted_an_hour(void **state)
     assert_suspended_for(&rig, CHOICE_SUSPEND_MS);
 }
 
-static void pool_that_can_be_tried_first_is_chosen_when_all_have_failed(void **state)
+UNIT_TEST(pool_that_can_be_tried_first_is_chosen_when_all_have_failed)
 {
-    (void)state;
     struct rig rig = make_rig(2);
     choice_suspend(&rig.choice, 0, rig.now);
     fail_pool(&rig, 1);
     assert_int_equal(rig.choice.current, 1);
 }
 
-static void wait_for_a_pool_that_keeps_failing_has_a_limit(void **state)
+UNIT_TEST(wait_for_a_pool_that_keeps_failing_has_a_limit)
 {
-    (void)state;
     struct rig rig = make_rig(2);
     for (unsigned i = 0; i < CHOICE_DOUBLINGS + 3; i++) {
         int64_t waited_ms = 0;
@@ -231,24 +214,4 @@ static void wait_for_a_pool_that_keeps_failing_has_a_limit(void **state)
             pass(&rig, MINUTE_MS, 1);
         assert_true(waited_ms <= (CHOICE_HEALTHY_MS << CHOICE_DOUBLINGS) + 2 * MINUTE_MS);
     }
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(third_pool_follows_two_that_fail),
-        cmocka_unit_test(only_pool_is_tried_again_ever_more_slowly),
-        cmocka_unit_test(better_pool_must_work_for_five_minutes),
-        cmocka_unit_test(one_failed_test_starts_the_five_minutes_again),
-        cmocka_unit_test(pool_that_keeps_failing_gets_the_miners_ever_less_often),
-        cmocka_unit_test(return_that_lasts_is_forgiven),
-        cmocka_unit_test(returns_are_a_minute_apart),
-        cmocka_unit_test(pool_that_was_not_tested_is_unknown),
-        cmocka_unit_test(refused_miner_gets_another_pool_and_the_others_stay),
-        cmocka_unit_test(suspended_pool_is_not_tested_before_its_time),
-        cmocka_unit_test(suspension_doubles_until_the_pool_has_lasted_an_hour),
-        cmocka_unit_test(pool_that_can_be_tried_first_is_chosen_when_all_have_failed),
-        cmocka_unit_test(wait_for_a_pool_that_keeps_failing_has_a_limit),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

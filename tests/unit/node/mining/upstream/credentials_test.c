@@ -1,40 +1,13 @@
 // User name and password at a fall-back pool, for a miner that lacks some of the values.
 #include "node/mining/upstream/credentials.h"
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
 #include <string.h>
-#include <cmocka.h>
+#include "tests/support/unit.h"
 
 static const struct credentials_miner miner = {.address = "bc1qme"};
 
-static void missing_value_leaves_no_separator_and_no_empty_password(void **state)
-{
-    (void)state;
-    struct credentials login;
-    credentials_write(&(struct credentials){"{address}_{worker}", "{worker}"}, &miner, &login);
-    assert_string_equal(login.user, "bc1qme");
-    assert_string_equal(login.password, "x");
-    credentials_write(&(struct credentials){"me{worker}", "doge={doge}"}, &miner, &login);
-    assert_string_equal(login.user, "me");
-    assert_string_equal(login.password, "doge=none");
-}
-
-static void result_that_is_too_long_is_cut(void **state)
-{
-    (void)state;
-    struct credentials login, patterns = {.user = "{address}{address}{address}."};
-    struct credentials_miner longest = {.worker = ""};
-    memset(longest.address, 'a', sizeof(longest.address) - 1);
-    credentials_write(&patterns, &longest, &login);
-    assert_in_range(strlen(login.user), 2 * strlen(longest.address), sizeof(login.user) - 1);
-    assert_null(strchr(login.user, '.'));
-}
-
-static void account_is_hidden_in_the_words_of_a_pool(void **state)
+UNIT_TEST(account_is_hidden_in_the_words_of_a_pool)
 {
     char words[] = "unknown user ana.rig at banana";
-    (void)state;
     credentials_hide_account(&(struct credentials){.user = "{address}.{worker}"}, words);
     assert_string_equal(words, "unknown user ana.rig at banana");
     credentials_hide_account(&(struct credentials){.user = "ana.{worker}"}, words);
@@ -44,12 +17,23 @@ static void account_is_hidden_in_the_words_of_a_pool(void **state)
     assert_string_equal(more, "invalid worker: **** or ***rig");
 }
 
-int main(void)
+UNIT_TEST(missing_value_leaves_no_separator_and_no_empty_password)
 {
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(account_is_hidden_in_the_words_of_a_pool),
-        cmocka_unit_test(missing_value_leaves_no_separator_and_no_empty_password),
-        cmocka_unit_test(result_that_is_too_long_is_cut),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    struct credentials login;
+    credentials_write(&(struct credentials){"{address}_{worker}", "{worker}"}, &miner, &login);
+    assert_string_equal(login.user, "bc1qme");
+    assert_string_equal(login.password, "x");
+    credentials_write(&(struct credentials){"me{worker}", "doge={doge}"}, &miner, &login);
+    assert_string_equal(login.user, "me");
+    assert_string_equal(login.password, "doge=none");
+}
+
+UNIT_TEST(result_that_is_too_long_is_cut)
+{
+    struct credentials login, patterns = {.user = "{address}{address}{address}."};
+    struct credentials_miner longest = {.worker = ""};
+    memset(longest.address, 'a', sizeof(longest.address) - 1);
+    credentials_write(&patterns, &longest, &login);
+    assert_in_range(strlen(login.user), 2 * strlen(longest.address), sizeof(login.user) - 1);
+    assert_null(strchr(login.user, '.'));
 }

@@ -1,9 +1,6 @@
 // When miners leave for a fall-back pool, and when they return.
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <cmocka.h>
 #include "node/mining/upstream/fallback.h"
+#include "tests/support/unit.h"
 
 #define AFTER 20000
 #define BACK  300000
@@ -36,9 +33,8 @@ static bool is_away_after(struct scene *scene, int64_t ms)
     return scene->fallback.is_away;
 }
 
-static void miners_leave_and_return_after_their_times(void **state)
+UNIT_TEST(miners_leave_and_return_after_their_times)
 {
-    (void)state;
     struct scene scene = begin();
     assert_false(is_away_after(&scene, AFTER - 1)); // as in the first sync
     assert_true(is_away_after(&scene, 1));
@@ -50,9 +46,8 @@ static void miners_leave_and_return_after_their_times(void **state)
     assert_int_equal(fallback_deadline(&scene.fallback).ms, MONO_NEVER.ms);
 }
 
-static void long_absence_that_is_foreseen_begins_at_once(void **state)
+UNIT_TEST(long_absence_that_is_foreseen_begins_at_once)
 {
-    (void)state;
     struct scene scene = begin();
     assert_false(is_away_after(&scene, 1000));
     fallback_expect_none(&scene.fallback, scene.now);
@@ -64,9 +59,8 @@ static void long_absence_that_is_foreseen_begins_at_once(void **state)
     assert_false(is_away_after(&scene, AFTER));
 }
 
-static void short_interruptions_change_nothing(void **state)
+UNIT_TEST(short_interruptions_change_nothing)
 {
-    (void)state;
     struct scene scene = begin();
     work(&scene, true);
     for (int i = 0; i < 10; i++) {
@@ -85,9 +79,8 @@ static void short_interruptions_change_nothing(void **state)
 }
 
 // A daemon that fails every few minutes must not move the miners each time.
-static void each_relapse_doubles_the_wait(void **state)
+UNIT_TEST(each_relapse_doubles_the_wait)
 {
-    (void)state;
     struct scene scene = begin();
     int64_t wait = BACK;
     for (int i = 0; i < 6; i++) {
@@ -106,9 +99,8 @@ static void each_relapse_doubles_the_wait(void **state)
     assert_false(is_away_after(&scene, BACK));
 }
 
-static void miners_return_at_once_if_the_other_pool_fails(void **state)
+UNIT_TEST(miners_return_at_once_if_the_other_pool_fails)
 {
-    (void)state;
     struct scene scene = begin();
     assert_true(is_away_after(&scene, AFTER));
     scene.is_served_there = false;
@@ -117,22 +109,8 @@ static void miners_return_at_once_if_the_other_pool_fails(void **state)
     assert_false(scene.fallback.is_away);
 }
 
-static void miners_move_in_groups(void **state)
+UNIT_TEST(miners_move_in_groups)
 {
-    (void)state;
     assert_true(fallback_batch(1) >= 1);
     assert_true(fallback_batch(5000) < 1000 && fallback_batch(5000) * 16 >= 5000);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(miners_leave_and_return_after_their_times),
-        cmocka_unit_test(long_absence_that_is_foreseen_begins_at_once),
-        cmocka_unit_test(short_interruptions_change_nothing),
-        cmocka_unit_test(each_relapse_doubles_the_wait),
-        cmocka_unit_test(miners_return_at_once_if_the_other_pool_fails),
-        cmocka_unit_test(miners_move_in_groups),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

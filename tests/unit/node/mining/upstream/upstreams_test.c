@@ -1,19 +1,15 @@
 // Logins and connections to other pools, with small pools on the same loop.
 #include "node/mining/upstream/upstreams.h"
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <cmocka.h>
 #include "node/coin/address.h"
 #include "node/base/encoding/hex.h"
 #include "node/io/http/client_stream.h"
 #include "node/io/net/tcp.h"
 #include "tests/support/test_log.h"
 #include "tests/support/test_loop.h"
+#include "tests/support/unit.h"
 #include "tests/unit/stratum/rig.h"
 
 #define LIMIT_MS   120000
@@ -292,7 +288,7 @@ static void prefer_own_pool(struct site *site)
     assert_true(upstreams_configure(site->upstreams, &site->config));
 }
 
-static void third_pool_takes_over_from_two_that_are_down(void **state)
+UNIT_TEST(third_pool_takes_over_from_two_that_are_down, set_up, tear_down)
 {
     struct site *site = *state;
     struct upstreams_view view;
@@ -305,7 +301,7 @@ static void third_pool_takes_over_from_two_that_are_down(void **state)
     assert_non_null(strstr(site->mocks[2].received, "[\"" ANA "\",")); // without a dot
 }
 
-static void next_pool_takes_over_from_one_that_ends_the_connection(void **state)
+UNIT_TEST(next_pool_takes_over_from_one_that_ends_the_connection, set_up, tear_down)
 {
     struct site *site = *state;
     uint64_t miner = open_miner(site, ANA ".rig");
@@ -315,7 +311,7 @@ static void next_pool_takes_over_from_one_that_ends_the_connection(void **state)
     assert_int_equal(rig_count(rig_take(site->rig, miner), ":\"mining.notify"), 2);
 }
 
-static void only_the_refused_miner_changes_the_pool(void **state)
+UNIT_TEST(only_the_refused_miner_changes_the_pool, set_up, tear_down)
 {
     struct site *site = *state;
     site->mocks[0].refuses = ANA;
@@ -325,7 +321,7 @@ static void only_the_refused_miner_changes_the_pool(void **state)
     assert_int_equal(site->mocks[1].count, 1);
 }
 
-static void many_workers_of_one_address_share_logins(void **state)
+UNIT_TEST(many_workers_of_one_address_share_logins, set_up, tear_down)
 {
     struct site *site = *state;
     uint64_t miners[20], same = open_miner(site, BOB ".rig");
@@ -344,7 +340,7 @@ static void many_workers_of_one_address_share_logins(void **state)
 }
 
 // One byte has 256 values, and the engine counts connections.
-static void miners_with_the_same_short_extranonce_get_different_connections(void **state)
+UNIT_TEST(miners_with_the_same_short_extranonce_get_different_connections, set_up, tear_down)
 {
     struct site *site = *state;
     site->mocks[0].extranonce2_size = 4;
@@ -379,13 +375,13 @@ static uint64_t open_more_miners_than_logins(struct site *site)
     return last;
 }
 
-static void miner_beyond_the_limit_of_logins_is_disconnected(void **state)
+UNIT_TEST(miner_beyond_the_limit_of_logins_is_disconnected, set_up, tear_down)
 {
     struct site *site = *state;
     rig_assert_closed(site->rig, open_more_miners_than_logins(site), STRATUM_CLOSE_OPERATOR);
 }
 
-static void miner_beyond_the_limit_of_logins_stays_out_of_a_split(void **state)
+UNIT_TEST(miner_beyond_the_limit_of_logins_stays_out_of_a_split, set_up, tear_down)
 {
     struct site *site = *state;
     upstreams_set_use(site->upstreams, STRATUM_ONE_COIN, UPSTREAMS_SPLIT);
@@ -395,7 +391,7 @@ static void miner_beyond_the_limit_of_logins_stays_out_of_a_split(void **state)
     assert_non_null(strstr(upstreams_split_obstacle(site->upstreams, &miner), "1024 logins"));
 }
 
-static void split_finds_a_miner_behind_many_that_get_no_login(void **state)
+UNIT_TEST(split_finds_a_miner_behind_many_that_get_no_login, set_up, tear_down)
 {
     struct site *site = *state;
     struct upstreams_search search = {0};
@@ -414,7 +410,7 @@ static void split_finds_a_miner_behind_many_that_get_no_login(void **state)
     assert_non_null(rig_view(site->rig, miner.session).feed);
 }
 
-static void pool_without_room_for_any_miner_is_passed_over(void **state)
+UNIT_TEST(pool_without_room_for_any_miner_is_passed_over, set_up, tear_down)
 {
     struct site *site = *state;
     site->mocks[0].extranonce2_size = 1;
@@ -423,7 +419,7 @@ static void pool_without_room_for_any_miner_is_passed_over(void **state)
 }
 
 // The node closes the connection at the job, while the rest of those bytes is still to be read.
-static void lines_behind_an_unsuitable_job_have_no_effect(void **state)
+UNIT_TEST(lines_behind_an_unsuitable_job_have_no_effect, set_up, tear_down)
 {
     struct site *site = *state;
     struct upstreams_view view;
@@ -434,7 +430,7 @@ static void lines_behind_an_unsuitable_job_have_no_effect(void **state)
     assert_string_equal(view.pools[0].error, "");
 }
 
-static void node_that_sends_its_miners_away_is_replaced_by_another(void **state)
+UNIT_TEST(node_that_sends_its_miners_away_is_replaced_by_another, set_up, tear_down)
 {
     struct site *site = *state;
     site->has_node = true;
@@ -448,7 +444,7 @@ static void node_that_sends_its_miners_away_is_replaced_by_another(void **state)
     assert_int_equal(site->mocks[2].count, 1);
 }
 
-static void new_configuration_connects_to_the_new_pools(void **state)
+UNIT_TEST(new_configuration_connects_to_the_new_pools, set_up, tear_down)
 {
     struct site *site = *state;
     uint64_t miner = open_miner(site, ANA ".rig");
@@ -467,7 +463,7 @@ static void new_configuration_connects_to_the_new_pools(void **state)
 }
 
 // Otherwise the pool would pay one of them for the work of both.
-static void miners_of_an_account_are_separated_when_addresses_are_paid(void **state)
+UNIT_TEST(miners_of_an_account_are_separated_when_addresses_are_paid, set_up, tear_down)
 {
     struct site *site = *state;
     set_user(site, "account");
@@ -481,7 +477,7 @@ static void miners_of_an_account_are_separated_when_addresses_are_paid(void **st
     assert_non_null(strstr(site->mocks[0].received, "[\"" BOB "\","));
 }
 
-static void own_pool_pays_addresses_whatever_the_account(void **state)
+UNIT_TEST(own_pool_pays_addresses_whatever_the_account, set_up, tear_down)
 {
     struct site *site = *state;
     site->has_node = true;
@@ -494,7 +490,7 @@ static void own_pool_pays_addresses_whatever_the_account(void **state)
 }
 
 // The other node would refuse the old form.
-static void own_pool_gets_the_present_form_of_an_old_address(void **state)
+UNIT_TEST(own_pool_gets_the_present_form_of_an_old_address, set_up_litecoin, tear_down)
 {
     static const char old[] = "3CNHUhP3uyB9EUtRLsmvFUmvGdjGdkTxJw";
     struct site *site = *state;
@@ -509,7 +505,7 @@ static void own_pool_gets_the_present_form_of_an_old_address(void **state)
 }
 
 // Its blocks would else be shared.
-static void solo_miner_stays_solo_at_the_own_pool(void **state)
+UNIT_TEST(solo_miner_stays_solo_at_the_own_pool, set_up, tear_down)
 {
     struct site *site = *state;
     site->has_node = true;
@@ -518,7 +514,7 @@ static void solo_miner_stays_solo_at_the_own_pool(void **state)
     assert_non_null(strstr(site->mocks[2].received, "[\"" ANA ".rig\",\"solo=20\"]"));
 }
 
-static void own_pool_is_passed_over_if_no_node_serves_miners(void **state)
+UNIT_TEST(own_pool_is_passed_over_if_no_node_serves_miners, set_up, tear_down)
 {
     struct site *site = *state;
     prefer_own_pool(site);
@@ -526,7 +522,7 @@ static void own_pool_is_passed_over_if_no_node_serves_miners(void **state)
     assert_int_equal(site->mocks[2].count, 0);
 }
 
-static void other_nodes_of_the_own_pool_are_tried_before_the_next_pool(void **state)
+UNIT_TEST(other_nodes_of_the_own_pool_are_tried_before_the_next_pool, set_up, tear_down)
 {
     struct site *site = *state;
     close_mock(&site->mocks[0]);
@@ -537,7 +533,40 @@ static void other_nodes_of_the_own_pool_are_tried_before_the_next_pool(void **st
     assert_int_equal(site->mocks[1].count, 0);
 }
 
-static void own_pool_has_failed_when_four_of_its_nodes_have(void **state)
+#define UNPAID "do not pay the miner's address directly"
+
+#define HOST_WITHOUT_RESOURCES "127.0.0.2"
+
+// NOLINTBEGIN(bugprone-reserved-identifier, readability-identifier-naming): the linker's names
+typedef struct client_stream *stream_opener(struct net_loop *loop,
+                                            const struct client_stream_options *options,
+                                            const struct client_stream_events *events,
+                                            void *context);
+stream_opener __real_client_stream_open, __wrap_client_stream_open;
+
+struct client_stream *__wrap_client_stream_open(struct net_loop *loop,
+                                                const struct client_stream_options *options,
+                                                const struct client_stream_events *events,
+                                                void *context)
+{
+    if (strcmp(options->host, HOST_WITHOUT_RESOURCES) == 0)
+        return NULL;
+    return __real_client_stream_open(loop, options, events, context);
+}
+// NOLINTEND(bugprone-reserved-identifier, readability-identifier-naming)
+
+UNIT_TEST(pool_is_passed_over_if_the_system_lacks_resources_for_it, set_up, tear_down)
+{
+    struct site *site = *state;
+    struct upstreams_view view;
+    snprintf(site->config.upstream_url.items[0], CONFIG_TEXT_SIZE, HOST_WITHOUT_RESOURCES ":1");
+    assert_true(upstreams_configure(site->upstreams, &site->config));
+    await_work(site, open_miner(site, ANA), 1);
+    upstreams_view(site->upstreams, &view);
+    assert_non_null(strstr(view.pools[0].error, "lacks resources"));
+}
+
+UNIT_TEST(own_pool_has_failed_when_four_of_its_nodes_have, set_up, tear_down)
 {
     struct site *site = *state;
     close_mock(&site->mocks[0]);
@@ -548,7 +577,7 @@ static void own_pool_has_failed_when_four_of_its_nodes_have(void **state)
     assert_int_equal(site->nodes_away, 10 - 4);
 }
 
-static void miners_of_an_account_share_a_login_only_with_the_same_password(void **state)
+UNIT_TEST(miners_of_an_account_share_a_login_only_with_the_same_password, set_up, tear_down)
 {
     struct site *site = *state;
     snprintf(site->config.upstream_password, sizeof(site->config.upstream_password), "{worker}");
@@ -558,9 +587,7 @@ static void miners_of_an_account_share_a_login_only_with_the_same_password(void 
     assert_true(share_a_login(site, first, open_miner(site, BOB ".one")));
 }
 
-#define UNPAID "do not pay the miner's address directly"
-
-static void pool_that_holds_the_pay_of_addresses_is_named_once(void **state)
+UNIT_TEST(pool_that_holds_the_pay_of_addresses_is_named_once, set_up, tear_down)
 {
     struct site *site = *state;
     await_work(site, open_miner(site, ANA), 0);
@@ -568,7 +595,7 @@ static void pool_that_holds_the_pay_of_addresses_is_named_once(void **state)
     assert_int_equal(test_log_count(&site->lines, UNPAID), 1);
 }
 
-static void pool_that_pays_as_the_operator_expects_is_not_named(void **state)
+UNIT_TEST(pool_that_pays_as_the_operator_expects_is_not_named, set_up, tear_down)
 {
     struct site *site = *state;
     char script[2 * SCRIPT_SIZE_MAX + 1];
@@ -595,7 +622,7 @@ static void pool_that_pays_as_the_operator_expects_is_not_named(void **state)
 }
 
 // A node of the pool knows all options, so its refusal has another cause.
-static void own_pool_is_not_asked_again_with_fewer_options(void **state)
+UNIT_TEST(own_pool_is_not_asked_again_with_fewer_options, set_up, tear_down)
 {
     struct site *site = *state;
     site->has_node = true;
@@ -603,69 +630,4 @@ static void own_pool_is_not_asked_again_with_fewer_options(void **state)
     prefer_own_pool(site);
     await_work(site, open_miner(site, ANA ".rig+team=reef"), 1);
     assert_int_equal(site->mocks[2].count, 1);
-}
-
-#define HOST_WITHOUT_RESOURCES "127.0.0.2"
-
-// NOLINTBEGIN(bugprone-reserved-identifier, readability-identifier-naming): the linker's names
-typedef struct client_stream *stream_opener(struct net_loop *loop,
-                                            const struct client_stream_options *options,
-                                            const struct client_stream_events *events,
-                                            void *context);
-stream_opener __real_client_stream_open, __wrap_client_stream_open;
-
-struct client_stream *__wrap_client_stream_open(struct net_loop *loop,
-                                                const struct client_stream_options *options,
-                                                const struct client_stream_events *events,
-                                                void *context)
-{
-    if (strcmp(options->host, HOST_WITHOUT_RESOURCES) == 0)
-        return NULL;
-    return __real_client_stream_open(loop, options, events, context);
-}
-// NOLINTEND(bugprone-reserved-identifier, readability-identifier-naming)
-
-static void pool_is_passed_over_if_the_system_lacks_resources_for_it(void **state)
-{
-    struct site *site = *state;
-    struct upstreams_view view;
-    snprintf(site->config.upstream_url.items[0], CONFIG_TEXT_SIZE, HOST_WITHOUT_RESOURCES ":1");
-    assert_true(upstreams_configure(site->upstreams, &site->config));
-    await_work(site, open_miner(site, ANA), 1);
-    upstreams_view(site->upstreams, &view);
-    assert_non_null(strstr(view.pools[0].error, "lacks resources"));
-}
-
-#define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        TEST(third_pool_takes_over_from_two_that_are_down),
-        TEST(next_pool_takes_over_from_one_that_ends_the_connection),
-        TEST(only_the_refused_miner_changes_the_pool),
-        TEST(many_workers_of_one_address_share_logins),
-        TEST(miners_with_the_same_short_extranonce_get_different_connections),
-        TEST(miner_beyond_the_limit_of_logins_is_disconnected),
-        TEST(miner_beyond_the_limit_of_logins_stays_out_of_a_split),
-        TEST(split_finds_a_miner_behind_many_that_get_no_login),
-        TEST(pool_without_room_for_any_miner_is_passed_over),
-        TEST(lines_behind_an_unsuitable_job_have_no_effect),
-        TEST(node_that_sends_its_miners_away_is_replaced_by_another),
-        TEST(new_configuration_connects_to_the_new_pools),
-        TEST(miners_of_an_account_are_separated_when_addresses_are_paid),
-        TEST(own_pool_pays_addresses_whatever_the_account),
-        cmocka_unit_test_setup_teardown(own_pool_gets_the_present_form_of_an_old_address,
-                                        set_up_litecoin, tear_down),
-        TEST(solo_miner_stays_solo_at_the_own_pool),
-        TEST(own_pool_is_passed_over_if_no_node_serves_miners),
-        TEST(other_nodes_of_the_own_pool_are_tried_before_the_next_pool),
-        TEST(pool_is_passed_over_if_the_system_lacks_resources_for_it),
-        TEST(own_pool_has_failed_when_four_of_its_nodes_have),
-        TEST(miners_of_an_account_share_a_login_only_with_the_same_password),
-        TEST(pool_that_holds_the_pay_of_addresses_is_named_once),
-        TEST(pool_that_pays_as_the_operator_expects_is_not_named),
-        TEST(own_pool_is_not_asked_again_with_fewer_options),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,13 +1,9 @@
 // Which headers the node fetches from its daemon.
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
-#include <cmocka.h>
 #include "tests/support/hanging_store.h"
+#include "tests/support/unit.h"
 #include "tests/unit/node/node_fixture.h"
 
-static void old_header_that_is_late_is_not_fetched_again(void **state)
+UNIT_TEST(old_header_that_is_late_is_not_fetched_again, node_fixture_set_up, node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     struct idle_node *node = &fixture->node;
@@ -23,13 +19,4 @@ static void old_header_that_is_late_is_not_fetched_again(void **state)
     assert_null(header_chain_find(headers, &old));
     assert_false(work_has_header(&node->mining.work, &(struct hash256){{7}}));
     hanging_store_respond(&hanging, node->store);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test_setup_teardown(old_header_that_is_late_is_not_fetched_again,
-                                        node_fixture_set_up, node_fixture_tear_down),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

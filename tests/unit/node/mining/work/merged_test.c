@@ -1,12 +1,7 @@
 // From templates of the auxiliary chain to the jobs of miners and to the blocks found there.
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <cmocka.h>
 #include "node/coin/aux_check.h"
 #include "node/mining/chain_port/chain_port.h"
 #include "node/coin/pow/sha256.h"
@@ -14,6 +9,7 @@
 #include "node/mining/work/jobs.h"
 #include "tests/support/raw_store.h"
 #include "tests/support/test_log.h"
+#include "tests/support/unit.h"
 #include "tests/unit/node/node_fixture.h"
 
 #define EASY_BITS NODE_FIXTURE_BITS
@@ -53,7 +49,7 @@ static int set_up(void **state)
     return 0;
 }
 
-static void every_job_has_the_newest_auxiliary_template(void **state)
+UNIT_TEST(every_job_has_the_newest_auxiliary_template, set_up, node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     struct idle_node *node = &fixture->node;
@@ -76,7 +72,7 @@ static void every_job_has_the_newest_auxiliary_template(void **state)
     assert_true(node->mining.work.is_wanted);
 }
 
-static void new_auxiliary_tip_is_new_once(void **state)
+UNIT_TEST(new_auxiliary_tip_is_new_once, set_up, node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     struct idle_node *node = &fixture->node;
@@ -121,7 +117,8 @@ static bool gets_job(struct idle_node *node, const struct payee *payee, struct s
     return has_job;
 }
 
-static void miner_fails_over_without_a_template_unless_the_operator_forbids_it(void **state)
+UNIT_TEST(miner_fails_over_without_a_template_unless_the_operator_forbids_it, set_up,
+          node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     struct idle_node *node = &fixture->node;
@@ -152,7 +149,7 @@ static void miner_fails_over_without_a_template_unless_the_operator_forbids_it(v
     assert_int_equal(info.aux_script.size, 0);
 }
 
-static void daemon_without_an_auxiliary_chain_is_refused(void **state)
+UNIT_TEST(daemon_without_an_auxiliary_chain_is_refused, set_up, node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     struct idle_node *node = &fixture->node;
@@ -163,7 +160,7 @@ static void daemon_without_an_auxiliary_chain_is_refused(void **state)
     assert_true(mining_open_daemons(&node->mining, COIN_AUX, &fixture->error));
 }
 
-static void pool_mines_without_an_auxiliary_daemon(void **state)
+UNIT_TEST(pool_mines_without_an_auxiliary_daemon, set_up, node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     struct idle_node *node = &fixture->node;
@@ -248,20 +245,6 @@ static bool is_kept(struct idle_node *node, uint8_t salt, bool is_block, bool is
     return sharechain_share_stored(node->sharechain, &id, &share, &pow) == FOUND_YES;
 }
 
-static void surge_keeps_the_share_of_a_block_of_either_chain(void **state)
-{
-    struct node_fixture *fixture = *state;
-    struct idle_node *node = &fixture->node;
-    bring_aux_template(fixture, 1, 0);
-    work_make(&node->mining.work);
-    node->mining.work.surge =
-        (struct surge){.work_min = 0x1p200, .at = net_loop_now(node->mining.core->loop).mono};
-    assert_false(is_kept(node, 1, false, false));
-    assert_true(is_kept(node, 2, false, true));
-    assert_false(is_kept(node, 3, false, true)); // a second proof of the same auxiliary block
-    assert_true(is_kept(node, 4, true, false));
-}
-
 static size_t submissions(struct idle_node *node)
 {
     struct backend_view view;
@@ -286,7 +269,7 @@ static bool visit_kept(void *context, const void *key, size_t key_size, const vo
     return true;
 }
 
-static void found_block_goes_to_the_auxiliary_daemons(void **state)
+UNIT_TEST(found_block_goes_to_the_auxiliary_daemons, set_up, node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     struct idle_node *node = &fixture->node;
@@ -309,7 +292,21 @@ static void found_block_goes_to_the_auxiliary_daemons(void **state)
     assert_int_equal(ledger_found(node->books.ledger, COIN_AUX).count, 1);
 }
 
-static void second_proof_is_submitted_after_a_refusal(void **state)
+UNIT_TEST(surge_keeps_the_share_of_a_block_of_either_chain, set_up, node_fixture_tear_down)
+{
+    struct node_fixture *fixture = *state;
+    struct idle_node *node = &fixture->node;
+    bring_aux_template(fixture, 1, 0);
+    work_make(&node->mining.work);
+    node->mining.work.surge =
+        (struct surge){.work_min = 0x1p200, .at = net_loop_now(node->mining.core->loop).mono};
+    assert_false(is_kept(node, 1, false, false));
+    assert_true(is_kept(node, 2, false, true));
+    assert_false(is_kept(node, 3, false, true)); // a second proof of the same auxiliary block
+    assert_true(is_kept(node, 4, true, false));
+}
+
+UNIT_TEST(second_proof_is_submitted_after_a_refusal, set_up, node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     struct idle_node *node = &fixture->node;
@@ -329,7 +326,7 @@ static void second_proof_is_submitted_after_a_refusal(void **state)
     assert_true(ledger_found(node->books.ledger, COIN_AUX).items[0]->find.is_kept);
 }
 
-static void auxiliary_blocks_survive_a_restart_in_their_own_list(void **state)
+UNIT_TEST(auxiliary_blocks_survive_a_restart_in_their_own_list, set_up, node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     struct idle_node *node = &fixture->node;
@@ -357,7 +354,7 @@ static bool is_awaited(const struct network_chain *table, const struct hash256 *
     return table->awaits_block(table->context, share, COIN_AUX) == FOUND_YES;
 }
 
-static void block_of_a_peer_needs_a_tip_that_the_daemon_knows(void **state)
+UNIT_TEST(block_of_a_peer_needs_a_tip_that_the_daemon_knows, set_up, node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     struct idle_node *node = &fixture->node;
@@ -407,7 +404,7 @@ static enum chain_copy check_copy(const struct network_chain *table, const struc
                               &(struct chain_block){COIN_AUX, bytes, out.size});
 }
 
-static void altered_block_with_the_same_merkle_branch_is_refused(void **state)
+UNIT_TEST(altered_block_with_the_same_merkle_branch_is_refused, set_up, node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     struct idle_node *node = &fixture->node;
@@ -437,7 +434,7 @@ static void altered_block_with_the_same_merkle_branch_is_refused(void **state)
     chain_port_free(port);
 }
 
-static void block_of_a_peer_is_made_from_its_share(void **state)
+UNIT_TEST(block_of_a_peer_is_made_from_its_share, set_up, node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     struct idle_node *node = &fixture->node;
@@ -487,7 +484,7 @@ static void end_log(struct idle_node *node)
     node->core.log = node->env.log;
 }
 
-static void block_that_is_too_large_is_logged_and_not_submitted(void **state)
+UNIT_TEST(block_that_is_too_large_is_logged_and_not_submitted, set_up, node_fixture_tear_down)
 {
     static struct test_log lines;
     struct idle_node *node = serve_with_log(*state, &lines);
@@ -508,7 +505,7 @@ static void block_that_is_too_large_is_logged_and_not_submitted(void **state)
     end_log(node);
 }
 
-static void own_share_that_the_chain_refuses_is_logged_as_a_bug(void **state)
+UNIT_TEST(own_share_that_the_chain_refuses_is_logged_as_a_bug, set_up, node_fixture_tear_down)
 {
     static struct test_log lines;
     struct idle_node *node = serve_with_log(*state, &lines);
@@ -525,7 +522,8 @@ static void own_share_that_the_chain_refuses_is_logged_as_a_bug(void **state)
     end_log(node);
 }
 
-static void auxiliary_block_that_a_peer_has_found_first_is_submitted_too(void **state)
+UNIT_TEST(auxiliary_block_that_a_peer_has_found_first_is_submitted_too, set_up,
+          node_fixture_tear_down)
 {
     static struct test_log lines;
     struct idle_node *node = serve_with_log(*state, &lines);
@@ -539,7 +537,7 @@ static void auxiliary_block_that_a_peer_has_found_first_is_submitted_too(void **
     end_log(node);
 }
 
-static void repeated_surges_are_logged_once(void **state)
+UNIT_TEST(repeated_surges_are_logged_once, set_up, node_fixture_tear_down)
 {
     static struct test_log lines;
     struct idle_node *node = serve_with_log(*state, &lines);
@@ -556,7 +554,7 @@ static void repeated_surges_are_logged_once(void **state)
     end_log(node);
 }
 
-static void second_proof_of_a_block_is_neither_logged_nor_kept(void **state)
+UNIT_TEST(second_proof_of_a_block_is_neither_logged_nor_kept, set_up, node_fixture_tear_down)
 {
     static struct test_log lines;
     struct idle_node *node = serve_with_log(*state, &lines);
@@ -574,7 +572,7 @@ static void second_proof_of_a_block_is_neither_logged_nor_kept(void **state)
     end_log(node);
 }
 
-static void block_does_not_postpone_work_that_was_wanted_before_it(void **state)
+UNIT_TEST(block_does_not_postpone_work_that_was_wanted_before_it, set_up, node_fixture_tear_down)
 {
     static struct test_log lines;
     struct idle_node *node = serve_with_log(*state, &lines);
@@ -582,31 +580,4 @@ static void block_does_not_postpone_work_that_was_wanted_before_it(void **state)
     find_link(node, 1, true, false);
     assert_true(node->mining.work.is_wanted);
     end_log(node);
-}
-
-#define MERGED_TEST(f) cmocka_unit_test_setup_teardown(f, set_up, node_fixture_tear_down)
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        MERGED_TEST(every_job_has_the_newest_auxiliary_template),
-        MERGED_TEST(new_auxiliary_tip_is_new_once),
-        MERGED_TEST(miner_fails_over_without_a_template_unless_the_operator_forbids_it),
-        MERGED_TEST(daemon_without_an_auxiliary_chain_is_refused),
-        MERGED_TEST(pool_mines_without_an_auxiliary_daemon),
-        MERGED_TEST(found_block_goes_to_the_auxiliary_daemons),
-        MERGED_TEST(surge_keeps_the_share_of_a_block_of_either_chain),
-        MERGED_TEST(second_proof_is_submitted_after_a_refusal),
-        MERGED_TEST(auxiliary_blocks_survive_a_restart_in_their_own_list),
-        MERGED_TEST(block_of_a_peer_needs_a_tip_that_the_daemon_knows),
-        MERGED_TEST(altered_block_with_the_same_merkle_branch_is_refused),
-        MERGED_TEST(block_of_a_peer_is_made_from_its_share),
-        MERGED_TEST(block_that_is_too_large_is_logged_and_not_submitted),
-        MERGED_TEST(own_share_that_the_chain_refuses_is_logged_as_a_bug),
-        MERGED_TEST(auxiliary_block_that_a_peer_has_found_first_is_submitted_too),
-        MERGED_TEST(repeated_surges_are_logged_once),
-        MERGED_TEST(second_proof_of_a_block_is_neither_logged_nor_kept),
-        MERGED_TEST(block_does_not_postpone_work_that_was_wanted_before_it),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

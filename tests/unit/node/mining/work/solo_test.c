@@ -1,16 +1,12 @@
 // Solo jobs: what their blocks pay on both chains, and that the pool does not count them.
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <cmocka.h>
 #include "node/coin/aux_check.h"
 #include "node/coin/pow/target.h"
 #include "node/mining/work/jobs.h"
 #include "tests/support/raw_store.h"
+#include "tests/support/unit.h"
 #include "tests/unit/node/node_fixture.h"
 
 #define VALUE     5000012345
@@ -114,7 +110,7 @@ static bool contains(const struct buffer *bytes, const void *what, size_t size)
     return memmem(bytes->data, bytes->size, what, size) != NULL;
 }
 
-static void coinbase_pays_the_miner_alone_and_does_not_name_the_pool(void **state)
+UNIT_TEST(coinbase_pays_the_miner_alone_and_does_not_name_the_pool, set_up, node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     struct solo_job job;
@@ -134,7 +130,7 @@ static void coinbase_pays_the_miner_alone_and_does_not_name_the_pool(void **stat
     buffer_clear(&job.prefix);
 }
 
-static void solo_block_goes_to_the_daemons_and_not_into_the_pool(void **state)
+UNIT_TEST(solo_block_goes_to_the_daemons_and_not_into_the_pool, set_up, node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     struct idle_node *node = &fixture->node;
@@ -172,7 +168,7 @@ static bool read_kept(void *context, const void *key, size_t key_size, const voi
     return true;
 }
 
-static void auxiliary_block_pays_the_miner_alone(void **state)
+UNIT_TEST(auxiliary_block_pays_the_miner_alone, set_up, node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     struct idle_node *node = &fixture->node;
@@ -213,7 +209,8 @@ static void auxiliary_block_pays_the_miner_alone(void **state)
     assert_true(ledger_found(node->books.ledger, COIN_OWN).items[0]->is_solo);
 }
 
-static void miner_that_declines_auxiliary_coins_commits_to_no_auxiliary_block(void **state)
+UNIT_TEST(miner_that_declines_auxiliary_coins_commits_to_no_auxiliary_block, set_up,
+          node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     const struct payee payee = {.payout = ana.payout};
@@ -221,17 +218,4 @@ static void miner_that_declines_auxiliary_coins_commits_to_no_auxiliary_block(vo
     job_init(&job, &fixture->node, &payee);
     assert_false(contains(&job.prefix, "\xfa\xbe\x6d\x6d", 4));
     buffer_clear(&job.prefix);
-}
-
-#define SOLO_TEST(f) cmocka_unit_test_setup_teardown(f, set_up, node_fixture_tear_down)
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        SOLO_TEST(coinbase_pays_the_miner_alone_and_does_not_name_the_pool),
-        SOLO_TEST(solo_block_goes_to_the_daemons_and_not_into_the_pool),
-        SOLO_TEST(auxiliary_block_pays_the_miner_alone),
-        SOLO_TEST(miner_that_declines_auxiliary_coins_commits_to_no_auxiliary_block),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

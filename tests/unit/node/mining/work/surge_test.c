@@ -1,11 +1,7 @@
 // The limit on own shares, with miners that report every grain.
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
-#include <cmocka.h>
 #include <math.h>
 #include "node/mining/work/surge.h"
+#include "tests/support/unit.h"
 
 #define USUAL_MS 30000
 
@@ -51,32 +47,28 @@ static int64_t job_ms(const struct site *site)
     return surge_job_ms(&site->surge, &site->mint, site->now, USUAL_MS);
 }
 
-static void shares_within_the_budget_are_all_kept(void **state)
+UNIT_TEST(shares_within_the_budget_are_all_kept)
 {
-    (void)state;
     struct site site = site_new(30, 64);
     assert_int_equal(mine(&site, 24, 600), 24 * 600);
     assert_int_equal(job_shift(&site), 0);
     assert_int_equal(job_ms(&site), USUAL_MS);
 }
 
-static void pool_with_fast_links_has_a_larger_budget(void **state)
+UNIT_TEST(pool_with_fast_links_has_a_larger_budget)
 {
-    (void)state;
     struct site site = site_new(1, 480);
     assert_int_equal(mine(&site, 480, 60), 480 * 60);
 }
 
-static void shares_of_four_seconds_may_arrive_at_once(void **state)
+UNIT_TEST(shares_of_four_seconds_may_arrive_at_once)
 {
-    (void)state;
     struct site site = site_new(1, 64);
     assert_int_equal(mine(&site, 4 * 64, 1), 4 * 64);
 }
 
-static void no_rate_brings_more_than_thirty_shares_a_second(void **state)
+UNIT_TEST(no_rate_brings_more_than_thirty_shares_a_second)
 {
-    (void)state;
     for (unsigned rate = 25; rate < 100000; rate *= 2) {
         struct site site = site_new(30, 64);
         assert_in_range(mine(&site, rate, 1), 25, 160);
@@ -84,9 +76,8 @@ static void no_rate_brings_more_than_thirty_shares_a_second(void **state)
     }
 }
 
-static void jobs_are_hard_and_brief_until_the_site_leaves(void **state)
+UNIT_TEST(jobs_are_hard_and_brief_until_the_site_leaves)
 {
-    (void)state;
     struct site site = site_new(30, 64);
     mine(&site, 16384, 5);
     assert_in_range(mine(&site, 16384, 10), 35, 45);
@@ -98,9 +89,8 @@ static void jobs_are_hard_and_brief_until_the_site_leaves(void **state)
     assert_int_equal(job_ms(&site), USUAL_MS);
 }
 
-static void competing_link_brings_no_job_in_a_surge(void **state)
+UNIT_TEST(competing_link_brings_no_job_in_a_surge)
 {
-    (void)state;
     struct site site = site_new(30, 64);
     site.mint.info.link_height = 8;
     assert_true(surge_wants_job(&site.surge, &site.mint, 7, site.now.mono));
@@ -109,24 +99,9 @@ static void competing_link_brings_no_job_in_a_surge(void **state)
     assert_true(surge_wants_job(&site.surge, &site.mint, 8, site.now.mono));
 }
 
-static void job_at_the_limit_of_the_clock_ends_with_its_second(void **state)
+UNIT_TEST(job_at_the_limit_of_the_clock_ends_with_its_second)
 {
-    (void)state;
     struct site site = site_new(30, 64);
     site.mint.is_best_ahead = true;
     assert_int_equal(job_ms(&site), 750);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(shares_within_the_budget_are_all_kept),
-        cmocka_unit_test(pool_with_fast_links_has_a_larger_budget),
-        cmocka_unit_test(shares_of_four_seconds_may_arrive_at_once),
-        cmocka_unit_test(no_rate_brings_more_than_thirty_shares_a_second),
-        cmocka_unit_test(jobs_are_hard_and_brief_until_the_site_leaves),
-        cmocka_unit_test(competing_link_brings_no_job_in_a_surge),
-        cmocka_unit_test(job_at_the_limit_of_the_clock_ends_with_its_second),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

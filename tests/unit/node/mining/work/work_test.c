@@ -1,16 +1,12 @@
 // From templates to work that is served, and when it is served no longer.
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <string.h>
-#include <cmocka.h>
 #include "node/base/json/json.h"
 #include "node/coin/pow/target.h"
 #include "node/mining/work/jobs.h"
 #include "node/mining/swarm/state.h"
 #include "tests/support/share_maker.h"
+#include "tests/support/unit.h"
 #include "tests/unit/node/node_fixture.h"
 #include "tests/unit/node/stratum_era.h"
 
@@ -62,7 +58,7 @@ static bool is_served(const struct idle_node *node)
     return !hash_is_zero(&node->mining.work.prev);
 }
 
-static void memory_of_a_template_counts_once_for_all_its_work(void **state)
+UNIT_TEST(memory_of_a_template_counts_once_for_all_its_work, set_up, node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     struct node_work *work = &fixture->node.mining.work;
@@ -77,7 +73,7 @@ static void memory_of_a_template_counts_once_for_all_its_work(void **state)
     }
 }
 
-static void work_outlives_a_template_that_is_out_of_date_for_a_moment(void **state)
+UNIT_TEST(work_outlives_a_template_that_is_out_of_date_for_a_moment, set_up, node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     struct idle_node *node = &fixture->node;
@@ -102,7 +98,7 @@ static void work_outlives_a_template_that_is_out_of_date_for_a_moment(void **sta
     assert_false(is_served(node));
 }
 
-static void work_waits_a_minute_for_the_next_template_of_a_lender(void **state)
+UNIT_TEST(work_waits_a_minute_for_the_next_template_of_a_lender, set_up, node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     struct node_work *work = &fixture->node.mining.work;
@@ -117,7 +113,7 @@ static void work_waits_a_minute_for_the_next_template_of_a_lender(void **state)
     }
 }
 
-static void new_tip_has_empty_work_until_its_template_arrives(void **state)
+UNIT_TEST(new_tip_has_empty_work_until_its_template_arrives, set_up, node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     struct idle_node *node = &fixture->node;
@@ -151,7 +147,7 @@ static void new_tip_has_empty_work_until_its_template_arrives(void **state)
     assert_false(node->mining.work.is_wanted);
 }
 
-static void header_of_a_new_tip_is_fetched_first(void **state)
+UNIT_TEST(header_of_a_new_tip_is_fetched_first, set_up, node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     struct idle_node *node = &fixture->node;
@@ -183,7 +179,7 @@ static void pause_work(struct node_work *work)
 }
 
 // Miners come back with what they found meanwhile, and only a new block makes that worthless.
-static void work_after_a_pause_is_of_the_same_block(void **state)
+UNIT_TEST(work_after_a_pause_is_of_the_same_block, set_up, node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     struct idle_node *node = &fixture->node;
@@ -204,7 +200,7 @@ static void work_after_a_pause_is_of_the_same_block(void **state)
 }
 
 // One that breaks the pool's rules never comes, however often the daemon delivers it.
-static void header_that_does_not_come_is_asked_for_once_a_second(void **state)
+UNIT_TEST(header_that_does_not_come_is_asked_for_once_a_second, set_up, node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     struct idle_node *node = &fixture->node;
@@ -269,7 +265,7 @@ static uint32_t tip_height(const struct idle_node *node)
 }
 
 // It would be for the block before, and hold up this one on its way to the daemon.
-static void link_that_is_a_block_brings_no_new_work(void **state)
+UNIT_TEST(link_that_is_a_block_brings_no_new_work, set_up, node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     struct idle_node *node = &fixture->node;
@@ -285,7 +281,7 @@ static void link_that_is_a_block_brings_no_new_work(void **state)
 }
 
 // The lender may withhold the block.
-static void header_of_a_block_on_a_borrowed_template_is_not_added(void **state)
+UNIT_TEST(header_of_a_block_on_a_borrowed_template_is_not_added, set_up, node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     struct idle_node *node = &fixture->node;
@@ -299,15 +295,24 @@ static void header_of_a_block_on_a_borrowed_template_is_not_added(void **state)
     assert_false(ledger_found(node->books.ledger, COIN_OWN).items[0]->find.is_kept);
 }
 
-static void daemon_whose_clock_is_hours_ahead_does_not_date_the_jobs(void **state)
+UNIT_TEST(borrower_makes_no_provisional_template, set_up, node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
-    struct idle_node *node = &fixture->node;
-    bring_template(fixture, best_header(node)->bits);
-    node->mining.work.block_template->time += 3 * 3600;
-    work_make(&node->mining.work);
-    assert_true(is_served(node));
-    assert_int_equal(stratum_header_time(node->stratum), node->mining.work.mint->info.time);
+    struct mining *mining = &fixture->node.mining;
+    bring_template_on(fixture, &best_header(&fixture->node)->id, NODE_FIXTURE_BITS);
+    node_fixture_add_blocks(fixture, 1);
+    work_tip_changed(&mining->work, &best_header(&fixture->node)->id);
+    work_follow_sources(&mining->work);
+    assert_true(mining->work.block_template->is_provisional);
+
+    bring_template_on(fixture, &best_header(&fixture->node)->id, NODE_FIXTURE_BITS);
+    fixture->config.borrow_templates = true;
+    sources_template_expired(&mining->coins[COIN_OWN].sources, "no answer");
+    work_follow_sources(&mining->work);
+    node_fixture_add_blocks(fixture, 1);
+    work_tip_changed(&mining->work, &best_header(&fixture->node)->id);
+    work_follow_sources(&mining->work);
+    assert_false(mining->work.block_template->is_provisional);
 }
 
 // Of a slow miner's job; its difficulty is left in *difficulty.
@@ -332,7 +337,7 @@ static uint8_t grain_shift(struct idle_node *node, double difficulty_min, double
     return commitment.grain_shift;
 }
 
-static void grains_are_as_hard_as_a_miners_least_difficulty(void **state)
+UNIT_TEST(grains_are_as_hard_as_a_miners_least_difficulty, set_up, node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     struct idle_node *node = &fixture->node;
@@ -369,7 +374,8 @@ static double grains_per_link(const struct idle_node *node, double part, struct 
     return part * link_hashes(mint) / u256_to_double(&work);
 }
 
-static void address_gets_a_grain_in_twenty_links_once_the_window_is_long(void **state)
+UNIT_TEST(address_gets_a_grain_in_twenty_links_once_the_window_is_long, set_up,
+          node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     struct idle_node *node = &fixture->node;
@@ -397,7 +403,7 @@ static void address_gets_a_grain_in_twenty_links_once_the_window_is_long(void **
     assert_int_equal(grain_shift_choose(node->pool, mint, &whole), mint->grain_shift_max);
 }
 
-static void jobs_follow_the_part_of_their_address(void **state)
+UNIT_TEST(jobs_follow_the_part_of_their_address, set_up, node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     struct idle_node *node = &fixture->node;
@@ -421,7 +427,18 @@ static void jobs_follow_the_part_of_their_address(void **state)
     assert_true(grain_shift(node, 0, &difficulty) > 0);
 }
 
-static void short_wait_for_a_fall_back_pool_needs_frequent_polls(void **state)
+UNIT_TEST(daemon_whose_clock_is_hours_ahead_does_not_date_the_jobs, set_up, node_fixture_tear_down)
+{
+    struct node_fixture *fixture = *state;
+    struct idle_node *node = &fixture->node;
+    bring_template(fixture, best_header(node)->bits);
+    node->mining.work.block_template->time += 3 * 3600;
+    work_make(&node->mining.work);
+    assert_true(is_served(node));
+    assert_int_equal(stratum_header_time(node->stratum), node->mining.work.mint->info.time);
+}
+
+UNIT_TEST(short_wait_for_a_fall_back_pool_needs_frequent_polls, set_up, node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     struct config *config = &fixture->config;
@@ -443,27 +460,8 @@ static void short_wait_for_a_fall_back_pool_needs_frequent_polls(void **state)
     assert_int_equal(daemons_poll_ms(config), 60000);
 }
 
-static void borrower_makes_no_provisional_template(void **state)
-{
-    struct node_fixture *fixture = *state;
-    struct mining *mining = &fixture->node.mining;
-    bring_template_on(fixture, &best_header(&fixture->node)->id, NODE_FIXTURE_BITS);
-    node_fixture_add_blocks(fixture, 1);
-    work_tip_changed(&mining->work, &best_header(&fixture->node)->id);
-    work_follow_sources(&mining->work);
-    assert_true(mining->work.block_template->is_provisional);
-
-    bring_template_on(fixture, &best_header(&fixture->node)->id, NODE_FIXTURE_BITS);
-    fixture->config.borrow_templates = true;
-    sources_template_expired(&mining->coins[COIN_OWN].sources, "no answer");
-    work_follow_sources(&mining->work);
-    node_fixture_add_blocks(fixture, 1);
-    work_tip_changed(&mining->work, &best_header(&fixture->node)->id);
-    work_follow_sources(&mining->work);
-    assert_false(mining->work.block_template->is_provisional);
-}
-
-static void best_header_replaces_the_daemons_tip_while_the_node_seeks_peers(void **state)
+UNIT_TEST(best_header_replaces_the_daemons_tip_while_the_node_seeks_peers, set_up,
+          node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     struct idle_node *node = &fixture->node;
@@ -475,45 +473,4 @@ static void best_header_replaces_the_daemons_tip_while_the_node_seeks_peers(void
     sources_template_expired(&node->mining.coins[COIN_OWN].sources, "no answer");
     work_follow_sources(&node->mining.work);
     assert_int_equal(sharechain_coin_height(node->sharechain), best_header(node)->height);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test_setup_teardown(memory_of_a_template_counts_once_for_all_its_work, set_up,
-                                        node_fixture_tear_down),
-        cmocka_unit_test_setup_teardown(work_outlives_a_template_that_is_out_of_date_for_a_moment,
-                                        set_up, node_fixture_tear_down),
-        cmocka_unit_test_setup_teardown(work_waits_a_minute_for_the_next_template_of_a_lender,
-                                        set_up, node_fixture_tear_down),
-        cmocka_unit_test_setup_teardown(new_tip_has_empty_work_until_its_template_arrives, set_up,
-                                        node_fixture_tear_down),
-        cmocka_unit_test_setup_teardown(header_of_a_new_tip_is_fetched_first, set_up,
-                                        node_fixture_tear_down),
-        cmocka_unit_test_setup_teardown(work_after_a_pause_is_of_the_same_block, set_up,
-                                        node_fixture_tear_down),
-        cmocka_unit_test_setup_teardown(header_that_does_not_come_is_asked_for_once_a_second,
-                                        set_up, node_fixture_tear_down),
-        cmocka_unit_test_setup_teardown(link_that_is_a_block_brings_no_new_work, set_up,
-                                        node_fixture_tear_down),
-        cmocka_unit_test_setup_teardown(header_of_a_block_on_a_borrowed_template_is_not_added,
-                                        set_up, node_fixture_tear_down),
-        cmocka_unit_test_setup_teardown(borrower_makes_no_provisional_template, set_up,
-                                        node_fixture_tear_down),
-        cmocka_unit_test_setup_teardown(grains_are_as_hard_as_a_miners_least_difficulty, set_up,
-                                        node_fixture_tear_down),
-        cmocka_unit_test_setup_teardown(
-            address_gets_a_grain_in_twenty_links_once_the_window_is_long, set_up,
-            node_fixture_tear_down),
-        cmocka_unit_test_setup_teardown(jobs_follow_the_part_of_their_address, set_up,
-                                        node_fixture_tear_down),
-        cmocka_unit_test_setup_teardown(daemon_whose_clock_is_hours_ahead_does_not_date_the_jobs,
-                                        set_up, node_fixture_tear_down),
-        cmocka_unit_test_setup_teardown(short_wait_for_a_fall_back_pool_needs_frequent_polls,
-                                        set_up, node_fixture_tear_down),
-        cmocka_unit_test_setup_teardown(
-            best_header_replaces_the_daemons_tip_while_the_node_seeks_peers, set_up,
-            node_fixture_tear_down),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

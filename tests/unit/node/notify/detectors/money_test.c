@@ -1,6 +1,7 @@
 // Blocks, payments, records and the daily summary.
 #include "node/notify/detectors/money.h"
 #include "node/notify/messages/compose.h"
+#include "tests/support/unit.h"
 #include "tests/unit/node/notify/small_farm.h"
 
 struct fixture {
@@ -58,7 +59,7 @@ static void restart(struct fixture *fixture)
     buffer_clear(&saved);
 }
 
-static void payments_are_reported_once_and_history_is_not(void **state)
+UNIT_TEST(payments_are_reported_once_and_history_is_not, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     struct farm *farm = &fixture->farm;
@@ -91,7 +92,7 @@ static void add_payment(struct fixture *fixture, int64_t height)
     pass(fixture, 20 * MINUTE_MS);
 }
 
-static void late_payment_is_news_unless_it_is_history_or_from_before_a_restore(void **state)
+UNIT_TEST(late_payment_is_news_unless_it_is_history_or_from_before_a_restore, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     struct farm *farm = &fixture->farm;
@@ -109,7 +110,7 @@ static void late_payment_is_news_unless_it_is_history_or_from_before_a_restore(v
     farm_expect(farm, "payment", 1);
 }
 
-static void payment_whose_mark_has_given_way_is_history(void **state)
+UNIT_TEST(payment_whose_mark_has_given_way_is_history, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     struct paid_marks *marks = detector_money_marks(fixture->detector, COIN_OWN);
@@ -122,7 +123,7 @@ static void payment_whose_mark_has_given_way_is_history(void **state)
     farm_expect(&fixture->farm, "payment", 1);
 }
 
-static void coins_are_reported_apart(void **state)
+UNIT_TEST(coins_are_reported_apart, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     struct farm *farm = &fixture->farm;
@@ -139,7 +140,7 @@ static void coins_are_reported_apart(void **state)
     farm_expect(farm, "block", 1);
 }
 
-static void best_share_is_news_if_the_last_record_stood_for_days(void **state)
+UNIT_TEST(best_share_is_news_if_the_last_record_stood_for_days, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     struct farm *farm = &fixture->farm;
@@ -161,7 +162,7 @@ static void best_share_is_news_if_the_last_record_stood_for_days(void **state)
 }
 
 // The clock of the test begins at 22:13 UTC, which is 23:13 in the time zone of `pass`.
-static void summary_comes_at_eight_and_sums_up_payments(void **state)
+UNIT_TEST(summary_comes_at_eight_and_sums_up_payments, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     struct farm *farm = &fixture->farm;
@@ -181,8 +182,6 @@ static void summary_comes_at_eight_and_sums_up_payments(void **state)
     farm_expect(farm, "summary", 1);
 }
 
-#define FARM_TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
-
 // The last messages for the operator.
 struct site_news {
     struct notify_message payment, summary;
@@ -196,7 +195,7 @@ static void site_happened(void *context, const struct notify_event *event)
         compose_message(event, farm_pool(), NULL, is_summary ? &news->summary : &news->payment));
 }
 
-static void payments_and_summary_have_all_addresses_of_a_full_book(void **state)
+UNIT_TEST(payments_and_summary_have_all_addresses_of_a_full_book, set_up, tear_down)
 {
     struct farm *farm = &((struct fixture *)*state)->farm;
     static struct site_news news;
@@ -219,7 +218,7 @@ static void look_once(struct fixture *fixture)
     pass(fixture, MINUTE_MS);
 }
 
-static void ledger_that_is_behind_neither_repeats_payments_nor_makes_history_news(void **state)
+UNIT_TEST(ledger_that_is_behind_neither_repeats_payments_nor_makes_history_news, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     for (int i = 0; i < 4; i++) {
@@ -229,7 +228,7 @@ static void ledger_that_is_behind_neither_repeats_payments_nor_makes_history_new
     assert_int_equal(fixture->farm.events_count, 0);
 }
 
-static void state_is_saved_after_each_change_and_only_then(void **state)
+UNIT_TEST(state_is_saved_after_each_change_and_only_then, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     struct farm *farm = &fixture->farm;
@@ -252,7 +251,7 @@ static void state_is_saved_after_each_change_and_only_then(void **state)
     }
 }
 
-static void blocks_in_quick_succession_are_one_message(void **state)
+UNIT_TEST(blocks_in_quick_succession_are_one_message, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     struct farm *farm = &fixture->farm;
@@ -268,7 +267,7 @@ static void blocks_in_quick_succession_are_one_message(void **state)
     farm_expect(farm, "block", 3);
 }
 
-static void record_is_news_after_three_days_and_an_equal_share_is_none(void **state)
+UNIT_TEST(record_is_news_after_three_days_and_an_equal_share_is_none, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     struct farm *farm = &fixture->farm;
@@ -290,7 +289,7 @@ static size_t count_after_jump(struct fixture *fixture, int64_t days)
     return fixture->farm.events_count;
 }
 
-static void wrong_clock_neither_repeats_nor_ends_the_summaries(void **state)
+UNIT_TEST(wrong_clock_neither_repeats_nor_ends_the_summaries, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     look_once(fixture);
@@ -302,7 +301,7 @@ static void wrong_clock_neither_repeats_nor_ends_the_summaries(void **state)
     assert_int_equal(count_after_jump(fixture, 1), 1);
 }
 
-static void address_without_workers_has_a_summary_only_after_a_payment(void **state)
+UNIT_TEST(address_without_workers_has_a_summary_only_after_a_payment, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     struct farm *farm = &fixture->farm;
@@ -330,7 +329,7 @@ static size_t saved_size(struct fixture *fixture)
     return saved.size;
 }
 
-static void only_known_addresses_with_payments_are_saved(void **state)
+UNIT_TEST(only_known_addresses_with_payments_are_saved, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     size_t empty = saved_size(fixture) + strlen("BTC");
@@ -343,26 +342,4 @@ static void only_known_addresses_with_payments_are_saved(void **state)
     look_once(fixture);
     assert_int_equal(saved_size(fixture), empty);
     detector_money_free(NULL);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        FARM_TEST(payments_are_reported_once_and_history_is_not),
-        FARM_TEST(late_payment_is_news_unless_it_is_history_or_from_before_a_restore),
-        FARM_TEST(payment_whose_mark_has_given_way_is_history),
-        FARM_TEST(coins_are_reported_apart),
-        FARM_TEST(best_share_is_news_if_the_last_record_stood_for_days),
-        FARM_TEST(summary_comes_at_eight_and_sums_up_payments),
-        cmocka_unit_test_setup_teardown(payments_and_summary_have_all_addresses_of_a_full_book,
-                                        set_up, tear_down),
-        FARM_TEST(ledger_that_is_behind_neither_repeats_payments_nor_makes_history_news),
-        FARM_TEST(state_is_saved_after_each_change_and_only_then),
-        FARM_TEST(blocks_in_quick_succession_are_one_message),
-        FARM_TEST(record_is_news_after_three_days_and_an_equal_share_is_none),
-        FARM_TEST(wrong_clock_neither_repeats_nor_ends_the_summaries),
-        FARM_TEST(address_without_workers_has_a_summary_only_after_a_payment),
-        FARM_TEST(only_known_addresses_with_payments_are_saved),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,5 +1,6 @@
 // Problems of the node: reported once they last, together, and once when they end.
 #include "node/notify/detectors/node.h"
+#include "tests/support/unit.h"
 #include "tests/unit/node/notify/small_farm.h"
 
 static void pass(struct farm *farm, struct detector_node *detector, int64_t ms)
@@ -36,9 +37,8 @@ static const struct view_problem no_daemon = {
 static const struct view_problem paused = {
     .kind = PROBLEM_PAUSED, .text = "Paused 1.5.", .advice = "Wait."};
 
-static void lasting_problem_is_reported_with_its_effects(void **state)
+UNIT_TEST(lasting_problem_is_reported_with_its_effects)
 {
-    (void)state;
     struct farm farm;
     struct detector_node detector = {.happened = farm_happened, .context = &farm};
     farm_open(&farm, 1);
@@ -61,9 +61,8 @@ static void lasting_problem_is_reported_with_its_effects(void **state)
     maker_env_clear(&farm.env);
 }
 
-static void restart_does_not_repeat_a_problem(void **state)
+UNIT_TEST(restart_does_not_repeat_a_problem)
 {
-    (void)state;
     struct farm farm;
     struct detector_node detector = {.happened = farm_happened, .context = &farm};
     farm_open(&farm, 1);
@@ -79,9 +78,8 @@ static void restart_does_not_repeat_a_problem(void **state)
     maker_env_clear(&farm.env);
 }
 
-static void end_has_the_text_that_was_sent_also_after_a_restart(void **state)
+UNIT_TEST(end_has_the_text_that_was_sent_also_after_a_restart)
 {
-    (void)state;
     struct farm farm;
     struct detector_node detector = {.happened = farm_happened, .context = &farm};
     struct view_problem problem = {
@@ -102,9 +100,8 @@ static void end_has_the_text_that_was_sent_also_after_a_restart(void **state)
     maker_env_clear(&farm.env);
 }
 
-static void urgent_problem_is_reported_at_once_and_not_again_while_it_comes_and_goes(void **state)
+UNIT_TEST(urgent_problem_is_reported_at_once_and_not_again_while_it_comes_and_goes)
 {
-    (void)state;
     struct farm farm;
     struct detector_node detector = {.happened = farm_happened, .context = &farm};
     const struct view_problem urgent = {
@@ -129,9 +126,8 @@ static void urgent_problem_is_reported_at_once_and_not_again_while_it_comes_and_
     maker_env_clear(&farm.env);
 }
 
-static void intended_problem_and_pause_after_refused_work_are_no_news(void **state)
+UNIT_TEST(intended_problem_and_pause_after_refused_work_are_no_news)
 {
-    (void)state;
     struct farm farm;
     struct detector_node detector = {.happened = farm_happened, .context = &farm};
     struct view_problem problem = {
@@ -146,9 +142,8 @@ static void intended_problem_and_pause_after_refused_work_are_no_news(void **sta
     maker_env_clear(&farm.env);
 }
 
-static void fall_back_is_news_unless_the_message_of_its_cause_has_named_it(void **state)
+UNIT_TEST(fall_back_is_news_unless_the_message_of_its_cause_has_named_it)
 {
-    (void)state;
     struct farm farm;
     struct detector_node detector = {.happened = farm_happened, .context = &farm};
     const struct view_problem cause = {.kind = PROBLEM_WORK_REFUSED,
@@ -170,9 +165,8 @@ static void fall_back_is_news_unless_the_message_of_its_cause_has_named_it(void 
     maker_env_clear(&farm.env);
 }
 
-static void long_advice_is_kept_whole(void **state)
+UNIT_TEST(long_advice_is_kept_whole)
 {
-    (void)state;
     struct farm farm;
     struct detector_node detector = {.happened = farm_happened, .context = &farm};
     char advice[900] = "";
@@ -186,9 +180,8 @@ static void long_advice_is_kept_whole(void **state)
     maker_env_clear(&farm.env);
 }
 
-static void each_further_incident_is_reported_once_and_at_most_one_a_minute(void **state)
+UNIT_TEST(each_further_incident_is_reported_once_and_at_most_one_a_minute)
 {
-    (void)state;
     struct farm farm;
     struct detector_node detector = {.happened = farm_happened, .context = &farm};
     struct view_problem block = {.kind = PROBLEM_BLOCK_REJECTED, .text = "First.", .advice = ""};
@@ -219,19 +212,4 @@ static void each_further_incident_is_reported_once_and_at_most_one_a_minute(void
     assert_string_equal(farm.events[0].text, "Fourth.");
     farm_expect(&farm, "solved", 1);
     maker_env_clear(&farm.env);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(lasting_problem_is_reported_with_its_effects),
-        cmocka_unit_test(restart_does_not_repeat_a_problem),
-        cmocka_unit_test(end_has_the_text_that_was_sent_also_after_a_restart),
-        cmocka_unit_test(urgent_problem_is_reported_at_once_and_not_again_while_it_comes_and_goes),
-        cmocka_unit_test(intended_problem_and_pause_after_refused_work_are_no_news),
-        cmocka_unit_test(fall_back_is_news_unless_the_message_of_its_cause_has_named_it),
-        cmocka_unit_test(long_advice_is_kept_whole),
-        cmocka_unit_test(each_further_incident_is_reported_once_and_at_most_one_a_minute),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,6 +1,7 @@
 // From the shares of a worker, through the book of miners, to the trouble "worker_slow". Shares
 // arrive at seeded random times. The variable SEEDS sets the number of runs of each kind.
 #include "node/notify/messages/kinds.h"
+#include "tests/support/unit.h"
 #include "tests/unit/node/books/miners/miner_book_fixture.h"
 
 #define HOUR_S 3600.0
@@ -115,7 +116,7 @@ static void mine(struct run *run, double shares, double part)
     }
 }
 
-static void healthy_workers_are_never_reported(void **state)
+UNIT_TEST(healthy_workers_are_never_reported, set_up, tear_down)
 {
     for (const struct habits *habits = all_habits; habits < all_habits + HABITS_COUNT; habits++) {
         double days = 0;
@@ -131,7 +132,7 @@ static void healthy_workers_are_never_reported(void **state)
     }
 }
 
-static void dead_board_is_reported_once_against_the_full_hashrate(void **state)
+UNIT_TEST(dead_board_is_reported_once_against_the_full_hashrate, set_up, tear_down)
 {
     for (uint64_t seed = 0; seed < HABITS_COUNT * count_seeds(); seed++) {
         struct run run = begin(state, &all_habits[seed % HABITS_COUNT], seed);
@@ -148,7 +149,7 @@ static void dead_board_is_reported_once_against_the_full_hashrate(void **state)
     }
 }
 
-static void one_board_of_four_is_found_after_a_power_cut_and_so_is_its_repair(void **state)
+UNIT_TEST(one_board_of_four_is_found_after_a_power_cut_and_so_is_its_repair, set_up, tear_down)
 {
     struct run run = begin(state, all_habits, 1);
     mine(&run, 20000, 1);
@@ -161,7 +162,7 @@ static void one_board_of_four_is_found_after_a_power_cut_and_so_is_its_repair(vo
     assert_int_equal(run.recoveries, 1);
 }
 
-static void short_dip_small_loss_and_low_worker_are_not_slow(void **state)
+UNIT_TEST(short_dip_small_loss_and_low_worker_are_not_slow, set_up, tear_down)
 {
     struct run run = begin(state, all_habits, 1);
     mine(&run, 20000, 1);
@@ -170,15 +171,4 @@ static void short_dip_small_loss_and_low_worker_are_not_slow(void **state)
     mine(&run, 20000, 0.9);
     mine(&run, 20000, 0.3); // "worker_low" tells of it
     assert_int_equal(run.reports, 0);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        BOOK_TEST(healthy_workers_are_never_reported),
-        BOOK_TEST(dead_board_is_reported_once_against_the_full_hashrate),
-        BOOK_TEST(one_board_of_four_is_found_after_a_power_cut_and_so_is_its_repair),
-        BOOK_TEST(short_dip_small_loss_and_low_worker_are_not_slow),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

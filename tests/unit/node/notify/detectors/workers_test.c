@@ -1,5 +1,6 @@
 // Which workers are reported, when, and how often.
 #include "node/notify/detectors/workers.h"
+#include "tests/support/unit.h"
 #include "tests/unit/node/notify/small_farm.h"
 
 struct fixture {
@@ -55,7 +56,7 @@ static void restart(struct fixture *fixture, int64_t down_ms)
     buffer_clear(&saved);
 }
 
-static void worker_that_stops_is_reported_once_after_ten_minutes(void **state)
+UNIT_TEST(worker_that_stops_is_reported_once_after_ten_minutes, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     struct farm *farm = &fixture->farm;
@@ -76,7 +77,7 @@ static void worker_that_stops_is_reported_once_after_ten_minutes(void **state)
     assert_int_equal(farm->events_count, 0);
 }
 
-static void worker_that_reconnects_in_time_is_no_news(void **state)
+UNIT_TEST(worker_that_reconnects_in_time_is_no_news, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     pass(fixture, HOUR_MS);
@@ -90,7 +91,7 @@ static void worker_that_reconnects_in_time_is_no_news(void **state)
 }
 
 // Their connections are lost over some minutes.
-static void workers_behind_one_switch_are_one_message(void **state)
+UNIT_TEST(workers_behind_one_switch_are_one_message, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     struct farm *farm = &fixture->farm;
@@ -111,7 +112,7 @@ static void workers_behind_one_switch_are_one_message(void **state)
     farm_expect(farm, "worker_back", 50);
 }
 
-static void unstable_worker_is_reported_away_until_it_stays(void **state)
+UNIT_TEST(unstable_worker_is_reported_away_until_it_stays, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     struct farm *farm = &fixture->farm;
@@ -128,7 +129,7 @@ static void unstable_worker_is_reported_away_until_it_stays(void **state)
     assert_int_equal(farm->events_count, 0);
 }
 
-static void restart_of_the_node_repeats_and_invents_nothing(void **state)
+UNIT_TEST(restart_of_the_node_repeats_and_invents_nothing, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     struct farm *farm = &fixture->farm;
@@ -154,7 +155,7 @@ static void restart_of_the_node_repeats_and_invents_nothing(void **state)
     farm_expect(farm, "worker_back", 1);
 }
 
-static void workers_are_not_missed_while_the_node_serves_none(void **state)
+UNIT_TEST(workers_are_not_missed_while_the_node_serves_none, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     struct farm *farm = &fixture->farm;
@@ -171,7 +172,7 @@ static void workers_are_not_missed_while_the_node_serves_none(void **state)
     assert_int_equal(farm->events_count, 0);
 }
 
-static void workers_that_left_before_the_first_start_are_no_news(void **state)
+UNIT_TEST(workers_that_left_before_the_first_start_are_no_news, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     struct farm *farm = &fixture->farm;
@@ -181,7 +182,7 @@ static void workers_that_left_before_the_first_start_are_no_news(void **state)
     assert_int_equal(farm->events_count, 0);
 }
 
-static void low_hashrate_and_its_end_are_reported(void **state)
+UNIT_TEST(low_hashrate_and_its_end_are_reported, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     struct farm *farm = &fixture->farm;
@@ -204,7 +205,7 @@ static void low_hashrate_and_its_end_are_reported(void **state)
     assert_int_equal(farm->events_count, 0);
 }
 
-static void margin_around_zero_is_reported_once(void **state)
+UNIT_TEST(margin_around_zero_is_reported_once, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     struct farm *farm = &fixture->farm;
@@ -238,7 +239,7 @@ static void pause_unprofitable(struct fixture *fixture)
     assert_int_equal(farm->events[0].first.device.bytes[3], 3);
 }
 
-static void paused_worker_is_profitable_again_by_its_last_efficiency(void **state)
+UNIT_TEST(paused_worker_is_profitable_again_by_its_last_efficiency, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     struct farm *farm = &fixture->farm;
@@ -261,7 +262,7 @@ static void paused_worker_is_profitable_again_by_its_last_efficiency(void **stat
     assert_float_equal(fact->usual, 2, 1e-6);
 }
 
-static void pause_does_not_count_against_a_resumed_worker(void **state)
+UNIT_TEST(pause_does_not_count_against_a_resumed_worker, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     struct farm *farm = &fixture->farm;
@@ -277,7 +278,7 @@ static void pause_does_not_count_against_a_resumed_worker(void **state)
     farm_expect(farm, "worker_back", 1);
 }
 
-static void swings_of_the_second_coins_difficulty_are_no_news(void **state)
+UNIT_TEST(swings_of_the_second_coins_difficulty_are_no_news, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     struct farm *farm = &fixture->farm;
@@ -312,7 +313,7 @@ static void report_away(struct fixture *fixture)
     farm_expect(&fixture->farm, "worker_away", 1);
 }
 
-static void worker_is_back_with_its_first_share_and_the_message_has_both_times(void **state)
+UNIT_TEST(worker_is_back_with_its_first_share_and_the_message_has_both_times, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     struct farm_worker *worker = only_worker(fixture);
@@ -334,7 +335,7 @@ static void worker_is_back_with_its_first_share_and_the_message_has_both_times(v
     assert_true(fact->since.ms == stopped_ms && fact->until.ms > stopped_ms);
 }
 
-static void other_troubles_end_silently_with_an_absence_but_not_with_a_return(void **state)
+UNIT_TEST(other_troubles_end_silently_with_an_absence_but_not_with_a_return, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     struct farm_worker *worker = only_worker(fixture);
@@ -352,7 +353,7 @@ static void other_troubles_end_silently_with_an_absence_but_not_with_a_return(vo
     assert_int_equal(fixture->farm.events_count, 0);
 }
 
-static void slow_worker_is_reported_once_despite_a_pause_and_a_restart(void **state)
+UNIT_TEST(slow_worker_is_reported_once_despite_a_pause_and_a_restart, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     struct farm_worker *worker = only_worker(fixture);
@@ -376,7 +377,7 @@ static void slow_worker_is_reported_once_despite_a_pause_and_a_restart(void **st
     farm_expect(&fixture->farm, "worker_usual", 1);
 }
 
-static void long_outage_of_the_node_is_no_absence_of_a_worker(void **state)
+UNIT_TEST(long_outage_of_the_node_is_no_absence_of_a_worker, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     only_worker(fixture);
@@ -390,7 +391,7 @@ static void long_outage_of_the_node_is_no_absence_of_a_worker(void **state)
     farm_expect(&fixture->farm, "worker_away", 1);
 }
 
-static void forgotten_worker_returns_silently_unless_the_clock_was_in_doubt(void **state)
+UNIT_TEST(forgotten_worker_returns_silently_unless_the_clock_was_in_doubt, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     struct farm_worker *worker = only_worker(fixture);
@@ -408,7 +409,7 @@ static void forgotten_worker_returns_silently_unless_the_clock_was_in_doubt(void
     }
 }
 
-static void clock_that_was_ahead_at_the_first_start_hides_no_worker(void **state)
+UNIT_TEST(clock_that_was_ahead_at_the_first_start_hides_no_worker, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     fixture->farm.now.wall.ms -= 1000 * HOUR_MS;
@@ -421,7 +422,7 @@ static void clock_that_was_ahead_at_the_first_start_hides_no_worker(void **state
     report_away(fixture);
 }
 
-static void paused_worker_is_forgotten_after_400_days(void **state)
+UNIT_TEST(paused_worker_is_forgotten_after_400_days, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     struct farm *farm = &fixture->farm;
@@ -442,7 +443,7 @@ static bool changes_within(struct fixture *fixture, int64_t ms)
     return detector_workers_has_changed(fixture->detector);
 }
 
-static void efficiency_is_saved_when_that_of_a_reported_worker_has_changed(void **state)
+UNIT_TEST(efficiency_is_saved_when_that_of_a_reported_worker_has_changed, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     struct farm_worker *worker = only_worker(fixture);
@@ -465,7 +466,7 @@ static void efficiency_is_saved_when_that_of_a_reported_worker_has_changed(void 
     assert_true(detector_workers_has_changed(fixture->detector));
 }
 
-static void device_of_a_worker_without_trouble_survives_a_restart(void **state)
+UNIT_TEST(device_of_a_worker_without_trouble_survives_a_restart, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     only_worker(fixture)->watts = 2;
@@ -494,7 +495,7 @@ static size_t saved_size(struct fixture *fixture)
     return size;
 }
 
-static void forgotten_worker_without_a_reported_trouble_is_not_saved(void **state)
+UNIT_TEST(forgotten_worker_without_a_reported_trouble_is_not_saved, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     struct farm_worker *worker = only_worker(fixture);
@@ -517,7 +518,7 @@ static void load(struct fixture *fixture, struct buffer *saved)
     buffer_clear(saved);
 }
 
-static void trouble_of_a_later_version_is_ignored(void **state)
+UNIT_TEST(trouble_of_a_later_version_is_ignored, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     struct farm_worker *worker = only_worker(fixture);
@@ -552,7 +553,7 @@ static void load_absent(struct fixture *fixture, uint32_t first, uint32_t count)
     load(fixture, &saved);
 }
 
-static void no_more_than_20000_workers_are_saved(void **state)
+UNIT_TEST(no_more_than_20000_workers_are_saved, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     const size_t empty = saved_size(fixture);
@@ -562,8 +563,8 @@ static void no_more_than_20000_workers_are_saved(void **state)
     assert_int_equal(saved_size(fixture), empty + 20000 * each);
 }
 
-static void beginning_of_a_trouble_survives_a_restart_and_none_is_found_without_service(
-    void **state)
+UNIT_TEST(beginning_of_a_trouble_survives_a_restart_and_none_is_found_without_service, set_up,
+          tear_down)
 {
     struct fixture *fixture = *state;
     struct farm_worker *worker = only_worker(fixture);
@@ -583,9 +584,7 @@ static void beginning_of_a_trouble_survives_a_restart_and_none_is_found_without_
     assert_int_equal(fixture->farm.events[0].first.since.ms, began_ms);
 }
 
-#define FARM_TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
-
-static void look_at_a_large_site_takes_several_turns_and_is_one_event(void **state)
+UNIT_TEST(look_at_a_large_site_takes_several_turns_and_is_one_event, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     struct farm *farm = &fixture->farm;
@@ -626,7 +625,7 @@ static void look_at_a_large_site_takes_several_turns_and_is_one_event(void **sta
     farm_expect(farm, "worker_back", FARM_MAX);
 }
 
-static void guests_take_no_place_of_the_owner_in_the_saved_state(void **state)
+UNIT_TEST(guests_take_no_place_of_the_owner_in_the_saved_state, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     pass(fixture, HOUR_MS);
@@ -641,39 +640,4 @@ static void guests_take_no_place_of_the_owner_in_the_saved_state(void **state)
     struct buffer saved = save(fixture);
     assert_null(memmem(saved.data, saved.size, "rig0", 4));
     buffer_clear(&saved);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        FARM_TEST(worker_that_stops_is_reported_once_after_ten_minutes),
-        FARM_TEST(worker_that_reconnects_in_time_is_no_news),
-        FARM_TEST(workers_behind_one_switch_are_one_message),
-        FARM_TEST(unstable_worker_is_reported_away_until_it_stays),
-        FARM_TEST(restart_of_the_node_repeats_and_invents_nothing),
-        FARM_TEST(workers_are_not_missed_while_the_node_serves_none),
-        FARM_TEST(workers_that_left_before_the_first_start_are_no_news),
-        FARM_TEST(low_hashrate_and_its_end_are_reported),
-        FARM_TEST(margin_around_zero_is_reported_once),
-        FARM_TEST(paused_worker_is_profitable_again_by_its_last_efficiency),
-        FARM_TEST(pause_does_not_count_against_a_resumed_worker),
-        FARM_TEST(swings_of_the_second_coins_difficulty_are_no_news),
-        FARM_TEST(worker_is_back_with_its_first_share_and_the_message_has_both_times),
-        FARM_TEST(other_troubles_end_silently_with_an_absence_but_not_with_a_return),
-        FARM_TEST(slow_worker_is_reported_once_despite_a_pause_and_a_restart),
-        FARM_TEST(long_outage_of_the_node_is_no_absence_of_a_worker),
-        FARM_TEST(forgotten_worker_returns_silently_unless_the_clock_was_in_doubt),
-        FARM_TEST(clock_that_was_ahead_at_the_first_start_hides_no_worker),
-        FARM_TEST(paused_worker_is_forgotten_after_400_days),
-        FARM_TEST(efficiency_is_saved_when_that_of_a_reported_worker_has_changed),
-        FARM_TEST(device_of_a_worker_without_trouble_survives_a_restart),
-        FARM_TEST(forgotten_worker_without_a_reported_trouble_is_not_saved),
-        FARM_TEST(trouble_of_a_later_version_is_ignored),
-        FARM_TEST(no_more_than_20000_workers_are_saved),
-        FARM_TEST(beginning_of_a_trouble_survives_a_restart_and_none_is_found_without_service),
-        cmocka_unit_test_setup_teardown(look_at_a_large_site_takes_several_turns_and_is_one_event,
-                                        set_up, tear_down),
-        FARM_TEST(guests_take_no_place_of_the_owner_in_the_saved_state),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,5 +1,6 @@
 // Events wait, and leave one address at a time.
 #include "node/notify/messages/backlog.h"
+#include "tests/support/unit.h"
 #include "tests/unit/node/notify/small_farm.h"
 
 struct reading {
@@ -26,9 +27,8 @@ static void take(struct notify_backlog *backlog, size_t addresses_max, struct re
                  &(struct backlog_readers){count_fact, note_address, reading});
 }
 
-static void each_address_gets_its_facts_together_and_the_oldest_event_comes_first(void **state)
+UNIT_TEST(each_address_gets_its_facts_together_and_the_oldest_event_comes_first)
 {
-    (void)state;
     static struct reading reading;
     struct notify_backlog backlog = {NULL};
     const struct notify_fact facts[] = {{.payout = maker_script(1)},
@@ -55,9 +55,8 @@ static struct notify_fact read_fact(const void *context, size_t i)
     return (struct notify_fact){.payout = maker_script(i % 3 == 0 ? 1 : 2)};
 }
 
-static void large_event_is_read_and_grouped_in_steps(void **state)
+UNIT_TEST(large_event_is_read_and_grouped_in_steps)
 {
-    (void)state;
     static struct reading reading;
     struct notify_backlog backlog = {NULL};
     const size_t count = 3 * BACKLOG_FACTS_AT_ONCE;
@@ -79,13 +78,4 @@ static void large_event_is_read_and_grouped_in_steps(void **state)
     take(&backlog, 9, &reading);
     farm_expect(&reading.farm, "away", 2 * count / 3);
     assert_null(backlog.first);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(each_address_gets_its_facts_together_and_the_oldest_event_comes_first),
-        cmocka_unit_test(large_event_is_read_and_grouped_in_steps),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -5,6 +5,7 @@
 #include "node/notify/messages/history.h"
 #include "node/view/problems/kinds.h"
 #include "tests/support/raw_store.h"
+#include "tests/support/unit.h"
 #include "tests/unit/node/notify/small_farm.h"
 
 #define NOW_MS INT64_C(1700000000000)
@@ -31,9 +32,8 @@ static void expect(const struct notify_message *message, const char *title, cons
     assert_string_equal(message->text, text);
 }
 
-static void one_worker_is_named_in_the_title(void **state)
+UNIT_TEST(one_worker_is_named_in_the_title)
 {
-    (void)state;
     struct notify_message message;
     struct notify_fact fact = worker_fact("rig1", 1);
     assert_true(make("worker_away", &fact, 1, NULL, &message));
@@ -50,9 +50,26 @@ static void one_worker_is_named_in_the_title(void **state)
     assert_non_null(strstr(message.title, "The miner of bc1qqyqq...ugekmn is back"));
 }
 
-static void many_workers_are_one_message_with_the_first_names(void **state)
+UNIT_TEST(solo_block_belongs_to_its_miner_alone)
 {
-    (void)state;
+    struct notify_message message;
+    struct notify_fact fact = worker_fact("rig1", 1);
+    fact.height = 840000;
+    fact.sats = 315000000;
+    fact.is_solo = true;
+    snprintf(fact.coin, sizeof(fact.coin), "BTC");
+    assert_true(make("block", &fact, 1, &fact.payout, &message));
+    expect(&message, "Block found",
+           "rig1 found block 840000. Its 3.15 BTC are yours alone. They count once other blocks "
+           "follow.");
+    assert_true(make("block", &fact, 1, NULL, &message));
+    expect(&message, "Block found",
+           "rig1 found block 840000. Its 3.15 BTC go to this miner alone. They count once other "
+           "blocks follow.");
+}
+
+UNIT_TEST(many_workers_are_one_message_with_the_first_names)
+{
     struct notify_message message;
     struct notify_fact facts[200];
     for (size_t i = 0; i < 200; i++) {
@@ -69,9 +86,8 @@ static void many_workers_are_one_message_with_the_first_names(void **state)
     assert_int_equal(strncmp(message.workers, "rig000\nrig001\n", 14), 0);
 }
 
-static void digest_gives_the_same_message_as_all_facts(void **state)
+UNIT_TEST(digest_gives_the_same_message_as_all_facts)
 {
-    (void)state;
     enum { COUNT = 4 * DIGEST_FACTS_MAX };
     static struct notify_fact facts[COUNT];
     struct notify_digest digest = {.facts = NULL};
@@ -104,9 +120,8 @@ static void digest_gives_the_same_message_as_all_facts(void **state)
     digest_clear(&digest);
 }
 
-static void numbers_in_names_are_sorted_by_their_value(void **state)
+UNIT_TEST(numbers_in_names_are_sorted_by_their_value)
 {
-    (void)state;
     struct notify_message message;
     struct notify_fact facts[] = {worker_fact("shed-10", 1), worker_fact("shed-2", 1)};
     assert_true(make("worker_back", facts, 2, NULL, &message));
@@ -114,9 +129,8 @@ static void numbers_in_names_are_sorted_by_their_value(void **state)
 }
 
 // ntfy shows the word "triggered" instead of an empty text.
-static void every_kind_has_a_title_and_a_text(void **state)
+UNIT_TEST(every_kind_has_a_title_and_a_text)
 {
-    (void)state;
     const struct notify_kind *kind;
     struct notify_fact fact = worker_fact("rig1", 1);
     struct notify_event event = {
@@ -130,9 +144,8 @@ static void every_kind_has_a_title_and_a_text(void **state)
     }
 }
 
-static void programs_get_a_hundred_names_of_any_length(void **state)
+UNIT_TEST(programs_get_a_hundred_names_of_any_length)
 {
-    (void)state;
     struct notify_message message;
     struct notify_fact facts[101];
     for (size_t i = 0; i < 101; i++) {
@@ -146,12 +159,11 @@ static void programs_get_a_hundred_names_of_any_length(void **state)
     assert_int_equal(message.workers_count, 101);
 }
 
-static void programs_get_the_workers_of_each_event_about_workers(void **state)
+UNIT_TEST(programs_get_the_workers_of_each_event_about_workers)
 {
     static const char *const kinds[] = {"worker_away",        "worker_back",  "worker_low",
                                         "worker_slow",        "worker_usual", "worker_rejects",
                                         "worker_unprofitable"};
-    (void)state;
     struct notify_fact fact = worker_fact("rig1", 1);
     for (size_t i = 0; i < sizeof(kinds) / sizeof(kinds[0]); i++) {
         struct notify_message message;
@@ -161,9 +173,8 @@ static void programs_get_the_workers_of_each_event_about_workers(void **state)
     }
 }
 
-static void owner_gets_only_the_own_workers(void **state)
+UNIT_TEST(owner_gets_only_the_own_workers)
 {
-    (void)state;
     struct notify_message message;
     struct notify_fact facts[] = {worker_fact("mine", 1), worker_fact("other", 2)};
     struct script mine = maker_script(1), stranger = maker_script(3);
@@ -180,9 +191,8 @@ static void skip_fact(void *context, const struct notify_event *event)
     (void)event;
 }
 
-static void backlog_gives_each_owner_one_event_in_parts(void **state)
+UNIT_TEST(backlog_gives_each_owner_one_event_in_parts)
 {
-    (void)state;
     static struct farm farm;
     struct notify_backlog backlog = {.first = NULL};
     const struct backlog_readers readers = {skip_fact, farm_happened, &farm};
@@ -209,9 +219,8 @@ static void backlog_gives_each_owner_one_event_in_parts(void **state)
     assert_string_equal(farm.events[2].kind, "payment");
 }
 
-static void names_cannot_change_the_display(void **state)
+UNIT_TEST(names_cannot_change_the_display)
 {
-    (void)state;
     struct notify_message message;
     struct notify_fact fact = worker_fact("a\r\nb\xe2\x80\x8b"
                                           "c\xff\x1b[1m",
@@ -220,9 +229,8 @@ static void names_cannot_change_the_display(void **state)
     assert_string_equal(message.title, "abc[1m is mining again");
 }
 
-static void problem_is_told_with_the_advice_of_the_dashboard(void **state)
+UNIT_TEST(problem_is_told_with_the_advice_of_the_dashboard)
 {
-    (void)state;
     struct notify_message message;
     struct notify_fact fact = {.since = {NOW_MS}, .until = {NOW_MS}};
     struct script owner = maker_script(1);
@@ -259,9 +267,8 @@ static void problem_is_told_with_the_advice_of_the_dashboard(void **state)
     }
 }
 
-static void change_of_the_chain_is_for_the_operator_only(void **state)
+UNIT_TEST(change_of_the_chain_is_for_the_operator_only)
 {
-    (void)state;
     struct notify_message message;
     struct notify_fact fact = {.links_left = 412};
     struct script owner = maker_script(1);
@@ -274,9 +281,8 @@ static void change_of_the_chain_is_for_the_operator_only(void **state)
     assert_false(compose_message(&event, farm_pool(), &owner, &message));
 }
 
-static void payments_are_summed_up(void **state)
+UNIT_TEST(payments_are_summed_up)
 {
-    (void)state;
     struct notify_message message;
     struct notify_fact facts[] = {worker_fact("", 1), worker_fact("", 2)};
     for (size_t i = 0; i < 2; i++) {
@@ -297,25 +303,6 @@ static void payments_are_summed_up(void **state)
     assert_true(make("summary", facts, 1, NULL, &message));
     expect(&message, "2 of 3 workers mining",
            "Last 24 hours: 1.00 TH/s, 0.063 BTC and 12345 DOGE in 2 payments.");
-}
-
-static void solo_block_belongs_to_its_miner_alone(void **state)
-{
-    (void)state;
-    struct notify_message message;
-    struct notify_fact fact = worker_fact("rig1", 1);
-    fact.height = 840000;
-    fact.sats = 315000000;
-    fact.is_solo = true;
-    snprintf(fact.coin, sizeof(fact.coin), "BTC");
-    assert_true(make("block", &fact, 1, &fact.payout, &message));
-    expect(&message, "Block found",
-           "rig1 found block 840000. Its 3.15 BTC are yours alone. They count once other blocks "
-           "follow.");
-    assert_true(make("block", &fact, 1, NULL, &message));
-    expect(&message, "Block found",
-           "rig1 found block 840000. Its 3.15 BTC go to this miner alone. They count once other "
-           "blocks follow.");
 }
 
 struct span {
@@ -352,9 +339,8 @@ static void add_messages(struct notify_history *history, const struct notify_eve
     }
 }
 
-static void history_drops_its_oldest_entries_also_from_the_store(void **state)
+UNIT_TEST(history_drops_its_oldest_entries_also_from_the_store)
 {
-    (void)state;
     struct store *store = store_memory_new();
     struct notify_history *history = history_new(store);
     struct notify_fact facts[20];
@@ -392,36 +378,12 @@ static void count_made(void *count, const struct script *payout,
     ++*(int *)count;
 }
 
-static void program_gets_no_message_about_a_guest(void **state)
+UNIT_TEST(program_gets_no_message_about_a_guest)
 {
-    (void)state;
     const struct notify_fact facts[] = {{.payout = maker_script(1), .is_guest = true},
                                         {.payout = maker_script(2)}};
     const struct notify_event event = {.kind = "worker_away", .facts = facts, .count = 2};
     int count = 0;
     compose_for_program(&event, farm_pool(), count_made, &count);
     assert_int_equal(count, 1);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(one_worker_is_named_in_the_title),
-        cmocka_unit_test(solo_block_belongs_to_its_miner_alone),
-        cmocka_unit_test(many_workers_are_one_message_with_the_first_names),
-        cmocka_unit_test(digest_gives_the_same_message_as_all_facts),
-        cmocka_unit_test(numbers_in_names_are_sorted_by_their_value),
-        cmocka_unit_test(every_kind_has_a_title_and_a_text),
-        cmocka_unit_test(programs_get_a_hundred_names_of_any_length),
-        cmocka_unit_test(programs_get_the_workers_of_each_event_about_workers),
-        cmocka_unit_test(owner_gets_only_the_own_workers),
-        cmocka_unit_test(backlog_gives_each_owner_one_event_in_parts),
-        cmocka_unit_test(names_cannot_change_the_display),
-        cmocka_unit_test(problem_is_told_with_the_advice_of_the_dashboard),
-        cmocka_unit_test(change_of_the_chain_is_for_the_operator_only),
-        cmocka_unit_test(payments_are_summed_up),
-        cmocka_unit_test(history_drops_its_oldest_entries_also_from_the_store),
-        cmocka_unit_test(program_gets_no_message_about_a_guest),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,6 +1,7 @@
 // The latest notifications: whose they are, their limit, and damaged records.
 #include "node/notify/messages/history.h"
 #include "tests/support/hanging_store.h"
+#include "tests/support/unit.h"
 #include "tests/unit/node/notify/small_farm.h"
 
 struct stored_history {
@@ -50,7 +51,7 @@ static uint64_t list(const struct stored_history *test, const struct script *pay
     return digits;
 }
 
-static void address_sees_its_own_entries_without_summaries(void **state)
+UNIT_TEST(address_sees_its_own_entries_without_summaries, set_up, tear_down)
 {
     const struct script ana = maker_script(1), ben = maker_script(2);
     add(*state, &ana, "payment");
@@ -70,7 +71,7 @@ static enum found find_record(const struct stored_history *test, uint8_t number)
     return record_any(test->store, RECORD_NOTIFY_HISTORY, (struct bytes_view){key, 8});
 }
 
-static void oldest_entry_of_the_node_leaves_the_store_at_the_limit(void **state)
+UNIT_TEST(oldest_entry_of_the_node_leaves_the_store_at_the_limit, set_up, tear_down)
 {
     struct stored_history *test = *state;
     const struct script ana = maker_script(1);
@@ -94,7 +95,7 @@ static void put(const struct stored_history *test, uint8_t number, size_t key_si
                (struct bytes_view){value, size});
 }
 
-static void damaged_entries_are_hidden_and_an_unreadable_store_is_refused(void **state)
+UNIT_TEST(damaged_entries_are_hidden_and_an_unreadable_store_is_refused, set_up, tear_down)
 {
     struct stored_history *test = *state;
     struct hanging_store hanging;
@@ -111,7 +112,7 @@ static void damaged_entries_are_hidden_and_an_unreadable_store_is_refused(void *
     assert_null(test->history);
 }
 
-static void guests_displace_only_each_other(void **state)
+UNIT_TEST(guests_displace_only_each_other, set_up, tear_down)
 {
     struct stored_history *test = *state;
     const struct script ana = maker_script(1), ben = maker_script(2);
@@ -126,16 +127,4 @@ static void guests_displace_only_each_other(void **state)
     for (int i = 0; i < HISTORY_ADDRESSES_MAX; i++)
         history_add(test->history, &ben, &of_guest);
     assert_int_equal(list(test, &ana, UINT64_MAX), 31);
-}
-
-int main(void)
-{
-#define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
-    const struct CMUnitTest tests[] = {
-        TEST(address_sees_its_own_entries_without_summaries),
-        TEST(oldest_entry_of_the_node_leaves_the_store_at_the_limit),
-        TEST(damaged_entries_are_hidden_and_an_unreadable_store_is_refused),
-        TEST(guests_displace_only_each_other),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

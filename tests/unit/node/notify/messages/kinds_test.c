@@ -1,10 +1,10 @@
 // What every row of the table of kinds must meet.
 #include "node/notify/messages/kinds.h"
+#include "tests/support/unit.h"
 #include "tests/unit/node/notify/small_farm.h"
 
-static void names_are_unique_and_ends_are_kinds(void **state)
+UNIT_TEST(names_are_unique_and_ends_are_kinds)
 {
-    (void)state;
     const struct notify_kind *kind;
     for (size_t i = 0; (kind = notify_kind_row(i)) != NULL; i++) {
         assert_ptr_equal(notify_kind_find(kind->name), kind);
@@ -14,9 +14,8 @@ static void names_are_unique_and_ends_are_kinds(void **state)
     assert_null(notify_kind_find("worker"));
 }
 
-static void manual_lists_every_kind(void **state)
+UNIT_TEST(manual_lists_every_kind)
 {
-    (void)state;
     static char manual[65536];
     FILE *file = fopen(SHOAL_SOURCE_DIR "/docs/reference/events.md", "r");
     assert_non_null(file);
@@ -29,13 +28,4 @@ static void manual_lists_every_kind(void **state)
         if (strstr(manual, name) == NULL)
             fail_msg("docs/reference/events.md lacks %s", name);
     }
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(names_are_unique_and_ends_are_kinds),
-        cmocka_unit_test(manual_lists_every_kind),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,6 +1,7 @@
 // Messages, log and state of one receiver. This file replaces sender.c, so nothing is sent.
 #include "node/notify/receivers/delivery.h"
 #include "tests/support/test_log.h"
+#include "tests/support/unit.h"
 #include "tests/unit/node/notify/small_farm.h"
 
 #define HOOK    "http://127.0.0.1/hook"
@@ -112,7 +113,7 @@ static void assert_advice(const struct one_receiver *test, const char *part)
     assert_non_null(strstr(failure.advice, part));
 }
 
-static void one_short_deferral_is_no_failure(void **state)
+UNIT_TEST(one_short_deferral_is_no_failure, set_up, tear_down)
 {
     struct one_receiver *test = *state;
     add(test, "");
@@ -127,7 +128,7 @@ static void one_short_deferral_is_no_failure(void **state)
     assert_true(delivery_is_failing(test->to));
 }
 
-static void log_has_the_first_failure_and_each_dropped_message_and_the_advice_fits(void **state)
+UNIT_TEST(log_has_the_first_failure_and_each_dropped_message_and_the_advice_fits, set_up, tear_down)
 {
     struct one_receiver *test = *state;
     add(test, "");
@@ -144,7 +145,7 @@ static void log_has_the_first_failure_and_each_dropped_message_and_the_advice_fi
     assert_int_equal(test_log_count(&test->lines, "supergroup"), 0);
 }
 
-static void sender_that_cannot_start_counts_as_a_failure(void **state)
+UNIT_TEST(sender_that_cannot_start_counts_as_a_failure, set_up, tear_down)
 {
     struct one_receiver *test = *state;
     test->to->sender->is_stuck = true;
@@ -156,7 +157,7 @@ static void sender_that_cannot_start_counts_as_a_failure(void **state)
     assert_int_equal(test->to->answers, 1);
 }
 
-static void test_goes_before_a_waiting_message(void **state)
+UNIT_TEST(test_goes_before_a_waiting_message, set_up, tear_down)
 {
     struct one_receiver *test = *state;
     replace(test, "owners ntfy://127.0.0.1");
@@ -173,7 +174,7 @@ static void test_goes_before_a_waiting_message(void **state)
     assert_int_equal(test->to->sender->starts, 1);
 }
 
-static void full_queue_is_logged_once_and_that_of_owners_is_longer(void **state)
+UNIT_TEST(full_queue_is_logged_once_and_that_of_owners_is_longer, set_up, tear_down)
 {
     struct one_receiver *test = *state;
     for (int round = 0; round < 2; round++) {
@@ -184,7 +185,7 @@ static void full_queue_is_logged_once_and_that_of_owners_is_longer(void **state)
     }
 }
 
-static void invalid_receiver_gets_nothing_and_answers_a_test_with_its_fault(void **state)
+UNIT_TEST(invalid_receiver_gets_nothing_and_answers_a_test_with_its_fault, set_up, tear_down)
 {
     struct one_receiver *test = *state;
     char name[RECEIVER_NAME_SIZE];
@@ -200,9 +201,9 @@ static void invalid_receiver_gets_nothing_and_answers_a_test_with_its_fault(void
     assert_true(delivery_is_failing(test->to) && strstr(name, "127.0.0.1") != NULL);
 }
 
-static void text_of_a_known_service_gets_no_list_of_forms_and_a_long_one_is_refused(void **state)
+UNIT_TEST(text_of_a_known_service_gets_no_list_of_forms_and_a_long_one_is_refused, set_up,
+          tear_down)
 {
-    (void)state;
     struct error problem;
     char text[CONFIG_TEXT_SIZE + 1] = {0};
     assert_false(delivery_check(farm_pool(), "telegram://1", &problem));
@@ -223,7 +224,7 @@ static void assert_link(struct one_receiver *test, const char *receiver, const c
     assert_true(link == NULL ? click == NULL : click != NULL && strstr(click, link) != NULL);
 }
 
-static void link_leads_to_a_dashboard_that_the_operators_phone_can_reach(void **state)
+UNIT_TEST(link_leads_to_a_dashboard_that_the_operators_phone_can_reach, set_up, tear_down)
 {
     struct one_receiver *test = *state;
     assert_link(test, NTFY, "192.168.1.2:80", NULL); // before the configuration is known
@@ -240,7 +241,7 @@ static void link_leads_to_a_dashboard_that_the_operators_phone_can_reach(void **
     assert_link(test, NTFY, "", NULL);
 }
 
-static void only_a_program_waits_for_the_disk_and_for_five_seconds_at_most(void **state)
+UNIT_TEST(only_a_program_waits_for_the_disk_and_for_five_seconds_at_most, set_up, tear_down)
 {
     struct one_receiver *test = *state;
     test->means.saved = UINT64_MAX;
@@ -260,28 +261,10 @@ static void only_a_program_waits_for_the_disk_and_for_five_seconds_at_most(void 
     }
 }
 
-static void telegram_group_is_followed_to_its_new_id(void **state)
+UNIT_TEST(telegram_group_is_followed_to_its_new_id, set_up, tear_down)
 {
     struct one_receiver *test = *state;
     add(test, "");
     exchange(test, (struct outbox_answer){OUTBOX_DEFERRED, .moved_to = -100});
     assert_string_equal(test->to->receiver.to, "-100");
-}
-
-int main(void)
-{
-#define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
-    const struct CMUnitTest tests[] = {
-        TEST(one_short_deferral_is_no_failure),
-        TEST(log_has_the_first_failure_and_each_dropped_message_and_the_advice_fits),
-        TEST(sender_that_cannot_start_counts_as_a_failure),
-        TEST(test_goes_before_a_waiting_message),
-        TEST(full_queue_is_logged_once_and_that_of_owners_is_longer),
-        TEST(invalid_receiver_gets_nothing_and_answers_a_test_with_its_fault),
-        TEST(text_of_a_known_service_gets_no_list_of_forms_and_a_long_one_is_refused),
-        TEST(link_leads_to_a_dashboard_that_the_operators_phone_can_reach),
-        TEST(only_a_program_waits_for_the_disk_and_for_five_seconds_at_most),
-        TEST(telegram_group_is_followed_to_its_new_id),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

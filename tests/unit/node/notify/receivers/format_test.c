@@ -2,6 +2,7 @@
 #include "node/notify/receivers/format.h"
 #include "node/base/json/json.h"
 #include "node/notify/receivers/answer.h"
+#include "tests/support/unit.h"
 #include "tests/unit/node/notify/small_farm.h"
 
 // The last message in JSON.
@@ -71,7 +72,7 @@ static void expect_text(struct json_value root, const char *name, const char *wa
     assert_string_equal(text, wanted);
 }
 
-static void webhook_gets_all_members(void **state)
+UNIT_TEST(webhook_gets_all_members, set_up, tear_down)
 {
     struct notify_message message = example();
     struct json_value root = format_json(*state, "https://example.org/hook", &message);
@@ -86,7 +87,7 @@ static void webhook_gets_all_members(void **state)
     assert_true(json_is_null(json_get(root, "address")));
 }
 
-static void names_stay_text_at_each_receiver(void **state)
+UNIT_TEST(names_stay_text_at_each_receiver, set_up, tear_down)
 {
     struct notify_message message = example();
     struct json_value root = format_json(*state, "telegram://1:a/5", &message);
@@ -106,7 +107,87 @@ static void names_stay_text_at_each_receiver(void **state)
 #define MATTERMOST "https://a.org/hooks/ybndrfg8ejkmcpqxot1uwisza3"
 #define GOTIFY     "https://a.org/message?token=A"
 
-static void slack_gets_title_and_text_as_plain_text(void **state)
+UNIT_TEST(long_messages_are_cut_between_characters, set_up, tear_down)
+{
+    struct notify_message message = example();
+    for (size_t i = 0; i + 3 < sizeof(message.text); i += 3)
+        memcpy(message.text + i, "_\xc3\xa4", 4);
+    for (int size = 0; size < 4; size++) { // the limit falls on each byte in turn
+        snprintf(message.title, sizeof(message.title), "%.*s", size, "abc");
+        struct json_value root =
+            format_json(*state, "https://discord.com/api/webhooks/1/t", &message);
+        char text[4096];
+        assert_true(json_to_text(json_get(root, "content"), text, sizeof(text)));
+        assert_true(strlen(text) <= 2000 && strlen(text) > 1990);
+        assert_null(strstr(text, "\xef\xbf\xbd")); // no half character was replaced
+    }
+}
+
+// The entities of a Telegram message, as "OFFSET+LENGTH ".
+static void write_entities(struct json_value root, struct buffer *out)
+{
+    buffer_init(out, 2000);
+    for (struct json_value v = json_first(json_get(root, "entities")); json_exists(v);
+         v = json_next(v)) {
+        int64_t offset = -1, length = -1;
+        expect_text(v, "type", "code");
+        json_to_i64(json_get(v, "offset"), &offset);
+        json_to_i64(json_get(v, "length"), &length);
+        write_format(out, "%d+%d ", (int)offset, (int)length);
+    }
+    write_u8(out, '\0');
+}
+
+UNIT_TEST(telegram_gets_names_that_it_would_link_as_code, set_up, tear_down)
+{
+    struct notify_message message = example();
+    struct buffer entities;
+    // The emoji is two units of UTF-16.
+    snprintf(message.title, sizeof(message.title), "\xf0\x9f\x94\xa5 shop.example is at 1.5 TH/s");
+    snprintf(message.text, sizeof(message.text), "@name, /stop and 10.0.0.1. Check it.");
+    write_entities(format_json(*state, "telegram://1:a/5", &message), &entities);
+    assert_string_equal((const char *)entities.data, "3+12 31+5 38+5 48+8 ");
+    buffer_clear(&entities);
+
+    message.title[0] = '\0';
+    for (size_t i = 0; i < 200; i++)
+        memcpy(message.text + 3 * i, "@a ", 4);
+    write_entities(format_json(*state, "telegram://1:a/5", &message), &entities);
+    assert_string_equal((const char *)entities.data + entities.size - 15, "265+2 268+333 ");
+    buffer_clear(&entities);
+}
+
+UNIT_TEST(telegram_gets_the_topic, set_up, tear_down)
+{
+    struct notify_message message = example();
+    static const char *const urls[] = {
+        "telegram://1:a/-5/42", "telegram://1:a/-5?message_thread_id=42",
+        "https://api.telegram.org/bot1:a/sendMessage?chat_id=-5&message_thread_id=42"};
+    for (size_t i = 0; i < 3; i++) {
+        struct json_value root = format_json(*state, urls[i], &message);
+        int64_t thread = 0;
+        expect_text(root, "chat_id", "-5");
+        assert_true(json_to_i64(json_get(root, "message_thread_id"), &thread) && thread == 42);
+    }
+}
+
+UNIT_TEST(ntfy_gets_a_text_the_pool_a_link_and_a_test_that_sounds, set_up, tear_down)
+{
+    struct notify_message message = {
+        .kind = notify_kind_find("test"), .title = "Title", .address = "bc1q"};
+    int64_t priority = 0;
+    struct json_value root = format_json(*state, "ntfy.sh/x?click=http://nas:8080/", &message);
+    expect_text(root, "message", "Title");
+    expect_text(root, "click", "http://nas:8080/#/miner/bc1q");
+    assert_true(json_text_equals(json_next(json_first(json_get(root, "tags"))), "pool mine"));
+    assert_true(json_to_i64(json_get(root, "priority"), &priority) && priority == 3);
+    message.kind = notify_kind_find("summary");
+    root = format_json(*state, "ntfy.sh/x", &message);
+    assert_true(json_to_i64(json_get(root, "priority"), &priority) && priority == 2);
+    assert_false(json_exists(json_get(root, "click")));
+}
+
+UNIT_TEST(slack_gets_title_and_text_as_plain_text, set_up, tear_down)
 {
     struct notify_message message = example();
     snprintf(message.text, sizeof(message.text), "<!channel> & a.example");
@@ -118,7 +199,7 @@ static void slack_gets_title_and_text_as_plain_text(void **state)
     expect_text(block, "text", wanted);
 }
 
-static void slack_gets_at_most_3000_characters_and_whole_entities(void **state)
+UNIT_TEST(slack_gets_at_most_3000_characters_and_whole_entities, set_up, tear_down)
 {
     struct notify_message message = example();
     char text[4096];
@@ -133,7 +214,7 @@ static void slack_gets_at_most_3000_characters_and_whole_entities(void **state)
     assert_int_equal(strlen(text), 3000);
 }
 
-static void mattermost_gets_mentions_links_and_markup_as_code(void **state)
+UNIT_TEST(mattermost_gets_mentions_links_and_markup_as_code, set_up, tear_down)
 {
     struct notify_message message = example();
     snprintf(message.text, sizeof(message.text),
@@ -144,7 +225,7 @@ static void mattermost_gets_mentions_links_and_markup_as_code(void **state)
 }
 
 // Earlier releases took each of these URLs for that of a webhook, which it may be.
-static void services_known_only_by_their_path_get_the_members_of_a_webhook(void **state)
+UNIT_TEST(services_known_only_by_their_path_get_the_members_of_a_webhook, set_up, tear_down)
 {
     struct notify_message message = example();
     static const char *const urls[] = {MATTERMOST, GOTIFY};
@@ -155,7 +236,7 @@ static void services_known_only_by_their_path_get_the_members_of_a_webhook(void 
     }
 }
 
-static void gotify_gets_a_title_a_message_and_a_priority(void **state)
+UNIT_TEST(gotify_gets_a_title_a_message_and_a_priority, set_up, tear_down)
 {
     static const struct {
         const char *kind;
@@ -177,89 +258,8 @@ static void gotify_gets_a_title_a_message_and_a_priority(void **state)
     expect_text(format_json(*state, GOTIFY, &message), "message", "Title");
 }
 
-// The entities of a Telegram message, as "OFFSET+LENGTH ".
-static void write_entities(struct json_value root, struct buffer *out)
+UNIT_TEST(mail_has_valid_headers_whatever_the_title_contains)
 {
-    buffer_init(out, 2000);
-    for (struct json_value v = json_first(json_get(root, "entities")); json_exists(v);
-         v = json_next(v)) {
-        int64_t offset = -1, length = -1;
-        expect_text(v, "type", "code");
-        json_to_i64(json_get(v, "offset"), &offset);
-        json_to_i64(json_get(v, "length"), &length);
-        write_format(out, "%d+%d ", (int)offset, (int)length);
-    }
-    write_u8(out, '\0');
-}
-
-static void telegram_gets_names_that_it_would_link_as_code(void **state)
-{
-    struct notify_message message = example();
-    struct buffer entities;
-    // The emoji is two units of UTF-16.
-    snprintf(message.title, sizeof(message.title), "\xf0\x9f\x94\xa5 shop.example is at 1.5 TH/s");
-    snprintf(message.text, sizeof(message.text), "@name, /stop and 10.0.0.1. Check it.");
-    write_entities(format_json(*state, "telegram://1:a/5", &message), &entities);
-    assert_string_equal((const char *)entities.data, "3+12 31+5 38+5 48+8 ");
-    buffer_clear(&entities);
-
-    message.title[0] = '\0';
-    for (size_t i = 0; i < 200; i++)
-        memcpy(message.text + 3 * i, "@a ", 4);
-    write_entities(format_json(*state, "telegram://1:a/5", &message), &entities);
-    assert_string_equal((const char *)entities.data + entities.size - 15, "265+2 268+333 ");
-    buffer_clear(&entities);
-}
-
-static void telegram_gets_the_topic(void **state)
-{
-    struct notify_message message = example();
-    static const char *const urls[] = {
-        "telegram://1:a/-5/42", "telegram://1:a/-5?message_thread_id=42",
-        "https://api.telegram.org/bot1:a/sendMessage?chat_id=-5&message_thread_id=42"};
-    for (size_t i = 0; i < 3; i++) {
-        struct json_value root = format_json(*state, urls[i], &message);
-        int64_t thread = 0;
-        expect_text(root, "chat_id", "-5");
-        assert_true(json_to_i64(json_get(root, "message_thread_id"), &thread) && thread == 42);
-    }
-}
-
-static void ntfy_gets_a_text_the_pool_a_link_and_a_test_that_sounds(void **state)
-{
-    struct notify_message message = {
-        .kind = notify_kind_find("test"), .title = "Title", .address = "bc1q"};
-    int64_t priority = 0;
-    struct json_value root = format_json(*state, "ntfy.sh/x?click=http://nas:8080/", &message);
-    expect_text(root, "message", "Title");
-    expect_text(root, "click", "http://nas:8080/#/miner/bc1q");
-    assert_true(json_text_equals(json_next(json_first(json_get(root, "tags"))), "pool mine"));
-    assert_true(json_to_i64(json_get(root, "priority"), &priority) && priority == 3);
-    message.kind = notify_kind_find("summary");
-    root = format_json(*state, "ntfy.sh/x", &message);
-    assert_true(json_to_i64(json_get(root, "priority"), &priority) && priority == 2);
-    assert_false(json_exists(json_get(root, "click")));
-}
-
-static void long_messages_are_cut_between_characters(void **state)
-{
-    struct notify_message message = example();
-    for (size_t i = 0; i + 3 < sizeof(message.text); i += 3)
-        memcpy(message.text + i, "_\xc3\xa4", 4);
-    for (int size = 0; size < 4; size++) { // the limit falls on each byte in turn
-        snprintf(message.title, sizeof(message.title), "%.*s", size, "abc");
-        struct json_value root =
-            format_json(*state, "https://discord.com/api/webhooks/1/t", &message);
-        char text[4096];
-        assert_true(json_to_text(json_get(root, "content"), text, sizeof(text)));
-        assert_true(strlen(text) <= 2000 && strlen(text) > 1990);
-        assert_null(strstr(text, "\xef\xbf\xbd")); // no half character was replaced
-    }
-}
-
-static void mail_has_valid_headers_whatever_the_title_contains(void **state)
-{
-    (void)state;
     struct notify_message message = example();
     struct buffer out;
     snprintf(message.title, sizeof(message.title), "a\r\nBcc: x@example.org %0100d", 0);
@@ -274,9 +274,8 @@ static void mail_has_valid_headers_whatever_the_title_contains(void **state)
     buffer_clear(&out);
 }
 
-static void late_message_says_so(void **state)
+UNIT_TEST(late_message_says_so)
 {
-    (void)state;
     struct notify_message message = example();
     struct buffer out;
     format("telegram://1:a/5", &message, 3 * HOUR_MS, &out);
@@ -327,9 +326,8 @@ static const struct {
     {RECEIVER_WEBHOOK, 302, "", OUTBOX_FAILED, 0, "HTTP 302"},
 };
 
-static void answers_are_understood(void **state)
+UNIT_TEST(answers_are_understood)
 {
-    (void)state;
     for (size_t i = 0; i < sizeof(answers) / sizeof(answers[0]); i++) {
         struct buffer body;
         buffer_init(&body, 1000);
@@ -345,9 +343,8 @@ static void answers_are_understood(void **state)
     assert_string_equal(answer_of_mail(&mail).text, "550 a]0;b");
 }
 
-static void every_other_status_keeps_the_message(void **state)
+UNIT_TEST(every_other_status_keeps_the_message)
 {
-    (void)state;
     static const enum receiver_kind kinds[] = {
         RECEIVER_WEBHOOK, RECEIVER_NTFY,       RECEIVER_TELEGRAM, RECEIVER_DISCORD,
         RECEIVER_SLACK,   RECEIVER_MATTERMOST, RECEIVER_GOTIFY};
@@ -362,33 +359,4 @@ static void every_other_status_keeps_the_message(void **state)
                                  (status == 400 || status == 413 || status == 422));
         }
     }
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test_setup_teardown(webhook_gets_all_members, set_up, tear_down),
-        cmocka_unit_test_setup_teardown(names_stay_text_at_each_receiver, set_up, tear_down),
-        cmocka_unit_test_setup_teardown(long_messages_are_cut_between_characters, set_up,
-                                        tear_down),
-        cmocka_unit_test_setup_teardown(telegram_gets_names_that_it_would_link_as_code, set_up,
-                                        tear_down),
-        cmocka_unit_test_setup_teardown(telegram_gets_the_topic, set_up, tear_down),
-        cmocka_unit_test_setup_teardown(ntfy_gets_a_text_the_pool_a_link_and_a_test_that_sounds,
-                                        set_up, tear_down),
-        cmocka_unit_test_setup_teardown(slack_gets_title_and_text_as_plain_text, set_up, tear_down),
-        cmocka_unit_test_setup_teardown(slack_gets_at_most_3000_characters_and_whole_entities,
-                                        set_up, tear_down),
-        cmocka_unit_test_setup_teardown(mattermost_gets_mentions_links_and_markup_as_code, set_up,
-                                        tear_down),
-        cmocka_unit_test_setup_teardown(
-            services_known_only_by_their_path_get_the_members_of_a_webhook, set_up, tear_down),
-        cmocka_unit_test_setup_teardown(gotify_gets_a_title_a_message_and_a_priority, set_up,
-                                        tear_down),
-        cmocka_unit_test(mail_has_valid_headers_whatever_the_title_contains),
-        cmocka_unit_test(late_message_says_so),
-        cmocka_unit_test(answers_are_understood),
-        cmocka_unit_test(every_other_status_keeps_the_message),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -2,6 +2,7 @@
 #include "node/notify/receivers/outbox.h"
 #include <malloc.h>
 #include "node/notify/receivers/roster.h"
+#include "tests/support/unit.h"
 #include "tests/unit/node/notify/small_farm.h"
 
 struct fixture {
@@ -68,18 +69,7 @@ static void expect(struct fixture *fixture, struct outbox_queue *queue, const ch
     outbox_answered(fixture->outbox, queue, &answer, fixture->now);
 }
 
-// A sanitizer has a heap of its own, which this does not count.
-static void short_message_takes_little_memory(void **state)
-{
-    struct fixture *fixture = *state;
-    size_t before = mallinfo2().uordblks;
-    fixture->queue.waiting_max = 100;
-    for (int i = 0; i < 100; i++)
-        add(fixture, &fixture->queue, "short");
-    assert_in_range(mallinfo2().uordblks - before, 0, 100 * 1000);
-}
-
-static void messages_are_sent_in_order_with_a_pause(void **state)
+UNIT_TEST(messages_are_sent_in_order_with_a_pause, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     add(fixture, &fixture->queue, "one");
@@ -95,7 +85,18 @@ static void messages_are_sent_in_order_with_a_pause(void **state)
     assert_int_equal(fixture->queue.waiting, 0);
 }
 
-static void failed_message_is_repeated_at_growing_intervals(void **state)
+// A sanitizer has a heap of its own, which this does not count.
+UNIT_TEST(short_message_takes_little_memory, set_up, tear_down)
+{
+    struct fixture *fixture = *state;
+    size_t before = mallinfo2().uordblks;
+    fixture->queue.waiting_max = 100;
+    for (int i = 0; i < 100; i++)
+        add(fixture, &fixture->queue, "short");
+    assert_in_range(mallinfo2().uordblks - before, 0, 100 * 1000);
+}
+
+UNIT_TEST(failed_message_is_repeated_at_growing_intervals, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     int64_t pauses_s[] = {5, 10, 20, 40, 80, 160, 320, 640, 1280, 1800, 1800};
@@ -113,7 +114,87 @@ static void failed_message_is_repeated_at_growing_intervals(void **state)
     expect(fixture, &fixture->queue, "one", OUTBOX_DELIVERED, 0);
 }
 
-static void second_message_ends_the_pause_of_a_disputed_one(void **state)
+// Waits for the longest pause first.
+static void expect_later(struct fixture *fixture, const char *title, enum outbox_result result)
+{
+    pass(fixture, HOUR_MS);
+    expect(fixture, &fixture->queue, title, result, 0);
+}
+
+UNIT_TEST(troubles_go_first_and_keep_their_order_and_summaries_make_room, set_up, tear_down)
+{
+    struct fixture *fixture = *state;
+    static const char *const kinds[] = {"best_share",  "payment", "worker_away", "summary",
+                                        "worker_back", "problem", "test"};
+    static const char *const sent[] = {"test",    "worker_away", "worker_back",
+                                       "problem", "payment",     "summary"};
+    fixture->queue.waiting_max = 6;
+    for (size_t i = 0; i < 7; i++)
+        add_kind(fixture, &fixture->queue, kinds[i], kinds[i]);
+    assert_int_equal(fixture->queue.dropped, 1);
+    for (size_t i = 0; i < 6; i++)
+        expect_later(fixture, sent[i], OUTBOX_DELIVERED);
+    assert_int_equal(fixture->queue.waiting, 0);
+}
+
+UNIT_TEST(no_end_overtakes_its_trouble, set_up, tear_down)
+{
+    struct fixture *fixture = *state;
+    const struct notify_kind *kind;
+    for (size_t i = 0; (kind = notify_kind_row(i)) != NULL; i++) {
+        if (kind->end == NULL)
+            continue;
+        add_kind(fixture, &fixture->queue, kind->name, kind->name);
+        add_kind(fixture, &fixture->queue, kind->end, kind->end);
+        expect_later(fixture, kind->name, OUTBOX_DELIVERED);
+        expect_later(fixture, kind->end, OUTBOX_DELIVERED);
+    }
+}
+
+UNIT_TEST(answer_belongs_to_the_message_that_was_sent, set_up, tear_down)
+{
+    struct fixture *fixture = *state;
+    const struct outbox_answer answer = {.result = OUTBOX_DELIVERED};
+    add_kind(fixture, &fixture->queue, "summary", "summary");
+    assert_non_null(outbox_take(fixture->outbox, &fixture->queue, fixture->now));
+    add_kind(fixture, &fixture->queue, "problem", "problem");
+    outbox_answered(fixture->outbox, &fixture->queue, &answer, fixture->now);
+    expect_later(fixture, "problem", OUTBOX_DELIVERED);
+}
+
+UNIT_TEST(receiver_that_refuses_everything_loses_nothing, set_up, tear_down)
+{
+    struct fixture *fixture = *state;
+    add(fixture, &fixture->queue, "1");
+    add(fixture, &fixture->queue, "2");
+    add(fixture, &fixture->queue, "3");
+    for (const char *title = "121312"; *title != '\0'; title++)
+        expect_later(fixture, (char[]){*title, '\0'}, OUTBOX_DISPUTED);
+    for (const char *title = "123"; *title != '\0'; title++)
+        expect_later(fixture, (char[]){*title, '\0'}, OUTBOX_DELIVERED);
+    assert_int_equal(fixture->queue.dropped, 0);
+}
+
+UNIT_TEST(messages_that_are_refused_beside_an_accepted_one_are_dropped, set_up, tear_down)
+{
+    struct fixture *fixture = *state;
+    add(fixture, &fixture->queue, "bad");
+    add(fixture, &fixture->queue, "worse");
+    add(fixture, &fixture->queue, "good");
+    expect_later(fixture, "bad", OUTBOX_DISPUTED);
+    expect_later(fixture, "worse", OUTBOX_DISPUTED);
+    expect_later(fixture, "bad", OUTBOX_DISPUTED);
+    expect_later(fixture, "good", OUTBOX_DELIVERED);
+    expect_later(fixture, "bad", OUTBOX_DISPUTED);
+    assert_int_equal(fixture->queue.dropped, 1);
+    expect_later(fixture, "worse", OUTBOX_DISPUTED);
+    add_kind(fixture, &fixture->queue, "test", "test");
+    expect_later(fixture, "test", OUTBOX_DELIVERED);
+    expect_later(fixture, "worse", OUTBOX_DISPUTED);
+    assert_int_equal(fixture->queue.waiting, 0);
+}
+
+UNIT_TEST(second_message_ends_the_pause_of_a_disputed_one, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     add(fixture, &fixture->other, "one");
@@ -124,7 +205,7 @@ static void second_message_ends_the_pause_of_a_disputed_one(void **state)
     expect(fixture, &fixture->other, "two", OUTBOX_DELIVERED, 0);
 }
 
-static void restart_keeps_what_was_not_delivered(void **state)
+UNIT_TEST(restart_keeps_what_was_not_delivered, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     add(fixture, &fixture->queue, "one");
@@ -148,7 +229,7 @@ static void restart_keeps_what_was_not_delivered(void **state)
     assert_int_not_equal(outbox_oldest_number(fixture->outbox, queue.id), 0);
 }
 
-static void restart_keeps_the_longest_message(void **state)
+UNIT_TEST(restart_keeps_the_longest_message, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     struct notify_message message = {.kind = notify_kind_find("worker_away"),
@@ -166,7 +247,7 @@ static void restart_keeps_the_longest_message(void **state)
     assert_string_equal(waiting->message.workers, message.workers);
 }
 
-static void full_queue_drops_the_oldest_but_not_the_one_being_sent(void **state)
+UNIT_TEST(full_queue_drops_the_oldest_but_not_the_one_being_sent, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     add(fixture, &fixture->queue, "1");
@@ -185,7 +266,7 @@ static void full_queue_drops_the_oldest_but_not_the_one_being_sent(void **state)
     expect(fixture, &fixture->queue, "4", OUTBOX_DELIVERED, 0);
 }
 
-static void payments_of_two_coins_and_a_summary_for_each_address_of_the_node_fit(void **state)
+UNIT_TEST(payments_of_two_coins_and_a_summary_for_each_address_of_the_node_fit, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     fixture->queue.waiting_max = OUTBOX_TOPICS_MAX;
@@ -196,87 +277,7 @@ static void payments_of_two_coins_and_a_summary_for_each_address_of_the_node_fit
     expect(fixture, &fixture->queue, "first", OUTBOX_DELIVERED, 0);
 }
 
-// Waits for the longest pause first.
-static void expect_later(struct fixture *fixture, const char *title, enum outbox_result result)
-{
-    pass(fixture, HOUR_MS);
-    expect(fixture, &fixture->queue, title, result, 0);
-}
-
-static void troubles_go_first_and_keep_their_order_and_summaries_make_room(void **state)
-{
-    struct fixture *fixture = *state;
-    static const char *const kinds[] = {"best_share",  "payment", "worker_away", "summary",
-                                        "worker_back", "problem", "test"};
-    static const char *const sent[] = {"test",    "worker_away", "worker_back",
-                                       "problem", "payment",     "summary"};
-    fixture->queue.waiting_max = 6;
-    for (size_t i = 0; i < 7; i++)
-        add_kind(fixture, &fixture->queue, kinds[i], kinds[i]);
-    assert_int_equal(fixture->queue.dropped, 1);
-    for (size_t i = 0; i < 6; i++)
-        expect_later(fixture, sent[i], OUTBOX_DELIVERED);
-    assert_int_equal(fixture->queue.waiting, 0);
-}
-
-static void no_end_overtakes_its_trouble(void **state)
-{
-    struct fixture *fixture = *state;
-    const struct notify_kind *kind;
-    for (size_t i = 0; (kind = notify_kind_row(i)) != NULL; i++) {
-        if (kind->end == NULL)
-            continue;
-        add_kind(fixture, &fixture->queue, kind->name, kind->name);
-        add_kind(fixture, &fixture->queue, kind->end, kind->end);
-        expect_later(fixture, kind->name, OUTBOX_DELIVERED);
-        expect_later(fixture, kind->end, OUTBOX_DELIVERED);
-    }
-}
-
-static void answer_belongs_to_the_message_that_was_sent(void **state)
-{
-    struct fixture *fixture = *state;
-    const struct outbox_answer answer = {.result = OUTBOX_DELIVERED};
-    add_kind(fixture, &fixture->queue, "summary", "summary");
-    assert_non_null(outbox_take(fixture->outbox, &fixture->queue, fixture->now));
-    add_kind(fixture, &fixture->queue, "problem", "problem");
-    outbox_answered(fixture->outbox, &fixture->queue, &answer, fixture->now);
-    expect_later(fixture, "problem", OUTBOX_DELIVERED);
-}
-
-static void receiver_that_refuses_everything_loses_nothing(void **state)
-{
-    struct fixture *fixture = *state;
-    add(fixture, &fixture->queue, "1");
-    add(fixture, &fixture->queue, "2");
-    add(fixture, &fixture->queue, "3");
-    for (const char *title = "121312"; *title != '\0'; title++)
-        expect_later(fixture, (char[]){*title, '\0'}, OUTBOX_DISPUTED);
-    for (const char *title = "123"; *title != '\0'; title++)
-        expect_later(fixture, (char[]){*title, '\0'}, OUTBOX_DELIVERED);
-    assert_int_equal(fixture->queue.dropped, 0);
-}
-
-static void messages_that_are_refused_beside_an_accepted_one_are_dropped(void **state)
-{
-    struct fixture *fixture = *state;
-    add(fixture, &fixture->queue, "bad");
-    add(fixture, &fixture->queue, "worse");
-    add(fixture, &fixture->queue, "good");
-    expect_later(fixture, "bad", OUTBOX_DISPUTED);
-    expect_later(fixture, "worse", OUTBOX_DISPUTED);
-    expect_later(fixture, "bad", OUTBOX_DISPUTED);
-    expect_later(fixture, "good", OUTBOX_DELIVERED);
-    expect_later(fixture, "bad", OUTBOX_DISPUTED);
-    assert_int_equal(fixture->queue.dropped, 1);
-    expect_later(fixture, "worse", OUTBOX_DISPUTED);
-    add_kind(fixture, &fixture->queue, "test", "test");
-    expect_later(fixture, "test", OUTBOX_DELIVERED);
-    expect_later(fixture, "worse", OUTBOX_DISPUTED);
-    assert_int_equal(fixture->queue.waiting, 0);
-}
-
-static void pause_that_a_receiver_names_is_kept_for_a_day_at_most(void **state)
+UNIT_TEST(pause_that_a_receiver_names_is_kept_for_a_day_at_most, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     add(fixture, &fixture->queue, "1");
@@ -288,7 +289,7 @@ static void pause_that_a_receiver_names_is_kept_for_a_day_at_most(void **state)
     expect(fixture, &fixture->queue, "1", OUTBOX_DELIVERED, 0);
 }
 
-static void only_the_second_message_after_a_dispute_ends_a_pause(void **state)
+UNIT_TEST(only_the_second_message_after_a_dispute_ends_a_pause, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     add(fixture, &fixture->queue, "1");
@@ -300,7 +301,7 @@ static void only_the_second_message_after_a_dispute_ends_a_pause(void **state)
     expect(fixture, &fixture->queue, NULL, OUTBOX_FAILED, 0);
 }
 
-static void one_refusal_after_a_delivery_drops_nothing_and_waits_the_shortest_time(void **state)
+UNIT_TEST(one_refusal_after_a_delivery_drops_nothing_and_waits_the_shortest_time, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     add(fixture, &fixture->queue, "1");
@@ -312,7 +313,7 @@ static void one_refusal_after_a_delivery_drops_nothing_and_waits_the_shortest_ti
     expect(fixture, &fixture->queue, "2", OUTBOX_DELIVERED, 0);
 }
 
-static void stopped_queue_sends_only_when_it_is_hastened(void **state)
+UNIT_TEST(stopped_queue_sends_only_when_it_is_hastened, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     add(fixture, &fixture->queue, "1");
@@ -322,7 +323,7 @@ static void stopped_queue_sends_only_when_it_is_hastened(void **state)
     expect(fixture, &fixture->queue, "1", OUTBOX_DELIVERED, 0);
 }
 
-static void haste_cancels_a_probe_unless_that_is_under_way(void **state)
+UNIT_TEST(haste_cancels_a_probe_unless_that_is_under_way, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     const struct outbox_answer refusal = {.result = OUTBOX_DISPUTED};
@@ -345,7 +346,8 @@ static void haste_cancels_a_probe_unless_that_is_under_way(void **state)
     assert_int_equal(fixture->queue.dropped, 1);
 }
 
-static void full_queue_drops_its_own_least_urgent_message_also_after_a_failed_attempt(void **state)
+UNIT_TEST(full_queue_drops_its_own_least_urgent_message_also_after_a_failed_attempt, set_up,
+          tear_down)
 {
     struct fixture *fixture = *state;
     add_kind(fixture, &fixture->other, "summary", "other");
@@ -365,7 +367,7 @@ static void full_queue_drops_its_own_least_urgent_message_also_after_a_failed_at
     expect_later(fixture, "2", OUTBOX_DELIVERED);
 }
 
-static void program_gets_its_messages_in_the_order_of_the_events(void **state)
+UNIT_TEST(program_gets_its_messages_in_the_order_of_the_events, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     fixture->queue.keeps_order = true;
@@ -374,23 +376,8 @@ static void program_gets_its_messages_in_the_order_of_the_events(void **state)
     expect_later(fixture, "1", OUTBOX_DELIVERED);
 }
 
-static void heir_gets_only_the_messages_that_it_has_missed(void **state)
-{
-    struct fixture *fixture = *state;
-    add(fixture, &fixture->queue, "1");
-    add(fixture, &fixture->queue, "2");
-    uint64_t number = outbox_last_number(fixture->outbox);
-    add(fixture, &fixture->queue, "3");
-    add(fixture, &fixture->other, "4");
-    outbox_pass(fixture->outbox, fixture->queue.id, number, &fixture->other);
-    expect(fixture, &fixture->queue, NULL, OUTBOX_DELIVERED, 0);
-    assert_int_equal(fixture->queue.state, OUTBOX_READY);
-    for (const char *title = "124"; *title != '\0'; title++)
-        expect(fixture, &fixture->other, (char[]){*title, '\0'}, OUTBOX_DELIVERED, 0);
-}
-
 // An earlier release took the URL of a chat for that of a webhook.
-static void heir_has_the_kind_that_the_receiver_had_last(void **state)
+UNIT_TEST(heir_has_the_kind_that_the_receiver_had_last, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     struct roster *roster = roster_new(fixture->store, fixture->outbox, NULL);
@@ -405,7 +392,22 @@ static void heir_has_the_kind_that_the_receiver_had_last(void **state)
     roster_free(roster);
 }
 
-static void numbers_rise_over_a_restart_with_an_empty_outbox(void **state)
+UNIT_TEST(heir_gets_only_the_messages_that_it_has_missed, set_up, tear_down)
+{
+    struct fixture *fixture = *state;
+    add(fixture, &fixture->queue, "1");
+    add(fixture, &fixture->queue, "2");
+    uint64_t number = outbox_last_number(fixture->outbox);
+    add(fixture, &fixture->queue, "3");
+    add(fixture, &fixture->other, "4");
+    outbox_pass(fixture->outbox, fixture->queue.id, number, &fixture->other);
+    expect(fixture, &fixture->queue, NULL, OUTBOX_DELIVERED, 0);
+    assert_int_equal(fixture->queue.state, OUTBOX_READY);
+    for (const char *title = "124"; *title != '\0'; title++)
+        expect(fixture, &fixture->other, (char[]){*title, '\0'}, OUTBOX_DELIVERED, 0);
+}
+
+UNIT_TEST(numbers_rise_over_a_restart_with_an_empty_outbox, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     add(fixture, &fixture->queue, "1");
@@ -426,7 +428,7 @@ static bool copy_value(void *out, struct bytes_view key, struct bytes_view value
 
 // Of a record that ends with an empty coin, two times and an empty device, as each version reads
 // it.
-static void only_whole_records_of_known_versions_are_loaded(void **state)
+UNIT_TEST(only_whole_records_of_known_versions_are_loaded, set_up, tear_down)
 {
     static const struct {
         uint8_t version, key_size, cut, is_loaded;
@@ -454,9 +456,7 @@ static void only_whole_records_of_known_versions_are_loaded(void **state)
     outbox_free(NULL);
 }
 
-#define OUTBOX_TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
-
-static void alarms_of_guests_do_not_displace_even_a_summary(void **state)
+UNIT_TEST(alarms_of_guests_do_not_displace_even_a_summary, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     const struct notify_message alarm = {.kind = notify_kind_find("worker_away"), .is_guest = true};
@@ -464,36 +464,4 @@ static void alarms_of_guests_do_not_displace_even_a_summary(void **state)
     for (int i = 0; i < 5; i++)
         outbox_add(fixture->outbox, &fixture->queue, "topic", &alarm);
     expect(fixture, &fixture->queue, "day", OUTBOX_DELIVERED, 0);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        OUTBOX_TEST(messages_are_sent_in_order_with_a_pause),
-        OUTBOX_TEST(short_message_takes_little_memory),
-        OUTBOX_TEST(failed_message_is_repeated_at_growing_intervals),
-        OUTBOX_TEST(troubles_go_first_and_keep_their_order_and_summaries_make_room),
-        OUTBOX_TEST(no_end_overtakes_its_trouble),
-        OUTBOX_TEST(answer_belongs_to_the_message_that_was_sent),
-        OUTBOX_TEST(receiver_that_refuses_everything_loses_nothing),
-        OUTBOX_TEST(messages_that_are_refused_beside_an_accepted_one_are_dropped),
-        OUTBOX_TEST(second_message_ends_the_pause_of_a_disputed_one),
-        OUTBOX_TEST(restart_keeps_what_was_not_delivered),
-        OUTBOX_TEST(restart_keeps_the_longest_message),
-        OUTBOX_TEST(full_queue_drops_the_oldest_but_not_the_one_being_sent),
-        OUTBOX_TEST(payments_of_two_coins_and_a_summary_for_each_address_of_the_node_fit),
-        OUTBOX_TEST(pause_that_a_receiver_names_is_kept_for_a_day_at_most),
-        OUTBOX_TEST(only_the_second_message_after_a_dispute_ends_a_pause),
-        OUTBOX_TEST(one_refusal_after_a_delivery_drops_nothing_and_waits_the_shortest_time),
-        OUTBOX_TEST(stopped_queue_sends_only_when_it_is_hastened),
-        OUTBOX_TEST(haste_cancels_a_probe_unless_that_is_under_way),
-        OUTBOX_TEST(full_queue_drops_its_own_least_urgent_message_also_after_a_failed_attempt),
-        OUTBOX_TEST(program_gets_its_messages_in_the_order_of_the_events),
-        OUTBOX_TEST(heir_has_the_kind_that_the_receiver_had_last),
-        OUTBOX_TEST(heir_gets_only_the_messages_that_it_has_missed),
-        OUTBOX_TEST(numbers_rise_over_a_restart_with_an_empty_outbox),
-        OUTBOX_TEST(only_whole_records_of_known_versions_are_loaded),
-        OUTBOX_TEST(alarms_of_guests_do_not_displace_even_a_summary),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -14,6 +14,7 @@
 #include "node/base/thread.h"
 #include "node/io/net/proxy.h"
 #include "tests/support/test_loop.h"
+#include "tests/support/unit.h"
 #include "tests/unit/node/notify/small_farm.h"
 #include "tests/unit/node/mining/devices/recorded_replies.h"
 
@@ -62,7 +63,7 @@ static int run(struct fixture *fixture, const char *input, int64_t timeout_ms)
     return program_run(&call, fixture->answer);
 }
 
-static void answer_tells_how_the_program_ended(void **state)
+UNIT_TEST(answer_tells_how_the_program_ended, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     install(fixture,
@@ -84,7 +85,7 @@ static void answer_tells_how_the_program_ended(void **state)
 #endif
 }
 
-static void program_inherits_neither_sockets_nor_secrets(void **state)
+UNIT_TEST(program_inherits_neither_sockets_nor_secrets, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     int own = socket(AF_INET, SOCK_STREAM, 0), open_on_exec = dup2(own, 77);
@@ -105,7 +106,7 @@ static void on_sent(void *context, const struct outbox_answer *answer)
     net_loop_stop(loop);
 }
 
-static void program_of_a_node_with_a_proxy_is_told_to_use_it(void **state)
+UNIT_TEST(program_of_a_node_with_a_proxy_is_told_to_use_it, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     struct net_loop *loop = test_loop_new(GUARD_MS);
@@ -139,7 +140,19 @@ static void *await_child(void *context)
     return NULL;
 }
 
-static void program_ends_with_its_children_when_it_is_late_or_cancelled(void **state)
+// A subreaper inherits orphans, as process 1 of a container does.
+UNIT_TEST(children_of_the_program_do_not_stay_as_zombies, set_up, tear_down)
+{
+    struct fixture *fixture = *state;
+    if (prctl(PR_SET_CHILD_SUBREAPER, 1) != 0)
+        skip();
+    install(fixture, "#!/bin/sh\n(sleep 30 & sleep 30) & sleep 30 &");
+    assert_int_equal(run(fixture, "", GUARD_MS), 0);
+    assert_int_equal(waitpid(-1, NULL, WNOHANG), -1);
+    assert_int_equal(prctl(PR_SET_CHILD_SUBREAPER, 0), 0);
+}
+
+UNIT_TEST(program_ends_with_its_children_when_it_is_late_or_cancelled, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     pthread_t thread;
@@ -159,18 +172,6 @@ static void program_ends_with_its_children_when_it_is_late_or_cancelled(void **s
     assert_int_equal(poll(&detector.pipe, 1, GUARD_MS), 1);
     assert_int_equal(detector.pipe.revents, POLLHUP);
     close(detector.pipe.fd);
-}
-
-// A subreaper inherits orphans, as process 1 of a container does.
-static void children_of_the_program_do_not_stay_as_zombies(void **state)
-{
-    struct fixture *fixture = *state;
-    if (prctl(PR_SET_CHILD_SUBREAPER, 1) != 0)
-        skip();
-    install(fixture, "#!/bin/sh\n(sleep 30 & sleep 30) & sleep 30 &");
-    assert_int_equal(run(fixture, "", GUARD_MS), 0);
-    assert_int_equal(waitpid(-1, NULL, WNOHANG), -1);
-    assert_int_equal(prctl(PR_SET_CHILD_SUBREAPER, 0), 0);
 }
 
 // Braiins OS. The scene "pausing" of the world has the other firmware, and failures.
@@ -233,7 +234,7 @@ static int run_event(struct fixture *fixture, const char *kind, struct ip device
     return status;
 }
 
-static void example_of_the_manual_pauses_and_resumes_a_machine(void **state)
+UNIT_TEST(example_of_the_manual_pauses_and_resumes_a_machine, set_up, tear_down)
 {
     static const char *const steps[][2] = {{"worker_unprofitable", "{\"command\": \"pause\"}"},
                                            {"worker_profitable", "{\"command\": \"resume\"}"}};
@@ -258,19 +259,4 @@ static void example_of_the_manual_pauses_and_resumes_a_machine(void **state)
         assert_string_equal(mock.request, steps[i][1]);
     }
     close(mock.listener);
-}
-
-#define PROGRAM_TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        PROGRAM_TEST(answer_tells_how_the_program_ended),
-        PROGRAM_TEST(program_inherits_neither_sockets_nor_secrets),
-        PROGRAM_TEST(program_of_a_node_with_a_proxy_is_told_to_use_it),
-        PROGRAM_TEST(children_of_the_program_do_not_stay_as_zombies),
-        PROGRAM_TEST(program_ends_with_its_children_when_it_is_late_or_cancelled),
-        PROGRAM_TEST(example_of_the_manual_pauses_and_resumes_a_machine),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,11 +1,7 @@
 // The addresses at which miners and browsers reach the node, for each way to configure it.
 #include "node/view/miners/connect.h"
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdio.h>
-#include <cmocka.h>
+#include "tests/support/unit.h"
 #include "tests/unit/node/node_fixture.h"
 
 static void add_item(struct config_list *list, const char *item)
@@ -21,7 +17,8 @@ static struct view_connect ask_as_visitor(const struct node_fixture *fixture)
     return page;
 }
 
-static void miners_get_the_first_address_that_other_machines_can_reach(void **state)
+UNIT_TEST(miners_get_the_first_address_that_other_machines_can_reach, node_fixture_set_up,
+          node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     add_item(&fixture->config.stratum_listen, "127.0.0.1:3333");
@@ -41,7 +38,7 @@ static void assert_dashboard_at(const struct node_fixture *fixture, const char *
     assert_string_equal(own.dashboard_url, url);
 }
 
-static void dashboard_has_a_name_only_with_a_certificate(void **state)
+UNIT_TEST(dashboard_has_a_name_only_with_a_certificate, node_fixture_set_up, node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     struct config *config = &fixture->config;
@@ -53,16 +50,4 @@ static void dashboard_has_a_name_only_with_a_certificate(void **state)
     assert_dashboard_at(fixture, "https://pool.example.org:8080/");
     config->http_host.count = 0;
     assert_dashboard_at(fixture, "https://192.168.1.5:8080/");
-}
-
-#define TEST(name)                                                                                 \
-    cmocka_unit_test_setup_teardown(name, node_fixture_set_up, node_fixture_tear_down)
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        TEST(miners_get_the_first_address_that_other_machines_can_reach),
-        TEST(dashboard_has_a_name_only_with_a_certificate),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,16 +1,12 @@
 // Sums over the connected devices. The linker lets the test set connections and devices.
 #include <math.h>
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
-#include <cmocka.h>
 #include "node/mining/devices/devices.h"
 #include "node/view/miners/connect.h"
 #include "node/view/miners/power.h"
 #include "node/view/work/work.h"
+#include "tests/support/unit.h"
 #include "tests/unit/node/node_fixture.h"
 
 // NOLINTBEGIN(bugprone-reserved-identifier, readability-identifier-naming): the linker's names
@@ -52,7 +48,8 @@ struct stratum_device __wrap_stratum_line_device(const struct stratum_session_li
 }
 // NOLINTEND(bugprone-reserved-identifier, readability-identifier-naming)
 
-static void device_without_watts_is_listed_and_left_out_of_the_sum(void **state)
+UNIT_TEST(device_without_watts_is_listed_and_left_out_of_the_sum, node_fixture_set_up_merged,
+          node_fixture_tear_down)
 {
     static const char *const workers[] = {"plain", "metered"};
     struct idle_node *node = &((struct node_fixture *)*state)->node;
@@ -75,7 +72,8 @@ static void device_without_watts_is_listed_and_left_out_of_the_sum(void **state)
 }
 
 // Miners choose their limits, so there can be any number of them.
-static void limits_of_logged_in_devices_are_listed_up_to_a_maximum(void **state)
+UNIT_TEST(limits_of_logged_in_devices_are_listed_up_to_a_maximum, node_fixture_set_up_merged,
+          node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     struct node_work *work = &fixture->node.mining.work;
@@ -95,7 +93,8 @@ static void limits_of_logged_in_devices_are_listed_up_to_a_maximum(void **state)
     }
 }
 
-static void connection_counts_for_an_address_only_after_its_login(void **state)
+UNIT_TEST(connection_counts_for_an_address_only_after_its_login, node_fixture_set_up_merged,
+          node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     const struct script payout = maker_script(1);
@@ -106,17 +105,4 @@ static void connection_counts_for_an_address_only_after_its_login(void **state)
     assert_false(view_connect_step(&page, fixture->node.view, &question));
     assert_true(view_connect_step(&page, fixture->node.view, &question));
     assert_int_equal(page.connections, 2 * (VIEW_DEVICE_LIMITS_MAX + 1));
-}
-
-#define TEST(name)                                                                                 \
-    cmocka_unit_test_setup_teardown(name, node_fixture_set_up_merged, node_fixture_tear_down)
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        TEST(device_without_watts_is_listed_and_left_out_of_the_sum),
-        TEST(limits_of_logged_in_devices_are_listed_up_to_a_maximum),
-        TEST(connection_counts_for_an_address_only_after_its_login),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,14 +1,10 @@
 // The order of miners and workers, and the problem of a book that is full.
 #include "node/view/miners/workers.h"
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <cmocka.h>
 #include "node/view/problems/problems.h"
+#include "tests/support/unit.h"
 #include "tests/unit/node/node_fixture.h"
 
 // A worker with ten minutes of shares, the last one so many seconds ago. Its session is that
@@ -50,75 +46,9 @@ static void assert_order(const struct idle_node *node, const char *order, const 
     view_workers_clear(&list);
 }
 
-static void workers_are_sorted_by_hashrate_or_by_their_last_share(void **state)
-{
-    struct idle_node *node = &((struct node_fixture *)*state)->node;
-    mine(node, 1, "b", 1000, 30);
-    mine(node, 1, "c", 1000000, 20);
-    mine(node, 1, "a", 1, 10);
-    assert_order(node, "name", "abc");
-    assert_order(node, "share", "bca");
-    assert_order(node, "hashrate", "cba");
-    miner_book_gone(node->books.miner_book, (struct channel_id){20}, net_loop_now(node->loop));
-    assert_order(node, "hashrate", "bac");
-}
-
-static void of_equal_miners_the_one_with_the_last_share_is_first(void **state)
-{
-    struct idle_node *node = &((struct node_fixture *)*state)->node;
-    static const uint32_t expected[] = {4, 2, 3, 1};
-    mine(node, 4, "rig", 1000, 40);
-    mine(node, 1, "rig", 0, 30);
-    mine(node, 3, "rig", 0, 20);
-    mine(node, 2, "rig", 0, 10);
-    struct view_miners list = view_miners(node->view, (struct sorted_range){0, 4});
-    for (size_t i = 0; i < 4; i++) {
-        const struct script payout = maker_script(expected[i]);
-        assert_true(script_equal(&list.items[i].payout, &payout));
-    }
-    free(list.items);
-}
-
 static void note_full_book(void *is_full, const struct view_problem *problem)
 {
     *(bool *)is_full |= problem->kind == PROBLEM_BOOK_FULL;
-}
-
-static void more_miners_than_the_book_holds_are_a_problem(void **state)
-{
-    struct idle_node *node = &((struct node_fixture *)*state)->node;
-    bool is_full = false;
-    view_each_problem(node->view, false, note_full_book, &is_full);
-    assert_false(is_full);
-    for (uint32_t i = 1; miner_book_count(node->books.miner_book) == i - 1; i++) {
-        const struct script payout = maker_script(i);
-        const struct stratum_session_view session = {
-            .channel = {i}, .worker = "rig", .kind = "bitaxe", .team = "", .payout = &payout};
-        const struct stratum_checked_share share = {
-            .channel = {i}, .worker = "rig", .payout = &payout, .difficulty = 1};
-        miner_book_connected(node->books.miner_book, &session, net_loop_now(node->loop));
-        miner_book_checked(node->books.miner_book, &share, net_loop_now(node->loop));
-    }
-    view_each_problem(node->view, false, note_full_book, &is_full);
-    assert_true(is_full);
-}
-
-static void workers_are_found_by_their_device_and_form_a_hundred_groups_at_most(void **state)
-{
-    struct idle_node *node = &((struct node_fixture *)*state)->node;
-    struct worker_choice choice = {
-        .prefix = "", .text = "AXE", .order = "name", .wants_groups = true};
-    struct view_workers list = {0};
-    memset(choice.states, true, sizeof(choice.states));
-    for (unsigned i = 0; i < 202; i++) {
-        char name[32];
-        snprintf(name, sizeof(name), "rack%u-%u", i / 2, i % 2);
-        mine(node, 1, name, 1, i + 1);
-    }
-    assert_true(view_workers_step(&list, node->view, NULL, &choice));
-    assert_int_equal(list.picks_count, 202);
-    assert_int_equal(list.groups_count, 100);
-    view_workers_clear(&list);
 }
 
 static void connect_worker(struct idle_node *node, uint64_t id, const char *name)
@@ -129,7 +59,8 @@ static void connect_worker(struct idle_node *node, uint64_t id, const char *name
     miner_book_connected(node->books.miner_book, &session, net_loop_now(node->loop));
 }
 
-static void long_list_takes_steps_between_which_workers_come_and_go(void **state)
+UNIT_TEST(long_list_takes_steps_between_which_workers_come_and_go, node_fixture_set_up,
+          node_fixture_tear_down)
 {
     struct idle_node *node = &((struct node_fixture *)*state)->node;
     struct worker_choice choice = {.prefix = "",
@@ -163,7 +94,7 @@ static void long_list_takes_steps_between_which_workers_come_and_go(void **state
     view_workers_clear(&list);
 }
 
-static void far_page_keeps_only_its_own_names(void **state)
+UNIT_TEST(far_page_keeps_only_its_own_names, node_fixture_set_up, node_fixture_tear_down)
 {
     struct idle_node *node = &((struct node_fixture *)*state)->node;
     const struct worker_choice choice = {
@@ -196,18 +127,72 @@ static void far_page_keeps_only_its_own_names(void **state)
     }
 }
 
-#define TEST(name)                                                                                 \
-    cmocka_unit_test_setup_teardown(name, node_fixture_set_up, node_fixture_tear_down)
-
-int main(void)
+UNIT_TEST(workers_are_sorted_by_hashrate_or_by_their_last_share, node_fixture_set_up,
+          node_fixture_tear_down)
 {
-    const struct CMUnitTest tests[] = {
-        TEST(long_list_takes_steps_between_which_workers_come_and_go),
-        TEST(far_page_keeps_only_its_own_names),
-        TEST(workers_are_sorted_by_hashrate_or_by_their_last_share),
-        TEST(of_equal_miners_the_one_with_the_last_share_is_first),
-        TEST(more_miners_than_the_book_holds_are_a_problem),
-        TEST(workers_are_found_by_their_device_and_form_a_hundred_groups_at_most),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    struct idle_node *node = &((struct node_fixture *)*state)->node;
+    mine(node, 1, "b", 1000, 30);
+    mine(node, 1, "c", 1000000, 20);
+    mine(node, 1, "a", 1, 10);
+    assert_order(node, "name", "abc");
+    assert_order(node, "share", "bca");
+    assert_order(node, "hashrate", "cba");
+    miner_book_gone(node->books.miner_book, (struct channel_id){20}, net_loop_now(node->loop));
+    assert_order(node, "hashrate", "bac");
+}
+
+UNIT_TEST(of_equal_miners_the_one_with_the_last_share_is_first, node_fixture_set_up,
+          node_fixture_tear_down)
+{
+    struct idle_node *node = &((struct node_fixture *)*state)->node;
+    static const uint32_t expected[] = {4, 2, 3, 1};
+    mine(node, 4, "rig", 1000, 40);
+    mine(node, 1, "rig", 0, 30);
+    mine(node, 3, "rig", 0, 20);
+    mine(node, 2, "rig", 0, 10);
+    struct view_miners list = view_miners(node->view, (struct sorted_range){0, 4});
+    for (size_t i = 0; i < 4; i++) {
+        const struct script payout = maker_script(expected[i]);
+        assert_true(script_equal(&list.items[i].payout, &payout));
+    }
+    free(list.items);
+}
+
+UNIT_TEST(more_miners_than_the_book_holds_are_a_problem, node_fixture_set_up,
+          node_fixture_tear_down)
+{
+    struct idle_node *node = &((struct node_fixture *)*state)->node;
+    bool is_full = false;
+    view_each_problem(node->view, false, note_full_book, &is_full);
+    assert_false(is_full);
+    for (uint32_t i = 1; miner_book_count(node->books.miner_book) == i - 1; i++) {
+        const struct script payout = maker_script(i);
+        const struct stratum_session_view session = {
+            .channel = {i}, .worker = "rig", .kind = "bitaxe", .team = "", .payout = &payout};
+        const struct stratum_checked_share share = {
+            .channel = {i}, .worker = "rig", .payout = &payout, .difficulty = 1};
+        miner_book_connected(node->books.miner_book, &session, net_loop_now(node->loop));
+        miner_book_checked(node->books.miner_book, &share, net_loop_now(node->loop));
+    }
+    view_each_problem(node->view, false, note_full_book, &is_full);
+    assert_true(is_full);
+}
+
+UNIT_TEST(workers_are_found_by_their_device_and_form_a_hundred_groups_at_most, node_fixture_set_up,
+          node_fixture_tear_down)
+{
+    struct idle_node *node = &((struct node_fixture *)*state)->node;
+    struct worker_choice choice = {
+        .prefix = "", .text = "AXE", .order = "name", .wants_groups = true};
+    struct view_workers list = {0};
+    memset(choice.states, true, sizeof(choice.states));
+    for (unsigned i = 0; i < 202; i++) {
+        char name[32];
+        snprintf(name, sizeof(name), "rack%u-%u", i / 2, i % 2);
+        mine(node, 1, name, 1, i + 1);
+    }
+    assert_true(view_workers_step(&list, node->view, NULL, &choice));
+    assert_int_equal(list.picks_count, 202);
+    assert_int_equal(list.groups_count, 100);
+    view_workers_clear(&list);
 }

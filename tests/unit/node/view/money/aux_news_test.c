@@ -1,14 +1,10 @@
 // Auxiliary payments and addresses, which belong to a miner only through the pairs in its shares.
 #include "node/view/money/news.h"
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
-#include <cmocka.h>
 #include "node/view/money/aux.h"
 #include "node/view/work/chain.h"
+#include "tests/support/unit.h"
 #include "tests/unit/node/node_fixture.h"
 
 #define MINERS 8
@@ -63,7 +59,8 @@ static void add_payment(void *sum, const struct view_news *news)
     *(uint64_t *)sum += UINT64_C(1) << (news->sats - 1);
 }
 
-static void payments_wait_for_the_pairs_and_are_news_only_for_miners_of_this_node(void **state)
+UNIT_TEST(payments_wait_for_the_pairs_and_are_news_only_for_miners_of_this_node,
+          node_fixture_set_up_merged, node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     struct idle_node *node = &fixture->node;
@@ -89,7 +86,8 @@ static void payments_wait_for_the_pairs_and_are_news_only_for_miners_of_this_nod
     assert_int_equal(sum, 0xff - (1 << 4));
 }
 
-static void cheap_claim_of_a_block_is_no_unconfirmed_payment(void **state)
+UNIT_TEST(cheap_claim_of_a_block_is_no_unconfirmed_payment, node_fixture_set_up_merged,
+          node_fixture_tear_down)
 {
     struct idle_node *node = &((struct node_fixture *)*state)->node;
     struct block_template in_work = {.bits = 0x1b0404cb};
@@ -109,7 +107,8 @@ static void keep_pair(void *kept, const struct view_pair *pair)
     *(struct view_pair *)kept = *pair;
 }
 
-static void credited_and_loose_shares_of_a_pair_are_added_up(void **state)
+UNIT_TEST(credited_and_loose_shares_of_a_pair_are_added_up, node_fixture_set_up_merged,
+          node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     const struct script payout = maker_script(1);
@@ -125,7 +124,8 @@ static void credited_and_loose_shares_of_a_pair_are_added_up(void **state)
     view_beside_clear(&beside);
 }
 
-static void session_that_is_not_authorized_causes_no_advice(void **state)
+UNIT_TEST(session_that_is_not_authorized_causes_no_advice, node_fixture_set_up_merged,
+          node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     const struct miner_view miner = {.payout = maker_script(1)};
@@ -135,18 +135,4 @@ static void session_that_is_not_authorized_causes_no_advice(void **state)
     view_aux_earnings_init(&earnings, fixture->node.view, &miner, &miners);
     assert_string_equal(earnings.advice.text, "");
     view_aux_earnings_clear(&earnings);
-}
-
-#define TEST(name)                                                                                 \
-    cmocka_unit_test_setup_teardown(name, node_fixture_set_up_merged, node_fixture_tear_down)
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        TEST(payments_wait_for_the_pairs_and_are_news_only_for_miners_of_this_node),
-        TEST(cheap_claim_of_a_block_is_no_unconfirmed_payment),
-        TEST(credited_and_loose_shares_of_a_pair_are_added_up),
-        TEST(session_that_is_not_authorized_causes_no_advice),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

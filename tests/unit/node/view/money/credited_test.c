@@ -1,10 +1,6 @@
 // The period over which the share-chain measures the hashrate of an address.
 #include "node/view/money/credited.h"
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
-#include <cmocka.h>
+#include "tests/support/unit.h"
 #include "tests/unit/node/node_fixture.h"
 
 #define HOUR_S 3600
@@ -27,7 +23,8 @@ static double seconds_per_share(const struct standings_pace *pace)
     return pace->work / (double)pace->shares / pace->hashrate;
 }
 
-static void new_address_is_measured_from_its_first_share_and_over_ten_minutes(void **state)
+UNIT_TEST(new_address_is_measured_from_its_first_share_and_over_ten_minutes, node_fixture_set_up,
+          node_fixture_tear_down)
 {
     struct standings_pace pace = mine(*state, 1, 60);
     assert_true(pace.shares == 1 && pace.hashrate == 0);
@@ -37,7 +34,8 @@ static void new_address_is_measured_from_its_first_share_and_over_ten_minutes(vo
     assert_float_equal(seconds_per_share(&pace), 60, 1);
 }
 
-static void period_has_an_hour_and_a_hundred_shares_but_at_most_a_week(void **state)
+UNIT_TEST(period_has_an_hour_and_a_hundred_shares_but_at_most_a_week, node_fixture_set_up,
+          node_fixture_tear_down)
 {
     struct standings_pace pace = mine(*state, 60, 6 * HOUR_S);
     assert_in_range(pace.last_at - pace.since, 6 * 24 * HOUR_S, 7 * 24 * HOUR_S);
@@ -48,16 +46,4 @@ static void period_has_an_hour_and_a_hundred_shares_but_at_most_a_week(void **st
     pace = mine(*state, 300, 30);
     assert_in_range(pace.last_at - pace.since, HOUR_S, 2 * HOUR_S);
     assert_in_range(seconds_per_share(&pace), 29, 31);
-}
-
-#define TEST(name)                                                                                 \
-    cmocka_unit_test_setup_teardown(name, node_fixture_set_up, node_fixture_tear_down)
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        TEST(new_address_is_measured_from_its_first_share_and_over_ten_minutes),
-        TEST(period_has_an_hour_and_a_hundred_shares_but_at_most_a_week),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,14 +1,10 @@
 // The payout of the next block to an address, and its reason.
 #include "node/view/money/earnings.h"
 #include <math.h>
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
-#include <cmocka.h>
 #include "node/view/work/chain.h"
+#include "tests/support/unit.h"
 #include "tests/unit/node/node_fixture.h"
 
 static bool explains(const struct node_fixture *fixture, uint32_t miner, const char *words)
@@ -18,7 +14,8 @@ static bool explains(const struct node_fixture *fixture, uint32_t miner, const c
 }
 
 // Each of the three miners has a third of the work, and the smallest payout is more.
-static void parts_below_the_smallest_payout_are_drawn_by_lot(void **state)
+UNIT_TEST(parts_below_the_smallest_payout_are_drawn_by_lot, node_fixture_set_up,
+          node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     size_t paid = 0, unpaid = 0;
@@ -35,7 +32,8 @@ static void parts_below_the_smallest_payout_are_drawn_by_lot(void **state)
     assert_float_equal(payment.blocks_part, 0.5, 0.001);
 }
 
-static void address_without_work_in_the_window_learns_the_cause(void **state)
+UNIT_TEST(address_without_work_in_the_window_learns_the_cause, node_fixture_set_up,
+          node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     struct idle_node *node = &fixture->node;
@@ -63,22 +61,8 @@ static void address_without_work_in_the_window_learns_the_cause(void **state)
     assert_true(explains(fixture, 9, "mine solo for now"));
 }
 
-static void large_parts_are_paid_exactly_and_listed_by_their_work(void **state)
-{
-    struct node_fixture *fixture = *state;
-    struct view_payees payees;
-    node_fixture_grow(fixture, 32, 3);
-    node_fixture_mint(fixture);
-    assert_true(explains(fixture, 1, "pays exactly this part"));
-    const struct hash256 epoch = view_epoch(fixture->node.view);
-    view_payees_read(fixture->node.view, &epoch, COIN_OWN, &payees);
-    assert_int_equal(payees.count, 3);
-    for (size_t i = 1; i < 3; i++)
-        assert_true(u256_compare(&payees.items[i - 1].weight, &payees.items[i].weight) >= 0);
-    free(payees.items);
-}
-
-static void payments_at_their_interval_give_the_daily_income(void **state)
+UNIT_TEST(payments_at_their_interval_give_the_daily_income, node_fixture_set_up,
+          node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     node_fixture_grow(fixture, 30, 3);
@@ -91,7 +75,8 @@ static void payments_at_their_interval_give_the_daily_income(void **state)
 }
 
 // The address has half of the window, from a time in which the pool was smaller.
-static void rare_payment_follows_the_hashrate_while_the_address_mines(void **state)
+UNIT_TEST(rare_payment_follows_the_hashrate_while_the_address_mines, node_fixture_set_up,
+          node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     node_fixture_grow(fixture, 30, 3);
@@ -107,17 +92,18 @@ static void rare_payment_follows_the_hashrate_while_the_address_mines(void **sta
     assert_true(view_earnings(fixture->node.view, &miner, 0.5).payment.work_part == 0.5);
 }
 
-#define TEST(name)                                                                                 \
-    cmocka_unit_test_setup_teardown(name, node_fixture_set_up, node_fixture_tear_down)
-
-int main(void)
+UNIT_TEST(large_parts_are_paid_exactly_and_listed_by_their_work, node_fixture_set_up,
+          node_fixture_tear_down)
 {
-    const struct CMUnitTest tests[] = {
-        TEST(parts_below_the_smallest_payout_are_drawn_by_lot),
-        TEST(address_without_work_in_the_window_learns_the_cause),
-        TEST(payments_at_their_interval_give_the_daily_income),
-        TEST(rare_payment_follows_the_hashrate_while_the_address_mines),
-        TEST(large_parts_are_paid_exactly_and_listed_by_their_work),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    struct node_fixture *fixture = *state;
+    struct view_payees payees;
+    node_fixture_grow(fixture, 32, 3);
+    node_fixture_mint(fixture);
+    assert_true(explains(fixture, 1, "pays exactly this part"));
+    const struct hash256 epoch = view_epoch(fixture->node.view);
+    view_payees_read(fixture->node.view, &epoch, COIN_OWN, &payees);
+    assert_int_equal(payees.count, 3);
+    for (size_t i = 1; i < 3; i++)
+        assert_true(u256_compare(&payees.items[i - 1].weight, &payees.items[i].weight) >= 0);
+    free(payees.items);
 }

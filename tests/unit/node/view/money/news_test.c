@@ -1,12 +1,8 @@
 // Each payment and each found block is news once, and only when it is certain.
 #include "node/view/money/news.h"
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
-#include <cmocka.h>
+#include "tests/support/unit.h"
 #include "tests/unit/node/node_fixture.h"
 
 #define MINER 1
@@ -50,7 +46,8 @@ static void bury(struct node_fixture *fixture)
 
 static const struct block_find accepted = {.has_fate = true, .fate = BLOCK_ACCEPTED};
 
-static void block_without_an_answer_holds_back_the_next_for_an_hour(void **state)
+UNIT_TEST(block_without_an_answer_holds_back_the_next_for_an_hour, node_fixture_set_up,
+          node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     const struct view *view = fixture->node.view;
@@ -65,7 +62,8 @@ static void block_without_an_answer_holds_back_the_next_for_an_hour(void **state
     assert_int_equal(count, 1);
 }
 
-static void rejected_blocks_and_those_of_an_earlier_pool_are_no_news(void **state)
+UNIT_TEST(rejected_blocks_and_those_of_an_earlier_pool_are_no_news, node_fixture_set_up,
+          node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     size_t count = 0;
@@ -75,7 +73,8 @@ static void rejected_blocks_and_those_of_an_earlier_pool_are_no_news(void **stat
     assert_int_equal(count, 0);
 }
 
-static void coins_that_the_finder_has_declined_are_no_payment(void **state)
+UNIT_TEST(coins_that_the_finder_has_declined_are_no_payment, node_fixture_set_up,
+          node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     size_t count = 0;
@@ -88,7 +87,7 @@ static void coins_that_the_finder_has_declined_are_no_payment(void **state)
     assert_int_equal(count, 1);
 }
 
-static void backlog_of_payments_comes_in_parts_and_whole(void **state)
+UNIT_TEST(backlog_of_payments_comes_in_parts_and_whole, node_fixture_set_up, node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     struct idle_node *node = &fixture->node;
@@ -117,7 +116,8 @@ static void backlog_of_payments_comes_in_parts_and_whole(void **state)
     assert_int_equal(count, 2 * 34 * 128);
 }
 
-static void mark_needs_a_tip_and_stays_unless_it_is_of_another_chain(void **state)
+UNIT_TEST(mark_needs_a_tip_and_stays_unless_it_is_of_another_chain, node_fixture_set_up,
+          node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     const struct view *view = fixture->node.view;
@@ -127,19 +127,4 @@ static void mark_needs_a_tip_and_stays_unless_it_is_of_another_chain(void **stat
     int64_t deep = view_each_new_payment(view, COIN_OWN, INT64_MAX, &reader);
     assert_int_equal(view_each_new_payment(view, COIN_OWN, deep + 10, &reader), deep + 10);
     assert_int_equal(view_each_new_payment(view, COIN_OWN, deep + 1000000, &reader), deep);
-}
-
-#define TEST(name)                                                                                 \
-    cmocka_unit_test_setup_teardown(name, node_fixture_set_up, node_fixture_tear_down)
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        TEST(block_without_an_answer_holds_back_the_next_for_an_hour),
-        TEST(rejected_blocks_and_those_of_an_earlier_pool_are_no_news),
-        TEST(coins_that_the_finder_has_declined_are_no_payment),
-        TEST(backlog_of_payments_comes_in_parts_and_whole),
-        TEST(mark_needs_a_tip_and_stays_unless_it_is_of_another_chain),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

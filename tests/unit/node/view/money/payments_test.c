@@ -1,12 +1,8 @@
 // The payments of blocks to an address, from the store and from the blocks in memory.
 #include "node/view/money/payments.h"
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
-#include <cmocka.h>
+#include "tests/support/unit.h"
 #include "tests/unit/node/node_fixture.h"
 
 struct seen {
@@ -21,7 +17,8 @@ static void see(void *context, const struct view_payment *payment)
     seen->items[seen->count++] = *payment;
 }
 
-static void recorded_payments_of_a_period_are_sorted_by_time_and_then_by_height(void **state)
+UNIT_TEST(recorded_payments_of_a_period_are_sorted_by_time_and_then_by_height,
+          node_fixture_set_up_merged, node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     static const uint32_t times[] = {300, 200, 200, 99, 400};
@@ -43,7 +40,8 @@ static void recorded_payments_of_a_period_are_sorted_by_time_and_then_by_height(
     view_payments_clear(&paid);
 }
 
-static void auxiliary_output_belongs_to_each_miner_that_names_its_address(void **state)
+UNIT_TEST(auxiliary_output_belongs_to_each_miner_that_names_its_address, node_fixture_set_up_merged,
+          node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     struct coinbase_output outputs[] = {{10, maker_aux_script(1)}, {20, maker_aux_script(2)}};
@@ -75,7 +73,8 @@ static size_t count_recent(const struct node_fixture *fixture, uint32_t miner)
     return seen.count;
 }
 
-static void solo_block_is_listed_only_for_its_finder_and_while_it_pays(void **state)
+UNIT_TEST(solo_block_is_listed_only_for_its_finder_and_while_it_pays, node_fixture_set_up_merged,
+          node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     const struct ledger_block facts = {.id = {{1}},
@@ -91,7 +90,8 @@ static void solo_block_is_listed_only_for_its_finder_and_while_it_pays(void **st
     assert_int_equal(count_recent(fixture, 1), 0);
 }
 
-static void mature_block_stays_mature_while_the_daemon_catches_up(void **state)
+UNIT_TEST(mature_block_stays_mature_while_the_daemon_catches_up, node_fixture_set_up_merged,
+          node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     const struct ledger_block block = {.height = 500, .state = BLOCK_MATURE};
@@ -107,7 +107,8 @@ static struct view_maturity maturity_of(const struct node_fixture *fixture,
     return view_maturity(fixture->node.view, &block);
 }
 
-static void maturity_follows_from_the_tip_of_the_daemon(void **state)
+UNIT_TEST(maturity_follows_from_the_tip_of_the_daemon, node_fixture_set_up_merged,
+          node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     ledger_set_tip(fixture->node.books.ledger, COIN_OWN, &(struct chain_query_tip){.height = 1000});
@@ -144,7 +145,8 @@ static void assert_both_sources_have(const struct node_fixture *fixture,
     view_payments_clear(&paid);
 }
 
-static void payment_of_either_source_is_mature_from_when_the_daemon_names_its_block(void **state)
+UNIT_TEST(payment_of_either_source_is_mature_from_when_the_daemon_names_its_block,
+          node_fixture_set_up_merged, node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     struct ledger *ledger = fixture->node.books.ledger;
@@ -174,7 +176,8 @@ static bool is_mature_without_block(const struct node_fixture *fixture, int64_t 
         view_recorded_payment(fixture->node.view, COIN_OWN, &payout, &payment).maturity);
 }
 
-static void payment_below_a_mature_block_is_mature_before_the_daemon_answers(void **state)
+UNIT_TEST(payment_below_a_mature_block_is_mature_before_the_daemon_answers,
+          node_fixture_set_up_merged, node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     const struct ledger_block facts = {.id = {{1}},
@@ -197,7 +200,7 @@ static void count_payment(void *count, const struct view_payment *payment)
     ++*(size_t *)count;
 }
 
-static void a_hundred_payments_are_recent(void **state)
+UNIT_TEST(a_hundred_payments_are_recent, node_fixture_set_up_merged, node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     const struct script payout = maker_script(1);
@@ -210,22 +213,4 @@ static void a_hundred_payments_are_recent(void **state)
     view_each_recent_payment(fixture->node.view, &(struct view_payment_filter){.payout = &payout},
                              count_payment, &count);
     assert_int_equal(count, 100);
-}
-
-#define TEST(name)                                                                                 \
-    cmocka_unit_test_setup_teardown(name, node_fixture_set_up_merged, node_fixture_tear_down)
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        TEST(recorded_payments_of_a_period_are_sorted_by_time_and_then_by_height),
-        TEST(auxiliary_output_belongs_to_each_miner_that_names_its_address),
-        TEST(solo_block_is_listed_only_for_its_finder_and_while_it_pays),
-        TEST(mature_block_stays_mature_while_the_daemon_catches_up),
-        TEST(maturity_follows_from_the_tip_of_the_daemon),
-        TEST(payment_of_either_source_is_mature_from_when_the_daemon_names_its_block),
-        TEST(payment_below_a_mature_block_is_mature_before_the_daemon_answers),
-        TEST(a_hundred_payments_are_recent),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

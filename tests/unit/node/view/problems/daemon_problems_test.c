@@ -1,13 +1,9 @@
 // Problems that follow from the states of the coin daemons. The linker lets the test set these.
 #include "node/view/problems/problems.h"
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
-#include <cmocka.h>
 #include "node/view/work/daemons.h"
+#include "tests/support/unit.h"
 #include "tests/unit/node/node_fixture.h"
 
 // By enum coin.
@@ -61,7 +57,8 @@ static struct backend_view *reset(enum coin coin)
     return &daemons()[coin];
 }
 
-static void advice_is_the_error_of_a_daemon_only_if_there_is_no_other(void **state)
+UNIT_TEST(advice_is_the_error_of_a_daemon_only_if_there_is_no_other, node_fixture_set_up_merged,
+          node_fixture_tear_down)
 {
     static const struct {
         size_t count;
@@ -79,7 +76,8 @@ static void advice_is_the_error_of_a_daemon_only_if_there_is_no_other(void **sta
     }
 }
 
-static void slow_daemon_is_an_error_only_if_miners_lack_its_work(void **state)
+UNIT_TEST(slow_daemon_is_an_error_only_if_miners_lack_its_work, node_fixture_set_up_merged,
+          node_fixture_tear_down)
 {
     static const struct {
         enum coin coin;
@@ -101,7 +99,8 @@ static void slow_daemon_is_an_error_only_if_miners_lack_its_work(void **state)
     }
 }
 
-static void auxiliary_daemon_without_work_is_a_problem_once_it_is_no_longer_awaited(void **state)
+UNIT_TEST(auxiliary_daemon_without_work_is_a_problem_once_it_is_no_longer_awaited,
+          node_fixture_set_up_merged, node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
     struct node_merged *merged = &fixture->node.mining.merged;
@@ -115,7 +114,8 @@ static void auxiliary_daemon_without_work_is_a_problem_once_it_is_no_longer_awai
     assert_int_equal(find(fixture, PROBLEM_NO_DAEMON, COIN_AUX).level, NONE);
 }
 
-static void warnings_are_those_of_the_first_daemon_that_has_one(void **state)
+UNIT_TEST(warnings_are_those_of_the_first_daemon_that_has_one, node_fixture_set_up_merged,
+          node_fixture_tear_down)
 {
     const struct node_fixture *fixture = *state;
     struct backend_view *own = reset(COIN_OWN);
@@ -128,18 +128,4 @@ static void warnings_are_those_of_the_first_daemon_that_has_one(void **state)
     view_daemons(fixture->node.view, COIN_OWN, &shown);
     assert_string_equal(shown.warning, "old 1");
     assert_string_equal(shown.notice, "notice 1");
-}
-
-#define TEST(name)                                                                                 \
-    cmocka_unit_test_setup_teardown(name, node_fixture_set_up_merged, node_fixture_tear_down)
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        TEST(advice_is_the_error_of_a_daemon_only_if_there_is_no_other),
-        TEST(slow_daemon_is_an_error_only_if_miners_lack_its_work),
-        TEST(auxiliary_daemon_without_work_is_a_problem_once_it_is_no_longer_awaited),
-        TEST(warnings_are_those_of_the_first_daemon_that_has_one),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }
