@@ -45,11 +45,11 @@ struct channel_ranking {
 struct offers {
     struct channel_ranking queue;
     size_t next;
-    uint64_t count;   // This counts the works of all feeds, and so numbers them.
+    uint64_t count;   // This is the serial number of the newest work of any feed.
     bool seeks_clean; // WALK_OFFER may still find miners on an old block.
 };
 
-// These jobs of one work for standard channels wait so that their merkle roots are computed
+// Jobs for standard channels on the same work are collected, so that their merkle roots are built
 // together. They are written before any other message of Stratum V2, and before the call ends.
 struct job_batch {
     size_t count;
@@ -86,7 +86,8 @@ struct refused_ring {
 
 #define NOTES_MAX 256 // Each kind of note has this many slots.
 
-// A note prepares the next connection of the miners with one host and user agent. A *room* is the
+// A note records what the engine has learnt about a miner, for use when the miner reconnects. Its
+// key is the host and user agent, or for NOTE_ROOMS the user agent alone. A *room* is the
 // size of the extranonce in another pool's work. The value of a note about rooms is a bit set, in
 // which bit n stands for n bytes.
 enum note_kind {
@@ -153,7 +154,7 @@ struct stratum {
     size_t slots_cursor;     // The search for a free slot begins here.
     size_t channels_further; // This counts channels beyond the first of each session.
     uint32_t channels_authorized;
-    size_t channels_ended;     // So many closed with their session since the last tick began.
+    size_t channels_ended;     // This counts the miners disconnected in a tick, to limit them.
     struct map *by_resume_key; // This map finds open sessions.
     uint64_t next_serial;
     uint32_t next_extranonce;
@@ -165,13 +166,13 @@ struct stratum {
     size_t parked_count;
 
     struct stratum_feed *own; // This feed has the node's own work.
-    size_t feeds_working;     // So many other feeds have work.
+    size_t feeds_working;     // This counts the other feeds that have work.
     size_t foreign_room;      // This is the room in their latest work, or 0 before any.
     size_t expected_room;     // See stratum_expect_room.
     size_t reconnect_room;    // A miner last reconnected for this room; 0 means own work.
     uint8_t split_percent;    // See stratum_set_split.
     enum stratum_route routes[STRATUM_GROUPS_COUNT];
-    // Miners reconnect for a split one after another. This is the time that was given out last.
+    // Miners reconnect for a split one after another. This is the last time assigned to one.
     struct mono_time reconnect_at;
     stratum_diverter *diverter;
     void *diverter_context;

@@ -1,5 +1,13 @@
 // Outbound connections: how many of each kind there should be, which known nodes are candidates,
-// and the results of dials. drop.c describes the trial.
+// and the results of dials. The *book* lists the known nodes. The kinds of peers are:
+//
+//   fixed   chosen by the operator (PEER_ROLE_SEED)
+//   kept    the best peers of the last run
+//   random  drawn from the book
+//   tried   candidates for `near`; the *trial* measures their round trips (drop.c)
+//   near    those with the shortest round trips
+//
+// A node is *reached* once a handshake has succeeded, and *lost* if its latest dial then failed.
 #include "dht/peers/peers.h"
 
 #include <assert.h>
@@ -469,7 +477,7 @@ bool peers_next_dial(struct peers *peers, struct now now, struct peers_dial *dia
             dial_node(peers, &peers->book[chosen], wishes[i], dial);
             return true;
         }
-        // A lost near peer is replaced by another measured node, or else by a new trial.
+        // A near slot is free and no measured node can fill it, so a new trial begins.
         if (wishes[i] == WISH_NEAR && peers->measured >= PEERS_TRIED) {
             peers->measured = 0;
             later.ms = 0;
@@ -491,7 +499,7 @@ static void node_failed(struct peers *peers, const struct node_id *id, struct no
     if (node->failures > peers->failures_max)
         peers->failures_max = node->failures;
     node->kept_rank = 0;
-    peers->expiry_min = 0; // no connection keeps its expired record any more
+    peers->expiry_min = 0; // makes book_expire look again, as it may now remove this node
     int64_t wait_ms = backoff_after(node->failures, PEERS_RETRY_MIN_MS, PEERS_RETRY_MAX_MS);
     node->next_dial = mono_after(now.mono, wait_ms);
 }
@@ -518,7 +526,7 @@ void peers_failed(struct peers *peers, const struct transport_key *key, struct n
         node->is_lost = node->is_reached;
         node->called = now.mono;
     }
-    // A failed dial ahead of the schedule does not count: the node was known to fail.
+    // A dial that fails during the back-off, as those of dial_lost can, does not lengthen it.
     if (node != NULL && node->next_dial.ms <= now.mono.ms) {
         node_failed(peers, &dial.id, now);
         // Soon try the node's other address family once, as this machine may lack one of them.

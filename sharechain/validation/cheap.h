@@ -1,4 +1,7 @@
 // Which shares of peers are worth keeping (protocol section 9, Cheap shares). Part of state.h.
+//
+// Shares with an easy target could fill the disk at little cost. So a share *earns* bytes of
+// storage by its work, and a small budget that all peers share covers a shortfall. See cheap.c.
 #ifndef SHOAL_SHARECHAIN_VALIDATION_CHEAP_H
 #define SHOAL_SHARECHAIN_VALIDATION_CHEAP_H
 
@@ -14,7 +17,8 @@ struct cheap_state {
     // Bytes spent from the common budget, and the height of the best link at the last charge.
     double spent;
     uint32_t spent_height;
-    // Bytes of peers' shares and bodies kept for their work while the best link was at kept_height.
+    // Earned bytes that peers' shares and bodies have used while the best link was at kept_height.
+    // They are capped in a surge.
     double kept;
     uint32_t kept_height;
 };
@@ -22,8 +26,8 @@ struct cheap_state {
 // The work of a link with these bits, as a fraction of the current work on this tip.
 double work_part(const struct link *tip, uint32_t bits);
 bool candidate_would_be_best(const struct sharechain *chain, const struct candidate *candidate);
-// Whether to keep a valid share, or to make a candidate with a valid body a link. If so, its bytes
-// are charged.
+// The first decides whether to keep a valid share, the second whether a candidate with a valid body
+// becomes a link. Both account for the bytes of what they admit.
 bool cheap_admit_share(struct sharechain *chain, const struct copy *copy, struct link *anchor,
                        const struct header_node *prev);
 bool cheap_admit_link(struct sharechain *chain, const struct candidate *candidate,

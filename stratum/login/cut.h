@@ -7,7 +7,7 @@
 
 struct login_cut {
     unsigned size;  // the limit that the field has reached, in bytes; 0: none
-    bool is_likely; // the limit is the client's own, not that of a device that may be behind it
+    bool is_likely; // true: this firmware has the limit; false: a device behind a proxy may have it
 };
 
 struct login_cuts {

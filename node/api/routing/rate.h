@@ -1,6 +1,6 @@
 // Limits the requests of an address (IPv4, or IPv6 /64): 50 per second with bursts of 200. The
-// table has a fixed size; a new address replaces the entry of its hash set that has the most
-// requests left. No I/O.
+// table has a fixed size; each address hashes to four of its entries. A new address replaces the
+// one of these that is furthest from its limit. No I/O.
 #ifndef SHOAL_NODE_API_ROUTING_RATE_H
 #define SHOAL_NODE_API_ROUTING_RATE_H
 

@@ -15,7 +15,7 @@ struct token_limit {
 };
 
 struct token_bucket {
-    double spent; // tokens missing at `at`, times per_ms
+    double spent; // (burst - tokens left) * per_ms at the time `at`; scaled to avoid rounding
     struct mono_time at;
 };
 
@@ -34,7 +34,7 @@ double token_bucket_fill(struct token_bucket *bucket, const struct token_limit *
 // Whether anything is left. If not, *when is the time at which the overdraft is paid.
 bool token_bucket_is_ready(struct token_bucket *bucket, const struct token_limit *limit,
                            struct mono_time now, struct mono_time *when);
-// Takes tokens even if there are fewer, at the time of the previous call. A negative count gives
+// Takes tokens without refilling the bucket first, and may overdraw it. A negative count gives
 // tokens back.
 void token_bucket_charge(struct token_bucket *bucket, const struct token_limit *limit,
                          double count);

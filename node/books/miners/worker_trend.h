@@ -16,10 +16,10 @@
 
 // A zeroed struct has seen no share. Hashrates are in hashes per second.
 struct worker_trend {
-    // The current sample
+    // The sample being collected. It ends when it has at least 300 shares and 15 minutes.
     float hashes, seconds;
-    float share_hashes; // the mean of its shares, each weighted by its work
-    // Consecutive samples that suggest a loss
+    float share_hashes; // typical hashes per share: sum(hashes^2) / sum(hashes)
+    // Consecutive samples below WORKER_RECOVERED_PART: the sum of their hashrates, and their count
     float suspect_sum;
     uint8_t suspect_count;
     uint8_t usual_samples, recent_samples; // samples in `usual` and in `hashrate`; capped

@@ -13,7 +13,7 @@ struct credentials_miner {
     char address[CREDENTIALS_PART_SIZE];
     char worker[CREDENTIALS_PART_SIZE];
     char aux_address[CREDENTIALS_PART_SIZE];
-    char options[MINER_OPTIONS_TEXT_SIZE]; // those that other pools support, as a password
+    char options[MINER_OPTIONS_TEXT_SIZE]; // miner options that other pools know, such as d=
     char mode[sizeof("solo=100")];         // only the solo option
 };
 
@@ -26,7 +26,8 @@ struct credentials {
 void credentials_read_miner(struct credentials_miner *out, const struct stratum_session_view *miner,
                             const struct aux_chain *chain);
 // Replaces the placeholders, and cuts a result that is too long. An empty password pattern stands
-// for the miner's options. `patterns` NULL: the login at a node of the same pool.
+// for the miner's options. To log in at another node of this pool, pass NULL for `patterns`: the
+// user name is then "{address}.{worker}", and the password has the options.
 void credentials_write(const struct credentials *patterns, const struct credentials_miner *miner,
                        struct credentials *login);
 // Replaces the configured account with asterisks in a pool's message, which visitors can read.

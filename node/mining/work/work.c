@@ -37,7 +37,8 @@ bool work_disagrees(const struct node_work *work)
     return work->facts.coins[COIN_OWN].disagrees;
 }
 
-// Solo work ends without an event when a sync has come close enough, so the timer polls.
+// No event reports that the node has synced. While it mines solo for lack of a sync, this timer
+// therefore checks every second.
 static void on_timer(void *context, struct now now)
 {
     struct node_work *work = context;
@@ -288,7 +289,7 @@ static void wait_for_template(struct node_work *work, const struct mint *mint)
 struct node_workbase *work_draft(struct node_work *work, enum coin coin)
 {
     const struct coin_plan *plan = &work->plan.coins[coin];
-    // The loan for a lagging daemon stays open while its own templates are in use.
+    // If the daemon gets blocks late, seeks_peers stays set even while its templates are used.
     bool uses_daemon = !plan->seeks_peers || (plan->source == WORK_SOURCE_DAEMON &&
                                               plan_has_late_blocks(&work->facts.coins[coin]));
     if (work->block_template == NULL || work->block_template->is_provisional || !uses_daemon)
@@ -364,7 +365,7 @@ static void serve(struct node_work *work, struct node_workbase *base)
     stratum_set_work(work->stratum, &stratum_work, net_loop_now(work->core->loop));
     core_publish(work->core,
                  &(struct event){.kind = EVENT_JOB, .job = mint, .is_new_block = is_new_block});
-    // After the first jobs, which must not wait for it: the parts change slowly.
+    // This comes last so that it does not delay the first jobs, for which the old values will do.
     address_parts_update(&work->parts, work->core->env, work->core->sharechain, mint);
 }
 
@@ -472,7 +473,8 @@ void work_make(struct node_work *work)
     fetch_daemon_header(work, now);
     log_plan(work);
     feeds_follow(work->feeds, &work->plan);
-    // A template expires only after it has been of doubtful use for this long.
+    // The template has just expired, so miners have already spent this long on work that no daemon
+    // confirmed. That time counts towards their wait for a fall-back pool.
     if (work->block_template == NULL && !hash_is_zero(&work->prev))
         feeds_count_lost_time(work->feeds, daemons_unsafe_after_ms(work->core->config));
     if (work->plan.jobs == WORK_JOBS_NONE)

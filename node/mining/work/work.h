@@ -61,7 +61,7 @@ struct node_work {
     bool is_template_new;                  // no work has been served on it
     struct hash256 new_tip;     // the daemon's tip, while its header is fetched; zero: none
     struct mint *mint;          // the newest; NULL before the first
-    struct address_parts parts; // for the grain shift
+    struct address_parts parts; // the fraction of the pool that each address has (grain_shift.h)
     struct surge surge;
     // Previous block of the work that is served; zero: none is served
     struct hash256 prev;
@@ -77,7 +77,7 @@ struct node_work {
     bool has_daemon_rules;      // the newest work is that of a daemon which disagrees with the pool
     // Since when the template is newer than the work served; or MONO_NEVER
     struct mono_time stale_since;
-    // Counted while a share of this node is wanted as proof of work
+    // Counts jobs while swarm_wants_proof, so that one in JOBS_PER_PROOF carries the node tag.
     uint64_t jobs_made;
     // The last log lines, and when each may be repeated.
     enum mint_result mint_logged;
