@@ -22,7 +22,7 @@
 #include "tests/bench/supervise.h"
 
 #define ROUNDS_DEFAULT 15
-#define SECONDS_MAX    1500
+#define SECONDS_MAX    1440 // below the limit of tests/bench/run
 
 #define STARTS       3
 #define MEMORY_FEW   1000
@@ -198,6 +198,7 @@ static void time_return(struct scene *scene, struct sample *samples)
     double cpu = process_cpu_ns(scene->node_pid);
     samples[0].node = load_return(&scene->node, 1 + FARM, TURN_MS);
     samples[1].node = (process_cpu_ns(scene->node_pid) - cpu) / 1e3 / FARM;
+    load_idle(&scene->node, SETTLE_MS);
     cpu = process_cpu_ns(scene->echo_pid);
     samples[0].echo = load_return(&scene->echo, FARM, TURN_MS);
     samples[1].echo = (process_cpu_ns(scene->echo_pid) - cpu) / 1e3 / FARM;
