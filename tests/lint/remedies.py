@@ -42,6 +42,7 @@ BANNERS = (
     "node/mining/swarm/rendezvous.c",
     "node/mining/swarm/rules.c",
     "node/mining/swarm/seeds",
+    "node/mining/swarm/state.h",
 )
 # Texts in the arguments of these go to the log, or describe the API.
 OTHER_CALLS = re.compile(r"\b(?:log_\w+|LOG_\w+|COLUMN|CARD|TEXT|SWITCH)\(")

@@ -1,6 +1,6 @@
-// Computed with Python's integers, independent of node/base/encoding/u256. The first divisions trigger the
-// rare branches of Knuth's algorithm D: an estimated digit that is one too large and corrected, and
-// an estimate limited to 2^64 - 1.
+// Computed with Python's integers, independent of node/base/encoding/u256. The first divisions
+// trigger the rare branches of Knuth's algorithm D: an estimated digit that is one too large and
+// corrected, and an estimate limited to 2^64 - 1.
 #ifndef SHOAL_TESTS_UNIT_NODE_BASE_ENCODING_U256_VECTORS_H
 #define SHOAL_TESTS_UNIT_NODE_BASE_ENCODING_U256_VECTORS_H
 
