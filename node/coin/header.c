@@ -3,10 +3,7 @@
 #include <assert.h>
 #include <string.h>
 #include "node/base/bytes.h"
-#include "node/coin/pow/roots.h"
-
-#define SUBTREE_LEVEL  7
-#define SUBTREE_LEAVES (1u << SUBTREE_LEVEL)
+#include "node/coin/pow/sha256.h"
 
 void header_decode(const uint8_t bytes[HEADER_SIZE], struct header *header)
 {
@@ -50,27 +47,6 @@ static void hash_pair(const struct merkle_pair *pair, struct hash256 *node)
     sha256d_64((const uint8_t *)pair, node);
 }
 
-// Computes the node above SUBTREE_LEAVES leaves level by level, several pairs at once.
-static void hash_subtree(const struct hash256 *leaves, struct hash256 *node)
-{
-    struct hash256 nodes[SUBTREE_LEAVES]; // the children of node i are 2i and 2i + 1
-    struct roots_message pairs[ROOTS_MAX];
-    for (size_t i = 0; i < ROOTS_MAX; i++) {
-        pairs[i] = (struct roots_message){.middle_size = sizeof(struct merkle_pair)};
-        sha256_init(&pairs[i].begun);
-    }
-    const struct hash256 *below = leaves;
-    for (size_t width = SUBTREE_LEAVES / 2; width > 0; below = nodes + width, width /= 2) {
-        size_t count = width < ROOTS_MAX ? width : ROOTS_MAX;
-        for (size_t first = 0; first < width; first += count) {
-            for (size_t i = 0; i < count; i++)
-                pairs[i].middle = (const uint8_t *)&below[2 * (first + i)];
-            roots_hash(roots_find_engine(count), pairs, count, nodes + width + first);
-        }
-    }
-    *node = nodes[1];
-}
-
 // Computes the node `level` levels above the first 2^level of `count` leaves (at least 1). If there
 // are fewer, the last node of a level is its own sibling.
 static void node_above(const struct hash256 *leaves, size_t count, unsigned level,
@@ -78,10 +54,6 @@ static void node_above(const struct hash256 *leaves, size_t count, unsigned leve
 {
     if (level == 0) {
         *node = leaves[0];
-        return;
-    }
-    if (level == SUBTREE_LEVEL && count >= SUBTREE_LEAVES && roots_find_engine(ROOTS_MAX) != NULL) {
-        hash_subtree(leaves, node);
         return;
     }
     size_t half = (size_t)1 << (level - 1);
