@@ -321,7 +321,7 @@ void mining_turn_ended(struct mining *mining, struct now now)
     commit_shares(mining, now);
     if (!mining->core->is_stopping)
         follow_plan(mining, now);
-    stratum_defer_jobs(mining->miners.stratum, work_is_almost_replaced(&mining->work));
+    stratum_defer_jobs(mining->miners.stratum, work_waits_for_parser(&mining->work));
     if (!stratum_owes_clean_jobs(mining->miners.stratum))
         stopwatch_work_sent(&mining->stopwatch);
     // The notice of a fork comes first, because it needs the samples that a strike deletes.

@@ -154,6 +154,11 @@ void world_set_start(struct world *world, int64_t seconds)
     world->start_s = seconds;
 }
 
+void world_use_one_core(struct world *world)
+{
+    world->has_one_core = true;
+}
+
 int64_t world_start(const struct world *world)
 {
     return world->start_s;

@@ -62,6 +62,8 @@ int64_t world_elapsed(const struct world *world);
 // Makes the world begin at this Unix time instead of WORLD_START_S. Call it before the first host.
 void world_set_start(struct world *world, int64_t seconds);
 int64_t world_start(const struct world *world);
+// From now on, each machine has one processor core instead of two.
+void world_use_one_core(struct world *world);
 
 // The world's folder is the home directory until the test ends.
 void world_use_own_home(struct world *world);

@@ -5,6 +5,7 @@
 #include <string.h>
 #include "node/base/memory.h"
 #include "node/config/setup.h"
+#include "node/io/net/lane.h"
 #include "node/mining/clock.h"
 #include "node/mining/work/coin_mining.h"
 #include "node/base/telemetry/log_limit.h"
@@ -81,11 +82,13 @@ void work_want(struct node_work *work)
     work->is_wanted = true;
 }
 
-bool work_is_almost_replaced(const struct node_work *work)
+// On a single core, empty jobs would triple the time of parsing, and each needs a second job. With
+// another core for the parser, a pause would only keep miners on the old block for longer.
+bool work_waits_for_parser(const struct node_work *work)
 {
+    const struct backend *backend = work->coins[COIN_OWN].daemons.backend;
     return work->block_template != NULL && work->block_template->is_provisional &&
-           work->coins[COIN_OWN].daemons.backend != NULL &&
-           backend_is_parsing(work->coins[COIN_OWN].daemons.backend);
+           backend != NULL && backend_is_parsing(backend) && net_lane_cores() == 1;
 }
 
 // A found block that is also a link needs no new job yet: a job on that link would still build on

@@ -90,8 +90,9 @@ void work_open(struct node_work *work);
 void work_close(struct node_work *work);
 // Requests new work at the end of this turn of the loop.
 void work_want(struct node_work *work);
-// True while the work is an empty block, and the daemon's template is being parsed.
-bool work_is_almost_replaced(const struct node_work *work);
+// True while the jobs of an empty block should pause, so that the daemon's template is parsed
+// sooner.
+bool work_waits_for_parser(const struct node_work *work);
 // True while all miners get solo jobs, because this node may not mint.
 bool work_is_alone(const struct node_work *work);
 // True while the daemon and the pool disagree about the coin's upgrade.

@@ -101,6 +101,7 @@ struct world {
     uint64_t seed, random_state;
     uint64_t host_states[WORLD_HOSTS_MAX];
     bool is_reseeded;
+    bool has_one_core;
     bool is_scaled;            // see scale.h
     uint32_t retarget_bits;    // see actors/coin_retarget.h; 0: none
     uint64_t last_start;       // number of the latest start of a timer

@@ -181,7 +181,7 @@ bool net_call_commit(struct net_call *call)
 
 size_t net_lane_cores(void)
 {
-    return 2;
+    return the_world->has_one_core ? 1 : 2;
 }
 
 size_t net_call_thread(const struct net_call *call)
