@@ -8,7 +8,8 @@
 // node/io/net that only answers lines (node_bench_echo.h) runs under the same load, in turns. Each
 // connection waits for its answer, as miners do: pipelined submits would share one read.
 //
-// Both servers run on one processor, and the load on another. The daemon may use any.
+// Both servers run on one processor, and the load on another. The daemon may use any. In the last
+// measure the node may use any too, so that it parses the template while it sends empty jobs.
 //
 // Thousands of grains in a second are a surge, so the node drops most of them; sharechain_bench
 // measures those that are stored. Blocks are found without transactions, so that the daemon accepts
@@ -21,10 +22,12 @@
 #include "tests/bench/node_bench_rounds.h"
 #include "tests/bench/supervise.h"
 
-#define ROUNDS_DEFAULT 15
-#define SECONDS_MAX    1440 // below the limit of tests/bench/run
+#define ROUNDS_DEFAULT 61   // for a change of 10 % to show, if single rounds differ by a fifth
+#define SECONDS_MAX    1740 // below the limit of tests/bench/run
 
 #define STARTS       3
+#define RETURNS      21
+#define SUBMIT_TURNS 35 // a session may send so many lines at once and no more
 #define MEMORY_FEW   1000
 #define MEMORY_MANY  4000
 #define SUBMITTERS   1000
@@ -193,6 +196,12 @@ static void prepare_shared_addresses(struct scene *scene)
     prepare_farm(scene, SHARERS);
 }
 
+static void prepare_all_cores(struct scene *scene)
+{
+    prepare_own_addresses(scene);
+    process_unpin(scene->node_pid);
+}
+
 static void time_return(struct scene *scene, struct sample *samples)
 {
     double cpu = process_cpu_ns(scene->node_pid);
@@ -285,12 +294,15 @@ static const struct measure measures[] = {
      .figures = {{"360 addresses: last job for a new block", "ms", BLOCK_BAR, BLOCK_BAR_MS},
                  {"360 addresses: last job with transactions", "ms", BLOCK_BAR, BLOCK_BAR_MS},
                  {"360 addresses: CPU of a block", "ms", 0, 0}}},
-    {"reconnect", .prepare = prepare_template, .rest_ms = REFILL_MS, .round = time_return,
+    {"reconnect", RETURNS, prepare_template, .rest_ms = REFILL_MS, .round = time_return,
      .figures = {{"9000 miners reconnect", "s", RETURN_BAR, 0}, {"CPU of a login", "us", 0, 0}}},
-    {"submit", .prepare = prepare_submits, .round = time_submits,
+    {"submit", SUBMIT_TURNS, prepare_submits, .round = time_submits,
      .figures = {{"CPU of a submit, 1000 connections", "us", SUBMIT_BAR, 0}}},
-    {"grain", .prepare = prepare_grains, .round = time_grains,
+    {"grain", SUBMIT_TURNS, prepare_grains, .round = time_grains,
      .figures = {{"CPU of a submit that is a grain, in a surge", "us", 0, 0}}},
+    {"cores", .prepare = prepare_all_cores, .round = time_block,
+     .figures = {{"node on all cores: last job for a new block", "ms", 0, 0},
+                 {"node on all cores: last job with transactions", "ms", 0, 0}}},
 };
 
 static int measure_all(struct bench *bench, const char *folder)

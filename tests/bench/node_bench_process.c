@@ -147,27 +147,44 @@ void process_stop(pid_t pid)
     waitpid(pid, NULL, 0);
 }
 
-void process_pin(pid_t pid, bool is_first)
+static cpu_set_t processors_of(pid_t pid)
+{
+    cpu_set_t allowed;
+    if (sched_getaffinity(pid, sizeof allowed, &allowed) != 0)
+        process_fail("sched_getaffinity: %s", strerror(errno));
+    return allowed;
+}
+
+static void set_processors(pid_t pid, const cpu_set_t *chosen)
 {
     char path[64];
-    cpu_set_t allowed, chosen;
-    if (sched_getaffinity(0, sizeof allowed, &allowed) != 0)
-        process_fail("sched_getaffinity: %s", strerror(errno));
-    CPU_ZERO(&chosen);
-    for (size_t i = 0; i < CPU_SETSIZE && CPU_COUNT(&chosen) == 0; i++) {
-        size_t cpu = is_first ? i : CPU_SETSIZE - 1 - i;
-        if (CPU_ISSET(cpu, &allowed))
-            CPU_SET(cpu, &chosen);
-    }
     snprintf(path, sizeof path, "/proc/%d/task", (int)(pid != 0 ? pid : getpid()));
     DIR *threads = opendir(path);
     if (threads == NULL)
         process_fail("%s cannot be read: is the process gone?", path);
     for (const struct dirent *entry; (entry = readdir(threads)) != NULL;) {
         if (entry->d_name[0] != '.')
-            sched_setaffinity((pid_t)strtol(entry->d_name, NULL, 10), sizeof chosen, &chosen);
+            sched_setaffinity((pid_t)strtol(entry->d_name, NULL, 10), sizeof *chosen, chosen);
     }
     closedir(threads);
+}
+
+void process_pin(pid_t pid, bool is_first)
+{
+    cpu_set_t allowed = processors_of(0), chosen;
+    CPU_ZERO(&chosen);
+    for (size_t i = 0; i < CPU_SETSIZE && CPU_COUNT(&chosen) == 0; i++) {
+        size_t cpu = is_first ? i : CPU_SETSIZE - 1 - i;
+        if (CPU_ISSET(cpu, &allowed))
+            CPU_SET(cpu, &chosen);
+    }
+    set_processors(pid, &chosen);
+}
+
+void process_unpin(pid_t pid)
+{
+    const cpu_set_t allowed = processors_of(getppid());
+    set_processors(pid, &allowed);
 }
 
 double process_cpu_ns(pid_t pid)

@@ -36,6 +36,8 @@ void process_stop(pid_t pid);
 // Keeps all its present threads on the first or on the last processor that this process may use;
 // their new threads and children stay there too. 0 stands for this process, which comes last.
 void process_pin(pid_t pid, bool is_first);
+// Lets its threads use all processors of this process's parent again.
+void process_unpin(pid_t pid);
 
 // CPU time of all its threads, user and system, in nanoseconds.
 double process_cpu_ns(pid_t pid);

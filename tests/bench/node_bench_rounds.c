@@ -1,5 +1,6 @@
 #include "tests/bench/node_bench_rounds.h"
 
+#include <math.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/socket.h>
@@ -106,6 +107,22 @@ static void print_goal(const struct figure *figure)
         printf("%.4g %s", figure->allowance, figure->unit);
 }
 
+// Each round falls below the true median with a chance of one half, whatever the noise is like. So
+// the binomial distribution tells how many of the sorted ratios lie outside the interval. With
+// fewer than six rounds there is none.
+static void print_interval(const double *sorted, size_t count)
+{
+    double term = ldexp(1, -(int)count), tail = term;
+    size_t rank = 0;
+    while (tail <= 0.025) {
+        term *= (double)(count - rank) / (double)(rank + 1);
+        tail += term;
+        rank++;
+    }
+    if (rank > 0)
+        printf(" (%.2f to %.2f)", sorted[rank - 1], sorted[count - rank]);
+}
+
 // The goal is reached if most rounds reach it.
 static void print_row(struct bench *bench, const struct figure *figure, struct series *series)
 {
@@ -122,8 +139,8 @@ static void print_row(struct bench *bench, const struct figure *figure, struct s
         printf("%.4g %s, %s | %.2f", baseline, figure->unit, series->baseline_name, ratio);
     else
         printf("|");
-    if (baseline > 0 && count > 1)
-        printf(" (%.2f to %.2f)", ratios[count / 4], ratios[count - 1 - count / 4]);
+    if (baseline > 0)
+        print_interval(ratios, count);
     printf(" | ");
     bool has_goal = figure->factor > 0 || figure->allowance > 0, is_met = 2 * reached > count;
     if (has_goal)
@@ -136,7 +153,9 @@ static void print_row(struct bench *bench, const struct figure *figure, struct s
 void rounds_run(struct rounds *rounds, const struct measure *measure)
 {
     struct result results[PROGRAMS_MAX][ROUNDS_MAX] = {0};
-    size_t count = measure->rounds > 0 ? measure->rounds : rounds->bench->rounds;
+    size_t count = rounds->bench->rounds;
+    if (measure->rounds_max > 0 && measure->rounds_max < count)
+        count = measure->rounds_max;
     for (size_t i = 0; i < rounds->count; i++)
         carry_out(rounds->sockets[i], (struct order){measure, false});
     for (size_t round = 0; round < count; round++) {

@@ -3,14 +3,15 @@
 // both exceed the usual limit of open files.
 //
 // The speed of a shared machine drifts, so only values of the same round are divided. A row has the
-// median of these ratios, and their quartiles in brackets.
+// median of these ratios, and in brackets its 95 % confidence interval. A change is real if that
+// interval excludes 1.
 #ifndef SHOAL_TESTS_BENCH_NODE_BENCH_ROUNDS_H
 #define SHOAL_TESTS_BENCH_NODE_BENCH_ROUNDS_H
 
 #include "tests/bench/bench.h"
 #include "tests/bench/node_bench_scene.h"
 
-#define ROUNDS_MAX         35 // a session may send so many lines at once and no more
+#define ROUNDS_MAX         101
 #define ROUNDS_FIGURES_MAX 4
 
 // One figure in one round.
@@ -30,7 +31,7 @@ struct figure {
 // Must be static, because other processes get its address.
 struct measure {
     const char *name;
-    size_t rounds;                                              // 0: those of the command line
+    size_t rounds_max;                                          // at most; 0: no limit
     void (*prepare)(struct scene *scene);                       // may be NULL
     int rest_ms;                                                // before each round
     void (*round)(struct scene *scene, struct sample *samples); // one for each figure
