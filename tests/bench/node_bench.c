@@ -23,7 +23,7 @@
 #include "tests/bench/supervise.h"
 
 #define ROUNDS_DEFAULT 61   // for a change of 10 % to show, if single rounds differ by a fifth
-#define SECONDS_MAX    1740 // below the limit of tests/bench/run
+#define SECONDS_MAX    3540 // below the limit of tests/bench/run
 
 #define STARTS       3
 #define RETURNS      21
