@@ -309,11 +309,16 @@ static int measure_all(struct bench *bench, const char *folder)
 {
     const char *only = getenv("NODE_BENCH_ONLY");
     struct rounds *rounds = rounds_open(bench, folder);
+    size_t count = 0;
     for (size_t i = 0; i < sizeof measures / sizeof measures[0]; i++) {
-        if (only == NULL || strstr(only, measures[i].name) != NULL)
-            rounds_run(rounds, &measures[i]);
+        if (only != NULL && strstr(only, measures[i].name) == NULL)
+            continue;
+        rounds_run(rounds, &measures[i]);
+        count++;
     }
     rounds_close(rounds);
+    if (count == 0)
+        process_fail("NODE_BENCH_ONLY names no measure: %s", only);
     return bench_finish(bench);
 }
 
