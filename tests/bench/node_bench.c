@@ -284,7 +284,7 @@ static const struct measure measures[] = {
     {"start", STARTS, .round = time_start,
      .figures = {{"start to the first job", "ms", 0, START_BAR_MS}}},
     {"memory", 1, prepare_pool, .round = count_memory,
-     .figures = {{"memory of a miner with eight jobs", "bytes", 0, MEMORY_BAR_BYTES}}},
+     .figures = {{"memory for each miner", "bytes", 0, MEMORY_BAR_BYTES}}},
     {"own", .prepare = prepare_own_addresses, .round = time_block,
      .figures = {{"9000 addresses: last job for a new block", "ms", BLOCK_BAR, BLOCK_BAR_MS},
                  {"9000 addresses: last job with transactions", "ms", BLOCK_BAR, BLOCK_BAR_MS},

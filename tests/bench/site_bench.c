@@ -327,17 +327,17 @@ static void measure_site(struct site *site, size_t rounds)
 static void print_results(struct bench *bench, const struct site *site)
 {
     static const char *const turns[PHASES_COUNT] = {
-        [CONNECTING] = "longest turn, all connect: up to",
-        [MINING] = "longest turn, shares, links and blocks: up to",
-        [LEAVING] = "longest turn, all leave, owners are notified: up to",
-        [REPORTING] = "longest turn, fault report: up to",
-        [DRAINING] = "longest turn, drain: up to"};
+        [CONNECTING] = "longest delay while all connect",
+        [MINING] = "longest delay while all mine",
+        [LEAVING] = "longest delay when all disconnect",
+        [REPORTING] = "longest delay during a fault report",
+        [DRAINING] = "longest delay during a drain"};
     const struct bench_row rows[] = {
         {"peak of resident memory", "MB", site->memory_mb, .most = MEMORY_BAR_MB},
         {"size of the fault report", "KB", site->report_kb, .most = REPORT_BAR_KB},
         {"CPU for each share", "us", .ours = site->share_us},
-        {"new block: job of the last miner", "ms", .ours = site->block_ms},
-        {"all connect, for each miner", "us", .ours = site->connect_us}};
+        {"last job for a new block", "ms", .ours = site->block_ms},
+        {"time for each login, when all connect at once", "us", .ours = site->connect_us}};
     for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++)
         bench_row_print(bench, &rows[i]);
     for (size_t i = 0; i < PHASES_COUNT; i++)

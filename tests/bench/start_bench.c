@@ -191,7 +191,7 @@ static void print_memory(struct bench *bench, pid_t node, double file_mb)
         printf("the system refuses a cgroup, so the memory was not limited\n");
         return;
     }
-    row.what = "peak of memory with page cache, in the cgroup";
+    row.what = "peak of memory, including the page cache";
     row.ours = read_number(start->cgroup, "memory.max_usage_in_bytes") / 1e6;
     bench_row_print(bench, &row);
     printf("the node started with a limit of %.0f MB\n", start->memory_mb);
@@ -217,7 +217,8 @@ static int measure(struct bench *bench, const char *folder)
     run_script("cp -a \"$1/chain\" \"$2\"", grown, chain);
     snprintf(path, sizeof path, "%s/store.mdb", chain);
     double file_mb = measure_requests(bench, path, &scene.set);
-    bench_row_print(bench, &(struct bench_row){.what = "file", .unit = "MB", .ours = file_mb});
+    bench_row_print(bench, &(struct bench_row){
+                               .what = "size of the store's file", .unit = "MB", .ours = file_mb});
     print_memory(bench, scene.set.nodes[0].pid, file_mb);
     life_close(&scene);
     return bench_finish(bench);
