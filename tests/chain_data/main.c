@@ -1,6 +1,25 @@
 // chain_data FOLDER: checks the node's code against the real headers and blocks in a folder
 // (docs/development/testing.md). The form of a file's name selects its check. Exit status 1 if a
 // check failed, or if the folder has no known file.
+//
+// The node does not read the MWEB part of a block, so a changed byte there goes unnoticed. Litecoin
+// halves its target in a retarget to avoid an overflow, which no real period has caused, so only
+// chain_params_test shows that rule.
+//
+// These repositories on GitHub have data, which must be converted to the files' names and forms:
+// - bitcoin/bitcoin, src/bench/data: Bitcoin block 413,567
+// - rust-bitcoin/rust-bitcoin: Bitcoin block 702,861
+// - dfinity/bitcoin-canister, validation/: Bitcoin headers 586,656 to 589,289
+// - bitcoin-data/block-arrival-times-testnet4: times of testnet4 up to block 47,384
+// - LFDT-CLPR/clpr-smart-contracts at f8de9321,
+//   test/e2e/fixtures/bitcoin-cash-live/mainnet-recent.json: Bitcoin Cash headers from 969,694
+// - horizontalsystems/bitcoin-kit-android at 110018d5, 5b9ebaa3 and dd49bf46,
+//   MainNetBitcoinCash.checkpoint: Bitcoin Cash headers from 713,539, 808,354 and 944,476
+// - rust-litecoin/rust-litecoin: Litecoin block 2,644,351, and regtest block 435
+// - decred/dcrdex, dex/networks: Litecoin testnet blocks 2,215,584, 2,215,586, 2,319,633 and
+//   2,321,749; Dogecoin blocks 371,469 and 4,193,723
+// - ltc-electrum/electrum-ltc, checkpoints.json: Litecoin's retargets
+// - bisoncraft/caribou, the tests of its wallet: five headers around each built-in anchor
 #include <dirent.h>
 #include <errno.h>
 #include <limits.h>

@@ -68,6 +68,19 @@ shoal_label_test(world_repeats world_test)
 set_source_files_properties(scenes/sharechain/pool_change_test.c actors/machine_room.c
   PROPERTIES COMPILE_DEFINITIONS SHOAL_SOURCE_DIR="${CMAKE_SOURCE_DIR}")
 
+# After a change of the judge or the draws, put each of these faults into the node. The named test
+# world_search_* must then fail.
+# - borrower_empty.c: an empty block pays one satoshi too much (17), or keeps its parent's bits
+#   (131)
+# - jobs.c: pool jobs are solo (30)
+# - work/templates.c: a new block makes no job until the next renewal (30)
+# - mining/plan.c: a daemon never yields to a lender while it is behind (30) or late (160); one that
+#   is behind gives pool jobs (46)
+# - devices/screening.c: screening convicts after one round (devices_11)
+# - ledger_recognise.c: the scan skips a block without a share (long_absence, old_backup)
+# - books/repair.c: a repair does not renew the ledger (damage, live_damage)
+# - ledger_repair.c: a repair reads no block again (read_again)
+
 # The kept seeds, each with the fault that it finds. `tests/run --all` runs 1 to 1000.
 set(by_seed 3e0000000000000000) # the cuts of rendezvous, delay, clock, majority and retarget
 set(seeds

@@ -1,4 +1,6 @@
 // The scenarios of honest homes: two fixed stories, and pools that the seed draws.
+//
+// Dogecoin's daemon never fails in them.
 #include <math.h>
 #include <stdlib.h>
 #include <string.h>

@@ -1,5 +1,8 @@
 // A stranger outweighs a pool that is one window old, and drops or delays the shares of the others.
 // Each attack runs twice: with the credit watch, and as a control without it.
+//
+// The attack "bursts" fails if the watch excuses late grains at all targets (has_lacked_links in
+// sharechain/chain/views.c).
 #include "tests/sim/credit/trio.h"
 
 #define WINDOWS        8

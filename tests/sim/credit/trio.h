@@ -4,6 +4,9 @@
 //
 // The network runs only in meetings (trio_meet). Between them, shares pass directly (stranger.c).
 // The small miner finds all its grains; by default the others find only links.
+//
+// These scenarios have no guests, fall-back pools or late daemons. The simulator makes no solo
+// jobs; the world's scene `credit` checks the real coinbase of a rest.
 #ifndef SHOAL_TESTS_SIM_CREDIT_TRIO_H
 #define SHOAL_TESTS_SIM_CREDIT_TRIO_H
 

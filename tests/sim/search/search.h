@@ -8,6 +8,10 @@
 //   branch.c         their cheap side branches
 //   checks.c         bans, agreement, time to join, and pay
 //   costs.c          disk, memory and processor time of honest nodes
+//
+// Proof of work is a model, also for scrypt, and the coin has no forks. The older weeks of a
+// history have about one link a level. Datagrams and relayed blocks are not altered. Processor time
+// is counted at fixed prices, so a slow algorithm shows only in the run's own CPU time.
 #ifndef SHOAL_TESTS_SIM_SEARCH_SEARCH_H
 #define SHOAL_TESTS_SIM_SEARCH_SEARCH_H
 

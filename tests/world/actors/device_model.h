@@ -1,6 +1,8 @@
 // The job requirements and quirks of real devices, for the rig. The values are independent of the
 // node's table of device kinds, so that a test can show that table to be wrong. A test copies a
 // model to change it.
+//
+// A model behaves as the source of its firmware says. Closed firmware is presumed to be as awkward.
 #ifndef SHOAL_TESTS_WORLD_ACTORS_DEVICE_MODEL_H
 #define SHOAL_TESTS_WORLD_ACTORS_DEVICE_MODEL_H
 

@@ -1,3 +1,14 @@
+// Applies the rules; each states its own exceptions. The limits of the whole search:
+// - The judge takes four facts from a node's own status: the height of its Dogecoin job, the newest
+//   block that it has heard of, its number of payouts, and whether it has joined its pool.
+// - Stories have no partitions between nodes, proxies, second daemons, daemons that reject blocks,
+//   `upstream-url = pool` or earlier releases. Fall-back pools do not retarget, and a full disk
+//   affects only the store.
+// - A node changes pools only in Settings: to a copy of its pool in which it is alone, and back.
+// - Only the operator's receiver is judged, and not after a change of pool and a stop on one full
+//   disk: a real node refuses that change.
+// - Nothing is required about a late Dogecoin daemon.
+// - The dashboard's scripts and the rules that apply only to main chains do not run.
 #include "tests/world/search/judge.h"
 #include <stdio.h>
 #include <stdlib.h>
