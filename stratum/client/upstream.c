@@ -24,6 +24,10 @@
 //   only before the first job, and the caller uses the connection only if the pool confirms it.
 // - The pool is not trusted: sizes are checked before anything is stored, and its texts reach the
 //   caller as printable ASCII of a limited length.
+//
+// Miningcore's maintained fork and public-pool apply a suggestion at once and send no job with it;
+// yiimp applies one silently. Harder jobs for the miners would not replace a suggestion, because a
+// pool credits only its own difficulty.
 #include "stratum/client/upstream.h"
 
 #include <ctype.h>

@@ -1,5 +1,9 @@
 // Divides the extranonce of a feed's work between the engine and each miner (see struct
 // extranonce_parts), so that the miner gets a size that it can use and a search space of its own.
+//
+// The sources of NerdQAxe, Avalon Nano 3S and bmminer accept an empty extranonce1; for closed
+// firmware that is presumed. A possible proxy rolls seven of eight bytes, so at most 256 of these
+// share a login.
 #include "stratum/feeds/feeds.h"
 #include "stratum/jobs/jobs.h"
 

@@ -1,3 +1,7 @@
+// Limits:
+// - An Avalon that rolls further than an Avalon 4 repeats a part of a job with the same content.
+// - A fall-back pool that keeps one job for more than five minutes, and limits the time as btcpool
+//   does, can reject some shares as too late.
 #include "stratum/jobs/ntime.h"
 
 // Seconds that a device may add to the time of its job. ROLLED_S is the only known range, that of

@@ -26,6 +26,19 @@
 // - Without that work, an auxiliary block is a false claim, which is neither listed nor stored.
 // - A time without a witness gives no sign, so a first sync or a restart raises no alarm by itself.
 // - A verdict changes no state and no payment. It can only prolong a dispute.
+//
+// Limits:
+// - A withheld block looks like a race if a rival happens to follow within RACE_MS. By calculation,
+//   that is 5 % of them on Bitcoin, 18 % on Litecoin and 39 % with a block a minute.
+// - A race looks stale to its finder if the rival's template was older than STALE_FIND_S. A finder
+//   or lender whose daemon was away may call a block a race if it was late by less than that.
+// - If only a peer has delivered a find, it "may be lost" until a header builds on it or the own
+//   daemon returns.
+// - A lender lists a borrower's solo block only if its daemon rejects it.
+// - A share that hides a block's work behind harder bits is noticed only as it arrives, not in a
+//   later sync.
+// - Dogecoin has no headers here. Without a daemon, a block stays unconfirmed unless a lender's
+//   template builds on another block of exactly its height.
 #include <stdio.h>
 #include <stdlib.h>
 #include "node/base/telemetry/log.h"

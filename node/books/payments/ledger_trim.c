@@ -1,4 +1,9 @@
 // Limits the number of blocks in memory and in the store. Payments and finds are never removed.
+//
+// Unconfirmed blocks of the pool's own coin stay until a daemon has decided them, because a peer
+// can add one only with the work of a block. Each takes 0.6 kB, and 48 bytes for each output. A
+// year without a daemon, at 100 blocks a day with 48 outputs, costs 110 MB. On one core, loading
+// them takes 0.2 s, a pass over them 1 ms, and a search of all outputs 30 ms.
 #include <stdlib.h>
 #include <string.h>
 #include "node/books/payments/ledger_state.h"

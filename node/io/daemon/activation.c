@@ -1,6 +1,9 @@
 // Checks whether a daemon changes to fast blocks at the same time as the pool. A difference in
 // getblockchaininfo only causes a warning, and a missing member is ignored. If the node finds that
 // a template follows other rules (backend_set_disagreement), the daemon's rank is lowered, too.
+//
+// On regtest, a daemon that switches late causes only the warning: its larger coinbase value is
+// valid in the pool, and the bits never change.
 #include "node/io/daemon/activation.h"
 #include "node/base/text/calendar.h"
 #include "node/io/daemon/internal.h"
