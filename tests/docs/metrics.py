@@ -26,6 +26,7 @@ METRIC = re.compile(
     re.MULTILINE,
 )
 LABEL = re.compile(r'\b(?!le=)(\w+)="')
+OWN_ROWS = "shoal_aux_template_"  # they name another unit, and the next text refers to their block
 
 
 def scrape(node: "subprocess.Popen[bytes]", url: str) -> str:
@@ -60,6 +61,7 @@ def served() -> dict[str, str]:
         flags = [f"--pool={home}/pool", f"--data={home}/data", f"--http-listen={http}",
                  f"--daemon=http://127.0.0.1:{no_daemon.getsockname()[1]}", "--first-node=1",
                  f"--stratum-listen=unix:{home}/stratum", "--peer-listen=", "--upnp=0",
+                 f"--aux-daemon=http://127.0.0.1:{no_daemon.getsockname()[1]}", "--rendezvous=0",
                  f"--upstream-url=127.0.0.1:{no_daemon.getsockname()[1]}"]
         with subprocess.Popen([SHOAL, "node", *flags], env=environment,
                               stderr=subprocess.DEVNULL) as node:
@@ -70,11 +72,29 @@ def served() -> dict[str, str]:
                 node.kill()
 
 
+def selector(metric: "re.Match[str]") -> str:
+    labels = ",".join(LABEL.findall(metric["labels"] or ""))
+    return f"{metric['name']}{{{labels}}}" if labels else str(metric["name"])
+
+
+def meaning(metric: "re.Match[str]") -> str:
+    """Names the kind only if it does not follow from the name, as the page explains."""
+    usual = "counter" if metric["name"].endswith("_total") else "gauge"
+    kind = "" if metric["kind"] == usual else f"{metric['kind'].capitalize()}. "
+    return f"{kind}{metric['help']}"
+
+
 def of_node() -> str:
-    rows = [f"| `{m['name']}` | {m['kind']} | {', '.join(LABEL.findall(m['labels'] or ''))} "
-            f"| {m['help']} |\n"
-            for m in METRIC.finditer(served()["/metrics"])]
-    return "| name | kind | label | what |\n|---|---|---|---|\n" + "".join(rows)
+    """A metric of the auxiliary chain shares the row of its twin with the same labels and kind."""
+    found = {(selector(m), m["kind"]): m for m in METRIC.finditer(served()["/metrics"])}
+    rows: dict[tuple[str, str], list[re.Match[str]]] = {}
+    for (name, kind), metric in found.items():
+        twin = (name.replace("shoal_aux_", "shoal_", 1), kind)
+        is_shared = twin in found and not name.startswith(OWN_ROWS)
+        rows.setdefault(twin if is_shared else (name, kind), []).append(metric)
+    return "| name and labels | what |\n|---|---|\n" + "".join(
+        f"| {', '.join(f'`{selector(m)}`' for m in row)} | {meaning(found[key])} |\n"
+        for key, row in rows.items())
 
 
 def of_workers() -> str:
