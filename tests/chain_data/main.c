@@ -4,7 +4,8 @@
 //
 // The node does not read the MWEB part of a block, so a changed byte there goes unnoticed. Litecoin
 // halves its target in a retarget to avoid an overflow, which no real period has caused, so only
-// chain_params_test shows that rule.
+// chain_params_test shows that rule. The node writes an AuxPoW for one chain only, so the test
+// copies the branch of a real one with several.
 //
 // These repositories on GitHub have data, which must be converted to the files' names and forms:
 // - bitcoin/bitcoin, src/bench/data: Bitcoin block 413,567

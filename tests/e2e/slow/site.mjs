@@ -1,5 +1,8 @@
 // A site with three nodes, made of the files of docs/site. A node is killed, workers move, and all
 // nodes restart in turn. Books, alarms and panels must agree with the miners and the chain.
+//
+// The files' addresses become loopback, and the times of Prometheus and Alertmanager are divided by
+// 30. Grafana does not run, so Prometheus evaluates the queries of the panels.
 import { createServer } from 'node:http';
 import { addressOf } from '../lib/addresses.mjs';
 import { readBlock } from '../lib/block.mjs';

@@ -1,5 +1,5 @@
-// Every delay that the judge allows, with the page of docs/ that states it. A rule adds them up,
-// and has no other tolerance.
+// Every delay that the judge allows, with the page of docs/ or the source file that states it.
+// A rule adds them up, and has no other tolerance.
 #ifndef SHOAL_TESTS_WORLD_SEARCH_DELAYS_H
 #define SHOAL_TESTS_WORLD_SEARCH_DELAYS_H
 
@@ -11,12 +11,12 @@
 // full-nodes.md, "Slow and lagging full nodes"
 #define DELAY_DAEMON_SILENT  MINUTE // until the work ends, or until the next call gets through
 #define DELAY_DAEMON_SYNCING MINUTE // two levels behind its own headers
-// choice-of-work.md, "A daemon that is behind"
+// choice-of-work.md, "A full node that is behind"; for the polls, p2p.md, "Borrowed templates"
 #define DELAY_DAEMON_BEHIND (10 * MINUTE) // two levels behind the node's headers
 #define DELAY_DAEMON_STILL  (10 * MINUTE) // without a new tip, until the node asks its peers
 #define DELAY_HEADERS_POLL  MINUTE
 #define DELAY_AUX_BEHIND    (20 * MINUTE) // without a new tip
-// efficiency.md, "The alert": a tenth of the period, with ten-minute blocks and with faster ones
+// choice-of-work.md, "The alert": a tenth of the period, with ten-minute and with faster blocks
 #define DELAY_WASTE_SLOW (36 * MINUTE)
 #define DELAY_WASTE_FAST (12 * MINUTE)
 
@@ -26,10 +26,10 @@
 // p2p.md, "Borrowed templates"
 #define DELAY_LENDER_BAR (10 * MINUTE) // after a lost block; doubles with each further loss
 
-// fall-back.md, "Switching"
+// choice-of-work.md, "Switching"
 #define DELAY_FALL_BACK_AFTER (20 * SECOND)
 #define DELAY_FALL_BACK_NONE  MINUTE // until miners without work are disconnected, or mine solo
-// fall-back.md, "Split"
+// choice-of-work.md, "How a split works"
 #define DELAY_SPLIT_TURN (10 * MINUTE)
 // upstream.md, "Connections"
 #define DELAY_FALL_BACK_RETRY  (2 * MINUTE)
@@ -43,13 +43,13 @@
 
 // jobs.md, "No header twice": vardiff's rise after a silence can use up the lead of the jobs' time
 #define DELAY_VARDIFF_RISE (10 * SECOND)
-// jobs.md, "The watch"
+// stratum/devices/screening.c
 #define DELAY_VERDICT       (5 * MINUTE)   // until a device that fails on the coinbase is named
 #define DELAY_VERDICT_MIN   (155 * SECOND) // of silence on long jobs, in five rounds
 #define DELAY_FIRST_CONTROL (16 * MINUTE)  // for a device that seems slow at a fixed difficulty
 #define DELAY_VERDICT_LASTS HOUR
 #define DELAY_CONTROL       (30 * SECOND) // a solo job for a device that has sent no share
-// miners.md, "When the coinbase is too long"
+// VIEW_REFUSAL_LASTS_MS in node/view/problems/finders/devices.c
 #define DELAY_DEVICE_PROBLEM (15 * MINUTE) // after the last refusal
 
 // p2p.md, "Clocks": a clock that is off by less costs nothing, and is not reported
@@ -61,8 +61,9 @@
 #define DELAY_LINK_HELD (10 * MINUTE)
 
 // joining.md, "While you are alone"
-#define DELAY_ALONE   (2 * MINUTE)
-#define DELAY_MEETING (6 * MINUTE) // by rendezvous, after a start or a new address
+#define DELAY_ALONE (2 * MINUTE)
+// joining.md, "Open the peer port": by rendezvous, after a start or a new address
+#define DELAY_MEETING (6 * MINUTE)
 
 // architecture.md, "Durability"; the book of miners is put into the store once a minute
 #define DELAY_SAVE (90 * SECOND)

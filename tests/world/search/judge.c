@@ -185,7 +185,7 @@ bool judge_has_alert(struct json_value status, const char *severity, const char 
     return false;
 }
 
-// fall-back.md, "Switching": each further failure doubles `upstream-back`.
+// choice-of-work.md, "Switching": each further failure doubles `upstream-back`.
 int64_t judge_return_ms(const struct judge *judge, const struct site *site)
 {
     unsigned outages = judge->outages[site->number];

@@ -8,7 +8,7 @@
 
 struct device_kind {
     const char *model;
-    // miners.md, "Device limits". 0: the coinbase of a story stays below any limit that it lists.
+    // devices.md, "Device limits". 0: the coinbase of a story stays below any limit that it lists.
     size_t listed_coinbase_max;
     size_t listed_extranonce2_min;
     bool is_closed; // its true coinbase limit is unknown, so a story draws one
