@@ -18,7 +18,7 @@ function commandsOf(page, heading) {
 const [CREATE, LOAD, QUERIES, IMPORT, FEED, READ, ...untested] =
     [...commandsOf('site/README.md', 'Books'), ...commandsOf('farms/databases.md', 'Events')];
 const RELEASED = join(TOP, 'tests/released/6cc9c0f1/database.sh');
-const RELEASED_SITE = join(TOP, 'tests/released/818c7855/site');
+const RELEASES_WITH_SITE = ['818c7855', '5206a2ce'];
 const MONTH = "'2027-01-01', '2027-01-31'";
 // Worker names as miners send them, and as the node lists them.
 const NAMES = new Map([['', ''], ['=1-2', '=1-2'], ['007', '007'], ['\\.', '-.'],
@@ -311,9 +311,15 @@ async function judgeStream(site) {
 }
 
 async function judgeMigration(site) {
+    for (const release of RELEASES_WITH_SITE)
+        await judgeMigrationFrom(site, release);
+}
+
+async function judgeMigrationFrom(site, release) {
+    const files = join(TOP, 'tests/released', release, 'site');
     await site.sql('DROP SCHEMA public CASCADE; CREATE SCHEMA public');
-    const released = (commands) => site.run(`cd ${quoted(RELEASED_SITE)}; ${commands}`);
-    checkEqual('the earlier release fills a database', (await released(CREATE + LOAD)).code, 0);
+    const released = (commands) => site.run(`cd ${quoted(files)}; ${commands}`);
+    checkEqual(`${release} fills a database`, (await released(CREATE + LOAD)).code, 0);
     const before = rowsOf(await site.tables());
     const [after] = await Promise.all([site.load(), site.load()]);
     checkSame('two loads at once migrate it, and keep all rows', rowsOf(after), before);

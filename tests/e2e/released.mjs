@@ -25,6 +25,7 @@ const DAEMONS = {
     b0f5d6d9: { coin: ['--scrypt', '--bits', '1f3fffff'], aux: ['--aux', '--bits', '1f7fffff'] },
     '6cc9c0f1': { coin: ['--scrypt', '--bits', '1f3fffff'], aux: ['--aux', '--bits', '1f7fffff'] },
     '818c7855': { coin: ['--scrypt', '--bits', '1f3fffff'], aux: ['--aux', '--bits', '1f7fffff'] },
+    '5206a2ce': { coin: ['--scrypt', '--bits', '1f3fffff'], aux: ['--aux', '--bits', '1f7fffff'] },
 };
 // The stored receivers of notifications have this port of the loopback address.
 const RECEIVERS_PORT = 42999;

@@ -392,7 +392,7 @@ UNIT_TEST(drained_node_is_taken_over_whole)
 
 int main(void)
 {
-    char releases[][9] = {"7abf79fc", "b0f5d6d9", "6cc9c0f1", "818c7855"};
+    char releases[][9] = {"7abf79fc", "b0f5d6d9", "6cc9c0f1", "818c7855", "5206a2ce"};
     int failed = 0;
     for (size_t i = 0; i < sizeof(releases) / sizeof(releases[0]); i++)
         failed |= unit_run(releases[i], releases[i]);
