@@ -4,7 +4,7 @@ import { sdk } from './sdk'
 import { createSetupCode, showSetupCode } from './setupCode'
 
 const current = VersionInfo.of({
-  version: '0.4.0:0',
+  version: '0.5.0:0',
   releaseNotes: { en_US: 'First release' },
   migrations: { up: async () => {}, down: IMPOSSIBLE },
 })
