@@ -1,6 +1,6 @@
 # Installed files besides the program, and the Debian package, which build-package makes.
 include(GNUInstallDirs)
-# A package must name an address. The domain "invalid" is reserved for those that do not exist.
+# The maintainer of the Debian package, which "publish prepare" sets.
 set(SHOAL_CONTACT "no contact <none@shoal.invalid>")
 set(SHOAL_LICENSES "" CACHE PATH "folder with the licences of libraries that are linked statically")
 

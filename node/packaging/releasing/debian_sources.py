@@ -15,8 +15,9 @@ from collections.abc import Iterator
 from typing import IO
 
 from mirror import Mirror, sources
+from placeholders import fail
 from program import SUITE, TOP
-from publish import ARCHIVES, BUILD_AGAIN, IMAGES, SOURCES, SUMS, fail, sum_line
+from publish import ARCHIVES, BUILD_AGAIN, IMAGES, SOURCES, SUMS, sum_line
 
 FOLDER = TOP / "build/dist-work/sources"
 TRIED = TOP / "build/dist-work/tried"  # checksums, written by tests/package/release

@@ -12,9 +12,9 @@ import shutil
 import subprocess
 import sys
 import tarfile
-from typing import NoReturn
 
 from mirror import output
+from placeholders import fail, placeholders_in
 from program import PROCESSORS, TOP, find
 
 VERSION = find(r"^project\(shoal VERSION (\S+)", TOP / "CMakeLists.txt")
@@ -27,13 +27,6 @@ IMAGES = [DIST / f"shoal-{VERSION}-image-{name}.oci.tar" for name in PROCESSORS]
 SOURCES = DIST / f"shoal-{VERSION}-debian-sources.tar"
 FILES = [*PACKAGES, *ARCHIVES, *IMAGES, SOURCES]
 BUILD_AGAIN = 'run "tests/run --only release", then "node/packaging/publish sources"'
-# What the packages and the manual say until the project has a public address.
-PLACEHOLDERS = (r"@shoal\.invalid|no\s+downloads\s+yet|not\s+published\s+anywhere"
-                r"|no\s+public\s+(repository|bug\s+tracker)")
-
-
-def fail(message: str) -> NoReturn:
-    sys.exit(f"publish: {message}")
 
 
 def git(*arguments: str) -> str:
@@ -51,11 +44,12 @@ def check_tag(tag: str) -> None:
 
 
 def check_placeholders() -> None:
-    names = git("ls-files", "*.md", "node/packaging/CMakeLists.txt").splitlines()
-    found = [f"{name}: {' '.join(match[0].split())}" for name in names
-             for match in re.finditer(PLACEHOLDERS, (TOP / name).read_text(encoding="utf-8"))]
+    names = git("ls-files", "*.md", "node/packaging", ":!node/packaging/releasing").splitlines()
+    found = [f"{name}: {words}" for name in names
+             for words in placeholders_in(name, (TOP / name).read_text("utf-8", "replace"))]
     if found:
-        fail("\n    ".join(["replace these placeholders (docs/development/releasing.md):", *found]))
+        fail("\n    ".join(['placeholders are left: run "node/packaging/publish prepare", '
+                            "and edit any that remain", *found]))
 
 
 def read_notes() -> str:
