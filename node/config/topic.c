@@ -5,14 +5,15 @@
 const struct config_topic config_topics[] = {
     {.name = "split",
      .hint = "for a split, set upstream-url and upstream-share: see \"shoal help split\"",
-     .meaning = "mine at your old pool and at this one",
+     .meaning = "mine at a fall-back pool and at this one",
      .description =
-         "A split lets you try shoal and keep most of your income. With a 90 % split, each miner "
-         "works nine minutes for your old pool, then one minute for this pool. Each pool pays for "
-         "its own part. If one of them fails, the other gets all the work.\n\nEnter your old pool "
-         "and its percentage on the dashboard's Settings page, or set upstream-url and "
+         "A split lets you try shoal and keep most of your income. The pool where you mine today "
+         "becomes your fall-back pool. With a 90 % split, each miner works nine minutes for it, "
+         "then one minute for this pool. Each pool pays for its own part. If one of them fails, "
+         "the other gets all the work.\n\nEnter the fall-back pool and its percentage on the "
+         "dashboard's Settings page, or set upstream-url and "
          "upstream-share. \"shoal status\" then shows both parts.",
-     .examples = "# Keep 90 % at your old pool\n"
+     .examples = "# Keep 90 % at your fall-back pool\n"
                  "shoal node --pool bitcoincash --upstream-share 90 \\\n"
                  "    --upstream-url stratum+tcp://pool.example.org:3333\n",
      .settings = {"upstream-url", "upstream-share", "upstream-user", "upstream-password"}},
@@ -21,11 +22,11 @@ const struct config_topic config_topics[] = {
      .hint = "for a fall-back pool, set upstream-url: see \"shoal help fallback\"",
      .meaning = "mine at another pool while this node has no work",
      .description = "A fall-back pool keeps your miners working while your full node is syncing or "
-                    "down. They stay connected to this node, which passes on the other pool's "
+                    "down. They stay connected to this node, which passes on that pool's "
                     "work. That pool pays for it. The miners return automatically.\n\nEnter the "
                     "pool on the dashboard's Settings page, or set upstream-url. Also keep a "
                     "backup pool in the miner's own settings, in case this node stops.",
-     .examples = "# Mine at your old pool until your full node has synced\n"
+     .examples = "# Mine at your fall-back pool until your full node has synced\n"
                  "shoal node --pool bitcoincash \\\n"
                  "    --upstream-url stratum+tcp://pool.example.org:3333\n",
      .settings = {"upstream-url", "upstream-user", "upstream-password", "upstream-after",

@@ -749,7 +749,7 @@ async function judgeBorrower(browser, lender) {
     await checkReached('the lender counts it', WAIT_S, async () =>
         (await lender.report('status')).lending.borrowers === 1);
     await page.click('#checklist a[href="#/settings/daemon"]');
-    await watched.waitForText('details:has(#set-daemon)', 'the node mines through its peers');
+    await watched.waitForText('details:has(#set-daemon)', 'templates from another node');
     await watched.waitForText('#set-templates-fold', 'may borrow');
     await watched.waitForDetails('#alarms', 'no dogecoin-regtest work');
     await watched.unfold('set-templates');

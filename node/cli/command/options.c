@@ -30,8 +30,8 @@ static const struct command_option pool_upgrade_options[] = {
     {"daemon", "URL", "running full node that provides the new anchor, as for \"pool new\"", true},
     POOL_DAEMON_OPTIONS,
     {"aux-chain", "CHAIN",
-     "second coin that the same work mines, as for \"pool new\". Default: that of the old pool; "
-     "after version 1, that of a new pool",
+     "second coin that the same work mines, as for \"pool new\". Default: that of the previous "
+     "pool; after version 1, that of a new pool",
      false},
     {0},
 };

@@ -316,13 +316,13 @@ static void advise_on_move(const struct pool *old, const char *old_path, const c
     advise("\nThis is the successor of the pool in %s. Next steps:\n"
            "1. Copy %s to all nodes; they need this release of shoal or a newer one.\n"
            "2. Announce a time at which all nodes and miners move. Move together: work recorded\n"
-           "   in the old pool is paid only by blocks found there.\n"
+           "   in the previous pool is paid only by blocks found there.\n"
            "3. At that time, start one node with the new file and --first-node, and the others\n"
            "   with its invitation (\"shoal invite\"). Give each --leave-pool %s.\n"
            "   In a private pool, give the first node a secret where you set its pool, or the\n"
            "   new pool is open to all.\n"
-           "4. Keep a node of the old pool running for one payout window, at most %s here,\n"
-           "   for miners that have not moved yet.\n"
+           "4. Keep a node of the previous pool running for one payout window, at most\n"
+           "   %s here, for miners that have not moved yet.\n"
            "A node with the old file cannot connect to the new pool.",
            old_path, new_path, id, window);
 }
@@ -372,7 +372,8 @@ static int upgrade_command(const struct command_line *line)
     if (status != EXIT_OK)
         return status;
     if (pool.grains_per_link != old.grains_per_link)
-        advise("Grains per link: %u instead of %u. Expected earnings stay the same.",
+        advise("Recorded shares per batch (grains per link): %u instead of %u. Expected earnings "
+               "stay the same.",
                pool.grains_per_link, old.grains_per_link);
     advise_on_aux_chain(&pool);
     advise_on_move(&old, pool_value_shown(old_path), new_path);

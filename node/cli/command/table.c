@@ -228,8 +228,9 @@ const struct command command_table[] = {
      .description =
          "BLOCK is its height, or its hash in 64 hex digits, as \"shoal blocks\" and block "
          "explorers show them. Each address is listed with its work, the amount due for it, its "
-         "payout, and its chance if it took part in the draw. --json prints only the block and "
-         "its payouts. The exit status is 1 if the node does not know the block.\n\n" JSON_HELP,
+         "payout, and its chance if small payouts were drawn by lot. --json prints only the "
+         "block and its payouts. The exit status is 1 if the node does not know the "
+         "block.\n\n" JSON_HELP,
      .examples = "# Show what a block paid\n"
                  "shoal block 912345\n",
      .keys = COMMAND_KEYS_DATA, .options = json_option, .run = command_query},
@@ -237,7 +238,7 @@ const struct command command_table[] = {
      .description =
          "BLOCK is its height or hash. The output is always JSON. Save it as a file, from which "
          "the script shoal-check-payout recomputes the block's payouts. The exit status is 1 if "
-         "the node has pruned the links that the block pays.",
+         "the node has pruned the shares that the block pays.",
      .examples = "# Save the evidence for a block\n"
                  "shoal evidence 912345 > block.json\n",
      .keys = COMMAND_KEYS_DATA, .options = json_option, .run = command_query},
@@ -367,9 +368,12 @@ const struct command command_table[] = {
     {"undrain", COMMAND_GROUP_OPERATE, "", "accept miners again",
      .description = "Reverts \"shoal drain\", as a restart does.", .keys = COMMAND_KEYS_DATA,
      .run = command_operate},
-    {"rejoin", COMMAND_GROUP_OPERATE, "", "end a rest from a pool that dropped your shares",
-     .description = "Also clears all strikes and their warnings. Use it only if you have removed "
-                    "the cause: if a large miner drops your shares, your miners work for it again.",
+    {"rejoin", COMMAND_GROUP_OPERATE, "", "return to a pool that dropped your shares",
+     .description = "Each time that the pool drops your shares counts as a strike. After repeated "
+                    "strikes, the node rests: your miners leave the pool for a while. This command "
+                    "ends the rest, and clears all strikes and their warnings. Use it only if you "
+                    "have removed the cause: if a large miner drops your shares, your miners work "
+                    "for it again.",
      .keys = COMMAND_KEYS_DATA, .run = command_operate},
     {"new-block", COMMAND_GROUP_OPERATE, "HASH",
      "report a new block, for a full node's blocknotify",
@@ -379,8 +383,9 @@ const struct command command_table[] = {
          "once, unless it has work on HASH already. Prints nothing on success.",
      .keys = COMMAND_KEYS_DATA, .run = command_operate},
     {"notify-test", COMMAND_GROUP_OPERATE, "", "send a test notification to each receiver",
-     .description = "Prints the answer of each receiver. The exit status is 1 if one did not "
-                    "accept the message.",
+     .description = "A receiver is a place that notifications go to, such as a chat or a mailbox. "
+                    "Prints the answer of each. The exit status is 1 if one did not accept the "
+                    "message.",
      .keys = COMMAND_KEYS_DATA, .run = command_notify_test},
     {"notify-secret", COMMAND_GROUP_OPERATE, "", "print the secret of the owners' ntfy topics",
      .description = "Set it as notify-secret on the other nodes of a site. Each owner then has one "
@@ -409,7 +414,7 @@ const struct command command_table[] = {
     {"help", COMMAND_GROUP_ABOUT, "[COMMAND]", "list commands, or explain a command or topic",
      .description = "The same as \"shoal --help\" and \"shoal COMMAND --help\". \"shoal help "
                     "config\" describes all settings. The topics are split, fallback and tor.",
-     .examples = "# Learn how to keep mining at your old pool\n"
+     .examples = "# Learn how to keep most of your hashrate at a fall-back pool\n"
                  "shoal help split\n",
      .options = help_options, .run = command_help},
     {"man", COMMAND_GROUP_ABOUT, "[shoal|shoal.conf]", "print a manual page",

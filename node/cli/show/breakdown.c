@@ -49,8 +49,8 @@ static void show_paid_window(struct json_value window, int64_t now, struct show_
               show_get_ago(window, "until", now).value);
     show_line(out, "work", "%s hashes by %s", work_of(window).value,
               show_get_count(window, "addresses", "address").value);
-    show_line(out, "payouts", "%" PRId64 " exact, %" PRId64 " drawn, %" PRId64 " not drawn", exact,
-              drawn, show_get_number(window, "addresses") - exact - drawn);
+    show_line(out, "payouts", "%" PRId64 " exact, %" PRId64 " drawn by lot, %" PRId64 " not drawn",
+              exact, drawn, show_get_number(window, "addresses") - exact - drawn);
 }
 
 void show_breakdown_head(struct json_value document, struct show_out *out)
@@ -73,7 +73,7 @@ void show_breakdown(struct json_value document, struct show_out *out)
     show_paid_window(window, show_get_number(document, "now"), out);
     write_text(out->text, show_get_bool(document, "is_whole")
                               ? "\n"
-                              : "\nThese links have been pruned. This node's own addresses:\n");
+                              : "\nThese shares have been pruned. This node's own addresses:\n");
     whole.width = 0; // a check needs whole addresses and all columns
     show_table(&whole, show_list_table(show_schema("breakdown", "payees"), lines_layout, &rows),
                "none\n");

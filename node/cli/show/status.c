@@ -381,7 +381,7 @@ static void show_pool(struct json_value document, struct show_out *out)
               show_get_text(pool, "chain").value, show_get_text(pool, "algorithm").value,
               has_rate ? show_get_hashrate(document, "pool_hashrate").value : "not known yet");
     show_line(out, "share-chain",
-              "link %" PRId64 ", %s, with %" PRId64 " share%s; after block %" PRId64,
+              "link %" PRId64 ", %s, a batch of %" PRId64 " share%s; after block %" PRId64,
               show_get_number(tip, "height"),
               show_get_link_age(tip, show_get_number(document, "now")).value, shares,
               shares == 1 ? "" : "s", show_get_number(tip, "block_height"));

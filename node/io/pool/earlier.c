@@ -121,8 +121,8 @@ void pool_earlier_advise(const struct config *config, const struct hash256 *left
     enum config_layer layer = config_layer_of(config, "pool");
     pool_earlier_id(left, id);
     error_append(text,
-                 "set %s%s, remove the old pool's seed, first-node and secret (keep a copy of the "
-                 "secret), ",
+                 "set %s%s, remove the previous pool's seed, first-node and secret (keep a copy "
+                 "of the secret), ",
                  layer == CONFIG_LAYER_FLAG          ? "--leave-pool "
                  : layer == CONFIG_LAYER_ENVIRONMENT ? "SHOAL_LEAVE_POOL="
                                                      : "leave-pool = ",
@@ -166,9 +166,9 @@ bool pool_earlier_check_change(const struct config *config, const struct pool *l
            error_set(
                error,
                "pool: \"%.150s/" CONFIG_SETUP_FILE
-               "\" has settings that may be of the old pool: %s. Keep a copy of that file, and "
-               "delete these lines. Move any that belong to the new pool to the flags, variables "
-               "or file that name it",
+               "\" has settings that may be of the previous pool: %s. Keep a copy of that file, "
+               "and delete these lines. Move any that belong to the new pool to the flags, "
+               "variables or file that name it",
                config->data, saved.text);
 }
 

@@ -542,7 +542,9 @@ static void write_chain_replaced(const struct draft *draft)
 static void write_deep_fork(const struct draft *draft)
 {
     draft_title(draft, "Deep fork of the share-chain");
-    draft_text(draft, "The node has left %" PRIu64 " links for a branch with more work.",
+    draft_text(draft,
+               "The node has left %" PRIu64
+               " links (batches of shares) for a branch with more work.",
                draft->facts[0]->links_left);
     write_fork_loss(draft);
 }

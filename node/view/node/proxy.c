@@ -6,7 +6,8 @@
 #define UNREACHED_MIN 3
 
 #define EFFECT                                                                                     \
-    " Until then, the node reaches no peer, and no fall-back pool or receiver in the internet."
+    " Until then, the node reaches no peer, fall-back pool or notification service on the "        \
+    "internet."
 
 static struct view_proxy failing(const char *problem, const char *advice)
 {

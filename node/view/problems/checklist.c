@@ -139,7 +139,7 @@ static void describe_miner(const struct view *view, bool is_private, struct chec
     } else if (own.mining == 0) {
         describe_idle_miner(&own, step);
     } else if (view_upstream_host(view, host)) {
-        error_set(&step->title, "%s at your old pool", subject);
+        error_set(&step->title, "%s at your fall-back pool", subject);
         if (is_private)
             error_set(&step->text, "%s pays for this work. The login there is %s.", host,
                       view_upstream_user(view).text);

@@ -41,15 +41,16 @@ function windowFacts({ window: paid, is_whole: isWhole }) {
                   note: 'shared payouts had not started, or had paused' }];
     return [
         { label: 'Window', words: `${exactTime(paid.since)} to ${exactTime(paid.until)}`,
-          note: `links ${count(paid.first_link)} to ${count(paid.last_link)} of the share-chain` },
+          note: `links ${count(paid.first_link)} to ${count(paid.last_link)} of the share-chain, ` +
+              'each a batch of shares' },
         { label: 'Work', words: hashes(paid.work),
           note: `by ${counted(paid.addresses, 'address', 'addresses')}` },
-        { label: 'Payouts', words: `${count(paid.exact)} exact, ${count(paid.drawn)} drawn`,
+        { label: 'Payouts', words: `${count(paid.exact)} exact, ${count(paid.drawn)} drawn by lot`,
           note: `${count(paid.addresses - paid.exact - paid.drawn)} not drawn` },
         isWhole ? { label: 'Check', words: 'with another program',
                     href: '#/manual/payout-rules?at=check-a-payout' } :
             { label: 'Listed', words: 'only this node’s addresses',
-              note: 'these links have been pruned' },
+              note: 'these shares have been pruned' },
     ];
 }
 

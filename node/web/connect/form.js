@@ -95,8 +95,8 @@ function* stepsOf(answer, stratum, hasValues) {
         return;
     if (stratum.is_paused) {
         yield { tone: 'idle', text: 'Miners get no work now',
-                note: 'Expect no share yet. Your miner uses its second pool meanwhile, so check that ' +
-                    'the user there is yours.' };
+                note: 'Expect no share yet. Your miner uses its backup pool meanwhile, so check ' +
+                    'that the user there is yours.' };
         return;
     }
     if (answer.is_aux_refused && answer.aux_address !== null) {

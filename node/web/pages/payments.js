@@ -176,7 +176,7 @@ const paymentColumns = [
         main: count(height), href: isEarlier ? undefined : blockLink(id), note: ago(at, now),
         noteTime: at }) },
     { label: 'State', kind: 'text', isMinor: true, cell: (payment) => (payment.isEarlier ?
-        { main: 'recorded', note: 'in an earlier pool' } : fateOf({ fate: null, ...payment })) },
+        { main: 'recorded', note: 'in a previous pool' } : fateOf({ fate: null, ...payment })) },
     { label: 'Amount', kind: 'number', cell: (payment) => paidCell(payment.money, payment) },
 ];
 

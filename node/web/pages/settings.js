@@ -143,9 +143,9 @@ function makeServing({ csrf, renew }, isDrained) {
 /** @param {Context} context */
 function makeRejoin({ csrf, renew }) {
     return makeDeed({ label: 'Rejoin the pool', path: 'rejoin', csrf,
-                      question: 'End any rest from the pool, and clear all strikes? If a large ' +
-                          'miner drops your shares, your miners work for it again.',
-                      done: 'The strikes are cleared.', onDone: () => renew() });
+                      question: 'Return to the pool, and clear all warnings about dropped work? ' +
+                          'If a large miner drops your shares, your miners work for it again.',
+                      done: 'The warnings are cleared.', onDone: () => renew() });
 }
 
 /** @param {Context} context */

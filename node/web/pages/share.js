@@ -15,7 +15,8 @@ function pathOf(id) {
 const KINDS = {
     block: ['Block', 'This share is a block of the coin. It paid the miners of the pool.'],
     link: ['Link', 'This share added the latest recorded shares to the share-chain.'],
-    grain: ['Share', 'Checked by every node. It counts for payouts once a link includes it.'],
+    grain: ['Share', 'Checked by every node. It counts for payouts once it is in a link, a batch ' +
+        'of shares in the share-chain.'],
 };
 
 /** @param {Api['Share']} share */

@@ -263,7 +263,7 @@ export function* subscriptionWords(url) {
  */
 export function makeNotifications(context) {
     const { card, body } = makeFold('notifications', 'Notifications', 'Stopped miners, payments, ' +
-        'blocks and problems, on your phone or by mail.');
+        'blocks and problems, on your phone or by mail. Each place that they go to is a receiver.');
     const list = make('div', {});
     const outcome = makeOutcome();
     body.append(list, outcome, makeAddition(context));

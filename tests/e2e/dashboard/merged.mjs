@@ -65,7 +65,7 @@ async function judgeEarlierCoin(watched, scene) {
         is_earlier_coin: true, coin_name: 'Bitcoin', coin: 'BTC', related: [] });
     await watched.whileChanged(change, async () => {
         await watched.goTo(`payments/${scene.address('p2wpkh')}?by=year`);
-        await watched.waitForText('#payments', 'in an earlier pool');
+        await watched.waitForText('#payments', 'in a previous pool');
         check('payments of an earlier coin have its unit, and no link to a block or a miner',
               (await watched.text('#payments')).includes('BTC') &&
               await watched.page.locator('#payments tbody a, .whole-id a[href]').count() === 0);

@@ -101,7 +101,7 @@ async function setUp(watched, oldPool) {
 async function installFullNode(watched) {
     await watched.page.click('text=Open the dashboard');
     await watched.page.click('#all-steps');
-    await watched.waitForText('#checklist', 'at your old pool');
+    await watched.waitForText('#checklist', 'at your fall-back pool');
     await savePicture(watched, 'checklist', 'header', '.card:has(.checklist)');
     await watched.page.click('text=Show me how');
     await watched.waitForText('#set-daemon-commands', 'rpcauth');

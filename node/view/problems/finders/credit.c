@@ -22,7 +22,9 @@ static void write_rest(struct problem_search *search)
     char day[CALENDAR_TEXT_SIZE];
     calendar_write_day(wall_seconds(view_credit(search->view).rest_until) / DAY_S, CALENDAR_DAY,
                        day);
-    write_format(&search->text, " This node rests from the pool until about %s.", day);
+    write_format(&search->text,
+                 " This node rests from the pool until about %s: its miners do not work for it.",
+                 day);
     write_text(&search->advice,
                plan->supply[STRATUM_ONE_COIN] == SUPPLY_NONE && plan->reason == REASON_NOT_CREDITED
                    ? "No peer would accept a solo block, so add a full node or a fall-back pool."

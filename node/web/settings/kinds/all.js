@@ -135,7 +135,8 @@ function oldPoolState(start, { has_pool: hasPool, user }) {
         'Your miner may have no work until your full node has synced, which takes hours or days.';
     return {
         title: 'Where do you mine today?',
-        lead: 'Your miner falls back to that pool while this node has no work.',
+        lead: 'That pool becomes your fall-back pool: your miner works there while this node has ' +
+            'no work.',
         options: { has_pool: [{ value: '1', words: 'At a pool' },
                               { value: '0', words: 'Nowhere yet' }] },
         values: { has_pool: start.invited === null ? '1' : '0',

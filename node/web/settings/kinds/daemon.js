@@ -41,7 +41,7 @@ export function describeDaemon(
 function daemonLead({ product, url, cookie, count: daemons }, borrows) {
     if (url === '')
         return `With ${product}, your node makes its own blocks.` +
-            (borrows ? ' Without it, the node mines through its peers, if one lends.' : '');
+            (borrows ? ' Without it, shoal needs block templates from another node.' : '');
     return `The node uses ${product} at ${url}` +
         (cookie === null ? '.' : `, with the cookie file ${cookie}.`) +
         (daemons > 1 ? ` Another URL replaces all ${daemons} full nodes.` : '');

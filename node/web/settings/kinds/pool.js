@@ -131,8 +131,8 @@ export const pool = {
              ...loginFields('daemon', 'pool_'),
              { name: 'more', type: 'switch', label: 'Show test chains and pool files' }],
     question: () => 'Save this pool? If it is another one, the node restarts, and miners reconnect. ' +
-        'Recorded payments stay listed, and you can return to the current pool here. New work in ' +
-        'the other pool is paid after a delay of up to about an hour.',
+        'Recorded payments stay listed, and you can return to the previous pool here. Work in ' +
+        'the new pool is paid after a delay of up to about an hour.',
     state({ config, settings }, typed, wrong) {
         const isHidden = hasProxy(config);
         const [current, ...others] = settings.pools;

@@ -90,8 +90,9 @@ WORLD_TEST(first_miner_of_a_pool_takes_each_step_without_an_alert_or_a_notificat
     assert_contains(listed(node, "checklist", "state"), "miner:active");
     rig_submit(rig, SHARE_FOREIGN);
     assert_string_equal(
-        steps(node), "miner:Your miner works at your old pool install:Install Bitcoin Cash Node "
-                     "sync:Let it sync peers:You are first in this pool pool:Mine in this pool ");
+        steps(node),
+        "miner:Your miner works at your fall-back pool install:Install Bitcoin Cash Node "
+        "sync:Let it sync peers:You are first in this pool pool:Mine in this pool ");
 
     coin_daemon_set_headers(scene.daemon, HISTORY + 100);
     shoal_configure(node, "daemon = %s", coin_daemon_url(scene.daemon));

@@ -177,7 +177,7 @@ UNIT_TEST(status_is_said_in_words)
 {
     // The time of a link is its miner's, whose clock may be ahead.
     assert_shows("status", "{\"now\":100,\"tip\":{\"height\":7,\"time\":102,\"grains\":1}}",
-                 "share-chain  link 7, 0 s ago, with 2 shares;");
+                 "share-chain  link 7, 0 s ago, a batch of 2 shares;");
     assert_shows("status", "{\"job\":{\"height\":7,\"value_sats\":\"1\",\"grains\":2}}",
                  "2 shares for the next link");
     assert_shows("status", "{\"stratum\":{\"ports\":[3333,3334],\"authority_key\":\"9a\"}}",
