@@ -41,7 +41,8 @@ const ALONE = [
     ['peers', 'active', 'You are first in this pool', 'The next node will find yours.'],
     ['pool', 'waiting', 'Mine in this pool']];
 const AT_OLD_POOL = [
-    ['miner', 'done', 'Your miner works at your fall-back pool', 'pool.example:3333 pays for this work.'],
+    ['miner', 'done', 'Your miner works at your fall-back pool',
+     'pool.example:3333 pays for this work.'],
     ['install', 'active', 'Install Bitcoin Cash Node', 'This full node builds your blocks.'],
     ['sync', 'waiting', 'Let it sync'], ...ALONE.slice(3)];
 
