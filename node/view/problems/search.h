@@ -20,7 +20,7 @@
 #define ADD_DAEMON          ACTION("Add a full node", "#/settings/daemon")
 #define ADD_AUX_DAEMON      ACTION("Add its full node", "#/settings/aux-daemon")
 #define READ_CHOICE         ACTION("Read what to do", "#/manual/choice-of-work")
-#define READ_EFFICIENCY     ACTION("Read what to do", "#/manual/efficiency")
+#define READ_EFFICIENCY     ACTION("Read what to do", "#/manual/choice-of-work?at=the-alert")
 #define READ_CREDIT         ACTION("Read what to do", "#/manual/large-miners")
 #define READ_AUTHORITY      ACTION("Read what to do", "#/manual/authority-key")
 #define CHOOSE_LENDER       ACTION("Choose a lender", "#/settings/lender")

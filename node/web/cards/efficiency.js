@@ -66,7 +66,8 @@ export function makeEfficiency() {
     const fold = makeFold('efficiency', 'Useful work',
                           'What became of the work of this node\'s miners in the last 24 hours.');
     const facts = makeFacts();
-    const manual = make('a', { href: '#/manual/efficiency' }, 'How this is measured');
+    const manual = make('a', { href: '#/manual/choice-of-work?at=useful-and-wasted-work' },
+                        'How this is measured');
     fold.body.append(facts, make('p', { class: 'after' }, manual));
     /** @param {Shown} documents */
     const show = ({ status }) => {

@@ -37,6 +37,11 @@ export async function loadPages() {
     }
 }
 
+/** @param {string} name */
+export function hasPage(name) {
+    return pages.has(name);
+}
+
 /** An unknown name leads to the index. @param {string} name */
 export function sourceOf(name) {
     return /** @type {Source} */ (pages.get(name) ?? pages.get(INDEX));
@@ -63,9 +68,9 @@ export function hrefOf(target, source) {
 }
 
 /**
- * Returns the current address of a heading that has moved since an earlier release.
+ * Returns the current address of a page or heading that has moved since an earlier release.
  * @param {string} name
- * @param {string} anchor
+ * @param {string} anchor - Empty for the page itself.
  */
 export function movedHref(name, anchor) {
     const place = moves.get(`${name}#${anchor}`) ?? moves.get(`${name}#*`)?.replace('*', anchor);

@@ -1,7 +1,7 @@
 // The operator's manual, which is part of the program: it fits the running release, and needs
 // neither the internet nor a terminal. "#/manual/NAME?at=ANCHOR" shows a heading of a page.
 import { make } from '../widgets/dom.js';
-import { INDEX, groupsOfIndex, hrefOf, loadPages, movedHref, sourceOf } from '../manual/pages.js';
+import { INDEX, groupsOfIndex, hasPage, hrefOf, loadPages, movedHref, sourceOf } from '../manual/pages.js';
 import { makeMarkdown } from '../manual/markdown.js';
 
 const SIDEBAR_FROM_PX = 860; // as in style.css
@@ -22,12 +22,18 @@ function makeContents(name, isSidebar) {
             make('summary', {}, title), ...links.map(makeLink))));
 }
 
+/** Does nothing if the reader has left the page meanwhile. @param {string} name @param {string} anchor */
+function followMove(name, anchor) {
+    const moved = movedHref(name, anchor);
+    if (moved !== null && location.hash.split('?')[0] === `#/manual/${name}`)
+        location.replace(moved);
+}
+
 /** @param {HTMLElement} article @param {string} name @param {string} anchor */
 async function showHeading(article, name, anchor) {
     const heading = article.querySelector(`[data-anchor="${CSS.escape(anchor)}"]`);
-    const moved = heading === null ? movedHref(name, anchor) : null;
-    if (moved !== null && location.hash.startsWith(`#/manual/${name}?`))
-        location.replace(moved);
+    if (heading === null)
+        followMove(name, anchor);
     // A picture that arrives later would push the heading down.
     await Promise.allSettled([...article.querySelectorAll('img')].map((each) => each.decode()));
     heading?.scrollIntoView();
@@ -54,6 +60,8 @@ export const manual = {
                 showHeading(article, name, anchor);
         };
         loadPages().then(() => {
+            if (!hasPage(name))
+                followMove(name, context.places.get('at') ?? '');
             const source = sourceOf(name);
             const isSidebar = (root.parentElement?.clientWidth ?? 0) >= SIDEBAR_FROM_PX;
             article.append(...makeMarkdown(source.text, (target) => hrefOf(target, source)));

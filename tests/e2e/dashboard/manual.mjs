@@ -43,10 +43,13 @@ async function judgePages(watched) {
 
 async function judgeReleasedLinks(watched) {
     const { page } = watched;
-    const moved = read('node/web/manual/moves.txt').match(/^miners#device-limits (.+)/m)[1];
+    const moves = new Map(read('node/web/manual/moves.txt').split('\n')
+        .map((line) => line.split(' ')));
     const [message] = read('tests/released/6cc9c0f1/manual.txt')
         .match(/(?<=^troubleshooting#)cannot-.+/m);
-    for (const [old, place] of [['miners?at=device-limits', moved],
+    for (const [old, place] of [['miners?at=device-limits', moves.get('miners#device-limits')],
+                                ['efficiency', moves.get('efficiency#*')],
+                                ['efficiency?at=the-alert', moves.get('efficiency#the-alert')],
                                 [`troubleshooting?at=${message}`, `messages#${message}`]]) {
         await watched.goTo(`manual/${old}`);
         await watched.checkReached(`the released link ${old} leads to its heading`, () =>
