@@ -40,6 +40,15 @@ include(speeds.cmake)
 # Without optimisation gcc knows no ranges of values, and warns of truncations that cannot occur.
 set(TEST_OPTIONS -O0 $<$<C_COMPILER_ID:GNU>:-Wno-format-truncation>)
 
+# ThreadSanitizer must see libuv close descriptors, in the programs and in all tests.
+add_library(visible_close OBJECT support/visible_close.c)
+if(SHOAL_TSAN)
+  foreach(program shoal devchain miner)
+    target_link_libraries(${program} PRIVATE visible_close)
+  endforeach()
+  link_libraries($<TARGET_OBJECTS:visible_close>)
+endif()
+
 shoal_library(scaffolding SOURCES support/test_folder.c support/test_log.c LINKS shoal_base)
 shoal_library(share_maker SOURCES support/share_maker.c LINKS shoal_sharechain)
 shoal_library(mainline_model SOURCES support/mainline_model.c LINKS shoal_mainline)

@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
+#include <sys/syscall.h>
 #include <unistd.h>
 #include "tests/support/test_loop.h"
 #include "tests/support/unit.h"
@@ -558,6 +559,30 @@ UNIT_TEST(address_that_is_none_or_taken_is_refused, set_up, tear_down)
     options.address = address;
     assert_null(http_server_open(fixture->loop, &options, &error));
     assert_non_null(strstr(error.text, "port is in use"));
+}
+
+// ThreadSanitizer reports a race here unless it sees libuv close (tests/support/visible_close.c).
+// The client uses raw system calls, since the sanitizer treats connect and write as locks.
+UNIT_TEST(connection_reuses_descriptors_that_another_thread_has_closed, set_up, tear_down)
+{
+    struct fixture *fixture = *state;
+    struct error error;
+    const struct sockaddr_in address = {.sin_family = AF_INET,
+                                        .sin_port = htons(http_server_port(fixture->server)),
+                                        .sin_addr.s_addr = htonl(INADDR_LOOPBACK)};
+    int client = socket(AF_INET, SOCK_STREAM, 0);
+    // The server needs two numbers: one to accept, and one for the library's copy.
+    const struct net_listen_options options = {.address = "127.0.0.1:0", .log = fixture->log};
+    struct net_listener *first = net_listener_open(fixture->loop, &options, &error);
+    struct net_listener *second = net_listener_open(fixture->loop, &options, &error);
+    assert_true(first != NULL && second != NULL);
+    net_listener_close(first);
+    net_listener_close(second);
+    assert_int_equal(syscall(SYS_connect, client, &address, sizeof(address)), 0);
+    const char request[] = GET("/a");
+    assert_int_equal(syscall(SYS_write, client, request, strlen(request)), strlen(request));
+    assert_hears(fixture, client, "/a 0 ");
+    close(client);
 }
 
 UNIT_TEST(slow_requests_get_a_turn_each, set_up, tear_down)
