@@ -9,7 +9,7 @@ import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { shoalWithInput } from '../lib/api_client.mjs';
 import { PAGES, WatchedPage, withBrowser } from '../lib/browser.mjs';
-import { WAIT_S, checkEqual, part, script, waitFor } from '../lib/checks.mjs';
+import { WAIT_S, check, checkEqual, part, script, waitFor } from '../lib/checks.mjs';
 import { USUAL_DAY_S, setClock } from '../lib/clock.mjs';
 import { DaemonRelay } from '../lib/daemon_relay.mjs';
 import { MergedScene, Scene } from '../lib/devchain_scene.mjs';
@@ -23,6 +23,8 @@ import { Node } from '../lib/shoal.mjs';
 
 const FOLDER = process.env.PICTURES;
 const VIEWS = [[360, 'light'], [360, 'dark'], [1280, 'light'], [1280, 'dark']];
+// In pixels. Fonts differ in width by about this much, so each machine also tests those of others.
+const LETTER_SPACINGS = [-1, -0.5, 0.5, 1];
 const PASSWORD = 'a long password';
 const BLOCKS = 14; // of other pools: shared payouts start after six
 const LINKS_PER_BLOCK = 3;
@@ -79,6 +81,19 @@ async function save(watched, name) {
     await setFont('');
 }
 
+async function judgeOtherFonts(watched, what) {
+    const setSpacing = (spacing) => watched.page.locator('html').evaluate((root, value) =>
+        root.style.setProperty('letter-spacing', value), spacing);
+    const split = [];
+    for (const spacing of LETTER_SPACINGS) {
+        await setSpacing(`${spacing}px`);
+        split.push(...(await watched.splitNumbers()).map((number) => `${number} (${spacing}px)`));
+    }
+    await setSpacing('');
+    check(`${what}: every number is in one line with narrower and wider letters`,
+          split.length === 0, split.slice(0, 5).join(' '));
+}
+
 async function judgeViews(watched, name) {
     for (const [width, colorScheme] of VIEWS) {
         const what = `${name}-${width}-${colorScheme}`;
@@ -87,6 +102,8 @@ async function judgeViews(watched, name) {
         await watched.judgeLayout(what);
         await watched.judgeAccess(what);
         await save(watched, what);
+        if (colorScheme === 'light')
+            await judgeOtherFonts(watched, what);
     }
 }
 
