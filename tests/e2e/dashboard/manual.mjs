@@ -45,11 +45,10 @@ async function judgeReleasedLinks(watched) {
     const { page } = watched;
     const moves = new Map(read('node/web/manual/moves.txt').split('\n')
         .map((line) => line.split(' ')));
-    const [message] = read('tests/released/6cc9c0f1/manual.txt')
-        .match(/(?<=^troubleshooting#)cannot-.+/m);
+    const message = 'is-out-of-range', late = 'a-full-node-that-is-late';
     for (const [old, place] of [['miners?at=device-limits', moves.get('miners#device-limits')],
                                 ['efficiency', moves.get('efficiency#*')],
-                                ['efficiency?at=the-alert', moves.get('efficiency#the-alert')],
+                                [`efficiency?at=${late}`, moves.get(`efficiency#${late}`)],
                                 [`troubleshooting?at=${message}`, `messages#${message}`]]) {
         await watched.goTo(`manual/${old}`);
         await watched.checkReached(`the released link ${old} leads to its heading`, () =>
