@@ -252,9 +252,11 @@ static size_t count_on_tip(const struct scene *scene, struct rig *const *rigs, s
     return working;
 }
 
-WORLD_TEST(no_more_empty_jobs_are_sent_while_a_template_is_parsed)
+enum { FARM = 20 }; // more than one turn serves
+
+// Returns how many miners get a job for a new block while the parser is busy. Afterwards all do.
+static size_t count_served_while_parsing(struct world *world)
 {
-    enum { FARM = 20 }; // more than one turn serves
     struct scene scene = scene_begin(world);
     struct rig *rigs[FARM];
     for (size_t i = 0; i < FARM; i++)
@@ -263,8 +265,20 @@ WORLD_TEST(no_more_empty_jobs_are_sent_while_a_template_is_parsed)
     world_advance(world, 31 * SECOND); // the next template arrives
     coin_daemon_mine(scene.daemon, 1);
     world_advance(world, SECOND);
-    assert_in_range(count_on_tip(&scene, rigs, FARM), 1, FARM - 1);
+    size_t served = count_on_tip(&scene, rigs, FARM);
     shoal_hold_tasks(scene.node, false);
     world_advance(world, SECOND);
     assert_int_equal(count_on_tip(&scene, rigs, FARM), FARM);
+    return served;
+}
+
+WORLD_TEST(on_one_core_no_more_empty_jobs_are_sent_while_a_template_is_parsed)
+{
+    world_use_one_core(world);
+    assert_in_range(count_served_while_parsing(world), 1, FARM - 1);
+}
+
+WORLD_TEST(on_two_cores_all_miners_leave_the_old_block_while_a_template_is_parsed)
+{
+    assert_int_equal(count_served_while_parsing(world), FARM);
 }

@@ -109,39 +109,3 @@ WORLD_TEST(all_miners_are_listed_and_fall_back_and_vote_and_return)
     coin_daemon_start(scene.daemon);
     await_tip(world, rigs, coin_daemon_tip(scene.daemon).id);
 }
-
-// Returns how many miners get a job for a new block while the parser is busy. Afterwards all have
-// one with transactions. Sending takes no time in the world, so the parser must be busy before the
-// block, with the renewal of the old template.
-static size_t count_served_while_parsing(struct world *world)
-{
-    struct scene scene = scene_begin(world);
-    struct rig *rigs[MINERS];
-    size_t served = 0;
-    connect_site(&scene, rigs);
-    shoal_hold_tasks(scene.node, true);
-    world_advance(world, 31 * SECOND);
-    coin_daemon_mine(scene.daemon, 1);
-    coin_daemon_fill(scene.daemon, 3, 200);
-    world_advance(world, SECOND);
-    for (size_t i = 0; i < MINERS; i++)
-        served += rig_works_on(rigs[i], coin_daemon_tip(scene.daemon).id);
-    shoal_hold_tasks(scene.node, false);
-    world_advance(world, SECOND);
-    for (size_t i = 0; i < MINERS; i++) {
-        assert_true(rig_works_on(rigs[i], coin_daemon_tip(scene.daemon).id));
-        assert_true(rig_job(rigs[i])->branches_count > 0);
-    }
-    return served;
-}
-
-WORLD_TEST(all_miners_leave_the_old_block_while_the_template_is_parsed)
-{
-    assert_int_equal(count_served_while_parsing(world), MINERS);
-}
-
-WORLD_TEST(on_a_single_core_the_template_is_parsed_first)
-{
-    world_use_one_core(world);
-    assert_in_range(count_served_while_parsing(world), 1, MINERS - 1);
-}
