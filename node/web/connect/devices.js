@@ -189,7 +189,7 @@ const DEVICES = [
  */
 export function settingsOf({ settings, secondPool = 'Second and third pool' }, wish) {
     return secondPool === null ? settings(wish) :
-        [...settings(wish), { ...choice(secondPool, 'Your fall-back pool, or the same values'),
+        [...settings(wish), { ...choice(secondPool, 'Your fall-back pool, or as above'),
                               note: 'A factory setting there pays a stranger.' }];
 }
 

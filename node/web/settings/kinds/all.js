@@ -135,8 +135,7 @@ function oldPoolState(start, { has_pool: hasPool, user }) {
         'Your miner may have no work until your full node has synced, which takes hours or days.';
     return {
         title: 'Where do you mine today?',
-        lead: 'That pool becomes your fall-back pool: your miner works there while this node has ' +
-            'no work.',
+        lead: 'That is your fall-back pool, used while this node has no work.',
         options: { has_pool: [{ value: '1', words: 'At a pool' },
                               { value: '0', words: 'Nowhere yet' }] },
         values: { has_pool: start.invited === null ? '1' : '0',
