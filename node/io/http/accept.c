@@ -108,7 +108,7 @@ static struct http_connection *find_silent(const struct http_core *core, const s
 // its client may be gone.
 static bool make_room(const struct http_connection *connection)
 {
-    const struct http_core *core = connection->core;
+    struct http_core *core = connection->core;
     const struct ip *host = &connection->host;
     bool is_crowd =
         !connection->request.is_loopback && count_open(core, host) >= CONNECTIONS_PER_ADDRESS;
@@ -118,6 +118,9 @@ static bool make_room(const struct http_connection *connection)
     if (silent == NULL)
         return false;
     http_connection_drop(silent);
+    // libuv 1.44 accepts all waiting connections at once. The library must free the closed ones in
+    // between, or it reaches its own limit and refuses the newest clients.
+    http_core_turn(core);
     return true;
 }
 

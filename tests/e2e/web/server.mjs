@@ -13,21 +13,29 @@ const FLOOD = 2000;
 const CROWD = 300;
 const SEED = 1;
 
-async function judgeFlood(place) {
+// The node is stopped meanwhile. As on a busy machine, it then finds all connections waiting.
+async function openFlood(place, node) {
     const raws = [];
-    for (let i = 0; i < FLOOD; i += 100) {
-        raws.push(...await Promise.all(Array.from({ length: 100 },
-            () => RawConnection.open(place))));
+    node.process.send('SIGSTOP');
+    try {
+        while (raws.length < FLOOD)
+            raws.push(await RawConnection.open(place));
+    } finally {
+        node.process.send('SIGCONT');
     }
-    await waitFor('most connections to be refused', WAIT_S,
+    return raws;
+}
+
+async function judgeFlood(place, node) {
+    const raws = await openFlood(place, node);
+    await waitFor('most connections to be closed', WAIT_S,
                   () => raws.filter(({ isClosed }) => !isClosed).length <= CONNECTIONS_MAX);
     const open = raws.filter(({ isClosed }) => !isClosed);
     check(`of ${FLOOD} connections at most ${CONNECTIONS_MAX} stay`,
           open.length > CONNECTIONS_MAX / 2 && open.length <= CONNECTIONS_MAX, `${open.length}`);
-    // The server closes the oldest first, and the last of these closings may still be on its way.
-    const newest = open.at(-1);
+    const newest = raws.at(-1);
     newest.write('GET /livez HTTP/1.1\r\nHost: localhost\r\n\r\n');
-    checkEqual('those are served', (await newest.answer())?.status, 200);
+    checkEqual('the newest is served', (await newest.answer())?.status, 200);
     check('a new client is served, too', (await ask(place, { path: '/livez' }))?.status === 200);
     for (const raw of raws)
         raw.close();
@@ -164,7 +172,7 @@ async function judgeTls({ pool, daemon }) {
 export async function judgeServer(scene) {
     const place = { port: scene.port };
     await part('many readers', () => judgeManyReaders(place));
-    await part('a flood', () => judgeFlood(place));
+    await part('a flood', () => judgeFlood(place, scene.node));
     await part('a crowd', () => judgeCrowd('in the clear', place));
     await part('TLS', () => judgeTls(scene));
 }
