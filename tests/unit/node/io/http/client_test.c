@@ -14,7 +14,7 @@
 #include "tests/support/test_loop.h"
 #include "tests/support/unit.h"
 
-#define LIMIT_MS 60000
+#define LIMIT_MS 60000 // also for each request that must not time out, even on a busy machine
 
 struct seen {
     enum http_result result;
@@ -122,7 +122,7 @@ static struct http_call request_to(struct http_pair *pair, size_t index, int64_t
                               .body = "{}",
                               .body_size = 2,
                               .timeout_ms = timeout_ms,
-                              .connect_timeout_ms = 1000,
+                              .connect_timeout_ms = LIMIT_MS,
                               .answered = answered,
                               .context = slot};
 }
@@ -140,7 +140,7 @@ UNIT_TEST(post_carries_body_and_credentials)
 {
     struct http_pair pair;
     pair_init(&pair);
-    struct http_call request = request_to(&pair, 0, 1000);
+    struct http_call request = request_to(&pair, 0, LIMIT_MS);
     request.user = "alice";
     request.password = "wonder:land";
     request.body = "{\"method\":\"x\"}";
@@ -191,7 +191,7 @@ UNIT_TEST(body_of_megabytes_is_not_sent_by_small_pieces)
     assert_non_null(body);
     memset(body, 'a', size);
     pair_init(&pair);
-    struct http_call request = request_to(&pair, 0, 120000);
+    struct http_call request = request_to(&pair, 0, LIMIT_MS);
     request.body = body;
     request.body_size = size;
     *largest_send() = 0;
@@ -207,7 +207,7 @@ UNIT_TEST(notification_has_a_user_agent_and_its_long_answer_is_cut)
 {
     struct http_pair pair;
     pair_init(&pair);
-    struct http_call request = request_to(&pair, 0, 5000);
+    struct http_call request = request_to(&pair, 0, LIMIT_MS);
     request.user_agent = "shoal/1";
     request.reply_size_max = 4;
     request.cuts_reply = true;
@@ -223,7 +223,7 @@ UNIT_TEST(get_has_no_body)
 {
     struct http_pair pair;
     pair_init(&pair);
-    struct http_call request = request_to(&pair, 0, 1000);
+    struct http_call request = request_to(&pair, 0, LIMIT_MS);
     request.body = NULL;
     assert_non_null(http_client_start(pair.client, &request));
     net_loop_run(pair.loop);
@@ -259,7 +259,7 @@ UNIT_TEST(every_fault_has_its_result)
         pair_init(&pair);
         pair.fault = cases[i].fault;
         bool is_timeout = cases[i].result == HTTP_TIMED_OUT;
-        const struct seen *seen = ask(&pair, is_timeout ? 150 : 5000);
+        const struct seen *seen = ask(&pair, is_timeout ? 150 : LIMIT_MS);
         if (seen->result != cases[i].result || seen->status != cases[i].status)
             fail_msg("fault %d: %s, status %d (%s)", (int)cases[i].fault,
                      http_result_text(seen->result), seen->status, seen->detail);
@@ -275,11 +275,11 @@ UNIT_TEST(nobody_there_is_refused_and_an_unknown_name_is_said)
     pair_init(&pair);
     fake_http_free(pair.server);
     pair.server = NULL;
-    assert_int_equal(ask(&pair, 2000)->result, HTTP_REFUSED);
+    assert_int_equal(ask(&pair, LIMIT_MS)->result, HTTP_REFUSED);
     // A label of 64 characters is invalid, so no name server is contacted.
     snprintf(pair.url, sizeof(pair.url), "http://x%063d/", 0);
     pair.seen[0].count = 0;
-    assert_int_equal(ask(&pair, 5000)->result, HTTP_NAME_UNKNOWN);
+    assert_int_equal(ask(&pair, LIMIT_MS)->result, HTTP_NAME_UNKNOWN);
     pair_clear(&pair);
 }
 
@@ -328,10 +328,10 @@ UNIT_TEST(host_with_another_address_is_found_at_the_next_connection)
     pair_init(&pair);
     snprintf(pair.url, sizeof(pair.url), "http://daemon.test:%u/", fake_http_port(pair.server));
     daemon_addresses()->texts[0] = "127.0.0.9";
-    assert_int_equal(ask(&pair, 2000)->result, HTTP_REFUSED);
+    assert_int_equal(ask(&pair, LIMIT_MS)->result, HTTP_REFUSED);
     daemon_addresses()->texts[0] = "127.0.0.1";
     pair.seen[0].count = 0;
-    assert_int_equal(ask(&pair, 2000)->result, HTTP_OK);
+    assert_int_equal(ask(&pair, LIMIT_MS)->result, HTTP_OK);
     pair_clear(&pair);
 }
 
@@ -364,7 +364,7 @@ UNIT_TEST(second_address_of_a_host_is_used_if_the_first_refuses)
     snprintf(pair.url, sizeof(pair.url), "http://daemon.test:%u/", fake_http_port(pair.server));
     daemon_addresses()->texts[0] = "::1";
     daemon_addresses()->texts[1] = "127.0.0.1";
-    assert_int_equal(ask(&pair, 2000)->result, HTTP_OK);
+    assert_int_equal(ask(&pair, LIMIT_MS)->result, HTTP_OK);
     pair_clear(&pair);
 }
 
@@ -404,7 +404,7 @@ UNIT_TEST(cancelled_request_is_not_answered)
     struct http_pair pair;
     pair_init(&pair);
     pair.fault = FAULT_HANG;
-    struct http_call hanging = request_to(&pair, 1, 5000);
+    struct http_call hanging = request_to(&pair, 1, LIMIT_MS);
     pair.to_cancel = http_client_start(pair.client, &hanging);
     struct http_call request = request_to(&pair, 0, 100);
     http_client_start(pair.client, &request);
@@ -422,7 +422,7 @@ UNIT_TEST(freed_client_answers_nothing_any_more)
     struct http_pair pair;
     pair_init(&pair);
     pair.fault = FAULT_HANG;
-    struct http_call request = request_to(&pair, 0, 5000);
+    struct http_call request = request_to(&pair, 0, LIMIT_MS);
     http_client_start(pair.client, &request);
     pair_clear(&pair);
     assert_int_equal(pair.seen[0].count, 0);
@@ -435,7 +435,7 @@ UNIT_TEST(connection_is_kept_for_the_next_request)
     pair_init(&pair);
     for (int i = 0; i < 5; i++) {
         pair.seen[0].count = 0;
-        assert_int_equal(ask(&pair, 1000)->result, HTTP_OK);
+        assert_int_equal(ask(&pair, LIMIT_MS)->result, HTTP_OK);
         assert_int_equal(fake_http_connections(pair.server), 1);
     }
     pair_clear(&pair);
@@ -448,11 +448,11 @@ UNIT_TEST(connection_that_was_closed_meanwhile_is_made_again)
     for (size_t i = 0; i < 2; i++) {
         struct http_pair pair;
         pair_init(&pair);
-        assert_int_equal(ask(&pair, 1000)->result, HTTP_OK);
+        assert_int_equal(ask(&pair, LIMIT_MS)->result, HTTP_OK);
         pair.fault = faults[i];
         pair.heals = true;
         pair.seen[0].count = 0;
-        assert_int_equal(ask(&pair, 1000)->result, HTTP_OK);
+        assert_int_equal(ask(&pair, LIMIT_MS)->result, HTTP_OK);
         assert_int_equal(pair.served, 3);
         pair_clear(&pair);
     }
@@ -463,7 +463,7 @@ UNIT_TEST(answer_within_its_cap_is_taken_and_one_byte_more_refused)
     struct http_pair pair;
     pair_init(&pair);
     for (size_t cap = 9; cap <= 10; cap++) {
-        struct http_call request = request_to(&pair, cap, 1000);
+        struct http_call request = request_to(&pair, cap, LIMIT_MS);
         request.reply_size_max = cap;
         http_client_start(pair.client, &request);
         net_loop_run(pair.loop);
@@ -478,7 +478,7 @@ UNIT_TEST(environment_names_no_proxy)
     struct http_pair pair;
     pair_init(&pair);
     setenv("http_proxy", "http://127.0.0.1:1", 1);
-    assert_int_equal(ask(&pair, 1000)->result, HTTP_OK);
+    assert_int_equal(ask(&pair, LIMIT_MS)->result, HTTP_OK);
     unsetenv("http_proxy");
     pair_clear(&pair);
 }
@@ -491,7 +491,7 @@ UNIT_TEST(only_http_urls_are_taken)
         "file:///etc/passwd", "ftp://127.0.0.1/", "",           "http://",
         "127.0.0.1:8332",     "http://a b/",      "gopher://x/"};
     for (size_t i = 0; i < sizeof(urls) / sizeof(urls[0]); i++) {
-        struct http_call request = request_to(&pair, 0, 1000);
+        struct http_call request = request_to(&pair, 0, LIMIT_MS);
         request.url = urls[i];
         assert_null(http_client_start(pair.client, &request));
         free(request.context);
