@@ -23,6 +23,7 @@ BAD_ADDRESSES = {
     "": "on GitHub", "https://example.org/ada/shoal": "on GitHub",
     "https://github.com/ada": "OWNER/NAME", f"{ADDRESS}/tree/main": "OWNER/NAME",
     f"{ADDRESS}'#)": "OWNER/NAME", ADDRESS + "l" * 60: "shorter",
+    "https://github.com/OWNER/NAME": "placeholder",
 }
 BAD_MAINTAINERS = {
     "ada@example.org": "a name and", "<ada@example.org>": "a name and", "Ada <ada>": "not a mail",

@@ -113,6 +113,8 @@ def read_address(text: str) -> str:
     if match is None:
         fail("the first argument must be the address of a repository on GitHub, "
              "as https://github.com/OWNER/NAME or git@github.com:OWNER/NAME.git")
+    if match[1].upper() == "OWNER/NAME":
+        fail(f"{match[1]} is a placeholder: give the address of your repository")
     address = f"https://github.com/{match[1]}"
     if len(address) > ADDRESS_MAX:
         fail(f"the address has more than {ADDRESS_MAX} characters: use a shorter name")
