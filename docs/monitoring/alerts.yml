@@ -30,7 +30,7 @@ groups:
         for: 30s
         labels: {severity: critical}
         annotations:
-          summary: "Node {{ $labels.instance }} has no working coin daemon"
+          summary: "Node {{ $labels.instance }} has no working full node"
           description: "Miners are disconnected after a minute. Run `shoal daemons` for the reason."
 
       - alert: ShoalNoAuxDaemon
@@ -41,7 +41,7 @@ groups:
         for: 30s
         labels: {severity: critical}
         annotations:
-          summary: "Node {{ $labels.instance }} has no working daemon of the auxiliary chain"
+          summary: "Node {{ $labels.instance }} has no working full node of the auxiliary chain"
           description: "Miners lose their income from that chain. Run `shoal daemons` for the reason."
 
       - alert: ShoalDaemonTooOld
@@ -49,15 +49,15 @@ groups:
         for: 2m
         labels: {severity: warning}
         annotations:
-          summary: "A coin daemon of node {{ $labels.instance }} is too old"
-          description: "The network may reject its blocks. Run `shoal daemons` for the version, and upgrade the daemon."
+          summary: "A full node of {{ $labels.instance }} is too old"
+          description: "The network may reject its blocks. Run `shoal daemons` for the version, and upgrade the full node."
 
       - alert: ShoalDaemonBehind
         expr: shoal_daemon_behind == 1 or shoal_aux_daemon_behind == 1
         labels: {severity: critical}
         annotations:
-          summary: "A coin daemon of node {{ $labels.instance }} gets no new blocks"
-          description: "Blocks on its templates pay nothing. Run `shoal status`, and check the daemon's peers and log."
+          summary: "A full node of {{ $labels.instance }} gets no new blocks"
+          description: "Blocks on its templates pay nothing. Run `shoal status`, and check the full node's peers and log."
 
       - alert: ShoalDaemonDown
         expr: |
@@ -67,16 +67,16 @@ groups:
         for: 2m
         labels: {severity: warning}
         annotations:
-          summary: "Daemon {{ $labels.daemon }} of node {{ $labels.instance }} supplies no work"
-          description: "Run `shoal daemons` for the reason. Start the daemon or remove it from the configuration."
+          summary: "Full node {{ $labels.daemon }} of {{ $labels.instance }} supplies no work"
+          description: "Run `shoal daemons` for the reason. Start the full node or remove it from the configuration."
 
       - alert: ShoalDaemonFailing
         expr: rate(shoal_daemon_failures_total[10m]) > 0.05
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "Calls to daemon {{ $labels.daemon }} of node {{ $labels.instance }} fail"
-          description: "The daemon is overloaded or its connection is unreliable. Check its log and the node's log."
+          summary: "Calls to full node {{ $labels.daemon }} of {{ $labels.instance }} fail"
+          description: "The full node is overloaded or its connection is unreliable. Check its log and shoal's log."
 
       - alert: ShoalProxyDown
         expr: shoal_proxy_up == 0
@@ -161,7 +161,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "Miners of node {{ $labels.instance }} work on an outdated job"
-          description: "The node has created no work for the newest block. Check its log and the coin daemon."
+          description: "The node has created no work for the newest block. Check its log and the full node."
 
       # Miners that have moved to another node are not gone.
       - alert: ShoalMinersGone
@@ -212,7 +212,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "A block of node {{ $labels.instance }} was lost: {{ $labels.fate }}"
-          description: "Run `shoal blocks` for the daemon's reason."
+          description: "Run `shoal blocks` for the full node's reason."
 
       - alert: ShoalPoolBlockLost
         expr: |
@@ -227,15 +227,15 @@ groups:
         expr: shoal_self_check{state="stopped"} == 1 or shoal_aux_self_check{state="stopped"} == 1
         labels: {severity: critical}
         annotations:
-          summary: "A coin daemon refuses the blocks of node {{ $labels.instance }}"
-          description: "The node has stopped its own work for that coin. Run `shoal status` for the reason, and update shoal and the daemon."
+          summary: "A full node refuses the blocks of {{ $labels.instance }}"
+          description: "The node has stopped its own work for that coin. Run `shoal status` for the reason, and update shoal and the full node."
 
       - alert: ShoalTestBlockRefused
         expr: shoal_self_check{state="refused"} == 1 or shoal_aux_self_check{state="refused"} == 1
         labels: {severity: warning}
         annotations:
-          summary: "A coin daemon refused a test block of node {{ $labels.instance }}"
-          description: "Mining continues. Run `shoal status` for the miner or the daemon at fault, and update it."
+          summary: "A full node refused a test block of {{ $labels.instance }}"
+          description: "Mining continues. Run `shoal status` for the miner or the full node at fault, and update it."
 
       - alert: ShoalNotificationsFail
         expr: shoal_notify_receivers_failing > 0

@@ -830,8 +830,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, daemon: "2", instance: "a:1", job: shoal}
             exp_annotations:
-              summary: "Daemon 2 of node a:1 supplies no work"
-              description: "Run `shoal daemons` for the reason. Start the daemon or remove it from the configuration."
+              summary: "Full node 2 of a:1 supplies no work"
+              description: "Run `shoal daemons` for the reason. Start the full node or remove it from the configuration."
       - eval_time: 10m
         alertname: ShoalTipOld
         exp_alerts:

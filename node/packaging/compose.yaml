@@ -1,4 +1,4 @@
-# Runs a node next to a coin daemon on the same machine. Copy the pool file to this folder as "pool",
+# Runs a node next to a full node on the same machine. Copy the pool file to this folder as "pool",
 # then run here:
 #     echo 'DAEMON=http://user:password@127.0.0.1:8332' >.env
 #     echo 'SEED=HOST:PORT' >>.env
@@ -16,7 +16,7 @@ services:
       context: ../..
       dockerfile: node/packaging/Dockerfile
     image: shoal
-    # The node needs the host's addresses, at which peers reach it. The daemon of the host is at
+    # The node needs the host's addresses, at which peers reach it. The full node of the host is at
     # 127.0.0.1, not host.docker.internal.
     network_mode: host
     # "on-failure" would not restart after a reboot, which stops the node with status 0.
@@ -33,7 +33,7 @@ services:
     entrypoint: [sh, -c, '[ -n "$$SHOAL_SEED" ] || unset SHOAL_SEED; exec shoal "$$@"', sh]
     command: [node]
     environment:
-      SHOAL_DAEMON: ${DAEMON:?the URL of the coin daemon, in .env}
+      SHOAL_DAEMON: ${DAEMON:?the URL of the full node, in .env}
       SHOAL_POOL: ${JOIN:-/etc/shoal/pool}
       SHOAL_SEED: ${SEED:-}
       SHOAL_FIRST_NODE: ${FIRST_NODE:-${FOUND:-0}} # FOUND is the old name

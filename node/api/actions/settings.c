@@ -249,7 +249,7 @@ static const struct api_parameter templates_parameters[] = {
     SWITCH("lend", "Value of lend-templates.")};
 static const struct api_parameter pool_parameters[] = {
     MODE,
-    TEXT("pool", "Name of a built-in pool, id of an earlier pool, an invitation, or the text of a "
+    TEXT("pool", "Name of a built-in pool, id of a previous pool, an invitation, or the text of a "
                  "pool file. `public` is the built-in pool of the coin, and `new` creates one. The "
                  "coin is that of the full node at `url`, else the current one."),
     TEXT("invitation", "An invitation, instead of `pool`. One to the current pool adds its seeds."),

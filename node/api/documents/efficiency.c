@@ -55,7 +55,7 @@ static const struct column credit_columns[] = {
     COLUMN("strikes", view_credit, strikes, COUNT,
            "Strikes that count towards a rest; always 0 outside the built-in pools.", .max = 4),
     COLUMN("strike_lost_part", view_credit, strike_lost_part, ESTIMATE,
-           "The part without credit at the last strike; null: no problem `not_credited`.",
+           "The part without credit at the last warning; null: no problem `not_credited`.",
            .unit = UNIT_PART, .null = IF_UNSET),
     COLUMN("is_resting", view_credit, is_resting, BOOL,
            "True while the node makes no jobs for the pool because of strikes."),

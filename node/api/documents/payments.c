@@ -167,7 +167,7 @@ static const struct column paid_columns[] = {
            "Name in sentences, such as Bitcoin Cash; on test networks that of the chain."),
     COLUMN("is_aux", paid_sums_row, is_aux, BOOL, "Whether the auxiliary chain pays the address."),
     COLUMN("is_earlier_coin", paid_sums_row, is_earlier_coin, BOOL,
-           "Whether only an earlier pool has paid this coin. No daemon checks its payments any "
+           "Whether only a previous pool has paid this coin. No daemon checks its payments any "
            "more; they are listed as mature and not solo."),
     LIST("sums", put_sums, sum_schema, "Periods with payments, the latest first."),
 };

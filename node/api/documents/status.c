@@ -76,7 +76,7 @@ static const struct column pool_columns[] = {
     COLUMN("aux_explorer", pool_row, aux_explorer, TEXT, "As `explorer`, for the auxiliary chain.",
            .null = IF_UNSET, .omit = UNLESS(pool_row, has_aux)),
     LIST("earlier_chains", put_earlier_chains, earlier_chain_schema,
-         "Other chains in the records of payments, from earlier pools of this node."),
+         "Other chains in the records of payments, from previous pools of this node."),
 };
 static const struct schema pool_schema = SCHEMA(pool_row, pool_columns);
 

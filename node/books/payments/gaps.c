@@ -16,7 +16,7 @@ static const struct {
     [GAP_DAMAGED] =
         {"damaged",
          "the disk has damaged records of that time, and the node has not read their blocks again"},
-    [GAP_NOT_TAKEN] = {"not_taken", "the node could not take in the payments of an earlier pool; "
+    [GAP_NOT_TAKEN] = {"not_taken", "the node could not take in the payments of a previous pool; "
                                     "it tries again at each start"},
     [GAP_NO_SOLO] = {"no_solo", "an earlier release did not search the chain for solo blocks. This "
                                 "affects only solo blocks found at another node, or forgotten in a "

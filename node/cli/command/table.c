@@ -369,11 +369,11 @@ const struct command command_table[] = {
      .description = "Reverts \"shoal drain\", as a restart does.", .keys = COMMAND_KEYS_DATA,
      .run = command_operate},
     {"rejoin", COMMAND_GROUP_OPERATE, "", "return to a pool that dropped your shares",
-     .description = "Each time that the pool drops your shares counts as a strike. After repeated "
-                    "strikes, the node rests: your miners leave the pool for a while. This command "
-                    "ends the rest, and clears all strikes and their warnings. Use it only if you "
-                    "have removed the cause: if a large miner drops your shares, your miners work "
-                    "for it again.",
+     .description = "If the pool drops clearly more than 5 % of your work, that counts as a "
+                    "strike. After repeated strikes in a public pool, the node rests: your miners "
+                    "leave the pool for a while. This command ends the rest, and clears all "
+                    "strikes and their warnings. Use it only if you have removed the cause: if a "
+                    "large miner drops your shares, your miners work for it again.",
      .keys = COMMAND_KEYS_DATA, .run = command_operate},
     {"new-block", COMMAND_GROUP_OPERATE, "HASH",
      "report a new block, for a full node's blocknotify",

@@ -90,7 +90,7 @@ static void show_earnings(struct json_value document, struct show_out *out)
     bool is_divided = has_fall_back || json_is_object(solo);
     if (has_fall_back)
         show_line(out, "fall-back",
-                  "another pool gets %s, which is not counted in these odds and earnings",
+                  "the fall-back pool gets %s, which is not counted in these odds and earnings",
                   show_get_hashrate(earnings, "split_hashrate").value);
     bool has_income = show_get_double(earnings, "hashrate") > 0 &&
                       !show_is_too_fast(show_get_double(earnings, "solo_wait_s"));

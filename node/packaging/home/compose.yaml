@@ -2,7 +2,7 @@
 #     docker compose up -d
 # Then open http://SERVER:8080/. The page asks for a code, which is in the log of the container.
 #
-# If the coin daemon runs in another container, publish its RPC port on 127.0.0.1, and enter that
+# If the full node runs in another container, publish its RPC port on 127.0.0.1, and enter that
 # on the page. The dashboard cannot change keys that are set under "environment".
 services:
   node:
@@ -11,7 +11,7 @@ services:
       dockerfile: node/packaging/Dockerfile
     image: shoal
     # Miners and peers reach the node at the addresses of this machine, and so does the node a coin
-    # daemon on it.
+    # full node on it.
     network_mode: host
     restart: unless-stopped
     stop_grace_period: 1m

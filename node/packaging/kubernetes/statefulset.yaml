@@ -1,4 +1,4 @@
-# Runs a node in Kubernetes, beside a coin daemon that the cluster reaches:
+# Runs a node in Kubernetes, beside a full node that the cluster reaches:
 #     kubectl create configmap shoal-pool --from-file=pool=mine.pool
 #     kubectl create secret generic shoal-config \
 #         --from-literal=SHOAL_DAEMON=http://user:password@bitcoind:8332 \
