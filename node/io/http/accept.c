@@ -119,7 +119,8 @@ static bool make_room(const struct http_connection *connection)
         return false;
     http_connection_drop(silent);
     // libuv 1.44 accepts all waiting connections at once. The library must free the closed ones in
-    // between, or it reaches its own limit and refuses the newest clients.
+    // between, or it reaches its own limit and refuses the newest clients. The turn also reads
+    // complete requests, which then keep their places.
     http_core_turn(core);
     return true;
 }

@@ -10,8 +10,8 @@ services:
       context: ../../..
       dockerfile: node/packaging/Dockerfile
     image: shoal
-    # Miners and peers reach the node at the addresses of this machine, and so does the node a coin
-    # full node on it.
+    # Miners and peers reach the node at the addresses of this machine. The node reaches a full
+    # node on this machine at 127.0.0.1.
     network_mode: host
     restart: unless-stopped
     stop_grace_period: 1m
