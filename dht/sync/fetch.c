@@ -201,7 +201,8 @@ static bool starts_from_base(struct sync *sync, const struct batch *batch, struc
 {
     struct fetching *fetching = &sync->fetching;
     if (batch->links_count == 0 || sync->chain->proof_stuck == NULL ||
-        (fetching->chain == sync->chain && !fetching->is_far_ahead) ||
+        (fetching->chain == sync->chain &&
+         (!fetching->is_far_ahead || sync_lead_is_disputed(sync, now))) ||
         !fails_with_most_peers(sync, batch, now) ||
         !sync->chain->proof_stuck(fetching->proof, batch->heights[0], now))
         return false;

@@ -10,6 +10,8 @@
 // always counted at the same level.
 #include "dht/sync/state.h"
 
+#define DISPUTED_MS 120000
+
 struct u256 sync_own_work(const struct sync *sync, uint32_t level)
 {
     struct u256 work = sync->own.work;
@@ -103,6 +105,14 @@ static bool has_peer_on_own_chain(const struct sync *sync)
             return true;
     }
     return false;
+}
+
+// When a partition ends, the first peer from its other side may be a faulty one. The time is
+// limited, because the peers on the own chain may have the same false data as this node.
+bool sync_lead_is_disputed(struct sync *sync, struct now now)
+{
+    return now.mono.ms - sync->lead.progress_at.ms < DISPUTED_MS && has_peer_on_own_chain(sync) &&
+           !has_majority(sync, now);
 }
 
 void sync_lead_step(struct sync *sync, struct now now)

@@ -279,6 +279,8 @@ struct u256 sync_own_work(const struct sync *sync, uint32_t level);
 bool sync_proven_work(const struct sync *sync, uint32_t level, struct u256 *work);
 // Sets is_better and is_far_ahead of the proof after it has grown, and remembers a lead.
 void sync_lead_compare_proof(struct sync *sync, struct now now);
+// Whether so few peers have the leading chain that others should get time to supply it.
+bool sync_lead_is_disputed(struct sync *sync, struct now now);
 void sync_lead_step(struct sync *sync, struct now now);
 struct mono_time sync_lead_deadline(const struct sync *sync, struct now now);
 

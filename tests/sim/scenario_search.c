@@ -39,6 +39,7 @@ static const struct seed kept_seeds[] = {
     {205, "8"},                 // the own chain, sent as a proof, was hashed again
     {102, NULL},                // a proof that was too short barred the true tip for a minute
     {40, "4,5,6,7"},            // two tips stayed tied, as each credited dropped cheap shares
+    {500014, NULL},             // after a partition, one faulty peer caused a start from the base
 };
 
 struct search_node *search_node_of(struct search *search, const struct full_node *full)
