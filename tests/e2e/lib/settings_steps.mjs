@@ -34,6 +34,10 @@ export async function submitCard(watched, name, values, button) {
         else
             await input.fill(value);
     }
+    // The previous result stays until a dialog has closed, and must not pass for the new one.
+    await card.locator('.outcome').evaluateAll((all) => {
+        all.forEach((result) => { delete result.dataset.tone; });
+    });
     await card.getByRole('button', { name: button, exact: true }).click();
     if ((name === 'pool' || values.http_port !== undefined) && button === 'Save')
         await watched.page.locator('dialog').getByRole('button', { name: 'Save' }).click();
