@@ -116,9 +116,10 @@ set(short_seeds
   400027  # A change of pool makes a borrower doubt a Dogecoin block that its lender had confirmed.
   46      # A node finds links on the tip of a daemon that is behind.
   8220106 # A block that is orphaned while its node is in another pool is not listed as lost.
+  500050  # The judge expects old_tips to end with a wrong clock, although blocks still come late.
 )
 set(short_cuts 3ea03ffbec00024620 3e005ebb5c64000008 3e0000d3ee40000068 1e00002dc040020268
-  3bfffffffe00000000 2003c5de02080014 30001bfffe60024628 20001cb9ee820a0224)
+  3bfffffffe00000000 2003c5de02080014 30001bfffe60024628 20001cb9ee820a0224 10000000002202022c)
 foreach(seed cuts IN ZIP_LISTS short_seeds short_cuts)
   add_test(NAME world_search_${seed} COMMAND world_search --seed ${seed} --cuts ${cuts})
   shoal_label_test(world_search_${seed} world_search)
@@ -147,6 +148,11 @@ endforeach()
 add_test(NAME world_search_undivided
   COMMAND world_search --devices real --seed 690146 --cuts 12183525bc2000003c)
 shoal_label_test(world_search_undivided world_search)
+
+# A short outage covers a split's minute at this pool. The judge must not blame the figures.
+add_test(NAME world_search_missed_part
+  COMMAND world_search --devices real --seed 500012 --cuts 20b800308020000024)
+shoal_label_test(world_search_missed_part world_search)
 
 # A resting node loses its Dogecoin work. That alert must not be blamed for the solo jobs.
 add_test(NAME world_search_rest COMMAND world_search --rest --seed 5)

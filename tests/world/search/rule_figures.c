@@ -72,16 +72,20 @@ static void end_turn(struct judge *judge, const struct device *device,
 {
     unsigned here = figures->looks[JOB_HERE], all = here + figures->looks[JOB_ELSEWHERE];
     double part = all == TURN_LOOKS ? (double)here / all : NAN;
+    const struct spell *work = &judge->sources.sites[device->site->number].has_work;
+    double split = device->site->settings.split_percent / 100.0;
     // Failures can divide a turn, too, but the figures tell the present.
-    bool is_split =
-        spell_has_lasted(&judge->sources.sites[device->site->number].has_work, DELAY_SPLIT_TURN) &&
-        sources_have_fall_back(&judge->sources, device, DELAY_SPLIT_TURN) &&
-        fabs(1 - part - device->site->settings.split_percent / 100.0) < PRECISION / 2;
+    bool is_split = spell_has_lasted(work, DELAY_SPLIT_TURN) &&
+                    sources_have_fall_back(&judge->sources, device, DELAY_SPLIT_TURN) &&
+                    fabs(1 - part - split) < PRECISION / 2;
+    // A short failure can also cover all the time that a split leaves for this pool.
+    bool has_missed_part =
+        here == 0 && split > 0 && split < 1 && work->seen_ms - work->since_ms < DELAY_SPLIT_TURN;
     // A device that fits only for a while may rejoin a split, and leave it before its turn here.
     const struct spell *misfit = &judge->sources.devices[device->number].may_not_fit;
     bool has_new_fit =
         misfit->since_ms > 0 && misfit->seen_ms - misfit->since_ms < DELAY_SPLIT_TURN;
-    if ((here > 0 && here < all && !is_split) || has_new_fit)
+    if ((here > 0 && here < all && !is_split) || has_missed_part || has_new_fit)
         part = NAN;
     bool is_alike = fabs(part - figures->part) < PRECISION / 2;
     if (figures->wrong != NULL && figures->is_settled && is_alike)

@@ -6,6 +6,7 @@
 #include <string.h>
 #include "tests/world/client.h"
 #include "tests/world/search/delays.h"
+#include "tests/world/search/events.h"
 #include "tests/world/search/judge.h"
 #include "tests/world/search/rest.h"
 
@@ -41,6 +42,7 @@ enum cause {
     CAUSE_LATENESS, // the daemon has been astray for all of that time
     CAUSE_UNSERVED, // a device has been without work
     CAUSE_CLOCK,
+    CAUSE_OLD_TIPS, // the same, or blocks have arrived five minutes late ever since
     CAUSES_COUNT
 };
 
@@ -85,7 +87,7 @@ static const struct {
     {"daemon_late", CAUSE_LATENESS, true},
     {"miner_unserved", CAUSE_UNSERVED, false},
     {"clock", CAUSE_CLOCK, false},
-    {"old_tips", CAUSE_CLOCK, false},
+    {"old_tips", CAUSE_OLD_TIPS, false},
 };
 #define KINDS_COUNT (sizeof(kinds) / sizeof(kinds[0]))
 
@@ -194,6 +196,15 @@ static bool may_change_lender(const struct judge *judge, const struct site *site
            stage_now(judge->stage) - site->relisted_ms < away_ms;
 }
 
+// Such blocks are too young to begin the alert old_tips, but too old to end it (tip_ages.c).
+static bool may_get_old_blocks(const struct stage *stage, const struct site *site)
+{
+    const struct plan_event *delay = &stage->plan->events[PLAN_SLOT_DELAY];
+    return stage_find_event(stage, DAEMON_IS_LATE, delay->site, COIN_OWN) != NULL &&
+           delay->way == LATE_BY_FIVE_MINUTES &&
+           (delay->site == site->number || site->settings.borrows);
+}
+
 static void update_causes(const struct judge *judge, const struct site *site,
                           struct problems_memory *memory)
 {
@@ -230,6 +241,9 @@ static void update_causes(const struct judge *judge, const struct site *site,
         [CAUSE_CREDIT] = rest_is_allowed(site) || problems->may_lack_credit ||
                          (site->damaged_trees & STAGE_SHARE_TREES) != 0};
     causes[CAUSE_SOLO] = causes[CAUSE_PEER] || rest_is_allowed(site);
+    causes[CAUSE_OLD_TIPS] =
+        causes[CAUSE_CLOCK] ||
+        (problems->causes[COIN_OWN][CAUSE_OLD_TIPS].is_on && may_get_old_blocks(stage, site));
     find_device_causes(judge, site, problems, causes);
     for (enum coin coin = 0; coin < stage->coins; coin++) {
         causes[CAUSE_DAEMON] = !spell_has_lasted(&own->coins[coin].is_current, DELAY_LOOK);
