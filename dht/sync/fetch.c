@@ -21,7 +21,7 @@
 //
 // Giving up lowers the rank of the peer that proved the chain, and is no penalty. If a batch stays
 // invalid with most peers, the fault is probably in this node's own data. The share-chain is then
-// told to start the next fetch from the base.
+// told to start the next fetch from the base, unless lead.c first waits for other suppliers.
 //
 // Invariants:
 // - Batches are ordered by height, and only the first one has added anything to the share-chain.
@@ -200,10 +200,10 @@ static bool is_outvoted(const struct sync *sync, struct now now)
 static bool starts_from_base(struct sync *sync, const struct batch *batch, struct now now)
 {
     struct fetching *fetching = &sync->fetching;
+    bool is_own = fetching->chain == sync->chain;
     if (batch->links_count == 0 || sync->chain->proof_stuck == NULL ||
-        (fetching->chain == sync->chain &&
-         (!fetching->is_far_ahead || sync_lead_is_disputed(sync, now))) ||
-        !fails_with_most_peers(sync, batch, now) ||
+        (is_own && !fetching->is_far_ahead) || !fails_with_most_peers(sync, batch, now) ||
+        (is_own && sync_lead_wait_for_suppliers(sync, now)) ||
         !sync->chain->proof_stuck(fetching->proof, batch->heights[0], now))
         return false;
     if (sync_fetch_lacks_links(sync, now))

@@ -10,7 +10,8 @@
 // always counted at the same level.
 #include "dht/sync/state.h"
 
-#define DISPUTED_MS 120000
+#define SUPPLIERS_WAIT_MS  120000
+#define SUPPLIERS_AGAIN_MS 3600000 // from the start of one such wait to the next
 
 struct u256 sync_own_work(const struct sync *sync, uint32_t level)
 {
@@ -107,12 +108,18 @@ static bool has_peer_on_own_chain(const struct sync *sync)
     return false;
 }
 
-// When a partition ends, the first peer from its other side may be a faulty one. The time is
-// limited, because the peers on the own chain may have the same false data as this node.
-bool sync_lead_is_disputed(struct sync *sync, struct now now)
+// When a partition ends, the first peer from its other side may be a faulty one. No proof or claim
+// extends the wait, because the peers on the own chain may have the same false data as this node.
+bool sync_lead_wait_for_suppliers(struct sync *sync, struct now now)
 {
-    return now.mono.ms - sync->lead.progress_at.ms < DISPUTED_MS && has_peer_on_own_chain(sync) &&
-           !has_majority(sync, now);
+    struct lead *lead = &sync->lead;
+    if (!has_peer_on_own_chain(sync) || has_majority(sync, now))
+        return false;
+    if (mono_is_due(lead->next_wait_at, now)) {
+        lead->wait_until = mono_after(now.mono, SUPPLIERS_WAIT_MS);
+        lead->next_wait_at = mono_after(now.mono, SUPPLIERS_AGAIN_MS);
+    }
+    return !mono_is_due(lead->wait_until, now);
 }
 
 void sync_lead_step(struct sync *sync, struct now now)

@@ -178,6 +178,7 @@ struct lead {
     struct mono_time progress_at; // when it was first proven, or last got a link
     bool has_majority;            // most voters claim a chain that is far ahead
     bool stops_minting;
+    struct mono_time wait_until, next_wait_at; // of sync_lead_wait_for_suppliers
 };
 
 // The progress of the present proof or fetch.
@@ -279,8 +280,9 @@ struct u256 sync_own_work(const struct sync *sync, uint32_t level);
 bool sync_proven_work(const struct sync *sync, uint32_t level, struct u256 *work);
 // Sets is_better and is_far_ahead of the proof after it has grown, and remembers a lead.
 void sync_lead_compare_proof(struct sync *sync, struct now now);
-// Whether so few peers have the leading chain that others should get time to supply it.
-bool sync_lead_is_disputed(struct sync *sync, struct now now);
+// Call it when a link of the leading chain has failed. If few peers have that chain, it begins a
+// wait for others to supply the link, and returns true while that wait lasts.
+bool sync_lead_wait_for_suppliers(struct sync *sync, struct now now);
 void sync_lead_step(struct sync *sync, struct now now);
 struct mono_time sync_lead_deadline(const struct sync *sync, struct now now);
 

@@ -42,7 +42,7 @@ enum cause {
     CAUSE_LATENESS, // the daemon has been astray for all of that time
     CAUSE_UNSERVED, // a device has been without work
     CAUSE_CLOCK,
-    CAUSE_OLD_TIPS, // the same, or blocks have arrived five minutes late ever since
+    CAUSE_OLD_TIPS, // a wrong clock, or blocks five minutes late since it was corrected
     CAUSES_COUNT
 };
 
@@ -196,7 +196,7 @@ static bool may_change_lender(const struct judge *judge, const struct site *site
            stage_now(judge->stage) - site->relisted_ms < away_ms;
 }
 
-// Such blocks are too young to begin the alert old_tips, but too old to end it (tip_ages.c).
+// Blocks that are five minutes late neither begin nor end the alert old_tips (tip_ages.c).
 static bool may_get_old_blocks(const struct stage *stage, const struct site *site)
 {
     const struct plan_event *delay = &stage->plan->events[PLAN_SLOT_DELAY];

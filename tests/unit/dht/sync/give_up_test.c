@@ -6,7 +6,8 @@
 #define ROUND_MS    5000
 #define STALLED_MS  5000
 #define OUTVOTED_MS 30000
-#define DISPUTED_MS 120000
+#define WAIT_MS     120000
+#define HOUR_MS     3600000
 
 static bool goes_on_after(struct script *script, int64_t ms)
 {
@@ -97,6 +98,7 @@ UNIT_TEST(only_peers_that_claim_more_and_serve_the_batch_vote_on_a_start_from_th
           script_set_up, script_tear_down)
 {
     struct script *script = *state;
+    script->sync->lead.next_wait_at = MONO_NEVER; // the next test has the wait for suppliers
     for (size_t voters = 0; voters <= 4; voters += 4) {
         script_claim(script, script->b, SCRIPT_HEIGHT);
         script_claim(script, script->c, SCRIPT_HEIGHT);
@@ -124,15 +126,20 @@ UNIT_TEST(start_from_the_base_waits_while_most_peers_are_on_the_own_chain, scrip
 {
     struct script *script = *state;
     script_set_own(script, 9);
-    script->sync->lead.progress_at = script->now.mono;
     script_claim(script, script->b, 9);
     assert_true(is_stuck_with(script, 5, true));
     script_claim(script, script->c, 9);
-    assert_false(is_stuck_with(script, 1, true));
-    script->now.mono.ms += DISPUTED_MS - 1;
-    assert_false(is_stuck_with(script, 1, true));
-    script->now.mono.ms++;
-    assert_true(is_stuck_with(script, 1, true));
+    for (unsigned hour = 0; hour < 2; hour++) {
+        assert_false(is_stuck_with(script, 1, true));
+        script->now.mono.ms += WAIT_MS - 1;
+        script->sync->lead.progress_at = script->now.mono; // as after a new proof
+        assert_false(is_stuck_with(script, 1, true));
+        script->now.mono.ms++;
+        assert_true(is_stuck_with(script, 1, true));
+        script->now.mono.ms += HOUR_MS - WAIT_MS - 1;
+        assert_true(is_stuck_with(script, 1, true));
+        script->now.mono.ms++;
+    }
 }
 
 UNIT_TEST(chain_beside_the_own_one_may_be_stuck_whatever_its_lead, script_set_up, script_tear_down)
