@@ -56,16 +56,29 @@ static uint64_t fail_record(const struct sample *sample, uint32_t record)
     return fail_bytes(sample, offset, offset + 1);
 }
 
-static void expect_rescue(struct sample *sample, enum store_table table, const char *kept,
-                          uint64_t inode)
+static void expect_new_file(struct sample *sample, enum store_table table, const char *kept,
+                            uint64_t inode)
 {
     struct store_notice notice = sample_await_notice(sample, STORE_REPAIRED);
     assert_int_equal(notice.lost_tables, 1 << table);
-    assert_true((sample_marks(sample->store) & 1 << table) != 0);
     assert_string_equal(notice.kept, kept);
     assert_int_equal(inode_of(sample, kept), inode);
     assert_int_not_equal(inode_of(sample, "store.mdb"), inode);
+}
+
+static void expect_small_loss(struct sample *sample, enum store_table table)
+{
+    assert_true((sample_marks(sample->store) & 1 << table) != 0);
     assert_in_range(sample_count(sample->store, 0, END), END - END / 16, END - 1);
+}
+
+// After the start, every read is late on a system without RWF_NOWAIT, such as an emulator.
+static enum found await_record(struct store *store, uint32_t record)
+{
+    enum found found;
+    while ((found = sample_get(store, record)) == FOUND_LATER)
+        sched_yield();
+    return found;
 }
 
 static struct lmdb_committer *open_committer(struct sample *sample)
@@ -117,7 +130,8 @@ UNIT_TEST(commit_that_needs_an_unreadable_page_rescues_the_file, set_up, sample_
     uint64_t inode = fail_record(sample, SHARE);
     sample_remove(sample->store, SHARE, SHARE + 1);
     assert_true(store_settle(sample->store, SETTLE_MS));
-    expect_rescue(sample, STORE_SHARES, STORE_KEPT_NAME, inode);
+    expect_new_file(sample, STORE_SHARES, STORE_KEPT_NAME, inode);
+    expect_small_loss(sample, STORE_SHARES);
 }
 
 UNIT_TEST(late_read_of_an_unreadable_page_leads_to_a_rescue, set_up, sample_tear_down)
@@ -130,7 +144,12 @@ UNIT_TEST(late_read_of_an_unreadable_page_leads_to_a_rescue, set_up, sample_tear
     while (store_reading(sample->store) == STORE_WAITING)
         sched_yield();
     assert_int_not_equal(sample_get(sample->store, BLOCK), FOUND_YES); // as after a wake-up
-    expect_rescue(sample, STORE_BLOCKS, STORE_KEPT_NAME, inode);
+    expect_new_file(sample, STORE_BLOCKS, STORE_KEPT_NAME, inode);
+    assert_int_equal(await_record(sample->store, BLOCK), FOUND_NO);
+    assert_int_equal(await_record(sample->store, SHARE), FOUND_YES);
+    sample_close(sample);
+    sample_open(sample);
+    expect_small_loss(sample, STORE_BLOCKS);
 }
 
 UNIT_TEST(first_and_latest_old_file_are_kept, set_up, sample_tear_down)
@@ -141,8 +160,9 @@ UNIT_TEST(first_and_latest_old_file_are_kept, set_up, sample_tear_down)
         uint64_t inode = fail_record(sample, SHARE + i);
         first = i == 0 ? inode : first;
         sample_open(sample);
-        expect_rescue(sample, STORE_SHARES + i, i == 0 ? STORE_KEPT_NAME : STORE_KEPT_LATER_NAME,
-                      inode);
+        expect_new_file(sample, STORE_SHARES + i, i == 0 ? STORE_KEPT_NAME : STORE_KEPT_LATER_NAME,
+                        inode);
+        expect_small_loss(sample, STORE_SHARES + i);
         assert_int_equal(inode_of(sample, STORE_KEPT_NAME), first);
         sample_close(sample);
     }
@@ -159,7 +179,8 @@ UNIT_TEST(file_is_replaced_only_when_it_is_kept_and_is_kept_only_once, set_up, s
     assert_false(sample_try_to_open(sample, 0));
     fake_system()->rename_error = 0;
     sample_open(sample);
-    expect_rescue(sample, STORE_SHARES, STORE_KEPT_NAME, inode);
+    expect_new_file(sample, STORE_SHARES, STORE_KEPT_NAME, inode);
+    expect_small_loss(sample, STORE_SHARES);
     assert_int_equal(inode_of(sample, STORE_KEPT_LATER_NAME), 0);
 }
 
@@ -266,8 +287,7 @@ UNIT_TEST(file_system_without_links_keeps_the_file_wherever_the_rescue_ends, set
         assert_int_equal(inode_of(sample, "store.mdb") == 0, renames == 1);
         fake_system()->rename_error = 0;
         sample_open(sample);
-        assert_true((sample_marks(sample->store) & 1 << STORE_SHARES) != 0);
-        assert_in_range(sample_count(sample->store, 0, END), END - END / 16, END - 1);
+        expect_small_loss(sample, STORE_SHARES);
         assert_int_equal(inode_of(sample, STORE_KEPT_NAME), inode);
         sample_close(sample);
         assert_int_equal(unlink(test_folder_file(&sample->folder, STORE_KEPT_NAME, kept)), 0);
