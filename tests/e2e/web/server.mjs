@@ -171,8 +171,9 @@ async function judgeTls({ pool, daemon }) {
 
 export async function judgeServer(scene) {
     const place = { port: scene.port };
-    await part('many readers', () => judgeManyReaders(place));
     await part('a flood', () => judgeFlood(place, scene.node));
     await part('a crowd', () => judgeCrowd('in the clear', place));
     await part('TLS', () => judgeTls(scene));
+    // Last, because closed readers keep their places until the server has noticed.
+    await part('many readers', () => judgeManyReaders(place));
 }
