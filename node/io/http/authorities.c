@@ -109,8 +109,10 @@ static void run(void *data, struct net_call *call)
     // May fail: a container may have only the operator's certificates.
     (void)load_file(reading->store, path);
     reading->unreadable = load_own(reading->store);
-    if (sk_X509_OBJECT_num(X509_STORE_get0_objects(reading->store)) > 0 &&
-        X509_STORE_set_flags(reading->store, FLAGS) == 1)
+    STACK_OF(X509) *certificates = X509_STORE_get1_all_certs(reading->store);
+    int count = sk_X509_num(certificates);
+    sk_X509_pop_free(certificates, X509_free);
+    if (count > 0 && X509_STORE_set_flags(reading->store, FLAGS) == 1)
         return;
     X509_STORE_free(reading->store);
     reading->store = NULL;
