@@ -235,15 +235,18 @@ static const char *find_unreadable(void)
     return variable;
 }
 
-void authorities_advise(const struct authorities *authorities, char *text, size_t capacity)
+void authorities_advise(const struct authorities *authorities, void *easy, char *text,
+                        size_t capacity)
 {
     const char *variable = authorities != NULL ? authorities->unreadable : find_unreadable();
     size_t size = strlen(text);
     char *end = text + size;
-    // libcurl has one error code for all of these.
-    if (strstr(text, "subject name") != NULL)
+    long code = X509_V_OK;
+    curl_easy_getinfo(easy, CURLINFO_SSL_VERIFYRESULT, &code);
+    // libcurl checks the name itself, so a wrong name has no specific code of OpenSSL.
+    if (code == X509_V_OK || code == X509_V_ERR_UNSPECIFIED)
         snprintf(end, capacity - size, "; use a host name or address that the certificate names");
-    else if (strstr(text, "expired") != NULL || strstr(text, "not yet valid") != NULL)
+    else if (code == X509_V_ERR_CERT_HAS_EXPIRED || code == X509_V_ERR_CERT_NOT_YET_VALID)
         snprintf(end, capacity - size, "; check the clock, or have the certificate renewed");
     else if (variable != NULL)
         snprintf(end, capacity - size, "; cannot read a certificate from %s=%s", variable,

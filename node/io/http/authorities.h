@@ -23,9 +23,10 @@ void authorities_use(struct authorities *authorities, void *easy);
 // Like authorities_use, for a request that runs on a thread of its own, and reads the certificates
 // there.
 void authorities_use_on_thread(void *easy);
-// Appends the remedy to libcurl's text for a refused certificate. `authorities` is NULL after
-// authorities_use_on_thread; the call then reads the disk.
-void authorities_advise(const struct authorities *authorities, char *text, size_t capacity);
+// Appends the remedy to libcurl's text for a certificate that the request `easy` has refused.
+// `authorities` is NULL after authorities_use_on_thread; the call then reads the disk.
+void authorities_advise(const struct authorities *authorities, void *easy, char *text,
+                        size_t capacity);
 // Call it before any use of OpenSSL, which then frees nothing when the process exits. The node does
 // not wait for a thread that reads certificates or connects, so that thread may still run then.
 void authorities_outlast_exit(void);

@@ -112,7 +112,7 @@ static void finish(struct http_exchange *exchange, CURLcode code)
     if (answer.result == HTTP_TLS_FAILED)
         authorities_doubt(exchange->client->authorities);
     if (code == CURLE_PEER_FAILED_VERIFICATION)
-        authorities_advise(exchange->client->authorities, exchange->detail,
+        authorities_advise(exchange->client->authorities, exchange->easy, exchange->detail,
                            sizeof(exchange->detail));
     if (answer.result == HTTP_OK)
         answer.status = (int)status;

@@ -94,7 +94,7 @@ static void run(void *data, struct net_call *call)
     (void)client_route_explain(&dial->route, dial->easy, (int)dial->result, dial->detail,
                                sizeof(dial->detail));
     if (dial->result == CURLE_PEER_FAILED_VERIFICATION)
-        authorities_advise(NULL, dial->detail, sizeof(dial->detail));
+        authorities_advise(NULL, dial->easy, dial->detail, sizeof(dial->detail));
 }
 
 static const char *error_text(const struct stream_dial *dial, CURLcode code)

@@ -149,13 +149,14 @@ static bool has_smtp(void)
 
 // Describes a failure. If the server has refused the mail, its reply is kept, because it is more
 // specific than libcurl's error.
-static void explain(CURLcode result, char detail[CURL_ERROR_SIZE], struct mail_answer *answer)
+static void explain(CURL *easy, CURLcode result, char detail[CURL_ERROR_SIZE],
+                    struct mail_answer *answer)
 {
     const char *text = detail[0] != '\0' ? detail : curl_easy_strerror(result);
     if (answer->status >= 400)
         return;
     if (result == CURLE_PEER_FAILED_VERIFICATION)
-        authorities_advise(NULL, detail, CURL_ERROR_SIZE);
+        authorities_advise(NULL, easy, detail, CURL_ERROR_SIZE);
     if (result == CURLE_USE_SSL_FAILED)
         text = "the server offers no STARTTLS, and the password is sent only over TLS";
     answer->status = 0;
@@ -181,7 +182,7 @@ struct mail_answer mail_send(const struct mail *mail)
     struct mail_answer answer = transfer.answer; // before the reply to QUIT
     answer.is_accepted = result == CURLE_OK;
     if (!answer.is_accepted)
-        explain(result, detail, &answer);
+        explain(easy, result, detail, &answer);
     curl_easy_cleanup(easy);
     curl_slist_free_all(to);
     explicit_bzero(&transfer.route, sizeof(transfer.route));

@@ -7,10 +7,15 @@
 #include <gnutls/x509.h>
 #include <pthread.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
+#include <time.h>
 #include <unistd.h>
+#include "tests/support/test_folder.h"
 #include "tests/support/unit.h"
+
+#define NEVER ((time_t)(-1))
 
 struct server {
     int listener;
@@ -167,8 +172,8 @@ UNIT_TEST(name_that_only_begins_like_this_machine_gets_no_plain_password)
     }
 }
 
-// Self-signed and for another name, like that of a new Postfix.
-static gnutls_certificate_credentials_t make_certificate(void)
+// Self-signed and for attic.localhost, like that of a new Postfix.
+static gnutls_certificate_credentials_t make_certificate(time_t from, time_t until)
 {
     gnutls_x509_privkey_t key;
     gnutls_x509_crt_t own;
@@ -180,8 +185,9 @@ static gnutls_certificate_credentials_t make_certificate(void)
     gnutls_x509_crt_set_version(own, 3);
     gnutls_x509_crt_set_serial(own, "\1", 1);
     gnutls_x509_crt_set_dn(own, "CN=attic", NULL);
-    gnutls_x509_crt_set_activation_time(own, 1);
-    gnutls_x509_crt_set_expiration_time(own, (time_t)-1);
+    gnutls_x509_crt_set_subject_alternative_name(own, GNUTLS_SAN_DNSNAME, "attic.localhost");
+    gnutls_x509_crt_set_activation_time(own, from);
+    gnutls_x509_crt_set_expiration_time(own, until);
     gnutls_x509_crt_set_key(own, key);
     assert_int_equal(gnutls_x509_crt_sign2(own, own, key, GNUTLS_DIG_SHA256, 0), 0);
     gnutls_certificate_allocate_credentials(&certificate);
@@ -193,7 +199,7 @@ static gnutls_certificate_credentials_t make_certificate(void)
 
 UNIT_TEST(certificate_is_checked_only_where_a_password_leaves_the_machine)
 {
-    struct server relay = {.has_starttls = true, .certificate = make_certificate()};
+    struct server relay = {.has_starttls = true, .certificate = make_certificate(1, NEVER)};
     struct server near = relay, far = relay, far_with_password = relay;
     far.host = far_with_password.host = "mail.localhost";
     far.has_no_account = true;
@@ -203,6 +209,34 @@ UNIT_TEST(certificate_is_checked_only_where_a_password_leaves_the_machine)
     assert_non_null(strstr(send_to(&far_with_password).text, "certificate"));
     assert_null(strstr(far_with_password.received, "AUTH"));
     gnutls_certificate_free_credentials(relay.certificate);
+}
+
+static void assert_remedy(const char *host, time_t from, time_t until, const char *remedy)
+{
+    struct server server = {
+        .host = host, .has_starttls = true, .certificate = make_certificate(from, until)};
+    const struct test_folder folder = test_folder_new();
+    char path[TEST_PATH_SIZE];
+    gnutls_datum_t der;
+    assert_int_equal(gnutls_certificate_get_crt_raw(server.certificate, 0, 0, &der), 0);
+    FILE *file = fopen(test_folder_file(&folder, "attic.der", path), "w");
+    assert_non_null(file);
+    assert_int_equal(fwrite(der.data, der.size, 1, file), 1);
+    fclose(file);
+    setenv("SSL_CERT_FILE", path, 1);
+    const struct mail_answer answer = send_to(&server);
+    unsetenv("SSL_CERT_FILE");
+    test_folder_remove(&folder);
+    gnutls_certificate_free_credentials(server.certificate);
+    if (strstr(answer.text, remedy) == NULL)
+        fail_msg("\"%s\" lacks \"%s\"", answer.text, remedy);
+}
+
+UNIT_TEST(trusted_certificate_with_a_wrong_name_or_date_gets_its_remedy)
+{
+    assert_remedy("mail.localhost", 1, NEVER, "; use a host name");
+    assert_remedy("attic.localhost", 1, 2, "; check the clock");
+    assert_remedy("attic.localhost", time(NULL) + 86400, NEVER, "; check the clock");
 }
 
 static bool *is_minimal(void)
