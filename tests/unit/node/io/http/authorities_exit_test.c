@@ -7,21 +7,33 @@
 #include "node/io/http/authorities.h"
 #include "tests/support/unit.h"
 
-static void on_cleanup(void)
+static bool *is_exiting(void)
 {
-    _exit(EXIT_FAILURE);
+    static bool value;
+    return &value;
 }
 
-static int status_of_exit(bool is_prepared)
+static void on_free(void *memory, const char *file, int line)
+{
+    (void)file;
+    (void)line;
+    if (*is_exiting() && memory != NULL)
+        _exit(EXIT_FAILURE);
+    free(memory);
+}
+
+static int status_of_exit(bool is_cleaned_up)
 {
     int status;
     assert_int_equal(fflush(NULL), 0);
     pid_t child = fork();
     if (child == 0) {
-        if (is_prepared)
-            authorities_outlast_exit();
+        CRYPTO_set_mem_functions(NULL, NULL, on_free);
+        authorities_outlast_exit();
         OPENSSL_init_crypto(OPENSSL_INIT_ADD_ALL_DIGESTS, NULL);
-        OPENSSL_atexit(on_cleanup);
+        *is_exiting() = true;
+        if (is_cleaned_up)
+            OPENSSL_cleanup();
         exit(EXIT_SUCCESS);
     }
     assert_int_equal(waitpid(child, &status, 0), child);
@@ -30,6 +42,6 @@ static int status_of_exit(bool is_prepared)
 
 UNIT_TEST(exit_frees_nothing_that_an_abandoned_thread_may_use)
 {
-    assert_int_not_equal(status_of_exit(false), 0);
-    assert_int_equal(status_of_exit(true), 0);
+    assert_int_not_equal(status_of_exit(true), 0);
+    assert_int_equal(status_of_exit(false), 0);
 }
