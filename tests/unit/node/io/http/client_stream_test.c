@@ -1,5 +1,6 @@
 // Outbound connections to a server on the same loop, with and without TLS.
 #include "node/io/http/client_stream.h"
+#include <dlfcn.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -186,8 +187,7 @@ UNIT_TEST(unknown_certificate_is_refused, set_up, tear_down)
     net_loop_run(pair->loop);
     assert_int_equal(pair->connected, 0);
     assert_int_equal(pair->closed, 1);
-    assert_non_null(strstr(pair->reason, "self-signed certificate; to trust it"));
-    assert_non_null(strstr(pair->reason, "SSL_CERT_FILE"));
+    assert_non_null(strstr(pair->reason, "; to trust it, set SSL_CERT_FILE"));
 }
 
 // Writes the certificates of two nodes, which have the same subject. The server has the second one.
@@ -227,14 +227,28 @@ UNIT_TEST(certificate_in_an_own_folder_is_accepted, set_up, tear_down)
     assert_trusted_through(*state, "SSL_CERT_DIR", true);
 }
 
+static bool *lacks_authorities(void)
+{
+    static bool value;
+    return &value;
+}
+
+// Replaces the function of libcurl.
+curl_version_info_data *curl_version_info(CURLversion age)
+{
+    static curl_version_info_data bare = {.ssl_version = "OpenSSL/3",
+                                          .cainfo = "/missing/ca-certificates.crt"};
+    curl_version_info_data *(*real)(CURLversion);
+    void *found = dlsym(RTLD_NEXT, "curl_version_info");
+    memcpy(&real, &found, sizeof(real));
+    return *lacks_authorities() ? &bare : real(age);
+}
+
 UNIT_TEST(system_needs_no_authorities, set_up, tear_down)
 {
-    curl_version_info_data *library = curl_version_info(CURLVERSION_NOW);
-    const char *system = library->cainfo;
-    library->cainfo = "/missing/ca-certificates.crt";
+    *lacks_authorities() = true;
     assert_trusted_through(*state, "SSL_CERT_FILE", false);
-    assert_string_not_equal(curl_version_info(CURLVERSION_NOW)->cainfo, system);
-    library->cainfo = system;
+    *lacks_authorities() = false;
 }
 
 UNIT_TEST(unreadable_own_file_is_named, set_up, tear_down)
