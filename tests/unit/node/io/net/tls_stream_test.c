@@ -4,7 +4,6 @@
 #include <netinet/in.h>
 #include <netinet/tcp.h>
 #include <pthread.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
@@ -33,7 +32,7 @@ struct client {
     size_t size;
     char bytes[LARGE_SIZE];
     bool is_resumed;
-    char cipher[128];
+    gnutls_sign_algorithm_t signature; // of the server
 };
 
 struct tls_pair {
@@ -84,9 +83,7 @@ static void talk(struct client *client, gnutls_session_t session)
         // A session ticket is reported as GNUTLS_E_AGAIN.
     } while (client->last == GNUTLS_E_AGAIN ||
              (client->last > 0 && (client->wanted == 0 || client->size < client->wanted)));
-    char *description = gnutls_session_get_desc(session);
-    snprintf(client->cipher, sizeof(client->cipher), "%s", description);
-    gnutls_free(description);
+    client->signature = (gnutls_sign_algorithm_t)gnutls_sign_algorithm_get(session);
     client->is_resumed = gnutls_session_is_resumed(session) != 0;
     gnutls_free(client->ticket.data);
     gnutls_session_get_data2(session, &client->ticket);
@@ -237,7 +234,7 @@ UNIT_TEST(both_versions_work_with_and_without_server_name)
         run(pair, client);
         assert_int_equal(client->result, 0);
         assert_memory_equal(client->bytes, "hello", 5);
-        assert_non_null(strstr(client->cipher, "ECDSA"));
+        assert_int_equal(gnutls_sign_get_pk_algorithm(client->signature), GNUTLS_PK_ECDSA);
         assert_int_equal(pair->tcp.server.closed_count, 1);
         assert_int_equal(pair->refused_count, 0);
         client_free(client);
@@ -293,7 +290,6 @@ UNIT_TEST(refusals_name_the_cause)
         bool is_checking;
         enum tls_refusal refusal;
     } cases[] = {
-        {"NORMAL:-VERS-ALL:+VERS-TLS1.1:%COMPAT", false, TLS_REFUSED_VERSION},
         {TLS_1_2 ":-KX-ALL:+RSA", false, TLS_REFUSED_CIPHERS},
         {TLS_1_2 ":-KX-ALL:+ECDHE-RSA", false, TLS_REFUSED_CIPHERS},
         {TLS_1_2, true, TLS_REFUSED_CERTIFICATE},
@@ -311,6 +307,24 @@ UNIT_TEST(refusals_name_the_cause)
         client_free(client);
         close_pair(pair);
     }
+}
+
+// The system's policy may forbid GnuTLS to send this ClientHello (RFC 4346, 7.4.1.2).
+UNIT_TEST(tls_1_1_is_refused)
+{
+    static const char hello[] = "\x16\3\1\0\x2d" // record of 45 bytes
+                                "\1\0\0\x29\3\2" // ClientHello of 41 bytes, TLS 1.1
+                                "0123456789abcdef0123456789abcdef\0" // random, no session
+                                "\0\2\xc0\x09\1\0"; // ECDHE-ECDSA-AES128-SHA, no compression
+    struct tls_pair *pair = open_pair(echo);
+    int client = plain_client(net_listener_port(pair->tcp.listener));
+    assert_int_equal(send(client, hello, sizeof(hello) - 1, 0), sizeof(hello) - 1);
+    shutdown(client, SHUT_WR);
+    net_loop_run(pair->tcp.loop);
+    close(client);
+    assert_int_equal(pair->refused_count, 1);
+    assert_int_equal(pair->refusal, TLS_REFUSED_VERSION);
+    close_pair(pair);
 }
 
 static void reset_on_first(void *context, struct net_connection *connection, const uint8_t *data,
