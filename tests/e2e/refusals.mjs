@@ -5,7 +5,7 @@ import { chmodSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'n
 import { createServer } from 'node:http';
 import { join } from 'node:path';
 import { Devchain } from './lib/daemons.mjs';
-import { BIN, Process, folder, freePort, runCommand } from './lib/processes.mjs';
+import { BIN, Process, folder, freePort, runCommand, strerror } from './lib/processes.mjs';
 import { newPool, shoal } from './lib/shoal.mjs';
 import { SmallDisk } from './lib/small_disk.mjs';
 import { WAIT_S, check, checkEqual, part, script, skip, waitFor } from './lib/checks.mjs';
@@ -20,9 +20,11 @@ const KEY = '0123456789abcdef'.repeat(4);
 for (const name of Object.keys(process.env).filter((key) => key.startsWith('SHOAL_')))
     delete process.env[name];
 
+const literal = (text) => new RegExp(text.replace(/[.*+?^${}()|[\]\\]/g, '\\$&'));
+
 // key, values that are wrong, what the sentence must hold besides key and value
 const WRONG_VALUES = [
-    ['config', ['/nowhere/shoal.ini'], /No such file/],
+    ['config', ['/nowhere/shoal.ini'], literal(strerror('ENOENT'))],
     ['node-name', ['hall 2', 'n'.repeat(64)], /at most 63 letters/],
     ['leave-pool', ['an id'], /16 digits/],
     ['seed', ['8400', `here:8400/${'0'.repeat(63)}`, `here:/${KEY}`, `:1/${KEY}`,
@@ -112,8 +114,6 @@ async function refuses(name, args, status, patterns, options = {}) {
           `status ${code}, said "${said.slice(0, 400)}"`);
 }
 
-const literal = (text) => new RegExp(text.replace(/[.*+?^${}()|[\]\\]/g, '\\$&'));
-
 // As a flag, in the environment and in a file, for the values of one key.
 async function wrongValues(good, [key, values, hint]) {
     for (const value of values) {
@@ -183,7 +183,7 @@ async function wrongArguments(pool, good) {
         ['a flag twice', ['node', ...good(''), '--log-level=info', '--log-level=warn'], MISUSED,
          [/log-level/]],
         ['a pool file that is not there', ['node', ...good('pool'), '--pool=/nowhere/pool'],
-         FAILED, [/pool/, /\/nowhere\/pool/, /No such file/]],
+         FAILED, [/pool/, /\/nowhere\/pool/, literal(strerror('ENOENT'))]],
         ['a data directory that cannot be made', ['node', ...good('data'), '--data=/proc/x/y'],
          FAILED, [/data/, /\/proc\/x\/y/, /writable/]],
         ['a node that knows no other one', ['node', ...good(''), '--peer-listen='], FAILED,
@@ -221,7 +221,7 @@ async function wrongArguments(pool, good) {
     const through = process.getuid() === 0 ? ['setpriv', '--bounding-set=-all'] : [];
     await refuses('a data directory of another user is refused',
                   ['node', ...good('data'), `--data=${locked}`], FAILED,
-                  [/data/, literal(locked), /Permission denied/, /sudo/], { through });
+                  [/data/, literal(locked), literal(strerror('EACCES')), /sudo/], { through });
 }
 
 async function poolFiles() {
@@ -279,9 +279,9 @@ async function otherBreaks(checkFile, text, pool, path) {
     await checkFile('a file cut off', text({}).slice(0, -40), []);
     await checkFile('a huge file', `# ${'x'.repeat(200000)}\n${text({})}`, []);
     await refuses('pool file: a folder is refused', ['pool', 'check', folder('broken')], FAILED,
-                  [/Is a directory/]);
+                  [literal(strerror('EISDIR'))]);
     await refuses('pool file: none is refused', ['pool', 'check', '/nowhere/pool'], FAILED,
-                  [/No such file/]);
+                  [literal(strerror('ENOENT'))]);
     // And what is not broken, written in other ways, is the same pool.
     writeFileSync(path, text({}).split('\n').reverse().join('\r\n').replaceAll(' = ', '\t=  ')
         .replace('\r\n', '\r\n  # a comment = 1\r\n\r\n'));

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { shoalWithInput } from './lib/api_client.mjs';
 import { WatchedPage, withBrowser } from './lib/browser.mjs';
 import { Scene } from './lib/devchain_scene.mjs';
-import { BIN, Process, TOP, folder, freePort, runCommand } from './lib/processes.mjs';
+import { BIN, Process, TOP, folder, freePort, runCommand, strerror } from './lib/processes.mjs';
 import { signIn } from './lib/settings_steps.mjs';
 import { ADMIN_PASSWORD, PHONE, codeInLog } from './lib/setup.mjs';
 import { Node, readPoolFile, shoal } from './lib/shoal.mjs';
@@ -112,7 +112,7 @@ async function judgeFullDisk() {
     const before = contentOf(data);
     const full = await shoal('restore', backup, '--data', data, '--replace');
     check('a restore to a full disk fails',
-          full.code === 1 && /No space/.test(full.error), full.error);
+          full.code === 1 && full.error.includes(strerror('ENOSPC')), full.error);
     checkEqual('the data stays', contentOf(data), before);
     disk.empty();
     const { code, error } = await shoal('restore', backup, '--data', data, '--replace');

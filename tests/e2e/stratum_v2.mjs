@@ -5,7 +5,7 @@ import { addressOf } from './lib/addresses.mjs';
 import { reversed, sha256d } from './lib/bytes.mjs';
 import { Devchain } from './lib/daemons.mjs';
 import { expand } from './lib/payout.mjs';
-import { BIN, folder, runCommand } from './lib/processes.mjs';
+import { BIN, folder, runCommand, strerror } from './lib/processes.mjs';
 import { EASY_BITS, poolOn } from './lib/scene.mjs';
 import { Node, shoal } from './lib/shoal.mjs';
 import { V2Miner, headerOf, merkleRootOf } from './lib/stratum_v2.mjs';
@@ -226,7 +226,7 @@ async function judgeOfflineMistakes({ node }, server) {
         [['sign', 'authority.key', key], 'another kind of key'],
         [['sign', 'authority.key', server, '--for', '90'], 'such as 90d'],
         [['sign', 'node.cert', server], 'is not an authority key'],
-        [['sign', 'missing.key', server], 'No such file'],
+        [['sign', 'missing.key', server], strerror('ENOENT')],
     ];
     for (const [args, words] of mistakes) {
         const { code, out, error } = await offline(...args);

@@ -77,7 +77,7 @@ async function judgeBundle(machine) {
     check(`${machine.name}: and a mail server`, server.received.includes('EHLO'));
     const page = execFileSync('openssl', ['s_client', '-quiet', '-connect', '127.0.0.1:8443'],
                               { input: 'GET /livez HTTP/1.0\r\n\r\n', stdio: 'pipe' });
-    check(`${machine.name}: the dashboard has TLS`, String(page).includes('200 OK'), page);
+    check(`${machine.name}: the dashboard has TLS`, String(page).includes(' 200 '), page);
     const { code, error } =
         await machine.run('shoal', 'payouts', '--csv', '--zone=Europe/London', '--data=/plain');
     check(`${machine.name}: time zones are known`, code === 0, error);

@@ -1,6 +1,6 @@
 // Processes under test. Each uses free loopback ports and has a log file. All end with the script,
 // even if it fails. Sanitizers of all processes write their reports to the folder of the logs.
-import { spawn } from 'node:child_process';
+import { execFileSync, spawn } from 'node:child_process';
 import { connect, createServer } from 'node:net';
 import { appendFileSync, closeSync, existsSync, mkdirSync, mkdtempSync, openSync, readFileSync,
          readdirSync, rmSync } from 'node:fs';
@@ -250,3 +250,9 @@ export async function stopAll() {
 process.on('exit', killAll);
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'])
     process.on(signal, () => process.exit(1));
+
+/** The C library's text for an error such as 'ENOENT'. Node.js has only the texts of libuv. */
+export function strerror(name) {
+    const program = `import errno, os; print(os.strerror(errno.${name}))`;
+    return execFileSync('python3', ['-c', program], { encoding: 'utf8' }).trim();
+}

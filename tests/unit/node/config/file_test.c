@@ -1,5 +1,6 @@
 // The INI file: syntax, encodings and errors.
 #include "node/config/config.h"
+#include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -293,17 +294,18 @@ UNIT_TEST(unreadable_file_of_certificates_is_a_warning, set_up, tear_down)
     bool is_read = READ(fixture, "--pool", "p", "--daemon", "http://a");
     unsetenv("SSL_CERT_FILE");
     assert_true(is_read);
-    assert_non_null(
-        strstr(fixture->config.warnings.items[0].text, "\"/nowhere/own.pem\": No such"));
+    assert_non_null(strstr(fixture->config.warnings.items[0].text, "\"/nowhere/own.pem\": "));
+    assert_non_null(strstr(fixture->config.warnings.items[0].text, strerror(ENOENT)));
 }
 
 UNIT_TEST(file_that_cannot_be_read_is_named, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     assert_false(READ(fixture, "--config", "/nowhere/shoal.conf"));
-    assert_says(fixture, "config: cannot read \"/nowhere/shoal.conf\": No such file");
+    assert_says(fixture, "config: cannot read \"/nowhere/shoal.conf\": ");
+    assert_says(fixture, strerror(ENOENT));
     assert_false(READ(fixture, "--config", "/tmp"));
-    assert_says(fixture, "Is a directory");
+    assert_says(fixture, strerror(EISDIR));
 }
 
 UNIT_TEST(file_larger_than_any_configuration_is_refused, set_up, tear_down)

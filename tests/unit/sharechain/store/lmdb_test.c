@@ -2,6 +2,7 @@
 // store_test.c tests the common behaviour; fault_test.c and tests/e2e test failing disks.
 #include "sharechain/store/store.h"
 
+#include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
 #include <lmdb.h>
@@ -137,7 +138,7 @@ UNIT_TEST(folder_that_cannot_be_made_is_named, set_up, tear_down)
     const struct test_folder *folder = *state;
     char path[TEST_PATH_SIZE];
     test_folder_file(folder, "missing/store", path);
-    assert_refused(path, "No such file or directory", "create it manually");
+    assert_refused(path, strerror(ENOENT), "create it manually");
 }
 
 UNIT_TEST(file_in_place_of_the_folder_is_named, set_up, tear_down)
@@ -147,7 +148,7 @@ UNIT_TEST(file_in_place_of_the_folder_is_named, set_up, tear_down)
     int fd = open(path, O_WRONLY | O_CREAT, 0600);
     assert_true(fd >= 0);
     close(fd);
-    assert_refused(path, "Not a directory", "must be a directory");
+    assert_refused(path, strerror(ENOTDIR), "must be a directory");
 }
 
 static void write_file(const struct test_folder *folder, const char *name, int byte, size_t size)

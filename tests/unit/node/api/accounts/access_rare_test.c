@@ -1,5 +1,6 @@
 // Sessions, tokens and second factors in rare cases: of other accounts, in full tables, or with
 // files that cannot be replaced.
+#include <errno.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -325,7 +326,7 @@ UNIT_TEST(change_without_its_line_in_the_log_leaves_no_file, access_fixture_open
     assert_null(fixture->access);
     assert_int_equal(rmdir(fixture->audit_path), 0);
     assert_null(access_open("/nonexistent", &fixture->env, &fixture->error));
-    assert_non_null(strstr(fixture->error.text, "No such file"));
+    assert_non_null(strstr(fixture->error.text, strerror(ENOENT)));
 }
 
 UNIT_TEST(file_that_cannot_be_replaced_is_logged_as_a_failure, access_fixture_open,

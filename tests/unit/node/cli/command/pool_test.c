@@ -1,4 +1,5 @@
 // `shoal pool` without a coin daemon: exit status and output.
+#include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -37,7 +38,7 @@ UNIT_TEST(pool_new_writes_a_file_that_check_takes)
     assert_non_null(strstr(shown.out, "70000"));
     assert_non_null(strstr(shown.out, again));
     // An existing pool file is never overwritten: its miners would lose their pool.
-    assert_fails(&new, EXIT_FAILED, "File exists");
+    assert_fails(&new, EXIT_FAILED, strerror(EEXIST));
     unlink(path);
 }
 
@@ -213,7 +214,8 @@ UNIT_TEST(pool_check_names_file_line_and_key)
     assert_fails(&what, EXIT_FAILED, part);
     unlink(path);
     what.argv = ARGV("check", "/nowhere");
-    assert_fails(&what, EXIT_FAILED, "cannot read \"/nowhere\": No such file");
+    snprintf(part, sizeof(part), "cannot read \"/nowhere\": %s", strerror(ENOENT));
+    assert_fails(&what, EXIT_FAILED, part);
     what.argv = ARGV("show");
     assert_fails(&what, EXIT_MISUSED, "POOL is missing: shoal pool show POOL");
     what.argv = ARGV("check", "a", "b");
@@ -223,8 +225,8 @@ UNIT_TEST(pool_check_names_file_line_and_key)
     what.argv = ARGV("make");
     assert_fails(&what, EXIT_MISUSED, "shoal pool new, upgrade, show, check or secret");
     what.argv = ARGV("check", "/tmp");
-    assert_fails(&what, EXIT_FAILED,
-                 "cannot read \"/tmp\": Is a directory; Docker creates one if the file");
+    snprintf(part, sizeof(part), "cannot read \"/tmp\": %s; Docker creates one", strerror(EISDIR));
+    assert_fails(&what, EXIT_FAILED, part);
 }
 
 UNIT_TEST(secret_is_new_each_time_and_taken_by_the_configuration)

@@ -1,4 +1,5 @@
 // Address and authentication of a daemon: URLs, users, cookie files, and no secret in messages.
+#include <errno.h>
 #include <fcntl.h>
 #include <stdio.h>
 #include <string.h>
@@ -123,7 +124,7 @@ UNIT_TEST(cookie_file_is_read_and_read_again_when_the_daemon_starts_anew)
     harness_run_until(&harness, has_error);
     assert_non_null(
         strstr(harness_daemon_view(&harness, 0).error.text, "cannot read the cookie file"));
-    assert_non_null(strstr(harness_daemon_view(&harness, 0).error.text, "No such file"));
+    assert_non_null(strstr(harness_daemon_view(&harness, 0).error.text, strerror(ENOENT)));
     write_file(path, "\ufeff__cookie__:one\r\n"); // as copied by PowerShell
     harness_run_until(&harness, has_work);
 

@@ -187,7 +187,7 @@ UNIT_TEST(health_check_is_answered_with_any_host_or_none, set_up, tear_down)
         const char *answer;
     } cases[] = {
         {"GET /a HTTP/1.0\r\n\r\n", "/a 0 "},
-        {"HEAD /a HTTP/1.0\r\n\r\n", " 200 OK"},
+        {"HEAD /a HTTP/1.0\r\n\r\n", " 200 "},
         {"GET /a HTTP/1.1\r\nHost:\r\n\r\n", "/a 0 "},
         {"GET /a HTTP/1.1\r\n\r\n", " 400 "},
         {"GET /a HTTP/1.1\r\nHost: LocalHost.:80\r\n\r\n", "/a 0 "},

@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <uv.h>
 #include "node/io/net/resolve.h"
 #include "node/io/net/udp.h"
 #include "tests/support/simulated_time.h"
@@ -243,6 +244,8 @@ UNIT_TEST(failure_is_that_of_the_proxy_or_of_the_target, scripted_proxy_set_up,
     dial(proxy, working);
     assert_int_equal(view_of(proxy)->unreached_count, 0);
     scripted_proxy_stop(proxy);
-    assert_non_null(strstr(dial(proxy, working).reason, "is not usable: connection refused"));
+    const struct owner refused = dial(proxy, working);
+    assert_non_null(strstr(refused.reason, "is not usable: "));
+    assert_non_null(strstr(refused.reason, uv_strerror(UV_ECONNREFUSED)));
     assert_int_equal(view_of(proxy)->state, NET_PROXY_DOWN);
 }

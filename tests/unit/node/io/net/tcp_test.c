@@ -7,6 +7,7 @@
 #include <string.h>
 #include <sys/socket.h>
 #include <unistd.h>
+#include <uv.h>
 #include "tests/support/simulated_time.h"
 #include "tests/support/unit.h"
 #include "tests/unit/node/io/net/tcp_pair.h"
@@ -88,7 +89,7 @@ UNIT_TEST(refused_connection_is_told_as_closed)
     assert_int_equal(pair.client.closed_count, 0); // events come later
     net_loop_run(pair.loop);
     assert_int_equal(pair.client.connected_count, 0);
-    assert_string_equal(pair.client.reason, "connection refused");
+    assert_string_equal(pair.client.reason, uv_strerror(UV_ECONNREFUSED));
     tcp_pair_clear(&pair);
 }
 
@@ -96,7 +97,7 @@ UNIT_TEST(refused_connection_is_told_as_closed)
 UNIT_TEST(host_that_cannot_be_connected_to_is_told_as_closed)
 {
     static const char *const hosts[] = {"localhost", "224.0.0.1"};
-    static const char *const reasons[] = {"invalid argument", "network is unreachable"};
+    static const int codes[] = {UV_EINVAL, UV_ENETUNREACH};
     for (size_t i = 0; i < sizeof(hosts) / sizeof(hosts[0]); i++) {
         struct tcp_pair pair;
         tcp_pair_init(&pair, "127.0.0.1:0", 0);
@@ -104,7 +105,7 @@ UNIT_TEST(host_that_cannot_be_connected_to_is_told_as_closed)
         tcp_pair_connect(&pair, hosts[i], 1);
         assert_int_equal(pair.client.closed_count, 0); // events come later
         net_loop_run(pair.loop);
-        assert_string_equal(pair.client.reason, reasons[i]);
+        assert_string_equal(pair.client.reason, uv_strerror(codes[i]));
         tcp_pair_clear(&pair);
     }
 }
@@ -136,7 +137,7 @@ UNIT_TEST(dialing_ends_at_its_timeout_and_may_be_ended_before)
     net_connect(pair.loop, &options, &side_events, &never);
     pair.stop_when_closed = &pair.client;
     net_loop_run(pair.loop);
-    assert_string_equal(pair.client.reason, "connection timed out");
+    assert_string_equal(pair.client.reason, uv_strerror(UV_ETIMEDOUT));
     assert_string_equal(other.reason, "closed by this node");
     assert_int_equal(never.closed_count, 0);
     tcp_pair_clear(&pair);

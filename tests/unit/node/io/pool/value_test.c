@@ -1,4 +1,5 @@
 // Files and names of built-in pools as the value of the key `pool`.
+#include <errno.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -82,9 +83,9 @@ UNIT_TEST(directory_of_that_name_is_no_file)
 
 UNIT_TEST(missing_file_never_joins_a_public_pool)
 {
-    assert_refused("./litecoin", "No such file");
+    assert_refused("./litecoin", strerror(ENOENT));
     assert_int_equal(symlink("missing", "litecoin"), 0);
-    assert_refused("litecoin", "No such file");
+    assert_refused("litecoin", strerror(ENOENT));
     assert_int_equal(unlink("litecoin"), 0);
 }
 

@@ -1,9 +1,11 @@
 // The receiver that runs a program, with real processes, and the example of the manual.
 #include "node/io/net/program.h"
 #include <arpa/inet.h>
+#include <errno.h>
 #include <fcntl.h>
 #include <poll.h>
 #include <signal.h>
+#include <string.h>
 #include <sys/prctl.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
@@ -81,7 +83,8 @@ UNIT_TEST(answer_tells_how_the_program_ended, set_up, tear_down)
     assert_non_null(strstr(fixture->answer, "must begin with a line such as #!"));
     unlink(fixture->path);
     assert_int_equal(run(fixture, "", GUARD_MS), -1);
-    assert_non_null(strstr(fixture->answer, "cannot be started: No such file"));
+    assert_non_null(strstr(fixture->answer, "cannot be started: "));
+    assert_non_null(strstr(fixture->answer, strerror(ENOENT)));
 #endif
 }
 
