@@ -17,15 +17,17 @@ import { check, checkReached, part, script, waitFor } from './lib/checks.mjs';
 
 const RELEASES = join(TOP, 'tests/released');
 const OPENAPI = join(BIN, '../openapi.json');
-// The daemons that have written the folders data/coin and data/aux of each release.
-/** @type {Record<string, {coin: string[], aux?: string[]}>} */
+// The daemons that have written the folders data/coin and data/merged of each release.
+const SCRYPT = { coin: ['--scrypt', '--bits', '1f3fffff'],
+                 merged: ['--aux', '--bits', '1f7fffff'] };
+/** @type {Record<string, {coin: string[], merged?: string[]}>} */
 const DAEMONS = {
     '7ad9790': { coin: ['--hashrate', '3M', '--spacing', '5'] },
-    '7abf79fc': { coin: ['--scrypt', '--bits', '1f3fffff'], aux: ['--aux', '--bits', '1f7fffff'] },
-    b0f5d6d9: { coin: ['--scrypt', '--bits', '1f3fffff'], aux: ['--aux', '--bits', '1f7fffff'] },
-    '6cc9c0f1': { coin: ['--scrypt', '--bits', '1f3fffff'], aux: ['--aux', '--bits', '1f7fffff'] },
-    '818c7855': { coin: ['--scrypt', '--bits', '1f3fffff'], aux: ['--aux', '--bits', '1f7fffff'] },
-    '5206a2ce': { coin: ['--scrypt', '--bits', '1f3fffff'], aux: ['--aux', '--bits', '1f7fffff'] },
+    '7abf79fc': SCRYPT,
+    b0f5d6d9: SCRYPT,
+    '6cc9c0f1': SCRYPT,
+    '818c7855': SCRYPT,
+    '5206a2ce': SCRYPT,
 };
 // The stored receivers of notifications have this port of the loopback address.
 const RECEIVERS_PORT = 42999;

@@ -53,8 +53,9 @@ def blank(text: str) -> str:
 class Tree:
     """Texts by path; paths are relative to the root, with slashes."""
 
-    def __init__(self, texts: dict[str, str]) -> None:
+    def __init__(self, texts: dict[str, str], binaries: Iterable[str] = ()) -> None:
         self.texts = texts
+        self.all_paths = sorted([*texts, *binaries])
 
     def paths(self, *endings: str) -> list[str]:
         return [path for path in sorted(self.texts) if path.endswith(endings)]
@@ -144,15 +145,15 @@ def git_paths(root: pathlib.Path, *arguments: str) -> list[str] | None:
 def repository(root: pathlib.Path) -> Tree:
     """The files in git and new ones that are not ignored; without git, all but build output."""
     paths = git_paths(root, "ls-files", "-coz", "--exclude-standard") or walked(root)
-    texts = {}
+    texts, binaries = {}, []
     for path in paths:
         try:
             texts[path] = (root / path).read_bytes().decode("utf-8")
         except FileNotFoundError:
             pass  # deleted but not committed
         except UnicodeDecodeError:
-            pass  # not a text
-    return Tree(texts)
+            binaries.append(path)
+    return Tree(texts, binaries)
 
 
 def walked(root: pathlib.Path) -> Iterator[str]:

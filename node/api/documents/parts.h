@@ -12,7 +12,7 @@
 #include "node/coin/address.h"
 #include "node/config/config.h"
 #include "node/api/documents/document.h"
-#include "node/view/money/aux.h"
+#include "node/view/money/aux_chain.h"
 #include "node/view/work/chain.h"
 
 // All documents. table.c lists them.

@@ -2,7 +2,7 @@
 #include "node/view/money/news.h"
 #include <stdlib.h>
 #include <string.h>
-#include "node/view/money/aux.h"
+#include "node/view/money/aux_chain.h"
 #include "node/view/work/chain.h"
 #include "tests/support/unit.h"
 #include "tests/unit/node/node_fixture.h"

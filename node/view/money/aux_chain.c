@@ -1,4 +1,4 @@
-#include "node/view/money/aux.h"
+#include "node/view/money/aux_chain.h"
 #include <stdlib.h>
 #include "node/base/memory.h"
 #include "node/base/collections/sorted.h"

@@ -1,7 +1,7 @@
 // A pool's auxiliary chain: which of its addresses are paired with each payout address, and what a
 // miner earns there.
-#ifndef SHOAL_NODE_VIEW_MONEY_AUX_H
-#define SHOAL_NODE_VIEW_MONEY_AUX_H
+#ifndef SHOAL_NODE_VIEW_MONEY_AUX_CHAIN_H
+#define SHOAL_NODE_VIEW_MONEY_AUX_CHAIN_H
 
 #include "node/base/error.h"
 #include "node/books/payments/aux_book.h"
