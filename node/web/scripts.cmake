@@ -70,9 +70,11 @@ if(missing)
   string(APPEND missing "To add the scripts, run this command and build again:\n"
     "  npm install --prefix '${quoted_prefix}' --ignore-scripts --no-audit "
     "${packages} ${qrcode_package}\n"
-    "On Debian and Ubuntu, \"node/packaging/install-packages web\" adds them, too.")
+    "On Debian and Ubuntu, \"node/packaging/install-packages web\" adds them, too.\n")
   if(SHOAL_REQUIRE_SCRIPTS)
     message(FATAL_ERROR "A package needs charts and QR codes (SHOAL_REQUIRE_SCRIPTS).\n${missing}")
   endif()
   message(WARNING "${missing}")
 endif()
+# testnet/run hides CMake's output, and prints this file instead.
+file(WRITE ${CMAKE_BINARY_DIR}/missing-scripts.txt "${missing}")

@@ -44,9 +44,9 @@ def output(command: Command, home: Path, seconds: float) -> str:
     return done.stdout
 
 
-def last_lines(log: Path) -> str:
+def last_lines(log: Path, count: int = 15) -> str:
     with log.open(errors="replace") as file:
-        return f"the end of {log}:\n{''.join(deque(file, 15)).rstrip()}"
+        return f"the end of {log}:\n{''.join(deque(file, count)).rstrip()}"
 
 
 def try_lock(descriptor: int, kind: int) -> bool:

@@ -3,6 +3,7 @@
 #
 # The machine is the folder DPKG_ROOT:
 #   server, lists     lines "PACKAGE VERSION" at the package source, and in apt's copy of it
+#                     A renamed package has the version "(none)", a missing one has no line.
 #   packages/NAME     status and version of a package
 #   enabled, running  a file for each such unit
 #   calls             each call of sudo and apt-get
@@ -28,6 +29,12 @@ install_package() {
     fi
 }
 
+plan_package() {
+    [ "$1" = "${DEPENDENCY-}" ] || grep -q "^$1 " "$root/lists" ||
+        { echo "E: Unable to locate package $1" >&2; exit 100; }
+    [ "$1" = "${PROVIDED-}" ] || echo "Inst $1 (99)"
+}
+
 case $program in sudo | apt-get) echo "$program $*" >>"$root/calls" ;; esac
 case "$program $*" in
 'getconf LONG_BIT') echo "${LONG_BIT-64}" ;;
@@ -36,9 +43,11 @@ sudo*)
     cut -d ' ' -f 5 /proc/$$/stat >"$root/group"
     exec "$@"
     ;;
-'apt-get -q update') cat "$root/server" >"$root/lists" ;;
+'apt-get -q update'*Error-Mode=any) cat "$root/server" >"$root/lists" ;;
+'apt-get -q update') cat "$root/server" >"$root/lists" || true ;;
+'apt-get indextargets') cat "$root/lists" ;;
 apt-get*--download-only*) [ -e "$root/server" ] ;;
-apt-get*--simulate*) for name in $names ${DEPENDENCY-}; do echo "Inst $name (99)"; done ;;
+apt-get*--simulate*) for name in $names ${DEPENDENCY-}; do plan_package "$name"; done ;;
 'apt-get install'*) for name in $names ${DEPENDENCY-}; do install_package "$name"; done ;;
 'apt-cache policy'*) sed 's/ /:\n  Installed: (none)\n  Candidate: /' "$root/lists" ;;
 'dpkg-query -W'*Version*) cat "$root/packages/$4" ;;
@@ -51,6 +60,7 @@ apt-get*--simulate*) for name in $names ${DEPENDENCY-}; do echo "Inst $name (99)
 'systemctl disable'*) rm "$root/enabled/$2" ;;
 'systemctl stop'*) rm "$root/running/$2" ;;
 'pkg-config '*) [ "$2" = libsodium ] ;;
-'python3 '*) ;;
+'python3 --version') echo "Python ${PYTHON-3.13.5}" ;;
+'python3 '*) [ -z "${PYTHON-}" ] ;;
 *) exit 1 ;;
 esac
