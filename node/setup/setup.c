@@ -27,6 +27,7 @@
 #define REPLY_SIZE_MAX 65536
 #define HELD_MS        120000 // a task makes up to 30 calls to a daemon
 #define LEAVE_AFTER_MS 500    // the page gets its last answer first
+#define STOP_WAIT_MS   1000   // for a task that is saving; others may wait for a silent server
 #define CODE_LETTERS   "ABCDEFGHJKLMNPQRSTUVWXYZ23456789"
 #define CODE_SIZE      8              // 40 bits; the server answers 50 requests a second at most
 #define CODE_TEXT_SIZE 65             // of setup-code, with the final zero
@@ -415,7 +416,8 @@ bool setup_run(const struct config *config, int argc, const char *const *argv,
     http_server_close(setup.http);
     net_timer_free(setup.leave);
     net_service_free(setup.service);
-    (void)net_lane_free(setup.jobs, NET_LANE_FOREVER); // each call to a daemon has a time limit
+    // A task uses only its own data, but must not save settings beside the node that starts next.
+    (void)net_lane_free(setup.jobs, setup.is_stopped ? STOP_WAIT_MS : NET_LANE_FOREVER);
     net_loop_free(setup.loop);
     web_files_free(setup.files);
     api_rate_free(setup.rate);

@@ -89,10 +89,11 @@ static void serve(struct fake_http_exchange *exchange)
     if (end == NULL)
         return;
     char length[24];
-    char authorization[512];
+    char authorization[512], user_agent[64];
     char method[8];
     header_value(head, "Content-Length", length, sizeof(length));
     header_value(head, "Authorization", authorization, sizeof(authorization));
+    header_value(head, "User-Agent", user_agent, sizeof(user_agent));
     snprintf(method, sizeof(method), "%.*s", (int)strcspn(head, " "), head);
     size_t body_size = (size_t)strtoul(length, NULL, 10);
     size_t head_size = (size_t)(end + 4 - head);
@@ -101,8 +102,11 @@ static void serve(struct fake_http_exchange *exchange)
     exchange->request_size = head_size + body_size;
     char *body = strndup(head + head_size, body_size);
     assert(body != NULL);
-    const struct fake_http_request request = {
-        .method = method, .authorization = authorization, .body = body, .body_size = body_size};
+    const struct fake_http_request request = {.method = method,
+                                              .authorization = authorization,
+                                              .user_agent = user_agent,
+                                              .body = body,
+                                              .body_size = body_size};
     exchange->http->options.handler(exchange->http->options.context, exchange, &request);
     free(body);
 }

@@ -31,6 +31,7 @@ struct fake_http_exchange; // a connection with an unanswered request
 struct fake_http_request {
     const char *method;
     const char *authorization; // value of the header field; empty if there is none
+    const char *user_agent;    // likewise
     const char *body;          // zero-terminated
     size_t body_size;
 };

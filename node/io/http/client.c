@@ -20,6 +20,10 @@
 // of hex; with the default of 64 KB it would need a hundred turns.
 #define SEND_BUFFER_SIZE (2L << 20)
 #define SMALL_BODY_SIZE  65536
+// CURLMOPT_QUICK_EXIT. Without it, the clean-up of libcurl 8.20 and later waits for running
+// lookups. It is given by number, because the library may be newer than the headers of the build.
+// Older libraries refuse it.
+#define MULTI_QUICK_EXIT ((CURLMoption)(CURLOPTTYPE_LONG + 21))
 
 struct http_client {
     struct net_loop *loop;
@@ -254,6 +258,7 @@ struct http_client *http_client_new(struct net_loop *loop)
     curl_multi_setopt(client->multi, CURLMOPT_TIMERFUNCTION, on_timeout_wanted);
     curl_multi_setopt(client->multi, CURLMOPT_TIMERDATA, client);
     curl_multi_setopt(client->multi, CURLMOPT_MAXCONNECTS, CONNECTIONS_KEPT);
+    curl_multi_setopt(client->multi, MULTI_QUICK_EXIT, 1L);
     return client;
 }
 
@@ -342,9 +347,6 @@ static bool set_bounds(struct http_exchange *exchange, const struct http_call *r
     return curl_easy_setopt(easy, CURLOPT_PROTOCOLS_STR, "http,https") == CURLE_OK &&
            curl_easy_setopt(easy, CURLOPT_FOLLOWLOCATION, 0L) == CURLE_OK &&
            client_route_apply(&exchange->route, easy) &&
-           curl_easy_setopt(easy, CURLOPT_NOSIGNAL, 1L) == CURLE_OK &&
-           // Without it, the end of a request waits for the thread that resolves its host name.
-           curl_easy_setopt(easy, CURLOPT_QUICK_EXIT, 1L) == CURLE_OK &&
            // The address of a host may change between connections, for instance with a recreated
            // container.
            curl_easy_setopt(easy, CURLOPT_DNS_CACHE_TIMEOUT, 0L) == CURLE_OK &&

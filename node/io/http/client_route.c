@@ -74,6 +74,9 @@ bool client_route_apply(struct client_route *route, void *easy)
     return curl_easy_setopt(easy, CURLOPT_PROXY, route->proxy_url) == CURLE_OK &&
            curl_easy_setopt(easy, CURLOPT_NOPROXY, "") == CURLE_OK &&
            curl_easy_setopt(easy, CURLOPT_SOCKS5_AUTH, (long)CURLAUTH_BASIC) == CURLE_OK &&
+           curl_easy_setopt(easy, CURLOPT_NOSIGNAL, 1L) == CURLE_OK && // other threads run
+           // Without it, the end of a request waits for the thread that resolves its host name.
+           curl_easy_setopt(easy, CURLOPT_QUICK_EXIT, 1L) == CURLE_OK &&
            (route->way != CLIENT_WAY_NONE ||
             curl_easy_setopt(easy, CURLOPT_RESOLVER_START_FUNCTION, refuse_lookup) == CURLE_OK) &&
            (route->way != CLIENT_WAY_PRIVATE ||

@@ -26,8 +26,8 @@ struct client_route {
 // A text that is no URL with a host, such as the path of a program, counts as a public host.
 void client_route_find(struct net_loop *loop, enum net_party party, const char *url,
                        struct client_route *route);
-// Sets the route on a handle of libcurl, which borrows it. The handle must not be used if that
-// fails.
+// Sets the route, and how names are looked up, on a handle of libcurl, which borrows the route. The
+// handle must not be used if that fails.
 bool client_route_apply(struct client_route *route, void *easy);
 // Adjusts a time limit for this route; 0 (no limit) is returned unchanged.
 int64_t client_route_limit_ms(const struct client_route *route, int64_t direct_ms);

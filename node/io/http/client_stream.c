@@ -65,7 +65,6 @@ static bool set_options(struct stream_dial *dial, struct net_loop *loop,
            curl_easy_setopt(easy, CURLOPT_ERRORBUFFER, dial->detail) == CURLE_OK &&
            curl_easy_setopt(easy, CURLOPT_PROTOCOLS_STR, "http,https") == CURLE_OK &&
            client_route_apply(&dial->route, easy) &&
-           curl_easy_setopt(easy, CURLOPT_NOSIGNAL, 1L) == CURLE_OK &&
            curl_easy_setopt(easy, CURLOPT_SSL_ENABLE_ALPN, 0L) == CURLE_OK && // it is not HTTP
            curl_easy_setopt(easy, CURLOPT_TCP_KEEPALIVE, 1L) == CURLE_OK &&
            curl_easy_setopt(easy, CURLOPT_CONNECTTIMEOUT_MS, (long)dial->timeout_ms) == CURLE_OK;

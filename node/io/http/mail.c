@@ -125,7 +125,6 @@ static bool set_all(CURL *easy, struct transfer *transfer, struct curl_slist *to
     curl_easy_setopt(easy, CURLOPT_XFERINFOFUNCTION, on_progress);
     curl_easy_setopt(easy, CURLOPT_XFERINFODATA, transfer);
     curl_easy_setopt(easy, CURLOPT_NOPROGRESS, 0L);
-    curl_easy_setopt(easy, CURLOPT_NOSIGNAL, 1L); // other threads run
     authorities_use_on_thread(easy);
     return to != NULL && set_url(easy, mail) &&
            curl_easy_setopt(easy, CURLOPT_PROTOCOLS_STR, "smtp,smtps") == CURLE_OK &&

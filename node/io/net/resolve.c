@@ -2,15 +2,27 @@
 #include <netdb.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <string.h>
 #include "node/io/net/dial.h"
+#include "node/io/net/lane.h"
 #include "node/io/net/uv_state.h"
 #include "node/base/memory.h"
 
+#define NAME_SIZE 256 // RFC 1035, 2.3.4
+
+// A lookup cannot be interrupted, so each has a lane of its own. In libuv's thread pool, a silent
+// name server would delay all other lookups, the end of the loop, and the exit of the process.
 struct net_resolve {
-    uv_getaddrinfo_t request;
-    net_resolved *resolved; // NULL after cancelling
+    struct net_lane *lane;
+    net_resolved *resolved;
     void *context;
+};
+
+// Owned by the thread.
+struct name_lookup {
+    char host[NAME_SIZE], port[8];
+    int status;
+    size_t count;
+    struct net_address found[NET_RESOLVED_MAX];
 };
 
 static size_t gather(const struct addrinfo *from, struct net_address out[NET_RESOLVED_MAX])
@@ -26,41 +38,57 @@ static size_t gather(const struct addrinfo *from, struct net_address out[NET_RES
     return count;
 }
 
-static void on_resolved(uv_getaddrinfo_t *request, int status, struct addrinfo *addresses)
+// Unlike getaddrinfo, libuv encodes international names in any locale. Without a callback it works
+// on the calling thread, but still writes to the loop that it is given.
+static void run(void *data, struct net_call *call)
 {
-    struct net_resolve *resolve = request->data;
-    struct net_address found[NET_RESOLVED_MAX];
-    if (resolve->resolved != NULL) {
-        size_t count = status == 0 ? gather(addresses, found) : 0;
-        const char *reason = status != 0 ? uv_strerror(status) : "it has no address";
-        resolve->resolved(resolve->context, found, count, count > 0 ? "" : reason);
-    }
-    uv_freeaddrinfo(addresses);
-    free(resolve);
+    static const struct addrinfo hints = {.ai_socktype = SOCK_DGRAM, .ai_protocol = IPPROTO_UDP};
+    struct name_lookup *lookup = data;
+    uv_getaddrinfo_t request = {0};
+    uv_loop_t own;
+    (void)call;
+    lookup->status = uv_loop_init(&own);
+    if (lookup->status != 0)
+        return;
+    lookup->status = uv_getaddrinfo(&own, &request, NULL, lookup->host, lookup->port, &hints);
+    lookup->count = gather(request.addrinfo, lookup->found);
+    uv_freeaddrinfo(request.addrinfo);
+    uv_loop_close(&own);
+}
+
+static void done(void *context, void *data)
+{
+    struct net_resolve *resolve = context;
+    struct name_lookup *lookup = data;
+    const char *reason = lookup->status != 0 ? uv_strerror(lookup->status) : "it has no address";
+    resolve->resolved(resolve->context, lookup->found, lookup->count,
+                      lookup->count > 0 ? "" : reason);
+    free(lookup);
+    net_resolve_cancel(resolve);
 }
 
 struct net_resolve *net_resolve_directly(struct net_loop *loop, const char *host, uint16_t port,
                                          net_resolved *resolved, void *context)
 {
     struct net_resolve *resolve = memory_new(1, sizeof(*resolve));
-    resolve->request.data = resolve;
+    struct name_lookup *lookup = memory_new(1, sizeof(*lookup));
+    resolve->lane = net_lane_new(&(struct net_lane_options){.loop = loop, .load_max = 1});
     resolve->resolved = resolved;
     resolve->context = context;
-    char text[8];
-    snprintf(text, sizeof(text), "%u", (unsigned)port);
-    const struct addrinfo hints = {.ai_socktype = SOCK_DGRAM, .ai_protocol = IPPROTO_UDP};
-    if (uv_getaddrinfo(&loop->uv, &resolve->request, on_resolved, host, text, &hints) != 0) {
-        free(resolve);
-        return NULL;
-    }
-    return resolve;
+    snprintf(lookup->port, sizeof(lookup->port), "%u", (unsigned)port);
+    const struct net_task task = {
+        .run = run, .done = done, .free_data = free, .context = resolve, .data = lookup};
+    if (snprintf(lookup->host, NAME_SIZE, "%s", host) < NAME_SIZE &&
+        net_lane_submit(resolve->lane, &task))
+        return resolve;
+    free(lookup);
+    net_resolve_cancel(resolve);
+    return NULL;
 }
 
 void net_resolve_cancel(struct net_resolve *resolve)
 {
-    if (resolve == NULL)
-        return;
-    resolve->resolved = NULL;
-    // Fails if it is already running; it then ends by itself
-    uv_cancel((uv_req_t *)&resolve->request);
+    if (resolve != NULL)
+        (void)net_lane_free(resolve->lane, 0);
+    free(resolve);
 }

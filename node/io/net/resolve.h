@@ -19,7 +19,7 @@ typedef void net_resolved(void *context, const struct net_address *addresses, si
 // an onion address, and for any name on a loop with a proxy.
 struct net_resolve *net_resolve_begin(struct net_loop *loop, const char *host, uint16_t port,
                                       net_resolved *resolved, void *context);
-// Cancels the request; `resolved` is not called. Only valid before that call.
+// Cancels the request without waiting; `resolved` is not called. Only valid before that call.
 void net_resolve_cancel(struct net_resolve *resolve);
 
 #endif

@@ -25,17 +25,16 @@ export function replacing(name, text, owner = 'script') {
 
 // In the script's mount namespace, each look-up of a name becomes a packet. A cache or a service of
 // the machine would answer over a Unix socket, which no capture shows.
-async function resolveByPackets() {
+export async function resolveByPackets(server, options) {
     await run([], replacing('nsswitch.conf', 'hosts: files dns\n'));
-    await run([], replacing('resolv.conf',
-                            `nameserver ${RESOLVER}\noptions timeout:1 attempts:1\n`));
+    await run([], replacing('resolv.conf', `nameserver ${server}\noptions ${options}\n`));
     if (existsSync('/run/nscd'))
         await run([], ['mount', '-t', 'tmpfs', 'none', '/run/nscd']);
 }
 
 /** @param {number} proxyPort - At INTERNET. */
 export async function makeConfinedHome(name, proxyPort) {
-    await resolveByPackets();
+    await resolveByPackets(RESOLVER, 'timeout:1 attempts:1');
     const home = await Home.make(name);
     await home.allowOnly(`ip daddr ${INTERNET} tcp dport ${proxyPort}`);
     if (existsSync('/proc/sys/net/ipv6'))

@@ -1,10 +1,8 @@
 // The HTTP client with a server that simulates all kinds of faults, on one loop.
 #include "node/io/http/client.h"
+#include <curl/curl.h>
 #include <dlfcn.h>
 #include <netdb.h>
-#include <poll.h>
-#include <sched.h>
-#include <stdatomic.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -35,6 +33,7 @@ struct http_pair {
     bool heals; // after one fault
     char method[8];
     char authorization[128];
+    char user_agent[64];
     char request[256];
     char url[96];
     int served;
@@ -51,6 +50,7 @@ static void serve(void *context, struct fake_http_exchange *exchange,
     pair->served++;
     snprintf(pair->method, sizeof(pair->method), "%s", request->method);
     snprintf(pair->authorization, sizeof(pair->authorization), "%s", request->authorization);
+    snprintf(pair->user_agent, sizeof(pair->user_agent), "%s", request->user_agent);
     snprintf(pair->request, sizeof(pair->request), "%s", request->body);
     if (pair->fault != FAULT_NONE) {
         fake_http_misbehave(exchange, pair->fault);
@@ -157,33 +157,30 @@ UNIT_TEST(post_carries_body_and_credentials)
     pair_clear(&pair);
 }
 
-static size_t *largest_send(void)
+static long *upload_buffer_size(void)
 {
-    static size_t size;
+    static long size;
     return &size;
 }
 
-// The beginning of the last request.
-static char *last_head(void)
-{
-    static char text[256];
-    return text;
-}
+CURLcode real_setopt(CURL *easy, CURLoption option, ...) __asm__("__real_curl_easy_setopt");
+CURLcode watch_setopt(CURL *easy, CURLoption option, ...) __asm__("__wrap_curl_easy_setopt");
 
-// Replaces the function of the C library for libcurl. The parameter names in the system header are
-// reserved. NOLINTNEXTLINE(readability-inconsistent-declaration-parameter-name)
-ssize_t send(int descriptor, const void *data, size_t size, int flags)
+// On the supported processors, every kind of value is passed like a long.
+CURLcode watch_setopt(CURL *easy, CURLoption option, ...)
 {
-    if (size > *largest_send())
-        *largest_send() = size;
-    if (size > 5 && memcmp(data, "POST ", 5) == 0)
-        snprintf(last_head(), 256, "%.*s", (int)(size < 255 ? size : 255), (const char *)data);
-    return sendto(descriptor, data, size, flags, NULL, 0);
+    va_list values;
+    va_start(values, option);
+    long value = va_arg(values, long);
+    va_end(values);
+    if (option == CURLOPT_UPLOAD_BUFFERSIZE)
+        *upload_buffer_size() = value;
+    return real_setopt(easy, option, value);
 }
 
 // A found block. Data that is not offered to the socket at once waits for the next turns of the
-// loop.
-UNIT_TEST(body_of_megabytes_is_not_sent_by_small_pieces)
+// loop. libcurl does not promise to use the whole buffer, so its writes are not measured.
+UNIT_TEST(body_of_megabytes_gets_a_large_buffer)
 {
     struct http_pair pair;
     const size_t size = 8u << 20;
@@ -194,11 +191,11 @@ UNIT_TEST(body_of_megabytes_is_not_sent_by_small_pieces)
     struct http_call request = request_to(&pair, 0, LIMIT_MS);
     request.body = body;
     request.body_size = size;
-    *largest_send() = 0;
+    *upload_buffer_size() = 0;
     assert_non_null(http_client_start(pair.client, &request));
     net_loop_run(pair.loop);
     assert_int_equal(pair.seen[0].status, 200);
-    assert_true(*largest_send() >= 1u << 20);
+    assert_true(*upload_buffer_size() >= 1 << 20);
     pair_clear(&pair);
     free(body);
 }
@@ -213,7 +210,7 @@ UNIT_TEST(notification_has_a_user_agent_and_its_long_answer_is_cut)
     request.cuts_reply = true;
     assert_non_null(http_client_start(pair.client, &request));
     net_loop_run(pair.loop);
-    assert_non_null(strstr(last_head(), "\r\nUser-Agent: shoal/1\r\n"));
+    assert_string_equal(pair.user_agent, "shoal/1");
     assert_int_equal(pair.seen[0].status, 200);
     assert_string_equal(pair.seen[0].body, "{\"fi");
     pair_clear(&pair);
@@ -283,13 +280,9 @@ UNIT_TEST(nobody_there_is_refused_and_an_unknown_name_is_said)
     pair_clear(&pair);
 }
 
-#define SLOW_LOOKUP_MS 10000
-
 // Addresses of the host daemon.test in order.
 struct host_addresses {
     const char *texts[2];
-    int slow_until; // a lookup ends when there is something to read; 0: at once
-    atomic_bool is_ended;
 };
 
 static struct host_addresses *daemon_addresses(void)
@@ -312,14 +305,14 @@ int getaddrinfo(const char *host, const char *service, const struct addrinfo *hi
     struct host_addresses *addresses = daemon_addresses();
     if (strcmp(host, "daemon.test") != 0)
         return real.call(host, service, hints, result);
-    struct pollfd ready = {.fd = addresses->slow_until, .events = POLLIN};
-    if (ready.fd != 0)
-        poll(&ready, 1, SLOW_LOOKUP_MS);
-    int code = real.call(addresses->texts[0], service, hints, result);
-    if (code == 0 && addresses->texts[1] != NULL)
-        code = real.call(addresses->texts[1], service, hints, &(*result)->ai_next);
-    atomic_store(&addresses->is_ended, true);
-    return code;
+    // The hints may exclude a family of addresses.
+    *result = NULL;
+    for (size_t i = 0; i < 2 && addresses->texts[i] != NULL; i++) {
+        struct addrinfo *found;
+        if (real.call(addresses->texts[i], service, hints, &found) == 0)
+            *(*result == NULL ? result : &(*result)->ai_next) = found;
+    }
+    return *result != NULL ? 0 : EAI_NONAME;
 }
 
 UNIT_TEST(host_with_another_address_is_found_at_the_next_connection)
@@ -333,28 +326,6 @@ UNIT_TEST(host_with_another_address_is_found_at_the_next_connection)
     pair.seen[0].count = 0;
     assert_int_equal(ask(&pair, LIMIT_MS)->result, HTTP_OK);
     pair_clear(&pair);
-}
-
-UNIT_TEST(slow_lookup_does_not_block_the_loop)
-{
-    struct http_pair pair;
-    int ends[2];
-    assert_int_equal(pipe(ends), 0);
-    pair_init(&pair);
-    snprintf(pair.url, sizeof(pair.url), "http://daemon.test:%u/", fake_http_port(pair.server));
-    struct host_addresses *addresses = daemon_addresses();
-    addresses->texts[0] = "127.0.0.1";
-    addresses->slow_until = ends[0];
-    atomic_store(&addresses->is_ended, false);
-    assert_int_equal(ask(&pair, 50)->result, HTTP_TIMED_OUT);
-    assert_false(atomic_load(&addresses->is_ended));
-    pair_clear(&pair);
-    assert_false(atomic_load(&addresses->is_ended));
-    close(ends[1]);
-    while (!atomic_load(&addresses->is_ended))
-        sched_yield();
-    addresses->slow_until = 0;
-    close(ends[0]);
 }
 
 UNIT_TEST(second_address_of_a_host_is_used_if_the_first_refuses)

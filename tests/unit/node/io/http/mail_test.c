@@ -236,7 +236,8 @@ UNIT_TEST(trusted_certificate_with_a_wrong_name_or_date_gets_its_remedy)
 {
     assert_remedy("mail.localhost", 1, NEVER, "; use a host name");
     assert_remedy("attic.localhost", 1, 2, "; check the clock");
-    assert_remedy("attic.localhost", time(NULL) + 86400, NEVER, "; check the clock");
+    assert_remedy("attic.localhost", net_wall_clock(NULL).ms / 1000 + 86400, NEVER,
+                  "; check the clock");
 }
 
 static bool *is_minimal(void)
