@@ -150,7 +150,7 @@ static bool read_ipv6(struct text_span text, char host[URL_HOST_SIZE], struct te
 }
 
 // As inet_aton(3) and libcurl: up to four numbers in the notation of C. The last one fills all
-// remaining bytes.
+// remaining bytes. Newer releases of libcurl ignore a final dot.
 static bool read_ipv4(const char *text, struct ip *ip)
 {
     *ip = (struct ip){.family = IP_V4};
@@ -158,6 +158,7 @@ static bool read_ipv4(const char *text, struct ip *ip)
         char *end;
         bool is_hex = strncasecmp(text, "0x", 2) == 0;
         uint64_t number = strtoull(text, &end, is_hex ? 16 : text[0] == '0' ? 8 : 10);
+        end += strcmp(end, ".") == 0;
         for (size_t n = *end == '.' ? i + 1 : 4; n > i; n--, number >>= 8)
             ip->bytes[n - 1] = (uint8_t)number;
         if (number != 0 || *end != '.')
