@@ -3,11 +3,7 @@
 #ifndef SHOAL_TESTS_SUPPORT_UNIT_H
 #define SHOAL_TESTS_SUPPORT_UNIT_H
 
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
-#include <cmocka.h>
+#include "tests/support/assertions.h"
 
 // Defines a test. With a fixture, `*state` is what set_up has stored there:
 //     UNIT_TEST(empty_text_is_refused) { ... }

@@ -8,14 +8,12 @@
 #ifndef SHOAL_TESTS_WORLD_WORLD_H
 #define SHOAL_TESTS_WORLD_WORLD_H
 
-#include <setjmp.h>
-#include <stdarg.h>
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
-#include <cmocka.h>
 #include "node/base/env.h"
 #include "node/io/net/loop.h"
+#include "tests/support/assertions.h"
 
 #define SECOND INT64_C(1000)
 #define MINUTE (60 * SECOND)

@@ -161,7 +161,7 @@ static void start_after(const struct fixture *fixture, size_t writes, struct fix
     open_book(after);
 }
 
-static void stop(struct fixture *fixture)
+static void stop_log(struct fixture *fixture)
 {
     miner_book_free(fixture->book, fixture->now);
     store_close(fixture->store);
@@ -200,7 +200,7 @@ static void check_crash(const struct fixture *fixture, size_t writes, long sent)
             merge_log(&after);
         restart(&after, 1);
     }
-    stop(&after);
+    stop_log(&after);
 }
 
 // The run has a rest of a release, merges, midnight, a restart and a jump of two days.
@@ -256,7 +256,7 @@ UNIT_TEST(crash_keeps_hashrate_rejects_and_best_share, set_up, tear_down)
     assert_near(best.items[0].difficulty, 99);
     assert_string_equal(best.items[0].worker, "rig");
     assert_int_equal(in_statement(&after, 1, "rig"), 0); // the work was for a fall-back pool
-    stop(&after);
+    stop_log(&after);
     recorder_clear(&recorder, fixture->store);
 }
 
@@ -490,7 +490,7 @@ UNIT_TEST(farm_is_saved_whole_in_short_turns, set_up, tear_down)
     }
     start_after(fixture, recorder.count, &after);
     assert_shares(&after, "s005000", 1);
-    stop(&after);
+    stop_log(&after);
     recorder_clear(&recorder, fixture->store);
 }
 
@@ -751,7 +751,7 @@ UNIT_TEST(charts_stay_exact_in_any_order_of_failures, set_up, tear_down)
             assert_int_equal(in_chart(fixture, "rig", MINER_WEEK), sent[1]);
         }
         recorder_clear(&recorder, fixture->store);
-        stop(fixture);
+        stop_log(fixture);
         fixture->store = store_memory_new();
         open_book(fixture);
     }
@@ -783,7 +783,7 @@ UNIT_TEST(statements_stay_exact_in_any_order_of_failures, set_up, tear_down)
             assert_int_equal(in_statement(fixture, i / NAMES, names[i % NAMES]),
                              sent[i / NAMES][i % NAMES]);
         recorder_clear(&recorder, fixture->store);
-        stop(fixture);
+        stop_log(fixture);
         fixture->store = store_memory_new();
         open_book(fixture);
     }
