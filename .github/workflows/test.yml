@@ -4,6 +4,9 @@ on:
   push:
     branches: ["**"]
   pull_request:
+  schedule:
+    - cron: "17 4 * * 1" # each Monday
+  workflow_dispatch:
 
 permissions:
   contents: read
@@ -40,3 +43,15 @@ jobs:
           persist-credentials: false
           fetch-depth: 0 # clang-tidy finds the changed files in the history
       - run: .github/in-debian 12 .ci/run
+
+  # Finds renamed packages and changed libraries before they reach users. A push does not run it,
+  # because sid can break without any change of shoal.
+  debian-sid:
+    if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
+    runs-on: ubuntu-24.04
+    timeout-minutes: 45
+    steps:
+      - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8 # v5.0.0
+        with:
+          persist-credentials: false
+      - run: .github/in-debian sid sh -c 'testnet/run --nodes 5 --seconds 60 && tests/run'
