@@ -156,19 +156,53 @@ void network_vote(void *context, const struct endpoint *teller, const struct end
     struct now now = network->now;
     struct own_address *own = address_of(network, own_endpoint->address.family);
     const struct endpoint candidate = {own_endpoint->address, network->config.port};
-    if (own == NULL || own->is_fixed || candidate.port == 0 ||
+    if (own == NULL || own->is_fixed ||
         !(network->config.is_crowded || ip_is_public(&candidate.address)))
         return;
     if (own->votes_count == 0)
         own->first_vote = now.mono;
     const struct address_vote vote = {voter_of(network, teller), candidate.address, now.mono};
     keep_vote(own, &vote);
-    if (endpoint_equal(&candidate, &own->current) || endpoint_equal(&candidate, &own->candidate) ||
+    if (candidate.port == 0 || endpoint_equal(&candidate, &own->current) ||
+        endpoint_equal(&candidate, &own->candidate) ||
         !has_won(network, own, &candidate.address, now))
         return;
     own->candidate = candidate;
     own->failures = 0;
     own->check_at = now.mono;
+}
+
+static bool is_same_host(const struct ip *a, const struct ip *b)
+{
+    return b->family != IP_NONE && address_group_host(a).value == address_group_host(b).value;
+}
+
+// Votes count here even if the address is not reachable, and at any age, because an outage brings
+// no new ones. In a private pool, nodes of the same LAN may outvote the others with a private
+// address.
+static bool is_own_host(const struct network *network, const struct ip *address)
+{
+    const struct own_address *own = &network->addresses[address->family == IP_V6];
+    size_t count = 0;
+    for (size_t i = 0; i < own->votes_count; i++)
+        count += is_same_host(address, &own->votes[i].address);
+    return is_same_host(address, &own->current.address) ||
+           count > (network->config.is_crowded ? 0 : own->votes_count / 2);
+}
+
+bool network_has_outside_peer(const struct network *network, const struct ip *local, size_t count)
+{
+    for (size_t i = 0; i < network->streams_count; i++) {
+        const struct stream *stream = network->summaries[i].stream;
+        const struct ip *address = &stream->endpoint.address;
+        bool is_outside =
+            stream->phase == STREAM_OPEN && ip_is_public(address) && !is_own_host(network, address);
+        for (size_t n = 0; is_outside && n < count; n++)
+            is_outside = !is_same_host(address, &local[n]);
+        if (is_outside)
+            return true;
+    }
+    return false;
 }
 
 // Whether a check of this address is due.

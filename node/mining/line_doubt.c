@@ -1,0 +1,42 @@
+#include "node/mining/line_doubt.h"
+
+// With a level every ten minutes, one doubt in 160,000 lasts this long by chance.
+#define LONG_MS INT64_C(7200000)
+
+void line_doubt_follow(struct line_doubt *doubt, const struct line_evidence *evidence,
+                       struct mono_time now)
+{
+    if (doubt->state == LINE_PROVEN) {
+        bool has_stayed = doubt->since.ms <= now.ms - LINE_STAY_MS;
+        doubt->since = evidence->has_outside_peer ? mono_min(doubt->since, now) : MONO_NEVER;
+        if (!has_stayed)
+            return;
+        doubt->state = LINE_ARMED;
+    }
+    if (evidence->has_outside_peer)
+        doubt->state = LINE_ARMED;
+    else if (doubt->state == LINE_ARMED)
+        *doubt = (struct line_doubt){LINE_IN_DOUBT, evidence->level, now};
+    else if (doubt->state == LINE_IN_DOUBT && !evidence->is_own_block &&
+             levels_above(evidence->level, doubt->level) > 0)
+        *doubt = (struct line_doubt){.state = LINE_PROVEN, .since = MONO_NEVER};
+}
+
+bool line_doubt_is_long(const struct line_doubt *doubt, struct mono_time now)
+{
+    return doubt->state == LINE_IN_DOUBT && now.ms - doubt->since.ms >= LONG_MS;
+}
+
+struct line_doubt line_doubt_hand_over(struct line_doubt doubt)
+{
+    if (doubt.state == LINE_PROVEN)
+        doubt.since = MONO_NEVER;
+    return doubt.state == LINE_ARMED ? (struct line_doubt){.state = LINE_UNARMED} : doubt;
+}
+
+void line_doubt_fields(struct codec *codec, struct line_doubt *doubt)
+{
+    doubt->state = codec_enum(codec, "state", doubt->state, LINE_STATES_COUNT);
+    codec_i64(codec, "level", &doubt->level.number);
+    codec_mono(codec, "since", &doubt->since);
+}
