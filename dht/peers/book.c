@@ -365,7 +365,15 @@ bool peers_add_record(struct peers *peers, const struct node_record *record, con
     struct book_node node;
     if (record_has_expired(record, now.wall) || !book_make_node(peers, record, bytes, size, &node))
         return false;
-    return book_put(peers, &node, now);
+    const struct node_id id = node.record->id;
+    if (!book_put(peers, &node, now))
+        return false;
+    // A node learns its address from its peers, so we may reach it there before its record says so.
+    const struct connected_peer *open = peers_find_node(peers, &id, &record->transport_key);
+    if (open != NULL && open->role != PEER_ROLE_NONE &&
+        book_address_of(book_find(peers, &id)->record, &open->connection.endpoint.address) != 0)
+        outbound_opened(peers, &open->connection);
+    return true;
 }
 
 size_t peers_book_count(const struct peers *peers)

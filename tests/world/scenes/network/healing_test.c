@@ -111,6 +111,27 @@ WORLD_TEST(reachable_node_is_called_soon_after_a_long_outage)
     await_meeting(&homes, HEALED_MS);
 }
 
+// Ben reaches Ann's new address before its record names that. Ben keeps Cho as a peer, so an
+// answered knock does not shorten its wait.
+WORLD_TEST(node_that_has_moved_is_called_soon_after_a_long_outage)
+{
+    struct scene scene = scene_prepare(world);
+    mainline_dht_new(world);
+    struct shoal *ann = add_home(&scene, "ann", PORT_BY_HAND);
+    struct shoal *ben = add_home(&scene, "ben", PORT_CLOSED);
+    shoal_start(ann);
+    shoal_start(ben);
+    shoal_start(add_home(&scene, "cho", PORT_BY_HAND));
+    world_advance(world, 8 * MINUTE);
+    host_change_address(shoal_host(ann));
+    world_advance(world, 2 * HEALED_MS);
+    assert_int_equal(node_peers(ben), 2);
+    shoal_stop(ann);
+    world_advance(world, 20 * MINUTE);
+    shoal_start(ann);
+    world_until(world, node_peers(ben) == 2, MINUTE);
+}
+
 WORLD_TEST(node_whose_line_comes_up_late_finds_a_reachable_one_at_once)
 {
     const struct homes homes = prepare(world, PORT_BY_UPNP);
