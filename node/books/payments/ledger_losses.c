@@ -313,9 +313,11 @@ static unsigned observe_replacement(const struct loss_pass *pass, const struct l
     bool is_new = !has_sign(block, SIGN_REPLACED);
     bool has_just_left = is_new && has_sign(block, SIGN_WAS_IN_CHAIN);
     // A daemon that has merely stopped may have missed the end of a race.
-    bool is_on_dead_tip = has_sign(block, SIGN_DEAD_TIP) ||
-                          (is_new && block_is_paying(block) && pass->tracker->is_daemon_behind) ||
-                          (has_just_left && is_of_own_template(block) && has_leapt(pass));
+    bool was_cut_off = (is_new && block_is_paying(block) && pass->tracker->is_daemon_behind) ||
+                       (has_just_left && has_leapt(pass));
+    // The state of this node's daemon is no evidence against a block on another node's template.
+    bool is_on_dead_tip =
+        has_sign(block, SIGN_DEAD_TIP) || (was_cut_off && is_of_own_template(block));
     return SIGN_REPLACED | (is_on_dead_tip || is_dated_late(pass, block) ? SIGN_STALE : 0);
 }
 

@@ -506,6 +506,22 @@ WORLD_TEST(solo_block_is_lost_although_a_stuck_daemon_still_has_it)
     assert_int_equal(alarms(pair.finder), 1);
 }
 
+WORLD_TEST(block_of_a_peer_has_lost_a_race_although_a_stuck_daemon_still_has_it)
+{
+    struct pair pair = begin_apart(world);
+    const struct member stuck = pair.finder;
+    isolate(&pair, false);
+    rig_submit(pair.scene.rig, SHARE_BLOCK);
+    world_advance(world, 10 * SECOND);
+    isolate(&pair, true);
+    coin_daemon_reorganise(pair.scene.daemon, 1);
+    go_on(world, pair.scene.daemon, 3);
+    rig_submit(pair.scene.rig, SHARE_LINK);
+    world_advance(world, 12 * MINUTE);
+    assert_loss(stuck, COIN_OWN, "race");
+    assert_calm(stuck);
+}
+
 WORLD_TEST(block_that_a_peer_delivered_raises_no_alarm_after_a_long_outage)
 {
     struct pair pair = begin_apart(world);
