@@ -219,7 +219,11 @@ static void fetch_daemon_header(struct node_work *work, struct now now)
 {
     const struct coin_sources *sources = &work->coins[COIN_OWN].sources;
     const struct block_template *own = sources->own;
-    if (own == NULL || own != work->block_template || work->is_fetching_headers)
+    enum daemon_offer offer = work->facts.coins[COIN_OWN].daemon;
+    // During a loan, only that header can show that the daemon is not behind.
+    bool is_needed = own == work->block_template || offer == DAEMON_OFFER_MAYBE_BEHIND ||
+                     offer == DAEMON_OFFER_BEHIND;
+    if (own == NULL || !is_needed || work->is_fetching_headers)
         return;
     if (header_chain_find(sharechain_headers(work->core->sharechain), &own->prev) == NULL &&
         !hash_equal(&own->prev, &sources->agreement.refused_tip))

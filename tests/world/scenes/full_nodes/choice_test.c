@@ -412,3 +412,25 @@ WORLD_TEST(new_node_without_daemon_and_seed_uses_the_fall_back_pool_at_once)
     assert_true(rig_works_on(rig_start(scene.node, "ann"), foreign_pool_tip(other)));
     assert_true(world_elapsed(world) - begun_ms < 3 * SECOND);
 }
+
+static struct site begin_with_lender(struct world *world)
+{
+    struct site site = begin(scene_prepare(world), "borrow-templates = 1");
+    shoal_configure(site.node, "lender = %s", loans_key(site.scene.node));
+    shoal_reload(site.node);
+    return site;
+}
+
+// No peer has the header of the daemon's tip, and the lender leads by only one block.
+WORLD_TEST(daemon_that_returns_on_an_unknown_branch_ends_the_loan)
+{
+    struct site site = begin_with_lender(world);
+    coin_daemon_isolate(site.daemon, true);
+    coin_daemon_stop(site.daemon);
+    grow(&site, 2);
+    world_advance(world, 5 * MINUTE);
+    assert_true(has_reason(site.node, "borrowing"));
+    coin_daemon_mine(site.daemon, 1);
+    coin_daemon_start(site.daemon);
+    world_until(world, works_on(site.rig, site.daemon), MINUTE);
+}
