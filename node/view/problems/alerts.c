@@ -212,8 +212,8 @@ static void see(void *context, const struct view_problem *found)
     if (problem.is_step ||
         (problem.kind == PROBLEM_BORROWING && problem.coin == COIN_OWN && !had_daemon))
         return;
-    // While the node borrows, no finder reports a daemon that syncs again or has vanished. The loan
-    // is then shown as a problem of that daemon.
+    // While the node borrows, no finder reports a daemon that has vanished. The loan is then shown
+    // as a problem of that daemon.
     if (is_loan(problem.kind) && had_daemon && daemon_of(view, problem.coin) != OWN_DAEMON_READY) {
         problem.kind = PROBLEM_NO_DAEMON;
         if (!view_has_daemon(view, problem.coin))

@@ -16,14 +16,13 @@ static const char *daemons_advice(const struct backend_view *daemons)
 }
 
 // A daemon that syncs is the usual start of a borrower, and the problem `borrowing` shows its
-// progress. That does not hold while miners still have the daemon's last template.
+// progress. A daemon that has worked before and syncs again has failed.
 static bool is_awaited(const struct problem_search *search, enum coin coin)
 {
     struct view_borrowing borrowing;
     view_borrowing(search->view, coin, &borrowing);
     return search->mining->coins[coin].borrowing.state != BORROW_OFF &&
-           borrowing.own != OWN_DAEMON_FAILING &&
-           search->mining->work.plan.coins[coin].source != WORK_SOURCE_DAEMON;
+           borrowing.own != OWN_DAEMON_FAILING && !view_has_had_daemon(search->view, coin);
 }
 
 // A node without peers could not borrow.

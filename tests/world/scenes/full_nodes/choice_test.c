@@ -434,3 +434,12 @@ WORLD_TEST(daemon_that_returns_on_an_unknown_branch_ends_the_loan)
     coin_daemon_start(site.daemon);
     world_until(world, works_on(site.rig, site.daemon), MINUTE);
 }
+
+WORLD_TEST(daemon_of_a_borrower_that_syncs_again_is_notified)
+{
+    struct site site = begin_with_lender(world);
+    world_advance(world, 10 * MINUTE);
+    coin_daemon_set_headers(site.daemon, HISTORY + 100);
+    world_until(world, has_reason(site.node, "borrowing"), 2 * MINUTE);
+    world_until(world, inbox_count(site.hook, "\"code\":\"daemon\"") == 1, 5 * MINUTE);
+}
