@@ -25,6 +25,8 @@
 #define DELAY_LENDER_LOST   MINUTE // its template, or a header that no peer follows, stays in use
 // p2p.md, "Borrowed templates"
 #define DELAY_LENDER_BAR (10 * MINUTE) // after a lost block; doubles with each further loss
+// borrowing.md, "Found blocks"
+#define DELAY_HANDED_BLOCK (45 * SECOND) // until a block counts as not delivered
 
 // choice-of-work.md, "Switching"
 #define DELAY_FALL_BACK_AFTER (20 * SECOND)
@@ -59,6 +61,8 @@
 #define DELAY_OLD_TIPS 10
 // protocol.md, "Time": a link that is further ahead of the clock is ignored
 #define DELAY_LINK_HELD (10 * MINUTE)
+// CREDIT_DELAY_S in node/view/money/credited.c
+#define DELAY_CREDIT (10 * MINUTE) // from a share to the link that credits it
 
 // joining.md, "While you are alone"
 #define DELAY_ALONE (2 * MINUTE)

@@ -100,11 +100,13 @@ static void end_turn(struct judge *judge, const struct device *device,
 
 // api-reference.md, "credited": the node prefers the pace of an address's credits if that is much
 // higher. It measures that by the times of links, which a wrong clock has moved closer together.
+// That ends when the true time has passed those links, and a new one has credited the address.
 static bool rests_on_wrong_times(const struct stage *stage, struct json_value page)
 {
     bool is_elsewhere = false;
     (void)json_to_bool(value_at(page, "credited.is_elsewhere"), &is_elsewhere);
-    return is_elsewhere && stage->clocks_differ_until_ms > 0;
+    return is_elsewhere && stage->clocks_differ_until_ms > 0 &&
+           stage_now(stage) < stage->clocks_differ_until_ms + DELAY_CREDIT;
 }
 
 // The node's part is the mean of those of its addresses.
