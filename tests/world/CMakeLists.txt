@@ -117,9 +117,11 @@ set(short_seeds
   46      # A node finds links on the tip of a daemon that is behind.
   8220106 # A block that is orphaned while its node is in another pool is not listed as lost.
   500050  # The judge expects old_tips to end with a wrong clock, although blocks still come late.
+  9420463 # The judge expects a short bar for a stranger that is named while it withholds a block.
 )
 set(short_cuts 3ea03ffbec00024620 3e005ebb5c64000008 3e0000d3ee40000068 1e00002dc040020268
-  3bfffffffe00000000 2003c5de02080014 30001bfffe60024628 20001cb9ee820a0224 10000000002202022c)
+  3bfffffffe00000000 2003c5de02080014 30001bfffe60024628 20001cb9ee820a0224 10000000002202022c
+  20207ff37e40024400)
 foreach(seed cuts IN ZIP_LISTS short_seeds short_cuts)
   add_test(NAME world_search_${seed} COMMAND world_search --seed ${seed} --cuts ${cuts})
   shoal_label_test(world_search_${seed} world_search)

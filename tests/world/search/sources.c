@@ -274,12 +274,11 @@ static bool is_spoiled_late(const struct stage *stage, const struct coin_sources
     return stage_find_block(stage->networks[coin], block, coin) == NULL;
 }
 
-// A trusted lender that has spoiled a block stays barred until the owner acts.
-static void extend_bar(struct lender_bar *bar, bool is_lasting, int64_t now)
+static void extend_bar(struct lender_bar *bar, bool has_spoiled, int64_t now)
 {
-    if (is_lasting || bar->until_ms == INT64_MAX)
-        bar->until_ms = INT64_MAX;
-    else
+    if (has_spoiled)
+        bar->verdict_ms = now + DELAY_HANDED_BLOCK;
+    if (bar->until_ms != INT64_MAX)
         bar->until_ms = now + DELAY_LENDER_LOST + (DELAY_LENDER_BAR << bar->count++);
 }
 
@@ -321,7 +320,10 @@ static void update_loan(struct sources *sources, const struct stage *stage, cons
         bool is_cut = block != NULL &&
                       (block->at_ms < site->cut_until_ms || block->at_ms < peer->cut_until_ms);
         if (block != NULL && (is_bad || is_late || is_cut))
-            extend_bar(bar, (cheats || is_late) && !takes_any(stage, site), now);
+            extend_bar(bar, cheats || is_late, now);
+        // A lender that is trusted at the verdict on its block stays barred until the owner acts.
+        if (now < bar->verdict_ms && !takes_any(stage, site))
+            bar->until_ms = INT64_MAX;
         // A barred lender still serves for empty blocks.
         bool is_barred = now < bar->until_ms && stage->plan->coin == PLAN_LITECOIN;
         bool is_good = !cheats && is_reached && are_peers(sources, site, peer) && !is_barred &&
