@@ -265,6 +265,39 @@ static void commit_shares(struct mining *mining, struct now now)
     store_flush(mining->core->store);
 }
 
+// A borrower follows the best header. Otherwise a lender could make blocks look old without any
+// proof of work, by lending on earlier ones.
+static void follow_tip(struct mining *mining, struct now now)
+{
+    const struct block_template *newest = mining->work.block_template;
+    const struct header_chain *headers = sharechain_headers(mining->core->sharechain);
+    if (newest == NULL)
+        return;
+    const struct header_node *tip = block_template_is_borrowed(newest)
+                                        ? header_chain_best(headers)
+                                        : header_chain_find(headers, &newest->prev);
+    if (tip == NULL)
+        return;
+    // A block that was found here has the time of this clock, and so says nothing about it.
+    const struct ledger_block *block = ledger_find(mining->books->ledger, COIN_OWN, &tip->id);
+    if (block == NULL || !block_is_found_here(block))
+        tip_ages_follow(&mining->tip_ages, tip->height, tip->time, now);
+}
+
+static void follow_line(struct mining *mining, struct now now)
+{
+    const struct header_node *best =
+        header_chain_best(sharechain_headers(mining->core->sharechain));
+    // Another node of this site, or a borrower, delivers its blocks without the line too.
+    const struct line_evidence evidence = {
+        .has_outside_peer = swarm_has_outside_peer(mining->swarm),
+        .level = header_level(best),
+        .is_own_block =
+            ledger_find(mining->books->ledger, COIN_OWN, &best->id) != NULL ||
+            blocks_handed_find(&mining->coins[COIN_OWN].blocks.handed, &best->id) != NULL};
+    line_doubt_follow(&mining->doubt, &evidence, now.mono);
+}
+
 // Templates go to borrowers before the own jobs are made, which takes longer.
 static void follow_plan(struct mining *mining, struct now now)
 {
@@ -282,10 +315,16 @@ static void follow_plan(struct mining *mining, struct now now)
         lender_turn_ended(of->lender, work->plan.coins[coin].may_lend ? of->sources.own : NULL,
                           now);
     }
+    // In a live upgrade, the earlier process writes to the store until the books are opened.
+    bool has_books = mining->books->ledger != NULL;
+    if (has_books) {
+        follow_tip(mining, now);
+        follow_line(mining, now);
+    }
+    work_set_doubts(work, mining->doubt.state == LINE_IN_DOUBT, mining->tip_ages.state == TIPS_OLD);
     if (work->is_wanted)
         work_make(work);
-    // In a live upgrade, the earlier process writes to the store until the books are opened.
-    if (mining->books->ledger != NULL) {
+    if (has_books) {
         firsts_follow(&mining->firsts, work);
         home_address_follow(&mining->miners.home, mining->core, now);
     }
@@ -303,19 +342,6 @@ static void poll_headers(struct mining *mining, struct now now)
         swarm_poll_headers(mining->swarm, now);
 }
 
-static void follow_tip(struct mining *mining, struct now now)
-{
-    const struct block_template *newest = mining->work.block_template;
-    if (newest == NULL)
-        return;
-    const struct header_node *tip =
-        header_chain_find(sharechain_headers(mining->core->sharechain), &newest->prev);
-    // A block that was found here has the time of this clock, and so says nothing about it.
-    const struct ledger_block *block = ledger_find(mining->books->ledger, COIN_OWN, &newest->prev);
-    if (tip != NULL && (block == NULL || !block_is_found_here(block)))
-        tip_ages_follow(&mining->tip_ages, tip->height, tip->time, now);
-}
-
 void mining_turn_ended(struct mining *mining, struct now now)
 {
     commit_shares(mining, now);
@@ -328,7 +354,6 @@ void mining_turn_ended(struct mining *mining, struct now now)
     if (chain_news_turn_ended(&mining->chain_news, mining->swarm, now))
         own_credit_follow(&mining->credit, now);
     miners_deadline(&mining->miners);
-    follow_tip(mining, now);
     waste_turn_ended(&mining->waste, now);
     follow_books(mining, now);
     for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++) {

@@ -11,6 +11,7 @@
 #include "node/mining/loans/borrower.h"
 #include "node/mining/chain_news.h"
 #include "node/mining/clock.h"
+#include "node/mining/line_doubt.h"
 #include "node/mining/tip_ages.h"
 #include "node/mining/work/coin_mining.h"
 #include "node/mining/loans/lender.h"
@@ -34,6 +35,7 @@ struct mining {
     struct node_borrower *borrower;
     struct node_clock clock;
     struct tip_ages tip_ages;
+    struct line_doubt doubt;
     struct node_merged merged;
     struct node_work work;
     struct node_waste waste;

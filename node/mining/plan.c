@@ -35,13 +35,18 @@
 //   not synced, and no peer for solo blocks none          leave
 //   no source                               none          leave
 //   too much data waits for the disk        none          leave
+//   old tips, and no peer for solo blocks   none          leave
+//   in doubt, and no peer for solo blocks   none          leave
 //   the template gives no jobs              none          leave
 //   the daemon disagrees about the upgrade  solo          prefer a fall-back pool
 //   the source is a daemon that is behind   solo          prefer a fall-back pool
+//   the source is a daemon on a fork        solo          prefer a fall-back pool
+//   old tips                                solo          prefer a fall-back pool
 //   resting, without a split                solo          prefer a fall-back pool
 //   resting, with a split                   solo          stay
 //   not synced, without a split             solo          prefer a fall-back pool
 //   not synced, with a split                solo          stay
+//   in doubt about the internet line        solo          stay
 //   otherwise                               pool          stay
 //
 // 3. With aux-required, the miners of both coins get the worse of that result and this one.
@@ -53,7 +58,9 @@
 // *prefer* one keep the own jobs until it serves them. Headers are no proof of valid blocks, so a
 // daemon that is behind sends no miner to a pool that the owner has not named. Its jobs are solo:
 // in a node that outweighs the others, links on its old block would push theirs off the best chain.
-// If the daemon is right after all, solo work earns the same.
+// If the daemon is right after all, solo work earns the same. This also holds for a fork, for old
+// tips and for a doubt. In a doubt, miners stay: it ends within minutes if the line works, and
+// otherwise no fall-back pool can be reached.
 #include "node/mining/plan.h"
 
 static const struct {
@@ -73,7 +80,9 @@ static const struct {
     [REASON_DISAGREES] = {"daemon_disagrees",
                           "the full node and this release disagree about the upgrade: update both"},
     [REASON_BEHIND] = {"daemon_behind", "the full node does not get new blocks"},
+    [REASON_OLD_TIPS] = {"old_tips", "new blocks look old"},
     [REASON_ALONE] = {"alone", NULL},
+    [REASON_IN_DOUBT] = {"in_doubt", "the node has lost its last peer on the internet"},
     [REASON_NO_AUX] = {"no_aux_work", "the full node for merged mining provides no work"},
     [REASON_AUX_BEHIND] = {"aux_daemon_behind",
                            "the full node for merged mining does not get new blocks"},
@@ -92,6 +101,11 @@ const char *plan_reason_code(enum work_reason reason)
 static bool is_working(const struct coin_facts *facts)
 {
     return facts->daemon == DAEMON_OFFER_GOOD || facts->daemon == DAEMON_OFFER_MAYBE_BEHIND;
+}
+
+static bool is_forked_or_still(const struct coin_facts *facts)
+{
+    return facts->is_forked || facts->is_still;
 }
 
 bool plan_has_late_blocks(const struct coin_facts *facts)
@@ -134,7 +148,7 @@ static struct coin_plan choose_coin(const struct coin_facts *facts)
             source == WORK_SOURCE_PEERS || (source == WORK_SOURCE_DAEMON && !facts->is_refused),
         .seeks_peers = facts->peers != PEERS_OFFER_FORBIDDEN &&
                        (!is_content || plan_has_late_blocks(facts)) && !is_starting,
-        .may_lend = may_offer && !facts->is_refused && !facts->is_forked_or_still};
+        .may_lend = may_offer && !facts->is_refused && !is_forked_or_still(facts)};
 }
 
 static struct coin_plan choose_without_peers(struct coin_facts facts)
@@ -184,6 +198,8 @@ static enum work_reason find_stop(const struct work_facts *facts, const struct w
         return is_awaited(&facts->coins[COIN_OWN]) ? REASON_STARTING : REASON_NO_DAEMON;
     if (facts->is_disk_full)
         return REASON_DISK;
+    if (plan->solo_reason != REASONS_COUNT && !plan->allows_solo)
+        return plan->solo_reason;
     return facts->no_jobs != NULL ? REASON_NO_JOBS : REASONS_COUNT;
 }
 
@@ -199,9 +215,22 @@ static enum work_reason find_solo_reason(const struct work_facts *facts,
         return REASON_DISAGREES;
     if (plan_is_behind(facts, plan, COIN_OWN))
         return REASON_BEHIND;
+    if (facts->coins[COIN_OWN].is_forked && plan->coins[COIN_OWN].source == WORK_SOURCE_DAEMON)
+        return REASON_FORKED_OR_STILL;
+    if (facts->has_old_tips)
+        return REASON_OLD_TIPS;
     if (facts->is_resting)
         return REASON_NOT_CREDITED;
-    return plan_is_alone(facts) ? REASON_ALONE : REASONS_COUNT;
+    if (plan_is_alone(facts))
+        return REASON_ALONE;
+    return facts->is_in_doubt ? REASON_IN_DOUBT : REASONS_COUNT;
+}
+
+// True if the jobs are solo because their template may not build on the coin's newest block.
+static bool has_dubious_tip(const struct work_plan *plan)
+{
+    return plan->solo_reason == REASON_BEHIND || plan->solo_reason == REASON_FORKED_OR_STILL ||
+           plan->solo_reason == REASON_OLD_TIPS;
 }
 
 static enum work_supply leave(const struct work_facts *facts)
@@ -223,26 +252,28 @@ static enum work_supply choose_jobs(const struct work_facts *facts, struct work_
     plan->solo_reason = find_solo_reason(facts, plan);
     plan->reason = find_stop(facts, plan);
     plan->is_lasting = plan->reason == REASON_REFUSED || plan->reason == REASON_NOT_CREDITED ||
-                       facts->is_sync_long;
+                       plan->reason == REASON_OLD_TIPS || facts->is_sync_long;
     if (plan->reason != REASONS_COUNT)
         return leave(facts);
     plan->jobs = plan->solo_reason == REASONS_COUNT ? WORK_JOBS_POOL : WORK_JOBS_SOLO;
     plan->reason = plan->solo_reason;
     if (plan->reason == REASON_DISAGREES) // not lasting at once: another daemon may take over
         return prefer_pool(facts);
-    if (plan->reason == REASON_BEHIND) {
-        plan->is_lasting = !awaits_peers(&facts->coins[COIN_OWN]);
+    if (has_dubious_tip(plan)) {
+        plan->is_lasting = !own->seeks_peers || !awaits_peers(&facts->coins[COIN_OWN]);
         return prefer_pool(facts);
     }
     if (plan->jobs == WORK_JOBS_SOLO) {
         plan->is_lasting |= facts->is_resting;
-        return facts->has_split ? SUPPLY_OWN : prefer_pool(facts);
+        return facts->has_split || plan->reason == REASON_IN_DOUBT ? SUPPLY_OWN
+                                                                   : prefer_pool(facts);
     }
-    if (plan_has_late_blocks(&facts->coins[COIN_OWN]) && !facts->coins[COIN_OWN].is_forked_or_still)
+    if (plan_has_late_blocks(&facts->coins[COIN_OWN]) &&
+        !is_forked_or_still(&facts->coins[COIN_OWN]))
         plan->reason = REASON_LATE_BLOCKS;
     else if (own->source == WORK_SOURCE_PEERS)
         plan->reason = REASON_BORROWING;
-    else if (facts->coins[COIN_OWN].is_forked_or_still)
+    else if (facts->coins[COIN_OWN].is_still)
         plan->reason = REASON_FORKED_OR_STILL;
     else
         plan->reason = own->may_lend ? REASON_DAEMON : REASON_DAEMON_FAILED;
@@ -257,7 +288,7 @@ static void choose_for_both_coins(const struct work_facts *facts, struct work_pl
         (!is_missing && !plan_is_behind(facts, plan, COIN_AUX)))
         return;
     plan->supply[STRATUM_BOTH_COINS] = is_missing ? leave(facts) : prefer_pool(facts);
-    if (plan->supply[STRATUM_ONE_COIN] != SUPPLY_OWN || plan->reason == REASON_BEHIND)
+    if (plan->supply[STRATUM_ONE_COIN] != SUPPLY_OWN || has_dubious_tip(plan))
         return;
     plan->reason = is_missing ? REASON_NO_AUX : REASON_AUX_BEHIND;
     plan->is_lasting =
@@ -288,6 +319,12 @@ struct work_plan plan_choose(const struct work_facts *facts)
 bool plan_is_solo(const struct work_facts *facts)
 {
     return plan_choose(facts).solo_reason != REASONS_COUNT;
+}
+
+const char *plan_solo_text(const struct work_facts *facts)
+{
+    enum work_reason reason = plan_choose(facts).solo_reason;
+    return reason == REASONS_COUNT ? NULL : reasons[reason].text;
 }
 
 bool plan_moves_alike(const struct work_plan *a, const struct work_plan *b)

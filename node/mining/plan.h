@@ -39,8 +39,8 @@ enum pools_offer {
 struct coin_facts {
     enum daemon_offer daemon;
     enum peers_offer peers;
-    // The daemon may have left the coin's chain, but no better work is known.
-    bool is_forked_or_still;
+    bool is_forked; // the daemon refuses a branch that is far ahead
+    bool is_still;  // it has had no new block for hours, but no better work is known
     // The daemon keeps getting new blocks after the node (node/books/efficiency.h).
     bool has_late_blocks;
     bool is_lead_new; // the peers have been ahead for a moment only
@@ -57,6 +57,8 @@ struct work_facts {
     bool is_drained;
     bool is_disk_full;
     bool is_resting;   // the node rests from a pool that drops its shares (credit_watch.h)
+    bool is_in_doubt;  // the node's internet line may be down (line_doubt.h)
+    bool has_old_tips; // new blocks look old (tip_ages.h)
     bool is_built_in;  // in a built-in pool, a node that is not synced may mine solo
     bool is_sync_long; // the sync will outlast the wait for a fall-back pool
     // Each of these is the cause in words, or NULL if it does not apply.
@@ -91,7 +93,9 @@ enum work_reason {
     REASON_NO_JOBS,
     REASON_DISAGREES,
     REASON_BEHIND,
+    REASON_OLD_TIPS,
     REASON_ALONE,
+    REASON_IN_DOUBT,
     REASON_NO_AUX,
     REASON_AUX_BEHIND,
     REASON_LATE_BLOCKS,
@@ -133,6 +137,8 @@ bool plan_has_late_blocks(const struct coin_facts *facts);
 bool plan_moves_alike(const struct work_plan *a, const struct work_plan *b);
 // The public name of a reason: "daemon_behind". It never changes.
 const char *plan_reason_code(enum work_reason reason);
+// Why the node's jobs are solo, as a static text. NULL if they are not, or the node is only alone.
+const char *plan_solo_text(const struct work_facts *facts);
 const char *plan_reason_text(enum work_reason reason, const struct work_facts *facts);
 
 #endif

@@ -43,3 +43,20 @@ void tip_ages_follow(struct tip_ages *ages, int64_t height, int64_t time_s, stru
     else if (is_new)
         count_old_tip(ages);
 }
+
+static void arrival_record(struct codec *codec, const char *name, struct tip_arrival *arrival)
+{
+    struct codec record = codec_begin(codec, name, CODEC_NAMED);
+    codec_i64(&record, "height", &arrival->height);
+    codec_i64(&record, "time_s", &arrival->time_s);
+    codec_mono(&record, "at", &arrival->at);
+    codec_end(&record);
+}
+
+void tip_ages_fields(struct codec *codec, struct tip_ages *ages)
+{
+    ages->state = codec_enum(codec, "state", ages->state, TIPS_OLD + 1);
+    arrival_record(codec, "last", &ages->last);
+    arrival_record(codec, "first_old", &ages->first_old);
+    codec_u32(codec, "old_count", &ages->old_count);
+}

@@ -1,12 +1,12 @@
 // Detects that new blocks are consistently old when they reach the node's work. Either this
 // machine's clock is ahead, or the source of the templates delivers them with a delay. Unlike
-// clock.h this needs no peers, but it cannot tell the two causes apart, and so stops no work.
+// clock.h this needs no peers, but it cannot tell the two causes apart, so jobs go on as solo jobs.
 #ifndef SHOAL_NODE_MINING_TIP_AGES_H
 #define SHOAL_NODE_MINING_TIP_AGES_H
 
 #include <stdbool.h>
 #include <stdint.h>
-#include "node/base/time.h"
+#include "node/base/encoding/codec.h"
 
 // A block has the time of its job, so an age of a minute or two is normal.
 #define TIP_OLD_S 600
@@ -17,6 +17,7 @@ struct tip_arrival {
     struct mono_time at;
 };
 
+// The values are handed over in a live upgrade.
 enum tips_state { TIPS_UNDECIDED, TIPS_CURRENT, TIPS_OLD };
 
 // Starts zeroed.
@@ -24,7 +25,7 @@ struct tip_ages {
     enum tips_state state;
     struct tip_arrival last;
     struct tip_arrival first_old;
-    unsigned old_count; // consecutive old tips, starting with first_old
+    uint32_t old_count; // consecutive old tips, starting with first_old
 };
 
 // Call at each turn of the loop with the block that the template builds on.
@@ -33,5 +34,7 @@ void tip_ages_follow(struct tip_ages *ages, int64_t height, int64_t time_s, stru
 int64_t tip_ages_last_s(const struct tip_ages *ages, struct now now);
 // True if the last tip was neither old nor dated far ahead.
 bool tip_ages_confirm_clock(const struct tip_ages *ages, struct now now);
+// Writes or reads the state for a live upgrade.
+void tip_ages_fields(struct codec *codec, struct tip_ages *ages);
 
 #endif

@@ -32,9 +32,8 @@ static const struct column job_columns[] = {
            "True if the pool found no link for five blocks, or fifty of one minute: nothing is "
            "credited now."),
     COLUMN("is_alone", view_job, is_alone, BOOL,
-           "True if miners mine solo, because this node of a built-in pool is not synced with a "
-           "peer or rests from the pool, or because its daemon is behind or has other rules than "
-           "the pool."),
+           "True if all jobs of this node are solo, for example until it has synced with a peer. "
+           "The member `choice` of the status has the reason."),
     COLUMN("solo_blocks_left", view_job, solo_blocks_left, INTEGER,
            "Blocks until credits are paid; -1: no credits yet; null: not `is_solo`, or `is_alone`.",
            .null = UNLESS(view_job, has_blocks_left)),

@@ -32,9 +32,10 @@ struct block_find {
     bool has_fate;            // a daemon has reported a final result
     enum block_fate fate;
     char reason[128];
-    uint64_t found_ns; // by net_clock_ns; 0: found before this start
-    bool is_carried;   // it comes from the store of an earlier pool
-    bool is_kept;      // the whole block is in the store, to be submitted again
+    uint64_t found_ns;     // by net_clock_ns; 0: found before this start
+    const char *solo_text; // why all jobs were solo; static, not stored, and may be NULL
+    bool is_carried;       // it comes from the store of an earlier pool
+    bool is_kept;          // the whole block is in the store, to be submitted again
     enum block_offer offer;
 };
 

@@ -13,8 +13,7 @@
 // without the coin's peers. A lag outlasts a restart of the daemon and a live upgrade, because
 // neither solves it.
 //
-// For the pool's own coin, two signs are too weak to move miners, and only warn: `is_on_fork`,
-// `is_still`.
+// The pool's own coin has two weaker signs, which begin no loan: `is_on_fork` and `is_still`.
 //
 // Test chains need more evidence. Their headers may be cheap, so a daemon that gets blocks on
 // another branch is not behind. They may pause for hours, so an auxiliary daemon is behind only if

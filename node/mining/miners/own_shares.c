@@ -45,6 +45,7 @@ static struct ledger_block *note_block(struct node_own_shares *own,
         block->outputs_count = mint_outputs(work->mint, block->coin, &paid, outputs);
     block->find.found_at = wall_seconds(net_loop_now(own->core->loop).wall);
     block->find.found_ns = own->last_ns;
+    block->find.solo_text = work->solo_text;
     begin_trace(own, found, block);
     snprintf(block->find.user, sizeof(block->find.user), "%s", found->user);
     header_id(found->header, &block->share);

@@ -8,6 +8,7 @@
 #include "node/base/collections/ring.h"
 #include "node/config/check.h"
 #include "node/io/net/port_map.h"
+#include "node/io/net/interfaces.h"
 #include "node/io/net/resolve.h"
 #include "node/mining/hasher.h"
 #include "node/mining/swarm/bans.h"
@@ -118,6 +119,7 @@ struct swarm {
     bool is_proxied;
     bool is_stopping;
     bool is_alone;
+    struct net_addresses local; // of this machine, when a public address last connected
     bool has_had_peers;
     struct mono_time joined; // when the first peer connected, after the start or after is_alone
     bool knew_peers;         // peers were known when the network was created

@@ -57,6 +57,12 @@ bool swarm_has_peers(const struct swarm *swarm)
     return i < SWARM_PEERS_MAX;
 }
 
+bool swarm_has_outside_peer(const struct swarm *swarm)
+{
+    return swarm->network != NULL &&
+           network_has_outside_peer(swarm->network, swarm->local.items, swarm->local.count);
+}
+
 static bool may_log(const struct swarm *swarm, struct log_budget *budget, const char *subject)
 {
     return log_budget_take(budget, swarm->core->log, "network", subject,
@@ -109,6 +115,10 @@ static void on_peer_opened(void *context, uint32_t peer, struct now now)
                                     .endpoint = view.connection.endpoint,
                                     .is_inbound = view.connection.way == PEER_INBOUND,
                                     .id = view.connection.id.hash};
+    if (slot != NULL && ip_is_public(&slot->endpoint.address)) {
+        free(swarm->local.items);
+        swarm->local = net_interfaces_addresses(swarm->core->loop);
+    }
     log_connection(swarm, peer, "peer connected", "");
     if (slot != NULL)
         publish_peer(swarm, slot, NULL);
@@ -534,6 +544,7 @@ void swarm_free(struct swarm *swarm)
     membership_clear(&swarm->membership);
     buffer_clear(&swarm->saved);
     ban_list_clear(&swarm->bans);
+    free(swarm->local.items);
     free(swarm);
 }
 

@@ -167,6 +167,8 @@ void swarm_withdraw_block(struct swarm *swarm, const struct hash256 *id);
 // True once the node has had no peer for so many blocks that no other chain can credit its new
 // shares (protocol section 7, rule 5). Never in a built-in pool.
 bool swarm_is_cut_off(const struct swarm *swarm);
+// As network_has_outside_peer.
+bool swarm_has_outside_peer(const struct swarm *swarm);
 bool swarm_has_peers(const struct swarm *swarm);
 // True if a peer has connected since the start.
 bool swarm_has_had_peers(const struct swarm *swarm);

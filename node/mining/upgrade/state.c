@@ -27,6 +27,12 @@ void upgrade_facts_record(struct codec *state, struct upgrade_facts *facts)
         chain_behind_fields(&behind, &facts->behind[coin]);
         codec_end(&behind);
     }
+    struct codec ages = codec_begin(&record, "tip_ages", CODEC_NAMED);
+    tip_ages_fields(&ages, &facts->tip_ages);
+    codec_end(&ages);
+    struct codec doubt = codec_begin(&record, "doubt", CODEC_NAMED);
+    line_doubt_fields(&doubt, &facts->doubt);
+    codec_end(&doubt);
     codec_end(&record);
 }
 

@@ -6,6 +6,8 @@
 
 #include "node/base/encoding/codec.h"
 #include "node/mining/daemons/chain_behind.h"
+#include "node/mining/line_doubt.h"
+#include "node/mining/tip_ages.h"
 #include "node/mining/miners/miners.h"
 #include "node/mining/upstream/upstreams.h"
 #include "node/mining/work/work.h"
@@ -29,6 +31,8 @@ struct upgrade_facts {
     char version[32];
     struct upstreams_shares upstream; // shares for fall-back pools
     struct chain_behind behind[COINS_COUNT];
+    struct tip_ages tip_ages;
+    struct line_doubt doubt;
 };
 
 #define UPGRADE_CONNECTIONS_MAX 65536 // further miners have to reconnect

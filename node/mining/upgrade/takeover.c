@@ -137,6 +137,8 @@ bool takeover_join(struct takeover *takeover, struct node_upgrade *upgrade, stru
         work_stay_drained(&upgrade->mining->work);
     for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++)
         daemons_continue(&upgrade->mining->coins[coin].daemons, &takeover->facts.behind[coin]);
+    upgrade->mining->tip_ages = takeover->facts.tip_ages;
+    upgrade->mining->doubt = takeover->facts.doubt;
     upgrade->is_idle = takeover->facts.is_idle;
     if (upgrade->is_idle)
         feeds_expect_none(upgrade->mining->miners.feeds);

@@ -168,7 +168,9 @@ static void save_facts(const struct node_upgrade *upgrade, uint64_t frozen_ns, s
                                   .is_drained = upgrade->mining->work.facts.is_drained,
                                   .is_idle = upgrade->mining->work.block_template == NULL,
                                   .version = SHOAL_VERSION,
-                                  .upstream = upstream_shares(upgrade)};
+                                  .upstream = upstream_shares(upgrade),
+                                  .tip_ages = upgrade->mining->tip_ages,
+                                  .doubt = line_doubt_hand_over(upgrade->mining->doubt)};
     for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++)
         facts.behind[coin] = upgrade->mining->coins[coin].daemons.behind;
     upgrade_facts_record(state, &facts);

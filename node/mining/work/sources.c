@@ -107,7 +107,8 @@ struct coin_facts sources_look(struct coin_sources *sources, struct now now)
     struct coin_facts facts = {
         .daemon = daemon,
         .peers = look_at_peers(sources, now),
-        .is_forked_or_still = behind->is_on_fork || behind->is_still,
+        .is_forked = behind->is_on_fork,
+        .is_still = behind->is_still,
         .has_late_blocks = sources->books->efficiency.coins[sources->daemons->coin].is_daemon_late,
         .is_refused = sources->is_refused,
         .disagrees = sources->agreement.state == AGREEMENT_DIFFERS};

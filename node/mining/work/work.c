@@ -151,6 +151,14 @@ void work_set_resting(struct node_work *work, bool is_resting)
     net_timer_start(work->facts_timer, net_loop_now(work->core->loop).mono);
 }
 
+void work_set_doubts(struct node_work *work, bool is_in_doubt, bool has_old_tips)
+{
+    if (is_in_doubt != work->facts.is_in_doubt || has_old_tips != work->facts.has_old_tips)
+        work_want(work);
+    work->facts.is_in_doubt = is_in_doubt;
+    work->facts.has_old_tips = has_old_tips;
+}
+
 void work_stay_drained(struct node_work *work)
 {
     work->facts.is_drained = true;
@@ -173,6 +181,7 @@ static struct node_workbase *work_new(const struct node_work *work, struct mint 
     static const struct payee no_payee;
     mint_write_prefix(mint, &no_payee, &base->prefix);
     env_random_bytes(work->core->env, &base->solo_salt, sizeof(base->solo_salt));
+    base->solo_text = plan_solo_text(&work->facts);
     base->mint = mint_hold(mint);
     base->block_template = block_template_hold(work->block_template);
     if (mint->aux_work.height > 0)
@@ -431,27 +440,35 @@ static struct node_workbase *try_plan(struct node_work *work)
 }
 
 // The reasons for a stop that log_plan reports. The others are logged elsewhere, with details.
-static bool is_refusal(enum work_reason reason)
+static bool is_refusal(const struct work_plan *plan)
 {
-    return reason == REASON_CLOCK || reason == REASON_REFUSED || reason == REASON_NOT_SYNCED;
+    enum work_reason reason = plan->reason;
+    return plan->jobs == WORK_JOBS_NONE &&
+           (reason == REASON_CLOCK || reason == REASON_REFUSED || reason == REASON_NOT_SYNCED ||
+            reason == REASON_OLD_TIPS || reason == REASON_IN_DOUBT);
 }
 
 static void log_plan(struct node_work *work)
 {
     const struct work_plan *plan = &work->plan, *logged = &work->logged;
     struct log *log = work->core->log;
-    if (plan->jobs == WORK_JOBS_NONE && !is_refusal(plan->reason))
+    if (plan->jobs == WORK_JOBS_NONE && !is_refusal(plan))
         return;
-    bool is_news = plan->reason != logged->reason || strcmp(plan->text, logged->text) != 0;
-    if (is_refusal(plan->reason) && is_news)
+    bool is_news = plan->jobs != logged->jobs || plan->reason != logged->reason ||
+                   strcmp(plan->text, logged->text) != 0;
+    if (is_refusal(plan) && is_news)
         log_event(log, LOG_WARN, "work", "not serving miners", LOG_TEXT("reason", plan->text));
-    if (is_refusal(logged->reason) && plan->jobs != WORK_JOBS_NONE)
+    if (is_refusal(logged) && plan->jobs != WORK_JOBS_NONE)
         log_plain(log, LOG_INFO, "work", "serving miners");
     if (plan->reason == REASON_ALONE && is_news)
         log_event(log, LOG_WARN, "work",
                   plan->supply[STRATUM_ONE_COIN] == SUPPLY_OWN
                       ? "miners mine solo until the node has synced with a peer"
                       : "own work is solo until the node has synced with a peer",
+                  LOG_TEXT("reason", plan->text));
+    bool is_dubious = plan->reason == REASON_FORKED_OR_STILL || plan->reason == REASON_OLD_TIPS;
+    if (plan->jobs == WORK_JOBS_SOLO && (is_dubious || plan->reason == REASON_IN_DOUBT) && is_news)
+        log_event(log, is_dubious ? LOG_WARN : LOG_INFO, "work", "own work is solo",
                   LOG_TEXT("reason", plan->text));
     if (plan->reason == REASON_NOT_CREDITED && is_news)
         log_event(log, LOG_WARN, "work", "resting from the pool", LOG_TEXT("reason", plan->text));

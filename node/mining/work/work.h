@@ -34,6 +34,7 @@ struct node_workbase {
     struct block_template *aux_template; // of the auxiliary chain; NULL: none
     struct buffer prefix;     // of the coinbase; if mint->is_solo, each miner has its own
     struct hash256 solo_salt; // random, so that the solo coinbases of two works differ
+    const char *solo_text;    // as plan_solo_text; NULL after a live upgrade
     // The daemons that sent the templates; empty for a borrowed one, and after a live upgrade.
     char daemons[COINS_COUNT][PROPOSAL_URL_SIZE];
 };
@@ -135,6 +136,8 @@ void work_drain(struct node_work *work);
 void work_undrain(struct node_work *work);
 // While the node rests from the pool, it makes solo jobs (credit_watch.h).
 void work_set_resting(struct node_work *work, bool is_resting);
+// Sets the facts of these names. Call it before work_make in the same turn.
+void work_set_doubts(struct node_work *work, bool is_in_doubt, bool has_old_tips);
 // Continues a drain that began before a live upgrade.
 void work_stay_drained(struct node_work *work);
 // The drain as the reason why no miner is served; NULL if the node is not drained.

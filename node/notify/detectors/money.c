@@ -134,6 +134,7 @@ static void add_news(struct facts *facts, const struct view_news *payment)
     fact->height = payment->height;
     fact->is_guest = payment->is_guest;
     fact->is_solo = payment->is_solo;
+    fact->solo_text = payment->solo_text;
     fact->is_repeated = payment->is_repeated;
     if (payment->aux_script != NULL)
         fact->aux_script = *payment->aux_script;

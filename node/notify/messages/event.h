@@ -22,10 +22,11 @@ struct notify_fact {
     double value, usual;
     uint64_t sats;
     int64_t height;
-    uint64_t links_left; // links abandoned on the old share-chain
-    bool is_solo;        // a block that pays its miner alone
-    const char *loss;    // a constant sentence on why a block pays nothing
-    const char *cause;   // sentences on why the worker has stopped; the detector keeps them
+    uint64_t links_left;   // links abandoned on the old share-chain
+    bool is_solo;          // a block that pays its miner alone
+    const char *solo_text; // why the node mined solo at a find; static, may be NULL
+    const char *loss;      // a constant sentence on why a block pays nothing
+    const char *cause;     // sentences on why the worker has stopped; the detector keeps them
     char coin[12];
     struct script aux_script; // recipient of a payment on the auxiliary chain
     bool is_repeated;         // that payment was listed for another miner; totals leave it out

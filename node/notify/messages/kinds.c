@@ -315,6 +315,18 @@ static void write_coins(uint64_t sats, const char *coin, char out[UNITS_TEXT_SIZ
     snprintf(out, UNITS_TEXT_SIZE + 12, "%.*s %s", (int)size, text, coin);
 }
 
+static void write_solo_reason(const struct draft *draft)
+{
+    for (size_t i = 0; i < draft->count; i++) {
+        const struct notify_fact *fact = draft->facts[i];
+        if (fact->solo_text != NULL) {
+            draft_text(draft, " Block %" PRId64 " is a solo block, because %s.", fact->height,
+                       fact->solo_text);
+            return;
+        }
+    }
+}
+
 static void write_block(const struct draft *draft)
 {
     char name[DRAFT_NAME_SIZE], amount[UNITS_TEXT_SIZE + 12];
@@ -338,6 +350,7 @@ static void write_block(const struct draft *draft)
         draft_text(draft, "Together they are worth %s. They count once other blocks follow.",
                    amount);
     }
+    write_solo_reason(draft);
 }
 
 // Only the operator can add a daemon, so the owner of an address gets no such advice.
@@ -362,6 +375,7 @@ static void write_unconfirmed_block(const struct draft *draft)
         draft_text(draft, "Together they are worth %s. ", amount);
     }
     write_unconfirmed(draft);
+    write_solo_reason(draft);
 }
 
 static void write_lost_block(const struct draft *draft)

@@ -337,6 +337,7 @@ static void visit_find(const struct view *view, const struct ledger_block *block
         .at_s = block->find.found_at,
         .user = worker_of(block),
         .is_solo = block->is_solo,
+        .solo_text = block->find.solo_text,
         .is_unconfirmed = block_is_disputed(block) ||
                           (!block_is_paying(block) && view_lacks_own_work(view, block->coin)),
         .id = block->id,

@@ -5,14 +5,15 @@
 #include "node/view/miners/stratum.h"
 #include "node/view/work/upstream.h"
 
-// Solo jobs do not count while a fall-back pool serves the miners. Nor do they count if the daemon
-// disagrees with the pool or is behind, because those problems have their own texts.
+// Solo jobs count only during a rest or for lack of a sync, and not while a fall-back pool serves
+// the miners. The problems of templates have their own texts, and a short doubt is no problem.
 bool view_is_mining_solo(const struct view *view)
 {
     const struct node_work *work = &view->mining->work;
     char host[VIEW_HOST_SIZE];
-    return work_is_alone(work) && !work_disagrees(work) &&
-           work->plan.solo_reason != REASON_BEHIND && !view_upstream_host(view, host);
+    return work_is_alone(work) && (work->facts.is_resting || plan_is_alone(&work->facts)) &&
+           !work_disagrees(work) && work->plan.solo_reason != REASON_BEHIND &&
+           !view_upstream_host(view, host);
 }
 
 struct view_readiness view_readiness(const struct view *view)

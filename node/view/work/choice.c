@@ -18,9 +18,11 @@ static const char *effect_of(const struct view *view, enum work_supply supply)
         return "wait for a fall-back pool";
     if (plan->reason == REASON_BEHIND || plan->reason == REASON_AUX_BEHIND)
         return "stay on an old block";
+    if (plan->jobs == WORK_JOBS_SOLO)
+        return "mine solo";
     if (plan->reason == REASON_FORKED_OR_STILL || plan->reason == REASON_DAEMON_FAILED)
         return "stay, but their work may be outdated";
-    return plan->jobs == WORK_JOBS_SOLO ? "mine solo" : "work for this pool";
+    return "work for this pool";
 }
 
 struct view_choice view_choice(const struct view *view)
@@ -89,10 +91,14 @@ const char *view_choice_waste(const struct view *view)
 
 const char *view_choice_solo_end(const struct view *view)
 {
+    static const char *const ends[REASONS_COUNT + 1] = {
+        [REASON_DISAGREES] = "the full node and this release agree",
+        [REASON_BEHIND] = "the full node has caught up",
+        [REASON_FORKED_OR_STILL] = "the full node and the pool follow the same chain",
+        [REASON_OLD_TIPS] = "new blocks have a current time",
+        [REASON_IN_DOUBT] = "a peer or new blocks show that the internet connection works"};
+    const char *end = ends[view->mining->work.plan.solo_reason];
     if (view->mining->work.facts.is_resting)
         return "this node's rest from the pool ends";
-    if (view->mining->work.plan.solo_reason == REASON_BEHIND)
-        return "the full node has caught up";
-    return work_disagrees(&view->mining->work) ? "the full node and this release agree"
-                                               : "this node has synced with a peer";
+    return end != NULL ? end : "this node has synced with a peer";
 }

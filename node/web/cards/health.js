@@ -210,7 +210,7 @@ function recordRow({ tip, job, choice }, now) {
     const label = 'Record of work';
     if (tip.height === 0)
         return { label, tone: 'idle',
-                 words: job?.is_alone && !choice.is_behind ? 'empty until another node is found' :
+                 words: choice.code === 'alone' ? 'empty until another node is found' :
                      'empty: the pool is new' };
     return { label, tone: job?.is_detached ? 'idle' : 'ok', words: `updated ${ago(tip.time, now)}`,
              href: '#/chain' };

@@ -91,12 +91,14 @@ const CLOSED = {
 };
 
 /**
- * Explains why the next block pays only its finder. If the node is alone, the checklist or an alert
- * explains that instead.
+ * Explains why the next block pays only its finder. If all jobs are solo, the checklist or an alert
+ * explains that instead, except in a doubt.
  * @param {Api['Status']} status
  * @returns {Banner[]}
  */
-function payoutNotices({ job, network, proxy, tip }) {
+function payoutNotices({ choice, job, network, proxy, tip }) {
+    if (job?.is_alone && choice.code === 'in_doubt')
+        return [{ tone: 'info', title: 'No peer on the internet', text: job.explanation }];
     if (job === null || job.is_alone)
         return [];
     if (network?.is_first && tip.height === 0)

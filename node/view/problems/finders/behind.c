@@ -86,7 +86,7 @@ PROBLEM_ROW(daemon_behind, "Your full node gets no blocks", "No full node is beh
             SUBJECT_SOURCE, .find = find_daemon_behind, .cost = COST_WORK, .action = READ_CHOICE,
             .aux_code = "aux_daemon_behind", .is_failed_daemon = true);
 
-// Only the owner can tell which side has the coin's true rules, so the miners stay.
+// Only the owner can tell which side has the coin's true rules, so this is a warning.
 static enum finding find_daemon_fork(struct problem_search *search)
 {
     const struct coin_mining *own = &search->mining->coins[COIN_OWN];
@@ -100,7 +100,8 @@ static enum finding find_daemon_fork(struct problem_search *search)
     write_text(
         &search->advice,
         "Compare these heights with a block explorer. If the pool is right, the full node is "
-        "too old or damaged, and a block that your miners find would be lost.");
+        "too old or damaged, and a block that your miners find would be lost. "
+        "Meanwhile, its templates give only solo jobs.");
     return problem_add(search, (struct view_problem){0});
 }
 

@@ -57,13 +57,26 @@ static enum finding find_network(struct problem_search *search)
 PROBLEM_ROW(network, "No other node is connected", "The wait for other nodes is over",
             SUBJECT_PEERS, .find = find_network, .action = SHOW_PEERS);
 
+static enum finding find_long_doubt(struct problem_search *search)
+{
+    if (!line_doubt_is_long(&search->mining->doubt, view_now(search->view).mono))
+        return problem_absent_unless(swarm_is_cut_off(search->mining->swarm));
+    if (search->mining->work.plan.solo_reason != REASON_IN_DOUBT)
+        return FINDING_UNKNOWN;
+    write_text(&search->text,
+               "For hours, this node has had no peer on the internet and no new "
+               "block. It makes no jobs for the pool, and a solo block may be lost.");
+    write_text(&search->advice, "Check the internet connection of this machine and its full node.");
+    return problem_add(search, (struct view_problem){0});
+}
+
 // This is only a warning: if the other nodes are down, they adopt this node's chain later.
 static enum finding find_cut_off(struct problem_search *search)
 {
     struct swarm_problem network = swarm_problem(search->mining->swarm);
     if (!network.mines_apart || !swarm_is_cut_off(search->mining->swarm) ||
         search->mining->work.plan.jobs != WORK_JOBS_POOL || !view_has_miners(search->view))
-        return problem_absent_unless(swarm_is_cut_off(search->mining->swarm));
+        return find_long_doubt(search);
     write_text(&search->text,
                "Your work may no longer earn credit. If the other nodes are mining "
                "with more hashrate, only blocks found at this node will pay for it.");

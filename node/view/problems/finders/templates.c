@@ -1,5 +1,6 @@
 // The finders for templates that arrive, but give blocks of little worth (view/problems/search.h).
 #include "node/base/text/units.h"
+#include "node/view/work/choice.h"
 #include "node/view/work/daemons.h"
 #include "node/view/problems/search.h"
 
@@ -15,12 +16,6 @@ static bool are_blocks_at_risk(const struct view *view, const struct block_templ
            (is_dated_by_parent || wall_seconds(view_now(view).wall) - newest->time < TIP_OLD_S / 2);
 }
 
-// Other nodes ignore the links of a fast clock at first, which costs auxiliary credit.
-static bool is_credit_at_risk(const struct view *view)
-{
-    return swarm_has_peers(view->mining->swarm) && view->mining->work.plan.coins[COIN_AUX].is_mined;
-}
-
 static enum finding find_old_tips(struct problem_search *search)
 {
     const struct node_work *work = &search->mining->work;
@@ -29,7 +24,8 @@ static enum finding find_old_tips(struct problem_search *search)
     if (ages->state != TIPS_OLD || work->block_template == NULL || work->facts.wrong_clock != NULL)
         return problem_absent_unless(ages->state != TIPS_CURRENT);
     bool is_borrowed = block_template_is_borrowed(work->block_template);
-    bool is_at_risk = are_blocks_at_risk(search->view, work->block_template);
+    bool is_at_risk = are_blocks_at_risk(search->view, work->block_template) &&
+                      !view_choice_is_in_reserve(search->view, COIN_OWN);
     units_duration(tip_ages_last_s(ages, view_now(search->view)), age);
     write_format(&search->text,
                  "New blocks are about %s old when they arrive. This machine's clock is ahead, or "
@@ -37,11 +33,7 @@ static enum finding find_old_tips(struct problem_search *search)
                  age, is_borrowed ? "a peer's full node" : "your full node");
     if (is_at_risk)
         write_text(&search->text, " A block that your miners find would probably be lost.");
-    if (is_credit_at_risk(search->view)) {
-        write_format(&search->text, " A clock that is ahead loses credit for %s.",
-                     problem_coin_title(search, COIN_AUX));
-        is_at_risk = true;
-    }
+    write_text(&search->text, " The node makes no jobs for the pool meanwhile.");
     write_format(&search->advice,
                  "Set the clock, best by NTP: \"sudo timedatectl set-ntp true\". If the clock is "
                  "right, %s.",

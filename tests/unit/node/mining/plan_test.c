@@ -2,7 +2,8 @@
 #include "node/mining/plan.h"
 #include "tests/support/unit.h"
 
-#define COIN_CASES ((DAEMON_OFFER_GOOD + 1) * (PEERS_OFFER_AHEAD + 1) * 32)
+#define SIGNS      3 // none, a fork, or a daemon that stands still
+#define COIN_CASES ((DAEMON_OFFER_GOOD + 1) * (PEERS_OFFER_AHEAD + 1) * SIGNS * 16)
 #define STOPS      5 // any of these stops all jobs, so one at a time is enough
 #define NODE_CASES ((POOLS_OFFER_FAILED + 1) * STOPS * 128)
 #define STRIDE     7919 // a prime, so that it reaches all cases
@@ -19,13 +20,15 @@ static struct coin_facts make_coin(unsigned n)
 {
     enum daemon_offer daemon = take(&n, DAEMON_OFFER_GOOD + 1);
     enum peers_offer peers = take(&n, PEERS_OFFER_AHEAD + 1);
-    return (struct coin_facts){daemon, peers, n & 1, n & 2, n & 4, n & 8, n & 16};
+    unsigned sign = take(&n, SIGNS);
+    return (struct coin_facts){daemon, peers, sign == 1, sign == 2, n & 1, n & 2, n & 4, n & 8};
 }
 
 static struct work_facts make_facts(unsigned n, unsigned own, unsigned aux)
 {
     enum pools_offer pools = take(&n, POOLS_OFFER_FAILED + 1);
     unsigned stop = take(&n, STOPS);
+    unsigned doubts = (own + aux) % 7; // they vary with the third group, which saves time
     return (struct work_facts){{make_coin(own), make_coin(aux)},
                                pools,
                                n & 1,
@@ -34,6 +37,8 @@ static struct work_facts make_facts(unsigned n, unsigned own, unsigned aux)
                                stop == 1,
                                stop == 2,
                                n & 8,
+                               doubts == 1 || doubts == 2,
+                               doubts == 2 || doubts == 3,
                                n & 16,
                                n & 32,
                                stop == 3 ? "clock" : NULL,
@@ -50,18 +55,19 @@ static void check_coin(const struct coin_facts *facts, const struct coin_plan *p
         assert_false(plan->seeks_peers || plan->source == WORK_SOURCE_PEERS);
     else if (facts->peers == PEERS_OFFER_AHEAD)
         assert_true(plan->seeks_peers && plan->source == WORK_SOURCE_PEERS && plan->is_mined);
-    if (facts->is_refused || facts->is_forked_or_still || facts->disagrees ||
+    if (facts->is_refused || facts->is_forked || facts->is_still || facts->disagrees ||
         facts->daemon < DAEMON_OFFER_MAYBE_BEHIND)
         assert_false(plan->may_lend);
 }
 
-// Nothing else causes solo jobs: neither a fork, nor a late daemon, nor the auxiliary one.
+// Nothing else causes solo jobs: neither a still or late daemon, nor the auxiliary one.
 static void check_jobs(const struct work_facts *facts, const struct work_plan *plan)
 {
     const struct coin_facts *own = &facts->coins[COIN_OWN];
     bool is_borrowed = plan->coins[COIN_OWN].source == WORK_SOURCE_PEERS;
     bool is_solo = facts->not_synced != NULL || facts->is_resting || own->disagrees ||
-                   (own->daemon == DAEMON_OFFER_BEHIND && !is_borrowed);
+                   facts->is_in_doubt || facts->has_old_tips ||
+                   ((own->daemon == DAEMON_OFFER_BEHIND || own->is_forked) && !is_borrowed);
     if (plan->jobs != WORK_JOBS_NONE)
         assert_int_equal(plan->jobs, is_solo ? WORK_JOBS_SOLO : WORK_JOBS_POOL);
     if (facts->lacks_solo_peer && is_borrowed)
@@ -94,7 +100,7 @@ static void check(struct work_facts facts)
     check_supply(&facts, &plan, both);
 }
 
-// The facts of the node and of both coins have three billion combinations. So this takes all of
+// The facts of the node and of both coins have billions of combinations. So this takes all of
 // each two of these groups, while the third group runs through its own.
 UNIT_TEST(miners_get_only_allowed_work_and_a_pool_before_they_are_disconnected)
 {
@@ -146,6 +152,32 @@ UNIT_TEST(lagging_daemon_yields_only_to_a_higher_template)
         assert_int_equal(own->seeks_peers, peers != PEERS_OFFER_FORBIDDEN);
         assert_int_equal(plan.reason, REASON_LATE_BLOCKS);
         assert_int_equal(plan.supply[STRATUM_ONE_COIN], SUPPLY_OWN);
+    }
+}
+
+UNIT_TEST(doubt_keeps_the_miners_and_yields_to_each_other_reason)
+{
+    struct work_facts facts = {
+        .coins = {{.daemon = DAEMON_OFFER_GOOD}}, .pools = POOLS_OFFER_USABLE, .is_in_doubt = true};
+    assert_int_equal(plan_choose(&facts).reason, REASON_IN_DOUBT);
+    assert_int_equal(plan_choose(&facts).supply[STRATUM_ONE_COIN], SUPPLY_OWN);
+    facts.is_built_in = true;
+    facts.not_synced = "alone";
+    assert_int_equal(plan_choose(&facts).reason, REASON_ALONE);
+    assert_int_equal(plan_choose(&facts).supply[STRATUM_ONE_COIN], SUPPLY_RESERVE);
+}
+
+UNIT_TEST(fork_and_old_tips_move_miners_at_once_even_with_a_split)
+{
+    for (int is_forked = 0; is_forked < 2; is_forked++) {
+        const struct work_facts facts = {
+            .coins = {{DAEMON_OFFER_GOOD, PEERS_OFFER_UNTRIED, .is_forked = is_forked}},
+            .pools = POOLS_OFFER_USABLE,
+            .has_split = true,
+            .has_old_tips = !is_forked};
+        const struct work_plan plan = plan_choose(&facts);
+        assert_true(plan.jobs == WORK_JOBS_SOLO && plan.is_lasting);
+        assert_int_equal(plan.supply[STRATUM_ONE_COIN], SUPPLY_RESERVE);
     }
 }
 

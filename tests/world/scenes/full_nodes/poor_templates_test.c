@@ -83,7 +83,7 @@ WORLD_TEST(clock_that_is_ahead_is_a_warning_while_jobs_have_the_time_of_the_daem
     assert_true(loans_find_block(&scene, scene.rig));
 }
 
-WORLD_TEST(clock_that_is_ahead_of_a_peer_is_a_loss_with_merged_mining)
+WORLD_TEST(clock_that_is_ahead_of_a_peer_risks_no_credit_with_merged_mining)
 {
     struct scene scene = scene_prepare_merged(world);
     scene_start(&scene);
@@ -93,7 +93,8 @@ WORLD_TEST(clock_that_is_ahead_of_a_peer_is_a_loss_with_merged_mining)
     scene_await_work(peer);
     host_set_clock(shoal_host(scene.node), 20 * MINUTE);
     mine_each_minute(&scene, 10);
-    assert_string_equal(severity_of(scene.node, "old_tips"), "loss");
+    assert_string_equal(severity_of(scene.node, "old_tips"), "warning");
+    assert_string_equal(text_at(shoal_ask(scene.node, "status"), "choice.jobs"), "solo");
 }
 
 WORLD_TEST(daemon_that_relays_no_transactions_is_a_warning_once_it_has_synced)

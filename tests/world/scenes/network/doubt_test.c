@@ -1,0 +1,302 @@
+// A member whose links may be worthless mines solo, and so erases no credit of the others: without
+// its internet line, on a fork, and with a clock that is ahead.
+#include <string.h>
+#include "tests/world/actors/foreign_pool.h"
+#include "tests/world/actors/inbox.h"
+#include "tests/world/scenes/loans/loans.h"
+
+#define LINK_BITS 0x1f7fffffu // harder than all links of these scenes
+#define FALL_BACK "upstream-url = other:3333"
+
+// Two members, each with a full node. New blocks reach that of the small one first.
+struct club {
+    struct world *world;
+    struct scene small, large;
+    struct inbox *hook; // of the large one
+};
+
+static struct club begin(struct world *world, const char *settings)
+{
+    struct club club = {world, scene_begin(world), .hook = inbox_new(world, "hook")};
+    scene_wake_pool(&club.small);
+    club.large = club.small;
+    club.large.daemon = coin_daemon_new(world, "large-daemon", "devchain");
+    coin_daemon_connect(club.large.daemon, club.small.daemon);
+    club.large.node = scene_add_node(&club.large, "large");
+    shoal_configure(club.large.node, "notify = http://hook/\n%s", settings);
+    shoal_seed(club.large.node, club.small.node);
+    club.large.rig = loans_start(&club.large, club.large.node, "ben");
+    return club;
+}
+
+// "solo in_doubt"
+static const char *choice_of(struct shoal *node)
+{
+    struct json_value status = shoal_ask(node, "status");
+    return world_text(shoal_world(node), "%s %s", text_at(status, "choice.jobs"),
+                      text_at(status, "choice.code"));
+}
+
+#define await_choice(node, choice, limit_ms)                                                       \
+    world_until(shoal_world(node), strcmp(choice_of(node), choice) == 0, limit_ms)
+
+static void mine_outside(const struct club *club)
+{
+    coin_daemon_mine(club->small.daemon, 1);
+    world_advance(club->world, 2 * SECOND);
+}
+
+// A block of the coin, a link of the small member, which is returned, and three times that work.
+// A round takes ten minutes.
+static const char *mine_round(const struct club *club)
+{
+    mine_outside(club);
+    const char *link = rig_submit(club->small.rig, SHARE_LINK);
+    for (int i = 0; i < 3; i++) {
+        world_advance(club->world, 200 * SECOND);
+        rig_submit(club->small.rig, SHARE_PLAIN);
+        struct rig_share share =
+            rig_find_bits(club->large.rig, LINK_BITS, COIN_DAEMON_SHA256D_BITS);
+        assert_string_equal(rig_send(club->large.rig, &share), "accepted");
+    }
+    return link;
+}
+
+// A second node on the large member's LAN, not started.
+static struct shoal *add_sibling(const struct club *club)
+{
+    world_home_host(club->world, "sibling");
+    struct shoal *node = scene_add_node(&club->large, "sibling");
+    shoal_seed(node, club->large.node);
+    return node;
+}
+
+static void cut_line(const struct club *club)
+{
+    coin_daemon_isolate(club->large.daemon, true);
+    world_cut(club->world, shoal_host(club->small.node), shoal_host(club->large.node));
+    world_cut(club->world, shoal_host(club->small.node), world_home_host(club->world, "sibling"));
+    await_choice(club->large.node, "solo in_doubt", 2 * MINUTE);
+    world_until(club->world, node_peers(club->small.node) == 0, 2 * MINUTE);
+}
+
+static void restore_line(const struct club *club)
+{
+    coin_daemon_isolate(club->large.daemon, false);
+    world_heal(club->world);
+}
+
+// The fault lasts for twelve more blocks, and through a live upgrade.
+static void assert_credit_is_kept(const struct club *club, void (*repair)(const struct club *))
+{
+    const char *links[12], *choice = choice_of(club->large.node);
+    for (size_t i = 0; i < 12; i++) {
+        links[i] = mine_round(club);
+        assert_true(i != 2 || shoal_upgrade(club->large.node));
+        assert_string_equal(choice_of(club->large.node), choice);
+    }
+    repair(club);
+    await_choice(club->large.node, "pool daemon", MINUTE);
+    world_until(club->world, node_credits(club->large.node, links[11]), 10 * MINUTE);
+    world_advance(club->world, 2 * SECOND);
+    const char *link = rig_submit(club->large.rig, SHARE_LINK);
+    world_until(club->world, node_credits(club->small.node, link), MINUTE);
+    for (size_t i = 0; i < 12; i++)
+        assert_true(node_credits(club->small.node, links[i]));
+}
+
+WORLD_TEST(outage_of_the_large_member_erases_no_credit)
+{
+    struct club club = begin(world, "");
+    cut_line(&club);
+    assert_credit_is_kept(&club, restore_line);
+    assert_int_equal(integer_at(shoal_ask(club.large.node, "status"), "credit.strikes"), 0);
+}
+
+WORLD_TEST(peer_on_the_same_lan_does_not_end_a_doubt_which_is_a_problem_only_after_hours)
+{
+    struct club club = begin(world, "notify-away = 200");
+    struct shoal *sibling = add_sibling(&club);
+    shoal_start(sibling);
+    scene_await_work(sibling);
+    cut_line(&club);
+    assert_int_equal(node_peers(club.large.node), 1);
+    world_advance(world, 115 * MINUTE);
+    assert_int_equal(count_at(shoal_ask(club.large.node, "status"), "alerts"), 0);
+    assert_int_equal(inbox_attempts(club.hook), 0);
+    assert_true(shoal_upgrade(club.large.node));
+    world_until(world, inbox_count(club.hook, "cut_off") == 1, 30 * MINUTE);
+    restore_line(&club);
+    world_until(world, inbox_count(club.hook, "cut_off") == 2, HOUR);
+}
+
+WORLD_TEST(short_doubt_moves_no_miner_and_its_own_block_does_not_end_it)
+{
+    struct foreign_pool *other = foreign_pool_new(world, "other");
+    struct club club = begin(world, FALL_BACK);
+    shoal_stop(club.small.node);
+    await_choice(club.large.node, "solo in_doubt", SECOND);
+    world_advance(world, 8 * MINUTE);
+    assert_int_equal(foreign_pool_counts(other).connections, 0);
+    // The lack of any peer is reported, whether or not the node is in doubt.
+    assert_int_equal(inbox_attempts(club.hook), inbox_count(club.hook, "\"network"));
+
+    assert_true(loans_find_block(&club.large, club.large.rig));
+    assert_true(truth_at(shoal_ask(club.large.node, "blocks"), "blocks.0.is_solo"));
+    assert_string_equal(choice_of(club.large.node), "solo in_doubt");
+    const char *cause =
+        strstr(text_at(shoal_ask(club.large.node, "status"), "choice.reason"), ": ");
+    mine_outside(&club);
+    assert_string_equal(choice_of(club.large.node), "pool daemon");
+    world_until(world, inbox_count(club.hook, cause + 2) == 1, MINUTE);
+}
+
+static void visit(const struct club *club, int64_t ms)
+{
+    shoal_start(club->small.node);
+    world_until(club->world, node_peers(club->large.node) == 1, 5 * MINUTE);
+    assert_string_equal(choice_of(club->large.node), "pool daemon");
+    world_advance(club->world, ms);
+    shoal_stop(club->small.node);
+}
+
+WORLD_TEST(after_a_new_level_only_a_long_visit_arms_the_rule)
+{
+    struct club club = begin(world, "");
+    shoal_stop(club.small.node);
+    visit(&club, SECOND); // a line that comes and goes
+    assert_string_equal(choice_of(club.large.node), "solo in_doubt");
+    mine_outside(&club);
+    for (int i = 0; i < 3; i++) {
+        visit(&club, 8 * MINUTE);
+        assert_string_equal(choice_of(club.large.node), "pool daemon");
+        assert_true(i != 1 || shoal_upgrade(club.large.node));
+    }
+    visit(&club, 11 * MINUTE);
+    assert_string_equal(choice_of(club.large.node), "solo in_doubt");
+}
+
+WORLD_TEST(peers_that_a_live_upgrade_drops_start_no_doubt)
+{
+    struct club club = begin(world, "");
+    world_cut(world, shoal_host(club.small.node), shoal_host(club.large.node));
+    assert_true(shoal_upgrade(club.large.node));
+    world_advance(world, 5 * SECOND);
+    assert_int_equal(node_peers(club.large.node), 0);
+    assert_string_equal(choice_of(club.large.node), "pool daemon");
+}
+
+WORLD_TEST(club_on_one_lan_has_no_doubts)
+{
+    world_home_host(world, "node");
+    world_home_host(world, "large");
+    struct club club = begin(world, "");
+    shoal_stop(club.small.node);
+    assert_int_equal(node_peers(club.large.node), 0);
+    assert_string_equal(choice_of(club.large.node), "pool daemon");
+}
+
+WORLD_TEST(block_of_a_borrower_on_the_same_lan_ends_no_doubt)
+{
+    world_home_host(world, "large");
+    struct club club = begin(world, "lend-templates = 1");
+    world_home_host(world, "sibling");
+    struct shoal *borrower = loans_add_borrower(&club.large, "sibling", club.large.node);
+    struct rig *rig = loans_start(&club.large, borrower, "cho");
+    world_until(world, node_peers(borrower) == 2, 5 * MINUTE);
+    cut_line(&club);
+    await_choice(borrower, "solo in_doubt", 2 * MINUTE);
+    world_advance(world, 2 * SECOND);
+    assert_true(loans_find_block(&club.large, rig));
+    world_advance(world, HOUR);
+    assert_string_equal(choice_of(club.large.node), "solo in_doubt");
+    assert_string_equal(choice_of(borrower), "solo in_doubt");
+}
+
+static void use_other_daemon(const struct club *club)
+{
+    shoal_configure(club->large.node, "daemon = %s", coin_daemon_url(club->small.daemon));
+    shoal_reload(club->large.node);
+}
+
+WORLD_TEST(majority_on_a_fork_costs_credit_only_until_the_detection)
+{
+    struct club club = begin(world, "");
+    coin_daemon_reject_next_block(club.large.daemon);
+    for (int i = 0; i < 6; i++) {
+        assert_string_equal(choice_of(club.large.node), "pool daemon");
+        mine_round(&club);
+    }
+    assert_string_equal(choice_of(club.large.node), "solo daemon_dubious");
+    mine_round(&club); // the best link has an old block, so this one is detached
+    assert_credit_is_kept(&club, use_other_daemon);
+}
+
+WORLD_TEST(refused_branch_with_less_work_is_no_fork)
+{
+    struct club club = begin(world, "");
+    coin_daemon_reject_next_block(club.large.daemon);
+    mine_outside(&club);
+    coin_daemon_isolate(club.large.daemon, true);
+    for (int i = 0; i < 8; i++) {
+        coin_daemon_mine(club.large.daemon, i == 0 ? 3 : 1);
+        mine_round(&club);
+        assert_string_equal(choice_of(club.large.node), "pool daemon");
+    }
+}
+
+static void set_clock(const struct club *club)
+{
+    host_set_clock(shoal_host(club->large.node), 0);
+}
+
+// Its links become due an hour late, so the loss begins and ends that much later.
+WORLD_TEST(majority_with_a_fast_clock_costs_no_more_credit_than_that_until_the_detection)
+{
+    struct club club = begin(world, "");
+    host_set_clock(shoal_host(club.large.node), HOUR);
+    const char *links[10 + 7];
+    for (size_t i = 0; i < 10 + 7; i++) {
+        assert_string_equal(choice_of(club.large.node), i < 10 ? "pool daemon" : "solo old_tips");
+        links[i] = mine_round(&club);
+    }
+    assert_credit_is_kept(&club, set_clock);
+    size_t lost = 0;
+    for (size_t i = 0; i < 10 + 7; i++)
+        lost += !node_credits(club.small.node, links[i]);
+    assert_in_range(lost, 0, 10);
+}
+
+WORLD_TEST(old_tips_move_miners_to_a_fall_back_pool_until_another_source_has_a_current_one)
+{
+    struct foreign_pool *other = foreign_pool_new(world, "other");
+    struct club club = begin(world, FALL_BACK);
+    coin_daemon_set_delay(club.large.daemon, 11 * MINUTE);
+    for (int i = 0; i < 10; i++) {
+        mine_outside(&club);
+        rig_submit(club.large.rig, SHARE_PLAIN);
+        world_advance(world, 12 * MINUTE);
+    }
+    assert_string_equal(choice_of(club.large.node), "solo old_tips");
+    assert_true(rig_works_on(club.large.rig, foreign_pool_tip(other)));
+    mine_outside(&club);
+    use_other_daemon(&club);
+    world_until(world, rig_works_on(club.large.rig, coin_daemon_tip(club.small.daemon).id),
+                6 * MINUTE);
+    assert_string_equal(text_at(shoal_ask(club.large.node, "status"), "choice.jobs"), "pool");
+}
+
+WORLD_TEST(lender_cannot_make_current_blocks_look_old)
+{
+    struct club club = begin(world, "lend-templates = 1");
+    struct shoal *borrower = loans_add_borrower(&club.large, "borrower", club.large.node);
+    loans_start(&club.large, borrower, "cho");
+    coin_daemon_set_delay(club.large.daemon, 11 * MINUTE);
+    for (int i = 0; i < 12; i++) {
+        mine_outside(&club);
+        rig_submit(club.small.rig, SHARE_LINK);
+        world_advance(world, 12 * MINUTE);
+    }
+    assert_string_equal(choice_of(club.large.node), "solo old_tips");
+    assert_string_equal(choice_of(borrower), "pool borrowing");
+}
