@@ -39,7 +39,7 @@ UNIT_TEST(target_has_one_spelling_of_each_host_and_no_login)
 {
     static const char *const cases[][2] = {
         {"HTTP://u:p@Node.lan", "http://Node.lan:7/"},
-        {"http://010.0.0.1./", "http://8.0.0.1/"},
+        {"http://010.0.0.1./", "http://8.0.0.1:7/"},
         {"http://0x7f.1:080?a", "http://127.0.0.1:80/?a"},
         {"http://%31%30.1:/a", "http://10.0.0.1:7/a"},
         {"http://[FE80:0::1%eth0]:1", "http://[fe80::1%25eth0]:1/"},
