@@ -416,7 +416,7 @@ bool setup_run(const struct config *config, int argc, const char *const *argv,
     http_server_close(setup.http);
     net_timer_free(setup.leave);
     net_service_free(setup.service);
-    // A task uses only its own data, but must not save settings beside the node that starts next.
+    // A task uses only its own data, but must finish saving before the node starts.
     (void)net_lane_free(setup.jobs, setup.is_stopped ? STOP_WAIT_MS : NET_LANE_FOREVER);
     net_loop_free(setup.loop);
     web_files_free(setup.files);

@@ -20,10 +20,12 @@
 // of hex; with the default of 64 KB it would need a hundred turns.
 #define SEND_BUFFER_SIZE (2L << 20)
 #define SMALL_BODY_SIZE  65536
-// CURLMOPT_QUICK_EXIT. Without it, the clean-up of libcurl 8.20 and later waits for running
-// lookups. It is given by number, because the library may be newer than the headers of the build.
-// Older libraries refuse it.
-#define MULTI_QUICK_EXIT ((CURLMoption)(CURLOPTTYPE_LONG + 21))
+// Since libcurl 8.20, the threads of lookups belong to the multi handle. By default its clean-up
+// waits for them, and 20 abandoned lookups hold up all others. The options are given by number,
+// because the library may be newer than the headers of the build. Older libraries refuse them.
+#define MULTI_RESOLVE_THREADS_MAX ((CURLMoption)(CURLOPTTYPE_LONG + 20))
+#define MULTI_QUICK_EXIT          ((CURLMoption)(CURLOPTTYPE_LONG + 21))
+#define LOOKUPS_MAX               1000L
 
 struct http_client {
     struct net_loop *loop;
@@ -259,6 +261,7 @@ struct http_client *http_client_new(struct net_loop *loop)
     curl_multi_setopt(client->multi, CURLMOPT_TIMERDATA, client);
     curl_multi_setopt(client->multi, CURLMOPT_MAXCONNECTS, CONNECTIONS_KEPT);
     curl_multi_setopt(client->multi, MULTI_QUICK_EXIT, 1L);
+    curl_multi_setopt(client->multi, MULTI_RESOLVE_THREADS_MAX, LOOKUPS_MAX);
     return client;
 }
 

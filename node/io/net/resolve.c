@@ -10,7 +10,8 @@
 #define NAME_SIZE 256 // RFC 1035, 2.3.4
 
 // A lookup cannot be interrupted, so each has a lane of its own. In libuv's thread pool, a silent
-// name server would delay all other lookups, the end of the loop, and the exit of the process.
+// name server would delay all other lookups, the end of the loop, and the exit of the process. A
+// cancelled lookup keeps its thread and a few descriptors until the resolver gives up.
 struct net_resolve {
     struct net_lane *lane;
     net_resolved *resolved;

@@ -92,6 +92,27 @@ UNIT_TEST(request_times_out_and_its_client_is_freed_with_another_one)
     assert_loop_ends_before_the_lookups(loop);
 }
 
+static void on_unknown(void *loop, const struct http_answer *answer)
+{
+    assert_int_equal(answer->result, HTTP_NAME_UNKNOWN);
+    net_loop_stop(loop);
+}
+
+UNIT_TEST(many_silent_requests_do_not_delay_one_to_another_host)
+{
+    struct net_loop *loop = test_loop_new(2 * SILENCE_MS);
+    struct http_client *client = http_client_new(loop);
+    struct http_call call = {.url = "http://" SILENT, .answered = on_unknown, .context = loop};
+    for (size_t i = 0; i < 30; i++)
+        assert_non_null(http_client_start(client, &call));
+    test_loop_run_for(loop, TIMEOUT_MS);
+    call.url = "http://other.test";
+    assert_non_null(http_client_start(client, &call));
+    net_loop_run(loop);
+    http_client_free(client);
+    assert_loop_ends_before_the_lookups(loop);
+}
+
 static void on_closed(void *loop, const char *reason)
 {
     (void)reason;
