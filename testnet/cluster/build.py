@@ -21,8 +21,12 @@ PROGRAMS = ["shoal", "devchain", "miner"]
 def install(package_lists: list[str]) -> None:
     """The installer prints its own messages, so that the user sees them whole."""
     command: Command = [TOP / "node/packaging/install-packages", "--log", APT_LOG, *package_lists]
-    # After Ctrl-C, subprocess.call would kill it.
-    if subprocess.Popen(command).wait() != 0:
+    process = subprocess.Popen(command)
+    try:
+        process.wait()
+    finally:
+        process.wait()  # after Ctrl-C, it ends as soon as that is safe
+    if process.returncode != 0:
         raise Failure("the programs cannot be built without these packages")
 
 
@@ -50,7 +54,8 @@ def build(log: TextIO) -> None:
     if not (BUILD / "build.ninja").exists():
         run_step("configuring", ["cmake", "-S", TOP, "--preset", "dev", "--fresh"], log)
     run_step("building", ["cmake", "--build", BUILD, "--target", *PROGRAMS], log)
-    sys.stderr.write(MISSING_SCRIPTS.read_text())
+    if MISSING_SCRIPTS.exists():
+        sys.stderr.write(MISSING_SCRIPTS.read_text())
 
 
 def prepare(package_lists: list[str], wants_build: bool) -> None:

@@ -44,9 +44,9 @@ sudo*)
     exec "$@"
     ;;
 'apt-get -q update'*Error-Mode=any) cat "$root/server" >"$root/lists" ;;
-'apt-get -q update') cat "$root/server" >"$root/lists" || true ;;
 'apt-get indextargets') cat "$root/lists" ;;
 apt-get*--download-only*) [ -e "$root/server" ] ;;
+apt-get*--simulate*--no-remove*" ${CONFLICT-none}") echo "E: $CONFLICT conflicts" && exit 100 ;;
 apt-get*--simulate*) for name in $names ${DEPENDENCY-}; do plan_package "$name"; done ;;
 'apt-get install'*) for name in $names ${DEPENDENCY-}; do install_package "$name"; done ;;
 'apt-cache policy'*) sed 's/ /:\n  Installed: (none)\n  Candidate: /' "$root/lists" ;;
