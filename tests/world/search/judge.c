@@ -20,7 +20,7 @@
 static const struct judge_rule *const rules[] = {
     &rule_needs,   &rule_work,    &rule_blocks, &rule_problems, &rule_figures,
     &rule_tax,     &rule_backup,  &rule_news,   &rule_absence,  &rule_waste,
-    &rule_payouts, &rule_verdict, &rule_rest};
+    &rule_payouts, &rule_verdict, &rule_rest,   &rule_solo};
 #define RULES_COUNT (sizeof(rules) / sizeof(rules[0]))
 
 struct judge *judge_new(const struct stage *stage, struct judge_verdict *verdict)
@@ -53,6 +53,7 @@ static unsigned supports_of(const struct judge *judge, size_t site)
     for (const struct coin_sources *coin = own->coins; coin < own->coins + COINS_COUNT; coin++)
         bits =
             bits << 1 | (coin->is_current.is_on || coin->has_loan.is_on || coin->is_deceived.is_on);
+    bits = bits << 1 | !own->may_have_old_tips.is_on;
     return bits << 1 | own->has_work.is_on;
 }
 

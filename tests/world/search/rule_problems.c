@@ -42,7 +42,7 @@ enum cause {
     CAUSE_LATENESS, // the daemon has been astray for all of that time
     CAUSE_UNSERVED, // a device has been without work
     CAUSE_CLOCK,
-    CAUSE_OLD_TIPS, // a wrong clock, or blocks five minutes late since it was corrected
+    CAUSE_OLD_TIPS, // a fast clock, or blocks five minutes late since it was corrected
     CAUSES_COUNT
 };
 
@@ -196,15 +196,6 @@ static bool may_change_lender(const struct judge *judge, const struct site *site
            stage_now(judge->stage) - site->relisted_ms < away_ms;
 }
 
-// Blocks that are five minutes late neither begin nor end the alert old_tips (tip_ages.c).
-static bool may_get_old_blocks(const struct stage *stage, const struct site *site)
-{
-    const struct plan_event *delay = &stage->plan->events[PLAN_SLOT_DELAY];
-    return stage_find_event(stage, DAEMON_IS_LATE, delay->site, COIN_OWN) != NULL &&
-           delay->way == LATE_BY_FIVE_MINUTES &&
-           (delay->site == site->number || site->settings.borrows);
-}
-
 static void update_causes(const struct judge *judge, const struct site *site,
                           struct problems_memory *memory)
 {
@@ -227,6 +218,7 @@ static void update_causes(const struct judge *judge, const struct site *site,
         [CAUSE_NO_WORK] = !own->has_work.is_on,
         [CAUSE_AWAY] =
             !spell_has_lasted(&own->has_work, return_ms) || may_change_lender(judge, site) ||
+            spell_is_recent(&own->may_have_old_tips, return_ms) ||
             (stage->plan->pool == PLAN_PUBLIC && !spell_has_lasted(&own->may_pool, return_ms)),
         [CAUSE_SILENCE] = own->coins[COIN_OWN].is_down.is_on ||
                           own->coins[COIN_AUX].is_down.is_on ||
@@ -241,9 +233,7 @@ static void update_causes(const struct judge *judge, const struct site *site,
         [CAUSE_CREDIT] = rest_is_allowed(site) || problems->may_lack_credit ||
                          (site->damaged_trees & STAGE_SHARE_TREES) != 0};
     causes[CAUSE_SOLO] = causes[CAUSE_PEER] || rest_is_allowed(site);
-    causes[CAUSE_OLD_TIPS] =
-        causes[CAUSE_CLOCK] ||
-        (problems->causes[COIN_OWN][CAUSE_OLD_TIPS].is_on && may_get_old_blocks(stage, site));
+    causes[CAUSE_OLD_TIPS] = own->may_have_old_tips.is_on;
     find_device_causes(judge, site, problems, causes);
     for (enum coin coin = 0; coin < stage->coins; coin++) {
         causes[CAUSE_DAEMON] = !spell_has_lasted(&own->coins[coin].is_current, DELAY_LOOK);

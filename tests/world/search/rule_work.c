@@ -51,7 +51,7 @@ static void check_aux_job(struct judge *judge, const struct device *device, int6
 }
 
 // A node that rests or is alone in a public pool prefers the fall-back pool, except for its part of
-// a split.
+// a split. With old tips, it prefers that pool for all of its work.
 static void check_return(struct judge *judge, const struct device *device,
                          struct spell *is_kept_away)
 {
@@ -62,7 +62,7 @@ static void check_return(struct judge *judge, const struct device *device,
         judge->stage->plan->pool == PLAN_PUBLIC && !spell_has_lasted(&own->may_pool, DELAY_ALONE);
     spell_set(is_kept_away,
               judge->jobs[device->number] == JOB_ELSEWHERE && own->has_work.is_on && split < 100 &&
-                  (split > 0 || !is_alone) &&
+                  (split > 0 || !is_alone) && !own->may_have_old_tips.is_on &&
                   !judge->sources.devices[device->number].may_not_fit.is_on,
               stage_now(judge->stage));
     if (spell_has_lasted(is_kept_away, judge_return_ms(judge, site) + DELAY_SWITCH +

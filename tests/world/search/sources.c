@@ -8,6 +8,8 @@
 #define COINBASE_REST_MIN 140
 #define COINBASE_REST_MAX 215
 
+#define FORK_LEVELS 6 // node/mining/daemons/chain_behind.c
+
 // The highest auxiliary tip that the shares of other nodes have named since this time.
 static int64_t aux_height_named(const struct stage *stage, const struct site *site,
                                 int64_t since_ms)
@@ -102,6 +104,11 @@ static void update_evidence(struct coin_sources *own, const struct stage *stage,
     spell_set(&own->trails_pool,
               is_stalled && heard > own->dead_end_height && is_above(stage, site, coin, heard, 2),
               now);
+    spell_set(&own->is_forked,
+              coin == COIN_OWN && own->is_astray.is_on && heard > own->dead_end_height &&
+                  is_above(stage, site, coin, heard, FORK_LEVELS) &&
+                  has_parked_network(stage, site, coin),
+              now);
     spell_set(&own->stands_still,
               is_stalled && hash_equal(&own->tip, stage_tip(site->daemons[coin])), now);
     own->tip = *stage_tip(site->daemons[coin]);
@@ -134,15 +141,13 @@ static void update_daemon(struct site_sources *all, const struct stage *stage,
     spell_set(&own->is_astray, is_used && answers && !follows, now);
 }
 
-static bool has_found(const struct stage *stage, const struct site *site, const struct hash256 *id)
+// Blocks that are five minutes late neither begin nor end the alert old_tips (tip_ages.c).
+static bool may_get_old_blocks(const struct stage *stage, const struct site *site)
 {
-    char text[65];
-    hash_to_display(id, text);
-    for (const struct find *find = stage->finds; find < stage->finds + stage->finds_count; find++) {
-        if (find->device->site == site && strcmp(find->share.block_id, text) == 0)
-            return true;
-    }
-    return false;
+    const struct plan_event *delay = &stage->plan->events[PLAN_SLOT_DELAY];
+    return stage_find_event(stage, DAEMON_IS_LATE, delay->site, COIN_OWN) != NULL &&
+           delay->way == LATE_BY_FIVE_MINUTES &&
+           (delay->site == site->number || site->settings.borrows);
 }
 
 // The node's own blocks are no evidence against its clock.
@@ -154,8 +159,13 @@ static void update_old_tips(struct site_sources *own, const struct stage *stage,
     if (site->clock_ahead_ms <= DELAY_OLD_TIP || !own->coins[COIN_OWN].is_current.is_on ||
         stage_now(stage) - site->changed_ms < DELAY_LOOK)
         own->old_tips = 0;
-    else if (!hash_equal(&own->coins[COIN_OWN].tip, &tip->id) && !has_found(stage, site, &tip->id))
+    else if (!hash_equal(&own->coins[COIN_OWN].tip, &tip->id) &&
+             !stage_has_found(stage, site, &tip->id))
         own->old_tips += stage_now(stage) + site->clock_ahead_ms - dated_ms > DELAY_OLD_TIP;
+    bool is_ahead = site->clock_ahead_ms > DELAY_CLOCK || own->may_have_old_tips.is_on;
+    spell_set(&own->may_have_old_tips,
+              site->clock_ahead_ms > DELAY_OLD_TIP || (is_ahead && may_get_old_blocks(stage, site)),
+              stage_now(stage));
 }
 
 static bool daemon_deceives(const struct coin_sources *own)
@@ -368,6 +378,7 @@ static void update_work(struct sources *sources, const struct stage *stage, cons
         own->may_have_peer |= may_be_peers(sources, site, &stage->sites[i]);
     }
     spell_set(&own->has_peer, has_peer, stage_now(stage));
+    doubt_update(own, stage, site);
     spell_set(&own->may_pool, has_peer && !rest_is_allowed(site), stage_now(stage));
     (void)json_to_bool(value_at(status, "network.may_mint"), &has_joined);
     (void)json_to_i64(value_at(status, "job.outputs"), &own->payouts);

@@ -7,6 +7,7 @@
 #ifndef SHOAL_TESTS_WORLD_SEARCH_SOURCES_H
 #define SHOAL_TESTS_WORLD_SEARCH_SOURCES_H
 
+#include "tests/world/search/doubt.h"
 #include "tests/world/search/spell.h"
 #include "tests/world/search/stage.h"
 
@@ -31,6 +32,7 @@ struct coin_sources {
     // On a test chain, a daemon that returns on another branch trails only blocks above this.
     int64_t dead_end_height;
     struct spell is_behind; // the evidence has lasted so long that the node must detect it
+    struct spell is_forked; // it has refused the branch of the pool, which is far ahead
     int64_t known_late_ms;  // total time that a delayed daemon lacked a block of the pool's links
     struct spell lags;      // known_late_ms is so high that the node must detect the lag
 
@@ -51,6 +53,8 @@ struct site_sources {
     bool may_be_outdated;   // its store may be too old to follow its peers yet
     bool may_search;        // it may still be searching for the other nodes
     struct coin_sources coins[COINS_COUNT];
+    struct site_doubt doubt;
+    struct spell may_have_old_tips;
     unsigned old_tips;     // consecutive blocks that seemed old because the clock is far ahead
     struct spell may_pool; // in a public pool, the node needs a peer and must not be resting
     struct spell has_work; // the node can make good jobs for its devices

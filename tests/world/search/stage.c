@@ -381,6 +381,17 @@ const struct block_entry *stage_find_block(const struct coin_daemon *daemon,
     return NULL;
 }
 
+bool stage_has_found(const struct stage *stage, const struct site *site, const struct hash256 *id)
+{
+    char text[65];
+    hash_to_display(id, text);
+    for (const struct find *find = stage->finds; find < stage->finds + stage->finds_count; find++) {
+        if ((site == NULL || find->device->site == site) && strcmp(find->share.block_id, text) == 0)
+            return true;
+    }
+    return false;
+}
+
 bool stage_has_share(const struct site *site, const char *id)
 {
     if (!shoal_is_running(site->node))

@@ -160,6 +160,8 @@ struct json_value stage_find_refusal(const struct device *device);
 // none.
 const struct block_entry *stage_find_block(const struct coin_daemon *daemon,
                                            const struct find *find, enum coin coin);
+// True if a device of the site, or with NULL of any site, has found this block.
+bool stage_has_found(const struct stage *stage, const struct site *site, const struct hash256 *id);
 // True if the site's node runs, and has the share with this id.
 bool stage_has_share(const struct site *site, const char *id);
 // The same for a link.
