@@ -132,5 +132,10 @@ bool host_is_preferred(const struct host *host);
 void world_cut(struct world *world, struct host *a, struct host *b);
 // Undoes all cuts.
 void world_heal(struct world *world);
+// While its internet line is down, the host is cut from all hosts outside its LAN. world_heal does
+// not end that.
+void host_set_line_down(struct host *host, bool is_down);
+// The host reaches `other` without its line. Both keep their addresses.
+void host_add_to_lan(struct host *host, const struct host *other);
 
 #endif

@@ -92,6 +92,17 @@ void world_heal(struct world *world)
     connections_check_routes();
 }
 
+void host_set_line_down(struct host *host, bool is_down)
+{
+    host->is_line_down = is_down;
+    connections_check_routes();
+}
+
+void host_add_to_lan(struct host *host, const struct host *other)
+{
+    host->shares_lan[other->number] = true;
+}
+
 bool network_resolve(struct host *from, const char *name, struct ip *ip)
 {
     const struct host *host = find_host(name);
@@ -154,11 +165,16 @@ void host_forget_contacts(struct host *host)
     host->lookups_count = 0;
 }
 
+static bool has_way_to(const struct host *host, const struct host *other)
+{
+    return !host->is_cut_from_all && (!host->is_line_down || host->shares_lan[other->number]);
+}
+
 bool route_is_open(const struct route *route)
 {
     const struct host *from = route->from, *to = route->to;
     return to == from ||
-           (to != NULL && !from->is_cut_from_all && !to->is_cut_from_all &&
+           (to != NULL && has_way_to(from, to) && has_way_to(to, from) &&
             !from->is_cut_from[to->number] && route->breaks == from->breaks + to->breaks);
 }
 

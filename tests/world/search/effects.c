@@ -153,6 +153,11 @@ static int64_t doubts_activation(const struct subject *subject)
            judge_has_alert(subject->status, NULL, "coin_upgrade");
 }
 
+static int64_t doubts_line(const struct subject *subject)
+{
+    return json_text_equals(value_at(subject->status, "choice.code"), "in_doubt");
+}
+
 static int64_t rests(const struct subject *subject)
 {
     return json_exists(subject->status) && truth_at(subject->status, "credit.is_resting");
@@ -216,6 +221,7 @@ static const struct {
     [NODE_HAS_MAJORITY] = {"a node has the majority", .read = outweighs_others},
     [POOL_PRUNES] = {"the pool prunes", .read = has_pruned},
     [STORE_IS_DAMAGED] = {"a damaged page", .line = STAGE_REPAIR_LINE, .after_ms = 30 * MINUTE},
+    [LINE_IS_DOWN] = {"a line is down", .read = doubts_line},
 };
 
 static int64_t read_sign(const struct judge *judge, size_t slot)

@@ -317,7 +317,22 @@ static void fail_daemon(struct stage *stage, struct site *site, const struct pla
 
 static void stall_daemon(struct stage *stage, struct site *site, const struct plan_event *event)
 {
-    coin_daemon_isolate(site->daemons[event->part], lasts(stage, event));
+    coin_daemon_isolate(site->daemons[event->part],
+                        stage_find_stall(stage, site, event->part) != NULL);
+}
+
+// The devices share the node's host. The daemons go on giving templates on their old tips.
+static void cut_line(struct stage *stage, struct site *site, const struct plan_event *event)
+{
+    struct world *world = stage->world;
+    struct host *host = shoal_host(site->node);
+    host_add_to_lan(host, world_host(world, "owner"));
+    host_add_to_lan(host, world_host(world, world_text(world, "%s-phone", site->name)));
+    for (enum coin coin = 0; coin < stage->coins; coin++) {
+        host_add_to_lan(host, world_host(world, stage_daemon_name(stage, site->name, coin)));
+        coin_daemon_isolate(site->daemons[coin], stage_find_stall(stage, site, coin) != NULL);
+    }
+    host_set_line_down(host, lasts(stage, event));
 }
 
 static void delay_daemon(struct stage *stage, struct site *site, const struct plan_event *event)
@@ -628,6 +643,10 @@ static const struct event_type types[PLAN_EVENT_KINDS] = {
                                    "is killed, and loses any page",
                                    "loses a page of payments while it runs",
                                    "loses any page while it runs"}},
+    [LINE_IS_DOWN] = {.lasts_max_ms = 45 * MINUTE,
+                      .begin = cut_line,
+                      .end = cut_line,
+                      .ways = {"loses its internet line"}},
 };
 
 const struct event_type *event_type(enum plan_event_kind kind)

@@ -45,7 +45,8 @@ static void describe(const struct stage *stage, struct json_value job, struct fi
     (void)json_to_i64(value_at(job, "aux.height"), &find->aux_height);
     find->clock_ahead_ms = device->site->clock_ahead_ms;
     find->do_clocks_differ = find->at_ms < stage->clocks_differ_until_ms;
-    find->may_be_cut_off = stage_has_new_address(stage, device->site, DELAY_ALONE);
+    find->may_be_cut_off = stage_has_new_address(stage, device->site, DELAY_ALONE) ||
+                           stage_was_offline(stage, device->site, DELAY_MEETING);
     find->is_job_listed = json_is_present(job);
     find->has_other_rules =
         stage_find_event(stage, DAEMON_DISAGREES, device->site->number, COIN_OWN) != NULL;
@@ -57,7 +58,7 @@ static void describe(const struct stage *stage, struct json_value job, struct fi
         assert_true(target_expand(bits, &target));
         find->lacks_daemon[coin] =
             !device->site->settings.has_daemon[coin] || find->has_other_rules ||
-            stage_find_event(stage, DAEMON_STALLS, device->site->number, coin) != NULL ||
+            stage_find_stall(stage, device->site, coin) != NULL ||
             stage_find_event(stage, DAEMON_IS_LATE, device->site->number, coin) != NULL ||
             stage_find_event(stage, DAEMON_FAILS, device->site->number, coin) != NULL;
         find->is_block[coin] = (coin == COIN_OWN || find->aux_height > 0) &&

@@ -1,7 +1,9 @@
 // Applies the rules; each states its own exceptions. The limits of the whole search:
 // - The judge takes four facts from a node's own status: the height of its Dogecoin job, the newest
 //   block that it has heard of, its number of payouts, and whether it has joined its pool.
-// - Stories have no partitions between nodes, proxies, second daemons, daemons that reject blocks,
+// - An outage cuts off one site, which has one node. Its owner and its receiver of notifications
+//   are on its LAN.
+// - Stories have no other partitions, proxies, second daemons, daemons that reject blocks,
 //   `upstream-url = pool` or earlier releases. Fall-back pools do not retarget, and a full disk
 //   affects only the store.
 // - A node changes pools only in Settings: to a copy of its pool in which it is alone, and back.
@@ -12,6 +14,7 @@
 #include "tests/world/search/judge.h"
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 #include "node/base/memory.h"
 #include "tests/world/search/delays.h"
 
@@ -20,7 +23,7 @@
 static const struct judge_rule *const rules[] = {
     &rule_needs,   &rule_work,    &rule_blocks, &rule_problems, &rule_figures,
     &rule_tax,     &rule_backup,  &rule_news,   &rule_absence,  &rule_waste,
-    &rule_payouts, &rule_verdict, &rule_rest,   &rule_solo};
+    &rule_payouts, &rule_verdict, &rule_rest,   &rule_solo,     &rule_outage};
 #define RULES_COUNT (sizeof(rules) / sizeof(rules[0]))
 
 struct judge *judge_new(const struct stage *stage, struct judge_verdict *verdict)
@@ -184,6 +187,14 @@ bool judge_has_alert(struct json_value status, const char *severity, const char 
             return true;
     }
     return false;
+}
+
+bool judge_mentions(struct json_value document, const char *id)
+{
+    const char *text;
+    size_t size;
+    json_raw(document, &text, &size);
+    return memmem(text, size, id, strlen(id)) != NULL;
 }
 
 // choice-of-work.md, "Switching": each further failure doubles `upstream-back`.

@@ -46,7 +46,7 @@ struct judge_rule {
 
 extern const struct judge_rule rule_needs, rule_work, rule_blocks, rule_problems, rule_figures,
     rule_tax, rule_backup, rule_news, rule_absence, rule_waste, rule_payouts, rule_verdict,
-    rule_rest, rule_solo;
+    rule_rest, rule_solo, rule_outage;
 
 // The judge lasts as long as the world.
 struct judge *judge_new(const struct stage *stage, struct judge_verdict *verdict);
@@ -70,6 +70,8 @@ __attribute__((format(printf, 3, 4))) void judge_fail(struct judge *judge, const
 const char *judge_banner(const struct judge *judge, const struct site *site, const char *member);
 // NULL stands for any severity or code.
 bool judge_has_alert(struct json_value status, const char *severity, const char *code);
+// True if the id occurs anywhere in the document.
+bool judge_mentions(struct json_value document, const char *id);
 // The longest time for which the site's devices may stay at a fall-back pool when own work is back.
 int64_t judge_return_ms(const struct judge *judge, const struct site *site);
 // True if the device has JOB_HERE and still has a job; earlier rules may have advanced the time.

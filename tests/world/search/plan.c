@@ -455,6 +455,18 @@ static void draw_majority(struct seeded *rng, struct plan *plan, unsigned sites)
         plan->events[PLAN_SLOT_MAJORITY] = event;
 }
 
+// An outage costs the others most if it is the majority's. The nodes have met well before it.
+static void draw_outage(struct seeded *rng, struct plan *plan, unsigned sites)
+{
+    const struct plan_event *majority = &plan->events[PLAN_SLOT_MAJORITY];
+    struct plan_event *event = &plan->events[PLAN_SLOT_LINE];
+    event->kind = LINE_IS_DOWN;
+    event->is_present = chance(rng, majority->is_present ? 50 : 25);
+    event->site = majority->is_present ? majority->site : below(rng, sites);
+    event->at_ms = draw_start(rng, plan, EVENTS_MIN) + (plan->age_ms == 0 ? STARTS_MS / 2 : 0);
+    event->lasts_ms = draw_length(rng, event_type(event->kind)->lasts_max_ms);
+}
+
 struct plan plan_draw(struct plan_origin origin)
 {
     static const enum plan_coin coins[] = {PLAN_BITCOIN, PLAN_BITCOIN, PLAN_LITECOIN, PLAN_LITECOIN,
@@ -507,6 +519,7 @@ struct plan plan_draw(struct plan_origin origin)
         draw_majority(&rng, &plan, sites);
     for (size_t i = 0; i < PLAN_FALL_BACKS; i++)
         draw_pool_habits(&rng, &plan.terms[i]);
+    draw_outage(&rng, &plan, sites);
     return plan;
 }
 

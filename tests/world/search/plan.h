@@ -22,6 +22,7 @@ enum plan_slot {
     PLAN_SLOT_DELAY,
     PLAN_SLOT_CLOCK,
     PLAN_SLOT_MAJORITY,
+    PLAN_SLOT_LINE,
     PLAN_EVENTS_MAX
 };
 
@@ -116,6 +117,7 @@ enum plan_event_kind {
     NODE_HAS_MAJORITY,
     POOL_PRUNES,
     STORE_IS_DAMAGED,
+    LINE_IS_DOWN,
     PLAN_EVENT_KINDS
 };
 

@@ -513,14 +513,6 @@ static void check_site(struct judge *judge, const struct site *site, struct site
     }
 }
 
-static bool mentions(struct json_value document, const char *id)
-{
-    const char *text;
-    size_t size;
-    json_raw(document, &text, &size);
-    return memmem(text, size, id, strlen(id)) != NULL;
-}
-
 // One peer is asked, half a minute to a minute after the find, when the share is among its last
 // links. Between clocks that differ, a link is first held back, and then needs another to credit
 // it.
@@ -539,8 +531,8 @@ static void check_credit(const struct judge *judge, const struct find *find,
             from = find->best_link_height;
         struct json_value credits =
             shoal_ask(peer->node, "{\"command\":\"credits\",\"from\":%lld}", from > 0 ? from : 0);
-        bool is_credited = mentions(credits, find->share.id) ||
-                           mentions(shoal_ask(peer->node, "loose"), find->share.id);
+        bool is_credited = judge_mentions(credits, find->share.id) ||
+                           judge_mentions(shoal_ask(peer->node, "loose"), find->share.id);
         problems->uncredited = is_credited ? 0 : problems->uncredited + 1;
         return;
     }

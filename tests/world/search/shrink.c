@@ -22,8 +22,8 @@ enum site_cut {
 #define FIRST_SITE_CUT  1
 #define FIRST_EVENT_CUT (FIRST_SITE_CUT + SITE_CUTS * PLAN_SITES_MAX)
 #define CUT_RENDEZVOUS  (FIRST_EVENT_CUT + PLAN_SLOT_ADDRESS + 1) // the further events follow it
-#define CUT_RETARGET    (FIRST_EVENT_CUT + PLAN_EVENTS_MAX + 1)
-#define CUTS_COUNT      (CUT_RETARGET + 1)
+#define CUT_RETARGET    (FIRST_EVENT_CUT + PLAN_SLOT_LINE + 1)
+#define CUTS_COUNT      (FIRST_EVENT_CUT + PLAN_EVENTS_MAX + 2)
 #define GROUP           4
 static_assert(CUTS_COUNT <= 128, "a set of cuts is one number");
 
@@ -78,8 +78,10 @@ static bool apply_cut(struct plan *plan, unsigned cut)
         return clear_flag(&plan->has_rendezvous);
     if (cut == CUT_RETARGET)
         return clear_count(&plan->retarget_block);
-    if (cut >= FIRST_EVENT_CUT)
-        return clear_flag(&plan->events[cut - FIRST_EVENT_CUT - (cut > CUT_RENDEZVOUS)].is_present);
+    if (cut >= FIRST_EVENT_CUT) {
+        unsigned slot = cut - FIRST_EVENT_CUT - (cut > CUT_RENDEZVOUS) - (cut > CUT_RETARGET);
+        return clear_flag(&plan->events[slot].is_present);
+    }
     if (cut != CUT_AGE)
         return cut_site(plan, (cut - FIRST_SITE_CUT) % PLAN_SITES_MAX,
                         (cut - FIRST_SITE_CUT) / PLAN_SITES_MAX);

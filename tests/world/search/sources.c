@@ -55,7 +55,7 @@ static void update_lag(struct coin_sources *own, const struct stage *stage, cons
     int64_t now = stage_now(stage), height = coin_daemon_height(site->daemons[COIN_OWN]);
     if (!own->is_astray.is_on || own->disagrees.is_on ||
         stage_find_event(stage, DAEMON_IS_LATE, site->number, COIN_OWN) == NULL ||
-        stage_find_event(stage, DAEMON_STALLS, site->number, COIN_OWN) != NULL)
+        stage_find_stall(stage, site, COIN_OWN) != NULL)
         own->known_late_ms = 0;
     else if (heard > height)
         own->known_late_ms += now - own->lags.seen_ms;
@@ -79,7 +79,7 @@ static bool has_parked_network(const struct stage *stage, const struct site *sit
 static void update_evidence(struct coin_sources *own, const struct stage *stage,
                             const struct site *site, enum coin coin, struct json_value status)
 {
-    const struct plan_event *stall = stage_find_event(stage, DAEMON_STALLS, site->number, coin);
+    const struct plan_event *stall = stage_find_stall(stage, site, coin);
     int64_t now = stage_now(stage), heard = 0;
     // A daemon that is astray without a stall has parked the network's branch.
     bool is_stalled =
@@ -129,7 +129,7 @@ static void update_daemon(struct site_sources *all, const struct stage *stage,
     bool is_used = all->runs.is_on && site->settings.has_daemon[coin];
     bool answers = stage_find_event(stage, DAEMON_FAILS, site->number, coin) == NULL;
     bool agrees = stage_find_event(stage, DAEMON_DISAGREES, site->number, coin) == NULL;
-    bool follows = stage_find_event(stage, DAEMON_STALLS, site->number, coin) == NULL && agrees &&
+    bool follows = stage_find_stall(stage, site, coin) == NULL && agrees &&
                    stage_find_event(stage, DAEMON_IS_LATE, site->number, coin) == NULL &&
                    hash_equal(stage_tip(site->daemons[coin]), stage_tip(stage->networks[coin]));
     // The node learns of an update only from the daemon.
@@ -176,7 +176,8 @@ static bool daemon_deceives(const struct coin_sources *own)
 static bool may_be_peers(const struct sources *sources, const struct site *a, const struct site *b)
 {
     return a != b && sources->sites[a->number].runs.is_on && sources->sites[b->number].runs.is_on &&
-           !a->is_elsewhere && !b->is_elsewhere;
+           !a->is_elsewhere && !b->is_elsewhere && !sources->sites[a->number].is_offline.is_on &&
+           !sources->sites[b->number].is_offline.is_on;
 }
 
 static bool are_peers(const struct sources *sources, const struct site *a, const struct site *b)
@@ -208,7 +209,8 @@ static void update_search(struct sources *sources, const struct stage *stage,
         own->peers_saved_ms = 0;
     if (stage->plan->has_rendezvous)
         own->may_search = !spell_has_lasted(&own->runs, DELAY_MEETING) ||
-                          stage_has_new_address(stage, site, DELAY_MEETING);
+                          stage_has_new_address(stage, site, DELAY_MEETING) ||
+                          stage_was_offline(stage, site, DELAY_MEETING);
     else
         own->may_search = site != stage->sites && own->peers_saved_ms == 0 &&
                           (own->may_search || !own->runs.is_on) &&
@@ -224,7 +226,7 @@ static void update_poll(struct sources *sources, const struct stage *stage, cons
         has_witness |= are_peers(sources, site, peer) &&
                        sources->sites[peer->number].coins[COIN_OWN].is_current.is_on;
     // A daemon that was late before its stall has not stood still then.
-    const struct plan_event *stall = stage_find_event(stage, DAEMON_STALLS, site->number, COIN_OWN);
+    const struct plan_event *stall = stage_find_stall(stage, site, COIN_OWN);
     bool is_still = stall != NULL &&
                     stage_now(stage) - stage->plan->age_ms - stall->at_ms >= DELAY_DAEMON_STILL;
     spell_set(&own->trails_peer,
@@ -464,7 +466,7 @@ static void update_fall_back(struct sources *sources, const struct stage *stage,
                   failure == NULL && !is_refused &&
                       suits(foreign_pool_settings(stage->fall_backs[pool]), &stage->devices[i]) &&
                       pool < site->settings.fall_backs && sources->sites[site->number].runs.is_on &&
-                      !site->is_drained,
+                      !site->is_drained && !stage_was_offline(stage, site, 0),
                   stage_now(stage));
     }
 }
@@ -479,6 +481,7 @@ void sources_update(struct sources *sources, const struct stage *stage,
         spell_set(&own->runs, shoal_is_running(site->node) && own->started_ms == site->started_ms,
                   stage_now(stage));
         own->started_ms = site->started_ms;
+        spell_set(&own->is_offline, stage_was_offline(stage, site, 0), stage_now(stage));
         update_search(sources, stage, site);
         for (enum coin coin = 0; coin < stage->coins; coin++) {
             update_daemon(own, stage, site, coin);
@@ -517,7 +520,9 @@ bool sources_serve_elsewhere(const struct sources *sources, const struct stage *
 {
     for (size_t pool = 0; pool < device->site->settings.fall_backs; pool++) {
         if (rig_works_on(device->rig, foreign_pool_tip(stage->fall_backs[pool])))
-            return !spell_has_lasted(&sources->hangs[pool], DELAY_FALL_BACK_SILENT);
+            return !spell_has_lasted(&sources->hangs[pool], DELAY_FALL_BACK_SILENT) &&
+                   !spell_has_lasted(&sources->sites[device->site->number].is_offline,
+                                     DELAY_FALL_BACK_SILENT);
     }
     return false;
 }

@@ -37,10 +37,15 @@ static struct coin_daemon *add_devchain(const struct stage *stage, const char *n
     return daemon;
 }
 
+const char *stage_daemon_name(const struct stage *stage, const char *owner, enum coin coin)
+{
+    return world_text(stage->world, "%s-%sdaemon", owner, coin == COIN_AUX ? "aux-" : "");
+}
+
 static struct coin_daemon *add_daemon(const struct stage *stage, const char *owner, enum coin coin)
 {
     struct world *world = stage->world;
-    const char *name = world_text(world, "%s-%sdaemon", owner, coin == COIN_AUX ? "aux-" : "");
+    const char *name = stage_daemon_name(stage, owner, coin);
     if (coin == COIN_AUX)
         return coin_daemon_new_bits(world, name, stage->pool.aux_chain->params.name, AUX_BITS);
     if (stage->plan->pool == PLAN_PUBLIC)
@@ -433,4 +438,21 @@ const struct plan_event *stage_find_event(const struct stage *stage, enum plan_e
             return event;
     }
     return NULL;
+}
+
+const struct plan_event *stage_find_stall(const struct stage *stage, const struct site *site,
+                                          enum coin coin)
+{
+    const struct plan_event *stall = stage_find_event(stage, DAEMON_STALLS, site->number, coin);
+    return stall != NULL ? stall : stage_find_event(stage, LINE_IS_DOWN, site->number, 0);
+}
+
+bool stage_was_offline(const struct stage *stage, const struct site *site, int64_t within_ms)
+{
+    const struct plan_event *outage = &stage->plan->events[PLAN_SLOT_LINE];
+    int64_t end_ms = stage->plan->age_ms + outage->at_ms + outage->lasts_ms;
+    enum event_phase phase = stage->phases[PLAN_SLOT_LINE];
+    return outage->site == site->number &&
+           (phase == EVENT_LASTS ||
+            (phase == EVENT_IS_OVER && stage_now(stage) - end_ms < within_ms));
 }

@@ -104,7 +104,7 @@ struct find {
     int64_t aux_height;     // of its job; 0: none
     int64_t clock_ahead_ms; // of its node
     bool do_clocks_differ;
-    bool may_be_cut_off; // a new address has just stalled its node's connections
+    bool may_be_cut_off; // a new address or an outage has stalled its node's connections
     bool is_job_listed;  // in the node's status
     bool is_for_pool;    // the plan's pool, and not solo
 };
@@ -145,6 +145,8 @@ void stage_write_setup(const struct stage *stage, const struct site *site);
 // Returns a further guest of site 0, which is not connected yet.
 struct rig *stage_add_newcomer(struct stage *stage);
 struct device *stage_get_device(struct stage *stage, const struct site *site, unsigned part);
+// The name of the host of a site's daemon.
+const char *stage_daemon_name(const struct stage *stage, const char *owner, enum coin coin);
 int64_t stage_now(const struct stage *stage);
 // The id of the daemon's best block.
 const struct hash256 *stage_tip(const struct coin_daemon *daemon);
@@ -173,5 +175,11 @@ bool stage_is_off(const struct stage *stage, const struct device *device);
 // The event of this kind in progress for this site and part; NULL if there is none.
 const struct plan_event *stage_find_event(const struct stage *stage, enum plan_event_kind kind,
                                           unsigned site, unsigned part);
+// The event that keeps blocks from the site's daemon: a stall, or else an outage of the line, whose
+// way is that of STALL_GETS_NOTHING. NULL if there is none.
+const struct plan_event *stage_find_stall(const struct stage *stage, const struct site *site,
+                                          enum coin coin);
+// True if the site's line is down, or was within this time.
+bool stage_was_offline(const struct stage *stage, const struct site *site, int64_t within_ms);
 
 #endif
