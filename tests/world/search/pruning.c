@@ -56,6 +56,11 @@ void pruning_step(struct stage *stage, struct site *site, const struct plan_even
         hashing_find_link(stage, absent);
     if (step < VISIT_BEGIN)
         return;
+    // A node that has just lost its only peer would give the visitor solo jobs until a new block.
+    if (step == VISIT_BEGIN) {
+        coin_daemon_mine(stage->networks[COIN_OWN], 1);
+        world_advance(stage->world, SECOND);
+    }
     if (step == VISIT_BEGIN || step == VISIT_END)
         stage_add_newcomer(stage);
     if (step == VISIT_END)
