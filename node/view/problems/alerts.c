@@ -128,7 +128,7 @@ static struct alert *find_stop(struct alerts *alerts)
         return find(alerts, SUBJECT_SOURCE, COIN_AUX);
     if (reason == REASON_NOT_CREDITED)
         return find(alerts, SUBJECT_CREDIT, COIN_OWN);
-    if (reason == REASON_NOT_SYNCED || reason == REASON_ALONE)
+    if (reason == REASON_NOT_SYNCED || reason == REASON_ALONE || reason == REASON_IN_DOUBT)
         return peers != NULL ? peers : source;
     return source == NULL && reason == REASON_NO_LENDER ? peers : source;
 }
