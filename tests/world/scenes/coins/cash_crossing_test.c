@@ -137,6 +137,7 @@ WORLD_TEST(nodes_keep_all_credit_through_restarts_and_a_newcomer_agrees)
 // of `winner` then gets the longer branch. With the earlier U, that branch ends on a lower level.
 static void fork_and_heal(struct world *world, size_t winner)
 {
+    cluster_use_one_lan(world);
     struct crossing pool = begin(world, HISTORY_SHORT);
     struct cluster *cluster = &pool.cluster;
     int64_t fork = coin_daemon_height(pool.daemons[0]);

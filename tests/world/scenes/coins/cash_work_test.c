@@ -493,7 +493,7 @@ WORLD_TEST(postponed_upgrade_gives_solo_blocks_until_the_daemon_is_updated)
     world_advance(world, 3 * MINUTE);
     assert_contains(shoal_run(scene.node, "payouts --csv %s", rig_address(scene.rig)), id);
     assert_false(loans_reports_loss(scene.node));
-    assert_int_equal(inbox_count(hook, DISAGREE), 1);
+    assert_int_equal(inbox_count(hook, "daemon_disagrees"), 1);
     assert_int_equal(integer_at(shoal_ask(scene.node, "status"), "tip.height"), 1);
 
     coin_daemon_set_activation(scene.daemon, T);

@@ -12,6 +12,13 @@ struct cluster cluster_begin(struct world *world, size_t count)
     return cluster;
 }
 
+void cluster_use_one_lan(struct world *world)
+{
+    world_home_host(world, "node");
+    for (size_t i = 1; i < CLUSTER_NODES_MAX; i++)
+        world_home_host(world, world_text(world, "node%zu", i));
+}
+
 void cluster_grow(struct cluster *cluster)
 {
     static const char *const miners[CLUSTER_NODES_MAX] = {"ana", "ben", "cho", "dan", "eva"};

@@ -15,6 +15,9 @@ struct cluster {
 
 // The nodes have one seed, are connected with each other, and serve their miners.
 struct cluster cluster_begin(struct world *world, size_t count);
+// Gives the nodes of a later cluster private addresses. They then have no doubts about their line,
+// and so go on minting when they lose each other.
+void cluster_use_one_lan(struct world *world);
 // Starts one more node and its miner.
 void cluster_grow(struct cluster *cluster);
 // Starts a node again that was stopped or killed, and connects its miner.

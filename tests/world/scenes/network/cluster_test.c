@@ -78,6 +78,7 @@ WORLD_TEST(grain_that_a_killed_node_has_answered_is_credited)
 WORLD_TEST(grains_of_a_node_without_peers_reach_a_returning_peer_before_the_next_link)
 {
     const char *grains[8];
+    cluster_use_one_lan(world);
     struct cluster cluster = cluster_begin(world, 2);
     scene_wake_pool(&cluster.scene);
     shoal_kill(cluster.nodes[0]);

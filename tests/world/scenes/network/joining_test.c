@@ -186,6 +186,7 @@ WORLD_TEST(node_with_the_file_from_before_a_pool_upgrade_is_told_of_the_successo
 // Its pool's chain may have grown while it was stopped.
 WORLD_TEST(first_node_that_returns_looks_for_its_peers_before_it_mines)
 {
+    cluster_use_one_lan(world);
     struct cluster cluster = cluster_begin(world, 2);
     struct shoal *first = cluster.nodes[0];
     world_advance(world, MINUTE);
