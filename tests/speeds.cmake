@@ -20,7 +20,7 @@ set(LONG_TESTS chain_port_headers_test dht_network_test dht_sync_hostile_test
   world_guests_news world_late world_lending world_lending_bad_lender world_lost_blocks
   world_metrics world_no_daemon world_openapi world_partition world_pool_change world_public
   world_rule_change world_search_154 world_search_292 world_search_635 world_seeds world_self_check
-  world_search_57351 world_search_57374 world_search_160
+  world_search_57351 world_search_57374 world_search_160 world_search_outage
   world_settings world_split world_surge world_tcp_join world_upstream_login world_paid_once
   payments_ledger_repair_test
   notify_detectors_slow_worker_test world_miner_facts world_notify world_scope world_screening)
@@ -37,6 +37,7 @@ set(SLOW_TESTS dht_test dht_mend_test dht_network_mend_test dht_gossip_mesh_test
   world_upgrade.standard world_upgrade.extended world_late_daemon
   world_guests_logins world_ledger world_lending_window world_search_1 world_search_16
   world_search_devices_9 world_search_devices_11 world_search_failing world_search_rest
+  world_search_doubled_bar
   world_search_117 world_search_fast world_cash_crossing world_two_coins world_firmware
   world_old_pool world_doubt)
 

@@ -132,6 +132,10 @@ endforeach()
 add_test(NAME world_search_outage COMMAND world_search --seed 30 --cuts 2ffffffffe00000000)
 shoal_label_test(world_search_outage world_search)
 
+# A lender that was silent in an outage later spoils a block, and is barred for twice the time.
+add_test(NAME world_search_doubled_bar COMMAND world_search --seed 10100031)
+shoal_label_test(world_search_doubled_bar world_search)
+
 # Blocks become fast in this story, and a daemon that expects them earlier finds a solo block.
 add_test(NAME world_search_fast
   COMMAND world_search --fast-blocks during --seed 29 --cuts ${by_seed})
