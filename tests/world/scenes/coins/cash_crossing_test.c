@@ -61,6 +61,7 @@ static struct crossing begin(struct world *world, uint32_t history)
 {
     world_set_start(world, CASH_ACTIVATION_TIME - 600);
     coin_daemon_set_history(world, history);
+    cluster_use_one_lan(world);
     struct crossing pool = {world, .cluster = {.scene = scene_prepare_cash(world), .count = 1}};
     scene_start(&pool.cluster.scene);
     pool.daemons[0] = pool.cluster.scene.daemon;
@@ -137,7 +138,6 @@ WORLD_TEST(nodes_keep_all_credit_through_restarts_and_a_newcomer_agrees)
 // of `winner` then gets the longer branch. With the earlier U, that branch ends on a lower level.
 static void fork_and_heal(struct world *world, size_t winner)
 {
-    cluster_use_one_lan(world);
     struct crossing pool = begin(world, HISTORY_SHORT);
     struct cluster *cluster = &pool.cluster;
     int64_t fork = coin_daemon_height(pool.daemons[0]);

@@ -266,6 +266,8 @@ static void miss_blocks_after_a_crash(struct story *story)
     pause_for(story, MINUTE);
     shoal_kill(story->scene.node);
     pause_for(story, MINUTE);
+    coin_daemon_mine(story->scene.daemon, 1); // ends the doubt of the peer
+    next_step(story);
     submit(story, story->cho, SHARE_BLOCK);
     mine_on(story, story->cho, 2);
     start(story, story->scene.node);

@@ -199,6 +199,8 @@ WORLD_TEST(blocks_of_both_coins_are_caught_up_after_an_outage_longer_than_the_wi
     struct sites sites = begin(world, 2);
     const struct site *away = &sites.at[1];
     shoal_stop(away->node);
+    coin_daemon_mine(sites.at[0].daemons[OWN], 1); // ends the doubt
+    world_advance(world, SECOND);
     for (int i = 0; i < 4 * WINDOW_BLOCKS; i++) {
         rig_submit(sites.at[0].member, i % 4 == 0 ? SHARE_BLOCK : SHARE_LINK);
         coin_daemon_mine(sites.at[0].daemons[OWN], 1);

@@ -173,6 +173,7 @@ WORLD_TEST(two_minutes_without_a_peer_mean_solo_until_the_next_sync)
     scene_start(&scene);
     struct shoal *peer = start_peer(&scene);
     shoal_stop(peer);
+    coin_daemon_mine(scene.daemon, 1); // ends the doubt
     world_advance(world, 110 * SECOND);
     rig_submit(scene.rig, SHARE_BLOCK);
     assert_int_equal(node_height(scene.node), 1);
@@ -194,6 +195,8 @@ WORLD_TEST(node_that_is_far_behind_mines_solo_until_it_has_caught_up)
     struct rig *other = rig_start(peer, "bo.rig");
     world_cut(world, shoal_host(scene.node), shoal_host(peer));
     world_advance(world, 61 * SECOND);
+    coin_daemon_mine(scene.daemon, 1); // ends the doubts
+    world_advance(world, SECOND);
     while (node_height(peer) < 30) { // links soon get harder than blocks and jobs
         struct rig_share share = rig_find_difficulty(other, rig_difficulty(other));
         assert_string_equal(rig_send(other, &share), "accepted");
