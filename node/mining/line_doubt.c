@@ -3,6 +3,16 @@
 // With a level every ten minutes, one doubt in 160,000 lasts this long by chance.
 #define LONG_MS INT64_C(7200000)
 
+// After a long doubt the line was really down, and the others have a chain that this node lacks.
+// Its daemon may reconnect minutes before its peers, and a large node can outweigh hours by then.
+static void follow_new_level(struct line_doubt *doubt, struct mono_time now)
+{
+    int64_t wait_ms = line_doubt_is_long(doubt, now) ? LINE_RETURN_MS : 0;
+    doubt->until = mono_min(doubt->until, mono_after(now, wait_ms));
+    if (now.ms >= doubt->until.ms)
+        *doubt = (struct line_doubt){.state = LINE_PROVEN, .since = MONO_NEVER};
+}
+
 void line_doubt_follow(struct line_doubt *doubt, const struct line_evidence *evidence,
                        struct mono_time now)
 {
@@ -16,10 +26,10 @@ void line_doubt_follow(struct line_doubt *doubt, const struct line_evidence *evi
     if (evidence->has_outside_peer)
         doubt->state = LINE_ARMED;
     else if (doubt->state == LINE_ARMED)
-        *doubt = (struct line_doubt){LINE_IN_DOUBT, evidence->level, now};
+        *doubt = (struct line_doubt){LINE_IN_DOUBT, evidence->level, now, MONO_NEVER};
     else if (doubt->state == LINE_IN_DOUBT && !evidence->is_own_block &&
              levels_above(evidence->level, doubt->level) > 0)
-        *doubt = (struct line_doubt){.state = LINE_PROVEN, .since = MONO_NEVER};
+        follow_new_level(doubt, now);
 }
 
 bool line_doubt_is_long(const struct line_doubt *doubt, struct mono_time now)
@@ -39,4 +49,5 @@ void line_doubt_fields(struct codec *codec, struct line_doubt *doubt)
     doubt->state = codec_enum(codec, "state", doubt->state, LINE_STATES_COUNT);
     codec_i64(codec, "level", &doubt->level.number);
     codec_mono(codec, "since", &doubt->since);
+    codec_mono(codec, "until", &doubt->until);
 }

@@ -9,8 +9,8 @@
 //   UNARMED    an outside peer connects                  ARMED
 //   ARMED      the last outside peer leaves              IN_DOUBT
 //   IN_DOUBT   an outside peer connects                  ARMED
-//   IN_DOUBT   the coin has a new level                  PROVEN
-//   PROVEN     outside peers stay for LINE_STAY_MS       ARMED
+//   IN_DOUBT   the coin has a new level                  PROVEN; after LINE_RETURN_MS if it was
+//   long PROVEN     outside peers stay for LINE_STAY_MS       ARMED
 //
 // A restart begins with UNARMED, and so forgets a doubt.
 #ifndef SHOAL_NODE_MINING_LINE_DOUBT_H
@@ -21,6 +21,8 @@
 
 // Without this wait, a brief visit after each block would keep a node solo.
 #define LINE_STAY_MS INT64_C(600000)
+// Time for the peers to reconnect after an outage. A seed is dialled at least every five minutes.
+#define LINE_RETURN_MS INT64_C(600000)
 
 // The values are handed over in a live upgrade.
 enum line_state { LINE_UNARMED, LINE_ARMED, LINE_IN_DOUBT, LINE_PROVEN, LINE_STATES_COUNT };
@@ -31,6 +33,7 @@ struct line_doubt {
     struct level level; // of the coin when the doubt began
     // When the doubt began. In LINE_PROVEN, when the outside peers came; MONO_NEVER without one.
     struct mono_time since;
+    struct mono_time until; // when the doubt ends without a peer; MONO_NEVER before a new level
 };
 
 struct line_evidence {
