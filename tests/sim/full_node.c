@@ -66,6 +66,7 @@ void full_node_follow_daemon(void *context)
         id = node_daemon_tip(node);
     chain_port_set_daemon_tip(node->port, &id);
     follow_topic(node);
+    node_line_follow(node);
     node_watch_follow(node);
     miner_renew(node);
     host_wake(node->swarm_node->host);
@@ -86,6 +87,7 @@ static void tick_port(struct swarm_node *swarm_node, struct now now)
     struct full_node *node = swarm_node->owner;
     chain_port_tick(node->port, now);
     follow_topic(node);
+    node_line_follow(node);
     node_watch_follow(node);
 }
 
@@ -275,6 +277,7 @@ void full_node_stop(struct full_node *node)
     if (node->swarm_node->network != NULL)
         swarm_node_stop(node->swarm_node, HOST_CRASHES);
     free_chain(node);
+    node->line = (struct node_line){0};
 }
 
 void full_net_fill(struct full_net *net, size_t count)

@@ -12,6 +12,7 @@
 #include "node/mining/work/surge.h"
 #include "sharechain/sharechain.h"
 #include "tests/sim/coin_model.h"
+#include "tests/sim/node_line.h"
 #include "tests/sim/scenario.h"
 #include "tests/sim/swarm.h"
 #include "tests/support/share_maker.h"
@@ -73,6 +74,7 @@ struct full_node {
     struct network_chain table;
     struct miner miner;
     struct income income;
+    struct node_line line;
     struct node_watch *watch;       // NULL: it has no credit watch
     struct stalled_daemon *stalled; // NULL: its daemon gets blocks (node_daemon.h)
     bool is_alone_in_skip;      // it is not synced while time is skipped, and receives no shares

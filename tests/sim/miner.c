@@ -158,11 +158,13 @@ static struct u256 job_target(const struct full_node *node, const struct mint *m
     return u256_shift_right(&target, surge_job_shift(&node->miner.surge, &target, now));
 }
 
-static bool is_served(const struct full_node *node)
+static bool is_served(struct full_node *node)
 {
+    node_line_follow(node);
     const struct work_facts facts = {.coins[COIN_OWN].daemon = node_daemon_offer(node),
                                      .is_built_in = node->net->swarm.is_built_in,
                                      .is_resting = node_watch_is_resting(node),
+                                     .is_in_doubt = node_line_is_in_doubt(node),
                                      .not_synced =
                                          full_node_is_current(node) ? NULL : "not synced"};
     return plan_choose(&facts).jobs == WORK_JOBS_POOL;

@@ -157,7 +157,7 @@ void checks_each_second(struct search *search)
         double hashes = node->full->miner.hashrate;
         if (hashes == 0 || node->joining_ms >= 0 || is_apart(node))
             continue;
-        bool is_solo = !full_node_is_synced(node->full);
+        bool is_solo = !full_node_is_synced(node->full) || node_line_is_in_doubt(node->full);
         if (is_solo && node->solo == 0)
             search_note(search, "node %zu mines solo", i);
         node->due += hashes;
