@@ -292,11 +292,13 @@ void swarm_node_start(struct swarm_node *node)
                                     .saved_size = node->saved.size,
                                     .port = SIM_PORT,
                                     .has_ipv4 = true,
+                                    .is_crowded = swarm->is_club,
                                     .has_rendezvous = swarm->bootstrap != NULL,
                                     .needs_peers = swarm->bootstrap != NULL || swarm->is_built_in,
                                     .is_entry_point = node->host->index < SWARM_SEEDS,
                                     .is_first_node = node->is_first,
-                                    .gossip_seen_max = swarm->is_built_in ? 0 : SEEN_MAX,
+                                    .gossip_seen_max =
+                                        swarm->is_built_in || swarm->is_club ? 0 : SEEN_MAX,
                                     .records_max = RECORDS_MAX};
     for (size_t i = 0; i < SWARM_SEEDS && i < swarm->count && !config.has_rendezvous; i++) {
         const struct swarm_node *seed = node->seed == NULL ? swarm->nodes[i] : node->seed;

@@ -50,6 +50,8 @@ struct swarm {
     // As in a built-in pool: there is no first node, and a node without peers is not synced. Nodes
     // also remember as many shares as a real one.
     bool is_built_in;
+    // As in a private pool, peers may share addresses. Nodes remember as many shares as a real one.
+    bool is_club;
     // A node has banned a peer. May be NULL.
     void (*banned)(struct swarm_node *node, const char *reason);
     // Runs other duties of a node after each tick; NULL: none.

@@ -11,6 +11,7 @@
 #define SETTLING_MAX_MS (4 * HOUR_MS)   // Bitcoin can take hours for two blocks
 #define ALL_GRAINS_PART 0.25            // with five nodes; less with more, as each gets all shares
 #define ALLOWED_PERCENT 5
+#define OUTAGE_PART     0.2 // of a loss; losses with other causes also continue during outages
 
 static const struct unit each = {"", 0};
 
@@ -55,6 +56,12 @@ void homes_free(struct homes *homes)
     free(homes);
 }
 
+void homes_make_club(struct homes *homes)
+{
+    homes->net->swarm.is_built_in = false;
+    homes->net->swarm.is_club = true;
+}
+
 // The first nodes are the seeds. Two thirds of the others are not reachable. The second node of a
 // home has the first as its seed.
 void homes_add_node(struct homes *homes, unsigned home, struct habit habit)
@@ -92,6 +99,21 @@ static void judge_all(struct homes *homes)
     }
 }
 
+// The part of the node's loss since this level that falls into outages of any home's line.
+static double part_in_outages(const struct homes *homes, const struct true_loss *loss,
+                              struct level level)
+{
+    int64_t first_ms = true_loss_first_ms(loss, level);
+    double lost = 0;
+    for (size_t i = 0; i < homes->faults_count; i++) {
+        const struct home_fault *fault = &homes->faults[i];
+        int64_t from_ms = fault->from_ms > first_ms ? fault->from_ms : first_ms;
+        if (fault->kind == HOME_FAULT_LINE)
+            lost += true_loss_sums(loss, from_ms, fault->until_ms + SETTLING_MS).lost;
+    }
+    return lost > 0 ? lost / true_loss_sums(loss, first_ms, INT64_MAX).lost : 0;
+}
+
 // The true loss is that of a window, or of the time of the samples if that is longer. A shorter
 // time would excuse a strike for any three lost samples that follow a strike.
 static void judge_strike(struct homes *homes, struct home_node *at)
@@ -103,17 +125,21 @@ static void judge_strike(struct homes *homes, struct home_node *at)
         from = at->oldest_sample;
     true_loss_judge(&at->loss, at->node);
     double percent = true_loss_since(&at->loss, from);
+    double outage_part = part_in_outages(homes, &at->loss, from);
     bool rests = credit_watch_is_resting(watch);
     homes->warnings += !rests && at->node->watch->strikes > at->strikes;
     homes->rests += rests;
     homes->unfair_rests += rests && percent <= ALLOWED_PERCENT;
+    homes->outage_strikes += outage_part > OUTAGE_PART;
     if (homes->run->notes != NULL)
         fprintf(homes->run->notes,
-                "  day %5.2f, home %u: %s, count %u; sampled loss %.1f %%%s, true loss %.1f %%\n",
+                "  day %5.2f, home %u: %s, count %u; sampled loss %.1f %%%s, true loss %.1f %%, "
+                "%.0f %% of it in outages\n",
                 (double)(homes_now_ms(homes) - homes->start_ms) / DAY_MS, at->home,
                 rests ? "rest" : "warning", watch->count,
                 100 * watch->sets[CREDIT_OWNER].strike.lost_part,
-                watch->sets[CREDIT_OWNER].strike.is_aux_only ? " of Dogecoin" : "", percent);
+                watch->sets[CREDIT_OWNER].strike.is_aux_only ? " of Dogecoin" : "", percent,
+                100 * outage_part);
 }
 
 static void look_at_node(struct homes *homes, struct home_node *at)
@@ -150,6 +176,9 @@ static void look(void *context)
             continue;
         if (at->node->miner.hashrate != hashrate)
             miner_set_hashrate(at->node, hashrate);
+        homes->hashes += hashrate * LOOK_MS / 1000;
+        if (node_line_is_in_doubt(at->node))
+            homes->hashes_in_doubt += hashrate * LOOK_MS / 1000;
         look_at_node(homes, at);
     }
     if (now_ms - homes->judged_ms >= DAY_MS / 2)
@@ -253,7 +282,7 @@ static void advance(struct homes *homes, int64_t until_ms)
                                    is_unsettled, homes->net);
         homes->unsettled += !is_settled && left_ms > SETTLING_MAX_MS;
     }
-    if (is_settled && until_ms - homes_now_ms(homes) > SETTLING_MS)
+    if (is_settled && !homes->never_skips && until_ms - homes_now_ms(homes) > SETTLING_MS)
         skip(homes->net, until_ms - homes_now_ms(homes) - LEAD_MS);
     sim_run_until(sim, 1000 * until_ms);
 }

@@ -51,13 +51,18 @@ struct homes {
     struct home_fault *faults;
     size_t faults_count, faults_capacity;
     int64_t start_ms, judged_ms;
+    bool never_skips;               // the network also runs after the nodes have settled
+    double hashes, hashes_in_doubt; // of all miners whose node is on
     unsigned warnings, rests;
-    unsigned unfair_rests; // rests that began although the true loss was within the limit
-    unsigned unsettled;    // changes after which the nodes did not agree in time
+    unsigned unfair_rests;   // rests that began although the true loss was within the limit
+    unsigned outage_strikes; // warnings and rests to which an outage of a line has contributed
+    unsigned unsettled;      // changes after which the nodes did not agree in time
 };
 
 struct homes *homes_new(const struct scenario_run *run, const struct trio_coin *coin);
 void homes_free(struct homes *homes);
+// Gives the nodes the policy of a private pool. Call it before adding them.
+void homes_make_club(struct homes *homes);
 // Adds a node before the first run. Add the nodes of a home consecutively; homes count from 0.
 void homes_add_node(struct homes *homes, unsigned home, struct habit habit);
 void homes_add_fault(struct homes *homes, struct home_fault fault);

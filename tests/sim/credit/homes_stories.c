@@ -209,6 +209,8 @@ static void play_drawn(const struct scenario_run *run, unsigned least, int64_t d
     report_value(run->report, "most true loss of a node", most_true_loss(draw.homes), percent);
     report_value(run->report, "warnings", draw.homes->warnings, each);
     report_value(run->report, "rests", draw.homes->rests, each);
+    report_at_most(run->report, "warnings and rests that follow an outage",
+                   draw.homes->outage_strikes, each, 0);
     homes_report(draw.homes);
     homes_free(draw.homes);
 }

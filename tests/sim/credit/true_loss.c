@@ -39,7 +39,7 @@ void true_loss_judge(struct true_loss *loss, const struct full_node *node)
 
 struct loss_sums true_loss_sums(const struct true_loss *loss, int64_t from_ms, int64_t until_ms)
 {
-    struct loss_sums sums = {0, 0};
+    struct loss_sums sums = {0};
     for (size_t i = 0; i < loss->count; i++) {
         const struct judged_share *share = &loss->shares[i];
         if (share->verdict == SHARE_CREDIT_PENDING || share->found_ms < from_ms ||
@@ -47,17 +47,21 @@ struct loss_sums true_loss_sums(const struct true_loss *loss, int64_t from_ms, i
             continue;
         sums.all += share->weight;
         sums.lost += share->verdict == SHARE_CREDIT_FULL ? 0 : share->weight;
+        sums.lost_aux_only += share->verdict == SHARE_CREDIT_NO_AUX ? share->weight : 0;
     }
     return sums;
 }
 
-double true_loss_since(const struct true_loss *loss, struct level level)
+int64_t true_loss_first_ms(const struct true_loss *loss, struct level level)
 {
     size_t first = 0;
     while (first < loss->count && levels_above(loss->shares[first].level, level) < 0)
         first++;
-    if (first == loss->count)
-        return 0;
-    const struct loss_sums sums = true_loss_sums(loss, loss->shares[first].found_ms, INT64_MAX);
+    return first < loss->count ? loss->shares[first].found_ms : INT64_MAX;
+}
+
+double true_loss_since(const struct true_loss *loss, struct level level)
+{
+    const struct loss_sums sums = true_loss_sums(loss, true_loss_first_ms(loss, level), INT64_MAX);
     return sums.all > 0 ? 100 * sums.lost / sums.all : 0;
 }

@@ -1,0 +1,181 @@
+// A node that doubts its internet line mines solo (line_doubt.h). The scenarios measure the credit
+// that the others lose in an outage, and the work that goes solo without any outage.
+//
+// The daemon gives templates throughout an outage, as one with a peer on its LAN does.
+#include <math.h>
+#include "tests/sim/credit/homes.h"
+
+#define PLAN_STREAM (UINT64_C(3) << 32) // beyond the random sequences of the watches
+#define WARM_UP_MS  (4 * HOUR_MS)
+#define OUTAGE_MS   (4 * HOUR_MS)
+#define LATE_MAX_MS (30 * MINUTE_MS)
+#define RIPENING_MS (4 * HOUR_MS)
+#define SAFE_RATIO  30 // a larger member can mint hours of the others' work before its pings fail
+
+static const struct unit each = {"", 0}, percent = {"%", 2}, minutes = {"min", 1};
+
+struct outage {
+    unsigned ratio; // of the largest member's hashrate to that of all others
+    unsigned nodes; // of the largest member
+    bool is_club;
+    unsigned others;
+    int64_t before_ms; // the network runs this long first, so that the pings have any phase
+    int64_t late_ms;   // the daemon catches up this long after the line has returned
+};
+
+// Over the outages of one run.
+struct outage_totals {
+    double least_kept_minutes, most_late_minutes;
+    size_t strikes, quarrels;
+};
+
+static double small_hashrate(const struct scenario_run *run)
+{
+    return trio_coin_of(run)->has_aux ? 4e8 : 2e12;
+}
+
+// Skipped time would reset the waits between dials, which decide how soon the peers return.
+// Returns when the outage began.
+static int64_t suffer(struct homes *homes, const struct outage *outage)
+{
+    homes_run_until(homes, homes->start_ms + WARM_UP_MS);
+    int64_t from_ms = homes_now_ms(homes) + outage->before_ms, until_ms = from_ms + OUTAGE_MS;
+    homes_add_fault(homes, (struct home_fault){HOME_FAULT_LINE, 0, from_ms, until_ms});
+    homes_add_fault(homes,
+                    (struct home_fault){HOME_FAULT_STALL, 0, until_ms, until_ms + outage->late_ms});
+    homes->never_skips = true;
+    homes_run_until(homes, until_ms + 2 * LATE_MAX_MS);
+    homes->never_skips = false;
+    homes_run_until(homes, homes_now_ms(homes) + RIPENING_MS);
+    return from_ms;
+}
+
+// The others' work from the start of the outage on, in minutes of their hashrate.
+static struct loss_sums others_minutes(const struct homes *homes, int64_t from_ms)
+{
+    struct loss_sums total = {0};
+    double per_minute = 60 * small_hashrate(homes->run);
+    for (const struct home_node *at = homes->nodes; at < homes->nodes + homes->count; at++) {
+        if (at->home == 0)
+            continue;
+        const struct loss_sums sums = true_loss_sums(&at->loss, from_ms, INT64_MAX);
+        total.all += sums.all / per_minute;
+        total.lost += sums.lost / per_minute;
+        total.lost_aux_only += sums.lost_aux_only / per_minute;
+    }
+    return total;
+}
+
+static void play(const struct scenario_run *run, struct outage outage, struct outage_totals *totals)
+{
+    struct homes *homes = homes_new(run, trio_coin_of(run));
+    double small = small_hashrate(run);
+    char what[REPORT_WHAT_SIZE];
+    if (outage.is_club)
+        homes_make_club(homes);
+    for (unsigned i = 0; i < outage.nodes; i++)
+        homes_add_node(homes, 0, (struct habit){.hashrate = outage.ratio * small / outage.nodes});
+    for (unsigned i = 0; i < outage.others; i++)
+        homes_add_node(homes, 1 + i, (struct habit){.hashrate = small / outage.others});
+    const struct loss_sums sums = others_minutes(homes, suffer(homes, &outage));
+    snprintf(what, sizeof what, "%u times, %s, %s: credit erased", outage.ratio,
+             outage.nodes == 1 ? "one node" : "two nodes", outage.is_club ? "club" : "public");
+    if (run->notes != NULL)
+        fprintf(run->notes,
+                "  %u times, %u other members, daemon %.1f min late: they lose %.1f of %.0f min, "
+                "%.1f only on Dogecoin; %u strikes\n",
+                outage.ratio, outage.others, (double)outage.late_ms / MINUTE_MS, sums.lost,
+                sums.all, sums.lost_aux_only, homes->warnings + homes->rests);
+    // Links are rare after any departure of a large miner, so some grains are late for Dogecoin.
+    // They have their own row, because the same happens if the member switches off.
+    double erased = sums.lost - sums.lost_aux_only;
+    if (outage.ratio <= SAFE_RATIO) {
+        report_at_most(run->report, what, erased, minutes, 0);
+        totals->most_late_minutes = fmax(totals->most_late_minutes, sums.lost_aux_only);
+        totals->least_kept_minutes = fmin(totals->least_kept_minutes, sums.all - sums.lost);
+        totals->strikes += homes->warnings + homes->rests;
+    } else {
+        report_value(run->report, what, erased, minutes);
+    }
+    totals->quarrels += full_net_honest_banned(homes->net) + homes->unsettled;
+    homes_free(homes);
+}
+
+// A single other member of a public pool would mine solo, and have no credit to lose.
+static void play_all(const struct scenario_run *run, bool is_safe, struct outage_totals *totals)
+{
+    static const unsigned ratios[] = {10, SAFE_RATIO, 200};
+    struct random random;
+    random_init(&random, run->seed, PLAN_STREAM);
+    for (unsigned i = 0; i < 4 * sizeof ratios / sizeof ratios[0]; i++) {
+        struct outage outage = {.ratio = ratios[i / 4], .nodes = 1 + i % 2, .is_club = i % 4 < 2};
+        outage.others = outage.is_club ? 1 + (unsigned)random_below(&random, 2) : 2;
+        outage.before_ms = 5 * MINUTE_MS + (int64_t)random_below(&random, 10 * MINUTE_MS);
+        if (random_below(&random, 3) > 0)
+            outage.late_ms = (int64_t)random_below(&random, LATE_MAX_MS);
+        if ((outage.ratio <= SAFE_RATIO) == is_safe)
+            play(run, outage, totals);
+    }
+}
+
+void scenario_outage(const struct scenario_run *run)
+{
+    struct outage_totals totals = {.least_kept_minutes = INFINITY};
+    if (run->notes != NULL)
+        fprintf(run->notes, "%s\n", trio_coin_of(run)->title);
+    if (run->is_small) {
+        play(run, (struct outage){10, 1, true, 1, 5 * MINUTE_MS, 0}, &totals);
+        play(run, (struct outage){SAFE_RATIO, 2, false, 2, 5 * MINUTE_MS, LATE_MAX_MS}, &totals);
+    } else {
+        play_all(run, true, &totals);
+    }
+    report_value(run->report, "most work too late for Dogecoin", totals.most_late_minutes, minutes);
+    // Others that mined solo throughout the outage would lose nothing either.
+    report_at_least(run->report, "least credit kept", totals.least_kept_minutes, minutes,
+                    (2 * LATE_MAX_MS + RIPENING_MS + OUTAGE_MS / 4.0) / MINUTE_MS);
+    report_at_most(run->report, "strikes", (double)totals.strikes, each, 0);
+    report_at_most(run->report, "bans, and changes without agreement", (double)totals.quarrels,
+                   each, 0);
+}
+
+// This is a scenario of its own because each replaced chain takes long to simulate.
+void scenario_outage_200(const struct scenario_run *run)
+{
+    struct outage_totals totals = {0};
+    play_all(run, false, &totals);
+    report_at_most(run->report, "bans, and changes without agreement", (double)totals.quarrels,
+                   each, 0);
+}
+
+// The second member switches on and off `hours` after the first.
+static void play_shifts(const struct scenario_run *run, int hours)
+{
+    const int64_t days = run->is_small ? 2 : 14;
+    struct homes *homes = homes_new(run, trio_coin_of(run));
+    char what[REPORT_WHAT_SIZE];
+    homes_make_club(homes);
+    for (unsigned home = 0; home < 2; home++) {
+        homes_add_node(homes, home, (struct habit){.hashrate = small_hashrate(run)});
+        for (int64_t day = 0; day < days; day++) {
+            int64_t ms = homes->start_ms + day * DAY_MS + DAY_MS / 2 + HOUR_MS * hours * home;
+            homes_add_fault(homes, (struct home_fault){HOME_FAULT_OFF, home, ms, ms + DAY_MS / 2});
+        }
+    }
+    homes_run_until(homes, homes->start_ms + days * DAY_MS);
+    // Each day has one doubt, which lasts for one level on average.
+    double expected = 100.0 * 1000 * homes->net->coin.params.spacing / DAY_MS;
+    snprintf(what, sizeof what, "%d h apart: work that goes solo in doubt", hours);
+    report_at_most(run->report, what, 100 * homes->hashes_in_doubt / homes->hashes, percent,
+                   3 * expected);
+    double lost = 0;
+    for (size_t i = 0; i < homes->count; i++)
+        lost += true_loss_sums(&homes->nodes[i].loss, 0, INT64_MAX).lost;
+    report_value(run->report, "  work that loses its credit", 100 * lost / homes->hashes, percent);
+    homes_free(homes);
+}
+
+void scenario_half_days(const struct scenario_run *run)
+{
+    play_shifts(run, 1);
+    play_shifts(run, 6);
+}
