@@ -62,10 +62,10 @@ static bool is_far_above(const struct header_node *header, int64_t height)
     return levels_above(header_level(header), pace_level(header->pace, height)) >= LEAD_LEVELS;
 }
 
-// Estimates how long the headers have led the daemon. After a start of the node or the daemon, the
-// lead may be old already, so it counts from the time in the first header that is LEAD_LEVELS
-// ahead.
-static int64_t lead_at_start_ms(const struct header_node *best, int64_t height, struct now now)
+// Estimates how long the headers have led the daemon. After a start of the node or the daemon, and
+// when many headers arrive after an outage, the lead may be old already, so it counts from the time
+// in the first header that is LEAD_LEVELS ahead.
+static int64_t lead_age_ms(const struct header_node *best, int64_t height, struct now now)
 {
     const struct header_node *first = best;
     while (first->parent != NULL && is_far_above(first->parent, height))
@@ -97,15 +97,17 @@ static enum behind_state judge_own(struct chain_behind *behind,
                   (tip == NULL || header_node_leads(best, tip, LEAD_LEVELS));
     if (!is_led || hash_equal(&best->id, &behind->dead_end))
         return BEHIND_NO;
+    bool is_far_ahead = tip == NULL || header_node_leads(best, tip, FORK_LEVELS);
     const struct refused_branches *refused = backend_refused_branches(evidence->backend);
     if (refused != NULL ? is_refused(headers, refused) : was_on_fork) {
-        behind->is_on_fork = tip == NULL || header_node_leads(best, tip, FORK_LEVELS);
+        behind->is_on_fork = is_far_ahead;
         return BEHIND_NO;
     }
-    if (behind->state == BEHIND_UNKNOWN)
-        behind->since.ms = now.mono.ms - lead_at_start_ms(best, behind->height, now);
-    else if (behind->state == BEHIND_NO)
+    if (behind->state == BEHIND_UNKNOWN || behind->state == BEHIND_NO)
         behind->since = now.mono;
+    if (behind->state == BEHIND_UNKNOWN || (is_far_ahead && behind->state != BEHIND_PROVEN))
+        behind->since =
+            mono_min(behind->since, mono_after(now.mono, -lead_age_ms(best, behind->height, now)));
     bool is_sure = refused != NULL && now.mono.ms - behind->since.ms >= LEAD_MS;
     return is_sure || behind->state == BEHIND_PROVEN ? BEHIND_PROVEN : BEHIND_SUSPECTED;
 }
