@@ -177,17 +177,17 @@ static bool is_same_host(const struct ip *a, const struct ip *b)
     return b->family != IP_NONE && address_group_host(a).value == address_group_host(b).value;
 }
 
-// Votes count here even if the address is not reachable, and at any age, because an outage brings
-// no new ones. In a private pool, nodes of the same LAN may outvote the others with a private
-// address.
+// The votes for public addresses count here even if these are not reachable, and at any age,
+// because an outage brings no new ones.
 static bool is_own_host(const struct network *network, const struct ip *address)
 {
     const struct own_address *own = &network->addresses[address->family == IP_V6];
-    size_t count = 0;
-    for (size_t i = 0; i < own->votes_count; i++)
-        count += is_same_host(address, &own->votes[i].address);
-    return is_same_host(address, &own->current.address) ||
-           count > (network->config.is_crowded ? 0 : own->votes_count / 2);
+    int lead = 0;
+    for (size_t i = 0; i < own->votes_count; i++) {
+        if (ip_is_public(&own->votes[i].address))
+            lead += is_same_host(address, &own->votes[i].address) ? 1 : -1;
+    }
+    return lead > 0 || is_same_host(address, &own->current.address);
 }
 
 bool network_has_outside_peer(const struct network *network, const struct ip *local, size_t count)
