@@ -2,12 +2,15 @@
 
 // With a level every ten minutes, one doubt in 160,000 lasts this long by chance.
 #define LONG_MS INT64_C(7200000)
+// One doubt in twenty lasts this many block times by chance.
+#define OUTAGE_SPACINGS 3
 
-// After a long doubt the line was really down, and the others have a chain that this node lacks.
-// Its daemon may reconnect minutes before its peers, and a large node can outweigh hours by then.
-static void follow_new_level(struct line_doubt *doubt, struct mono_time now)
+// After an outage, the others have a chain that this node lacks. Its daemon may reconnect minutes
+// before its peers, and a large node can outweigh hours of their work by then.
+static void follow_new_level(struct line_doubt *doubt, int64_t spacing_s, struct mono_time now)
 {
-    int64_t wait_ms = line_doubt_is_long(doubt, now) ? LINE_RETURN_MS : 0;
+    bool was_outage = now.ms - doubt->since.ms >= OUTAGE_SPACINGS * 1000 * spacing_s;
+    int64_t wait_ms = was_outage ? LINE_RETURN_MS : 0;
     doubt->until = mono_min(doubt->until, mono_after(now, wait_ms));
     if (now.ms >= doubt->until.ms)
         *doubt = (struct line_doubt){.state = LINE_PROVEN, .since = MONO_NEVER};
@@ -29,7 +32,7 @@ void line_doubt_follow(struct line_doubt *doubt, const struct line_evidence *evi
         *doubt = (struct line_doubt){LINE_IN_DOUBT, evidence->level, now, MONO_NEVER};
     else if (doubt->state == LINE_IN_DOUBT && !evidence->is_own_block &&
              levels_above(evidence->level, doubt->level) > 0)
-        follow_new_level(doubt, now);
+        follow_new_level(doubt, evidence->spacing_s, now);
 }
 
 bool line_doubt_is_long(const struct line_doubt *doubt, struct mono_time now)

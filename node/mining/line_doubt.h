@@ -9,8 +9,8 @@
 //   UNARMED    an outside peer connects                  ARMED
 //   ARMED      the last outside peer leaves              IN_DOUBT
 //   IN_DOUBT   an outside peer connects                  ARMED
-//   IN_DOUBT   the coin has a new level                  PROVEN; after LINE_RETURN_MS if it was
-//   long PROVEN     outside peers stay for LINE_STAY_MS       ARMED
+//   IN_DOUBT   the coin has a new level                  PROVEN; later, if it was an outage
+//   PROVEN     outside peers stay for LINE_STAY_MS       ARMED
 //
 // A restart begins with UNARMED, and so forgets a doubt.
 #ifndef SHOAL_NODE_MINING_LINE_DOUBT_H
@@ -38,6 +38,7 @@ struct line_doubt {
 
 struct line_evidence {
     bool has_outside_peer;
+    int64_t spacing_s;  // of the levels
     struct level level; // of the best header
     bool is_own_block;  // that header may have reached the node without its line
 };

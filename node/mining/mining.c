@@ -282,6 +282,8 @@ static void follow_tip(struct mining *mining, struct now now)
     const struct ledger_block *block = ledger_find(mining->books->ledger, COIN_OWN, &tip->id);
     if (block == NULL || !block_is_found_here(block))
         tip_ages_follow(&mining->tip_ages, tip->height, tip->time, now);
+    else
+        tip_ages_follow_clock(&mining->tip_ages, now);
 }
 
 static void follow_line(struct mining *mining, struct now now)
@@ -291,6 +293,7 @@ static void follow_line(struct mining *mining, struct now now)
     // Another node of this site, or a borrower, delivers its blocks without the line too.
     const struct line_evidence evidence = {
         .has_outside_peer = swarm_has_outside_peer(mining->swarm),
+        .spacing_s = mining->core->pool->chain->spacing,
         .level = header_level(best),
         .is_own_block =
             ledger_find(mining->books->ledger, COIN_OWN, &best->id) != NULL ||

@@ -44,6 +44,12 @@ void tip_ages_follow(struct tip_ages *ages, int64_t height, int64_t time_s, stru
         count_old_tip(ages);
 }
 
+void tip_ages_follow_clock(struct tip_ages *ages, struct now now)
+{
+    if (ages->state == TIPS_OLD)
+        tip_ages_follow(ages, ages->last.height, ages->last.time_s, now);
+}
+
 static void arrival_record(struct codec *codec, const char *name, struct tip_arrival *arrival)
 {
     struct codec record = codec_begin(codec, name, CODEC_NAMED);

@@ -28,8 +28,10 @@ struct tip_ages {
     uint32_t old_count; // consecutive old tips, starting with first_old
 };
 
-// Call at each turn of the loop with the block that the template builds on.
+// Call at each turn of the loop with the newest block of the work's source.
 void tip_ages_follow(struct tip_ages *ages, int64_t height, int64_t time_s, struct now now);
+// Call it instead while that block says nothing about the clock, which may be corrected meanwhile.
+void tip_ages_follow_clock(struct tip_ages *ages, struct now now);
 // The age of the last tip at its arrival, by the present setting of the clock.
 int64_t tip_ages_last_s(const struct tip_ages *ages, struct now now);
 // True if the last tip was neither old nor dated far ahead.

@@ -24,6 +24,7 @@ void node_line_follow(struct full_node *node)
     follow_peers(&node->line, node->swarm_node);
     const struct line_evidence evidence = {
         .has_outside_peer = node->line.has_outside_peer,
+        .spacing_s = sharechain_pool(node->chain)->chain->spacing,
         .level = header_level(header_chain_best(sharechain_headers(node->chain)))};
     line_doubt_follow(&node->line.doubt, &evidence, sim_now(node->swarm_node->host).mono);
     if (node_line_is_in_doubt(node) != was_in_doubt)

@@ -33,7 +33,7 @@ static const struct column job_columns[] = {
            "credited now."),
     COLUMN("is_alone", view_job, is_alone, BOOL,
            "True if all jobs of this node are solo, for example until it has synced with a peer. "
-           "The member `choice` of the status has the reason."),
+           "The field `choice` of the status has the reason."),
     COLUMN("solo_blocks_left", view_job, solo_blocks_left, INTEGER,
            "Blocks until credits are paid; -1: no credits yet; null: not `is_solo`, or `is_alone`.",
            .null = UNLESS(view_job, has_blocks_left)),

@@ -234,8 +234,8 @@ const char *swarm_first_advice(const struct swarm_problem *problem)
 const char *swarm_last_resort(const struct swarm_problem *problem)
 {
     if (problem->mines_apart)
-        return " Mining continues. The other nodes credit only the work of the first hour "
-               "without them (15 minutes on Litecoin).";
+        return " Mining continues. Any work for the pool is credited only if a peer returns within "
+               "an hour (15 minutes on Litecoin).";
     if (!problem->may_start_alone)
         return "";
     return " If all other nodes of the pool are down, turn on \"First node\" (set first-node = 1) "

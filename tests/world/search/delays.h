@@ -67,8 +67,10 @@
 // joining.md, "While you are alone"
 #define DELAY_ALONE (2 * MINUTE)
 // node/mining/line_doubt.h
-#define DELAY_PEER_SILENT (95 * SECOND) // until unanswered pings end a connection
-#define DELAY_PEER_STAYS  (10 * MINUTE) // until its loss begins a further doubt
+#define DELAY_PEER_SILENT  (95 * SECOND) // until unanswered pings end a connection
+#define DELAY_PEER_STAYS   (10 * MINUTE) // until its loss begins a further doubt
+#define DELAY_PEERS_RETURN (10 * MINUTE) // after the new level that ends an outage
+#define OUTAGE_SPACINGS    3
 // joining.md, "Open the peer port": by rendezvous, after a start or a new address
 #define DELAY_MEETING (6 * MINUTE)
 

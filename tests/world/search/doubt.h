@@ -11,8 +11,9 @@ struct site_sources;
 struct site_doubt {
     struct spell may_be_connected, is_connected;
     struct spell is_allowed;
-    struct level level; // the highest that the node may have had when it lost its last peer
-    bool is_armed;      // the loss of its peers must begin a doubt
+    struct level level;  // the highest that the node may have had when it lost its last peer
+    int64_t unproven_ms; // when it may last have lacked a new level
+    bool is_armed;       // the loss of its peers must begin a doubt
     struct spell is_due;
     const struct block_entry *tip; // of its daemon
 };

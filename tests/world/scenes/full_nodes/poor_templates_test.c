@@ -142,4 +142,7 @@ WORLD_TEST(own_block_does_not_vouch_for_the_clock_that_has_dated_it)
     assert_string_equal(severity_of(scene.node, "old_tips"), "warning");
     assert_true(loans_find_block(&scene, scene.rig));
     assert_string_equal(severity_of(scene.node, "old_tips"), "warning");
+    host_set_clock(shoal_host(scene.node), 0);
+    world_advance(world, 2 * SECOND);
+    assert_string_equal(severity_of(scene.node, "old_tips"), "");
 }

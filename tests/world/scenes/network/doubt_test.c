@@ -46,19 +46,25 @@ static void mine_outside(const struct club *club)
     world_advance(club->world, 2 * SECOND);
 }
 
+// Finds shares that are links unless the job is solo.
+static void mine_large(const struct club *club, int count, int64_t pause_ms)
+{
+    for (int i = 0; i < count; i++) {
+        world_advance(club->world, pause_ms);
+        rig_submit(club->small.rig, SHARE_PLAIN); // or the node would close its connection
+        struct rig_share share =
+            rig_find_bits(club->large.rig, LINK_BITS, COIN_DAEMON_SHA256D_BITS);
+        assert_string_equal(rig_send(club->large.rig, &share), "accepted");
+    }
+}
+
 // A block of the coin, a link of the small member, which is returned, and three times that work.
 // A round takes ten minutes.
 static const char *mine_round(const struct club *club)
 {
     mine_outside(club);
     const char *link = rig_submit(club->small.rig, SHARE_LINK);
-    for (int i = 0; i < 3; i++) {
-        world_advance(club->world, 200 * SECOND);
-        rig_submit(club->small.rig, SHARE_PLAIN);
-        struct rig_share share =
-            rig_find_bits(club->large.rig, LINK_BITS, COIN_DAEMON_SHA256D_BITS);
-        assert_string_equal(rig_send(club->large.rig, &share), "accepted");
-    }
+    mine_large(club, 3, 200 * SECOND);
     return link;
 }
 
@@ -111,6 +117,52 @@ WORLD_TEST(outage_of_the_large_member_erases_no_credit)
     cut_line(&club);
     assert_credit_is_kept(&club, restore_line);
     assert_int_equal(integer_at(shoal_ask(club.large.node, "status"), "credit.strikes"), 0);
+}
+
+// After 80 minutes, peer and full node return eight minutes apart. The large member goes on mining,
+// with 30 times the hashrate of the small one.
+static void return_apart(struct world *world, bool is_peer_first)
+{
+    const char *links[8];
+    struct club club = begin(world, "");
+    cut_line(&club);
+    for (size_t i = 0; i < 8; i++)
+        links[i] = mine_round(&club);
+    if (is_peer_first)
+        world_heal(world);
+    else
+        coin_daemon_isolate(club.large.daemon, false);
+    mine_large(&club, 24, 20 * SECOND);
+    restore_line(&club);
+    world_until(world, node_peers(club.large.node) == 1, 5 * MINUTE);
+    mine_large(&club, 3, MINUTE);
+    assert_string_equal(choice_of(club.large.node), "pool daemon");
+    for (size_t i = 0; i < 8; i++)
+        assert_true(node_credits(club.small.node, links[i]));
+}
+
+WORLD_TEST(peer_that_returns_before_the_full_node_erases_no_credit)
+{
+    return_apart(world, true);
+}
+
+WORLD_TEST(full_node_that_returns_before_the_peer_erases_no_credit)
+{
+    return_apart(world, false);
+}
+
+WORLD_TEST(wait_for_the_peers_after_an_outage_ends_despite_further_blocks)
+{
+    struct club club = begin(world, "");
+    shoal_stop(club.small.node);
+    world_advance(world, 31 * MINUTE);
+    for (int i = 0; i < 2; i++) {
+        mine_outside(&club);
+        assert_true(shoal_upgrade(club.large.node));
+        world_advance(world, 4 * MINUTE);
+        assert_string_equal(choice_of(club.large.node), "solo in_doubt");
+    }
+    await_choice(club.large.node, "pool daemon", 2 * MINUTE);
 }
 
 WORLD_TEST(peer_on_the_same_lan_does_not_end_a_doubt_which_is_a_problem_only_after_hours)
