@@ -211,6 +211,8 @@ static void end_loan(struct peer_borrower *borrower, struct coin_loans *borrowin
     borrowing->loans[slot_of(borrowing, loan)] = NULL;
     if (is_lost)
         borrowing->present = NULL;
+    if (is_lost && end == LOAN_END_DISCONNECTED)
+        borrowing->lost_lender = loan->peer.lender.id;
     if (is_lost || end == LOAN_END_WITHDRAWN)
         borrowing->ask_at = now.mono;
     peer_borrower_end_bulk(borrower, loan);
@@ -422,6 +424,18 @@ static void seek_named(struct peer_borrower *borrower, bool is_needed, struct no
     }
 }
 
+// A lender is back within seconds after an upgrade. The usual call of a lost peer would come only
+// after its last template has expired.
+static void recall_lender(const struct peer_borrower *borrower, struct coin_loans *borrowing,
+                          struct now now)
+{
+    const struct node_id id = borrowing->lost_lender;
+    borrowing->lost_lender = (struct node_id){0};
+    if (!hash_is_zero(&id.hash) && !loan_trust_names(&borrower->trust, &id.hash) &&
+        peer_borrower_peer_of(borrower, &id) == 0)
+        borrower->config.dial(borrower->config.context, &id, now);
+}
+
 // Asks the next candidate, and requests more peers if the search lasts. has_tips: scouts have
 // reported tips, so the node can mine empty blocks.
 static void search(struct peer_borrower *borrower, struct coin_loans *borrowing, bool has_tips,
@@ -431,6 +445,7 @@ static void search(struct peer_borrower *borrower, struct coin_loans *borrowing,
     const struct mono_time later = mono_after(now.mono, WANT_PEERS_MS);
     borrowing->want_peers_at = mono_min(borrowing->want_peers_at, later);
     if (mono_is_due(borrowing->want_peers_at, now)) {
+        recall_lender(borrower, borrowing, now);
         const struct peers_wish wish = {.needs_outbound = needs_outbound(trust, borrowing->coin),
                                         .needs_seeds = borrowing->present == NULL &&
                                                        (!has_tips || trust->named_count > 0)};

@@ -73,6 +73,7 @@ struct coin_loans {
     struct mono_time rotate_at;
     struct mono_time ask_at;             // when to ask the next candidate
     struct mono_time want_peers_at;      // MONO_NEVER while there is no search
+    struct node_id lost_lender;          // its connection has ended; zero once it is dialled
     struct standing *standings;          // STANDINGS_MAX; NULL until the coin is borrowed
     struct unanswered_block *hand_overs; // newest first
 };

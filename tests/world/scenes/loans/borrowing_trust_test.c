@@ -99,6 +99,25 @@ WORLD_TEST(lender_is_used_within_a_minute_of_its_return)
     }
 }
 
+// The lender is neither named nor a seed, and cannot dial the borrower.
+WORLD_TEST(upgrade_of_an_unnamed_lender_does_not_interrupt_the_work)
+{
+    struct scene scene = scene_prepare_merged(world);
+    struct shoal *member = scene_add_node(&scene, "member");
+    shoal_configure(member, "lend-templates = 0");
+    shoal_start(member);
+    scene_await_work(member);
+    shoal_seed(scene.node, member);
+    start_lender(scene.node);
+    struct shoal *home = loans_add_newcomer(&scene, "home", member);
+    host_add_router(shoal_host(home), false);
+    shoal_start(home);
+    world_advance(world, 5 * MINUTE);
+    assert_true(shoal_upgrade(scene.node));
+    coin_daemon_mine(scene.daemon, 1);
+    world_until(world, loans_is_current(&scene, home), 15 * SECOND);
+}
+
 // The borrower has a peer, and neither has ever met the lender.
 WORLD_TEST(seed_that_was_away_from_the_start_is_used_within_a_minute_of_its_return)
 {
