@@ -136,6 +136,10 @@ shoal_label_test(world_search_outage world_search)
 add_test(NAME world_search_doubled_bar COMMAND world_search --seed 10100031)
 shoal_label_test(world_search_doubled_bar world_search)
 
+# A node that has never had a peer loses blocks. Its search for peers stays a step of the checklist.
+add_test(NAME world_search_lone_loss COMMAND world_search --seed 10100144)
+shoal_label_test(world_search_lone_loss world_search)
+
 # Blocks become fast in this story, and a daemon that expects them earlier finds a solo block.
 add_test(NAME world_search_fast
   COMMAND world_search --fast-blocks during --seed 29 --cuts ${by_seed})

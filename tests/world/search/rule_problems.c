@@ -478,6 +478,18 @@ static bool is_new(const struct site *site, struct json_value status,
     return !problems->has_joined && json_size(json_get(status, "checklist")) > 0;
 }
 
+// An alert about a lost block does not turn the steps of a new node into problems.
+static bool has_alert_about_node(struct json_value status)
+{
+    for (struct json_value alert = json_first(json_get(status, "alerts")); json_exists(alert);
+         alert = json_next(alert)) {
+        if (!json_text_equals(json_get(alert, "severity"), "info") &&
+            strstr(text_at(alert, "code"), "block_") == NULL)
+            return true;
+    }
+    return false;
+}
+
 static void check_site(struct judge *judge, const struct site *site, struct site_problems *problems)
 {
     // While these last, a trouble that comes and goes needs only one message.
@@ -491,7 +503,7 @@ static void check_site(struct judge *judge, const struct site *site, struct site
     struct json_value status = judge->statuses[site->number];
     bool is_alerted =
         judge_has_alert(status, "loss", NULL) || judge_has_alert(status, "warning", NULL);
-    bool takes_steps = serves && is_new(site, status, problems) && !is_alerted;
+    bool takes_steps = serves && is_new(site, status, problems) && !has_alert_about_node(status);
     check_red(judge, site, problems, serves);
     read_health(judge, site, problems);
     read_inbox(judge, site, problems);
