@@ -241,7 +241,9 @@ static void give_up(struct network *network, struct own_address *own, struct now
 
 static void fail(struct network *network, struct own_address *own, struct now now)
 {
-    if (network->check.refused < REFUSED_MIN && network->check.refused < network->check.asked) {
+    const struct address_check *check = &network->check;
+    bool is_alone = check->asked == 0 && !network_has_peer(network);
+    if (is_alone || (check->refused < REFUSED_MIN && check->refused < check->asked)) {
         own->check_at.ms =
             now.mono.ms + RETRY_FIRST_MS; // no node answered, so the check proves nothing
         return;

@@ -132,6 +132,20 @@ WORLD_TEST(node_that_has_moved_is_called_soon_after_a_long_outage)
     world_until(world, node_peers(ben) == 2, MINUTE);
 }
 
+// Without its address in the record, a borrower could not dial Ann for up to an hour.
+WORLD_TEST(node_keeps_its_address_while_no_node_can_check_it)
+{
+    const struct homes homes = meet(world, PORT_BY_HAND);
+    world_advance(world, 15 * MINUTE);
+    shoal_stop(homes.ben);
+    shoal_stop(homes.ann);
+    shoal_start(homes.ann);
+    world_advance(world, 10 * SECOND);
+    assert_true(truth_at(shoal_ask(homes.ann, "dht"), "own.is_reachable"));
+    world_advance(world, 40 * MINUTE);
+    assert_true(truth_at(shoal_ask(homes.ann, "dht"), "own.is_reachable"));
+}
+
 WORLD_TEST(node_whose_line_comes_up_late_finds_a_reachable_one_at_once)
 {
     const struct homes homes = prepare(world, PORT_BY_UPNP);
