@@ -37,7 +37,7 @@ set(SLOW_TESTS dht_test dht_mend_test dht_network_mend_test dht_gossip_mesh_test
   world_upgrade.standard world_upgrade.extended world_late_daemon
   world_guests_logins world_ledger world_lending_window world_search_1 world_search_16
   world_search_devices_9 world_search_devices_11 world_search_failing world_search_rest
-  world_search_doubled_bar world_search_lone_loss
+  world_search_doubled_bar world_search_lone_loss world_search_missed_shares
   world_search_117 world_search_fast world_cash_crossing world_two_coins world_firmware
   world_old_pool world_doubt)
 

@@ -196,3 +196,5 @@ add_store_story(live_damage damaged 46 60081f7afe6002460c)
 add_store_story(read_again outdated 16 48200003fe62064200)
 # A running node loses the id of its pool, and then changes the pool.
 add_store_story(lost_pool_id damaged 1048 430c0feefe20000024)
+# The judge expects a node without a line to see the Dogecoin heights in its peers' shares.
+add_store_story(missed_shares damaged 10100262 0)

@@ -10,6 +10,16 @@
 
 #define FORK_LEVELS 6 // node/mining/daemons/chain_behind.c
 
+// True if an outage has kept the share from the site while it was new.
+static bool was_missed(const struct stage *stage, const struct site *site, const struct find *find)
+{
+    const struct plan_event *outage = &stage->plan->events[PLAN_SLOT_LINE];
+    int64_t within_ms = stage_now(stage) - find->at_ms + DELAY_MEETING;
+    return find->at_ms >= stage->plan->age_ms + outage->at_ms &&
+           (stage_was_offline(stage, site, within_ms) ||
+            stage_was_offline(stage, find->device->site, within_ms));
+}
+
 // The highest auxiliary tip that the shares of other nodes have named since this time.
 static int64_t aux_height_named(const struct stage *stage, const struct site *site,
                                 int64_t since_ms)
@@ -18,7 +28,7 @@ static int64_t aux_height_named(const struct stage *stage, const struct site *si
     for (size_t i = stage->finds_count; i > 0 && stage->finds[i - 1].at_ms > since_ms; i--) {
         const struct find *find = &stage->finds[i - 1];
         if (find->is_for_pool && find->is_on_tip[COIN_OWN] && find->device->site != site &&
-            find->aux_height > height)
+            find->aux_height > height && !was_missed(stage, site, find))
             height = find->aux_height - 1;
     }
     return site->is_elsewhere ? 0 : height;
