@@ -1,5 +1,5 @@
-// A small and a large member of a pool on litecoin-regtest, each with its own Litecoin Core. A scene
-// is { clock, small, large, homes }, with a SkippingClock.
+// A small and a large member of a pool on litecoin-regtest, each with its own Litecoin Core.
+// A scene is { clock, small, large, homes }, with a SkippingClock.
 import { addressOf } from './addresses.mjs';
 import { reversed } from './bytes.mjs';
 import { WAIT_S, check, checkEqual, waitFor } from './checks.mjs';
