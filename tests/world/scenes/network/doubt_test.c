@@ -37,7 +37,7 @@ static const char *choice_of(struct shoal *node)
                       text_at(status, "choice.code"));
 }
 
-#define await_choice(node, choice, limit_ms)                                                       \
+#define AWAIT_CHOICE(node, choice, limit_ms)                                                       \
     world_until(shoal_world(node), strcmp(choice_of(node), choice) == 0, limit_ms)
 
 static void mine_outside(const struct club *club)
@@ -82,7 +82,7 @@ static void cut_line(const struct club *club)
     coin_daemon_isolate(club->large.daemon, true);
     world_cut(club->world, shoal_host(club->small.node), shoal_host(club->large.node));
     world_cut(club->world, shoal_host(club->small.node), world_home_host(club->world, "sibling"));
-    await_choice(club->large.node, "solo in_doubt", 2 * MINUTE);
+    AWAIT_CHOICE(club->large.node, "solo in_doubt", 2 * MINUTE);
     world_until(club->world, node_peers(club->small.node) == 0, 2 * MINUTE);
 }
 
@@ -102,7 +102,7 @@ static void assert_credit_is_kept(const struct club *club, void (*repair)(const 
         assert_string_equal(choice_of(club->large.node), choice);
     }
     repair(club);
-    await_choice(club->large.node, "pool daemon", MINUTE);
+    AWAIT_CHOICE(club->large.node, "pool daemon", MINUTE);
     world_until(club->world, node_credits(club->large.node, links[11]), 10 * MINUTE);
     world_advance(club->world, 2 * SECOND);
     const char *link = rig_submit(club->large.rig, SHARE_LINK);
@@ -162,7 +162,7 @@ WORLD_TEST(wait_for_the_peers_after_an_outage_ends_despite_further_blocks)
         world_advance(world, 4 * MINUTE);
         assert_string_equal(choice_of(club.large.node), "solo in_doubt");
     }
-    await_choice(club.large.node, "pool daemon", 2 * MINUTE);
+    AWAIT_CHOICE(club.large.node, "pool daemon", 2 * MINUTE);
 }
 
 WORLD_TEST(peer_on_the_same_lan_does_not_end_a_doubt_which_is_a_problem_only_after_hours)
@@ -187,7 +187,7 @@ WORLD_TEST(short_doubt_moves_no_miner_and_its_own_block_does_not_end_it)
     struct foreign_pool *other = foreign_pool_new(world, "other");
     struct club club = begin(world, FALL_BACK);
     shoal_stop(club.small.node);
-    await_choice(club.large.node, "solo in_doubt", SECOND);
+    AWAIT_CHOICE(club.large.node, "solo in_doubt", SECOND);
     world_advance(world, 8 * MINUTE);
     assert_int_equal(foreign_pool_counts(other).connections, 0);
     // The lack of any peer is reported, whether or not the node is in doubt.
@@ -257,7 +257,7 @@ WORLD_TEST(block_of_a_borrower_on_the_same_lan_ends_no_doubt)
     struct rig *rig = loans_start(&club.large, borrower, "cho");
     world_until(world, node_peers(borrower) == 2, 5 * MINUTE);
     cut_line(&club);
-    await_choice(borrower, "solo in_doubt", 2 * MINUTE);
+    AWAIT_CHOICE(borrower, "solo in_doubt", 2 * MINUTE);
     world_advance(world, 2 * SECOND);
     assert_true(loans_find_block(&club.large, rig));
     world_advance(world, HOUR);
