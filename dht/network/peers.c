@@ -92,7 +92,8 @@ static struct peers_connection describe(struct stream *stream, const struct node
                                           .endpoint = stream->endpoint,
                                           .id = stream->dial.id,
                                           .sign_key = stream->dial.sign_key,
-                                          .key = stream->dial.key};
+                                          .key = stream->dial.key,
+                                          .is_punched = stream->is_punch};
     if (record == NULL)
         return connection;
     network_add_record(network, record, now);

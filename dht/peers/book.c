@@ -370,7 +370,7 @@ bool peers_add_record(struct peers *peers, const struct node_record *record, con
         return false;
     // A node learns its address from its peers, so we may reach it there before its record says so.
     const struct connected_peer *open = peers_find_node(peers, &id, &record->transport_key);
-    if (open != NULL && open->role != PEER_ROLE_NONE &&
+    if (open != NULL && (open->role != PEER_ROLE_NONE || open->connection.is_punched) &&
         book_address_of(book_find(peers, &id)->record, &open->connection.endpoint.address) != 0)
         outbound_opened(peers, &open->connection);
     return true;

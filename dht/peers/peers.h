@@ -167,6 +167,7 @@ struct peers_connection {
     struct node_id id; // zeros, like the next, if not known: see peers_dial
     struct sign_key sign_key;
     struct transport_key key; // proven by the handshake
+    bool is_punched;          // this node has dialled it too, whichever side began the handshake
     bool has_work; // its record proves recent work; may also be reported later by peers_proved_work
 };
 

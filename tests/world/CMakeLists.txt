@@ -136,6 +136,10 @@ shoal_label_test(world_search_outage world_search)
 add_test(NAME world_search_doubled_bar COMMAND world_search --seed 10100031)
 shoal_label_test(world_search_doubled_bar world_search)
 
+# A borrower has met its lender by a punch that counts as inbound, and must call it after its stop.
+add_test(NAME world_search_punched_lender COMMAND world_search --seed 10100203)
+shoal_label_test(world_search_punched_lender world_search)
+
 # A node that has never had a peer loses blocks. Its search for peers stays a step of the checklist.
 add_test(NAME world_search_lone_loss COMMAND world_search --seed 10100144)
 shoal_label_test(world_search_lone_loss world_search)
