@@ -16,13 +16,17 @@ static const char *daemons_advice(const struct backend_view *daemons)
 }
 
 // A daemon that syncs is the usual start of a borrower, and the problem `borrowing` shows its
-// progress. A daemon that has worked before and syncs again has failed.
+// progress. A daemon that has worked before and syncs again has failed. One that has vanished may
+// have been given up, unless miners still have its last template.
 static bool is_awaited(const struct problem_search *search, enum coin coin)
 {
     struct view_borrowing borrowing;
     view_borrowing(search->view, coin, &borrowing);
+    bool has_failed = view_has_had_daemon(search->view, coin) &&
+                      (view_has_daemon(search->view, coin) ||
+                       search->mining->work.plan.coins[coin].source == WORK_SOURCE_DAEMON);
     return search->mining->coins[coin].borrowing.state != BORROW_OFF &&
-           borrowing.own != OWN_DAEMON_FAILING && !view_has_had_daemon(search->view, coin);
+           borrowing.own != OWN_DAEMON_FAILING && !has_failed;
 }
 
 // A node without peers could not borrow.
