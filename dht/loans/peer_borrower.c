@@ -521,10 +521,12 @@ static void step_coin(struct peer_borrower *borrower, struct coin_loans *borrowi
     deliver(borrower, borrowing, now);
     bool has_tips = borrowing->coin == COIN_OWN &&
                     peer_borrower_step_scouts(borrower, wants_scouts(borrower, now), now);
-    if (is_searching(borrowing, now))
+    if (is_searching(borrowing, now)) {
         search(borrower, borrowing, has_tips, now);
-    else
+    } else {
         borrowing->want_peers_at = MONO_NEVER;
+        borrowing->lost_lender = (struct node_id){0};
+    }
     if (!borrowing->is_wanted)
         return;
     seek_named(borrower, needs_lender(borrowing, now), now);
