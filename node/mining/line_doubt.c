@@ -26,12 +26,12 @@ void line_doubt_follow(struct line_doubt *doubt, const struct line_evidence *evi
             return;
         doubt->state = LINE_ARMED;
     }
+    bool is_new_level = !evidence->is_own_block && levels_above(evidence->level, doubt->level) > 0;
     if (evidence->has_outside_peer)
         doubt->state = LINE_ARMED;
     else if (doubt->state == LINE_ARMED)
         *doubt = (struct line_doubt){LINE_IN_DOUBT, evidence->level, now, MONO_NEVER};
-    else if (doubt->state == LINE_IN_DOUBT && !evidence->is_own_block &&
-             levels_above(evidence->level, doubt->level) > 0)
+    else if (doubt->state == LINE_IN_DOUBT && (is_new_level || doubt->until.ms != MONO_NEVER.ms))
         follow_new_level(doubt, evidence->spacing_s, now);
 }
 

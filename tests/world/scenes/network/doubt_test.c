@@ -162,6 +162,7 @@ WORLD_TEST(wait_for_the_peers_after_an_outage_ends_despite_further_blocks)
         world_advance(world, 4 * MINUTE);
         assert_string_equal(choice_of(club.large.node), "solo in_doubt");
     }
+    assert_true(loans_find_block(&club.large, rig_start(club.large.node, "cho")));
     AWAIT_CHOICE(club.large.node, "pool daemon", 2 * MINUTE);
 }
 
