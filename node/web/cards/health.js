@@ -206,11 +206,11 @@ function fallBackRows({ upstream }) {
 }
 
 /** @param {Api['Status']} status @param {number} now @returns {Fact} */
-function recordRow({ tip, job, choice }, now) {
+function recordRow({ tip, job, network }, now) {
     const label = 'Record of work';
     if (tip.height === 0)
         return { label, tone: 'idle',
-                 words: choice.code === 'alone' ? 'empty until another node is found' :
+                 words: job?.is_alone && !network?.may_mint ? 'empty until another node is found' :
                      'empty: the pool is new' };
     return { label, tone: job?.is_detached ? 'idle' : 'ok', words: `updated ${ago(tip.time, now)}`,
              href: '#/chain' };

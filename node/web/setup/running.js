@@ -46,7 +46,7 @@ function stepsOf(status, isLate) {
     /** @type {[Tone, string][]} */
     const next = status.checklist.filter(({ code, state }) => code === 'install' && state !== 'done')
         .map(({ title }) => ['idle', `Next, in the dashboard: ${title}`]);
-    if (status.choice.code === 'alone')
+    if (status.job?.is_alone && !status.credit?.is_resting && !status.network?.may_mint)
         next.push(['idle', 'They mine solo until the node has synced with another one']);
     /** @type {[Tone, string][]} */
     const awaited = status.checklist
