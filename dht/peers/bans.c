@@ -6,6 +6,12 @@
 #define BAN_LONGEST_MS (INT64_C(100) * 365 * 86400 * 1000)
 #define SPARED_MAX     1024
 
+// All peers of an onion service come from a loopback address, so it tells nothing about them.
+static bool is_address_liable(const struct peers *peers, const struct ip *address)
+{
+    return !peers->config.is_crowded && !ip_is_loopback(address);
+}
+
 static bool names_address(const struct ban *ban, const struct ip *address)
 {
     return ban->by_address && ip_is_same_host(&ban->address, address);
@@ -194,8 +200,8 @@ void scores_restore(struct peers *peers, struct connected_peer *connection, stru
     connection->scored_at = now.mono;
     for (size_t i = peers->scores_count; i-- > 0;) {
         struct past_score *past = &peers->scores[i];
-        bool is_there =
-            !peers->config.is_crowded && ip_is_same_host(&past->address, &is->endpoint.address);
+        bool is_there = is_address_liable(peers, &past->address) &&
+                        ip_is_same_host(&past->address, &is->endpoint.address);
         if (!is_there && !key_equal(&past->key, &is->key) && !id_equal(&past->id, &is->id))
             continue;
         fade(&past->score, &past->scored_at, now);
@@ -244,7 +250,7 @@ static void ban_connection(struct peers *peers, const struct connected_peer *con
         .id = connection->connection.id,
         .key = connection->connection.key,
         .has_node = true,
-        .by_address = !peers->config.is_crowded,
+        .by_address = is_address_liable(peers, &connection->connection.endpoint.address),
     };
     ban.length_ms = next_length_ms(peers, &ban, now);
     ban.until.ms = now.mono.ms + ban.length_ms;

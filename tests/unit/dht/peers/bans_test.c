@@ -158,6 +158,25 @@ static unsigned score_of(const struct pool *pool, uint32_t peer)
     return view.score;
 }
 
+UNIT_TEST(peers_of_an_onion_service_share_neither_bans_nor_points)
+{
+    struct pool pool;
+    uint32_t evicted = 0;
+    pool_open(&pool, &(struct peers_config){.is_crowded = false});
+    const struct endpoint tor = host(127, 0, 0, 1);
+    ban_ms(&pool, 1, tor);
+    assert_true(peers_may_accept(pool.peers, &tor.address, pool.now));
+    assert_int_equal(call_us(&pool, 1, tor, &evicted), PEERS_BANNED);
+    assert_int_equal(call_us(&pool, 2, tor, &evicted), PEERS_ADMITTED);
+    assert_false(peers_fault(pool.peers, pool.last_peer, 60, pool.now));
+    peers_closed(pool.peers, pool.last_peer, pool.now);
+    assert_int_equal(call_us(&pool, 3, tor, &evicted), PEERS_ADMITTED);
+    assert_int_equal(score_of(&pool, pool.last_peer), 0);
+    assert_int_equal(call_us(&pool, 2, tor, &evicted), PEERS_ADMITTED);
+    assert_int_equal(score_of(&pool, pool.last_peer), 60);
+    pool_close(&pool);
+}
+
 UNIT_TEST(score_halves_each_ten_minutes)
 {
     struct pool pool;
