@@ -340,21 +340,33 @@ uint64_t dht_find(struct dht *dht, enum dht_search_kind kind, const struct hash2
     return search;
 }
 
-bool dht_request_dial_back(struct dht *dht, enum ip_family family, uint16_t port, struct now now)
+static const struct routing_node *draw_prover(struct dht *dht, const struct endpoint *own,
+                                              dht_can_prove *can_prove)
 {
-    const struct endpoint of_family = {.address.family = family};
-    const struct routing_table *table = dht_table_of(dht, &of_family);
+    const struct routing_table *table = dht_table_of(dht, own);
     size_t count = table == NULL ? 0 : routing_table_count(table);
-    assert(port != 0);
-    if (count == 0)
+    size_t first = count == 0 ? 0 : (size_t)env_random_below(&dht->env, count);
+    for (size_t i = 0; i < count; i++) {
+        size_t cursor = (first + i) % count;
+        const struct routing_node *node = routing_table_next(table, &cursor);
+        if (can_prove(dht->config.context, &node->contact.endpoint.address, &own->address))
+            return node;
+    }
+    return NULL;
+}
+
+bool dht_request_dial_back(struct dht *dht, const struct endpoint *own, dht_can_prove *can_prove,
+                           struct now now)
+{
+    const struct routing_node *node = draw_prover(dht, own, can_prove);
+    assert(own->port != 0);
+    if (node == NULL)
         return false;
-    size_t cursor = (size_t)env_random_below(&dht->env, count);
-    const struct routing_node *node = routing_table_next(table, &cursor);
     struct query query = {.purpose = QUERY_DIAL_BACK,
                           .to = hint_of(&node->contact),
                           .has_id_start = true,
                           .method = DHT_DIAL_BACK,
-                          .port = port};
+                          .port = own->port};
     bool is_asked = dht_query(dht, &query, now);
     dht_plan(dht);
     return is_asked;

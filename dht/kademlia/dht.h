@@ -150,8 +150,12 @@ void dht_request_key(struct dht *dht, const struct endpoint *to, struct now now)
 // Adds a connected peer, as described by the record it sent: queries it if the tables have a slot
 // for it. This way, connections repair a partitioned DHT.
 void dht_add_connected(struct dht *dht, const struct contact *contact, struct now now);
-// Asks a known node of this family to connect to `port` at our address. False if no node is known.
-bool dht_request_dial_back(struct dht *dht, enum ip_family family, uint16_t port, struct now now);
+// Whether a connection from `from` would show that `own` is reachable. Gets the events' context.
+typedef bool dht_can_prove(void *context, const struct ip *from, const struct ip *own);
+// Asks a random known node for which `can_prove` holds to connect to the port of `own`, at the
+// address that it sees. False if there is no such node.
+bool dht_request_dial_back(struct dht *dht, const struct endpoint *own, dht_can_prove *can_prove,
+                           struct now now);
 // Reports the result of the attempt that `dial_back_requested` asked for. Ignores expired tickets.
 void dht_dialled(struct dht *dht, uint64_t ticket, bool is_reachable, struct now now);
 

@@ -208,14 +208,14 @@ static bool query_all(struct mainline *mainline, struct now now)
 }
 
 // The answers are not awaited: the next round repeats the announcement anyway.
-static void announce(struct mainline *mainline, size_t i)
+static void announce(struct mainline *mainline, size_t i, uint16_t port)
 {
     struct mainline_holder holders[MAINLINE_HOLDERS_MAX];
     size_t count = mainline_lookup_holders(mainline->round.lookups[i], holders);
     for (size_t n = 0; n < count; n++) {
         struct krpc_query query = make_query(mainline, i);
         query.token = &holders[n].token;
-        query.port = mainline->standing.own.port;
+        query.port = port;
         send_query(mainline, &holders[n].endpoint, &query);
     }
     mainline->stats.announcements += count;
@@ -304,8 +304,11 @@ static void end_round(struct mainline *mainline, struct now now)
     if (own.address.family == IP_NONE)
         own.address = mainline->returned;
     size_t count = mainline_found_rank(round->found, &own, results);
-    for (size_t i = 0, keys = count_keys_to_announce(mainline); i < keys; i++)
-        announce(mainline, i);
+    for (size_t i = 0, keys = count_keys_to_announce(mainline); i < keys; i++) {
+        if (mainline->standing.spare_port != 0) // first, for DHT nodes that keep only one port
+            announce(mainline, i, mainline->standing.spare_port);
+        announce(mainline, i, own.port);
+    }
     bool is_poll = round->count == 1;
     if (is_poll) {
         add_polled(mainline, results, count, now);

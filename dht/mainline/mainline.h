@@ -45,6 +45,7 @@ struct mainline_standing {
     size_t ties;         // the number of those networks, and one more if it has any peer
     size_t population;   // reachable nodes of the pool
     struct endpoint own; // the address, if known, and the public peer port; port 0: never announce
+    uint16_t spare_port; // announced as well, in case that port does not work; 0: none
 };
 
 // env is borrowed. The engine starts once it has a block.

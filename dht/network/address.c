@@ -2,8 +2,9 @@
 // wrong.
 //
 // Address (docs/protocol/p2p.md, Own address): nodes that we queried report the address they see,
-// and another node dials back. Only a reachable address enters the node record. An address set by
-// the operator or by port mapping needs no votes.
+// and another node dials back. Such an address enters the node record only if it is reachable. One
+// that is saved, mapped by the router or set by the operator enters it at once, but is *confirmed*
+// only when another node has reached it.
 //
 // Clock: the time in the HELLO messages of peers is compared with ours, and a difference reported
 // to the operator. The clock is never corrected by peers: shares are minted and validated by local
@@ -42,29 +43,49 @@ static bool is_set(const struct endpoint *endpoint)
     return endpoint->address.family != IP_NONE;
 }
 
-void network_fix_endpoint(struct network *network, const struct endpoint *endpoint, struct now now)
+static bool is_mapping_current(const struct own_address *own)
 {
-    if (!is_set(endpoint)) {
-        // Without a port mapping, the operator's setting applies, or else the votes of other nodes.
-        for (unsigned i = 0; i < 2; i++)
-            network->addresses[i] = (struct own_address){0};
-        dht_set_endpoint(network->dht, endpoint, now);
-        network_fix_configured(network, now);
-        return;
+    return is_set(&own->mapped) && endpoint_equal(&own->current, &own->mapped);
+}
+
+static void update_record(struct network *network, struct now now)
+{
+    dht_set_endpoint(network->dht, &(struct endpoint){0}, now);
+    for (unsigned i = 0; i < 2; i++) {
+        if (is_set(&network->addresses[i].current))
+            dht_set_endpoint(network->dht, &network->addresses[i].current, now);
     }
-    struct own_address *own = address_of(network, endpoint->address.family);
-    own->is_fixed = true;
+}
+
+static void publish_unconfirmed(struct network *network, struct own_address *own,
+                                const struct endpoint *endpoint, struct now now)
+{
     own->current = *endpoint;
     own->candidate = (struct endpoint){0};
-    dht_set_endpoint(network->dht, endpoint, now);
+    own->is_confirmed = false;
+    own->failures = 0;
+    own->check_at = mono_after(now.mono, RETRY_FIRST_MS);
+    update_record(network, now);
+}
+
+void network_use_mapping(struct network *network, const struct endpoint *endpoint, struct now now)
+{
+    struct own_address *own = address_of(network, IP_V4);
+    if (own->is_fixed || endpoint_equal(&own->mapped, endpoint))
+        return;
+    own->mapped = *endpoint;
+    own->votes_count = 0; // they may be for the router's former address
+    publish_unconfirmed(network, own, endpoint, now);
 }
 
 void network_fix_configured(struct network *network, struct now now)
 {
-    if (is_set(&network->config.public_ipv4))
-        network_fix_endpoint(network, &network->config.public_ipv4, now);
-    if (is_set(&network->config.public_ipv6))
-        network_fix_endpoint(network, &network->config.public_ipv6, now);
+    const struct endpoint *given[2] = {&network->config.public_ipv4, &network->config.public_ipv6};
+    for (unsigned i = 0; i < 2; i++) {
+        network->addresses[i].is_fixed = is_set(given[i]);
+        if (is_set(given[i]))
+            publish_unconfirmed(network, &network->addresses[i], given[i], now);
+    }
 }
 
 // Saved addresses.
@@ -76,7 +97,7 @@ void network_write_addresses(const struct network *network, struct buffer *out)
 {
     for (unsigned i = 0; i < 2; i++) {
         const struct own_address *own = &network->addresses[i];
-        bool is_kept = is_set(&own->current) && !own->is_fixed;
+        bool is_kept = is_set(&own->current) && !own->is_fixed && !is_mapping_current(own);
         write_u8(out, is_kept ? (uint8_t)own->current.address.family : IP_NONE);
         write_bytes(out, own->current.address.bytes, sizeof own->current.address.bytes);
     }
@@ -95,11 +116,8 @@ void network_restore_addresses(struct network *network, const struct ip own[2], 
 {
     for (unsigned i = 0; i < 2; i++) {
         struct own_address *at = &network->addresses[i];
-        if (own[i].family == IP_NONE || at->is_fixed || network->config.port == 0)
-            continue;
-        at->current = (struct endpoint){own[i], network->config.port};
-        at->check_at.ms = now.mono.ms + RETRY_FIRST_MS;
-        dht_set_endpoint(network->dht, &at->current, now);
+        if (own[i].family != IP_NONE && !at->is_fixed && network->config.port != 0)
+            publish_unconfirmed(network, at, &(struct endpoint){own[i], network->config.port}, now);
     }
 }
 
@@ -133,7 +151,7 @@ static unsigned count_votes(const struct own_address *own, const struct ip *addr
 
 // An address wins with the votes of three networks, and more than 1.5 times as many as any other
 // address. Fewer are enough if no other node could be asked for a while, or if all nodes share one
-// network anyway.
+// network anyway, but not against the router's word.
 static bool has_won(const struct network *network, const struct own_address *own,
                     const struct ip *address, struct now now)
 {
@@ -147,7 +165,7 @@ static bool has_won(const struct network *network, const struct own_address *own
     }
     if (count >= VOTERS_MIN)
         return 2 * count > 3 * rivals;
-    return is_few && count > 0 && rivals == 0;
+    return is_few && count > 0 && rivals == 0 && !is_mapping_current(own);
 }
 
 void network_vote(void *context, const struct endpoint *teller, const struct endpoint *own_endpoint)
@@ -155,10 +173,14 @@ void network_vote(void *context, const struct endpoint *teller, const struct end
     struct network *network = context;
     struct now now = network->now;
     struct own_address *own = address_of(network, own_endpoint->address.family);
-    const struct endpoint candidate = {own_endpoint->address, network->config.port};
-    if (own == NULL || own->is_fixed ||
-        !(network->config.is_crowded || ip_is_public(&candidate.address)))
+    struct endpoint candidate = {own_endpoint->address, network->config.port};
+    if (own == NULL || own->is_fixed)
         return;
+    // Members of a club in the same home must not replace a mapping with a private address.
+    if (!ip_is_public(&candidate.address) && (!network->config.is_crowded || is_set(&own->mapped)))
+        return;
+    if (ip_equal(&candidate.address, &own->mapped.address))
+        candidate = own->mapped;
     if (own->votes_count == 0)
         own->first_vote = now.mono;
     const struct address_vote vote = {voter_of(network, teller), candidate.address, now.mono};
@@ -205,51 +227,73 @@ bool network_has_outside_peer(const struct network *network, const struct ip *lo
     return false;
 }
 
+// The endpoint that the next check is about; no family: none.
+static const struct endpoint *subject_of(const struct own_address *own)
+{
+    return is_set(&own->candidate) ? &own->candidate : &own->current;
+}
+
 // Whether a check of this address is due.
 static bool is_in_question(const struct own_address *own, struct now now)
 {
-    return !own->is_fixed && (is_set(&own->candidate) || is_set(&own->current)) &&
-           own->check_at.ms <= now.mono.ms;
+    return is_set(subject_of(own)) && own->check_at.ms <= now.mono.ms;
+}
+
+// A node in our own home proves nothing about a public address, even if it comes through the
+// router.
+static bool can_prove(void *context, const struct ip *from, const struct ip *own)
+{
+    return !ip_is_public(own) ||
+           (ip_is_public(from) && !ip_equal(from, &address_of(context, IP_V4)->mapped.address));
 }
 
 static void confirm(struct network *network, struct own_address *own, struct now now)
 {
+    bool is_news = !own->is_confirmed || is_set(&own->candidate);
+    own->is_confirmed = true;
     own->failures = 0;
     own->check_at.ms = now.mono.ms + CHECK_MS;
-    if (!is_set(&own->candidate))
-        return;
-    own->current = own->candidate;
-    own->candidate = (struct endpoint){0};
-    dht_set_endpoint(network->dht, &own->current, now);
-    network_announce_record(network, now);
-    network_discover_soon(network, now);
-    network->events.address_learned(network->events.context, &own->current, true, now);
+    if (is_set(&own->candidate)) {
+        own->current = own->candidate;
+        own->candidate = (struct endpoint){0};
+        update_record(network, now);
+        network_announce_record(network, now);
+        network_discover_soon(network, now);
+    }
+    if (is_news)
+        network->events.address_learned(network->events.context, &own->current, true, now);
 }
 
 // Removes an unreachable address from our record.
 static void give_up(struct network *network, struct own_address *own, struct now now)
 {
-    const struct endpoint none = {0};
-    own->candidate = own->current; // keep checking it
-    own->current = none;
-    dht_set_endpoint(network->dht, &none, now);
-    for (unsigned i = 0; i < 2; i++) {
-        if (is_set(&network->addresses[i].current))
-            dht_set_endpoint(network->dht, &network->addresses[i].current, now);
-    }
+    if (!is_set(&own->candidate))
+        own->candidate = own->current; // keep checking it
+    own->current = (struct endpoint){0};
+    update_record(network, now);
+    network_announce_record(network, now);
+}
+
+// A check that asked no node proves nothing. But a node that has peers and none to ask would never
+// learn of a new address, so it drops one that neither the router nor the operator has given.
+static bool has_failed(const struct network *network, const struct own_address *own)
+{
+    const struct address_check *check = &network->check;
+    if (check->asked == 0)
+        return network_has_peer(network) && !own->is_fixed && !is_set(&own->mapped);
+    return check->refused >= REFUSED_MIN || check->refused >= check->asked;
 }
 
 static void fail(struct network *network, struct own_address *own, struct now now)
 {
-    const struct address_check *check = &network->check;
-    bool is_alone = check->asked == 0 && !network_has_peer(network);
-    if (is_alone || (check->refused < REFUSED_MIN && check->refused < check->asked)) {
-        own->check_at.ms =
-            now.mono.ms + RETRY_FIRST_MS; // no node answered, so the check proves nothing
+    if (!has_failed(network, own)) {
+        own->is_confirmed &= network_has_peer(network);
+        own->check_at = mono_after(now.mono, RETRY_FIRST_MS);
         return;
     }
+    own->is_confirmed = false;
     own->failures++;
-    if (is_set(&own->current) && !is_set(&own->candidate) && own->failures >= FAILURES_MAX)
+    if (is_set(&own->current) && !own->is_fixed && own->failures >= FAILURES_MAX)
         give_up(network, own, now);
     own->check_at =
         mono_after(now.mono, backoff_after(own->failures, RETRY_FIRST_MS, RETRY_MAX_MS));
@@ -257,34 +301,13 @@ static void fail(struct network *network, struct own_address *own, struct now no
         network->events.address_learned(network->events.context, &own->candidate, false, now);
 }
 
-// The family to check next. A node can only dial the address that the request came from. If both
-// families need a check, they alternate, unreached ones first.
-static enum ip_family family_to_check(const struct network *network, struct now now)
-{
-    static const enum ip_family families[2] = {IP_V4, IP_V6};
-    enum ip_family reached = IP_NONE;
-    for (unsigned i = 0; i < 2; i++) {
-        unsigned turn = (network->check.asked + i) % 2;
-        const struct own_address *own = &network->addresses[turn];
-        if (!is_in_question(own, now))
-            continue;
-        if (own->reached.ms < network->check.since.ms)
-            return families[turn];
-        reached = families[turn];
-    }
-    return reached;
-}
-
 static void request_next(struct network *network, struct now now)
 {
+    struct own_address *own = network->check.own;
     if (network->check.asked == REQUESTED_MAX ||
-        !dht_request_dial_back(network->dht, family_to_check(network, now), network->config.port,
-                               now)) {
-        network->check.is_running = false;
-        for (unsigned i = 0; i < 2; i++) {
-            if (is_in_question(&network->addresses[i], now))
-                fail(network, &network->addresses[i], now);
-        }
+        !dht_request_dial_back(network->dht, subject_of(own), can_prove, now)) {
+        network->check.own = NULL;
+        fail(network, own, now);
         return;
     }
     network->check.asked++;
@@ -292,20 +315,10 @@ static void request_next(struct network *network, struct now now)
     network->check.again_at.ms = now.mono.ms + REQUEST_AGAIN_MS;
 }
 
-// Confirms the addresses that were reached since the check began. True if none is left to check.
-static bool confirm_reached(struct network *network, struct now now)
+// An answer alone is not enough: the connection must have arrived.
+static bool is_proven(const struct address_check *check)
 {
-    bool is_left = false;
-    for (unsigned i = 0; i < 2; i++) {
-        struct own_address *own = &network->addresses[i];
-        if (!is_in_question(own, now))
-            continue;
-        if (own->reached.ms >= network->check.since.ms)
-            confirm(network, own, now);
-        else
-            is_left = true;
-    }
-    return !is_left;
+    return check->is_claimed && check->own->reached.ms >= check->since.ms;
 }
 
 void network_reached(struct network *network, const struct endpoint *from, struct now now)
@@ -315,63 +328,64 @@ void network_reached(struct network *network, const struct endpoint *from, struc
     if (own == NULL || !(network->config.is_crowded || ip_is_public(&from->address)))
         return;
     own->reached = now.mono;
-    if (network->check.is_running && network->check.is_claimed)
+    if (network->check.own == own && network->check.is_claimed)
         network->check.again_at = now.mono;
+}
+
+// A peer that comes from its listening port has punched, and an earlier punch of ours may have let
+// it in. Any other one has dialled the address in our record, or the mapping that we announce.
+void network_peer_arrived(const struct stream *stream, uint16_t port, struct now now)
+{
+    struct network *network = stream->network;
+    struct own_address *own = address_of(network, stream->endpoint.address.family);
+    if (own == NULL || !stream->is_unsolicited || stream->endpoint.port == port)
+        return;
+    const struct endpoint *subject = subject_of(own);
+    bool is_published = subject == &own->current || endpoint_equal(subject, &own->mapped);
+    if (is_set(subject) && is_published &&
+        can_prove(network, &stream->endpoint.address, &subject->address))
+        confirm(network, own, now);
 }
 
 void network_dialled_back(void *context, bool is_reachable, struct now now)
 {
-    struct network *network = context;
-    if (!network->check.is_running)
+    struct address_check *check = &((struct network *)context)->check;
+    if (check->own == NULL)
         return;
-    network->check.refused += !is_reachable;
-    // An answer alone is not enough: the connection must have arrived.
-    if (is_reachable && confirm_reached(network, now)) {
-        network->check.is_running = false;
-        return;
+    check->refused += !is_reachable;
+    check->is_claimed = is_reachable;
+    check->again_at = mono_after(now.mono, is_reachable && !is_proven(check) ? CLAIM_MS : 0);
+}
+
+// The families are checked one after the other, because an answer does not name its family.
+void network_address_tick(struct network *network, struct now now)
+{
+    struct address_check *check = &network->check;
+    if (check->own != NULL && !is_in_question(check->own, now))
+        check->own = NULL; // a peer has arrived, or the mapping has changed
+    for (unsigned i = 0; i < 2 && check->own == NULL; i++) {
+        if (is_in_question(&network->addresses[i], now))
+            *check = (struct address_check){
+                .own = &network->addresses[i], .since = now.mono, .again_at = now.mono};
     }
-    if (is_reachable) {
-        network->check.is_claimed = true;
-        network->check.again_at.ms = now.mono.ms + CLAIM_MS;
+    if (check->own == NULL || !mono_is_due(check->again_at, now))
+        return;
+    if (is_proven(check)) {
+        confirm(network, check->own, now);
+        check->own = NULL;
     } else {
         request_next(network, now);
     }
 }
 
-void network_address_tick(struct network *network, struct now now)
-{
-    bool is_due = false;
-    if (network->check.is_running) {
-        if (network->check.again_at.ms > now.mono.ms)
-            return;
-        if (network->check.is_claimed && confirm_reached(network, now))
-            network->check.is_running = false;
-        else
-            request_next(network, now);
-        return;
-    }
-    for (unsigned i = 0; i < 2; i++) {
-        struct own_address *own = &network->addresses[i];
-        bool was_reached = own->reached.ms != 0 && own->reached.ms + CHECK_MS > now.mono.ms;
-        // An address that was reached recently needs no check.
-        if (is_in_question(own, now) && !is_set(&own->candidate) && was_reached)
-            confirm(network, own, now);
-        is_due = is_due || is_in_question(own, now);
-    }
-    if (!is_due)
-        return;
-    network->check = (struct address_check){.is_running = true, .since = now.mono};
-    request_next(network, now);
-}
-
 struct mono_time network_address_deadline(const struct network *network)
 {
     struct mono_time deadline = MONO_NEVER;
-    if (network->check.is_running)
+    if (network->check.own != NULL)
         return network->check.again_at;
     for (unsigned i = 0; i < 2; i++) {
         const struct own_address *own = &network->addresses[i];
-        if (!own->is_fixed && (is_set(&own->candidate) || is_set(&own->current)))
+        if (is_set(subject_of(own)))
             deadline = mono_min(deadline, own->check_at);
     }
     return deadline;

@@ -336,8 +336,10 @@ static void receive_hello(struct stream *stream, const struct peer_message *mess
     stream->takes_empty_blocks = (message->capabilities & PEER_CAN_EMPTY_BLOCK) != 0;
     network_receive_clock(stream, message->time, now);
     network_receive_switch(stream, message->switch_level, now);
-    if (stream->phase == STREAM_GREETING)
+    if (stream->phase == STREAM_GREETING) {
         network_open_peer(stream, now);
+        network_peer_arrived(stream, message->port, now);
+    }
     if (stream->phase == STREAM_OPEN)
         sync_receive(stream->network->sync, stream->number, message, now);
 }

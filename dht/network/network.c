@@ -506,9 +506,9 @@ void network_set_work(struct network *network, const struct hash256 *share_id,
     settle(network, now);
 }
 
-void network_set_endpoint(struct network *network, const struct endpoint *endpoint, struct now now)
+void network_set_mapping(struct network *network, const struct endpoint *endpoint, struct now now)
 {
     begin(network, now);
-    network_fix_endpoint(network, endpoint, now);
+    network_use_mapping(network, endpoint, now);
     settle(network, now);
 }

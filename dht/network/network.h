@@ -74,7 +74,7 @@ struct network_events {
     // Most peers announce a change of rules at this coin level that this node does not implement.
     // Level 0 withdraws the last such warning. May be NULL.
     void (*rules_change)(void *context, uint32_t level, struct now now);
-    // Enough nodes report this as our public address; is_reachable: another node connected to it.
+    // A check of our public address has a result; is_reachable: another node connected to it.
     void (*address_learned)(void *context, const struct endpoint *endpoint, bool is_reachable,
                             struct now now);
     // A peer sent a block. Its share is valid and meets the coin's target: submit it to the
@@ -186,8 +186,9 @@ void network_add_bootstrap(struct network *network, const struct endpoint *endpo
 // proof of work.
 void network_set_work(struct network *network, const struct hash256 *share_id,
                       const uint8_t salt[RECORD_SALT_SIZE], struct now now);
-// Our public endpoint, from port mapping or the operator. Without a family: no longer known.
-void network_set_endpoint(struct network *network, const struct endpoint *endpoint, struct now now);
+// The IPv4 endpoint that the router has mapped; no family: none. It enters the record at once, and
+// leaves it if other nodes cannot connect.
+void network_set_mapping(struct network *network, const struct endpoint *endpoint, struct now now);
 
 // Borrowed templates (loans/loan.h). These functions may be called at any time, also by handlers:
 // they copy their arguments, and take effect like network_share_became_valid.
@@ -267,11 +268,15 @@ struct network_stats {
     uint64_t punches_failed; // such nodes that were not connected after a minute
     uint64_t bytes_received, bytes_sent;
     struct network_traffic traffic[NETWORK_TYPES_COUNT]; // by type, starting with PEER_HELLO
-    bool is_reachable;
-    struct endpoint own_ipv4, own_ipv6; // no family: not known
-    size_t memory;                      // of connections and queues, in bytes
+    struct endpoint own_ipv4, own_ipv6;                  // in the record; no family: none
+    bool is_reachable;   // another node has connected to one of them
+    bool is_on_internet; // and that one is public
+    size_t memory;       // of connections and queues, in bytes
 };
 void network_stats(const struct network *network, struct network_stats *stats);
+// What other nodes have found out about our public IPv4 address.
+enum network_reach { NETWORK_UNCONFIRMED, NETWORK_REACHED, NETWORK_NOT_REACHED };
+enum network_reach network_reach(const struct network *network);
 // Estimated number of reachable nodes, this one included.
 size_t network_population(const struct network *network);
 
@@ -287,7 +292,6 @@ enum rendezvous_state {
 struct rendezvous_view {
     enum rendezvous_state state;
     bool is_searching; // it has reachable outbound peers in fewer than three networks
-    bool has_address;  // this node's record has an IPv4 address
     struct mainline_stats stats;
 };
 void network_rendezvous(const struct network *network, struct rendezvous_view *view);

@@ -1,16 +1,23 @@
 // Hole punching: connects two nodes that are both behind routers (docs/protocol/wire.md, Two nodes
 // behind routers).
 //
-// A node that answered a knock at an address that its record lacks is dialled from our listening
-// port, again and again. That node dials us in the same way. A router that preserves port numbers
-// then accepts the other node's SYN as the answer to ours. streams.c decides which side begins the
-// handshake.
+// A node that answered a knock is dialled from our listening port, again and again. That node dials
+// us in the same way. A router that preserves port numbers then accepts the other node's SYN as the
+// answer to ours. streams.c decides which side begins the handshake.
+//
+// If the node's record has the address, an ordinary dial comes first. But that address may be a
+// mapping that no node has checked, so a punch follows while we lack reachable peers.
 #include <string.h>
 #include "dht/network/state.h"
 
-#define PUNCH_MS       60000 // how long one node is dialled, and how long it may wait for its turn
-#define RUNNING_MAX    4
-#define ATTEMPT_GAP_MS 1000 // from start to start, if attempts are refused at once
+#define PUNCH_MS      60000 // how long one node is dialled, and how long it may wait for its turn
+#define RUNNING_MAX   4
+#define HEAD_START_MS 2000 // of an ordinary dial
+// From start to start, if attempts are refused at once. Between routers that answer with a reset,
+// the two SYNs must cross on their way. The sides have different gaps, so their offset takes every
+// value in 32 s, in steps of 8 ms. Against the 1,000 ms of release 0.5.0, that takes a minute.
+#define BEGINNER_GAP_MS 496
+#define ANSWERER_GAP_MS 504
 
 static bool has_key(const struct punch *punch, const struct transport_key *key)
 {
@@ -45,7 +52,6 @@ void network_knock_answered(void *context, const struct endpoint *knocked,
                                     .role = PEER_ROLE_TRIED,
                                     .has_id = true,
                                     .sign_key = record->sign_key},
-                           .is_seed = is_seed,
                            .begins =
                                memcmp(own->bytes, record->dht_key.bytes, sizeof own->bytes) < 0,
                            .until = mono_after(now.mono, PUNCH_MS)};
@@ -54,15 +60,15 @@ void network_knock_answered(void *context, const struct endpoint *knocked,
     peers_retry_node(network->peers, &wanted.dial.id, now);
     network->wants_dial = true;
     // A node cannot learn its new address while it has no peer, so its record may name the old one.
-    if (is_seed ? (record->flags & (RECORD_HAS_IPV4 | RECORD_HAS_IPV6)) != 0
-                : ip_equal(&record->ipv4.address, &knocked->address) ||
-                      ip_equal(&record->ipv6.address, &knocked->address)) {
-        if (is_seed)
-            network_seed_answered(network, knocked, record, now);
-        return; // it is in the book
-    }
-    if (is_seed)
+    wanted.has_address = is_seed ? (record->flags & (RECORD_HAS_IPV4 | RECORD_HAS_IPV6)) != 0
+                                 : ip_equal(&record->ipv4.address, &knocked->address) ||
+                                       ip_equal(&record->ipv6.address, &knocked->address);
+    wanted.is_seed = is_seed && !wanted.has_address;
+    wanted.next_at = mono_after(now.mono, wanted.has_address ? HEAD_START_MS : 0);
+    if (wanted.is_seed)
         network_seed_key_reported(network, knocked, &record->dht_key, now);
+    else if (is_seed)
+        network_seed_answered(network, knocked, record, now);
     struct punch *punch = find(punches, &wanted.dial);
     if (punch == NULL && punches->count < PUNCHES_MAX) {
         punch = &punches->items[punches->count++];
@@ -71,7 +77,7 @@ void network_knock_answered(void *context, const struct endpoint *knocked,
     if (punch == NULL)
         fix_seed(network, &wanted);
     else if (punch->is_running) // its time is not extended, so that other nodes get their turn
-        punch->is_seed = punch->is_seed || (is_seed && has_key(punch, &wanted.dial.key));
+        punch->is_seed = punch->is_seed || (wanted.is_seed && has_key(punch, &wanted.dial.key));
     else
         *punch = wanted;
 }
@@ -115,7 +121,9 @@ static bool is_wanted(const struct network *network, const struct punch *punch, 
 {
     const struct peers_dial *dial = &punch->dial;
     return !peers_is_connected(network->peers, &dial->key) &&
-           (punch->is_seed || !peers_is_network_taken(network->peers, &dial->endpoint.address)) &&
+           (punch->is_seed ||
+            !peers_is_network_taken(network->peers, &dial->endpoint.address, &dial->key)) &&
+           (!punch->has_address || network_is_searching(network)) &&
            !peers_is_banned(network->peers, &dial->endpoint.address, now) &&
            !peers_is_banned_node(network->peers, &dial->id, &dial->key, now);
 }
@@ -124,7 +132,7 @@ static void attempt(struct network *network, struct punch *punch, struct now now
 {
     struct stream *stream =
         network_stream_new(network, STREAM_OUTBOUND, &punch->dial.endpoint, now);
-    punch->next_at = mono_after(now.mono, ATTEMPT_GAP_MS);
+    punch->next_at = mono_after(now.mono, punch->begins ? BEGINNER_GAP_MS : ANSWERER_GAP_MS);
     if (stream == NULL)
         return; // the end of any stream brings the next attempt
     stream->dial = punch->dial;

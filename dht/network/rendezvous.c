@@ -60,19 +60,29 @@ static size_t count_found(const struct network *network)
     return network_witnesses(network, is_found, network->now, found);
 }
 
+bool network_is_searching(const struct network *network)
+{
+    return count_found(network) < VOTERS_MIN;
+}
+
 static void update_standing(struct network *network, struct now now)
 {
     // The mainline DHT stores the IPv4 address from which an announcement comes.
-    const struct endpoint *own = &network->addresses[0].current;
+    const struct own_address *own = &network->addresses[0];
     size_t found = count_found(network);
     struct mainline_standing standing = {.is_searching = found < VOTERS_MIN,
                                          .ties = (found < VOTERS_MIN ? found : VOTERS_MIN) +
                                                  network_has_peer(network),
-                                         .is_reachable = own->address.family != IP_NONE,
+                                         .is_reachable = own->is_confirmed || own->is_fixed,
                                          .population = dht_population(network->dht),
-                                         .own = *own};
-    if (!standing.is_reachable)
+                                         .own = own->current};
+    if (standing.own.port == 0)
         standing.own.port = network->config.port;
+    // Punches leave from the listening port, so a node needs that one if its mapping does not work.
+    if (!own->is_confirmed && own->mapped.port != 0 && own->mapped.port != network->config.port) {
+        standing.own.port = own->mapped.port;
+        standing.spare_port = network->config.port;
+    }
     if (network_has_peer(network))
         network->answered_at = (struct mono_time){0};
     mainline_set_standing(network->mainline, &standing, now);
@@ -135,6 +145,5 @@ void network_rendezvous(const struct network *network, struct rendezvous_view *v
         return;
     mainline_stats(network->mainline, &view->stats);
     view->state = state_of(network, &view->stats);
-    view->has_address = network->addresses[0].current.address.family != IP_NONE;
-    view->is_searching = count_found(network) < VOTERS_MIN;
+    view->is_searching = network_is_searching(network);
 }

@@ -104,6 +104,7 @@ struct stream {
     bool has_clock;       // the peer has sent its time
     bool is_punch;        // dialled from the listening port, not for network->peers
     bool lets_peer_begin; // with is_punch: waits PUNCH_LISTEN_MS for the peer's first bytes
+    bool is_unsolicited;  // accepted by the listener, and no punch has opened the router for it
     bool has_address;     // the peer's own record contains an address
     bool knows_loans;     // its HELLO has PEER_CAN_LOAN
     bool takes_empty_blocks;
@@ -166,7 +167,9 @@ struct address_vote {
 
 // State of our public address in one family.
 struct own_address {
-    bool is_fixed;             // set by the operator or by port mapping; not checked
+    bool is_fixed;             // set by the operator: stays in the record even if checks fail
+    bool is_confirmed;         // another node has reached `current`, and no check has failed since
+    struct endpoint mapped;    // by the router; no family: none
     struct endpoint candidate; // address to be checked; no family: none
     struct endpoint current;   // address in our record; no family: none
     struct mono_time check_at;
@@ -179,7 +182,7 @@ struct own_address {
 
 // A check in progress. Nodes are asked one after the other to dial back.
 struct address_check {
-    bool is_running;
+    struct own_address *own; // NULL: no check runs
     struct mono_time since;
     unsigned asked;
     unsigned refused;
@@ -201,10 +204,11 @@ struct discovery {
     uint64_t searches[DISCOVERIES_MAX]; // 0: free
 };
 
-// A node without an address in its record that answered a knock.
+// A node that answered a knock.
 struct punch {
     struct peers_dial dial;
     bool is_seed;
+    bool has_address;         // in its record, so that it also gets an ordinary dial
     bool begins;              // our dht key is the smaller one, so we begin the handshake
     bool is_running;          // otherwise it waits for its turn
     uint32_t stream;          // of the last attempt; 0: none yet
@@ -482,6 +486,8 @@ void network_make_rendezvous(struct network *network);
 void network_knock_returned(void *context, const struct endpoint *knocked);
 // A node has answered a knock.
 void network_rendezvous_answered(struct network *network, struct now now);
+// True while the node has reachable outbound peers in fewer than three networks.
+bool network_is_searching(const struct network *network);
 void network_rendezvous_tick(struct network *network, struct now now);
 struct mono_time network_rendezvous_deadline(const struct network *network);
 
@@ -492,9 +498,11 @@ void network_vote(void *context, const struct endpoint *teller,
 void network_dialled_back(void *context, bool is_reachable, struct now now);
 // An inbound connection arrived.
 void network_reached(struct network *network, const struct endpoint *from, struct now now);
+// A peer has sent its first HELLO, with this listening port.
+void network_peer_arrived(const struct stream *stream, uint16_t port, struct now now);
 void network_address_tick(struct network *network, struct now now);
 struct mono_time network_address_deadline(const struct network *network);
-void network_fix_endpoint(struct network *network, const struct endpoint *endpoint, struct now now);
+void network_use_mapping(struct network *network, const struct endpoint *endpoint, struct now now);
 // Applies the addresses set by the operator.
 void network_fix_configured(struct network *network, struct now now);
 // Our reachable addresses, saved over a restart. They enter the record at once and are checked

@@ -172,7 +172,8 @@ struct stream *network_accept(struct network *network, const struct endpoint *fr
     const struct ip counted_as = stranger_of(network, from);
     // Our own dial may have opened the router for this connection, which then does not prove that
     // this node is reachable.
-    if (!network_is_punching(network, from))
+    bool is_unsolicited = !network_is_punching(network, from);
+    if (is_unsolicited)
         network_reached(network, from, now);
     if (network->config.port == 0)
         return NULL;
@@ -188,6 +189,7 @@ struct stream *network_accept(struct network *network, const struct endpoint *fr
         half_open_leave(network->half_open, &counted_as);
         return NULL;
     }
+    stream->is_unsolicited = is_unsolicited;
     stream->is_half_open = true;
     stream->opening.is_awaited = true;
     network_stream_handshake(stream, now);

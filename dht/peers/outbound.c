@@ -75,9 +75,9 @@ struct taken {
     size_t count;
 };
 
-// Leaves out the connection that would be replaced; NULL: none.
+// Leaves out the connection that would be replaced, and a dial to `key`. Either may be NULL.
 static void find_taken(const struct peers *peers, const struct connected_peer *leaving,
-                       struct taken *taken)
+                       const struct transport_key *key, struct taken *taken)
 {
     taken->count = 0;
     if (peers->config.is_crowded)
@@ -88,8 +88,10 @@ static void find_taken(const struct peers *peers, const struct connected_peer *l
             taken->count < 2 * CONNECTIONS_OURS)
             taken->groups[taken->count++] = connection->wide;
     }
-    for (size_t i = 0; i < peers->dials_count && taken->count < 2 * CONNECTIONS_OURS; i++)
-        taken->groups[taken->count++] = peers->dials[i].wide;
+    for (size_t i = 0; i < peers->dials_count && taken->count < 2 * CONNECTIONS_OURS; i++) {
+        if (key == NULL || !key_equal(&peers->dials[i].key, key))
+            taken->groups[taken->count++] = peers->dials[i].wide;
+    }
 }
 
 static bool is_taken(const struct taken *taken, struct address_group wide)
@@ -101,10 +103,11 @@ static bool is_taken(const struct taken *taken, struct address_group wide)
     return false;
 }
 
-bool peers_is_network_taken(const struct peers *peers, const struct ip *address)
+bool peers_is_network_taken(const struct peers *peers, const struct ip *address,
+                            const struct transport_key *key)
 {
     struct taken taken;
-    find_taken(peers, NULL, &taken);
+    find_taken(peers, NULL, key, &taken);
     return is_taken(&taken, address_group_wide(address));
 }
 
@@ -199,7 +202,7 @@ void outbound_find(const struct peers *peers, enum wish wish, const struct conne
                    struct now now, struct dial_choice *found)
 {
     struct taken taken;
-    find_taken(peers, leaving, &taken);
+    find_taken(peers, leaving, NULL, &taken);
     found->unreached_count = 0;
     found->reached_count = 0;
     found->best = BOOK_NONE;
@@ -418,7 +421,7 @@ bool peers_dial_inbound(struct peers *peers, uint32_t peer, struct now now, stru
     const struct book_node *node = book_find(peers, &connection->connection.id);
     if (node == NULL || !(is_first || mono_is_due(node->next_dial, now)) ||
         counts.chosen >= counts.slots ||
-        peers_is_network_taken(peers, &book_endpoint(node)->address))
+        peers_is_network_taken(peers, &book_endpoint(node)->address, NULL))
         return false;
     struct dial_choice others;
     outbound_find(peers, WISH_RANDOM, NULL, now, &others);

@@ -151,8 +151,9 @@ void peers_failed(struct peers *peers, const struct transport_key *key, struct n
 // PEERS_POSTPONE_MS. `key` is NULL if the caller has dialled by itself.
 void peers_postpone(struct peers *peers, const struct transport_key *key, struct now now);
 // Whether an outbound connection or dial goes to the /16 or /32 of this address. Never in crowded
-// pools.
-bool peers_is_network_taken(const struct peers *peers, const struct ip *address);
+// pools. A dial to the node with `key`, which may be NULL, does not count.
+bool peers_is_network_taken(const struct peers *peers, const struct ip *address,
+                            const struct transport_key *key);
 // An outbound connection to close because others are better: the trial has ended, or a rotation is
 // due. Call it until it returns false. The peer is removed at once; the caller closes the
 // connection with PEER_BYE_NOT_NEEDED.
@@ -206,8 +207,9 @@ void peers_redial_soon(struct peers *peers, uint32_t peer);
 void peers_proved_work(struct peers *peers, uint32_t peer);
 
 // Adds penalty points. They halve every ten minutes and survive a reconnect. True if the peer is
-// now banned: close its connection. Bans are by address and node id; in crowded pools by node id
-// only. Other inbound peers with that address are spared: they stay, and may connect again.
+// now banned: close its connection. Bans are by address and node id; in crowded pools and on
+// loopback by node id only. Other inbound peers with that address are spared: they stay, and may
+// connect again.
 bool peers_fault(struct peers *peers, uint32_t peer, unsigned points, struct now now);
 // IPv4 addresses are compared whole, IPv6 by /64.
 bool peers_is_banned(const struct peers *peers, const struct ip *address, struct now now);

@@ -39,6 +39,7 @@ BANNERS = (
     "node/io/daemon/",
     "node/mining/clock.c",
     "node/mining/swarm/problem.c",
+    "node/mining/swarm/reach.c",
     "node/mining/swarm/rendezvous.c",
     "node/mining/swarm/rules.c",
     "node/mining/swarm/seeds",

@@ -6,8 +6,8 @@
 
 #define NO_WAY_IN                                                                                  \
     "another node could not find this pool: this node is not reachable, or does not know its "     \
-    "address yet, and rendezvous is off. Either make it reachable (forward the port of "           \
-    "peer-listen, TCP and UDP, and set peer-public or give its address for the invitation), or "   \
+    "address yet, and rendezvous is off. Either make it reachable (follow the advice on the "      \
+    "Peers page, and set peer-public or give its address for the invitation), or "                 \
     "set rendezvous = 1 and restart it"
 
 #define BEHIND_PROXY                                                                               \

@@ -110,9 +110,10 @@ static void show_own(struct json_value document, struct show_out *out)
               !has_address                           ? ""
               : show_get_bool(own, "is_on_internet") ? ", reachable from the internet"
               : show_get_bool(own, "is_reachable")   ? ", reachable by its peers"
-                                                     : ", not reachable from the internet");
+                                                     : ", not confirmed by another node");
     if (router.value[0] != '\0')
         show_line(out, "router", "%s", router.value);
+    show_text_of(out, "peer port", SHOW_PLAIN, own, "advice");
     if (seed.value[0] != '\0')
         show_line(out, "seed line", "%s", seed.value);
     else

@@ -12,13 +12,14 @@
 // An exchange with the router, owned by its thread until it is done.
 struct talk {
     bool is_removal;
+    bool was_mapped;
     // Only verify the mapping. If it is gone, the flag is cleared and the port is mapped again.
     bool is_check;
     char *router_url; // NULL: search the local network
     struct router router;
     struct router_mapping mapping; // to be added or removed
     bool is_mapped;
-    struct error reason;
+    struct net_port_map_failure failure;
 };
 
 struct net_port_map {
@@ -31,9 +32,10 @@ struct net_port_map {
     struct net_lane *talks;
     struct net_timer *timer;
     bool is_talking;
-    struct router router;
     bool is_mapped;
     bool is_stopping;
+    // Of the last mapping, also after its loss, so that the next one gets the same port.
+    struct router router;
     struct net_address outside;
     struct error reason; // reported last
     struct mono_time renew_at;
@@ -50,24 +52,25 @@ static void talk_run(void *data, struct net_call *call)
 {
     struct talk *talk = data;
     (void)call;
-    if (talk->router_url == NULL && !router_has_route(&talk->reason))
+    if (talk->router_url == NULL && !router_has_route(&talk->failure.reason))
         return;
     if (talk->is_removal) {
         router_unmap(&talk->router, talk->mapping.wanted);
         return;
     }
-    talk->is_check = talk->is_check && router_has_mapping(&talk->router, &talk->mapping.outside);
+    bool is_known = talk->was_mapped && router_locate(&talk->router);
+    talk->is_check =
+        talk->is_check && is_known && router_has_mapping(&talk->router, &talk->mapping.outside);
     talk->is_mapped = talk->is_check;
     if (talk->is_mapped)
         return;
-    // Search first: after a restart, the router may have given this machine another address.
+    // A router that has restarted may have another URL. One that the search misses may still work.
     struct router found;
-    talk->is_mapped = router_find(&found, talk->router_url, &talk->reason) &&
-                      router_map(&found, &talk->mapping, &talk->reason);
-    if (talk->is_mapped)
+    if (router_find(&found, talk->router_url, &talk->failure))
         talk->router = found;
-    else if (talk->router.control_url[0] != '\0')
-        talk->is_mapped = router_map(&talk->router, &talk->mapping, &talk->reason);
+    else if (!is_known || talk->failure.cause != NET_PORT_MAP_NO_UPNP)
+        return;
+    talk->is_mapped = router_map(&talk->router, &talk->mapping, &talk->failure);
 }
 
 static void retry_later(struct net_port_map *map)
@@ -87,11 +90,13 @@ static void begin_talk(struct net_port_map *map, bool is_removal)
                                   .data = talk,
                                   .limit_ms = TALK_MS};
     talk->is_removal = is_removal;
-    talk->is_check = map->is_mapped && !mono_is_due(map->renew_at, net_loop_now(map->loop));
+    talk->was_mapped = map->is_mapped;
+    talk->is_check = !mono_is_due(map->renew_at, net_loop_now(map->loop));
     talk->router = map->router;
     talk->mapping.outside = map->outside;
     talk->mapping.port = map->port;
-    talk->mapping.wanted = map->is_mapped ? map->outside.port : map->port;
+    talk->mapping.wanted = map->outside.port != 0 ? map->outside.port : map->port;
+    memcpy(talk->mapping.holder, map->router.own_address, sizeof(talk->mapping.holder));
     talk->mapping.lease_s = map->lease_s;
     if (map->router_url != NULL)
         talk->router_url = memory_copy(map->router_url, strlen(map->router_url) + 1);
@@ -118,15 +123,14 @@ static void receive_mapping(struct net_port_map *map, const struct talk *talk)
         map->events.mapped(map->events.context, &map->outside);
 }
 
-static void receive_failure(struct net_port_map *map, const char *reason)
+static void receive_failure(struct net_port_map *map, const struct net_port_map_failure *failure)
 {
-    bool is_news = map->is_mapped || strcmp(map->reason.text, reason) != 0;
+    bool is_news = map->is_mapped || strcmp(map->reason.text, failure->reason.text) != 0;
     map->is_mapped = false;
-    memset(&map->router, 0, sizeof(map->router));
-    error_set(&map->reason, "%s", reason);
+    map->reason = failure->reason;
     retry_later(map);
     if (is_news)
-        map->events.failed(map->events.context, map->reason.text);
+        map->events.failed(map->events.context, failure);
 }
 
 static void receive_talk(struct net_port_map *map, const struct talk *talk)
@@ -139,7 +143,7 @@ static void receive_talk(struct net_port_map *map, const struct talk *talk)
     } else if (!map->is_stopping && talk->is_mapped) {
         receive_mapping(map, talk);
     } else if (!map->is_stopping) {
-        receive_failure(map, talk->reason.text);
+        receive_failure(map, &talk->failure);
     }
 }
 
@@ -151,7 +155,9 @@ static void on_talk_done(void *context, void *data)
         receive_talk(map, data);
         talk_free(data);
     } else if (!map->is_stopping) {
-        receive_failure(map, "the router does not answer");
+        struct net_port_map_failure failure = {.cause = NET_PORT_MAP_NO_UPNP};
+        error_set(&failure.reason, "the router does not answer");
+        receive_failure(map, &failure);
     }
 }
 

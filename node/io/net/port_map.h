@@ -8,6 +8,7 @@
 #define SHOAL_NODE_IO_NET_PORT_MAP_H
 
 #include <stdint.h>
+#include "node/base/error.h"
 #include "node/io/net/loop.h"
 #include "node/io/net/tcp.h"
 
@@ -15,15 +16,27 @@
 
 struct net_port_map;
 
+enum net_port_map_cause {
+    NET_PORT_MAP_NO_UPNP,       // no router answers
+    NET_PORT_MAP_DISCONNECTED,  // the router has no internet connection
+    NET_PORT_MAP_SECOND_ROUTER, // its outside address is not public
+    NET_PORT_MAP_REFUSED,
+};
+
+struct net_port_map_failure {
+    enum net_port_map_cause cause;
+    struct error reason;
+};
+
 // Called from the loop, never from inside the functions below.
 struct net_port_map_events {
     void *context;
     // The router now forwards `outside` to this machine. Called again only if the address changes.
-    // It is the router's own outside address; behind a second router it may not be public.
+    // It is the router's own outside address: behind a second router, a private one or 0.0.0.0.
     void (*mapped)(void *context, const struct net_address *outside);
     // There is no mapping, or it was lost; the next try follows. Called again only if the reason
     // changes.
-    void (*failed)(void *context, const char *reason);
+    void (*failed)(void *context, const struct net_port_map_failure *failure);
 };
 
 struct net_port_map_options {

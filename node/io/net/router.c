@@ -1,11 +1,13 @@
 #include "node/io/net/router.h"
+#include <arpa/inet.h>
 #include <miniupnpc/miniupnpc.h>
+#include <miniupnpc/miniwget.h>
 #include <miniupnpc/upnpcommands.h>
 #include <miniupnpc/upnperrors.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
-#include "node/io/net/uv_state.h"
 
 #define DISCOVERY_MS 2000
 #define TIME_TO_LIVE 2
@@ -14,14 +16,25 @@
 #define SSDP_PORT  1900
 // Number of outside ports to try in sequence.
 #define PORTS_TRIED 4
+#define DESCRIPTION "shoal"
+#define NO_ANSWER   "no answer to UPnP from a router"
 // UPnP error codes.
-#define CONFLICT        718
-#define ONLY_PERMANENT  725
-#define CONFLICT_STATIC 729
+#define INVALID_ARGUMENTS 402
+#define CONFLICT          718
+#define ONLY_PERMANENT    725
+#define CONFLICT_STATIC   729
 
-// Results of UPNP_GetValidIGD and UPNP_GetIGDFromUrl.
-#define IGD_CONNECTED    1
-#define IGD_DISCONNECTED 2
+// A mapping as the router lists it, with the sizes that upnpcommands.h demands.
+struct router_entry {
+    char client[16], inside[6], description[80], enabled[4], lease[16];
+};
+
+static bool fail(struct net_port_map_failure *failure, enum net_port_map_cause cause,
+                 const char *reason)
+{
+    failure->cause = cause;
+    return error_set(&failure->reason, "%s", reason);
+}
 
 static bool copy_text(char *out, size_t capacity, const char *text)
 {
@@ -55,126 +68,169 @@ bool router_has_route(struct error *reason)
     return has_route;
 }
 
-bool router_find(struct router *router, const char *url, struct error *reason)
+// The results of UPNP_GetValidIGD differ between its versions, so the device itself is examined.
+static bool use_device(struct router *router, struct UPNPUrls *urls, struct IGDdatas *data,
+                       struct net_port_map_failure *failure)
+{
+    // Any device may answer the search, such as a television. Only a gateway has this service.
+    if (data->first.servicetype[0] == '\0')
+        return fail(failure, NET_PORT_MAP_NO_UPNP, NO_ANSWER);
+    if (!UPNPIGD_IsConnected(urls, data))
+        return fail(failure, NET_PORT_MAP_DISCONNECTED,
+                    "the router is not connected to the internet");
+    if (!copy_text(router->description_url, sizeof(router->description_url), urls->rootdescURL) ||
+        !copy_text(router->control_url, sizeof(router->control_url), urls->controlURL) ||
+        !copy_text(router->service, sizeof(router->service), data->first.servicetype))
+        return fail(failure, NET_PORT_MAP_REFUSED, "the router's description is not usable");
+    return true;
+}
+
+bool router_find(struct router *router, const char *url, struct net_port_map_failure *failure)
 {
     struct UPNPUrls urls = {0};
     struct IGDdatas data = {0};
-    char own[sizeof(router->own_address)] = "";
     int found = 0;
+    *router = (struct router){0};
     if (url != NULL) {
-        found = UPNP_GetIGDFromUrl(url, &urls, &data, own, sizeof(own));
-        if (found == IGD_CONNECTED && !UPNPIGD_IsConnected(&urls, &data))
-            found = IGD_DISCONNECTED;
+        found = UPNP_GetIGDFromUrl(url, &urls, &data, router->own_address, ROUTER_ADDRESS_SIZE);
     } else {
         int error = 0;
         struct UPNPDev *devices =
             upnpDiscover(DISCOVERY_MS, NULL, NULL, UPNP_LOCAL_PORT_ANY, 0, TIME_TO_LIVE, &error);
-        if (devices != NULL)
-            found = find_connected(devices, &urls, &data, own, sizeof(own));
+        found = find_connected(devices, &urls, &data, router->own_address, ROUTER_ADDRESS_SIZE);
         freeUPNPDevlist(devices);
-        // miniupnpc also gives this result for a router whose outside address is not public.
-        if (found == IGD_DISCONNECTED && UPNPIGD_IsConnected(&urls, &data))
-            found = IGD_CONNECTED;
     }
-    bool is_found = found == IGD_CONNECTED &&
-                    copy_text(router->control_url, sizeof(router->control_url), urls.controlURL) &&
-                    copy_text(router->service, sizeof(router->service), data.first.servicetype) &&
-                    copy_text(router->own_address, sizeof(router->own_address), own);
-    if (found == IGD_CONNECTED && !is_found)
-        error_set(reason, "the router's description is not usable");
-    else if (!is_found)
-        error_set(reason,
-                  found == 0
-                      ? "no answer to UPnP from a router"
-                      : "the router supports UPnP but is not connected or has no public address");
-    if (found != 0)
-        FreeUPNPUrls(&urls);
+    if (found <= 0)
+        return fail(failure, NET_PORT_MAP_NO_UPNP, NO_ANSWER);
+    bool is_found = use_device(router, &urls, &data, failure);
+    FreeUPNPUrls(&urls);
     return is_found;
 }
 
-static bool request_outside(const struct router *router, struct net_address *outside,
-                            struct error *reason)
+bool router_locate(struct router *router)
+{
+    char own[ROUTER_ADDRESS_SIZE] = "";
+    int size;
+    free(miniwget_getaddr(router->description_url, &size, own, sizeof(own), 0, NULL));
+    return own[0] != '\0' && copy_text(router->own_address, sizeof(router->own_address), own);
+}
+
+// miniupnpd reports an empty address in place of one that is not public.
+static bool request_outside(const struct router *router, struct ip *outside)
 {
     char text[64] = ""; // miniupnpc writes at most 16 characters
-    struct net_target target;
-    char address[80];
-    int result = UPNP_GetExternalIPAddress(router->control_url, router->service, text);
-    snprintf(address, sizeof(address), "%.63s:0", text);
-    if (result == UPNPCOMMAND_SUCCESS && net_target_parse(address, &target) &&
-        target.address.ss_family == AF_INET) {
-        net_address_from_socket((const struct sockaddr *)&target.address, outside);
-        return true;
-    }
-    return error_set(reason, "the router does not report its outside address");
+    return UPNP_GetExternalIPAddress(router->control_url, router->service, text) ==
+               UPNPCOMMAND_SUCCESS &&
+           ip_parse(text[0] == '\0' ? "0.0.0.0" : text, outside) && outside->family == IP_V4;
 }
 
-static int add_mapping(const struct router *router, const char *protocol, const char *outside,
-                       const char *inside, uint32_t lease_s)
+static bool request_entry(const struct router *router, uint16_t outside_port, const char *protocol,
+                          struct router_entry *entry)
 {
-    char lease[16];
-    snprintf(lease, sizeof(lease), "%u", (unsigned)lease_s);
-    return UPNP_AddPortMapping(router->control_url, router->service, outside, inside,
-                               router->own_address, "shoal", protocol, NULL, lease);
-}
-
-// Adds both mappings or none.
-static int add_both(const struct router *router, uint16_t port, uint16_t outside_port,
-                    uint32_t lease_s)
-{
-    char outside[8], inside[8];
+    char outside[8];
     snprintf(outside, sizeof(outside), "%u", (unsigned)outside_port);
-    snprintf(inside, sizeof(inside), "%u", (unsigned)port);
-    int result = add_mapping(router, "TCP", outside, inside, lease_s);
-    if (result != UPNPCOMMAND_SUCCESS)
-        return result;
-    result = add_mapping(router, "UDP", outside, inside, lease_s);
-    if (result != UPNPCOMMAND_SUCCESS)
-        UPNP_DeletePortMapping(router->control_url, router->service, outside, "TCP", NULL);
+    *entry = (struct router_entry){0};
+    return UPNP_GetSpecificPortMappingEntry(router->control_url, router->service, outside, protocol,
+                                            NULL, entry->client, entry->inside, entry->description,
+                                            entry->enabled, entry->lease) == UPNPCOMMAND_SUCCESS;
+}
+
+static bool delete_entry(const struct router *router, uint16_t outside_port, const char *protocol)
+{
+    char outside[8];
+    snprintf(outside, sizeof(outside), "%u", (unsigned)outside_port);
+    return UPNP_DeletePortMapping(router->control_url, router->service, outside, protocol, NULL) ==
+           UPNPCOMMAND_SUCCESS;
+}
+
+static int add_entry(const struct router *router, const struct router_mapping *mapping,
+                     const char *protocol)
+{
+    char outside[8], inside[8], lease[16];
+    snprintf(outside, sizeof(outside), "%u", (unsigned)mapping->outside.port);
+    snprintf(inside, sizeof(inside), "%u", (unsigned)mapping->port);
+    snprintf(lease, sizeof(lease), "%u", (unsigned)mapping->lease_s);
+    return UPNP_AddPortMapping(router->control_url, router->service, outside, inside,
+                               router->own_address, DESCRIPTION, protocol, NULL, lease);
+}
+
+// True if this node has made the entry, in this run or an earlier one. A rule that the owner has
+// made for the same machine and port has another description.
+static bool is_own_entry(const struct router *router, const struct router_mapping *mapping,
+                         const char *protocol)
+{
+    struct router_entry entry;
+    if (!request_entry(router, mapping->outside.port, protocol, &entry) ||
+        entry.client[0] == '\0' || strtoul(entry.inside, NULL, 10) != mapping->port)
+        return false;
+    return (mapping->outside.port == mapping->wanted &&
+            strcmp(entry.client, mapping->holder) == 0) ||
+           (strcmp(entry.client, router->own_address) == 0 &&
+            strcmp(entry.description, DESCRIPTION) == 0);
+}
+
+// The own entry is a conflict after the machine has moved, and for some routers at each renewal.
+// Another outside port would outdate the node's invitations.
+static int replace_entry(const struct router *router, const struct router_mapping *mapping,
+                         const char *protocol)
+{
+    int result = add_entry(router, mapping, protocol);
+    if (result == CONFLICT && is_own_entry(router, mapping, protocol) &&
+        delete_entry(router, mapping->outside.port, protocol))
+        result = add_entry(router, mapping, protocol);
     return result;
 }
 
-bool router_map(const struct router *router, struct router_mapping *mapping, struct error *reason)
+// Adds both mappings or none.
+static int add_both(const struct router *router, const struct router_mapping *mapping)
 {
-    if (!request_outside(router, &mapping->outside, reason))
-        return false;
+    int result = replace_entry(router, mapping, "TCP");
+    if (result != UPNPCOMMAND_SUCCESS)
+        return result;
+    result = replace_entry(router, mapping, "UDP");
+    if (result != UPNPCOMMAND_SUCCESS)
+        delete_entry(router, mapping->outside.port, "TCP");
+    return result;
+}
+
+// The port is also mapped behind a second router, because the owner may forward it on that one.
+bool router_map(const struct router *router, struct router_mapping *mapping,
+                struct net_port_map_failure *failure)
+{
+    if (!request_outside(router, &mapping->outside.ip))
+        return fail(failure, NET_PORT_MAP_REFUSED,
+                    "the router does not report its outside address");
     int result = CONFLICT;
-    uint16_t tried = mapping->wanted;
     for (int i = 0; i < PORTS_TRIED && (result == CONFLICT || result == CONFLICT_STATIC); i++) {
-        tried = (uint16_t)(mapping->wanted + i <= UINT16_MAX ? mapping->wanted + i
-                                                             : mapping->wanted - i);
-        result = add_both(router, mapping->port, tried, mapping->lease_s);
-        if (result == ONLY_PERMANENT && mapping->lease_s != 0) {
+        mapping->outside.port = (uint16_t)(mapping->wanted + i <= UINT16_MAX ? mapping->wanted + i
+                                                                             : mapping->wanted - i);
+        result = add_both(router, mapping);
+        if ((result == ONLY_PERMANENT || result == INVALID_ARGUMENTS) && mapping->lease_s != 0) {
             mapping->lease_s = 0;
-            result = add_both(router, mapping->port, tried, 0);
+            result = add_both(router, mapping);
         }
     }
-    mapping->outside.port = tried;
     if (result == UPNPCOMMAND_SUCCESS)
         return true;
+    if (!ip_is_public(&mapping->outside.ip))
+        return fail(failure, NET_PORT_MAP_SECOND_ROUTER, "the router has no public address");
     const char *text = strupnperror(result);
-    return error_set(reason, "the router refused to forward a port: %.100s (%d)",
+    failure->cause = NET_PORT_MAP_REFUSED;
+    return error_set(&failure->reason, "the router refused to forward a port: %.100s (%d)",
                      text == NULL ? "no reason" : text, result);
 }
 
 bool router_has_mapping(const struct router *router, const struct net_address *outside)
 {
-    struct net_address present = {0};
-    struct error reason;
-    char port[8];
-    // The sizes that upnpcommands.h demands.
-    char client[16] = "", inside[6], description[80], enabled[4], lease[16];
-    snprintf(port, sizeof(port), "%u", (unsigned)outside->port);
-    return request_outside(router, &present, &reason) && ip_equal(&present.ip, &outside->ip) &&
-           UPNP_GetSpecificPortMappingEntry(router->control_url, router->service, port, "TCP", NULL,
-                                            client, inside, description, enabled,
-                                            lease) == UPNPCOMMAND_SUCCESS &&
-           strcmp(client, router->own_address) == 0;
+    struct ip present;
+    struct router_entry entry;
+    return request_outside(router, &present) && ip_equal(&present, &outside->ip) &&
+           request_entry(router, outside->port, "TCP", &entry) &&
+           strcmp(entry.client, router->own_address) == 0;
 }
 
 void router_unmap(const struct router *router, uint16_t outside_port)
 {
-    char outside[8];
-    snprintf(outside, sizeof(outside), "%u", (unsigned)outside_port);
-    UPNP_DeletePortMapping(router->control_url, router->service, outside, "TCP", NULL);
-    UPNP_DeletePortMapping(router->control_url, router->service, outside, "UDP", NULL);
+    delete_entry(router, outside_port, "TCP");
+    delete_entry(router, outside_port, "UDP");
 }

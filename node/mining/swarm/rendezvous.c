@@ -36,14 +36,10 @@ static void add_host(struct swarm *swarm, const char *text)
 
 static void word_unreachable(struct swarm *swarm)
 {
-    char *text = swarm->unreachable_text, *advice = swarm->unreachable_advice;
-    unsigned inner = swarm->listen_port;
-    unsigned outer = swarm->public_ipv4.port != 0 ? swarm->public_ipv4.port : inner;
-    if (inner == 0) {
+    char *text = swarm->unreachable_text;
+    unsigned outer = swarm_outside_port(swarm);
+    if (swarm->listen_port == 0) {
         snprintf(text, sizeof(swarm->unreachable_text), "nodes found, none reachable: open a port");
-        snprintf(advice, sizeof(swarm->unreachable_advice),
-                 "One node of the pool has to accept connections. Set the peer port (peer-listen), "
-                 "and forward it, TCP and UDP, on the router to this machine.");
         return;
     }
     snprintf(swarm->unanswered_advice, sizeof(swarm->unanswered_advice),
@@ -52,10 +48,6 @@ static void word_unreachable(struct swarm *swarm)
              swarm->core->is_built_in ? NONE_IN_PUBLIC : NONE_IN_CLUB, outer);
     snprintf(text, sizeof(swarm->unreachable_text), "nodes found, none reachable: forward port %u",
              outer);
-    snprintf(advice, sizeof(swarm->unreachable_advice),
-             "On the router, forward port %u, TCP and UDP, to port %u of this machine, and open it "
-             "in the firewall. One reachable node is enough for the whole pool.",
-             outer, inner);
 }
 
 void swarm_rendezvous_open(struct swarm *swarm)
@@ -156,29 +148,13 @@ static const char *no_dht_advice(const struct swarm *swarm)
            "firewall blocks outgoing UDP or BitTorrent. " OTHER_WAY;
 }
 
-// A known address was confirmed by the router or a peer, unless it comes from peer-public.
-bool swarm_could_forwarding_help(const struct swarm *swarm, const struct rendezvous_view *view)
-{
-    return !swarm->is_behind_two_routers &&
-           (!view->has_address || swarm->public_ipv4.address.family != IP_NONE);
-}
-
 // A router that changes ports also keeps the knocks of a true node from being answered.
 static const char *none_found_advice(const struct swarm *swarm, const struct rendezvous_view *view)
 {
     if (view->stats.addresses_found > 0 && swarm->listen_port != 0 &&
-        swarm_could_forwarding_help(swarm, view))
+        swarm_could_forwarding_help(swarm))
         return swarm->unanswered_advice;
     return swarm->core->is_built_in ? NONE_IN_PUBLIC : NONE_IN_CLUB;
-}
-
-static const char *forwarded_advice(const struct swarm *swarm)
-{
-    if (swarm->is_behind_two_routers)
-        return "The router is behind another one, perhaps that of the internet provider. Unless "
-               "you control both, another member of the pool has to open the peer port.";
-    return "The router needs no change. Check that the firewall of this machine lets TCP "
-           "connections to the peer port in.";
 }
 
 struct swarm_problem swarm_rendezvous_problem(const struct swarm *swarm)
@@ -202,10 +178,10 @@ struct swarm_problem swarm_rendezvous_problem(const struct swarm *swarm)
                                       .advice = none_found_advice(swarm, &view),
                                       .cause = SWARM_CAUSE_NONE_FOUND};
     case RENDEZVOUS_NONE_REACHABLE:
-        if (!swarm_could_forwarding_help(swarm, &view))
-            return (struct swarm_problem){.text = text, .advice = forwarded_advice(swarm)};
+        if (!swarm_could_forwarding_help(swarm))
+            return (struct swarm_problem){.text = text, .advice = swarm_port_advice(swarm)};
         return (struct swarm_problem){.text = swarm->unreachable_text,
-                                      .advice = swarm->unreachable_advice,
+                                      .advice = swarm_port_advice(swarm),
                                       .cause = SWARM_CAUSE_CLOSED_PORT};
     }
     return (struct swarm_problem){.text = NULL};

@@ -140,9 +140,10 @@ struct swarm {
     // Public addresses
     struct endpoint public_ipv4, public_ipv6; // as configured
     struct net_port_map *port_map;
-    struct endpoint mapped;     // by the router; no family: not mapped
-    bool is_behind_two_routers; // the mapped address is not public
-    char mapping[200];
+    struct endpoint mapped;   // by the router; no family: not mapped
+    enum router_state router; // by its own word: a mapping is ROUTER_UNCONFIRMED
+    char router_reason[SWARM_ROUTER_SIZE];
+    char forwarding_advice[200], firewall_advice[200];
     // Seeds
     struct swarm_seed seeds[CONFIG_LIST_MAX];
     size_t seeds_count;
@@ -160,7 +161,7 @@ struct swarm {
     bool has_rendezvous;
     struct swarm_bootstrap bootstrap[CONFIG_LIST_MAX];
     size_t bootstrap_count;
-    char unreachable_text[64], unreachable_advice[320], unanswered_advice[512];
+    char unreachable_text[64], unanswered_advice[512];
     // The share-chain
     bool proves_work; // the value of peer-proof at the start
     uint8_t work_salt[RECORD_SALT_SIZE];
@@ -222,6 +223,16 @@ enum swarm_stage {
 void swarm_seeds_problem_init(struct swarm *swarm);
 // Why the seeds bring no peer; no text if their states show no cause.
 struct swarm_problem swarm_seeds_problem(const struct swarm *swarm, enum swarm_stage stage);
+
+// reach.c.
+// These two need the listeners, and are called in this order.
+bool swarm_read_public(struct swarm *swarm, struct error *error);
+void swarm_reach_open(struct swarm *swarm);
+// The port that the owner would have to forward.
+uint16_t swarm_outside_port(const struct swarm *swarm);
+// The engine's event; `context` is the swarm.
+void swarm_address_learned(void *context, const struct endpoint *endpoint, bool is_reachable,
+                           struct now now);
 
 // rendezvous.c.
 // Needs the ports and the public addresses.

@@ -214,26 +214,6 @@ static void on_rules_change(void *context, uint32_t level, struct now now)
     swarm_rules_change(context, (struct level){level});
 }
 
-static void on_address_learned(void *context, const struct endpoint *endpoint, bool is_reachable,
-                               struct now now)
-{
-    struct swarm *swarm = context;
-    (void)now;
-    char text[ENDPOINT_TEXT_SIZE];
-    if (!may_log(swarm, &swarm->address_lines, "public address"))
-        return;
-    endpoint_to_text(endpoint, text);
-    if (is_reachable)
-        log_event(swarm->core->log, LOG_INFO, "network", "public address is reachable",
-                  LOG_TEXT("address", text));
-    else
-        log_event(swarm->core->log, LOG_WARN, "network", "public address is not reachable",
-                  LOG_TEXT("address", text),
-                  LOG_TEXT("what_to_do", "none needed: mining continues; to accept connections of "
-                                         "other nodes, forward the port of peer-listen, TCP and "
-                                         "UDP, on the router"));
-}
-
 static void on_block_arrived(void *context, const struct hash256 *id,
                              const struct chain_block *block)
 {
@@ -297,7 +277,7 @@ static void begin(struct swarm *swarm)
                    .alone = on_alone,
                    .clock_wrong = on_clock_wrong,
                    .rules_change = on_rules_change,
-                   .address_learned = on_address_learned,
+                   .address_learned = swarm_address_learned,
                    .block_arrived = on_block_arrived},
     };
     if (swarm->has_saved) {
@@ -313,8 +293,7 @@ static void begin(struct swarm *swarm)
     swarm->knew_peers = stats.book > 0;
     bans_apply_to_nodes(&swarm->bans, swarm->network, now);
     ban_list_clear(&swarm->bans);
-    if (swarm->mapped.address.family != IP_NONE)
-        network_set_endpoint(swarm->network, &swarm->mapped, now);
+    network_set_mapping(swarm->network, &swarm->mapped, now);
     swarm_loans_begin(swarm);
     swarm->events.changed(swarm->events.context);
     log_begin(swarm);
@@ -359,70 +338,6 @@ static void on_seeds_timer(void *context, struct now now)
     swarm_begin_if_ready(swarm);
 }
 
-static void on_mapped(void *context, const struct net_address *outside)
-{
-    struct swarm *swarm = context;
-    struct endpoint endpoint = swarm_endpoint(outside);
-    char text[ENDPOINT_TEXT_SIZE];
-    endpoint_to_text(&endpoint, text);
-    bool is_public = ip_is_public(&endpoint.address);
-    snprintf(swarm->mapping, sizeof(swarm->mapping), "%s is forwarded to this machine%s", text,
-             is_public ? "" : ", but is not public: the router is behind another one");
-    log_event(swarm->core->log, is_public ? LOG_INFO : LOG_WARN, "network",
-              "port mapped by the router", LOG_TEXT("mapping", swarm->mapping));
-    swarm->is_behind_two_routers = !is_public;
-    swarm->mapped = is_public ? endpoint : (struct endpoint){.port = 0};
-    if (is_public && swarm->network != NULL)
-        network_set_endpoint(swarm->network, &endpoint, net_loop_now(swarm->core->loop));
-}
-
-static void on_unmapped(void *context, const char *reason)
-{
-    struct swarm *swarm = context;
-    snprintf(swarm->mapping, sizeof(swarm->mapping), "%s", reason);
-    log_event(swarm->core->log, LOG_INFO, "network", "UPnP port mapping failed",
-              LOG_TEXT("reason", reason),
-              LOG_TEXT("what_to_do", "none needed if this machine has a public address; otherwise "
-                                     "forward the port manually, or set upnp = 0"));
-    swarm->is_behind_two_routers = false;
-    bool was_mapped = swarm->mapped.address.family != IP_NONE;
-    swarm->mapped = (struct endpoint){.port = 0};
-    if (was_mapped && swarm->network != NULL)
-        network_set_endpoint(swarm->network, &swarm->mapped, net_loop_now(swarm->core->loop));
-}
-
-// Not needed if the node accepts no connections or has a configured public address.
-static bool wants_mapping(const struct swarm *swarm)
-{
-    static const uint8_t loopback = 127;
-    const struct config *config = swarm->core->config;
-    bool is_open = false;
-    for (size_t i = 0; i < config->peer_listen.count; i++) {
-        struct endpoint endpoint;
-        is_open =
-            is_open || (swarm_parse_endpoint(config->peer_listen.items[i], 0, &endpoint) &&
-                        endpoint.address.family == IP_V4 && endpoint.address.bytes[0] != loopback);
-    }
-    return config->upnp && is_open && swarm->public_ipv4.address.family == IP_NONE;
-}
-
-static bool read_public(struct swarm *swarm, struct error *error)
-{
-    const struct config_list *list = &swarm->core->config->peer_public;
-    for (size_t i = 0; i < list->count; i++) {
-        struct endpoint endpoint;
-        if (!swarm_parse_endpoint(list->items[i], swarm->listen_port, &endpoint) ||
-            endpoint.port == 0)
-            return error_set(
-                error,
-                "peer-public: \"%.80s\" has no port, and peer-listen is not set: add the port",
-                list->items[i]);
-        bool is_ipv6 = endpoint.address.family == IP_V6;
-        *(is_ipv6 ? &swarm->public_ipv6 : &swarm->public_ipv4) = endpoint;
-    }
-    return true;
-}
-
 void swarm_membership(const struct pool *pool, const char *secret, struct membership *membership)
 {
     membership->pool_id = pool->id;
@@ -440,8 +355,9 @@ static bool has_way_to_peers(struct swarm *swarm, struct error *error)
         return true;
     if (swarm->is_proxied)
         return error_set(
-            error, "seed: missing; behind a proxy the node needs a seed or an invitation: give "
-                   "--seed HOST:PORT of a node of the pool (\"shoal dht\" there shows its line)");
+            error,
+            "seed: missing; behind a proxy the node needs a seed or an invitation that has one. "
+            "Ask a member whose node accepts connections, or give --seed HOST:PORT of such a node");
     return error_set(
         error,
         "seed: missing; give --seed HOST:PORT of a node of the pool (\"shoal dht\" there shows "
@@ -463,17 +379,11 @@ static bool open_parts(struct swarm *swarm, struct error *error)
     swarm_membership(swarm->core->pool, swarm->core->config->secret, &swarm->membership);
     if (!swarm_seeds_init(swarm, error) || !load_saved(swarm, error) ||
         !has_way_to_peers(swarm, error) || !swarm_listen(swarm, error) ||
-        !read_public(swarm, error) || !swarm_identity_open(swarm, error))
+        !swarm_read_public(swarm, error) || !swarm_identity_open(swarm, error))
         return false;
     swarm_problem_init(swarm);
     swarm_rendezvous_open(swarm);
-    if (!wants_mapping(swarm))
-        return true;
-    struct net_port_map_options options = {
-        .port = swarm->listen_port,
-        .events = {.context = swarm, .mapped = on_mapped, .failed = on_unmapped},
-    };
-    swarm->port_map = net_port_map_new(swarm->core->loop, &options);
+    swarm_reach_open(swarm);
     return true;
 }
 
@@ -587,7 +497,6 @@ void swarm_view(struct swarm *swarm, struct swarm_view *view)
         view->clock_ahead_ms = network_clock_ahead_ms(swarm->network, now);
         view->clock_hint_ms = network_clock_hint_ms(swarm->network, now);
     }
-    memcpy(view->mapping, swarm->mapping, sizeof(view->mapping));
     struct net_udp *const *const sockets[] = {swarm->udp_ipv4, swarm->udp_ipv6};
     const size_t counts[] = {swarm->udp_ipv4_count, swarm->udp_ipv6_count};
     for (size_t i = 0; i < 2; i++) {

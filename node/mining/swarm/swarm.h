@@ -46,8 +46,26 @@ bool swarm_wants_rendezvous(const struct config *config, const struct pool *pool
 void swarm_membership(const struct pool *pool, const char *secret, struct membership *membership);
 // A state of rendezvous, as documents name it.
 const char *swarm_rendezvous_text(enum rendezvous_state state);
-// False if the peer port is known to be forwarded, or the router is behind another one.
-bool swarm_could_forwarding_help(const struct swarm *swarm, const struct rendezvous_view *view);
+
+enum router_state {
+    ROUTER_OFF, // it is not asked, or the first search still runs
+    ROUTER_NO_UPNP,
+    ROUTER_DISCONNECTED,
+    ROUTER_SECOND, // it is behind another router, or a carrier's NAT
+    ROUTER_REFUSED,
+    ROUTER_UNCONFIRMED, // it has mapped the peer port
+    ROUTER_CONFIRMED,   // and another node has reached that port
+    ROUTER_BLOCKED,     // or has failed to reach it
+};
+enum router_state swarm_router_state(const struct swarm *swarm);
+const char *swarm_router_code(enum router_state state);
+#define SWARM_ROUTER_SIZE 200
+// That state in words, which may contain the node's address; "" for ROUTER_OFF.
+void swarm_router_text(const struct swarm *swarm, char out[SWARM_ROUTER_SIZE]);
+// False if the peer port is mapped or reachable, or the router has no public address.
+bool swarm_could_forwarding_help(const struct swarm *swarm);
+// What the owner can do if other nodes cannot connect, in full sentences.
+const char *swarm_port_advice(const struct swarm *swarm);
 
 // Until it is open, the swarm has no peers and refuses no work.
 struct swarm *swarm_new(const struct node_core *core, struct stopwatch *stopwatch,
@@ -187,13 +205,12 @@ struct swarm_view {
     int64_t clock_hint_ms;  // as clock_ahead_ms, but one or two nodes suffice
     uint16_t listen_port;   // 0: no listener
     struct net_udp_stats datagrams;
-    char mapping[200];       // state of the port mapping; "" if upnp = 0
     uint64_t blocks_arrived; // from peers, of the pool's own coin
 };
 void swarm_view(struct swarm *swarm, struct swarm_view *view);
 
-// Where other nodes reach this one: the configured address, else the one that peers confirmed, that
-// the router forwards, or that the node listens on. No address if none of these is known.
+// Where other nodes reach this one: the configured address, else the one in its record, or the one
+// that it listens on. No address if none of these is known.
 struct endpoint swarm_own_endpoint(struct swarm *swarm);
 
 // As endpoint_to_text, but behind a proxy a seed has its host name, shortened to fit.

@@ -183,12 +183,7 @@ static void add_address(const struct view *view, const struct swarm_view *swarm,
     }
     write_endpoint(&discovery->stats.own_ipv4, discovery->ipv4);
     write_endpoint(&discovery->stats.own_ipv6, discovery->ipv6);
-    snprintf(discovery->mapping, sizeof(discovery->mapping), "%s", swarm->mapping);
-}
-
-static bool is_public(const struct endpoint *endpoint)
-{
-    return endpoint->address.family != IP_NONE && ip_is_public(&endpoint->address);
+    swarm_router_text(view->mining->swarm, discovery->mapping);
 }
 
 void view_discovery(const struct view *view, bool has_address, struct view_discovery *discovery)
@@ -199,8 +194,9 @@ void view_discovery(const struct view *view, bool has_address, struct view_disco
     discovery->has_identity = swarm.identity != NULL && !hash_is_zero(&swarm.identity->id.hash);
     discovery->has_begun = swarm.network != NULL;
     discovery->datagrams = swarm.datagrams;
-    discovery->is_on_internet =
-        is_public(&discovery->stats.own_ipv4) || is_public(&discovery->stats.own_ipv6);
+    discovery->router_state = swarm_router_code(swarm_router_state(view->mining->swarm));
+    if (swarm.listen_port != 0 && !discovery->stats.is_reachable)
+        discovery->advice = swarm_port_advice(view->mining->swarm);
     discovery->is_private = swarm.is_private;
     discovery->is_first_node = swarm.is_first_node;
     discovery->has_rendezvous = swarm.has_rendezvous;

@@ -80,16 +80,16 @@ struct view_discovery {
     struct network_stats stats;
     struct net_udp_stats datagrams;
     bool is_private, is_first_node, is_entry_point, has_rendezvous, is_behind_proxy;
-    bool is_on_internet; // it is reachable at a public address
     size_t seeds;
     uint16_t listen_port; // 0: none
     struct rendezvous_view rendezvous;
-    const char *rendezvous_state;
+    const char *rendezvous_state, *router_state;
+    const char *advice; // on how to open the peer port; NULL: none is needed
     // The members below reveal the node's address; id and key do so through the DHT. They are empty
     // if unknown, or without has_address.
     const struct identity *identity;
     char seed[160];                                          // HOST:PORT/KEY
-    char ipv4[ENDPOINT_TEXT_SIZE], ipv6[ENDPOINT_TEXT_SIZE]; // as peers report them
+    char ipv4[ENDPOINT_TEXT_SIZE], ipv6[ENDPOINT_TEXT_SIZE]; // in the node's record
     char endpoint[ENDPOINT_TEXT_SIZE];                       // the best one for other nodes
     char mapping[200];                                       // state of the port mapping
 };

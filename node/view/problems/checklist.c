@@ -47,9 +47,8 @@ static enum peer_search search_of(const struct view *view)
         return SEARCH_FAILS;
     if (stats->addresses_found == 0)
         return SEARCH_POOL_IS_EMPTY;
-    return !is_early && swarm_could_forwarding_help(view->mining->swarm, &discovery.rendezvous)
-               ? SEARCH_KNOCKS_IN_VAIN
-               : SEARCH_KNOCKS;
+    return !is_early && swarm_could_forwarding_help(view->mining->swarm) ? SEARCH_KNOCKS_IN_VAIN
+                                                                         : SEARCH_KNOCKS;
 }
 
 static bool is_in_first_sync(const struct view *view)

@@ -86,11 +86,15 @@ function dhtRows(dht, isSignedIn) {
     /** @type {[Tone, string]} */
     const reach = own.is_on_internet ? ['ok', 'reachable from the internet'] :
         own.is_reachable ? ['ok', 'reachable by its peers'] :
+        own.ipv4 || own.ipv6 || own.router_state === 'unconfirmed' ?
+            ['idle', 'no other node has reached it yet'] :
         ['idle', 'not reachable from the internet; mining works without it'];
     return [
         { label: 'This node', tone: reach[0], words: reach[1],
           note: [own.ipv4, own.ipv6].filter(Boolean).join(', ') ||
               (own.port === 0 ? 'accepts no connections' : `peer port ${own.port}`) },
+        ...(isSignedIn && own.advice ? [{ label: 'Peer port', words: own.router ?? `${own.port}`,
+            note: own.advice }] : []),
         ...(isSignedIn && own.seed ? [{ label: 'Seed line', words: own.seed,
             note: 'for another node’s seeds' }] : []),
         ...id,

@@ -19,19 +19,27 @@ bool router_has_route(struct error *reason)
     return true;
 }
 
-bool router_find(struct router *router, const char *url, struct error *reason)
+bool router_find(struct router *router, const char *url, struct net_port_map_failure *failure)
 {
     (void)url;
-    if (!is_answering(reason))
+    if (!is_answering(&failure->reason))
         return false;
     *router = (struct router){.control_url = "router"};
     return true;
 }
 
-bool router_map(const struct router *router, struct router_mapping *mapping, struct error *reason)
+bool router_locate(struct router *router)
+{
+    struct error reason;
+    (void)router;
+    return is_answering(&reason);
+}
+
+bool router_map(const struct router *router, struct router_mapping *mapping,
+                struct net_port_map_failure *failure)
 {
     (void)router;
-    if (!is_answering(reason))
+    if (!is_answering(&failure->reason))
         return false;
     caller()->router.mapped_port = mapping->port;
     caller()->router.mapped_until_ms = the_world->elapsed_ms + mapping->lease_s * SECOND;

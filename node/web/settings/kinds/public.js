@@ -14,8 +14,7 @@ function portWords(own) {
         return 'It needs the peer port, and this node has none.';
     const port = `It needs only port ${own.port}, the one for other nodes.`;
     return own.is_reachable ? `${port} Miners then use stratum+tcp://${own.ipv4 ?? own.ipv6}.` :
-        `${port} No node has reached it yet: forward TCP and UDP in your router. Until then, ` +
-            'this node is not listed.';
+        `${port} No node has reached it yet. ${own.advice}`;
 }
 
 /** @type {import('./all.js').CardKind} */

@@ -402,6 +402,12 @@ UNIT_TEST(stolen_record_enters_no_table)
     toynet_free(toynet);
 }
 
+static bool is_any(void *context, const struct ip *from, const struct ip *own)
+{
+    (void)context, (void)from, (void)own;
+    return true;
+}
+
 UNIT_TEST(dial_back_goes_to_the_address_that_asked_and_is_answered)
 {
     struct dht_toynet *toynet = toynet_new(15);
@@ -411,7 +417,8 @@ UNIT_TEST(dial_back_goes_to_the_address_that_asked_and_is_answered)
     for (unsigned i = 0; i < 2; i++) {
         requester->is_dialled_back = false;
         dialler->dial_ticket = 0;
-        assert_true(dht_request_dial_back(requester->dht, IP_V4, 8500, toynet->now));
+        assert_true(dht_request_dial_back(
+            requester->dht, &(struct endpoint){{.family = IP_V4}, 8500}, is_any, toynet->now));
         toynet_run(toynet, 1000);
         assert_true(dialler->dial_ticket != 0);
         assert_true(ip_equal(&dialler->dial_to.address, &requester->endpoint.address));
@@ -423,7 +430,8 @@ UNIT_TEST(dial_back_goes_to_the_address_that_asked_and_is_answered)
         assert_int_equal(requester->was_reachable, i == 0);
     }
     assert_true(endpoint_equal(&requester->told, &requester->endpoint));
-    assert_false(dht_request_dial_back(requester->dht, IP_V6, 8500, toynet->now)); // no such node
+    assert_false(dht_request_dial_back(requester->dht, &(struct endpoint){{.family = IP_V6}, 8500},
+                                       is_any, toynet->now)); // no such node
     toynet_free(toynet);
 }
 

@@ -202,13 +202,15 @@ UNIT_TEST(own_address_is_kept_over_a_restart_and_given_up_if_it_is_wrong)
     struct net_node *node = &toynet->nodes[7];
     assert_true(stats_of(node).is_reachable);
     restart(node);
+    assert_int_equal(stats_of(node).own_ipv4.port, node->endpoint.port);
+    net_run(toynet, 65000);
     assert_true(stats_of(node).is_reachable);
-    net_run(toynet, 5000);
     node->is_closed_in = true; // now behind a router
     restart(node);
-    assert_true(stats_of(node).is_reachable);
-    net_run(toynet, 600000);
+    assert_int_equal(stats_of(node).own_ipv4.port, node->endpoint.port);
     assert_false(stats_of(node).is_reachable);
+    net_run(toynet, 600000);
+    assert_int_equal(stats_of(node).own_ipv4.port, 0);
     network_toynet_free(toynet);
 }
 

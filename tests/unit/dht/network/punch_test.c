@@ -160,14 +160,19 @@ UNIT_TEST(attempts_last_five_seconds_and_end_after_a_minute)
     network_toynet_free(toynet);
 }
 
-UNIT_TEST(refused_attempts_are_a_second_apart)
+// With equal gaps, SYNs that have missed each other once would always do so.
+UNIT_TEST(refused_attempts_have_another_gap_on_each_side)
 {
-    struct network_toynet *toynet = strangers(5, 2, false);
-    toynet->nodes[1].is_closed_in = true;
-    knock(&toynet->nodes[0], &toynet->nodes[1]);
-    net_run(toynet, 2 * MINUTE_MS);
-    assert_int_equal(toynet->nodes[0].punches, 60);
-    network_toynet_free(toynet);
+    for (unsigned is_smaller = 0; is_smaller < 2; is_smaller++) {
+        struct network_toynet *toynet = strangers(5, 2, false);
+        struct net_node *node = with_key(toynet, is_smaller),
+                        *other = with_key(toynet, !is_smaller);
+        other->is_closed_in = true;
+        knock(node, other);
+        net_run(toynet, 2 * MINUTE_MS);
+        assert_int_equal(node->punches, is_smaller ? 121 : 120);
+        network_toynet_free(toynet);
+    }
 }
 
 UNIT_TEST(four_nodes_are_dialled_at_a_time_and_the_next_gets_its_turn)
@@ -195,13 +200,57 @@ UNIT_TEST(node_with_an_address_enters_the_book_and_is_dialled_as_usual)
 {
     struct network_toynet *toynet = strangers(7, 2, false);
     struct net_node *node = &toynet->nodes[0], *other = &toynet->nodes[1];
-    network_set_endpoint(other->network, &other->endpoint, net_now(other));
+    network_set_mapping(other->network, &other->endpoint, net_now(other));
     knock(node, other);
     net_run(toynet, SECOND_MS);
     assert_int_equal(stats_of(node).book, 1);
     assert_int_equal(node->punches, 0);
     assert_int_not_equal(only_peer(node).peer.role, PEER_ROLE_SEED);
     network_toynet_free(toynet);
+}
+
+UNIT_TEST(mappings_without_effect_are_punched_and_never_called_reachable)
+{
+    struct network_toynet *toynet = strangers(13, 2, true);
+    struct net_node *ann = &toynet->nodes[0], *ben = &toynet->nodes[1];
+    network_set_mapping(ann->network, &ann->endpoint, net_now(ann));
+    network_set_mapping(ben->network, &ben->endpoint, net_now(ben));
+    net_run(toynet, 60 * MINUTE_MS); // no check can ask a node
+    assert_int_equal(stats_of(ann).own_ipv4.port, ann->endpoint.port);
+    assert_int_equal(network_reach(ann->network), NETWORK_UNCONFIRMED);
+    knock(ann, ben);
+    knock(ben, ann);
+    net_run(toynet, 4 * SECOND_MS);
+    assert_joined(ann, ben);
+    for (unsigned seconds = 0; seconds < 240; seconds++) {
+        assert_false(stats_of(ann).is_reachable || stats_of(ben).is_reachable);
+        net_run(toynet, SECOND_MS);
+    }
+    assert_int_equal(stats_of(ann).own_ipv4.port, 0);
+    assert_int_equal(network_reach(ann->network), NETWORK_NOT_REACHED);
+    ann->has_filter = false;
+    net_run(toynet, 5 * MINUTE_MS);
+    assert_int_equal(stats_of(ann).own_ipv4.port, ann->endpoint.port);
+    assert_int_equal(network_reach(ann->network), NETWORK_REACHED);
+    network_toynet_free(toynet);
+}
+
+UNIT_TEST(peer_confirms_a_mapping_unless_it_comes_from_its_listening_port)
+{
+    for (unsigned is_punch = 0; is_punch < 2; is_punch++) {
+        struct network_toynet *toynet = strangers(14, 2, false);
+        struct net_node *node = &toynet->nodes[0], *caller = &toynet->nodes[1];
+        struct endpoint mapped = node->endpoint;
+        mapped.address.bytes[0] +=
+            (uint8_t)is_punch; // a node whose record has another address is punched
+        network_set_mapping(node->network, &mapped, net_now(node));
+        knock(caller, node);
+        net_run(toynet, 3 * SECOND_MS);
+        assert_int_equal(node->peers, 1);
+        assert_int_equal(caller->punches, is_punch);
+        assert_int_equal(stats_of(node).is_reachable, !is_punch);
+        network_toynet_free(toynet);
+    }
 }
 
 UNIT_TEST(banned_node_and_peer_are_not_dialled)

@@ -64,7 +64,7 @@ UNIT_TEST(seed_whose_record_has_its_new_address_is_followed)
     net_start(seed);
     struct net_node *member = join(toynet, &given);
     move(seed);
-    network_set_endpoint(seed->network, &seed->endpoint, toynet->now);
+    network_set_mapping(seed->network, &seed->endpoint, toynet->now);
     given.endpoint = seed->endpoint;
     network_add_seed(member->network, &given, toynet->now);
     net_run(toynet, 3000);

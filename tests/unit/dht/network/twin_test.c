@@ -117,7 +117,7 @@ UNIT_TEST(own_record_proves_no_twin_after_the_clock_was_set_back)
     struct net_node *node = &toynet->nodes[0];
     node->clock_error_ms = 600000;
     const struct node_record own = record_of(node, 0);
-    network_set_endpoint(node->network, &node->endpoint, net_now(node));
+    network_set_mapping(node->network, &node->endpoint, net_now(node));
     make_sign(node);
     node->clock_error_ms = 0;
     notify(node, &own);

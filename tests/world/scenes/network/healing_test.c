@@ -140,10 +140,10 @@ WORLD_TEST(node_keeps_its_address_while_no_node_can_check_it)
     shoal_stop(homes.ben);
     shoal_stop(homes.ann);
     shoal_start(homes.ann);
-    world_advance(world, 10 * SECOND);
-    assert_true(truth_at(shoal_ask(homes.ann, "dht"), "own.is_reachable"));
     world_advance(world, 40 * MINUTE);
-    assert_true(truth_at(shoal_ask(homes.ann, "dht"), "own.is_reachable"));
+    assert_contains(text_at(shoal_ask(homes.ann, "dht"), "own.ipv4"),
+                    host_ip(shoal_host(homes.ann)));
+    assert_false(truth_at(shoal_ask(homes.ann, "dht"), "own.is_reachable"));
 }
 
 WORLD_TEST(node_whose_line_comes_up_late_finds_a_reachable_one_at_once)

@@ -129,7 +129,7 @@ WORLD_TEST(invitation_needs_a_reachable_node_or_rendezvous)
     struct command_output output = shoal_try(scene.node, "invite");
     assert_int_equal(output.status, 1);
     assert_string_equal(output.out, "");
-    assert_contains(output.error, "forward the port");
+    assert_contains(output.error, "peer-public");
     assert_contains(output.error, "rendezvous = 1");
     assert_contains(shoal_try(scene.node, "invite --address a,b").error, "must be a host name");
 

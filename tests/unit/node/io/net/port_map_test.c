@@ -19,6 +19,7 @@ struct mapping {
     char protocol[4];
     unsigned inside;
     unsigned lease;
+    const char *client, *description;
 };
 
 struct home_network {
@@ -31,17 +32,18 @@ struct home_network {
     struct mapping mappings[MAPPINGS_MAX];
     size_t mappings_count;
     unsigned added_count, removed_count, checks_count;
-    unsigned taken_port;    // already mapped
-    unsigned udp_error;     // for every mapping of UDP; 0: none
-    bool is_only_permanent; // refuses leases
-    bool is_disconnected;   // from the internet
+    unsigned udp_error;   // for every mapping of UDP; 0: none
+    unsigned lease_error; // for every mapping with a lease; 0: none
+    bool refuses_renewals;
+    bool is_television;
+    bool is_disconnected; // from the internet
     bool is_hanging;
     const char *outside; // its address
-    unsigned stop_when_added, stop_when_removed;
+    unsigned stop_when_added, stop_when_removed, stop_when_checked;
     // Recorded events
     int mapped_count, failed_count;
     struct net_address told;
-    char reason[256];
+    struct net_port_map_failure failure;
 };
 
 static const char description[] =
@@ -54,6 +56,11 @@ static const char description[] =
     "<service><serviceType>urn:schemas-upnp-org:service:WANIPConnection:1</serviceType>"
     "<controlURL>/control</controlURL></service></serviceList></device></deviceList></device>"
     "</deviceList></device></root>";
+
+static const char television[] =
+    "<?xml version=\"1.0\"?><root><device><serviceList><service>"
+    "<serviceType>urn:schemas-upnp-org:service:AVTransport:1</serviceType>"
+    "<controlURL>/control</controlURL></service></serviceList></device></root>";
 
 static void answer(struct fake_http_exchange *exchange, const char *name, const char *inside)
 {
@@ -95,23 +102,37 @@ static struct mapping mapping_of(const char *body)
     return mapping;
 }
 
+static struct mapping *find(struct home_network *home, const char *body)
+{
+    const struct mapping wanted = mapping_of(body);
+    for (struct mapping *at = home->mappings; at < home->mappings + home->mappings_count; at++) {
+        if (at->outside == wanted.outside && strcmp(at->protocol, wanted.protocol) == 0)
+            return at;
+    }
+    return NULL;
+}
+
 static void add(struct home_network *home, struct fake_http_exchange *exchange, const char *body)
 {
     struct mapping mapping = mapping_of(body);
     mapping.inside = number_in(body, "NewInternalPort");
     mapping.lease = number_in(body, "NewLeaseDuration");
     bool is_udp = strcmp(mapping.protocol, "UDP") == 0;
-    if (mapping.outside == home->taken_port) {
+    mapping.client = "127.0.0.1";
+    mapping.description = ""; // not every router keeps it
+    struct mapping *present = find(home, body);
+    if (present != NULL &&
+        (home->refuses_renewals || strcmp(present->client, mapping.client) != 0)) {
         refuse(exchange, 718);
         return;
     }
-    if ((is_udp && home->udp_error != 0) || (home->is_only_permanent && mapping.lease != 0)) {
-        refuse(exchange, is_udp && home->udp_error != 0 ? home->udp_error : 725);
+    if ((is_udp && home->udp_error != 0) || (home->lease_error != 0 && mapping.lease != 0)) {
+        refuse(exchange, is_udp && home->udp_error != 0 ? home->udp_error : home->lease_error);
         return;
     }
     assert_non_null(strstr(body, "<NewInternalClient>127.0.0.1<"));
     assert_true(home->mappings_count < MAPPINGS_MAX);
-    home->mappings[home->mappings_count++] = mapping;
+    *(present != NULL ? present : &home->mappings[home->mappings_count++]) = mapping;
     home->added_count++;
     answer(exchange, "AddPortMapping", "");
     if (home->added_count == home->stop_when_added)
@@ -121,14 +142,10 @@ static void add(struct home_network *home, struct fake_http_exchange *exchange, 
 static void take_away(struct home_network *home, struct fake_http_exchange *exchange,
                       const char *body)
 {
-    struct mapping wanted = mapping_of(body);
-    for (size_t i = 0; i < home->mappings_count; i++) {
-        struct mapping *mapping = &home->mappings[i];
-        if (mapping->outside != wanted.outside || strcmp(mapping->protocol, wanted.protocol) != 0)
-            continue;
+    struct mapping *mapping = find(home, body);
+    if (mapping != NULL) {
         *mapping = home->mappings[--home->mappings_count];
         home->removed_count++;
-        break;
     }
     answer(exchange, "DeletePortMapping", "");
     if (home->removed_count == home->stop_when_removed)
@@ -138,14 +155,18 @@ static void take_away(struct home_network *home, struct fake_http_exchange *exch
 static void look_up(struct home_network *home, struct fake_http_exchange *exchange,
                     const char *body)
 {
-    if (home->mappings_count == 0 || home->mappings[0].outside != mapping_of(body).outside) {
+    const struct mapping *mapping = find(home, body);
+    char entry[256];
+    if (mapping == NULL) {
         refuse(exchange, 714);
         return;
     }
-    answer(
-        exchange, "GetSpecificPortMappingEntry",
-        "<NewInternalPort>8400</NewInternalPort><NewInternalClient>127.0.0.1</NewInternalClient>");
-    if (++home->checks_count == 2)
+    snprintf(entry, sizeof(entry),
+             "<NewInternalPort>%u</NewInternalPort><NewInternalClient>%s</NewInternalClient>"
+             "<NewPortMappingDescription>%s</NewPortMappingDescription>",
+             mapping->inside, mapping->client, mapping->description);
+    answer(exchange, "GetSpecificPortMappingEntry", entry);
+    if (++home->checks_count == home->stop_when_checked)
         net_loop_stop(home->loop);
 }
 
@@ -159,7 +180,9 @@ static void on_request(void *context, struct fake_http_exchange *exchange,
     if (home->is_hanging) {
         fake_http_misbehave(exchange, FAULT_HANG);
         net_loop_stop(home->loop);
-    } else if (strcmp(request->method, "GET") == 0)
+    } else if (home->is_television)
+        fake_http_answer(exchange, 200, television, sizeof(television) - 1);
+    else if (strcmp(request->method, "GET") == 0)
         fake_http_answer(exchange, 200, description, sizeof(description) - 1);
     else if (strstr(request->body, "GetStatusInfo") != NULL)
         answer(exchange, "GetStatusInfo",
@@ -189,11 +212,11 @@ static void on_mapped(void *context, const struct net_address *outside)
         net_loop_stop(home->loop);
 }
 
-static void on_failed(void *context, const char *reason)
+static void on_failed(void *context, const struct net_port_map_failure *failure)
 {
     struct home_network *home = context;
     home->failed_count++;
-    snprintf(home->reason, sizeof(home->reason), "%s", reason);
+    home->failure = *failure;
     net_loop_stop(home->loop);
 }
 
@@ -263,9 +286,7 @@ static void search_in_namespace(struct home_network *home, int errors)
     home->loop = loop;
     net_port_map_new(loop, &options);
     net_loop_run(loop);
-    _exit(home->failed_count == 1 && strstr(home->reason, "no network route to a router") != NULL
-              ? 0
-              : 1);
+    _exit(home->failed_count == 1 && home->failure.cause == NET_PORT_MAP_NO_UPNP ? 0 : 1);
 }
 
 // First: it forks, and later tests leave threads.
@@ -314,25 +335,83 @@ UNIT_TEST(lease_is_renewed_at_half_its_time, set_up, tear_down)
     assert_int_equal(home->mapped_count, 1); // nothing changed
 }
 
-UNIT_TEST(taken_port_is_passed_over, set_up, tear_down)
+UNIT_TEST(renewal_that_the_router_takes_for_a_conflict_keeps_the_port, set_up, tear_down)
 {
     struct home_network *home = *state;
-    home->taken_port = 8400;
+    home->refuses_renewals = true;
+    home->stop_when_added = 4;
+    begin(home, 1);
+    run_until_stopped(home);
+    assert_int_equal(home->mappings_count, 2);
+    assert_int_equal(home->mappings[0].outside, 8400);
+    assert_int_equal(home->mappings[1].outside, 8400);
+}
+
+static void begin_anew(struct home_network *home)
+{
+    net_port_map_free(home->map);
+    home->mapped_count = home->failed_count = 0;
     begin(home, 0);
     run_until_stopped(home);
-    assert_outside(home, "203.0.113.77:8401");
-    assert_int_equal(home->mappings[0].inside, 8400);
+}
+
+UNIT_TEST(taken_port_is_passed_over_unless_an_earlier_run_has_left_it, set_up, tear_down)
+{
+    static const struct mapping entries[] = {
+        {8400, "TCP", 8400, 0, "127.0.0.1", "shoal"},
+        {8400, "TCP", 8400, 0, "127.0.0.2", "shoal"}, // another machine
+        {8400, "TCP", 8500, 0, "127.0.0.1", "shoal"}, // another node on this one
+        {8400, "TCP", 8400, 0, "127.0.0.1", "by hand"},
+    };
+    struct home_network *home = *state;
+    home->refuses_renewals = true;
+    for (size_t i = 0; i < sizeof(entries) / sizeof(entries[0]); i++) {
+        home->mappings[0] = entries[i];
+        home->mappings_count = 1;
+        begin_anew(home);
+        assert_int_equal(home->told.port, i == 0 ? 8400 : 8401);
+        assert_int_equal(home->mappings_count, i == 0 ? 2 : 3);
+        assert_int_equal(home->mappings[1].inside, 8400);
+    }
 }
 
 UNIT_TEST(router_that_knows_no_leases_gets_none, set_up, tear_down)
 {
     struct home_network *home = *state;
-    home->is_only_permanent = true;
-    begin(home, 0);
-    run_until_stopped(home);
-    assert_int_equal(home->mapped_count, 1);
-    assert_int_equal(home->mappings_count, 2);
-    assert_int_equal(home->mappings[1].lease, 0);
+    for (size_t i = 0; i < 2; i++) {
+        home->lease_error = i == 0 ? 725 : 402;
+        home->mappings_count = 0;
+        begin_anew(home);
+        assert_int_equal(home->mapped_count, 1);
+        assert_int_equal(home->mappings_count, 2);
+        assert_int_equal(home->mappings[1].lease, 0);
+    }
+}
+
+UNIT_TEST(router_behind_another_is_recognised_whether_or_not_it_maps, set_up, tear_down)
+{
+    static const char *const addresses[] = {"", "0.0.0.0", "192.168.0.2", "100.64.0.2"};
+    struct home_network *home = *state;
+    for (size_t i = 0; i < sizeof(addresses) / sizeof(addresses[0]); i++) {
+        home->outside = addresses[i];
+        home->lease_error = 501;
+        begin_anew(home);
+        assert_int_equal(home->failed_count, 1);
+        assert_int_equal(home->failure.cause, NET_PORT_MAP_SECOND_ROUTER);
+        home->lease_error = 0;
+        begin_anew(home);
+        assert_int_equal(home->mapped_count, 1);
+        assert_false(ip_is_public(&home->told.ip));
+    }
+}
+
+UNIT_TEST(television_is_no_router, set_up, tear_down)
+{
+    struct home_network *home = *state;
+    home->is_television = true;
+    begin_anew(home);
+    assert_int_equal(home->failed_count, 1);
+    assert_int_equal(home->failure.cause, NET_PORT_MAP_NO_UPNP);
 }
 
 UNIT_TEST(half_a_mapping_is_none, set_up, tear_down)
@@ -343,7 +422,8 @@ UNIT_TEST(half_a_mapping_is_none, set_up, tear_down)
     run_until_stopped(home);
     assert_int_equal(home->mapped_count, 0);
     assert_int_equal(home->mappings_count, 0); // the TCP mapping was removed
-    assert_non_null(strstr(home->reason, "501"));
+    assert_int_equal(home->failure.cause, NET_PORT_MAP_REFUSED);
+    assert_non_null(strstr(home->failure.reason.text, "501"));
 }
 
 UNIT_TEST(router_without_a_connection_is_said, set_up, tear_down)
@@ -352,7 +432,7 @@ UNIT_TEST(router_without_a_connection_is_said, set_up, tear_down)
     home->is_disconnected = true;
     begin(home, 0);
     run_until_stopped(home);
-    assert_non_null(strstr(home->reason, "not connected"));
+    assert_int_equal(home->failure.cause, NET_PORT_MAP_DISCONNECTED);
 }
 
 UNIT_TEST(router_with_an_address_that_is_none_is_said, set_up, tear_down)
@@ -373,7 +453,8 @@ UNIT_TEST(router_that_is_not_there_is_said, set_up, tear_down)
     home->router = NULL;
     begin(home, 0);
     run_until_stopped(home);
-    assert_non_null(strstr(home->reason, "no answer to UPnP"));
+    assert_int_equal(home->failed_count, 1);
+    assert_int_equal(home->failure.cause, NET_PORT_MAP_NO_UPNP);
 }
 
 UNIT_TEST(nobody_waits_for_a_router_that_hangs, set_up, tear_down)
@@ -393,6 +474,7 @@ UNIT_TEST(check_maps_again_only_after_a_new_address_or_a_restart, set_up, tear_d
 {
     struct home_network *home = *state;
     home->check_ms = 1;
+    home->stop_when_checked = 2;
     begin(home, 0);
     run_until_stopped(home);
     run_until_stopped(home); // after two checks
