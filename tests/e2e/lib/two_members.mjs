@@ -24,7 +24,7 @@ export async function makeHome(name, clock, place, seed) {
         ...daemon.flags, ...FOR_RESTING_RIGS, found: 0, rendezvous: 0, seed,
         'peer-listen': place });
     node.env = clock.variables;
-    return { daemon, node, user: userOf(name) };
+    return { daemon, node, user: userOf(name), found: [] };
 }
 
 const peerAddress = ({ small }) => `127.0.0.1:${small.daemon.p2pPort}`;
@@ -78,6 +78,7 @@ export async function findShare(scene, home) {
     const share = await home.rig.find((pow) => pow <= home.rig.linkTarget);
     await waitFor('the full node to have the block', WAIT_S, async () =>
         await tipOf(home) === reversed(share.id));
+    home.found.push(share.id);
     return share;
 }
 
@@ -127,10 +128,14 @@ export async function mineApart(scene) {
     return shares;
 }
 
+export async function creditedIds({ node }) {
+    const { links } = await node.ask('credits');
+    return links.flatMap(({ id, included }) => [id, ...included.map((each) => each.id)]);
+}
+
 export async function judgeCredit(scene, shares, when) {
     await waitForShareChain(scene);
-    const { links } = await scene.large.node.ask('credits');
-    const credited = links.flatMap(({ id, included }) => [id, ...included.map((each) => each.id)]);
+    const credited = await creditedIds(scene.large);
     checkEqual(`${when}: all shares of the smaller home have credit`,
                shares.filter(({ id }) => credited.includes(id)).length, shares.length);
     const status = await statusOf(scene.small);

@@ -5,8 +5,8 @@ import { SkippingClock, USUAL_DAY_S } from '../lib/clock.mjs';
 import { ownBlocksAbove } from '../lib/merged.mjs';
 import { Home, enterInternet } from '../lib/routers.mjs';
 import { newPool } from '../lib/shoal.mjs';
-import { connectDaemons, judgeCredit, makeHome, mineApart, mineOutside, mineTogether, partDaemons,
-         pass, startMining, statusOf, waitForAgreement } from '../lib/two_members.mjs';
+import { connectDaemons, creditedIds, judgeCredit, makeHome, mineApart, mineOutside, mineTogether,
+         partDaemons, pass, startMining, statusOf, waitForAgreement } from '../lib/two_members.mjs';
 
 const reason = await enterInternet(import.meta.url);
 
@@ -74,11 +74,16 @@ await script('lost_line', async () => {
     await partDaemons(scene);
     await pass(scene, SILENCE_S);
     await checkChoice('the smaller member cannot tell whose line is down', small, 'solo in_doubt');
-    const shares = await mineApart(scene);
+    const earlier = large.found.length;
+    await mineApart(scene);
+    const solo = large.found.slice(earlier);
     await checkChoice('new blocks have ended its doubt', small, 'pool daemon');
     await checkChoice('the own blocks of the larger one have not', large, 'solo in_doubt');
     await reconnect(scene);
     await mineTogether(scene, [large, small, large]);
-    await judgeCredit(scene, shares, 'after the outage');
+    await judgeCredit(scene, small.found.map((id) => ({ id })), 'after the outage');
+    const credited = await creditedIds(small);
+    checkEqual('the larger member has credit for all but its solo shares',
+               large.found.filter((id) => !credited.includes(id)).join(), solo.join());
     return judgePayment(scene);
 });

@@ -35,7 +35,7 @@ static double small_hashrate(const struct scenario_run *run)
 }
 
 // Skipped time would reset the waits between dials, which decide how soon the peers return.
-// Returns when the outage began.
+// Returns a time some minutes before the outage, because the last shares before it are at risk too.
 static int64_t suffer(struct homes *homes, const struct outage *outage)
 {
     homes_run_until(homes, homes->start_ms + WARM_UP_MS);
@@ -47,10 +47,10 @@ static int64_t suffer(struct homes *homes, const struct outage *outage)
     homes_run_until(homes, until_ms + 2 * LATE_MAX_MS);
     homes->never_skips = false;
     homes_run_until(homes, homes_now_ms(homes) + RIPENING_MS);
-    return from_ms;
+    return from_ms - outage->before_ms;
 }
 
-// The others' work from the start of the outage on, in minutes of their hashrate.
+// The others' work from this time on, in minutes of their hashrate.
 static struct loss_sums others_minutes(const struct homes *homes, int64_t from_ms)
 {
     struct loss_sums total = {0};
@@ -129,7 +129,8 @@ void scenario_outage(const struct scenario_run *run)
     } else {
         play_all(run, true, &totals);
     }
-    report_value(run->report, "most work too late for Dogecoin", totals.most_late_minutes, minutes);
+    report_at_most(run->report, "most work too late for Dogecoin", totals.most_late_minutes,
+                   minutes, 0.1 * OUTAGE_MS / MINUTE_MS);
     // Others that mined solo throughout the outage would lose nothing either.
     report_at_least(run->report, "least credit kept", totals.least_kept_minutes, minutes,
                     (2 * LATE_MAX_MS + RIPENING_MS + OUTAGE_MS / 4.0) / MINUTE_MS);
