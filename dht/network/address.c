@@ -1,15 +1,8 @@
-// What this node learns about itself from others: its public address, and whether its clock is
-// wrong.
+// This node's public address (docs/protocol/p2p.md, Own address).
 //
-// Address (docs/protocol/p2p.md, Own address): nodes that we queried report the address they see,
-// and another node dials back. Such an address enters the node record only if it is reachable. One
-// that is saved, mapped by the router or set by the operator enters it at once, but is *confirmed*
-// only when another node has reached it.
-//
-// Clock: the time in the HELLO messages of peers is compared with ours, and a difference reported
-// to the operator. The clock is never corrected by peers: shares are minted and validated by local
-// time only. It takes the false times of three networks to cause a false alarm.
-#include <stdlib.h>
+// Nodes that we queried report the address they see, and another node dials back. Such an address
+// enters the node record only if it is reachable. One that is saved, mapped by the router or set by
+// the operator enters it at once, but is *confirmed* only when another node has reached it.
 #include "dht/network/state.h"
 #include "node/base/pacing/backoff.h"
 
@@ -23,7 +16,6 @@
 #define CHECK_MS         1800000 // between checks, if no other connection arrives
 #define RETRY_FIRST_MS   60000   // after a failed check, doubling up to:
 #define RETRY_MAX_MS     3840000
-#define CALLED_MIN       3 // with this many outbound votes, inbound peers have none
 
 static struct own_address *address_of(struct network *network, enum ip_family family)
 {
@@ -121,11 +113,6 @@ void network_restore_addresses(struct network *network, const struct ip own[2], 
     }
 }
 
-static struct address_group voter_of(const struct network *network, const struct endpoint *teller)
-{
-    return address_group_voter(teller, network->config.is_crowded);
-}
-
 static void keep_vote(struct own_address *own, const struct address_vote *vote)
 {
     size_t oldest = 0;
@@ -183,7 +170,8 @@ void network_vote(void *context, const struct endpoint *teller, const struct end
         candidate = own->mapped;
     if (own->votes_count == 0)
         own->first_vote = now.mono;
-    const struct address_vote vote = {voter_of(network, teller), candidate.address, now.mono};
+    const struct address_vote vote = {address_group_voter(teller, network->config.is_crowded),
+                                      candidate.address, now.mono};
     keep_vote(own, &vote);
     if (candidate.port == 0 || endpoint_equal(&candidate, &own->current) ||
         endpoint_equal(&candidate, &own->candidate) ||
@@ -389,106 +377,4 @@ struct mono_time network_address_deadline(const struct network *network)
             deadline = mono_min(deadline, own->check_at);
     }
     return deadline;
-}
-
-// Collects the peers that have a vote on facts that the node cannot check itself: the difference of
-// clocks, and whether the up-link is saturated. An attacker has many addresses but few networks,
-// and cannot make this node dial them.
-static size_t collect_witnesses(const struct network *network, bool asks_strangers,
-                                network_is_witness *is_witness, struct now now,
-                                struct stream *witnesses[STREAMS_MAX])
-{
-    struct address_group from[STREAMS_MAX];
-    size_t count = 0;
-    for (size_t i = 0; i < network->streams_count; i++) {
-        struct stream *stream = network->summaries[i].stream;
-        if ((stream->kind == STREAM_INBOUND && !asks_strangers) || !is_witness(stream, now))
-            continue;
-        from[count] = voter_of(network, &stream->endpoint);
-        size_t other = 0;
-        while (from[other].value != from[count].value)
-            other++;
-        if (other == count)
-            witnesses[count++] = stream;
-    }
-    return count;
-}
-
-size_t network_witnesses(const struct network *network, network_is_witness *is_witness,
-                         struct now now, struct stream *witnesses[STREAMS_MAX])
-{
-    size_t count = collect_witnesses(network, false, is_witness, now, witnesses);
-    return count >= CALLED_MIN ? count
-                               : collect_witnesses(network, true, is_witness, now, witnesses);
-}
-
-// A peer's time is void after our clock was set or the machine was suspended. The next HELLO brings
-// a new one.
-bool network_is_clock_witness(const struct stream *stream, struct now now)
-{
-    int64_t jumped_ms = now.wall.ms - now.mono.ms - stream->clock_ms;
-    return stream->phase == STREAM_OPEN && stream->has_clock && jumped_ms > -DHT_CLOCK_JUMP_MS &&
-           jumped_ms < DHT_CLOCK_JUMP_MS;
-}
-
-static int compare(const void *a, const void *b)
-{
-    const int64_t *left = a;
-    const int64_t *right = b;
-    return (*left > *right) - (*left < *right);
-}
-
-static int64_t find_clock_ahead_ms(const struct network *network, size_t voters_min, struct now now)
-{
-    struct stream *witnesses[STREAMS_MAX];
-    int64_t offsets[STREAMS_MAX]; // how far our clock is ahead of each peer's
-    size_t count = network_witnesses(network, network_is_clock_witness, now, witnesses);
-    if (count == 0) // a clock that is wrong by hours may prevent all connections
-        return dht_clock_ahead_ms(network->dht, voters_min, now);
-    size_t needed = count / 2 + 1 > voters_min ? count / 2 + 1 : voters_min;
-    if (count < needed)
-        return 0;
-    for (size_t i = 0; i < count; i++)
-        offsets[i] = witnesses[i]->ahead_ms;
-    qsort(offsets, count, sizeof offsets[0], compare);
-    // The needed number of peers differ by at least this much.
-    int64_t ahead_ms = offsets[count - needed];
-    int64_t behind_ms = -offsets[needed - 1];
-    if (ahead_ms > NETWORK_CLOCK_MS)
-        return ahead_ms;
-    return behind_ms > NETWORK_CLOCK_MS ? -behind_ms : 0;
-}
-
-int64_t network_clock_ahead_ms(const struct network *network, struct now now)
-{
-    return find_clock_ahead_ms(network, VOTERS_MIN, now);
-}
-
-int64_t network_clock_hint_ms(const struct network *network, struct now now)
-{
-    return find_clock_ahead_ms(network, 1, now);
-}
-
-void network_receive_clock(struct stream *stream, uint32_t seconds, struct now now)
-{
-    stream->has_clock = seconds != 0;
-    stream->ahead_ms = now.wall.ms - 1000 * (int64_t)seconds;
-    stream->clock_ms = now.wall.ms - now.mono.ms;
-}
-
-void network_clock_was_set(struct network *network, struct now now)
-{
-    if (network->is_stopped)
-        return;
-    dht_clock_was_set(network->dht, now);
-    network->wake_at = now.mono;
-    network->is_deadline_old = true;
-}
-
-void network_check_clock(struct network *network, struct now now)
-{
-    int64_t ahead_ms = network_clock_ahead_ms(network, now);
-    network->clock_at = mono_after(now.mono, NETWORK_CLOCK_LOG_MS);
-    if (ahead_ms != 0)
-        network->events.clock_wrong(network->events.context, ahead_ms, now);
 }

@@ -511,6 +511,7 @@ void network_write_addresses(const struct network *network, struct buffer *out);
 void network_read_addresses(struct reader *reader, struct ip own[2]);
 void network_restore_addresses(struct network *network, const struct ip own[2], struct now now);
 
+// clock.c.
 typedef bool network_is_witness(const struct stream *stream, struct now now);
 // Collects the streams that have a vote, one per network. Inbound peers have none if there are
 // enough outbound ones. Returns the number of votes.
