@@ -1,5 +1,5 @@
-// Whether other nodes can reach this one: the configured addresses, the mapping on the router, and
-// what the owner can do about a closed peer port. All advice about that port comes from here.
+// Whether other nodes can reach this one: the mapping on the router, and what the owner can do
+// about a closed peer port.
 #include <stdio.h>
 #include "node/mining/swarm/state.h"
 
@@ -162,23 +162,6 @@ static bool wants_mapping(const struct swarm *swarm)
                         endpoint.address.family == IP_V4 && endpoint.address.bytes[0] != loopback);
     }
     return config->upnp && is_open && swarm->public_ipv4.address.family == IP_NONE;
-}
-
-bool swarm_read_public(struct swarm *swarm, struct error *error)
-{
-    const struct config_list *list = &swarm->core->config->peer_public;
-    for (size_t i = 0; i < list->count; i++) {
-        struct endpoint endpoint;
-        if (!swarm_parse_endpoint(list->items[i], swarm->listen_port, &endpoint) ||
-            endpoint.port == 0)
-            return error_set(
-                error,
-                "peer-public: \"%.80s\" has no port, and peer-listen is not set: add the port",
-                list->items[i]);
-        bool is_ipv6 = endpoint.address.family == IP_V6;
-        *(is_ipv6 ? &swarm->public_ipv6 : &swarm->public_ipv4) = endpoint;
-    }
-    return true;
 }
 
 void swarm_reach_open(struct swarm *swarm)

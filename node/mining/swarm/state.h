@@ -225,8 +225,7 @@ void swarm_seeds_problem_init(struct swarm *swarm);
 struct swarm_problem swarm_seeds_problem(const struct swarm *swarm, enum swarm_stage stage);
 
 // reach.c.
-// These two need the listeners, and are called in this order.
-bool swarm_read_public(struct swarm *swarm, struct error *error);
+// Needs the ports and the public addresses.
 void swarm_reach_open(struct swarm *swarm);
 // The port that the owner would have to forward.
 uint16_t swarm_outside_port(const struct swarm *swarm);

@@ -338,6 +338,23 @@ static void on_seeds_timer(void *context, struct now now)
     swarm_begin_if_ready(swarm);
 }
 
+static bool read_public(struct swarm *swarm, struct error *error)
+{
+    const struct config_list *list = &swarm->core->config->peer_public;
+    for (size_t i = 0; i < list->count; i++) {
+        struct endpoint endpoint;
+        if (!swarm_parse_endpoint(list->items[i], swarm->listen_port, &endpoint) ||
+            endpoint.port == 0)
+            return error_set(
+                error,
+                "peer-public: \"%.80s\" has no port, and peer-listen is not set: add the port",
+                list->items[i]);
+        bool is_ipv6 = endpoint.address.family == IP_V6;
+        *(is_ipv6 ? &swarm->public_ipv6 : &swarm->public_ipv4) = endpoint;
+    }
+    return true;
+}
+
 void swarm_membership(const struct pool *pool, const char *secret, struct membership *membership)
 {
     membership->pool_id = pool->id;
@@ -379,7 +396,7 @@ static bool open_parts(struct swarm *swarm, struct error *error)
     swarm_membership(swarm->core->pool, swarm->core->config->secret, &swarm->membership);
     if (!swarm_seeds_init(swarm, error) || !load_saved(swarm, error) ||
         !has_way_to_peers(swarm, error) || !swarm_listen(swarm, error) ||
-        !swarm_read_public(swarm, error) || !swarm_identity_open(swarm, error))
+        !read_public(swarm, error) || !swarm_identity_open(swarm, error))
         return false;
     swarm_problem_init(swarm);
     swarm_rendezvous_open(swarm);

@@ -25,7 +25,6 @@ const REMEDIES = [
      '#/manual/federation'],
     ['set rendezvous = 1 and restart it', 'make it findable without an open port',
      '#/settings/rendezvous'],
-    ['the port of peer-listen', 'the peer port', '#/settings/peer-listen'],
     ['peer-listen', 'the peer port', '#/settings/peer-listen'],
     ['peer-public', 'its public address', '#/settings/peer-public'],
     ['set proxy, or use "Hide the IP address (Tor)" in Settings', 'use “Hide the IP address (Tor)”',
