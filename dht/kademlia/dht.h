@@ -59,8 +59,10 @@ struct dht_events {
     // A node requests a dial-back: try to connect to `to`, then call dht_dialled.
     void (*dial_back_requested)(void *context, uint64_t ticket, const struct endpoint *to,
                                 struct now now);
-    // Result of dht_request_dial_back. Not called if no answer arrived.
-    void (*dialled_back)(void *context, bool is_reachable, struct now now);
+    // Result of dht_request_dial_back: the node has dialled `dialled`, the address that it sees.
+    // Not called if no answer arrived.
+    void (*dialled_back)(void *context, const struct ip *dialled, bool is_reachable,
+                         struct now now);
     // A node that was unknown so far has proven its id by this verified record.
     void (*node_answered)(void *context, const struct node_record *record, const uint8_t *bytes,
                           size_t size, struct now now);

@@ -203,7 +203,8 @@ static void accept_answer(struct dht *dht, const struct query *query,
     // A busy node did not try, so treat this as no answer.
     bool has_tried = answer->status == DHT_OK || answer->status == DHT_UNREACHABLE;
     if (query->purpose == QUERY_DIAL_BACK && has_tried)
-        dht->events.dialled_back(dht->config.context, answer->status == DHT_OK, now);
+        dht->events.dialled_back(dht->config.context, &answer->requester.address,
+                                 answer->status == DHT_OK, now);
     if (query->search != NULL)
         dht_search_answered(dht, query, &routing.contact, answer, now);
     dht_fill_add(dht, answer->nodes, answer->nodes_count);

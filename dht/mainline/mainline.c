@@ -318,6 +318,10 @@ static void end_round(struct mainline *mainline, struct now now)
         mainline->results_count = mainline->round_results_count = count;
         knock(mainline, 1, now);
     }
+    // The spare port gets knocks, as it may belong to another node of this home, but does not
+    // count.
+    own.port = mainline->standing.spare_port;
+    count -= count > 0 && find_result(mainline, &own) < mainline->results_count;
     stats->rounds += !is_poll;
     stats->nodes_answered = mainline_found_nodes(round->found);
     mainline->probe.at = stats->nodes_answered > 0 ? MONO_NEVER : mono_after(now.mono, PROBE_MS);

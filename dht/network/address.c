@@ -65,6 +65,8 @@ void network_use_mapping(struct network *network, const struct endpoint *endpoin
     struct own_address *own = address_of(network, IP_V4);
     if (own->is_fixed || endpoint_equal(&own->mapped, endpoint))
         return;
+    for (size_t i = 0; i < network->streams_count && is_set(&own->mapped); i++)
+        network->summaries[i].stream->is_unsolicited = false; // it proves only the former mapping
     own->mapped = *endpoint;
     own->votes_count = 0; // they may be for the router's former address
     publish_unconfirmed(network, own, endpoint, now);
@@ -173,8 +175,8 @@ void network_vote(void *context, const struct endpoint *teller, const struct end
     const struct address_vote vote = {address_group_voter(teller, network->config.is_crowded),
                                       candidate.address, now.mono};
     keep_vote(own, &vote);
-    if (candidate.port == 0 || endpoint_equal(&candidate, &own->current) ||
-        endpoint_equal(&candidate, &own->candidate) ||
+    if (candidate.port == 0 || ip_equal(&candidate.address, &own->current.address) ||
+        ip_equal(&candidate.address, &own->candidate.address) ||
         !has_won(network, own, &candidate.address, now))
         return;
     own->candidate = candidate;
@@ -227,12 +229,64 @@ static bool is_in_question(const struct own_address *own, struct now now)
     return is_set(subject_of(own)) && own->check_at.ms <= now.mono.ms;
 }
 
+// True if the operator or the router names the address, so that it needs no votes.
+static bool is_given(const struct own_address *own)
+{
+    return own->is_fixed || is_set(&own->mapped);
+}
+
 // A node in our own home proves nothing about a public address, even if it comes through the
-// router.
+// router. But all nodes of a crowded pool may share a server, and need each other's addresses.
+static bool is_prover(const struct network *network, const struct ip *from, const struct ip *own)
+{
+    bool may_share =
+        network->config.is_crowded && !is_given(&network->addresses[own->family == IP_V6]);
+    return !ip_is_public(own) || (ip_is_public(from) && (may_share || !is_same_host(from, own)));
+}
+
 static bool can_prove(void *context, const struct ip *from, const struct ip *own)
 {
-    return !ip_is_public(own) ||
-           (ip_is_public(from) && !ip_equal(from, &address_of(context, IP_V4)->mapped.address));
+    return is_prover(context, from, own);
+}
+
+// Whether the peer has dialled us in a way that shows this address to be reachable.
+static bool is_caller(const struct stream *stream, const struct ip *own)
+{
+    const struct ip *from = &stream->endpoint.address;
+    return stream->phase == STREAM_OPEN && stream->is_unsolicited && from->family == own->family &&
+           is_prover(stream->network, from, own);
+}
+
+static bool has_caller(const struct network *network, const struct ip *own)
+{
+    for (size_t i = 0; i < network->streams_count; i++) {
+        if (is_caller(network->summaries[i].stream, own))
+            return true;
+    }
+    return false;
+}
+
+// A node whose peers are all unreachable gets no votes. Their dials still show that its port is
+// open.
+static bool is_open_at_unknown_address(const struct network *network, const struct own_address *own)
+{
+    for (size_t i = 0; i < network->streams_count && own->votes_count == 0 && !is_given(own); i++) {
+        const struct stream *stream = network->summaries[i].stream;
+        const struct ip *from = &stream->endpoint.address;
+        if (stream->phase == STREAM_OPEN && stream->is_unsolicited && from->family == IP_V4 &&
+            ip_is_public(from))
+            return true;
+    }
+    return false;
+}
+
+enum network_reach network_reach(const struct network *network)
+{
+    const struct own_address *own = &network->addresses[0];
+    if ((own->is_confirmed && ip_is_public(&own->current.address)) ||
+        is_open_at_unknown_address(network, own))
+        return NETWORK_REACHED;
+    return own->failures > 0 ? NETWORK_NOT_REACHED : NETWORK_UNCONFIRMED;
 }
 
 static void confirm(struct network *network, struct own_address *own, struct now now)
@@ -268,14 +322,14 @@ static bool has_failed(const struct network *network, const struct own_address *
 {
     const struct address_check *check = &network->check;
     if (check->asked == 0)
-        return network_has_peer(network) && !own->is_fixed && !is_set(&own->mapped);
+        return network_has_peer(network) && !is_given(own);
     return check->refused >= REFUSED_MIN || check->refused >= check->asked;
 }
 
 static void fail(struct network *network, struct own_address *own, struct now now)
 {
     if (!has_failed(network, own)) {
-        own->is_confirmed &= network_has_peer(network);
+        own->is_confirmed = own->failures == 0 && has_caller(network, &own->current.address);
         own->check_at = mono_after(now.mono, RETRY_FIRST_MS);
         return;
     }
@@ -285,8 +339,12 @@ static void fail(struct network *network, struct own_address *own, struct now no
         give_up(network, own, now);
     own->check_at =
         mono_after(now.mono, backoff_after(own->failures, RETRY_FIRST_MS, RETRY_MAX_MS));
-    if (is_set(&own->candidate))
-        network->events.address_learned(network->events.context, &own->candidate, false, now);
+    if (network->check.asked > 0 && (is_set(&own->candidate) || own->failures >= FAILURES_MAX))
+        network->events.address_learned(network->events.context, subject_of(own), false, now);
+    // The mapping may have got another port because the owner has forwarded the listening one.
+    if (is_set(&own->mapped) && ip_equal(&own->candidate.address, &own->mapped.address))
+        own->candidate.port =
+            own->candidate.port == own->mapped.port ? network->config.port : own->mapped.port;
 }
 
 static void request_next(struct network *network, struct now now)
@@ -322,24 +380,28 @@ void network_reached(struct network *network, const struct endpoint *from, struc
 
 // A peer that comes from its listening port has punched, and an earlier punch of ours may have let
 // it in. Any other one has dialled the address in our record, or the mapping that we announce.
-void network_peer_arrived(const struct stream *stream, uint16_t port, struct now now)
+void network_peer_arrived(struct stream *stream, uint16_t port, struct now now)
 {
-    struct network *network = stream->network;
-    struct own_address *own = address_of(network, stream->endpoint.address.family);
-    if (own == NULL || !stream->is_unsolicited || stream->endpoint.port == port)
-        return;
+    struct own_address *own = &stream->network->addresses[stream->endpoint.address.family == IP_V6];
     const struct endpoint *subject = subject_of(own);
     bool is_published = subject == &own->current || endpoint_equal(subject, &own->mapped);
-    if (is_set(subject) && is_published &&
-        can_prove(network, &stream->endpoint.address, &subject->address))
-        confirm(network, own, now);
+    stream->is_unsolicited &= stream->endpoint.port != port;
+    if (is_published && is_caller(stream, &subject->address))
+        confirm(stream->network, own, now);
 }
 
-void network_dialled_back(void *context, bool is_reachable, struct now now)
+void network_dialled_back(void *context, const struct ip *dialled, bool is_reachable,
+                          struct now now)
 {
     struct address_check *check = &((struct network *)context)->check;
     if (check->own == NULL)
         return;
+    const struct ip *subject = &subject_of(check->own)->address;
+    if (ip_is_public(subject) && !ip_equal(dialled, subject)) {
+        if (check->own->is_fixed)
+            return; // a server may send from another address than the one at which it is reached
+        is_reachable = false;
+    }
     check->refused += !is_reachable;
     check->is_claimed = is_reachable;
     check->again_at = mono_after(now.mono, is_reachable && !is_proven(check) ? CLAIM_MS : 0);

@@ -269,9 +269,9 @@ struct network_stats {
     uint64_t bytes_received, bytes_sent;
     struct network_traffic traffic[NETWORK_TYPES_COUNT]; // by type, starting with PEER_HELLO
     struct endpoint own_ipv4, own_ipv6;                  // in the record; no family: none
-    bool is_reachable;   // another node has connected to one of them
-    bool is_on_internet; // and that one is public
-    size_t memory;       // of connections and queues, in bytes
+    bool is_reachable;                                   // another node has connected to this one
+    bool is_on_internet;                                 // at a public address
+    size_t memory;                                       // of connections and queues, in bytes
 };
 void network_stats(const struct network *network, struct network_stats *stats);
 // What other nodes have found out about our public IPv4 address.

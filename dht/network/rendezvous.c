@@ -78,8 +78,9 @@ static void update_standing(struct network *network, struct now now)
                                          .own = own->current};
     if (standing.own.port == 0)
         standing.own.port = network->config.port;
-    // Punches leave from the listening port, so a node needs that one if its mapping does not work.
-    if (!own->is_confirmed && own->mapped.port != 0 && own->mapped.port != network->config.port) {
+    // If the mapping does not work, a punch or a port forwarded by hand needs the listening port.
+    if (standing.is_searching && own->mapped.port != 0 &&
+        own->mapped.port != network->config.port) {
         standing.own.port = own->mapped.port;
         standing.spare_port = network->config.port;
     }

@@ -495,11 +495,12 @@ struct mono_time network_rendezvous_deadline(const struct network *network);
 // Events of the DHT; `context` is the network.
 void network_vote(void *context, const struct endpoint *teller,
                   const struct endpoint *own_endpoint);
-void network_dialled_back(void *context, bool is_reachable, struct now now);
+void network_dialled_back(void *context, const struct ip *dialled, bool is_reachable,
+                          struct now now);
 // An inbound connection arrived.
 void network_reached(struct network *network, const struct endpoint *from, struct now now);
 // A peer has sent its first HELLO, with this listening port.
-void network_peer_arrived(const struct stream *stream, uint16_t port, struct now now);
+void network_peer_arrived(struct stream *stream, uint16_t port, struct now now);
 void network_address_tick(struct network *network, struct now now);
 struct mono_time network_address_deadline(const struct network *network);
 void network_use_mapping(struct network *network, const struct endpoint *endpoint, struct now now);

@@ -100,19 +100,12 @@ void network_stats(const struct network *network, struct network_stats *stats)
     gossip_stats(network->gossip, &stats->gossip);
     sync_stats(network->sync, &stats->sync);
     add_streams(network, stats);
+    stats->is_reachable = stats->is_on_internet = network_reach(network) == NETWORK_REACHED;
     for (const struct own_address *own = network->addresses; own < network->addresses + 2; own++) {
         stats->is_reachable |= own->is_confirmed;
         stats->is_on_internet |= own->is_confirmed && ip_is_public(&own->current.address);
     }
     stats->memory += network->relay_queue.bytes + stats->gossip.memory + stats->sync.memory;
-}
-
-enum network_reach network_reach(const struct network *network)
-{
-    const struct own_address *own = &network->addresses[0];
-    if (own->is_confirmed && ip_is_public(&own->current.address))
-        return NETWORK_REACHED;
-    return own->failures > 0 ? NETWORK_NOT_REACHED : NETWORK_UNCONFIRMED;
 }
 
 const struct dht *network_dht(const struct network *network)

@@ -110,8 +110,9 @@ static void note_dial(void *context, uint64_t ticket, const struct endpoint *to,
     (void)now;
 }
 
-static void note_dialled(void *context, bool is_reachable, struct now now)
+static void note_dialled(void *context, const struct ip *dialled, bool is_reachable, struct now now)
 {
+    (void)dialled;
     (void)context;
     (void)is_reachable;
     (void)now;

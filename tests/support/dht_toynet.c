@@ -113,8 +113,9 @@ static void note_dial(void *context, uint64_t ticket, const struct endpoint *to,
     node->dial_to = *to;
 }
 
-static void note_dialled(void *context, bool is_reachable, struct now now)
+static void note_dialled(void *context, const struct ip *dialled, bool is_reachable, struct now now)
 {
+    (void)dialled;
     struct toynet_node *node = context;
     (void)now;
     node->is_dialled_back = true;

@@ -27,10 +27,11 @@ static const struct column own_columns[] = {
     COLUMN("router", view_discovery, mapping, TEXT,
            "Result of UPnP port mapping; null: not in use.", .null = IF_ZERO),
     COLUMN("router_state", view_discovery, router_state, TEXT,
-           "`off`, `no_upnp`, `disconnected`, `second_router` or `refused`; for a mapped port, "
+           "`off` (not asked, or not yet), `no_upnp`, `disconnected`, `second_router` or "
+           "`refused`; for a mapped port, "
            "`unconfirmed`, `confirmed` or `blocked`."),
     COLUMN("advice", view_discovery, advice, TEXT,
-           "What to do if other nodes cannot connect; null: they can, or there is no port.",
+           "What to do if other nodes cannot connect; null: they can, or the port is only local.",
            .null = IF_UNSET),
     COLUMN("is_entry_point", view_discovery, is_entry_point, BOOL,
            "True if the node is advertised as a bootstrap node."),

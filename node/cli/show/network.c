@@ -105,12 +105,12 @@ static void show_own(struct json_value document, struct show_out *out)
     struct show_text ipv4 = show_get_text(own, "ipv4"), ipv6 = show_get_text(own, "ipv6");
     struct show_text seed = show_get_text(own, "seed"), router = show_get_text(own, "router");
     bool has_address = ipv4.value[0] != '\0' || ipv6.value[0] != '\0';
-    show_line(out, "address", "%s%s%s%s", has_address ? ipv4.value : "not known yet",
+    show_line(out, "address", "%s%s%s%s", has_address ? ipv4.value : "none published",
               ipv4.value[0] != '\0' && ipv6.value[0] != '\0' ? ", " : "", ipv6.value,
-              !has_address                           ? ""
-              : show_get_bool(own, "is_on_internet") ? ", reachable from the internet"
-              : show_get_bool(own, "is_reachable")   ? ", reachable by its peers"
-                                                     : ", not confirmed by another node");
+              show_get_bool(own, "is_on_internet") ? ", reachable from the internet"
+              : show_get_bool(own, "is_reachable") ? ", reachable by its peers"
+              : has_address                        ? ", not confirmed by another node"
+                                                   : "");
     if (router.value[0] != '\0')
         show_line(out, "router", "%s", router.value);
     show_text_of(out, "peer port", SHOW_PLAIN, own, "advice");

@@ -163,10 +163,10 @@ static bool is_own_entry(const struct router *router, const struct router_mappin
     if (!request_entry(router, mapping->outside.port, protocol, &entry) ||
         entry.client[0] == '\0' || strtoul(entry.inside, NULL, 10) != mapping->port)
         return false;
-    return (mapping->outside.port == mapping->wanted &&
-            strcmp(entry.client, mapping->holder) == 0) ||
-           (strcmp(entry.client, router->own_address) == 0 &&
-            strcmp(entry.description, DESCRIPTION) == 0);
+    bool is_named = strcmp(entry.description, DESCRIPTION) == 0;
+    if (mapping->outside.port == mapping->wanted && strcmp(entry.client, mapping->holder) == 0)
+        return is_named || entry.description[0] == '\0';
+    return is_named && strcmp(entry.client, router->own_address) == 0;
 }
 
 // The own entry is a conflict after the machine has moved, and for some routers at each renewal.
@@ -213,7 +213,7 @@ bool router_map(const struct router *router, struct router_mapping *mapping,
     if (result == UPNPCOMMAND_SUCCESS)
         return true;
     if (!ip_is_public(&mapping->outside.ip))
-        return fail(failure, NET_PORT_MAP_SECOND_ROUTER, "the router has no public address");
+        return fail(failure, NET_PORT_MAP_SECOND_ROUTER, "the router is behind another one");
     const char *text = strupnperror(result);
     failure->cause = NET_PORT_MAP_REFUSED;
     return error_set(&failure->reason, "the router refused to forward a port: %.100s (%d)",

@@ -33,9 +33,7 @@ void swarm_router_text(const struct swarm *swarm, char out[SWARM_ROUTER_SIZE])
     enum router_state state = swarm_router_state(swarm);
     char address[ENDPOINT_TEXT_SIZE];
     if (swarm->mapped.port == 0) {
-        snprintf(out, SWARM_ROUTER_SIZE, "%s",
-                 state == ROUTER_SECOND ? "the router is behind another one"
-                                        : swarm->router_reason);
+        snprintf(out, SWARM_ROUTER_SIZE, "%s", swarm->router_reason);
         return;
     }
     endpoint_to_text(&swarm->mapped, address);
@@ -60,7 +58,7 @@ const char *swarm_port_advice(const struct swarm *swarm)
 {
     if (swarm_could_forwarding_help(swarm))
         return swarm->forwarding_advice;
-    if (swarm->router == ROUTER_SECOND && !is_reached(swarm))
+    if (swarm->router == ROUTER_SECOND && !is_reached(swarm) && swarm->public_ipv6.port == 0)
         return "The router is behind another one, perhaps that of the internet provider. Unless "
                "you control both, another member of the pool has to open the peer port.";
     if (swarm->router == ROUTER_DISCONNECTED && !is_reached(swarm))
@@ -78,7 +76,7 @@ static void word_advice(struct swarm *swarm)
     unsigned port = swarm->listen_port;
     snprintf(swarm->firewall_advice, sizeof(swarm->firewall_advice),
              "Check that the firewall of this machine admits port %u, TCP and UDP, from the "
-             "internet. If it does, the router or a VPN may block the connections.",
+             "internet. If it does, the router's firewall or a VPN may block the connections.",
              port);
     if (port == 0)
         snprintf(swarm->forwarding_advice, sizeof(swarm->forwarding_advice),
@@ -124,10 +122,14 @@ static void on_mapped(void *context, const struct net_address *outside)
     struct swarm *swarm = context;
     char text[SWARM_ROUTER_SIZE];
     bool is_public = ip_is_public(&outside->ip);
-    if (is_public)
+    if (is_public) {
         set_router(swarm, ROUTER_UNCONFIRMED, swarm_endpoint(outside));
-    else
+    } else {
         set_router(swarm, ROUTER_SECOND, (struct endpoint){.port = 0});
+        snprintf(swarm->router_reason, sizeof(swarm->router_reason),
+                 "port %u is mapped, but the router is behind another one",
+                 (unsigned)outside->port);
+    }
     swarm_router_text(swarm, text);
     log_event(swarm->core->log, is_public ? LOG_INFO : LOG_WARN, "network",
               "port mapped by the router", LOG_TEXT("mapping", text));
@@ -149,19 +151,16 @@ static void on_unmapped(void *context, const struct net_port_map_failure *failur
               LOG_TEXT("reason", failure->reason.text), LOG_TEXT("what_to_do", advice));
 }
 
-// Not needed if the node accepts no connections or has a configured public address.
-static bool wants_mapping(const struct swarm *swarm)
+bool swarm_listens_outside(const struct swarm *swarm)
 {
-    static const uint8_t loopback = 127;
-    const struct config *config = swarm->core->config;
-    bool is_open = false;
-    for (size_t i = 0; i < config->peer_listen.count; i++) {
+    const struct config_list *listen = &swarm->core->config->peer_listen;
+    for (size_t i = 0; i < listen->count; i++) {
         struct endpoint endpoint;
-        is_open =
-            is_open || (swarm_parse_endpoint(config->peer_listen.items[i], 0, &endpoint) &&
-                        endpoint.address.family == IP_V4 && endpoint.address.bytes[0] != loopback);
+        if (swarm_parse_endpoint(listen->items[i], 0, &endpoint) &&
+            endpoint.address.family == IP_V4 && !ip_is_loopback(&endpoint.address))
+            return true;
     }
-    return config->upnp && is_open && swarm->public_ipv4.address.family == IP_NONE;
+    return false;
 }
 
 void swarm_reach_open(struct swarm *swarm)
@@ -171,6 +170,6 @@ void swarm_reach_open(struct swarm *swarm)
         .events = {.context = swarm, .mapped = on_mapped, .failed = on_unmapped},
     };
     word_advice(swarm);
-    if (wants_mapping(swarm))
+    if (swarm->core->config->upnp && swarm_listens_outside(swarm) && swarm->public_ipv4.port == 0)
         swarm->port_map = net_port_map_new(swarm->core->loop, &options);
 }

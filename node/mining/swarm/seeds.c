@@ -263,7 +263,7 @@ struct endpoint swarm_own_endpoint(struct swarm *swarm)
         network_stats(swarm->network, &stats);
         own = has_host(&stats.own_ipv4) ? stats.own_ipv4 : stats.own_ipv6;
     }
-    if (!has_host(&own) && swarm->network == NULL)
+    if (!has_host(&own))
         own = swarm->mapped;
     // No peer can confirm the address until it has the new invitation, which needs that address.
     if (!has_host(&own) && swarm->contact.has_new_secret &&

@@ -64,6 +64,8 @@ const char *swarm_router_code(enum router_state state);
 void swarm_router_text(const struct swarm *swarm, char out[SWARM_ROUTER_SIZE]);
 // False if the peer port is mapped or reachable, or the router has no public address.
 bool swarm_could_forwarding_help(const struct swarm *swarm);
+// True if the peer port has an IPv4 address other than loopback, to which a router could forward.
+bool swarm_listens_outside(const struct swarm *swarm);
 // What the owner can do if other nodes cannot connect, in full sentences.
 const char *swarm_port_advice(const struct swarm *swarm);
 
@@ -209,8 +211,8 @@ struct swarm_view {
 };
 void swarm_view(struct swarm *swarm, struct swarm_view *view);
 
-// Where other nodes reach this one: the configured address, else the one in its record, or the one
-// that it listens on. No address if none of these is known.
+// Where other nodes reach this one: the configured address, else the one in its record, that the
+// router has mapped, or that the node listens on. No address if none of these is known.
 struct endpoint swarm_own_endpoint(struct swarm *swarm);
 
 // As endpoint_to_text, but behind a proxy a seed has its host name, shortened to fit.

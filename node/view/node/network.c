@@ -195,7 +195,8 @@ void view_discovery(const struct view *view, bool has_address, struct view_disco
     discovery->has_begun = swarm.network != NULL;
     discovery->datagrams = swarm.datagrams;
     discovery->router_state = swarm_router_code(swarm_router_state(view->mining->swarm));
-    if (swarm.listen_port != 0 && !discovery->stats.is_reachable)
+    if (swarm.listen_port != 0 && swarm_listens_outside(view->mining->swarm) &&
+        !discovery->stats.is_on_internet)
         discovery->advice = swarm_port_advice(view->mining->swarm);
     discovery->is_private = swarm.is_private;
     discovery->is_first_node = swarm.is_first_node;

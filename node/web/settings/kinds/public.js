@@ -13,8 +13,10 @@ function portWords(own) {
     if (own.port === 0)
         return 'It needs the peer port, and this node has none.';
     const port = `It needs only port ${own.port}, the one for other nodes.`;
-    return own.is_reachable ? `${port} Miners then use stratum+tcp://${own.ipv4 ?? own.ipv6}.` :
-        `${port} No node has reached it yet. ${own.advice}`;
+    const address = own.ipv4 ?? own.ipv6;
+    if (!own.is_reachable)
+        return `${port} No node has reached it yet. ${own.advice ?? ''}`;
+    return address ? `${port} Miners then use stratum+tcp://${address}.` : port;
 }
 
 /** @type {import('./all.js').CardKind} */

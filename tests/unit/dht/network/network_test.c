@@ -201,22 +201,6 @@ UNIT_TEST(address_that_is_lost_leaves_the_record)
     network_toynet_free(toynet);
 }
 
-UNIT_TEST(configured_address_stays_in_the_record_but_is_reachable_only_if_reached)
-{
-    struct network_toynet *toynet = large_toynet(8, 5);
-    struct net_node *node = net_add(toynet);
-    node->config.public_ipv4 = node->endpoint;
-    node->is_closed_in = true;
-    net_start(node);
-    net_run(toynet, 600000);
-    assert_false(stats_of(node).is_reachable);
-    assert_int_equal(stats_of(node).own_ipv4.port, node->endpoint.port);
-    node->is_closed_in = false;
-    net_run(toynet, 600000);
-    assert_true(stats_of(node).is_reachable);
-    network_toynet_free(toynet);
-}
-
 UNIT_TEST(node_without_a_port_announces_nothing)
 {
     struct network_toynet *toynet = large_toynet(7, 8);

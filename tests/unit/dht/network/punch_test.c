@@ -241,8 +241,8 @@ UNIT_TEST(peer_confirms_a_mapping_unless_it_comes_from_its_listening_port)
         struct network_toynet *toynet = strangers(14, 2, false);
         struct net_node *node = &toynet->nodes[0], *caller = &toynet->nodes[1];
         struct endpoint mapped = node->endpoint;
-        mapped.address.bytes[0] +=
-            (uint8_t)is_punch; // a node whose record has another address is punched
+        if (is_punch) // a node whose record has another address is punched at once
+            mapped.address.bytes[0]++;
         network_set_mapping(node->network, &mapped, net_now(node));
         knock(caller, node);
         net_run(toynet, 3 * SECOND_MS);

@@ -347,6 +347,17 @@ UNIT_TEST(renewal_that_the_router_takes_for_a_conflict_keeps_the_port, set_up, t
     assert_int_equal(home->mappings[1].outside, 8400);
 }
 
+UNIT_TEST(renewal_leaves_a_rule_that_the_owner_has_made_meanwhile, set_up, tear_down)
+{
+    struct home_network *home = *state;
+    home->refuses_renewals = true;
+    begin(home, 1);
+    run_until_stopped(home);
+    home->mappings[0].description = home->mappings[1].description = "by hand";
+    run_until_stopped(home);
+    assert_int_equal(home->removed_count, 0);
+}
+
 static void begin_anew(struct home_network *home)
 {
     net_port_map_free(home->map);
