@@ -18,12 +18,19 @@ export const INTERNET = '198.18.0.1';
 export const NEARBY = '10.0.0.1';
 
 const RELAY = fileURLToPath(new URL('relay.mjs', import.meta.url));
+const TELEVISION = fileURLToPath(new URL('television.mjs', import.meta.url));
+const DELAY = fileURLToPath(new URL('delay.py', import.meta.url));
 const FORWARDING = '/proc/sys/net/ipv4/ip_forward';
 const NO_LINK_LOCAL = '/proc/sys/net/ipv6/conf/default/addr_gen_mode';
 const UDP_TIMEOUTS_S = { udp_timeout: 30, udp_timeout_stream: 120 }; // the defaults of Linux
 // miniupnpd maps no port if its outside address is a reserved one, such as 198.18.N.2. The script's
 // internet has no route to the real owner of this network.
-const UPNP_NETWORK = '11.0';
+const PUBLIC_NETWORK = '11.0';
+// What a router does with a packet that is not an answer. OpenWrt resets by default.
+const STRAY_RULES = {
+    drop: 'iifname "wan" drop',
+    reset: 'iifname "wan" reject with tcp reset; iifname "wan" reject',
+};
 // The names are the defaults of miniupnpd.
 const UPNP_RULES = `table inet filter {
     chain miniupnpd {}
@@ -53,7 +60,7 @@ const nft = (through, rules) => run(through, ['nft', '-f', '-'], `${rules}\n`);
 
 // Like a router for homes, it lets only answers in. Without the input chain, an early packet of the
 // other side would leave an entry that takes the port away from the home.
-function routerRules(keepsPorts) {
+function routerRules(keepsPorts, stray = 'drop') {
     return `table ip router {
         chain forwarded { type nat hook prerouting priority dstnat; }
         chain out {
@@ -61,7 +68,7 @@ function routerRules(keepsPorts) {
             oifname "wan" masquerade ${keepsPorts ? '' : 'fully-random'}
         }
         chain through { type filter hook forward priority filter; }
-        chain in { type filter hook input priority filter; iifname "wan" drop; }
+        chain in { type filter hook input priority filter; ${STRAY_RULES[stray]}; }
     }`;
 }
 
@@ -70,6 +77,12 @@ async function newNamespace(name) {
     await waitFor(`the namespace ${name}`, WAIT_S, () =>
         readlinkSync(`/proc/${pid}/ns/net`) !== readlinkSync('/proc/self/ns/net'));
     return { pid, through: ['nsenter', `--net=/proc/${pid}/ns/net`] };
+}
+
+async function startHelper(name, [command, ...args]) {
+    const helper = new Process(name, command, args);
+    await waitFor(`${name} to start`, WAIT_S, () => helper.log().includes('ready'));
+    return helper;
 }
 
 // Call it first, like enterOwnNetwork. Returns '', or why this machine cannot make routers: then
@@ -95,16 +108,35 @@ export async function enterInternet(url) {
     }
 }
 
+// Delays the packets between homes with public addresses. Not every kernel has netem.
+export async function delayInternet(roundTripMs) {
+    await ip([], ['tuntap add delay mode tun']).catch((error) => {
+        throw new MissingProgram(`no TUN device: ${error.message}`);
+    });
+    for (const device of ['all', 'delay'])
+        writeFileSync(`/proc/sys/net/ipv4/conf/${device}/rp_filter`, '0');
+    await startHelper('delay', ['python3', DELAY, 'delay', `${roundTripMs / 2}`]);
+    const homes = `${PUBLIC_NETWORK}.0.0/16`;
+    await ip([], ['link set delay up', 'route add default dev delay table 1',
+                  'rule add priority 1 iif delay table main',
+                  `rule add priority 2 from ${homes} to ${homes} table 1`]);
+}
+
 export class Home {
     // keepsPorts: false for a router that gives each connection a random port.
     // hasUpnp: the router runs miniupnpd. speed: that of the nodes' FastClock (clock.mjs).
-    static async make(name, { keepsPorts = true, hasUpnp = false, speed = 1 } = {}) {
-        const home = Object.assign(new Home(), { name, keepsPorts, hasUpnp });
+    // isPublic: its address is not a reserved one. stray: a key of STRAY_RULES.
+    // takenPort: miniupnpd has mapped it to another machine.
+    static async make(name, { keepsPorts = true, hasUpnp = false, speed = 1, isPublic = hasUpnp,
+                              stray, takenPort } = {}) {
+        const home = Object.assign(new Home(),
+                                   { name, keepsPorts, hasUpnp, isPublic, stray, takenPort });
         const n = ++networksCount;
         const [router, inside] = await Promise.all([newNamespace(`${name}-router`),
                                                     newNamespace(`${name}-home`)]);
         home.line = `home${n}`;
-        home.address = `192.168.${n}.2`;
+        home.lan = `192.168.${n}`;
+        home.address = `${home.lan}.2`;
         home.through = inside.through; // put it before a command to run that in the home
         home.pid = inside.pid;
         home.router = router.through;
@@ -112,10 +144,10 @@ export class Home {
                       `link set ${home.line} up`]);
         await ip(home.router, [
             `link add lan type veth peer name eth0 netns ${inside.pid}`,
-            `address add 192.168.${n}.1/24 dev lan`, 'link set wan up', 'link set lan up']);
+            `address add ${home.lan}.1/24 dev lan`, 'link set wan up', 'link set lan up']);
         await ip(home.through, [
             `address add ${home.address}/24 dev eth0`, 'link set lo up', 'link set eth0 up',
-            `route add default via 192.168.${n}.1`]);
+            `route add default via ${home.lan}.1`]);
         await home.connect(n);
         await home.startRouter();
         const timeouts = Object.entries(UDP_TIMEOUTS_S).map(([key, seconds]) =>
@@ -126,13 +158,14 @@ export class Home {
 
     // Brings the line up, with a new address unless n is the number of an earlier network.
     async connect(n = ++networksCount) {
-        const network = `${this.hasUpnp ? UPNP_NETWORK : '198.18'}.${n}`;
+        const network = `${this.isPublic ? PUBLIC_NETWORK : '198.18'}.${n}`;
         this.networkNumber = n;
         this.publicAddress = `${network}.2`;
-        await ip([], [`address replace ${network}.1/24 dev ${this.line}`,
+        this.gateway = `${network}.1`;
+        await ip([], [`address replace ${this.gateway}/24 dev ${this.line}`,
                       `route replace ${this.publicAddress} dev ${this.line}`]);
         await ip(this.router, [`address add ${this.publicAddress}/24 dev wan`,
-                               `route add default via ${network}.1`]);
+                               `route add default via ${this.gateway}`]);
     }
 
     // The router loses its address and its connections. Packets to that address get no answer.
@@ -157,14 +190,17 @@ export class Home {
     }
 
     async startRouter() {
-        await nft(this.router, `flush ruleset\n${routerRules(this.keepsPorts)}`);
+        await nft(this.router, `flush ruleset\n${routerRules(this.keepsPorts, this.stray)}`);
         if (!this.hasUpnp)
             return;
         if (findProgram('miniupnpd') === undefined)
             throw new MissingProgram('miniupnpd is not installed');
         await nft(this.router, UPNP_RULES);
         const path = join(folder('routers'), this.name);
-        writeFileSync(path, UPNP_SETTINGS);
+        const leases = this.takenPort === undefined ? [] : ['TCP', 'UDP'].map((protocol) =>
+            `${protocol}:${this.takenPort}:${this.lan}.9:${this.takenPort}:0:other\n`);
+        writeFileSync(`${path}.leases`, leases.join(''));
+        writeFileSync(path, `lease_file=${path}.leases\n${UPNP_SETTINGS}`);
         const [command, ...args] =
             [...this.router, 'miniupnpd', '-d', '-f', path, '-P', `${path}.pid`];
         this.upnp = new Process(`${this.name}-upnp`, command, args);
@@ -176,6 +212,55 @@ export class Home {
     forward(port) {
         const packets = `iifname "wan" meta l4proto { tcp, udp } th dport ${port}`;
         return nft(this.router, `add rule ip router forwarded ${packets} dnat to ${this.address}`);
+    }
+
+    // miniupnpd still grants mappings, but they have no effect.
+    ignoreMappings() {
+        return nft(this.router, 'flush chain inet filter mapped');
+    }
+
+    // The machine admits only answers and the home network, as after "ufw allow from" that network.
+    addFirewall() {
+        return nft(this.through, `table ip machine {
+            chain in {
+                type filter hook input priority filter; policy drop
+                ct state established,related accept
+                ip saddr { 127.0.0.0/8, ${this.lan}.0/24 } accept
+            }
+        }`);
+    }
+
+    // The public address moves to a carrier's NAT with random ports, in front of the router. The
+    // line cannot be disconnected afterwards.
+    async addCarrier() {
+        const { pid, through } = await newNamespace(`${this.name}-carrier`);
+        await this.upnp?.kill();
+        await ip(this.router, [
+            `link set wan netns ${pid}`, `link add wan type veth peer name lan netns ${pid}`]);
+        await ip(this.router, [
+            'address add 100.64.0.2/24 dev wan', 'link set wan up',
+            'route add default via 100.64.0.1']);
+        await ip(through, [
+            'address add 100.64.0.1/24 dev lan', `address add ${this.publicAddress}/24 dev wan`,
+            'link set lan up', 'link set wan up', `route add default via ${this.gateway}`]);
+        await nft(through, routerRules(false));
+        await run(through, ['sh', '-c', `echo 1 >${FORWARDING}`]);
+        await this.startRouter();
+    }
+
+    async addTelevision() {
+        const address = `${this.lan}.30`;
+        await ip(this.router, [`address add ${address}/24 dev lan`]);
+        this.television = await startHelper(`${this.name}-television`,
+            [...this.router, process.execPath, TELEVISION, address]);
+    }
+
+    // The machine gets another address in the home network.
+    renumberMachine() {
+        this.address = `${this.lan}.3`;
+        return ip(this.through, [
+            `address delete ${this.lan}.2/24 dev eth0`, `address add ${this.address}/24 dev eth0`,
+            `route add default via ${this.lan}.1`]);
     }
 
     // From now on, the router lets out only packets that match this expression of nftables.
@@ -210,10 +295,9 @@ export class Home {
         await relay(port, path);
     }
 
-    async startRelay(from, to) {
-        const [command, ...args] = [...this.through, process.execPath, RELAY, `${from}`, `${to}`];
-        const started = new Process(`${this.name}-relay`, command, args);
-        await waitFor(`a relay in ${this.name}`, WAIT_S, () => started.log().includes('ready'));
+    startRelay(from, to) {
+        return startHelper(`${this.name}-relay`,
+                           [...this.through, process.execPath, RELAY, `${from}`, `${to}`]);
     }
 
     // The node (shoal.mjs) runs in this home from its next start. It reaches these loopback ports
