@@ -74,12 +74,14 @@ void network_knock_answered(void *context, const struct endpoint *knocked,
         punch = &punches->items[punches->count++];
         punch->is_running = false;
     }
-    if (punch == NULL)
+    if (punch == NULL) {
         fix_seed(network, &wanted);
-    else if (punch->is_running) // its time is not extended, so that other nodes get their turn
-        punch->is_seed = punch->is_seed || (wanted.is_seed && has_key(punch, &wanted.dial.key));
-    else
+    } else if (!punch->is_running) {
         *punch = wanted;
+    } else if (has_key(punch, &wanted.dial.key)) {
+        punch->is_seed |= wanted.is_seed;
+        punch->has_answered_again |= endpoint_equal(&punch->dial.endpoint, knocked);
+    }
 }
 
 static void remove_punch(struct network *network, struct punch *punch)
@@ -153,7 +155,12 @@ static bool advance(struct network *network, struct punch *punch, struct now now
         return false;
     if (mono_is_due(punch->until, now)) {
         punches->failed += punch->is_running;
-        return false;
+        // A SYN that arrives in a pause between two punches can spoil the router's entry for the
+        // next one. So the attempts go on, unless other nodes wait for their turn.
+        if (!punch->has_answered_again || punches->count > RUNNING_MAX)
+            return false;
+        punch->has_answered_again = false;
+        punch->until = mono_after(now.mono, PUNCH_MS);
     }
     // An ordinary dial may succeed where the first attempt has failed, or has to wait.
     bool has_turn = punch->is_running || network_punches_running(network) < RUNNING_MAX;

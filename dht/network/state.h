@@ -210,6 +210,7 @@ struct punch {
     bool is_seed;
     bool has_address;         // in its record, so that it also gets an ordinary dial
     bool begins;              // our dht key is the smaller one, so we begin the handshake
+    bool has_answered_again;  // during the present minute of attempts
     bool is_running;          // otherwise it waits for its turn
     uint32_t stream;          // of the last attempt; 0: none yet
     struct mono_time until;   // end of the attempts, or of the wait

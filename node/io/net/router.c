@@ -25,7 +25,7 @@
 #define CONFLICT_STATIC   729
 
 // A mapping as the router lists it, with the sizes that upnpcommands.h demands.
-struct router_entry {
+struct upnp_entry {
     char client[16], inside[6], description[80], enabled[4], lease[16];
 };
 
@@ -125,11 +125,11 @@ static bool request_outside(const struct router *router, struct ip *outside)
 }
 
 static bool request_entry(const struct router *router, uint16_t outside_port, const char *protocol,
-                          struct router_entry *entry)
+                          struct upnp_entry *entry)
 {
     char outside[8];
     snprintf(outside, sizeof(outside), "%u", (unsigned)outside_port);
-    *entry = (struct router_entry){0};
+    *entry = (struct upnp_entry){0};
     return UPNP_GetSpecificPortMappingEntry(router->control_url, router->service, outside, protocol,
                                             NULL, entry->client, entry->inside, entry->description,
                                             entry->enabled, entry->lease) == UPNPCOMMAND_SUCCESS;
@@ -159,7 +159,7 @@ static int add_entry(const struct router *router, const struct router_mapping *m
 static bool is_own_entry(const struct router *router, const struct router_mapping *mapping,
                          const char *protocol)
 {
-    struct router_entry entry;
+    struct upnp_entry entry;
     if (!request_entry(router, mapping->outside.port, protocol, &entry) ||
         entry.client[0] == '\0' || strtoul(entry.inside, NULL, 10) != mapping->port)
         return false;
@@ -223,7 +223,7 @@ bool router_map(const struct router *router, struct router_mapping *mapping,
 bool router_has_mapping(const struct router *router, const struct net_address *outside)
 {
     struct ip present;
-    struct router_entry entry;
+    struct upnp_entry entry;
     return request_outside(router, &present) && ip_equal(&present, &outside->ip) &&
            request_entry(router, outside->port, "TCP", &entry) &&
            strcmp(entry.client, router->own_address) == 0;

@@ -135,7 +135,7 @@ UNIT_TEST(attempt_and_ordinary_dial_do_not_end_each_other)
     }
 }
 
-UNIT_TEST(attempts_last_five_seconds_and_end_after_a_minute)
+UNIT_TEST(attempts_last_five_seconds_and_end_after_a_minute_without_an_answer)
 {
     struct network_toynet *toynet = strangers(4, 2, true);
     struct net_node *node = &toynet->nodes[0], *other = &toynet->nodes[1];
@@ -143,19 +143,19 @@ UNIT_TEST(attempts_last_five_seconds_and_end_after_a_minute)
     net_run(toynet, SECOND_MS);
     knock(node, other);
     net_run(toynet, SECOND_MS);
-    for (unsigned attempt = 1; attempt <= 12; attempt++) {
+    for (unsigned attempt = 1; attempt <= 24; attempt++) {
         assert_int_equal(node->punches, attempt);
         assert_int_equal(stats_of(node).punches, 1);
         if (attempt == 5)
-            knock(node, other); // does not prolong the minute
+            knock(node, other); // adds a second minute
         net_run(toynet, 5 * SECOND_MS);
     }
     assert_int_equal(stats_of(node).punches, 0);
-    assert_int_equal(stats_of(node).punches_failed, 1);
+    assert_int_equal(stats_of(node).punches_failed, 2);
     net_run(toynet, 10 * MINUTE_MS);
-    assert_int_equal(node->punches, 12);
+    assert_int_equal(node->punches, 24);
     // It is no seed and no fixed peer.
-    assert_int_equal(stats_of(node).dialled, 12);
+    assert_int_equal(stats_of(node).dialled, 24);
     assert_int_equal(stats_of(node).dht.knocks_sent, 2);
     network_toynet_free(toynet);
 }
