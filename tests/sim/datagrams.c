@@ -8,6 +8,7 @@
 #define QUEUE_US        100000 // datagrams that would wait longer are dropped
 #define REORDER_US      30000
 #define NAT_ENTRIES     1024
+#define NAT_PLACES      4
 #define NAT_LIFETIME_US 60000000
 #define NAT_PORT_MIN    20000
 #define NAT_PORTS       40000
@@ -26,26 +27,47 @@ static uint16_t port_for(const struct host *host, const struct endpoint *peer)
     return (uint16_t)(NAT_PORT_MIN + ((mix(peer) + host->index) >> 20) % NAT_PORTS);
 }
 
+// The peer's entry, or else the oldest of the places that it may take.
 static struct nat_entry *entry_of(const struct host *host, const struct endpoint *peer)
 {
-    return &host->nat_entries[(mix(peer) >> 40) % NAT_ENTRIES];
+    struct nat_entry *first = &host->nat_entries[(mix(peer) >> 40) % (NAT_ENTRIES - NAT_PLACES)];
+    struct nat_entry *oldest = first;
+    for (struct nat_entry *entry = first; entry < first + NAT_PLACES; entry++) {
+        if (endpoint_equal(&entry->to, peer))
+            return entry;
+        if (entry->sent_us < oldest->sent_us)
+            oldest = entry;
+    }
+    return oldest;
 }
 
-static void note_sent(struct host *host, const struct endpoint *to)
+static struct nat_entry *claim_entry(struct host *host, const struct endpoint *peer)
 {
-    host->nat_sent_us = host->sim->now_us;
     if (host->nat_entries == NULL)
         host->nat_entries = calloc(NAT_ENTRIES, sizeof host->nat_entries[0]);
     if (host->nat_entries == NULL)
         abort();
-    *entry_of(host, to) = (struct nat_entry){*to, host->sim->now_us};
+    struct nat_entry *entry = entry_of(host, peer);
+    if (!endpoint_equal(&entry->to, peer))
+        *entry = (struct nat_entry){.to = *peer, .sent_us = INT64_MIN};
+    return entry;
+}
+
+// Returns the port from which the datagram leaves the NAT.
+static uint16_t note_sent(struct host *host, const struct endpoint *to)
+{
+    struct nat_entry *entry = claim_entry(host, to);
+    if (entry->mapped_until_us > host->sim->now_us)
+        return host_outside(host).port;
+    entry->sent_us = host->nat_sent_us = host->sim->now_us;
+    return host->nat == NAT_SYMMETRIC ? port_for(host, to) : host->endpoint.port;
 }
 
 static bool lets_in(const struct host *host, const struct endpoint *from, uint16_t port)
 {
     int64_t oldest_us = host->sim->now_us - NAT_LIFETIME_US;
-    if (host->nat == NAT_NONE)
-        return port == host->endpoint.port;
+    if (host_admits(host, port))
+        return true;
     if (host->nat_entries == NULL)
         return false;
     if (host->nat == NAT_FULL_CONE)
@@ -56,13 +78,13 @@ static bool lets_in(const struct host *host, const struct endpoint *from, uint16
     return was_asked && port == (is_symmetric ? port_for(host, from) : host->endpoint.port);
 }
 
-static void launch(struct host *host, struct packet *packet, int64_t at_us, uint16_t port)
+static void launch(struct host *host, struct packet *packet, int64_t at_us)
 {
     struct event event = {
         .at_us = at_us, .what = packet, .host = packet->to, .kind = EVENT_DATAGRAM};
     // Only with a NAT can a port belong to another host.
     if (host->sim->hosts[packet->to]->nat != NAT_NONE &&
-        !lets_in(host->sim->hosts[packet->to], &packet->from, port)) {
+        !lets_in(host->sim->hosts[packet->to], &packet->from, packet->port)) {
         host->sim->dropped_nat++;
         free(packet);
         return;
@@ -79,9 +101,7 @@ void host_send(struct host *host, const struct endpoint *to, const uint8_t *data
     host->datagrams_sent++;
     host->bytes_sent += size + HEADERS_SIZE;
     if (host->nat != NAT_NONE)
-        note_sent(host, to);
-    if (host->nat == NAT_SYMMETRIC)
-        from.port = port_for(host, to);
+        from.port = note_sent(host, to);
     int64_t sent_us = uplink_send(host, size + HEADERS_SIZE, QUEUE_US);
     if (sent_us == INT64_MAX) {
         sim->dropped_queue++;
@@ -102,9 +122,10 @@ void host_send(struct host *host, const struct endpoint *to, const uint8_t *data
         packet->from = from;
         packet->from_host = host->index;
         packet->to = target->index;
+        packet->port = to->port;
         packet->size = (uint32_t)size;
         memcpy(packet->data, data, size);
-        launch(host, packet, at_us, to->port);
+        launch(host, packet, at_us);
     }
 }
 
@@ -116,6 +137,9 @@ void datagram_arrives(struct sim *sim, const struct event *event)
     if (host->is_up && !is_cut && host->engine->datagram != NULL) {
         sim_trace(sim, event, packet->data, packet->size);
         host->bytes_received += packet->size + HEADERS_SIZE;
+        if (host->habit == HABIT_NEXT_PORT)
+            claim_entry(host, &packet->from)->mapped_until_us =
+                host_admits(host, packet->port) ? sim->now_us + NAT_LIFETIME_US : 0;
         host->engine->datagram(host->context, &packet->from, packet->data, packet->size,
                                sim_now(host));
         host_wake(host);

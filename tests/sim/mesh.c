@@ -80,6 +80,8 @@ static void add_and_start(struct mesh *mesh)
     bool is_seed = mesh->count < SWARM_SEEDS;
     if (!is_seed && random_chance(&sim->random, mesh->nat_permille))
         options.nat = (enum nat)(1 + random_below(&sim->random, 3));
+    if (options.nat == NAT_PORT_RESTRICTED)
+        options.habit = (enum router_habit)(mesh->count % HABITS_COUNT);
     struct mesh_node *node = mesh_add(mesh, &options);
     node->chain.is_hole = !is_seed && random_chance(&sim->random, mesh->holes_permille);
     node->swarm_node->is_hostile = node->chain.is_hole;

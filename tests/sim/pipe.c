@@ -55,6 +55,8 @@ struct pipe {
     struct host *hosts[2];
     uint32_t streams[2];
     bool is_open[2];
+    uint16_t port;      // the dialled one
+    bool is_punch;      // its SYN has the caller's listening port, and is still unanswered
     bool is_up;         // the connection was accepted
     struct way ways[2]; // indexed by the sending side
 };
@@ -239,7 +241,8 @@ size_t host_write(struct host *host, uint32_t stream, const uint8_t *data, size_
     return way->unsent_size;
 }
 
-void host_connect(struct host *host, uint32_t stream, const struct endpoint *to)
+void host_connect(struct host *host, uint32_t stream, const struct endpoint *to,
+                  bool is_from_listener)
 {
     struct sim *sim = host->sim;
     struct host *target = sim_find(sim, to);
@@ -255,8 +258,10 @@ void host_connect(struct host *host, uint32_t stream, const struct endpoint *to)
         way->window = WINDOW_MIN;
     }
     open_end(pipe, 0, stream);
-    bool is_reachable = target != NULL && target->nat == NAT_NONE && target != host;
-    if (is_reachable)
+    pipe->port = to->port;
+    pipe->is_punch = is_from_listener && host->nat != NAT_SYMMETRIC;
+    if (target != NULL && target != host &&
+        (host_admits(target, to->port) || pipe->is_punch || habit_traits(target->habit)->resets))
         push(pipe, EVENT_SYN, 1, sim->now_us + path_us(sim, host, target));
     else
         push(pipe, EVENT_FIN, 0, sim->now_us + SIM_SYN_WAIT_US);
@@ -297,6 +302,33 @@ void pipes_stop(struct host *host, bool is_silent)
     }
 }
 
+static bool is_between_listeners(const struct pipe *pipe)
+{
+    return pipe->is_punch && pipe->port == pipe->hosts[1]->endpoint.port;
+}
+
+// Simultaneous open: a dial in the other direction becomes the second end of this pipe.
+static bool join_opposite(struct pipe *pipe)
+{
+    struct host *host = pipe->hosts[1];
+    for (size_t i = 0; i < host->streams_count && is_between_listeners(pipe); i++) {
+        const struct host_stream other = host->streams[i];
+        if (!is_between_listeners(other.pipe) || other.pipe->hosts[1] != pipe->hosts[0])
+            continue;
+        int64_t back_us = host->sim->now_us + path_us(host->sim, host, pipe->hosts[0]);
+        close_end(other.pipe, 0);
+        open_end(pipe, 1, other.number);
+        pipe->is_punch = false;
+        pipe->is_up = true;
+        pipe->ways[1].arrival_us = back_us + 1;
+        push(pipe, EVENT_CONNECTED, 0, back_us);
+        host->engine->connected(host->context, other.number, sim_now(host));
+        host_wake(host);
+        return true;
+    }
+    return false;
+}
+
 static void arrive_syn(struct pipe *pipe)
 {
     struct host *host = pipe->hosts[1];
@@ -306,8 +338,20 @@ static void arrive_syn(struct pipe *pipe)
         push(pipe, EVENT_FIN, 0, sim->now_us + SIM_SYN_WAIT_US);
         return;
     }
-    // The caller appears with a random port of its system.
+    if (pipe->is_punch && (!pipe->is_open[0] || join_opposite(pipe)))
+        return;
+    if (!host_admits(host, pipe->port)) {
+        bool resets = habit_traits(host->habit)->resets;
+        pipe->is_punch &= !resets;
+        push(pipe, EVENT_FIN, 0,
+             sim->now_us + (resets ? path_us(sim, host, from) : SIM_SYN_WAIT_US));
+        return;
+    }
+    // An ordinary dial comes from a random port of the caller's system.
     struct endpoint seen = {from->endpoint.address, (uint16_t)(32768 + pipe->streams[0] % 28000)};
+    if (pipe->is_punch)
+        seen = from->endpoint;
+    pipe->is_punch = false;
     uint32_t number = host->engine->accepted(host->context, &seen, sim_now(host));
     int64_t back_us = sim->now_us + path_us(sim, host, from);
     pipe->is_up = number != 0;

@@ -44,6 +44,7 @@ const struct scenario scenarios[] = {
      scenario_retarget},
     {"strangers", "nodes without seeds meet in a mainline DHT with liars; 70 % are unreachable",
      200, 20, scenario_strangers},
+    {"routers", "two homes meet by rendezvous, for each pair of routers", 2, 2, scenario_routers},
     {"decade", "ten years with outages, retargets and halvings", 3, 3, scenario_decade},
     {"search", "the seed draws a pool, honest events and faulty peers", 10, 0, scenario_search},
     {"search-short", "the same for two seeds with short runs", 10, 10, scenario_search_short},

@@ -47,6 +47,7 @@ void scenario_join(const struct scenario_run *run);
 void scenario_record_get(const struct scenario_run *run);
 void scenario_broadcast(const struct scenario_run *run);
 void scenario_black_holes(const struct scenario_run *run);
+void scenario_routers(const struct scenario_run *run);
 void scenario_nat(const struct scenario_run *run);
 void scenario_block(const struct scenario_run *run);
 void scenario_flood(const struct scenario_run *run);

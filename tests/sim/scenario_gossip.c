@@ -59,7 +59,7 @@ static void report_reachable(const struct mesh *mesh, struct report *report)
         const struct swarm_node *node = mesh->nodes[i]->swarm_node;
         struct network_stats stats;
         network_stats(node->network, &stats);
-        bool is_open = node->host->nat == NAT_NONE;
+        bool is_open = host_is_reachable(node->host);
         open += is_open;
         open_known += is_open && stats.is_reachable;
         closed += !is_open;

@@ -24,22 +24,22 @@ struct seed {
 
 // Seeds that have found a fault.
 static const struct seed kept_seeds[] = {
-    {54, NULL},                 // relaying a burst of shares made honest nodes ban each other
-    {7, "0,6,7"},               // cheap grains with small ids took the places of honest ones
-    {5, NULL},                  // an altered old body_root made a newcomer ban honest peers
-    {32, NULL},                 // shares without bodies kept a node from catching up
-    {40, "0,4,5,6,7"},          // an altered body_root, with no fault that aims at trusted shares
-    {24, NULL},                 // a burst of cheap shares made honest nodes ban each other
-    {143, NULL},                // cheap links filled the disk
-    {142, "0,1,2"},             // a grain on link 0 had a header that a newcomer had freed
+    {54, "habits"},             // relaying a burst of shares made honest nodes ban each other
+    {7, "0,6,7,habits"},        // cheap grains with small ids took the places of honest ones
+    {5, "habits"},              // an altered old body_root made a newcomer ban honest peers
+    {32, "habits"},             // shares without bodies kept a node from catching up
+    {40, "0,4,5,6,7,habits"},   // an altered body_root, with no fault that aims at trusted shares
+    {24, "habits"},             // a burst of cheap shares made honest nodes ban each other
+    {143, "habits"},            // cheap links filled the disk
+    {142, "0,1,2,habits"},      // a grain on link 0 had a header that a newcomer had freed
     {SURGE_SEED, SURGE_EXCEPT}, // a large pool woke, and honest nodes banned each other
-    {5, "0,8,9,10"},            // a long side branch split the pool
-    {1, "0,6,7"},               // a false `oldest` made a node fetch the whole chain again
-    {13, "0"},                  // false claims of work made a node write the pool's own skeletons
-    {205, "8"},                 // the own chain, sent as a proof, was hashed again
-    {102, NULL},                // a proof that was too short barred the true tip for a minute
-    {40, "4,5,6,7"},            // two tips stayed tied, as each credited dropped cheap shares
-    {500014, NULL},             // after a partition, one faulty peer caused a start from the base
+    {5, "0,8,9,10,habits"},     // a long side branch split the pool
+    {1, "0,6,7,habits"},        // a false `oldest` made a node fetch the whole chain again
+    {13, "0,habits"},           // false claims of work made a node write the pool's own skeletons
+    {205, "8,habits"},          // the own chain, sent as a proof, was hashed again
+    {102, "habits"},            // a proof that was too short barred the true tip for a minute
+    {40, "4,5,6,7,habits"},     // two tips stayed tied, as each credited dropped cheap shares
+    {500014, "habits"},         // after a partition, one faulty peer caused a start from the base
 };
 
 struct search_node *search_node_of(struct search *search, const struct full_node *full)
@@ -121,6 +121,8 @@ void scenario_search(const struct scenario_run *run)
     struct search *search = memory_new(1, sizeof *search);
     search->run = run;
     plan_draw(&search->plan, run->seed, run->pool, run->fast);
+    if (!scenario_is_listed("habits", run->except) && !is_admitted_surge(run))
+        plan_draw_habits(&search->plan, run->seed);
     search_begin(search);
     while (search->now_ms < 1000 * PLAN_END_S)
         step(search);

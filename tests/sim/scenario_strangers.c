@@ -6,7 +6,7 @@
 // in the hour after the period. So the pool is small at first and may split, and announcements and
 // saved peers get stale. A week of all nodes would also take ten times as long to simulate.
 //
-// 70 % are behind routers that pass no stream. A quarter of the DHT's nodes are dead, and a tenth
+// 70 % are behind closed routers. A quarter of the DHT's nodes are dead, and a tenth
 // lie. Its spies agree on 16 false addresses; with 32 they could take all knocks of a round.
 #include <stdlib.h>
 #include "node/base/memory.h"
@@ -128,8 +128,7 @@ static void come_back(void *node)
     full_node_start(node);
 }
 
-// Seven of ten are behind routers that pass no stream, not even between two nodes that dial each
-// other. The others have to find out that they are reachable.
+// Seven of ten are behind closed routers. The others have to find out that they are reachable.
 static void add_stranger(struct strangers *all, int64_t period_us)
 {
     static const enum nat routers[] = {NAT_FULL_CONE, NAT_PORT_RESTRICTED, NAT_SYMMETRIC};

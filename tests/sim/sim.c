@@ -117,12 +117,30 @@ static void grow(struct sim *sim)
         index_host(sim, sim->hosts[i]);
 }
 
+struct endpoint host_outside(const struct host *host)
+{
+    struct endpoint outside = host->endpoint;
+    outside.port += habit_traits(host->habit)->port_offset;
+    return outside;
+}
+
+bool host_is_reachable(const struct host *host)
+{
+    return host->habit == HABIT_OPEN ? host->nat == NAT_NONE : habit_is_reachable(host->habit);
+}
+
+bool host_admits(const struct host *host, uint16_t port)
+{
+    return host_is_reachable(host) && port == host_outside(host).port;
+}
+
 static bool is_at(const struct host *host, const struct endpoint *endpoint)
 {
     // All ports of a symmetric NAT belong to the host behind it.
     bool is_any_port = host->nat == NAT_SYMMETRIC;
     return ip_equal(&host->endpoint.address, &endpoint->address) &&
-           (is_any_port || host->endpoint.port == endpoint->port);
+           (is_any_port || host->endpoint.port == endpoint->port ||
+            host_outside(host).port == endpoint->port);
 }
 
 struct host *sim_find(const struct sim *sim, const struct endpoint *endpoint)
@@ -169,6 +187,9 @@ struct host *sim_add_host(struct sim *sim, const struct host_options *options)
     host->endpoint.address = has_address ? options->address : address_of(host->index);
     host->endpoint.port = options->port == 0 ? SIM_PORT : options->port;
     host->nat = options->nat;
+    host->habit = options->habit;
+    if (host->habit != HABIT_OPEN)
+        host->nat = host->habit == HABIT_CARRIER ? NAT_SYMMETRIC : NAT_PORT_RESTRICTED;
     host->clock_error_ms = options->clock_error_ms;
     host->tick_us = INT64_MAX;
     random_init(&host->random, sim->options.seed, SIM_STREAMS + 1 + host->index);

@@ -16,6 +16,7 @@
 #include "tests/sim/events.h"
 #include "tests/sim/geography.h"
 #include "tests/sim/random.h"
+#include "tests/sim/router_habit.h"
 
 #define SIM_PORT        8400
 #define SIM_START_SECS  1700000000
@@ -28,7 +29,8 @@ struct pipe;
 
 // Reachability of a host. A full cone accepts datagrams once the host has sent any; a
 // port-restricted one only from endpoints the host has sent to; a symmetric one also shows every
-// peer another port. Only NAT_NONE accepts streams.
+// peer another port. A stream passes a NAT only at a mapping, or by a punch between two hosts that
+// keep their ports.
 enum nat { NAT_NONE, NAT_FULL_CONE, NAT_PORT_RESTRICTED, NAT_SYMMETRIC };
 
 // Interface between the simulation and an engine. Functions that are never needed may be NULL. The
@@ -65,6 +67,7 @@ struct host_stream {
 struct nat_entry {
     struct endpoint to;
     int64_t sent_us;
+    int64_t mapped_until_us; // it uses the mapped port, so answers leave from there
 };
 
 struct host {
@@ -73,6 +76,7 @@ struct host {
     struct endpoint endpoint; // as seen by others
     struct place place;
     enum nat nat;
+    enum router_habit habit;
     unsigned partition;     // hosts of different partitions cannot reach each other
     int64_t clock_error_ms; // of the wall clock
     unsigned life;          // number of starts
@@ -130,13 +134,18 @@ void sim_free(struct sim *sim);
 
 struct host_options {
     enum nat nat;
-    struct ip address; // no family: an address in a /16 of its own
-    uint16_t port;     // 0: SIM_PORT
+    enum router_habit habit; // any but HABIT_OPEN replaces `nat`
+    struct ip address;       // no family: an address in a /16 of its own
+    uint16_t port;           // 0: SIM_PORT
     int64_t clock_error_ms;
 };
 struct host *sim_add_host(struct sim *sim, const struct host_options *options);
 // The host at this endpoint, or NULL.
 struct host *sim_find(const struct sim *sim, const struct endpoint *endpoint);
+// Its address with the mapped port, or else with the listening one.
+struct endpoint host_outside(const struct host *host);
+// Whether unsolicited streams to that endpoint arrive.
+bool host_is_reachable(const struct host *host);
 
 struct now sim_now(const struct host *host);
 // Handles all events up to this time.
@@ -159,7 +168,8 @@ int64_t host_work(struct host *host, int64_t us);
 
 // Output of engines.
 void host_send(struct host *host, const struct endpoint *to, const uint8_t *data, size_t size);
-void host_connect(struct host *host, uint32_t stream, const struct endpoint *to);
+void host_connect(struct host *host, uint32_t stream, const struct endpoint *to,
+                  bool is_from_listener);
 // Returns the number of bytes waiting for the stream's window.
 size_t host_write(struct host *host, uint32_t stream, const uint8_t *data, size_t size);
 void host_close(struct host *host, uint32_t stream, bool is_graceful);

@@ -8,10 +8,13 @@ struct packet {
     struct endpoint from; // as the receiver sees it
     uint32_t from_host;
     uint32_t to;
+    uint16_t port; // to which it was sent
     uint32_t size;
     uint8_t data[];
 };
 
+// Whether an unsolicited packet for this port arrives.
+bool host_admits(const struct host *host, uint16_t port);
 // When the host's up-link will have sent these bytes; INT64_MAX if its queue is longer than
 // `queue_us`.
 int64_t uplink_send(struct host *host, size_t size, int64_t queue_us);

@@ -7,6 +7,7 @@
 #define SAVED_MAX      (1u << 20)
 #define SEEN_MAX       1024 // shares; the node remembers more
 #define RECORDS_MAX    64
+#define UPNP_US        2000000
 #define RESOLVE_US     100000
 
 static void *or_abort(void *memory)
@@ -85,12 +86,18 @@ static void resolve(void *context, struct now now)
     host_at(node->host, node->swarm->sim->now_us + RESOLVE_US, add_bootstrap, node);
 }
 
+static void report_mapping(void *context)
+{
+    const struct swarm_node *node = context;
+    const struct endpoint outside = host_outside(node->host);
+    network_set_mapping(node->network, &outside, sim_now(node->host));
+}
+
 static void connect_to(void *context, uint32_t stream, const struct endpoint *to,
                        bool is_from_listener)
 {
     const struct swarm_node *node = context;
-    (void)is_from_listener;
-    host_connect(node->host, stream, to);
+    host_connect(node->host, stream, to, is_from_listener);
 }
 
 static size_t write_to(void *context, uint32_t stream, const uint8_t *data, size_t size)
@@ -178,10 +185,11 @@ static void note_clock(void *context, int64_t ahead_ms, struct now now)
 static void note_address(void *context, const struct endpoint *endpoint, bool is_reachable,
                          struct now now)
 {
-    (void)context;
-    (void)endpoint;
-    (void)is_reachable;
+    const struct swarm_node *node = context;
+    const struct endpoint outside = host_outside(node->host);
     (void)now;
+    node->swarm->false_addresses +=
+        is_reachable && !(host_is_reachable(node->host) && endpoint_equal(endpoint, &outside));
 }
 
 static void note_block(void *context, const struct hash256 *id, const struct chain_block *block)
@@ -304,7 +312,7 @@ void swarm_node_start(struct swarm_node *node)
         const struct swarm_node *seed = node->seed == NULL ? swarm->nodes[i] : node->seed;
         if (seed != node && (node->seed == NULL || i == 0))
             seeds[config.seeds_count++] =
-                (struct network_seed){seed->host->endpoint, seed->identity.dht_key};
+                (struct network_seed){host_outside(seed->host), seed->identity.dht_key};
     }
     if (node->host->nat == NAT_NONE && !node->is_learning)
         config.public_ipv4 = node->host->endpoint;
@@ -313,6 +321,8 @@ void swarm_node_start(struct swarm_node *node)
     node->peers = 0;
     node->network = or_abort(network_new(&node->host->env, &config, sim_now(node->host)));
     host_start(node->host, &engine, node);
+    if (habit_traits(node->host->habit)->maps)
+        host_at(node->host, swarm->sim->now_us + UPNP_US, report_mapping, node);
 }
 
 void swarm_node_stop(struct swarm_node *node, enum host_stop how)

@@ -47,6 +47,7 @@ struct swarm {
     const struct endpoint *bootstrap; // of the mainline DHT; NULL: no rendezvous
     size_t bootstrap_count;
     uint64_t private_datagrams; // sent to addresses that are not public
+    uint64_t false_addresses;   // how often a node has called an address reachable that is not
     // As in a built-in pool: there is no first node, and a node without peers is not synced. Nodes
     // also remember as many shares as a real one.
     bool is_built_in;

@@ -315,6 +315,8 @@ void checks_report(struct search *search)
     report_at_most(report, "bans between honest nodes", (double)search->honest_bans, each, 0);
     report_at_most(report, "honest nodes that end on another tip", (double)count_other_tips(search),
                    each, 0);
+    report_at_most(report, "addresses wrongly called reachable",
+                   (double)search->net->swarm.false_addresses, each, 0);
     report_joins(search);
     report_pay(search);
     if (search->plan.fast != FAST_NEVER)

@@ -20,8 +20,7 @@ static void add_nodes(struct search *search)
 {
     for (size_t i = 0; i < search->plan.nodes_count; i++) {
         const struct plan_node *plan = &search->plan.nodes[i];
-        const struct host_options options = {.nat = plan->is_behind_router ? NAT_PORT_RESTRICTED
-                                                                           : NAT_NONE,
+        const struct host_options options = {.habit = plan->habit,
                                              .clock_error_ms = plan->clock_error_ms};
         struct search_node *node = &search->nodes[i];
         *node = (struct search_node){.search = search, .plan = plan, .index = i, .joining_ms = -1};

@@ -8,15 +8,16 @@
 #include "tests/sim/random.h"
 #include "tests/sim/search/alter.h"
 
-#define PLAN_STREAM 0 // the simulation and its hosts have the following ones
-#define CONNECTED_S (PLAN_END_S - 3600)
-#define LAST_JOIN_S (PLAN_END_S - 1200)
-#define STREAM_S    2700
-#define LATEST_S    2400 // four half-lives: a later link makes the next target no easier
-#define TYPE(name)  (1u << (PEER_##name - PEER_HELLO))
-#define ANSWERS     (TYPE(LINKS) | TYPE(HEADERS) | TYPE(BODIES) | TYPE(SHARES) | TYPE(LOOSE))
-#define PUSHES      (TYPE(SHARE) | TYPE(LINK))
-#define COUNT(list) (sizeof(list) / sizeof((list)[0]))
+#define PLAN_STREAM   0 // the simulation and its hosts have the following ones
+#define HABITS_STREAM UINT64_MAX
+#define CONNECTED_S   (PLAN_END_S - 3600)
+#define LAST_JOIN_S   (PLAN_END_S - 1200)
+#define STREAM_S      2700
+#define LATEST_S      2400 // four half-lives: a later link makes the next target no easier
+#define TYPE(name)    (1u << (PEER_##name - PEER_HELLO))
+#define ANSWERS       (TYPE(LINKS) | TYPE(HEADERS) | TYPE(BODIES) | TYPE(SHARES) | TYPE(LOOSE))
+#define PUSHES        (TYPE(SHARE) | TYPE(LINK))
+#define COUNT(list)   (sizeof(list) / sizeof((list)[0]))
 
 struct draw {
     struct plan *plan;
@@ -131,7 +132,7 @@ static void add_nodes(struct draw *draw, enum plan_role role, size_t count)
         if (role == ROLE_FAULTY || role == ROLE_CONTROL)
             continue;
         node->part = role == ROLE_MEMBER ? spread(draw, 1, 6) : spread(draw, 0.3, 2);
-        node->is_behind_router = plan->nodes_count > 3 && chance(draw, 25);
+        node->habit = plan->nodes_count > 3 && chance(draw, 25) ? HABIT_SILENT : HABIT_OPEN;
     }
 }
 
@@ -478,4 +479,14 @@ void plan_draw(struct plan *plan, uint64_t seed, const char *pool, enum plan_fas
     draw_events(&draw);
     draw_faults(&draw);
     draw_fast_blocks(&draw);
+}
+
+void plan_draw_habits(struct plan *plan, uint64_t seed)
+{
+    struct random random;
+    random_init(&random, seed, HABITS_STREAM);
+    for (struct plan_node *node = plan->nodes; node < plan->nodes + plan->nodes_count; node++) {
+        if (node->role != ROLE_FAULTY && node->role != ROLE_CONTROL)
+            node->habit = habit_select(habit_is_reachable(node->habit), random_u64(&random));
+    }
 }

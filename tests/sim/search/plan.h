@@ -13,6 +13,7 @@
 #include <stdint.h>
 #include <stdio.h>
 #include "dht/gossip/peer_message.h"
+#include "tests/sim/router_habit.h"
 
 #define PLAN_NODES_MAX  16
 #define PLAN_EVENTS_MAX 24
@@ -36,7 +37,7 @@ enum plan_role {
 struct plan_node {
     enum plan_role role;
     double part; // of the honest hashrate
-    bool is_behind_router;
+    enum router_habit habit;
     int64_t clock_error_ms;
 };
 
@@ -176,6 +177,8 @@ const char *plan_fast_name(enum plan_fast fast);
 enum plan_fast plan_fast_by_name(const char *name);
 // pool: NULL lets the seed draw it. With fast blocks it is always PLAN_CASH_POOL.
 void plan_draw(struct plan *plan, uint64_t seed, const char *pool, enum plan_fast fast);
+// Gives honest miners other routers than open and silent ones. The same nodes stay reachable.
+void plan_draw_habits(struct plan *plan, uint64_t seed);
 void plan_print(const struct plan *plan, FILE *out);
 
 #endif

@@ -143,7 +143,7 @@ void plan_print(const struct plan *plan, FILE *out)
             fprintf(out, ", %.1f %% of the honest hashrate", 100 * node->part);
         if (node->role == ROLE_SLEEPER)
             fprintf(out, ", missed %u quiet levels", plan->sleeper_levels);
-        fprintf(out, "%s\n", node->is_behind_router ? ", behind a router" : "");
+        fprintf(out, ", %s\n", habit_traits(node->habit)->name);
     }
     for (int64_t second = 0; second <= PLAN_END_S; second++) {
         for (size_t i = 0; i < plan->events_count; i++) {
