@@ -39,15 +39,18 @@ static void update_allowed(struct site_sources *own, const struct stage *stage,
         is_allowed = false;
     } else if (spell_is_recent(&doubt->may_be_connected, DELAY_PEER_SILENT)) {
         is_allowed = true;
+        doubt->is_waiting = false;
         doubt->level = highest_level(stage);
         doubt->unproven_ms = stage_now(stage);
-    } else if (!spell_has_lasted(&own->coins[COIN_OWN].is_current, DELAY_DAEMON_SILENT) ||
-               levels_above(level_of(daemon), doubt->level) <= 0 ||
-               stage_has_found(stage, NULL, stage_tip(daemon))) {
+    } else if (!doubt->is_waiting &&
+               (!spell_has_lasted(&own->coins[COIN_OWN].is_current, DELAY_DAEMON_SILENT) ||
+                levels_above(level_of(daemon), doubt->level) <= 0 ||
+                stage_has_found(stage, NULL, stage_tip(daemon)))) {
         doubt->unproven_ms = stage_now(stage);
     } else {
         int64_t outage_ms = OUTAGE_SPACINGS * SECOND * shoal_pool(site->node)->chain->spacing;
         int64_t waited_ms = stage_now(stage) - doubt->unproven_ms;
+        doubt->is_waiting = waited_ms >= DELAY_LOOK;
         is_allowed &= waited_ms <= DELAY_PEERS_RETURN + DELAY_LOOK &&
                       spell_has_lasted(&doubt->is_allowed, outage_ms + waited_ms - DELAY_LOOK);
     }

@@ -13,6 +13,7 @@ struct site_doubt {
     struct spell is_allowed;
     struct level level;  // the highest that the node may have had when it lost its last peer
     int64_t unproven_ms; // when it may last have lacked a new level
+    bool is_waiting;     // it has had a new level, and only waits for its peers
     bool is_armed;       // the loss of its peers must begin a doubt
     struct spell is_due;
     const struct block_entry *tip; // of its daemon
