@@ -39,7 +39,7 @@ set(SLOW_TESTS dht_test dht_mend_test dht_network_mend_test dht_gossip_mesh_test
   world_search_devices_9 world_search_devices_11 world_search_failing world_search_rest
   world_search_doubled_bar world_search_lone_loss world_search_missed_shares
   world_search_117 world_search_fast world_cash_crossing world_two_coins world_firmware
-  world_old_pool world_doubt world_search_punched_lender)
+  world_old_pool world_doubt world_reach world_search_punched_lender)
 
 add_custom_target(unit_tests)
 foreach(speed short long slow)

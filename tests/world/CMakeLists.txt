@@ -83,7 +83,8 @@ set_source_files_properties(scenes/sharechain/pool_change_test.c actors/machine_
 # - ledger_repair.c: a repair reads no block again (read_again)
 
 # The kept seeds, each with the fault that it finds. `tests/run --all` runs 1 to 1000.
-set(by_seed 7e0000000000000000) # cuts rendezvous, delay, clock, majority, retarget and outage
+set(no_habits 800000000000000000) # cuts the habits of routers
+set(by_seed fe0000000000000000) # also rendezvous, delay, clock, majority, retarget and outage
 set(seeds
   5   # A failed dogecoind keeps miners from a working fall-back pool.
   30  # Miners stay on the tip of a daemon that gets no blocks.
@@ -98,7 +99,7 @@ set(seeds_with_move
   117 # A backup on a full disk lacks the newest shares.
 )
 foreach(seed IN LISTS seeds seeds_with_move)
-  set(cuts 7ee000000000000000) # also the three events of a move
+  set(cuts fee000000000000000) # also the three events of a move
   if(seed IN_LIST seeds_with_move)
     set(cuts ${by_seed})
   endif()
@@ -120,28 +121,31 @@ set(short_seeds
   500050  # The judge expects old_tips to end with a wrong clock, although blocks still come late.
   9420463 # The judge expects a short bar for a stranger that is named while it withholds a block.
 )
-set(short_cuts 7ea03ffbec00024620 7e005ebb5c64000008 7e0000d3ee40000068 5e00002dc040020268
-  7bfffffffe00000000 402003c5de02080014 70001bfffe60024628 60001cb9ee820a0224 50000000002202022c
-  60207ff37e40024400)
+set(short_cuts fea03ffbec00024620 fe005ebb5c64000008 fe0000d3ee40000068 de00002dc040020268
+  fbfffffffe00000000 c02003c5de02080014 f0001bfffe60024628 e0001cb9ee820a0224 d0000000002202022c
+  e0207ff37e40024400)
 foreach(seed cuts IN ZIP_LISTS short_seeds short_cuts)
   add_test(NAME world_search_${seed} COMMAND world_search --seed ${seed} --cuts ${cuts})
   shoal_label_test(world_search_${seed} world_search)
 endforeach()
 
 # The largest member of a club loses its internet line for 23 minutes.
-add_test(NAME world_search_outage COMMAND world_search --seed 30 --cuts 2ffffffffe00000000)
+add_test(NAME world_search_outage COMMAND world_search --seed 30 --cuts affffffffe00000000)
 shoal_label_test(world_search_outage world_search)
 
 # A lender that was silent in an outage later spoils a block, and is barred for twice the time.
-add_test(NAME world_search_doubled_bar COMMAND world_search --seed 10100031)
+add_test(NAME world_search_doubled_bar
+  COMMAND world_search --seed 10100031 --cuts ${no_habits})
 shoal_label_test(world_search_doubled_bar world_search)
 
 # A borrower has met its lender by a punch that counts as inbound, and must call it after its stop.
-add_test(NAME world_search_punched_lender COMMAND world_search --seed 10100203)
+add_test(NAME world_search_punched_lender
+  COMMAND world_search --seed 10100203 --cuts ${no_habits})
 shoal_label_test(world_search_punched_lender world_search)
 
 # A node that has never had a peer loses blocks. Its search for peers stays a step of the checklist.
-add_test(NAME world_search_lone_loss COMMAND world_search --seed 10100144)
+add_test(NAME world_search_lone_loss
+  COMMAND world_search --seed 10100144 --cuts ${no_habits})
 shoal_label_test(world_search_lone_loss world_search)
 
 # Blocks become fast in this story, and a daemon that expects them earlier finds a solo block.
@@ -155,7 +159,7 @@ set(device_seeds
   9  # A device that is refused after its login stays connected without work for ten minutes.
   11 # Rented hashrate gets too short an extranonce. A device is tried anyway.
 )
-set(device_cuts ${by_seed} 7e2000000000000000) # also a change of pool
+set(device_cuts ${by_seed} fe2000000000000000) # also a change of pool
 foreach(seed cuts IN ZIP_LISTS device_seeds device_cuts)
   add_test(NAME world_search_devices_${seed}
     COMMAND world_search --devices real --seed ${seed} --cuts ${cuts})
@@ -165,22 +169,22 @@ endforeach()
 
 # A device that rolls the whole extranonce of a fall-back pool reconnects, and repeats its work.
 add_test(NAME world_search_undivided
-  COMMAND world_search --devices real --seed 690146 --cuts 52183525bc2000003c)
+  COMMAND world_search --devices real --seed 690146 --cuts d2183525bc2000003c)
 shoal_label_test(world_search_undivided world_search)
 
 # A short outage covers a split's minute at this pool. The judge must not blame the figures.
 add_test(NAME world_search_missed_part
-  COMMAND world_search --devices real --seed 500012 --cuts 60b800308020000024)
+  COMMAND world_search --devices real --seed 500012 --cuts e0b800308020000024)
 shoal_label_test(world_search_missed_part world_search)
 
 # A resting node loses its Dogecoin work. That alert must not be blamed for the solo jobs.
-add_test(NAME world_search_rest COMMAND world_search --rest --seed 5 --cuts 400000000000000000)
+add_test(NAME world_search_rest COMMAND world_search --rest --seed 5 --cuts c00000000000000000)
 shoal_label_test(world_search_rest world_search)
 
 # A node forgets that it has sent away a device, which then stays off. The cuts also remove two
 # changes of pool, after which the judge would not expect a report.
 add_test(NAME world_search_failing
-  COMMAND world_search --devices failing --seed 8 --cuts 7e2000000400000000)
+  COMMAND world_search --devices failing --seed 8 --cuts fe2000000400000000)
 set_tests_properties(world_search_failing PROPERTIES COST 100)
 shoal_label_test(world_search_failing world_search)
 
@@ -191,14 +195,14 @@ function(add_store_story name store seed cuts)
   shoal_label_test(world_search_${name} world_search)
 endfunction()
 # A block that mostly pays a visitor stays a gap after an absence beyond pruning, or such a restore.
-add_store_story(long_absence outdated 3 7fe7fffffe00000018)
-add_store_story(old_backup outdated 1 7fe7fffffe00000018)
+add_store_story(long_absence outdated 3 ffe7fffffe00000018)
+add_store_story(old_backup outdated 1 ffe7fffffe00000018)
 # A repair loses payments without a gap, at a start or while the node runs.
-add_store_story(damage damaged 71 7fe1fffffe00000018)
-add_store_story(live_damage damaged 46 60081f7afe6002460c)
+add_store_story(damage damaged 71 ffe1fffffe00000018)
+add_store_story(live_damage damaged 46 e0081f7afe6002460c)
 # Neither the records of blocks nor the shares have the lost payments.
-add_store_story(read_again outdated 16 48200003fe62064200)
+add_store_story(read_again outdated 16 c8200003fe62064200)
 # A running node loses the id of its pool, and then changes the pool.
-add_store_story(lost_pool_id damaged 1048 430c0feefe20000024)
+add_store_story(lost_pool_id damaged 1048 c30c0feefe20000024)
 # The judge expects a node without a line to see the Dogecoin heights in its peers' shares.
-add_store_story(missed_shares damaged 10100262 0)
+add_store_story(missed_shares damaged 10100262 ${no_habits})

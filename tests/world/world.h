@@ -13,6 +13,7 @@
 #include <stdint.h>
 #include "node/base/env.h"
 #include "node/io/net/loop.h"
+#include "tests/sim/router_habit.h"
 #include "tests/support/assertions.h"
 
 #define SECOND INT64_C(1000)
@@ -94,6 +95,8 @@ const char *host_ip(const struct host *host);
 // Puts the host behind a router that drops unsolicited packets. A router that does not keep ports
 // gives each datagram flow and each connection another one.
 void host_add_router(struct host *host, bool keeps_ports);
+// Gives the host a router with this habit, or changes the habit. Flows and the mapping stay.
+void host_set_router(struct host *host, enum router_habit habit);
 // No datagram leaves or reaches the host.
 void host_block_udp(struct host *host);
 // No other host can open a connection to the host, as with a firewall on it.
@@ -102,6 +105,11 @@ void host_block_tcp(struct host *host, bool is_blocked);
 void host_forward_port(struct host *host, uint16_t port);
 // The router maps a port for a node with `upnp = 1`, unless the host is cut from all others.
 void host_offer_upnp(struct host *host);
+// UPnP reports this outside address instead of the host's. No packet is routed to it.
+void host_report_outside(struct host *host, const char *ip);
+// DHCP gives the host another address in its home. Its mapping still leads to the old one. Flows
+// and streams end as with host_reset_router.
+void host_change_lan_address(struct host *host);
 // The router forgets its flows and its mapping. The host's streams to other hosts stall for good.
 void host_reset_router(struct host *host);
 // Gives the host an address in another network. Its name resolves to the new address, and its port

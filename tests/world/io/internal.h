@@ -20,12 +20,16 @@
 struct router_flow {
     struct net_address remote;
     uint16_t inside, outside;
+    bool uses_mapping; // the last datagram came to the mapped port, so answers leave from there
     int64_t until_ms;
 };
 
 struct host_router {
     bool is_there, keeps_ports, blocks_udp, blocks_tcp, has_upnp;
-    uint16_t mapped_port; // by UPnP
+    enum router_habit habit;
+    struct ip reported;                   // see host_report_outside; no family: the host's address
+    unsigned lan_address, mapped_address; // the host's place in its home, and the mapping's target
+    uint16_t mapped_inside, mapped_outside; // by UPnP
     int64_t mapped_until_ms;
     size_t forwarded_count;
     uint16_t forwarded[ROUTER_FORWARDED_MAX];
@@ -162,8 +166,8 @@ void *binding_find(enum binding_kind kind, const struct host *host,
 void *binding_find_path(const char *path);
 
 // router.c
-// Whether an unsolicited packet for this port arrives.
-bool router_admits(const struct route *route, uint16_t port);
+// Whether an unsolicited packet for this port arrives. Changes *port to that of the host.
+bool router_admits(const struct route *route, uint16_t *port);
 // The source port that the receiver sees of a new connection, or of a datagram.
 uint16_t router_source_port(const struct route *route, uint16_t port);
 uint16_t router_send(const struct route *route, uint16_t port, const struct net_address *to);

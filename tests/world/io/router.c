@@ -11,6 +11,16 @@ void host_add_router(struct host *host, bool keeps_ports)
     host->router = (struct host_router){.is_there = true, .keeps_ports = keeps_ports};
 }
 
+void host_set_router(struct host *host, enum router_habit habit)
+{
+    struct host_router *router = &host->router;
+    router->habit = habit;
+    router->is_there = habit != HABIT_OPEN;
+    router->keeps_ports = habit != HABIT_CARRIER;
+    router->has_upnp = habit_traits(habit)->maps || habit == HABIT_CARRIER;
+    router->reported = (struct ip){.family = habit == HABIT_CARRIER ? IP_V4 : IP_NONE};
+}
+
 void host_block_udp(struct host *host)
 {
     host->router.blocks_udp = true;
@@ -30,6 +40,11 @@ void host_forward_port(struct host *host, uint16_t port)
 void host_offer_upnp(struct host *host)
 {
     host->router.has_upnp = true;
+}
+
+void host_report_outside(struct host *host, const char *ip)
+{
+    assert_true(ip_parse(ip, &host->router.reported));
 }
 
 static void break_flows(struct host *host)
@@ -52,15 +67,26 @@ void host_change_address(struct host *host)
     break_flows(host);
 }
 
-bool router_admits(const struct route *route, uint16_t port)
+void host_change_lan_address(struct host *host)
+{
+    host->router.lan_address++;
+    break_flows(host);
+}
+
+bool router_admits(const struct route *route, uint16_t *port)
 {
     const struct host_router *router = &route->to->router;
     for (size_t i = 0; i < router->forwarded_count; i++) {
-        if (router->forwarded[i] == port)
+        if (router->forwarded[i] == *port)
             return true;
     }
-    return !router->is_there || route->to == route->from ||
-           (router->mapped_port == port && router->mapped_until_ms > the_world->elapsed_ms);
+    if (!router->is_there || route->to == route->from)
+        return true;
+    if (router->mapped_outside != *port || router->mapped_until_ms <= the_world->elapsed_ms ||
+        router->mapped_address != router->lan_address || !habit_is_reachable(router->habit))
+        return false;
+    *port = router->mapped_inside;
+    return true;
 }
 
 uint16_t router_source_port(const struct route *route, uint16_t port)
@@ -75,36 +101,54 @@ static bool is_with(const struct router_flow *flow, const struct net_address *re
     return flow->until_ms > the_world->elapsed_ms && net_address_equal(&flow->remote, remote);
 }
 
+// Renews the flow, or replaces the oldest one by a new one without an outside port.
+static struct router_flow *use_flow(struct host_router *router, uint16_t inside,
+                                    const struct net_address *remote)
+{
+    struct router_flow *oldest = router->flows;
+    int64_t until_ms = the_world->elapsed_ms + FLOW_MS;
+    for (struct router_flow *flow = oldest; flow < router->flows + ROUTER_FLOWS_MAX; flow++) {
+        if (is_with(flow, remote) && flow->inside == inside) {
+            flow->until_ms = until_ms;
+            return flow;
+        }
+        if (flow->until_ms < oldest->until_ms)
+            oldest = flow;
+    }
+    *oldest = (struct router_flow){.remote = *remote, .inside = inside, .until_ms = until_ms};
+    return oldest;
+}
+
 uint16_t router_send(const struct route *route, uint16_t port, const struct net_address *to)
 {
-    struct router_flow *flows = route->from->router.flows, *flow = flows;
-    if (!route->from->router.is_there)
+    struct host_router *router = &route->from->router;
+    if (!router->is_there)
         return port;
-    for (size_t i = 0; i < ROUTER_FLOWS_MAX; i++) {
-        if (is_with(&flows[i], to) && flows[i].inside == port) {
-            flows[i].until_ms = the_world->elapsed_ms + FLOW_MS;
-            return flows[i].outside;
-        }
-        if (flows[i].until_ms < flow->until_ms)
-            flow = &flows[i];
-    }
-    *flow = (struct router_flow){.remote = *to,
-                                 .inside = port,
-                                 .outside = router_source_port(route, port),
-                                 .until_ms = the_world->elapsed_ms + FLOW_MS};
+    struct router_flow *flow = use_flow(router, port, to);
+    if (flow->uses_mapping)
+        return router->mapped_outside;
+    if (flow->outside == 0)
+        flow->outside = router_source_port(route, port);
     return flow->outside;
 }
 
 bool router_receive(const struct route *route, uint16_t *port)
 {
-    if (route->from->router.blocks_udp || route->to->router.blocks_udp)
+    struct host_router *router = &route->to->router;
+    uint16_t outside = *port;
+    if (route->from->router.blocks_udp || router->blocks_udp)
         return false;
-    for (size_t i = 0; i < ROUTER_FLOWS_MAX && route->to->router.is_there; i++) {
-        const struct router_flow *flow = &route->to->router.flows[i];
-        if (is_with(flow, &route->source) && flow->outside == *port) {
+    for (size_t i = 0; i < ROUTER_FLOWS_MAX && router->is_there; i++) {
+        struct router_flow *flow = &router->flows[i];
+        if (is_with(flow, &route->source) && flow->outside == outside) {
+            flow->uses_mapping = false;
             *port = flow->inside;
             return true;
         }
     }
-    return router_admits(route, *port);
+    if (!router_admits(route, port))
+        return false;
+    if (*port != outside)
+        use_flow(router, *port, &route->source)->uses_mapping = true;
+    return true;
 }

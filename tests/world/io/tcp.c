@@ -56,6 +56,7 @@ struct net_connection {
     uint16_t own_port; // as the peer sees it, if it dials from a listener; else 0
     const char *reason;
     size_t send_bytes_max;
+    int64_t dialed_ms;
     int64_t give_up_ms; // while dialing, or while the route is cut; otherwise 0
     bool is_paused, is_behind, was_closed_here;
     bool is_preferred;
@@ -300,19 +301,30 @@ static struct net_connection *find_opposite(const struct net_connection *connect
     return NULL;
 }
 
+// Runs when the answer to a SYN is due. That SYN has reached the other router one delay earlier.
 static void dial(struct net_connection *connection)
 {
     struct route route = route_to(connection->loop->host, &connection->peer);
     route.source.port = connection->own_port;
     struct net_connection *arrived = find_opposite(connection, &route);
-    if (!route_is_open(&route) || (route.to != route.from && route.to->router.blocks_tcp) ||
-        (arrived == NULL && !router_admits(&route, connection->peer.port))) {
+    if (!route_is_open(&route) || (route.to != route.from && route.to->router.blocks_tcp)) {
         wait_for_route(connection, DIAL_AGAIN_MS);
+        return;
+    }
+    struct net_address inside = connection->peer;
+    bool resets = habit_traits(route.to->router.habit)->resets;
+    if (resets && arrived != NULL && arrived->dialed_ms > the_world->elapsed_ms - route.delay_ms)
+        arrived = NULL;
+    if (arrived == NULL && !router_admits(&route, &inside.port)) {
+        if (resets)
+            end(connection, "connection refused", false);
+        else
+            wait_for_route(connection, DIAL_AGAIN_MS);
         return;
     }
     struct net_listener *listener = connection->path != NULL
                                         ? binding_find_path(connection->path)
-                                        : binding_find(BINDING_STREAM, route.to, &connection->peer);
+                                        : binding_find(BINDING_STREAM, route.to, &inside);
     if (listener == NULL && arrived == NULL) {
         end(connection, "connection refused", false);
         return;
@@ -372,6 +384,7 @@ struct net_connection *net_dial(struct net_loop *loop, const struct net_connect_
     struct net_connection *connection = connection_new(loop, options->send_bytes_max);
     connection->events = events;
     connection->context = context;
+    connection->dialed_ms = the_world->elapsed_ms;
     connection->give_up_ms = the_world->elapsed_ms +
                              (options->timeout_ms > 0 ? options->timeout_ms : NET_DIAL_TIMEOUT_MS);
     if (strncmp(options->host, "unix:", 5) == 0) {

@@ -73,6 +73,8 @@
 #define OUTAGE_SPACINGS    3
 // joining.md, "Open the peer port": by rendezvous, after a start or a new address
 #define DELAY_MEETING (6 * MINUTE)
+// p2p.md, "Own address"
+#define DELAY_ADDRESS_CHECK (32 * MINUTE) // until the next check, and for its four requests
 
 // architecture.md, "Durability"; the book of miners is put into the store once a minute
 #define DELAY_SAVE (90 * SECOND)

@@ -441,7 +441,7 @@ static void send_guests(struct stage *stage, struct site *site, const struct pla
         if (site->guests[i] == NULL) {
             const char *name = world_text(stage->world, "guest%zu", i);
             const struct rig_options options = {
-                .name = name, .host = name, .port = SHOAL_PEER_PORT};
+                .name = name, .host = name, .port = stage_outside_port(stage, site)};
             site->guests[i] = rig_new(site->node, &options);
         }
         if (!lasts(stage, event))

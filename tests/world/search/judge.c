@@ -3,6 +3,7 @@
 //   block that it has heard of, its number of payouts, and whether it has joined its pool.
 // - An outage cuts off one site, which has one node. Its owner and its receiver of notifications
 //   are on its LAN.
+// - At most one site is unreachable, so no story depends on a punch between two closed routers.
 // - Stories have no other partitions, proxies, second daemons, daemons that reject blocks,
 //   `upstream-url = pool` or earlier releases. Fall-back pools do not retarget, and a full disk
 //   affects only the store.
@@ -21,9 +22,9 @@
 #define DOUBLINGS_MAX 4
 
 static const struct judge_rule *const rules[] = {
-    &rule_needs,   &rule_work,    &rule_blocks, &rule_problems, &rule_figures,
-    &rule_tax,     &rule_backup,  &rule_news,   &rule_absence,  &rule_waste,
-    &rule_payouts, &rule_verdict, &rule_rest,   &rule_solo,     &rule_outage};
+    &rule_needs,  &rule_work, &rule_blocks,  &rule_problems, &rule_figures, &rule_tax,
+    &rule_backup, &rule_news, &rule_absence, &rule_waste,    &rule_payouts, &rule_verdict,
+    &rule_rest,   &rule_solo, &rule_outage,  &rule_reach};
 #define RULES_COUNT (sizeof(rules) / sizeof(rules[0]))
 
 struct judge *judge_new(const struct stage *stage, struct judge_verdict *verdict)

@@ -31,6 +31,11 @@ unsigned plan_coins(const struct plan *plan)
     return plan->coin == PLAN_LITECOIN ? 2 : 1;
 }
 
+enum router_habit plan_habit(const struct plan *plan, unsigned site)
+{
+    return habit_select(!plan->sites[site].is_closed, plan->sites[site].habit_number);
+}
+
 static void draw_site(struct seeded *rng, struct plan *plan, unsigned number, unsigned count)
 {
     static const unsigned fall_backs[] = {0, 0, 1, 1, 2}, splits[] = {0, 0, 0, 0, 50, 90, 100};
@@ -39,7 +44,7 @@ static void draw_site(struct seeded *rng, struct plan *plan, unsigned number, un
     struct plan_site *site = &plan->sites[number];
     struct plan_settings *settings = &site->settings;
     site->is_present = true;
-    site->has_router = number == 1 && chance(rng, 40);
+    site->is_closed = number == 1 && chance(rng, 40);
     settings->has_daemon[COIN_OWN] = number == 0 || chance(rng, 60);
     settings->has_daemon[COIN_AUX] =
         plan_coins(plan) == 2 && settings->has_daemon[COIN_OWN] && chance(rng, 65);
@@ -520,6 +525,8 @@ struct plan plan_draw(struct plan_origin origin)
     for (size_t i = 0; i < PLAN_FALL_BACKS; i++)
         draw_pool_habits(&rng, &plan.terms[i]);
     draw_outage(&rng, &plan, sites);
+    for (unsigned i = 0; i < sites; i++)
+        plan.sites[i].habit_number = below(&rng, UINT32_MAX);
     return plan;
 }
 

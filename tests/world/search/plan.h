@@ -77,9 +77,11 @@ struct plan_terms {
     bool pays_address;
 };
 
-// Site 0 is always present and reachable. It is the first node, and the only seed.
+// Site 0 is always present and reachable. It is the first node, and the only seed. Only site 1 may
+// be closed.
 struct plan_site {
-    bool is_present, has_router, has_name;
+    bool is_present, is_closed, has_name;
+    unsigned habit_number; // see plan_habit; 0: open, or closed silently
     struct plan_settings settings;
     struct plan_device devices[PLAN_DEVICES_MAX];
 };
@@ -152,6 +154,7 @@ struct plan {
 struct plan plan_draw(struct plan_origin origin);
 // 2 with merged mining, else 1.
 unsigned plan_coins(const struct plan *plan);
+enum router_habit plan_habit(const struct plan *plan, unsigned site);
 // When its last event ends, counted like `at_ms`.
 int64_t plan_end_ms(const struct plan *plan);
 

@@ -23,7 +23,8 @@ enum site_cut {
 #define FIRST_EVENT_CUT (FIRST_SITE_CUT + SITE_CUTS * PLAN_SITES_MAX)
 #define CUT_RENDEZVOUS  (FIRST_EVENT_CUT + PLAN_SLOT_ADDRESS + 1) // the further events follow it
 #define CUT_RETARGET    (FIRST_EVENT_CUT + PLAN_SLOT_LINE + 1)
-#define CUTS_COUNT      (FIRST_EVENT_CUT + PLAN_EVENTS_MAX + 2)
+#define CUT_HABITS      (FIRST_EVENT_CUT + PLAN_EVENTS_MAX + 2)
+#define CUTS_COUNT      (CUT_HABITS + 1)
 #define GROUP           4
 static_assert(CUTS_COUNT <= 128, "a set of cuts is one number");
 
@@ -55,7 +56,7 @@ static bool cut_site(struct plan *plan, unsigned number, enum site_cut cut)
     case CUT_DEVICE_2:
         return clear_flag(&site->devices[cut - CUT_DEVICE_1].is_present);
     case CUT_ROUTER:
-        return clear_flag(&site->has_router);
+        return clear_flag(&site->is_closed);
     case CUT_FALL_BACKS:
         site->settings.split_percent = 0;
         return clear_count(&site->settings.fall_backs);
@@ -72,8 +73,18 @@ static bool cut_site(struct plan *plan, unsigned number, enum site_cut cut)
     return false;
 }
 
+static bool cut_habits(struct plan *plan)
+{
+    bool was_set = false;
+    for (size_t i = 0; i < PLAN_SITES_MAX; i++)
+        was_set |= clear_count(&plan->sites[i].habit_number);
+    return was_set;
+}
+
 static bool apply_cut(struct plan *plan, unsigned cut)
 {
+    if (cut == CUT_HABITS)
+        return cut_habits(plan);
     if (cut == CUT_RENDEZVOUS)
         return clear_flag(&plan->has_rendezvous);
     if (cut == CUT_RETARGET)

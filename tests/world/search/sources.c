@@ -339,7 +339,7 @@ static void update_loan(struct sources *sources, const struct stage *stage, cons
         bool is_hidden = cheats && (coin == COIN_AUX || trick->way != CHEAT_FORKS);
         bool is_bad = daemon_deceives(lent) || (is_hidden && lent->is_current.is_on);
         // A stranger's transactions come only over a connection that the borrower has dialled.
-        bool is_reached = !stage->plan->sites[peer->number].has_router || !takes_any(stage, site);
+        bool is_reached = !stage->plan->sites[peer->number].is_closed || !takes_any(stage, site);
         struct lender_bar *bar = &own->bars[peer->number];
         bool is_late = block != NULL && is_spoiled_late(stage, lent, block, coin);
         // borrowing.md, "Found blocks": a lender is also barred if a cut kept the block from it.

@@ -126,6 +126,17 @@ void stage_apply_settings(const struct stage *stage, struct site *site)
         shoal_reload(site->node);
 }
 
+uint16_t stage_outside_port(const struct stage *stage, const struct site *site)
+{
+    return SHOAL_PEER_PORT + habit_traits(plan_habit(stage->plan, site->number))->port_offset;
+}
+
+const char *stage_endpoint(const struct stage *stage, const struct site *site)
+{
+    return world_text(stage->world, "%s:%d", host_ip(shoal_host(site->node)),
+                      stage_outside_port(stage, site));
+}
+
 void stage_write_setup(const struct stage *stage, const struct site *site)
 {
     struct error error;
@@ -136,8 +147,7 @@ void stage_write_setup(const struct stage *stage, const struct site *site)
     if (stage->plan->has_rendezvous)
         joining = world_text(world, "%s\nrendezvous = 1", site == first ? joining : "");
     else if (site != first)
-        joining = world_text(world, "seed = %s:%d/%s", host_ip(shoal_host(first->node)),
-                             SHOAL_PEER_PORT, first->seed_key);
+        joining = world_text(world, "seed = %s/%s", stage_endpoint(stage, first), first->seed_key);
     const char *text = world_text(world, "pool = %s.pool\n%s\n%s", data, joining,
                                   stage->plan->pool == PLAN_PRIVATE ? "secret = " SECRET "\n" : "");
     (void)mkdir(data, 0700); // it may exist
@@ -232,8 +242,9 @@ static void add_site(struct stage *stage, unsigned number)
     site->node = shoal_new(world, site->name, &stage->pool);
     site->cheat = cheat_new(site->node);
     site->inbox = inbox_new(world, world_text(world, "%s-phone", site->name));
-    if (stage->plan->sites[number].has_router)
-        host_add_router(shoal_host(site->node), true);
+    host_set_router(shoal_host(site->node), plan_habit(stage->plan, number));
+    if (stage->plan->sites[number].habit_number != 0)
+        shoal_configure(site->node, "upnp = 1");
     host_forward_port(shoal_host(site->node), SHOAL_HTTP_PORT); // for the owner
     for (enum coin coin = 0; coin < stage->coins; coin++) {
         site->daemons[coin] = add_daemon(stage, site->name, coin);
@@ -308,7 +319,7 @@ struct rig *stage_add_newcomer(struct stage *stage)
     assert_true(stage->newcomers_count < STAGE_NEWCOMERS_MAX);
     const struct rig_options options = {
         .name = world_text(stage->world, "newcomer%zu", stage->newcomers_count),
-        .port = SHOAL_PEER_PORT,
+        .port = stage_outside_port(stage, stage->sites),
         .protocol = RIG_V1,
         // Among plain devices, its links weigh as much as theirs.
         .password = stage->plan->has_real_devices
