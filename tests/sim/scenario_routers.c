@@ -4,6 +4,7 @@
 #include "tests/sim/mainline_net.h"
 
 #define DHT_NODES  100
+#define SAMPLE_MS  10000
 #define MEETING_MS (5 * MINUTE_MS)
 #define CHECKED_MS (40 * MINUTE_MS) // includes the second check of an address
 
@@ -11,7 +12,7 @@ static const struct unit each = {"", 0};
 
 struct pair_counts {
     unsigned late, wrong;
-    uint64_t false_addresses;
+    size_t false_claims;
 };
 
 static void run_pair(const struct scenario_run *run, const enum router_habit habits[2],
@@ -28,12 +29,14 @@ static void run_pair(const struct scenario_run *run, const enum router_habit hab
         sim_run_ms(sim, (int64_t)random_below(&sim->random, MINUTE_MS));
         full_node_start(node);
     }
-    sim_run_ms(sim, CHECKED_MS);
+    for (int64_t ms = 0; ms < CHECKED_MS; ms += SAMPLE_MS) {
+        sim_run_ms(sim, SAMPLE_MS);
+        counts->false_claims += swarm_count_false_claims(&net->swarm);
+    }
     const struct swarm_node *second = net->nodes[1]->swarm_node;
     int64_t met_ms = second->met_us < 0 ? -1000 : (second->met_us - second->started_us) / 1000;
     counts->late += met_ms > MEETING_MS;
     counts->wrong += (second->peers > 0) != habits_can_meet(habits[0], habits[1]);
-    counts->false_addresses += net->swarm.false_addresses;
     if (run->notes != NULL)
         fprintf(run->notes, "  %5lld s  %s; %s\n", (long long)met_ms / 1000,
                 habit_traits(habits[0])->name, habit_traits(habits[1])->name);
@@ -52,6 +55,6 @@ void scenario_routers(const struct scenario_run *run)
     }
     report_at_most(run->report, "pairs with an unexpected result", counts.wrong, each, 0);
     report_at_most(run->report, "pairs that need over five minutes", counts.late, each, 3);
-    report_at_most(run->report, "addresses wrongly called reachable",
-                   (double)counts.false_addresses, each, 0);
+    report_at_most(run->report, "false claims to be reachable", (double)counts.false_claims, each,
+                   0);
 }

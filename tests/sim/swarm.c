@@ -185,11 +185,10 @@ static void note_clock(void *context, int64_t ahead_ms, struct now now)
 static void note_address(void *context, const struct endpoint *endpoint, bool is_reachable,
                          struct now now)
 {
-    const struct swarm_node *node = context;
-    const struct endpoint outside = host_outside(node->host);
+    (void)context;
+    (void)endpoint;
+    (void)is_reachable;
     (void)now;
-    node->swarm->false_addresses +=
-        is_reachable && !(host_is_reachable(node->host) && endpoint_equal(endpoint, &outside));
 }
 
 static void note_block(void *context, const struct hash256 *id, const struct chain_block *block)
@@ -340,6 +339,22 @@ struct swarm_node *swarm_pick(struct swarm *swarm)
         if (node->network != NULL && !node->is_hostile)
             return node;
     }
+}
+
+size_t swarm_count_false_claims(const struct swarm *swarm)
+{
+    size_t count = 0;
+    for (size_t i = 0; i < swarm->count; i++) {
+        const struct swarm_node *node = swarm->nodes[i];
+        const struct endpoint outside = host_outside(node->host);
+        struct network_stats stats;
+        if (node->network == NULL)
+            continue;
+        network_stats(node->network, &stats);
+        bool is_wrong = stats.own_ipv4.port != 0 && !endpoint_equal(&stats.own_ipv4, &outside);
+        count += stats.is_reachable && (is_wrong || !host_is_reachable(node->host));
+    }
+    return count;
 }
 
 size_t swarm_count(const struct swarm *swarm, size_t peers)

@@ -47,7 +47,6 @@ struct swarm {
     const struct endpoint *bootstrap; // of the mainline DHT; NULL: no rendezvous
     size_t bootstrap_count;
     uint64_t private_datagrams; // sent to addresses that are not public
-    uint64_t false_addresses;   // how often a node has called an address reachable that is not
     // As in a built-in pool: there is no first node, and a node without peers is not synced. Nodes
     // also remember as many shares as a real one.
     bool is_built_in;
@@ -73,6 +72,8 @@ void swarm_node_start(struct swarm_node *node);
 void swarm_node_stop(struct swarm_node *node, enum host_stop how);
 // A random node that is up and honest.
 struct swarm_node *swarm_pick(struct swarm *swarm);
+// Number of nodes that call themselves reachable, but are not, or not at the published endpoint.
+size_t swarm_count_false_claims(const struct swarm *swarm);
 // Number of running honest nodes with at least this many peers.
 size_t swarm_count(const struct swarm *swarm, size_t peers);
 

@@ -152,6 +152,8 @@ void checks_watch_joins(struct search *search)
 
 void checks_each_second(struct search *search)
 {
+    if (search->now_ms % 10000 == 0)
+        search->false_claims += swarm_count_false_claims(&search->net->swarm);
     for (size_t i = 0; i < search->plan.nodes_count && is_measured(search); i++) {
         struct search_node *node = &search->nodes[i];
         double hashes = node->full->miner.hashrate;
@@ -315,8 +317,7 @@ void checks_report(struct search *search)
     report_at_most(report, "bans between honest nodes", (double)search->honest_bans, each, 0);
     report_at_most(report, "honest nodes that end on another tip", (double)count_other_tips(search),
                    each, 0);
-    report_at_most(report, "addresses wrongly called reachable",
-                   (double)search->net->swarm.false_addresses, each, 0);
+    report_at_most(report, "false claims to be reachable", (double)search->false_claims, each, 0);
     report_joins(search);
     report_pay(search);
     if (search->plan.fast != FAST_NEVER)

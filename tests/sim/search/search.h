@@ -125,6 +125,7 @@ struct search {
     double honest_bytes; // size of the honest miners' shares in a store
     double honest_us;    // time to receive, check and store them
     size_t honest_bans;
+    size_t false_claims; // sum of the samples of swarm_count_false_claims
 };
 
 static inline bool search_is_honest(const struct search_node *node)

@@ -10,9 +10,11 @@ static void check_site(struct judge *judge, const struct site *site)
     struct json_value own = json_get(shoal_ask(site->node, "dht"), "own");
     if (!truth_at(own, "is_reachable"))
         return;
-    const char *claimed = text_at(own, "ipv4");
+    // A node whose peers are all unreachable may not know its address.
+    const char *endpoint = stage_endpoint(stage, site);
+    const char *claimed = json_is_present(json_get(own, "ipv4")) ? text_at(own, "ipv4") : endpoint;
     if (stage->plan->sites[site->number].is_closed ||
-        (strcmp(claimed, stage_endpoint(stage, site)) != 0 &&
+        (strcmp(claimed, endpoint) != 0 &&
          !stage_has_new_address(stage, site, DELAY_ADDRESS_CHECK)))
         judge_fail(judge, "false address", "node %s calls %s reachable", site->name, claimed);
 }

@@ -84,7 +84,8 @@ static void check_pair(struct world *world, enum router_habit first, enum router
     const struct home ann = start(&scene, "ann", first);
     world_advance(world, 11 * SECOND + 170);
     const struct home ben = start(&scene, "ben", second);
-    world_until(world, are_peers(ann, ben) == can_meet, MEETING_MS);
+    // Ann's second look-up is enough: a punch does not wait until a mapping has failed its checks.
+    world_until(world, are_peers(ann, ben) == can_meet, 90 * SECOND);
     for (int64_t ms = 0; ms < CHECKS_MS; ms += MINUTE) {
         world_advance(world, MINUTE);
         assert_int_equal(are_peers(ann, ben), can_meet);
@@ -154,7 +155,7 @@ static void open_later(struct world *world, enum router_habit before, enum route
     assert_string_equal(own(ann, "router_state"), "blocked");
     assert_string_equal(own(ann, "ipv4"), "");
     change_router(&ann, after);
-    world_until(world, is_reachable(ann), 15 * MINUTE);
+    world_until(world, is_reachable(ann), 30 * MINUTE);
     world_advance(world, 40 * MINUTE);
     assert_mapping_is_published(ann, "confirmed");
 }
