@@ -33,7 +33,7 @@ const ROWS = [
 // The first home runs the earlier release.
 const MIXED_ROWS = [['silent', 'silent'], ['silent', 'resets'], ['resets', 'silent'],
                     ['silent', 'mapped'], ['mapped', 'silent'], ['carrier', 'mapped'],
-                    ['mapped', 'carrier'], ['firewall', 'silent']];
+                    ['mapped', 'carrier'], ['firewall', 'silent'], ['silent', 'firewall']];
 
 const reason = await enterInternet(import.meta.url);
 
