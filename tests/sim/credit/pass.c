@@ -28,6 +28,10 @@ static void fetch_share(struct fetch fetch, const struct hash256 *id)
     if (view.is_link ? find_entry_link(fetch.to, id) != NULL : sharechain_has_share(fetch.to, id))
         return;
     fetch_share(fetch, &view.anchor);
+    // Each grain would try the refused links again, and the time would grow exponentially.
+    if (find_entry_link(fetch.from, &view.anchor) != NULL &&
+        find_entry_link(fetch.to, &view.anchor) == NULL)
+        return;
     buffer_init(&share, SHARE_SIZE_MAX);
     buffer_init(&body, CHAIN_BODY_MAX);
     bool has_body = view.is_link &&
