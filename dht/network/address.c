@@ -40,6 +40,11 @@ static bool is_mapping_current(const struct own_address *own)
     return is_set(&own->mapped) && endpoint_equal(&own->current, &own->mapped);
 }
 
+static bool is_mapping_dropped(const struct own_address *own)
+{
+    return is_set(&own->mapped) && ip_equal(&own->candidate.address, &own->mapped.address);
+}
+
 static void update_record(struct network *network, struct now now)
 {
     dht_set_endpoint(network->dht, &(struct endpoint){0}, now);
@@ -65,8 +70,11 @@ void network_use_mapping(struct network *network, const struct endpoint *endpoin
     struct own_address *own = address_of(network, IP_V4);
     if (own->is_fixed || endpoint_equal(&own->mapped, endpoint))
         return;
-    for (size_t i = 0; i < network->streams_count && is_set(&own->mapped); i++)
-        network->summaries[i].stream->is_unsolicited = false; // it proves only the former mapping
+    // After a restart, peers may dial a mapping before the router has reported it. In any other
+    // case, the present peers have dialled another endpoint.
+    bool is_other = is_set(&own->mapped) || endpoint->port != network->config.port;
+    for (size_t i = 0; i < network->streams_count && is_other; i++)
+        network->summaries[i].stream->is_unsolicited = false;
     own->mapped = *endpoint;
     own->votes_count = 0; // they may be for the router's former address
     publish_unconfirmed(network, own, endpoint, now);
@@ -175,8 +183,12 @@ void network_vote(void *context, const struct endpoint *teller, const struct end
     const struct address_vote vote = {address_group_voter(teller, network->config.is_crowded),
                                       candidate.address, now.mono};
     keep_vote(own, &vote);
-    if (candidate.port == 0 || ip_equal(&candidate.address, &own->current.address) ||
-        ip_equal(&candidate.address, &own->candidate.address) ||
+    if (ip_equal(&candidate.address, &own->current.address)) {
+        if (is_set(&own->candidate) && has_won(network, own, &candidate.address, now))
+            own->candidate = (struct endpoint){0};
+        return;
+    }
+    if (candidate.port == 0 || ip_equal(&candidate.address, &own->candidate.address) ||
         !has_won(network, own, &candidate.address, now))
         return;
     own->candidate = candidate;
@@ -274,7 +286,7 @@ static bool is_open_at_unknown_address(const struct network *network, const stru
         const struct stream *stream = network->summaries[i].stream;
         const struct ip *from = &stream->endpoint.address;
         if (stream->phase == STREAM_OPEN && stream->is_unsolicited && from->family == IP_V4 &&
-            ip_is_public(from))
+            ip_is_public(from) && !is_same_host(from, &subject_of(own)->address))
             return true;
     }
     return false;
@@ -329,6 +341,8 @@ static bool has_failed(const struct network *network, const struct own_address *
 static void fail(struct network *network, struct own_address *own, struct now now)
 {
     if (!has_failed(network, own)) {
+        if (is_mapping_dropped(own))
+            own->candidate = own->mapped; // which a caller can confirm
         own->is_confirmed = own->failures == 0 && has_caller(network, &own->current.address);
         own->check_at = mono_after(now.mono, RETRY_FIRST_MS);
         return;
@@ -342,7 +356,7 @@ static void fail(struct network *network, struct own_address *own, struct now no
     if (network->check.asked > 0 && (is_set(&own->candidate) || own->failures >= FAILURES_MAX))
         network->events.address_learned(network->events.context, subject_of(own), false, now);
     // The mapping may have got another port because the owner has forwarded the listening one.
-    if (is_set(&own->mapped) && ip_equal(&own->candidate.address, &own->mapped.address))
+    if (is_mapping_dropped(own))
         own->candidate.port =
             own->candidate.port == own->mapped.port ? network->config.port : own->mapped.port;
 }
@@ -379,15 +393,20 @@ void network_reached(struct network *network, const struct endpoint *from, struc
 }
 
 // A peer that comes from its listening port has punched, and an earlier punch of ours may have let
-// it in. Any other one has dialled the address in our record, or the mapping that we announce.
+// it in. Any other one proves an open port. It may have dialled a seed address and not the mapping,
+// so it does not postpone the check of that.
 void network_peer_arrived(struct stream *stream, uint16_t port, struct now now)
 {
     struct own_address *own = &stream->network->addresses[stream->endpoint.address.family == IP_V6];
     const struct endpoint *subject = subject_of(own);
     bool is_published = subject == &own->current || endpoint_equal(subject, &own->mapped);
     stream->is_unsolicited &= stream->endpoint.port != port;
-    if (is_published && is_caller(stream, &subject->address))
-        confirm(stream->network, own, now);
+    if (!is_published || !is_caller(stream, &subject->address))
+        return;
+    const struct mono_time planned = own->check_at;
+    confirm(stream->network, own, now);
+    if (is_set(&own->mapped))
+        own->check_at = mono_min(own->check_at, planned);
 }
 
 void network_dialled_back(void *context, const struct ip *dialled, bool is_reachable,

@@ -61,13 +61,13 @@ void network_check_seed(struct network *network, const struct endpoint *seed, st
 }
 
 // A node learns its public address only from reachable peers. While all its peers are behind
-// routers, its record has no address, or the one from before a move.
-static bool lacks_address(const struct node_record *record, const struct ip *answering)
+// routers, its record has no address, the one from before a move, or a mapping that may not work.
+static bool lacks_endpoint(const struct node_record *record, const struct endpoint *answering)
 {
-    const struct ip *named =
-        answering->family == IP_V4 ? &record->ipv4.address : &record->ipv6.address;
-    if (named->family != IP_NONE)
-        return !ip_equal(named, answering);
+    const struct endpoint *named =
+        answering->address.family == IP_V4 ? &record->ipv4 : &record->ipv6;
+    if (named->address.family != IP_NONE)
+        return !endpoint_equal(named, answering);
     return (record->flags & (RECORD_HAS_IPV4 | RECORD_HAS_IPV6)) == 0;
 }
 
@@ -76,7 +76,7 @@ void network_seed_answered(void *context, const struct endpoint *seed,
 {
     struct network *network = context;
     network_seed_key_reported(network, seed, &record->dht_key, now);
-    if (lacks_address(record, &seed->address) &&
+    if (lacks_endpoint(record, seed) &&
         peers_add_fixed(network->peers, seed, &record->transport_key))
         network->wants_dial = true;
 }

@@ -20,7 +20,7 @@ static const struct column own_columns[] = {
     COLUMN("ipv6", view_discovery, ipv6, TEXT,
            "Public IPv6 address and port that the node publishes; null: none.", .null = IF_ZERO),
     COLUMN("is_reachable", view_discovery, stats.is_reachable, BOOL,
-           "True once another node has connected to the address of this node.",
+           "True once another node has connected to this one, whose address may still be unknown.",
            .metric = METRIC("shoal_reachable", "1 if other nodes can connect to this node.")),
     COLUMN("is_on_internet", view_discovery, stats.is_on_internet, BOOL,
            "True if that address is not a private or local one."),
@@ -31,7 +31,8 @@ static const struct column own_columns[] = {
            "`refused`; for a mapped port, "
            "`unconfirmed`, `confirmed` or `blocked`."),
     COLUMN("advice", view_discovery, advice, TEXT,
-           "What to do if other nodes cannot connect; null: they can, or the port is only local.",
+           "What to do if other nodes cannot connect; null: they can, or it listens only on "
+           "loopback or IPv6.",
            .null = IF_UNSET),
     COLUMN("is_entry_point", view_discovery, is_entry_point, BOOL,
            "True if the node is advertised as a bootstrap node."),

@@ -5,12 +5,14 @@
 
 enum router_state swarm_router_state(const struct swarm *swarm)
 {
-    static const enum router_state of_mapping[] = {[NETWORK_UNCONFIRMED] = ROUTER_UNCONFIRMED,
-                                                   [NETWORK_REACHED] = ROUTER_CONFIRMED,
-                                                   [NETWORK_NOT_REACHED] = ROUTER_BLOCKED};
-    if (swarm->router == ROUTER_UNCONFIRMED && swarm->network != NULL)
-        return of_mapping[network_reach(swarm->network)];
-    return swarm->router;
+    struct network_stats stats;
+    if (swarm->router != ROUTER_UNCONFIRMED || swarm->network == NULL)
+        return swarm->router;
+    network_stats(swarm->network, &stats);
+    enum network_reach reach = network_reach(swarm->network);
+    if (reach == NETWORK_NOT_REACHED || !endpoint_equal(&stats.own_ipv4, &swarm->mapped))
+        return ROUTER_BLOCKED;
+    return reach == NETWORK_REACHED ? ROUTER_CONFIRMED : ROUTER_UNCONFIRMED;
 }
 
 const char *swarm_router_code(enum router_state state)

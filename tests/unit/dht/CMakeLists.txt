@@ -5,8 +5,8 @@ add_subdirectory(peers)
 add_subdirectory(gossip)
 add_subdirectory(sync)
 add_subdirectory(loans)
-foreach(name network network_clock network_flood network_hostile network_join network_knock
-    network_mend network_punch network_relay network_seeds network_twin network_switch
+foreach(name network network_address network_clock network_flood network_hostile network_join
+    network_knock network_mend network_punch network_relay network_seeds network_twin network_switch
     network_outside network_upload)
   string(REPLACE network_ "" file ${name})
   shoal_test(dht_${name}_test SOURCES network/${file}_test.c LINKS network_toynet)

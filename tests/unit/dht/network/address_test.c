@@ -1,4 +1,5 @@
 // Addresses that the router or the operator gives: what confirms them, and what replaces them.
+#include "dht/network/state.h"
 #include "tests/support/unit.h"
 #include "tests/unit/dht/network/fixture.h"
 
@@ -106,5 +107,58 @@ UNIT_TEST(unreachable_member_proves_the_open_port_while_it_stays)
     net_run(toynet, 2 * MINUTE_MS);
     assert_int_equal(network_reach(founder->network), NETWORK_UNCONFIRMED);
     assert_true(publishes(founder, &founder->endpoint));
+    network_toynet_free(toynet);
+}
+
+UNIT_TEST(seed_is_dialled_at_the_port_that_answers_although_its_mapping_has_another)
+{
+    struct network_toynet *toynet = network_toynet_new(5);
+    struct net_node *founder = net_add(toynet), *member = net_add(toynet);
+    member->is_closed_in = true;
+    net_start(founder);
+    map(founder, (struct endpoint){founder->endpoint.address, 8401});
+    net_start(member);
+    net_run(toynet, MINUTE_MS);
+    assert_int_equal(member->peers, 1);
+    network_toynet_free(toynet);
+}
+
+UNIT_TEST(caller_does_not_postpone_the_check_of_a_mapping)
+{
+    struct net_node *node = newcomer();
+    net_start(node);
+    map(node, elsewhere);
+    call_from(node, "40.1.1.1");
+    net_run(node->toynet, 10 * MINUTE_MS);
+    assert_true(publishes(node, &node->endpoint));
+    network_toynet_free(node->toynet);
+}
+
+UNIT_TEST(caller_restores_a_dropped_mapping_when_no_node_is_left_to_ask)
+{
+    struct net_node *node = newcomer();
+    const struct endpoint mapped = {node->endpoint.address, 8401};
+    node->is_closed_in = true;
+    net_start(node);
+    map(node, mapped);
+    net_run(node->toynet, 3 * MINUTE_MS);
+    assert_false(publishes(node, &mapped));
+    net_stop(&node->toynet->nodes[0]);
+    net_stop(&node->toynet->nodes[1]);
+    net_run(node->toynet, 10 * MINUTE_MS);
+    call_from(node, "40.1.1.1");
+    assert_true(publishes(node, &mapped));
+    network_toynet_free(node->toynet);
+}
+
+UNIT_TEST(one_wrong_vote_does_not_cost_a_good_address)
+{
+    struct network_toynet *toynet = newcomer()->toynet;
+    struct net_node *node = &toynet->nodes[1];
+    network_vote(node->network, &toynet->nodes[0].endpoint, &elsewhere);
+    for (unsigned seconds = 0; seconds < 300; seconds++) {
+        net_run(toynet, 1000);
+        assert_true(stats_of(node).is_reachable && publishes(node, &node->endpoint));
+    }
     network_toynet_free(toynet);
 }
