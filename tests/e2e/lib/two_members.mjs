@@ -51,9 +51,12 @@ export function waitForShareChain({ small, large }) {
         (await statusOf(small)).tip.id === (await statusOf(large)).tip.id);
 }
 
+// Litecoin Core can time out on a block that shoal has submitted meanwhile, and drop its peer.
 export async function waitForAgreement(scene) {
-    await waitFor('one chain of the coin', WAIT_S, async () =>
-        await tipOf(scene.small) === await tipOf(scene.large));
+    await waitFor('one chain of the coin', WAIT_S, async () => {
+        await connectDaemons(scene);
+        return await tipOf(scene.small) === await tipOf(scene.large);
+    });
     await Promise.all(scene.homes.map(waitForTemplate));
     await waitForShareChain(scene);
 }
@@ -107,10 +110,13 @@ export async function startMining(scene, pool) {
 }
 
 export async function partDaemons(scene) {
-    const { large } = scene;
-    await large.daemon.rpc.call('disconnectnode', peerAddress(scene));
-    await waitFor('the full nodes to part', WAIT_S, async () =>
-        (await large.daemon.rpc.call('getpeerinfo')).every(({ inbound }) => inbound));
+    const { rpc } = scene.large.daemon;
+    await waitFor('the full nodes to part', WAIT_S, async () => {
+        if ((await rpc.call('getpeerinfo')).every(({ inbound }) => inbound))
+            return true;
+        await rpc.call('disconnectnode', peerAddress(scene));
+        return false;
+    });
 }
 
 // Returns the shares of the smaller home, which finds two in five. The watch samples only the
