@@ -164,7 +164,8 @@ static const struct config_row rows[] = {
      .help = "Address of the peer port, where other nodes connect by TCP and UDP. Repeat for "
              "several, all with the same port. Empty: outbound connections only"},
     {"peer-public", "peer", CONFIG_PUBLICS, FIELD(peer_public), "", NO_RANGE,
-     .value_name = "IP[:PORT]", .range = "an IP address, with a port if the public port differs",
+     .value_name = "IP[:PORT]",
+     .range = "an IP address (IPv6 in square brackets), with a port if the public port differs",
      .help = "Public address of this node: one for IPv4, one for IPv6. Detected if not set"},
     {"peer-entry", "peer", CONFIG_SWITCH, FIELD(peer_entry), "0", NO_RANGE, .value_name = "0|1",
      .range = "0 or 1",
