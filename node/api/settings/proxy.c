@@ -98,8 +98,9 @@ static bool test_identity(struct settings_change *change)
 {
     struct identity identity;
     struct error error;
-    enum identity_file state =
-        identity_file_read_proxied(change->running.data, NULL, 0, &identity, &error);
+    char path[CONFIG_PATH_SIZE];
+    snprintf(path, sizeof(path), "%s/" IDENTITY_PROXY_FILE_NAME, change->running.data);
+    enum identity_file state = identity_file_read(path, NULL, 0, &identity, &error);
     identity_clear(&identity);
     return state != IDENTITY_FILE_FAILED ||
            settings_refuse(change, 409, "proxy", "Nothing was changed: %s", error.text);

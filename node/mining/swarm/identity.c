@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include "node/base/memory.h"
+#include "node/config/setup.h"
 #include "node/io/net/lane.h"
 #include "node/mining/swarm/identity_file.h"
 #include "node/mining/swarm/state.h"
@@ -31,12 +32,17 @@ static void maker_run(void *data, struct net_call *call)
     maker->is_found = identity_search(&maker->identity, maker->puzzle_bits, TRIES_PER_SLICE);
 }
 
+static void file_path(const struct swarm *swarm, char path[CONFIG_PATH_SIZE])
+{
+    snprintf(path, CONFIG_PATH_SIZE, "%s/%s", swarm->core->config->data,
+             swarm->is_proxied ? IDENTITY_PROXY_FILE_NAME : IDENTITY_FILE_NAME);
+}
+
 // The file of a new identity, written while miners may already be served.
 
 struct identity_save {
-    char data[CONFIG_TEXT_SIZE];
+    char path[CONFIG_PATH_SIZE];
     struct identity identity;
-    bool is_proxied;
     bool is_done;
     struct error error;
 };
@@ -45,10 +51,7 @@ static void saving_run(void *data, struct net_call *call)
 {
     struct identity_save *saving = data;
     (void)call;
-    saving->is_done =
-        saving->is_proxied
-            ? identity_file_write_proxied(saving->data, &saving->identity, &saving->error)
-            : identity_file_write(saving->data, &saving->identity, &saving->error);
+    saving->is_done = identity_file_write(saving->path, &saving->identity, &saving->error);
 }
 
 static void saving_free(void *data)
@@ -88,9 +91,8 @@ static void save_identity(struct swarm *swarm)
                                   .free_data = saving_free,
                                   .context = swarm,
                                   .data = saving};
-    memcpy(saving->data, swarm->core->config->data, sizeof(saving->data));
     saving->identity = swarm->identity;
-    saving->is_proxied = swarm->is_proxied;
+    file_path(swarm, saving->path);
     if (net_lane_submit(swarm->identity_lane, &task))
         return;
     log_not_saved(swarm, "the system provides no thread");
@@ -169,12 +171,11 @@ static bool set_node_tag(struct swarm *swarm, struct error *error)
 
 bool swarm_identity_open(struct swarm *swarm, struct error *error)
 {
-    const char *data = swarm->core->config->data;
+    char path[CONFIG_PATH_SIZE];
+    file_path(swarm, path);
     struct log *log = swarm->core->log;
     unsigned bits = swarm->membership.puzzle_bits;
-    enum identity_file state =
-        swarm->is_proxied ? identity_file_read_proxied(data, log, bits, &swarm->identity, error)
-                          : identity_file_read(data, log, bits, &swarm->identity, error);
+    enum identity_file state = identity_file_read(path, log, bits, &swarm->identity, error);
     if (state == IDENTITY_FILE_FAILED)
         return false;
     if (state == IDENTITY_FILE_MISSING)

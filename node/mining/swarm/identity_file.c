@@ -1,21 +1,10 @@
 #include "node/mining/swarm/identity_file.h"
 #include <sodium.h>
-#include <stdio.h>
 #include "node/base/secret.h"
 #include "node/io/private_file.h"
 
-static void file_path(const char *data, const char *name, char path[PRIVATE_FILE_PATH_SIZE])
-{
-    snprintf(path, PRIVATE_FILE_PATH_SIZE, "%s/%s", data, name);
-}
-
-static bool fail(struct error *error, const char *reason)
-{
-    return error_set(error, "identity: %s", reason);
-}
-
-static enum identity_file read_path(const char *path, struct log *log, unsigned puzzle_bits,
-                                    struct identity *identity, struct error *error)
+enum identity_file identity_file_read(const char *path, struct log *log, unsigned puzzle_bits,
+                                      struct identity *identity, struct error *error)
 {
     struct error reason;
     struct buffer bytes;
@@ -40,51 +29,19 @@ static enum identity_file read_path(const char *path, struct log *log, unsigned 
                       path, identity_result_text(decoded));
         break;
     case PRIVATE_FILE_FAILED:
-        fail(error, reason.text);
+        error_set(error, "identity: %s", reason.text);
         break;
     }
     secret_clear(&bytes);
     return result;
 }
 
-static bool write_path(const char *path, const struct identity *identity, struct error *error)
+bool identity_file_write(const char *path, const struct identity *identity, struct error *error)
 {
     struct error reason;
     uint8_t bytes[IDENTITY_KEY_FILE_SIZE];
     identity_encode(identity, bytes);
     bool is_written = private_file_write(path, bytes, sizeof(bytes), &reason);
     sodium_memzero(bytes, sizeof(bytes));
-    return is_written || fail(error, reason.text);
-}
-
-enum identity_file identity_file_read(const char *data, struct log *log, unsigned puzzle_bits,
-                                      struct identity *identity, struct error *error)
-{
-    char path[PRIVATE_FILE_PATH_SIZE];
-    file_path(data, IDENTITY_FILE_NAME, path);
-    return read_path(path, log, puzzle_bits, identity, error);
-}
-
-bool identity_file_write(const char *data, const struct identity *identity, struct error *error)
-{
-    char path[PRIVATE_FILE_PATH_SIZE];
-    file_path(data, IDENTITY_FILE_NAME, path);
-    return write_path(path, identity, error);
-}
-
-enum identity_file identity_file_read_proxied(const char *data, struct log *log,
-                                              unsigned puzzle_bits, struct identity *identity,
-                                              struct error *error)
-{
-    char path[PRIVATE_FILE_PATH_SIZE];
-    file_path(data, IDENTITY_PROXY_FILE_NAME, path);
-    return read_path(path, log, puzzle_bits, identity, error);
-}
-
-bool identity_file_write_proxied(const char *data, const struct identity *identity,
-                                 struct error *error)
-{
-    char path[PRIVATE_FILE_PATH_SIZE];
-    file_path(data, IDENTITY_PROXY_FILE_NAME, path);
-    return write_path(path, identity, error);
+    return is_written || error_set(error, "identity: %s", reason.text);
 }

@@ -21,16 +21,10 @@ enum identity_file {
     IDENTITY_FILE_FAILED, // the error names the cause and what to do
 };
 
-// `data` is the data directory. log: as for private_file_read.
-enum identity_file identity_file_read(const char *data, struct log *log, unsigned puzzle_bits,
+// log: as for private_file_read.
+enum identity_file identity_file_read(const char *path, struct log *log, unsigned puzzle_bits,
                                       struct identity *identity, struct error *error);
 // False with an error message.
-bool identity_file_write(const char *data, const struct identity *identity, struct error *error);
-// As the two functions above, for IDENTITY_PROXY_FILE_NAME.
-enum identity_file identity_file_read_proxied(const char *data, struct log *log,
-                                              unsigned puzzle_bits, struct identity *identity,
-                                              struct error *error);
-bool identity_file_write_proxied(const char *data, const struct identity *identity,
-                                 struct error *error);
+bool identity_file_write(const char *path, const struct identity *identity, struct error *error);
 
 #endif

@@ -6,6 +6,7 @@
 #include "dht/kademlia/dht.h"
 #include "node/base/memory.h"
 #include "node/config/check.h"
+#include "node/config/setup.h"
 #include "node/io/net/proxy.h"
 #include "node/io/net/resolve.h"
 #include "node/io/net/udp.h"
@@ -366,14 +367,15 @@ static bool get_identity(struct seed_run *run)
 {
     struct error error;
     unsigned bits = run->membership.puzzle_bits;
-    enum identity_file state =
-        identity_file_read(run->trial->data, NULL, bits, &run->identity, &error);
+    char path[CONFIG_PATH_SIZE];
+    snprintf(path, sizeof(path), "%s/" IDENTITY_FILE_NAME, run->trial->data);
+    enum identity_file state = identity_file_read(path, NULL, bits, &run->identity, &error);
     if (state == IDENTITY_FILE_MISSING)
         identity_begin(&run->identity, &run->env);
     if (state == IDENTITY_FILE_MISSING || state == IDENTITY_FILE_UNSOLVED) {
         (void)identity_search(&run->identity, bits, UINT64_MAX);
         if (bits == IDENTITY_PUZZLE_BITS) // if this fails, the node searches again
-            (void)identity_file_write(run->trial->data, &run->identity, &error);
+            (void)identity_file_write(path, &run->identity, &error);
     }
     if (state == IDENTITY_FILE_FAILED)
         run->trial->problem = error;

@@ -162,9 +162,10 @@ static void shake_hands(struct intruder *intruder, struct shoal *victim)
     struct identity of_victim;
     struct node_record record;
     struct buffer encoded;
-    assert_int_equal(
-        identity_file_read(shoal_data(victim), NULL, IDENTITY_PUZZLE_BITS_TEST, &of_victim, &error),
-        IDENTITY_FILE_READ);
+    assert_int_equal(identity_file_read(world_text(shoal_world(victim), "%s/" IDENTITY_FILE_NAME,
+                                                   shoal_data(victim)),
+                                        NULL, IDENTITY_PUZZLE_BITS_TEST, &of_victim, &error),
+                     IDENTITY_FILE_READ);
     record_init(&record, &intruder->identity, &intruder->membership, 1, now.wall);
     record_sign(&record, &intruder->identity);
     buffer_init(&encoded, RECORD_SIZE_MAX);
@@ -373,7 +374,9 @@ WORLD_TEST(ban_of_an_exit_address_leaves_the_node_that_was_connected_from_it)
     struct shoal *victim = add_public_node(world, "victim");
     struct shoal *honest = add_public_node(world, "honest");
     const struct identity hidden = solved_identity(0);
-    assert_true(identity_file_write_proxied(shoal_data(honest), &hidden, &error));
+    assert_true(identity_file_write(
+        world_text(shoal_world(honest), "%s/" IDENTITY_PROXY_FILE_NAME, shoal_data(honest)),
+        &hidden, &error));
     shoal_configure(honest, "proxy = %s", socks_proxy_url(socks_proxy_new(world, "tor")));
     shoal_start(victim);
     shoal_start(honest);

@@ -607,11 +607,15 @@ static void give_test_identity(struct shoal *node)
     struct identity identity;
     struct shoal *donor = shoal_new(shoal_world(node), "donor", shoal_pool(node));
     shoal_give_identity(donor);
-    assert_int_equal(identity_file_read(shoal_data(donor), NULL, 0, &identity, &error),
+    assert_int_equal(identity_file_read(world_text(shoal_world(donor), "%s/" IDENTITY_FILE_NAME,
+                                                   shoal_data(donor)),
+                                        NULL, 0, &identity, &error),
                      IDENTITY_FILE_READ);
     identity.pow_nonce -= 10000;
     assert_true(identity_search(&identity, IDENTITY_PUZZLE_BITS_TEST, 5000));
-    assert_true(identity_file_write(shoal_data(node), &identity, &error));
+    assert_true(identity_file_write(
+        world_text(shoal_world(node), "%s/" IDENTITY_FILE_NAME, shoal_data(node)), &identity,
+        &error));
 }
 
 WORLD_TEST(node_of_a_test_chain_joins_a_real_one_with_its_keys)
@@ -628,9 +632,10 @@ WORLD_TEST(node_of_a_test_chain_joins_a_real_one_with_its_keys)
     const char *url = coin_daemon_url(coin_daemon_new_built_in(world, "litecoind", &pool));
     await_restart(&owner, post(&owner, "pool", "{'pool':'litecoin','url':'%s'}", url));
     assert_string_equal(pool_name(&owner), "litecoin");
-    assert_int_equal(
-        identity_file_read(shoal_data(node), NULL, IDENTITY_PUZZLE_BITS, &saved, &error),
-        IDENTITY_FILE_READ);
+    assert_int_equal(identity_file_read(
+                         world_text(shoal_world(node), "%s/" IDENTITY_FILE_NAME, shoal_data(node)),
+                         NULL, IDENTITY_PUZZLE_BITS, &saved, &error),
+                     IDENTITY_FILE_READ);
     const char *earlier = text_at(client_read(owner.admin, "settings"), "pools.1.value");
     await_restart(&owner, post(&owner, "pool", "{'pool':'%s'}", earlier));
     assert_contains(text_at(shoal_ask(node, "dht"), "own.seed"), key);

@@ -46,8 +46,7 @@ static enum identity_file read_file(struct fixture *fixture, unsigned bits, stru
 {
     fixture->error.text[0] = '\0';
     struct log *log = test_log_new(&fixture->logged, LOG_INFO);
-    enum identity_file result =
-        identity_file_read(fixture->folder.path, log, bits, read, &fixture->error);
+    enum identity_file result = identity_file_read(fixture->path, log, bits, read, &fixture->error);
     log_free(log);
     assert_int_equal(test_log_count(&fixture->logged, " warn "),
                      test_log_count(&fixture->logged, ""));
@@ -59,14 +58,14 @@ UNIT_TEST(written_identity_is_read_back, set_up, tear_down)
     struct fixture *fixture = *state;
     struct identity read;
     assert_int_equal(read_file(fixture, IDENTITY_PUZZLE_BITS_TEST, &read), IDENTITY_FILE_MISSING);
-    assert_true(identity_file_write(fixture->folder.path, &fixture->identity, &fixture->error));
+    assert_true(identity_file_write(fixture->path, &fixture->identity, &fixture->error));
     assert_int_equal(read_file(fixture, IDENTITY_PUZZLE_BITS_TEST, &read), IDENTITY_FILE_READ);
     assert_memory_equal(&read.id, &fixture->identity.id, sizeof(read.id));
     assert_memory_equal(read.sign_secret, fixture->identity.sign_secret, 64);
     assert_memory_equal(read.transport_secret, fixture->identity.transport_secret, 32);
     assert_memory_equal(read.dht_secret, fixture->identity.dht_secret, 32);
     // Also replaces an older file.
-    assert_true(identity_file_write(fixture->folder.path, &fixture->identity, &fixture->error));
+    assert_true(identity_file_write(fixture->path, &fixture->identity, &fixture->error));
 }
 
 UNIT_TEST(file_is_for_its_user_alone, set_up, tear_down)
@@ -75,7 +74,7 @@ UNIT_TEST(file_is_for_its_user_alone, set_up, tear_down)
     struct identity read;
     struct stat status;
     mode_t mask = umask(0);
-    assert_true(identity_file_write(fixture->folder.path, &fixture->identity, &fixture->error));
+    assert_true(identity_file_write(fixture->path, &fixture->identity, &fixture->error));
     umask(mask);
     assert_int_equal(stat(fixture->path, &status), 0);
     assert_int_equal(status.st_mode & 0777, 0600);
@@ -94,7 +93,7 @@ UNIT_TEST(mode_of_a_linked_file_is_not_changed, set_up, tear_down)
     struct stat status;
     char target[128];
     snprintf(target, sizeof(target), "%s/shared", fixture->folder.path);
-    assert_true(identity_file_write(fixture->folder.path, &fixture->identity, &fixture->error));
+    assert_true(identity_file_write(fixture->path, &fixture->identity, &fixture->error));
     assert_int_equal(rename(fixture->path, target), 0);
     assert_int_equal(symlink(target, fixture->path), 0);
     assert_int_equal(read_file(fixture, IDENTITY_PUZZLE_BITS_TEST, &read), IDENTITY_FILE_READ);
@@ -110,7 +109,7 @@ UNIT_TEST(harder_puzzle_is_not_solved_by_an_easier_one, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     struct identity read;
-    assert_true(identity_file_write(fixture->folder.path, &fixture->identity, &fixture->error));
+    assert_true(identity_file_write(fixture->path, &fixture->identity, &fixture->error));
     assert_int_equal(read_file(fixture, 60, &read), IDENTITY_FILE_UNSOLVED);
     assert_memory_equal(&read.dht_key, &fixture->identity.dht_key, sizeof(read.dht_key));
 }
@@ -128,7 +127,7 @@ UNIT_TEST(damage_is_said, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     struct identity read;
-    assert_true(identity_file_write(fixture->folder.path, &fixture->identity, &fixture->error));
+    assert_true(identity_file_write(fixture->path, &fixture->identity, &fixture->error));
     change(fixture, 50, "\x5a\xa5\x5a\xa5", 4);
     assert_int_equal(read_file(fixture, IDENTITY_PUZZLE_BITS_TEST, &read), IDENTITY_FILE_FAILED);
     assert_non_null(strstr(fixture->error.text, "checksum"));
@@ -142,7 +141,7 @@ UNIT_TEST(file_of_another_size_is_refused, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     struct identity read;
-    assert_true(identity_file_write(fixture->folder.path, &fixture->identity, &fixture->error));
+    assert_true(identity_file_write(fixture->path, &fixture->identity, &fixture->error));
     change(fixture, IDENTITY_KEY_FILE_SIZE, "x", 1);
     assert_int_equal(read_file(fixture, IDENTITY_PUZZLE_BITS_TEST, &read), IDENTITY_FILE_FAILED);
     assert_int_equal(truncate(fixture->path, IDENTITY_KEY_FILE_SIZE - 1), 0);
@@ -154,6 +153,7 @@ UNIT_TEST(file_of_another_size_is_refused, set_up, tear_down)
 UNIT_TEST(folder_that_is_not_there_is_said, set_up, tear_down)
 {
     struct fixture *fixture = *state;
-    assert_false(identity_file_write("/nowhere/at/all", &fixture->identity, &fixture->error));
+    assert_false(identity_file_write("/nowhere/at/all/" IDENTITY_FILE_NAME, &fixture->identity,
+                                     &fixture->error));
     assert_non_null(strstr(fixture->error.text, "/nowhere/at/all"));
 }
