@@ -75,11 +75,12 @@ bool backup_is_file_name(const char *name)
            !ends_with(name, BACKUP_STAGED) && !ends_with(name, BACKUP_REPLACED);
 }
 
-bool backup_is_about_start(const char *name)
+bool backup_is_left_out(const char *name)
 {
     return strcmp(name, START_FAILURE_FILE) == 0 || strcmp(name, CONFIG_SETUP_BEFORE) == 0 ||
            strcmp(name, CONFIG_PROXY_COPY) == 0 || strcmp(name, DATA_STORE_RESTORED_FILE) == 0 ||
-           strcmp(name, DATA_STORE_UNSAVED_FILE) == 0;
+           strcmp(name, DATA_STORE_UNSAVED_FILE) == 0 ||
+           strcmp(name, IDENTITY_PROXY_FILE_NAME) == 0;
 }
 
 void backup_part_name(size_t number, char out[BACKUP_NAME_SIZE])
@@ -100,7 +101,7 @@ static bool is_listed(int folder, const char *name)
     for (size_t i = 0; backup_node_file(i) != NULL; i++)
         flags = strcmp(name, backup_node_file(i)) == 0 ? 0 : flags;
     return backup_is_file_name(name) && !backup_is_part(name) && strcmp(name, BACKUP_POOL) != 0 &&
-           strcmp(name, CONFIG_SETUP_FILE) != 0 && !backup_is_about_start(name) &&
+           strcmp(name, CONFIG_SETUP_FILE) != 0 && !backup_is_left_out(name) &&
            fstatat(folder, name, &status, flags) == 0 && S_ISREG(status.st_mode) &&
            status.st_size <= BACKUP_SMALL_MAX;
 }

@@ -48,9 +48,9 @@ void backup_files_clear(struct backup_files *files);
 const char *backup_node_file(size_t index);
 // True if a backup may have a file of this name.
 bool backup_is_file_name(const char *name);
-// True for a file about the last or next start of one data directory. It is neither saved nor
-// restored.
-bool backup_is_about_start(const char *name);
+// True for a file that belongs to one data directory: those about its last or next start, and the
+// identity for a proxy. It is neither saved nor restored, even if an earlier release has saved it.
+bool backup_is_left_out(const char *name);
 
 // A downloaded backup has parts, numbered from 1, in place of BACKUP_STORE (backup_archive.h).
 void backup_part_name(size_t number, char out[BACKUP_NAME_SIZE]);

@@ -12,6 +12,7 @@
 #include "node/io/net/loop.h"
 #include "node/mining/miners/v2_keys.h"
 #include "node/mining/miners/tls.h"
+#include "node/mining/swarm/identity_file.h"
 
 struct restoration {
     const char *from, *data;
@@ -82,7 +83,7 @@ static bool replace_files(struct restoration *restore)
         return false;
     for (size_t i = 0; i < files->count; i++) {
         name = files->items[i].name;
-        if (!backup_is_part(name) && !backup_is_about_start(name) &&
+        if (!backup_is_part(name) && !backup_is_left_out(name) &&
             !stage_file(restore, &files->items[i]))
             return false;
     }
@@ -95,6 +96,8 @@ static bool replace_files(struct restoration *restore)
         if (is_stale(restore->document, name))
             replacement_remove(restore->replacement, name);
     }
+    if (restore->document->wants_new_identity)
+        replacement_remove(restore->replacement, IDENTITY_PROXY_FILE_NAME);
     // A failed start would put back these settings of the replaced node.
     replacement_remove(restore->replacement, CONFIG_SETUP_BEFORE);
     return stage_mark(restore) && replacement_commit(restore->replacement, restore->error);

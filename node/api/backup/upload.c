@@ -22,7 +22,7 @@
 
 #define UPLOAD_FOLDER "restore.upload"
 #define READY_FOLDER  "restore.ready"
-#define CLIENT_FILE   "restore.client" // names the uploader, for the audit log
+#define CLIENT_FILE   "restore.client" // the uploader, and the choice of identity
 #define CLIENT_TOKENS 16
 // Free disk space needed, as a multiple of the upload's size. The store is larger than its parts,
 // and the restore copies it.
@@ -190,7 +190,8 @@ bool backup_upload_check(struct backup_upload *upload, struct error *note, struc
     return is_good;
 }
 
-static bool write_client(const char *folder, const struct api_identity *who, struct error *error)
+static bool write_client(const struct backup_upload *upload, const struct api_identity *who,
+                         struct error *error)
 {
     struct buffer text;
     struct json_writer writer;
@@ -200,14 +201,15 @@ static bool write_client(const char *folder, const struct api_identity *who, str
     json_write_text(&writer, "name", who->name);
     json_write_text(&writer, "token", who->token);
     json_write_text(&writer, "address", who->address);
+    json_write_bool(&writer, "new_identity", !upload->keeps_identity);
     json_end_object(&writer);
-    bool is_written = backup_write(folder, CLIENT_FILE, &text, error);
+    bool is_written = backup_write(upload->folder, CLIENT_FILE, &text, error);
     buffer_clear(&text);
     return is_written;
 }
 
 // The texts are empty if the file is lost.
-static struct api_identity read_client(const char *folder)
+static struct api_identity read_client(const char *folder, bool *wants_new_identity)
 {
     struct api_identity who = {.role = API_ADMIN};
     struct buffer text;
@@ -220,6 +222,7 @@ static struct api_identity read_client(const char *folder)
         (void)json_to_text(json_get(root, "name"), who.name, sizeof(who.name));
         (void)json_to_text(json_get(root, "token"), who.token, sizeof(who.token));
         (void)json_to_text(json_get(root, "address"), who.address, sizeof(who.address));
+        (void)json_to_bool(json_get(root, "new_identity"), wants_new_identity);
     }
     json_free(json);
     buffer_clear(&text);
@@ -234,7 +237,7 @@ bool backup_upload_commit(struct backup_upload *upload, const struct api_identit
     char ready[BACKUP_PATH_SIZE];
     const char *data = upload->machine.config.data;
     backup_path(data, READY_FOLDER, ready);
-    if (!write_client(upload->folder, who, error))
+    if (!write_client(upload, who, error))
         return false;
     if (rename(upload->folder, ready) != 0)
         return backup_fail("create", data, READY_FOLDER, error);
@@ -253,10 +256,10 @@ bool backup_upload_restore(const char *data, struct error *error)
     char ready[BACKUP_PATH_SIZE];
     struct backup_document document;
     backup_path(data, READY_FOLDER, ready);
-    bool is_restored = backup_document_read(ready, &document, error) &&
-                       backup_restore(ready, &document, data, NULL, error);
+    bool is_read = backup_document_read(ready, &document, error);
+    const struct api_identity who = read_client(ready, &document.wants_new_identity);
+    bool is_restored = is_read && backup_restore(ready, &document, data, NULL, error);
     backup_files_clear(&document.files);
-    const struct api_identity who = read_client(ready);
     backup_restore_audit(data, &who, is_restored ? "done" : error->text);
     backup_upload_discard(data);
     return is_restored;

@@ -2,7 +2,6 @@
 // dashboard and /readyz.
 #include <stdio.h>
 #include "node/base/encoding/hex.h"
-#include "node/mining/swarm/identity_file.h"
 #include "node/mining/swarm/state.h"
 
 #define POOL_ID_SHOWN  4     // bytes of the pool id, enough to compare by eye
@@ -299,15 +298,11 @@ struct swarm_problem swarm_twin_problem(const struct swarm *swarm)
     static const char advice[] = "One is a copy of the other, such as a cloned disk or a restored "
                                  "backup, and each takes the other's peers. " SWARM_COPY_ADVICE
                                  " On the other node, this message ends within an hour.";
-    static const char proxied_advice[] =
-        "One is a copy of the other, such as a cloned disk. Stop one of the two, "
-        "delete " IDENTITY_PROXY_FILE_NAME
-        " in its data directory, and start it again. All credits stay valid.";
     if (swarm->network == NULL ||
         !network_has_twin(swarm->network, net_loop_now(swarm->core->loop)))
         return (struct swarm_problem){.is_unknown = may_hide_twin(swarm)};
     return (struct swarm_problem){.text = "another node has the identity of this one",
-                                  .advice = swarm->is_proxied ? proxied_advice : advice};
+                                  .advice = advice};
 }
 
 bool swarm_is_continued(const struct swarm *swarm)

@@ -22,8 +22,7 @@
 
 #define SWARM_COPY_ADVICE                                                                          \
     "At one of the two, restore a backup with an identity of its own (or stop it, and delete "     \
-    "identity.key in its data directory). All "                                                    \
-    "credits stay valid."
+    "identity.key and any identity-proxy.key in its data directory). All credits stay valid."
 
 struct swarm_stream {
     struct swarm *swarm;

@@ -156,6 +156,15 @@ WORLD_TEST(restore_removes_later_accounts_and_keeps_files_of_the_operator)
     assert_int_equal(access(notes, F_OK), 0);
 }
 
+WORLD_TEST(identity_for_a_proxy_is_not_saved)
+{
+    struct scene scene = scene_begin(world);
+    const char *saved = path_of(world, world_folder(world), "saved");
+    write_file(path_of(world, shoal_data(scene.node), "identity-proxy.key"), "key", 3);
+    shoal_run(scene.node, "backup %s", saved);
+    assert_int_not_equal(access(path_of(world, saved, "identity-proxy.key"), F_OK), 0);
+}
+
 WORLD_TEST(key_behind_a_symbolic_link_is_saved)
 {
     struct scene scene = scene_begin(world);

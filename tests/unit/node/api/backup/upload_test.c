@@ -11,6 +11,7 @@
 #include "node/base/memory.h"
 #include "node/config/setup.h"
 #include "node/io/net/tcp.h"
+#include "node/mining/swarm/identity_file.h"
 #include "sharechain/pool/built_in.h"
 #include "tests/support/test_folder.h"
 #include "tests/support/unit.h"
@@ -27,6 +28,7 @@ struct fixture {
     struct error note, error;
     struct config restored;
     const char *prefix; // of the names in the archive
+    bool wants_new_identity;
 };
 
 static int set_up(void **state)
@@ -109,7 +111,8 @@ static bool commit(struct fixture *fixture)
 {
     const struct buffer *archive = &fixture->archive;
     struct error *error = &fixture->error;
-    struct backup_upload *upload = backup_upload_new(&fixture->machine, true);
+    struct backup_upload *upload =
+        backup_upload_new(&fixture->machine, !fixture->wants_new_identity);
     bool is_good = backup_upload_begin(upload, archive->size, error);
     for (size_t at = 0; is_good && at < archive->size; at += 300)
         is_good = backup_upload_add(upload, archive->data + at,
@@ -239,6 +242,26 @@ UNIT_TEST(restore_leaves_its_mark_and_no_settings_for_a_failed_start, set_up, te
     restore(fixture, LOCAL "stratum-listen =\n");
     assert_false(backup_has(data, CONFIG_SETUP_BEFORE));
     assert_true(backup_has(data, "restored"));
+}
+
+UNIT_TEST(identity_for_a_proxy_in_a_backup_of_an_earlier_release_is_left_out, set_up, tear_down)
+{
+    struct fixture *fixture = *state;
+    add_file(fixture, IDENTITY_PROXY_FILE_NAME, "key", 3);
+    restore(fixture, LOCAL "stratum-listen =\n");
+    assert_false(backup_has(fixture->folder.path, IDENTITY_PROXY_FILE_NAME));
+}
+
+UNIT_TEST(own_identity_for_a_proxy_stays_unless_a_new_one_is_wanted, set_up, tear_down)
+{
+    struct fixture *fixture = *state;
+    const char *data = fixture->folder.path;
+    close(backup_create(data, IDENTITY_PROXY_FILE_NAME, &fixture->error));
+    restore(fixture, LOCAL "stratum-listen =\n");
+    assert_true(backup_has(data, IDENTITY_PROXY_FILE_NAME));
+    fixture->wants_new_identity = true;
+    restore(fixture, LOCAL "stratum-listen =\n");
+    assert_false(backup_has(data, IDENTITY_PROXY_FILE_NAME));
 }
 
 // A found block of Bitcoin Cash makes such a part.
