@@ -372,7 +372,7 @@ struct node *node_new(const struct node_options *options, struct error *error)
         return NULL;
     }
     backup_overrides_remove(options->config, options->log);
-    store_end_start(node->core.store);
+    data_store_end_start(&node->data);
     node->read_timer = net_timer_new(options->loop, on_read_timer, node);
     net_loop_each_turn(options->loop, on_turn_ended, node);
     copy_proxy(options);

@@ -14,18 +14,22 @@
 #define SETTLE_MS 5000
 #define LOOK_MS   100
 
-// Creates or removes DATA_STORE_UNSAVED_FILE. This accesses the disk from the event loop, but only
-// right after the disk has responded to a commit.
-static void mark_unsaved(struct data_store *data, bool is_unsaved)
+static void set_marker(const struct data_store *data, const char *name, bool exists)
 {
     char path[CONFIG_PATH_SIZE];
-    snprintf(path, sizeof(path), "%s/" DATA_STORE_UNSAVED_FILE, data->folder);
-    int file = is_unsaved ? open(path, O_WRONLY | O_CREAT | O_CLOEXEC, 0600) : -1;
+    snprintf(path, sizeof(path), "%s/%s", data->folder, name);
+    int file = exists ? open(path, O_WRONLY | O_CREAT | O_CLOEXEC, 0600) : -1;
     if (file >= 0)
         close(file);
-    if (!is_unsaved)
+    if (!exists)
         (void)unlink(path);
-    data->is_marked = is_unsaved;
+}
+
+static bool has_marker(const struct data_store *data, const char *name)
+{
+    char path[CONFIG_PATH_SIZE];
+    snprintf(path, sizeof(path), "%s/%s", data->folder, name);
+    return access(path, F_OK) == 0;
 }
 
 void data_store_follow_health(struct data_store *data)
@@ -34,8 +38,11 @@ void data_store_follow_health(struct data_store *data)
     if (health == data->health)
         return;
     data->health = health;
-    if (health == STORE_DISK_FULL || (health == STORE_HEALTHY && data->is_marked))
-        mark_unsaved(data, health == STORE_DISK_FULL);
+    if (health == STORE_DISK_FULL || (health == STORE_HEALTHY && data->is_marked)) {
+        data->is_marked = health == STORE_DISK_FULL;
+        // The event loop may use the disk here, because it has just responded to a commit.
+        set_marker(data, DATA_STORE_UNSAVED_FILE, data->is_marked);
+    }
     struct error trouble;
     store_health_text(data->store, &trouble);
     if (health == STORE_HEALTHY)
@@ -142,14 +149,6 @@ static bool open_file(struct data_store *data, const struct data_store_options *
     return data->store != NULL;
 }
 
-static bool check_change(const struct data_store *data, const struct data_store_options *options,
-                         const struct hash256 *stored, struct error *error)
-{
-    struct pool left;
-    pool_kept_identify(data->store, data->folder, stored, &left);
-    return pool_earlier_check_change(options->config, &left, options->pool, error);
-}
-
 // If the open store belongs to another pool, puts it aside and opens the store of the configured
 // pool. A store that lacks its pool id, because the disk was full, is put aside under the id 0.
 static bool change_pool(struct data_store *data, const struct data_store_options *options,
@@ -160,11 +159,16 @@ static bool change_pool(struct data_store *data, const struct data_store_options
     if (found == FOUND_LATER)
         return true; // sharechain_load reads it again, and refuses the start
     bool has_pool = found == FOUND_YES;
-    if (has_pool ? hash_equal(&stored, &options->pool->id)
-                 : !pool_earlier_has_store(data->folder, &options->pool->id))
+    bool is_return = pool_earlier_has_store(data->folder, &options->pool->id);
+    if (has_pool ? hash_equal(&stored, &options->pool->id) : !is_return)
         return true;
-    if (has_pool && !check_change(data, options, &stored, error))
-        return false;
+    bool is_rollback = is_return && has_marker(data, DATA_STORE_CHANGING_FILE);
+    if (has_pool && !is_rollback) {
+        struct pool left;
+        pool_kept_identify(data->store, data->folder, &stored, &left);
+        if (!pool_earlier_check_change(options->config, &left, options->pool, error))
+            return false;
+    }
     if (options->lock > 0)
         return true; // sharechain_load refuses the start
     if (has_pool && !pool_carried_save(data->store, data->folder, error))
@@ -172,6 +176,7 @@ static bool change_pool(struct data_store *data, const struct data_store_options
     (void)store_close(data->store);
     data->store = NULL;
     data->lost_tables = 0; // the intake reads the damage records of the old store
+    set_marker(data, DATA_STORE_CHANGING_FILE, true);
     if (!pool_earlier_keep_store(data->folder, &stored))
         return fail_rename(data->folder, error);
     if (!open_file(data, options, lmdb, error))
@@ -185,15 +190,13 @@ static bool change_pool(struct data_store *data, const struct data_store_options
 // their own writes, so a crash cannot hide the loss.
 static void note_loss(const struct data_store *data, const char *name)
 {
-    char path[CONFIG_PATH_SIZE];
-    snprintf(path, sizeof(path), "%s/%s", data->folder, name);
-    if (access(path, F_OK) != 0)
+    if (!has_marker(data, name))
         return;
     record_put(data->store, RECORD_FORGOTTEN, RECORD_NO_KEY, RECORD_NO_KEY);
     if (strcmp(name, DATA_STORE_RESTORED_FILE) == 0)
         record_put(data->store, RECORD_RESTORED, RECORD_NO_KEY, RECORD_NO_KEY);
     if (store_settle_unless_full(data->store, SETTLE_MS))
-        (void)unlink(path);
+        set_marker(data, name, false);
 }
 
 bool data_store_open(struct data_store *data, const struct data_store_options *options,
@@ -225,6 +228,12 @@ bool data_store_open(struct data_store *data, const struct data_store_options *o
     return true;
 }
 
+void data_store_end_start(struct data_store *data)
+{
+    set_marker(data, DATA_STORE_CHANGING_FILE, false);
+    store_end_start(data->store);
+}
+
 void data_store_close(struct data_store *data)
 {
     struct error reason;
@@ -238,6 +247,6 @@ void data_store_close(struct data_store *data)
                            "free disk space or repair the disk before the next start; the "
                            "node then downloads missing shares from its peers"));
     else if (data->is_marked)
-        mark_unsaved(data, false);
+        set_marker(data, DATA_STORE_UNSAVED_FILE, false);
     net_wake_free(data->wake);
 }

@@ -16,6 +16,9 @@
 // A marker file that exists while records cannot be written because the disk is full. If it exists
 // at a start, these records were lost. It is empty, so even a full disk usually has room for it.
 #define DATA_STORE_UNSAVED_FILE "unsaved"
+// A marker file that exists from a change of pool until the node has started. Meanwhile, a return
+// to a kept store needs no confirmation, so that the old configuration undoes a failed change.
+#define DATA_STORE_CHANGING_FILE "changing-pool"
 
 struct data_store {
     struct log *log;    // borrowed
@@ -46,6 +49,8 @@ bool data_store_make_folder(const char *folder, struct error *error);
 // Call data_store_close also after a failure.
 bool data_store_open(struct data_store *data, const struct data_store_options *options,
                      struct error *error);
+// Call when the node has started: it completes a change of pool, and calls store_end_start.
+void data_store_end_start(struct data_store *data);
 void data_store_close(struct data_store *data);
 // Logs when writes begin to fail, and when they succeed again. Creates and removes
 // DATA_STORE_UNSAVED_FILE.

@@ -100,6 +100,7 @@ static bool replace_files(struct restoration *restore)
         replacement_remove(restore->replacement, IDENTITY_PROXY_FILE_NAME);
     // A failed start would put back these settings of the replaced node.
     replacement_remove(restore->replacement, CONFIG_SETUP_BEFORE);
+    replacement_remove(restore->replacement, DATA_STORE_CHANGING_FILE);
     return stage_mark(restore) && replacement_commit(restore->replacement, restore->error);
 }
 

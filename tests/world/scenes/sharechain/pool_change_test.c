@@ -656,7 +656,13 @@ WORLD_TEST(reload_asks_for_a_restart_only_if_that_accepts_the_pool)
     assert_true(truth_at(shoal_ask(scene.node, "config/reload"), "changed.0.needs_restart"));
 }
 
-WORLD_TEST(node_returns_after_a_start_that_fails_in_the_new_pool)
+static bool try_pool(struct shoal *node, const char *pool, const char *left)
+{
+    shoal_configure(node, "pool = %s\nleave-pool = %s", pool, left);
+    return shoal_try_start(node);
+}
+
+WORLD_TEST(old_settings_undo_a_change_whose_start_has_failed)
 {
     struct scene scene = scene_begin(world);
     struct shoal *node = scene.node;
@@ -664,16 +670,38 @@ WORLD_TEST(node_returns_after_a_start_that_fails_in_the_new_pool)
     add_pool(world, scene.daemon, "second");
     rig_submit(scene.rig, SHARE_LINK);
     shoal_stop(node);
-    shoal_configure(node,
-                    "pool = %s/second.pool\nleave-pool = %.16s\nfirst-node =", world_folder(world),
-                    first);
-    assert_false(shoal_try_start(node)); // it has no seed
-    shoal_configure(node, "pool = %s.pool\nfirst-node = 1", shoal_data(node));
-    assert_false(shoal_try_start(node));
-    shoal_configure(node, "%s", advised_line(world, shoal_log(node)));
-    shoal_start(node);
+    shoal_configure(node, "first-node =");
+    for (int i = 0; i < 2; i++) // it has no seed, and a service manager tries again
+        assert_false(
+            try_pool(node, world_text(world, "%s/second.pool", world_folder(world)), first));
+    assert_false(try_pool(node, add_pool(world, scene.daemon, "mistyped"), ""));
+    shoal_configure(node, "first-node = 1");
+    assert_true(try_pool(node, world_text(world, "%s.pool", shoal_data(node)), ""));
     assert_string_equal(pool_id(node), first);
     assert_int_equal(node_height(node), 1);
+}
+
+// The start fails at a late step, and with a store that has a link.
+WORLD_TEST(failed_return_to_an_earlier_pool_can_be_undone_too)
+{
+    struct scene scene = scene_begin(world);
+    struct shoal *node = scene.node;
+    const char *first = world_text(world, "%s.pool", shoal_data(node));
+    const char *second = world_text(world, "%s/second.pool", world_folder(world));
+    const char *obstacle = world_text(world, "%s/accounts.json", shoal_data(node));
+    const char *id = pool_id(node);
+    add_pool(world, scene.daemon, "second");
+    rig_submit(scene.rig, SHARE_LINK);
+    shoal_stop(node);
+    assert_true(try_pool(node, second, id));
+    id = pool_id(node);
+    shoal_stop(node);
+    assert_false(try_pool(node, first, ""));
+    run_shell(world_text(world, "echo damaged > '%s'", obstacle));
+    assert_false(try_pool(node, first, id));
+    assert_int_equal(unlink(obstacle), 0);
+    assert_true(try_pool(node, second, ""));
+    assert_string_equal(pool_id(node), id);
 }
 
 WORLD_TEST(wrong_pool_is_refused_also_after_changes_in_settings)
