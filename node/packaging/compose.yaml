@@ -10,6 +10,10 @@
 # the other public pools are bitcoin and bitcoincash.
 # SHOAL_STRATUM_ADDRESS=HOST:PORT sets the address that is shown to miners, if not this machine's.
 # SHOAL_LEAVE_POOL=ID confirms a change of pool; without it, the log names the ID.
+# A seed that was saved in the dashboard stops that change. This command removes the saved settings
+# of the old pool, even if the node keeps exiting, and leaves a copy of the file beside it:
+#     docker compose run --rm --entrypoint sed node \
+#         -i.$(date +%s) -E '/^(pool|seed|secret|first-node) *=/d' /var/lib/shoal/setup.conf
 services:
   node:
     build:

@@ -4,6 +4,7 @@
 #
 # If the full node runs in another container, publish its RPC port on 127.0.0.1, and enter that
 # on the page. The dashboard cannot change keys that are set under "environment".
+# Before you set another pool there, remove the saved seed with the command in ../compose.yaml.
 services:
   node:
     build:

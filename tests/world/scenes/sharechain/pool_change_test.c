@@ -644,6 +644,26 @@ WORLD_TEST(each_saved_key_of_the_old_pool_stops_the_change)
     shoal_start(node);
 }
 
+WORLD_TEST(command_of_each_guide_for_containers_removes_the_saved_keys)
+{
+    static const char *const guides[] = {"docs/reference/platforms.md", "docs/site/README.md",
+                                         "node/packaging/compose.yaml"};
+    struct scene scene = begin_with_file(world);
+    struct shoal *node = scene.node;
+    for (size_t i = 0; i < sizeof(guides) / sizeof(guides[0]); i++) {
+        const char *next = add_pool(world, scene.daemon, world_text(world, "next%zu", i));
+        shoal_configure(node, "pool = %s\nleave-pool = %s", next, pool_id(node));
+        shoal_stop(node);
+        edit_saved(node, "$a seed = \"192.0.2.1\"\\npool = \"regtest\"");
+        assert_false(shoal_try_start(node));
+        run_shell(world_text(world,
+                             "grep -o ' -i[.].*setup.conf$' '" SHOAL_SOURCE_DIR "/%s' | "
+                             "sed 's|^|sed|; s|/var/lib/shoal|%s|' | sh",
+                             guides[i], shoal_data(node)));
+        shoal_start(node);
+    }
+}
+
 WORLD_TEST(reload_asks_for_a_restart_only_if_that_accepts_the_pool)
 {
     struct scene scene = begin_with_file(world);
