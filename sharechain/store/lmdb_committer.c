@@ -314,16 +314,20 @@ static int sync_name(struct lmdb_committer *committer)
     return 0;
 }
 
-static const char *kept_name(int directory)
+// Finds a free name, because each earlier file may hold the only copy of a record.
+static const char *kept_name(int directory, char name[STORE_KEPT_SIZE])
 {
-    bool is_taken = faccessat(directory, STORE_KEPT_NAME, F_OK, AT_SYMLINK_NOFOLLOW) == 0;
-    return is_taken ? STORE_KEPT_LATER_NAME : STORE_KEPT_NAME;
+    snprintf(name, STORE_KEPT_SIZE, STORE_KEPT_NAME);
+    for (unsigned i = 2; faccessat(directory, name, F_OK, AT_SYMLINK_NOFOLLOW) == 0; i++)
+        snprintf(name, STORE_KEPT_SIZE, STORE_KEPT_NAME ".%u", i);
+    return name;
 }
 
 // Completes or undoes set_aside, also after a crash. The old file is kept if a new one has replaced
 // it, and otherwise remains the store.
 static int settle_old_file(int directory)
 {
+    char kept[STORE_KEPT_SIZE];
     struct stat old, data;
     if (fstatat(directory, STORE_OLD_NAME, &old, 0) != 0)
         return errno == ENOENT ? 0 : errno;
@@ -333,7 +337,7 @@ static int settle_old_file(int directory)
     else if (data.st_ino == old.st_ino)
         result = unlinkat(directory, STORE_OLD_NAME, 0);
     else if ((result = fsync(directory)) == 0) // the new file must have its name first
-        result = renameat(directory, STORE_OLD_NAME, directory, kept_name(directory));
+        result = renameat(directory, STORE_OLD_NAME, directory, kept_name(directory, kept));
     return result == 0 ? 0 : errno;
 }
 
@@ -394,7 +398,7 @@ static int finish_rescue(struct lmdb_committer *committer, struct lmdb_loss *los
     if (result == 0)
         result = settle_old_file(directory);
     if (result == 0 && committer->unreadable.count > 0) {
-        loss->kept = kept_name(directory);
+        kept_name(directory, loss->kept);
         result = set_aside(directory);
     }
     if (result == 0)

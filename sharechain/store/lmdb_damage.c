@@ -297,6 +297,6 @@ void lmdb_damage_describe(const struct lmdb_loss *loss, struct store_notice *not
     }
     if (text.size == 0)
         write_text(&text, "no known record");
-    snprintf(notice->kept, sizeof notice->kept, "%s", loss->kept != NULL ? loss->kept : "");
+    snprintf(notice->kept, sizeof notice->kept, "%s", loss->kept);
     notice->lost_tables = lmdb_damage_tables(loss);
 }

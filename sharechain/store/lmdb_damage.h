@@ -20,8 +20,8 @@ int lmdb_damage_find(struct lmdb_snapshot *snapshot, struct lmdb_damage *damage)
 
 struct lmdb_loss {
     uint64_t records[STORE_TABLES_COUNT]; // or LMDB_LOSS_UNKNOWN
-    bool may_include_commit; // a whole commit may be lost; its records cannot be counted
-    const char *kept;        // as in store_notice; NULL: none
+    bool may_include_commit;    // a whole commit may be lost; its records cannot be counted
+    char kept[STORE_KEPT_SIZE]; // as in store_notice
 };
 
 // Writes all intact records to a new, open file, and counts the lost ones. Returns LMDB_DAMAGED if

@@ -105,23 +105,22 @@ enum store_notice_kind {
 };
 
 #define STORE_LOST_SIZE 288
+#define STORE_KEPT_SIZE 32
 
 struct store_notice {
     enum store_notice_kind kind;
     uint64_t file_bytes;        // the size of the file afterwards
     char lost[STORE_LOST_SIZE]; // what a repair has lost, such as "shares: 3, found blocks: 1"
     uint8_t lost_tables;        // bit set (1 << table) of tables that may have lost records
-    char kept[32]; // the name of the old file in the store's directory; empty: it is not kept
+    char kept[STORE_KEPT_SIZE]; // the old file's name in the store's directory; empty: not kept
 };
 
 // The bits of lost_tables for the tables that no peer can supply.
 #define STORE_OWN_TABLES (1u << STORE_META | 1u << STORE_BLOCKS | 1u << STORE_WORKERS)
 
 // A repair that leaves out unreadable pages keeps the old file under this name, because the error
-// may pass. Only the operator removes that file. While it exists, further repairs use the second
-// name, each in place of the one before.
-#define STORE_KEPT_NAME       "store.unreadable"
-#define STORE_KEPT_LATER_NAME STORE_KEPT_NAME ".2"
+// may pass. Only the operator removes that file. Further repairs append ".2", ".3" and so on.
+#define STORE_KEPT_NAME "store.unreadable"
 // The old file's name during such a repair. After a crash, it can be the store's only file.
 #define STORE_OLD_NAME "store.old"
 

@@ -152,20 +152,21 @@ UNIT_TEST(late_read_of_an_unreadable_page_leads_to_a_rescue, set_up, sample_tear
     expect_small_loss(sample, STORE_BLOCKS);
 }
 
-UNIT_TEST(first_and_latest_old_file_are_kept, set_up, sample_tear_down)
+UNIT_TEST(every_old_file_is_kept, set_up, sample_tear_down)
 {
+    static const char *const names[] = {STORE_KEPT_NAME, STORE_KEPT_NAME ".2",
+                                        STORE_KEPT_NAME ".3"};
     struct sample *sample = *state;
-    uint64_t first = 0;
+    uint64_t inodes[3];
     for (uint32_t i = 0; i < 3; i++) {
-        uint64_t inode = fail_record(sample, SHARE + i);
-        first = i == 0 ? inode : first;
+        inodes[i] = fail_record(sample, SHARE + i);
         sample_open(sample);
-        expect_new_file(sample, STORE_SHARES + i, i == 0 ? STORE_KEPT_NAME : STORE_KEPT_LATER_NAME,
-                        inode);
+        expect_new_file(sample, STORE_SHARES + i, names[i], inodes[i]);
         expect_small_loss(sample, STORE_SHARES + i);
-        assert_int_equal(inode_of(sample, STORE_KEPT_NAME), first);
         sample_close(sample);
     }
+    for (uint32_t i = 0; i < 3; i++)
+        assert_int_equal(inode_of(sample, names[i]), inodes[i]);
 }
 
 UNIT_TEST(file_is_replaced_only_when_it_is_kept_and_is_kept_only_once, set_up, sample_tear_down)
@@ -181,7 +182,7 @@ UNIT_TEST(file_is_replaced_only_when_it_is_kept_and_is_kept_only_once, set_up, s
     sample_open(sample);
     expect_new_file(sample, STORE_SHARES, STORE_KEPT_NAME, inode);
     expect_small_loss(sample, STORE_SHARES);
-    assert_int_equal(inode_of(sample, STORE_KEPT_LATER_NAME), 0);
+    assert_int_equal(inode_of(sample, STORE_KEPT_NAME ".2"), 0);
 }
 
 UNIT_TEST(read_that_fails_once_is_no_damage, set_up, sample_tear_down)
