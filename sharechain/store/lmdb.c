@@ -253,47 +253,32 @@ static void lmdb_describe_health(const struct store *store, struct error *error)
 {
     const struct store_lmdb *lmdb = const_lmdb_of(store);
     int trouble = lmdb_writer_trouble(lmdb->writer);
-    unsigned long long bytes = lmdb_writer_pending_bytes(lmdb->writer);
-    unsigned long long rescue_bytes = lmdb_committer_rescue_bytes(lmdb->committer);
     const char *folder = lmdb_committer_directory(lmdb->committer);
     if (trouble == 0)
         error_clear(error);
-    else if (rescue_bytes > 0 && lmdb_result_is_full(trouble))
-        error_set(
-            error,
-            "the store in %s is damaged, and its repair needs %llu MB of free space: free some "
-            "space; %llu bytes wait in memory",
-            folder, (rescue_bytes >> 20) + 1, bytes);
-    else if (rescue_bytes > 0 && trouble == ETIMEDOUT)
-        error_set(error,
-                  "the store in %s is damaged and is being repaired; %llu bytes wait in memory",
-                  folder, bytes);
+    else if (lmdb_result_is_full(trouble))
+        lmdb_committer_describe_full(lmdb->committer, trouble, error);
+    else if (trouble == ETIMEDOUT && lmdb_committer_rescue_bytes(lmdb->committer) > 0)
+        error_set(error, "the store in %s is damaged and is being repaired", folder);
     else if (lmdb_result_is_damage(trouble))
         error_set(error,
                   "the store in %s is damaged beyond repair: stop the node, move that directory "
                   "away and start again",
                   folder);
-    else if (lmdb_result_is_full(trouble))
-        error_set(error,
-                  "the disk of %s is full (%s): free some space; %llu bytes wait in memory and are "
-                  "written then",
-                  folder, lmdb_result_text(trouble), bytes);
     else if (trouble == EROFS)
         error_set(error,
                   "the disk of %s has turned read-only: make a backup, restart the machine, and "
-                  "check the disk; %llu bytes wait in memory",
-                  folder, bytes);
+                  "check the disk",
+                  folder);
     else if (trouble == ETIMEDOUT)
-        error_set(
-            error,
-            "the disk of %s does not respond: check the disk or network mount; %llu bytes wait "
-            "in memory",
-            folder, bytes);
+        error_set(error, "the disk of %s does not respond: check the disk or network mount",
+                  folder);
     else
-        error_set(error,
-                  "cannot write to %s (%s): check the disk and the directory's permissions; %llu "
-                  "bytes wait in memory and are retried every second",
-                  folder, lmdb_result_text(trouble), bytes);
+        error_set(error, "cannot write to %s (%s): check the disk and the directory's permissions",
+                  folder, lmdb_result_text(trouble));
+    if (trouble != 0)
+        error_append(error, "; %llu bytes wait in memory",
+                     (unsigned long long)lmdb_writer_pending_bytes(lmdb->writer));
 }
 
 static uint64_t lmdb_pending_bytes(const struct store *store)

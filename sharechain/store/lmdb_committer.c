@@ -35,8 +35,10 @@
 //   lmdb_view.h explains why the readers depend on this.
 #include "sharechain/store/lmdb_committer.h"
 
+#include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <fnmatch.h>
 #include <inttypes.h>
 #include <stdatomic.h>
 #include <stdio.h>
@@ -117,6 +119,7 @@ struct lmdb_committer {
     atomic_bool is_nearly_full, has_damage;
     pthread_mutex_t notices_mutex;
     struct notices notices;
+    struct error old_files; // their names when the disk was last full; under notices_mutex too
 };
 
 // A file system that reports no size is assumed to have room. If it has none, the write fails.
@@ -536,6 +539,24 @@ static void check_again(struct lmdb_committer *committer)
     committer->next_check_us = end_of_pause(committer);
 }
 
+// Lists the files that repairs and changes of pool have left in the store's directory.
+static void find_old_files(struct lmdb_committer *committer)
+{
+    struct dirent **entries = NULL;
+    int count = scandir(committer->lock.path, &entries, NULL, alphasort);
+    struct error *names = &committer->old_files;
+    pthread_mutex_lock(&committer->notices_mutex);
+    error_clear(names);
+    for (int i = 0; i < count; i++) {
+        const char *name = entries[i]->d_name;
+        if (fnmatch(STORE_KEPT_NAME "*", name, 0) == 0 || fnmatch("[0-9a-f]*.mdb*", name, 0) == 0)
+            error_append(names, "%s%s", error_is_set(names) ? ", " : "", name);
+        free(entries[i]);
+    }
+    pthread_mutex_unlock(&committer->notices_mutex);
+    free((void *)entries);
+}
+
 int lmdb_committer_commit(struct lmdb_committer *committer, const struct store_entry *first,
                           const struct store_entry *last)
 {
@@ -557,6 +578,8 @@ int lmdb_committer_commit(struct lmdb_committer *committer, const struct store_e
         pause_chores(committer);
     committer->has_committed = committer->has_committed || result == 0;
     committer->is_nearly_full = lmdb_result_is_full(result) || is_nearly_full(committer);
+    if (lmdb_result_is_full(result))
+        find_old_files(committer);
     publish(committer, result == 0 ? first : NULL, last);
     return result;
 }
@@ -744,6 +767,33 @@ static bool is_supported(const struct lmdb_committer *committer, struct error *e
     return true;
 }
 
+bool lmdb_committer_describe_full(struct lmdb_committer *committer, int result, struct error *error)
+{
+    const char *folder = committer->lock.path;
+    uint64_t bytes = committer->rescue_bytes;
+    if (bytes > 0)
+        error_set(error,
+                  "the store in %s is damaged, and its repair needs %" PRIu64 " MB of free space",
+                  folder, (bytes >> 20) + 1);
+    else
+        error_set(error, "the disk of %s is full (%s)", folder, lmdb_result_text(result));
+    error_append(error, ": free some space");
+    pthread_mutex_lock(&committer->notices_mutex);
+    if (error_is_set(&committer->old_files))
+        error_append(error, ", or move these old store files to another disk and keep them: %s",
+                     committer->old_files.text);
+    pthread_mutex_unlock(&committer->notices_mutex);
+    return false;
+}
+
+static bool fail_open(struct lmdb_committer *committer, int result, struct error *error)
+{
+    if (!lmdb_result_is_full(result))
+        return lmdb_result_describe(result, committer->data_path, error);
+    find_old_files(committer);
+    return lmdb_committer_describe_full(committer, result, error);
+}
+
 // A shared file belongs to another process or to a backup, so LMDB does not open it yet.
 static bool open_data(struct lmdb_committer *committer, bool is_shared, struct error *error)
 {
@@ -760,7 +810,7 @@ static bool open_data(struct lmdb_committer *committer, bool is_shared, struct e
     if (result == 0 && !is_shared && committer->damage != DAMAGE_PAGES)
         result = open_env(committer);
     if (result != 0)
-        return lmdb_result_describe(result, committer->data_path, error);
+        return fail_open(committer, result, error);
     publish(committer, NULL, NULL);
     return true;
 }
@@ -777,12 +827,7 @@ static bool repair(struct lmdb_committer *committer, bool is_shared, struct erro
         return true;
     if (is_shared)
         return error_set(error, "%s is damaged: restart the node, which repairs it", path);
-    if (lmdb_result_is_full(result))
-        return error_set(error,
-                         "%s is damaged, and its repair needs %" PRIu64 " MB of free space: free "
-                         "some space and start again",
-                         path, (lmdb_committer_rescue_bytes(committer) >> 20) + 1);
-    return lmdb_result_describe(result, path, error);
+    return fail_open(committer, result, error);
 }
 
 static char *join(const char *directory, const char *name)

@@ -37,6 +37,10 @@ const char *lmdb_committer_directory(const struct lmdb_committer *committer);
 int lmdb_committer_lock(const struct lmdb_committer *committer);
 // The free space that the rescue of a damaged file needs; 0 if no rescue is due.
 uint64_t lmdb_committer_rescue_bytes(const struct lmdb_committer *committer);
+// Sets the error for a result of a full disk, and names the old files that take space. Returns
+// false.
+bool lmdb_committer_describe_full(struct lmdb_committer *committer, int result,
+                                  struct error *error);
 // See store_is_nearly_full.
 bool lmdb_committer_is_nearly_full(const struct lmdb_committer *committer);
 // See store_has_damage and store_next_notice.

@@ -256,9 +256,6 @@ bool lmdb_result_is_damage(int result)
 bool lmdb_result_describe(int result, const char *path, struct error *error)
 {
     const char *reason = lmdb_result_text(result);
-    if (lmdb_result_is_full(result))
-        return error_set(error, "cannot create or open %s, the disk is full (%s): free some space",
-                         path, reason);
     if (lmdb_result_is_damage(result))
         return error_set(error,
                          "%s is damaged or not a shoal store (%s): move it away; the node then "

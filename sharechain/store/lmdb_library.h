@@ -53,7 +53,7 @@ bool lmdb_result_is_full(int result);
 bool lmdb_result_is_damage(int result);
 const char *lmdb_result_text(int result);
 // Sets the error to why the file at path cannot be opened or created, and what to do. Returns
-// false.
+// false. For a full disk, see lmdb_committer_describe_full.
 bool lmdb_result_describe(int result, const char *path, struct error *error);
 
 #endif

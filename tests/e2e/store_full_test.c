@@ -266,7 +266,7 @@ static void check_refusal_on_full_disk(const struct test_folder *parent)
     fill_disk(ballast, 0);
     struct store *store =
         store_lmdb_open(&(struct store_lmdb_options){.path = folder.path}, &error);
-    if (store != NULL || strstr(error.text, "disk is full") == NULL)
+    if (store != NULL || strstr(error.text, "is full") == NULL)
         die("a store cannot be made on a full disk, but: %s",
             store == NULL ? error.text : "it was");
     unlink(ballast);

@@ -544,7 +544,7 @@ UNIT_TEST(nth_failure_while_making_a_store_is_said_and_leaves_nothing_behind, se
         no_more_faults();
         assert_int_equal(store == NULL, has_failed);
         if (has_failed)
-            assert_non_null(strstr(error.text, "disk is full"));
+            assert_non_null(strstr(error.text, "is full"));
         store_close(store);
         store = open_in(&folder);
         assert_false(raw_get(store, STORE_META, "x", 1, NULL));

@@ -190,6 +190,44 @@ UNIT_TEST(repair_says_that_it_needs_space_and_then_that_it_runs, set_up, sample_
     assert_int_equal(sample_count(sample->store, 0, END), END);
 }
 
+#define OLD_FILES "0123456789abcdef.mdb, " STORE_KEPT_NAME ", " STORE_KEPT_NAME ".2"
+
+static void add_old_files(const struct sample *sample)
+{
+    static const char *const names[] = {STORE_KEPT_NAME, "0123456789abcdef.mdb",
+                                        (STORE_KEPT_NAME ".2")};
+    char path[TEST_PATH_SIZE];
+    for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++)
+        assert_int_equal(mknod(test_folder_file(&sample->folder, names[i], path), 0600, 0), 0);
+}
+
+UNIT_TEST(start_without_room_for_a_repair_names_the_old_files, set_up, sample_tear_down)
+{
+    struct sample *sample = *state;
+    struct error error;
+    const struct store_lmdb_options options = {.path = sample->folder.path};
+    break_leaf(sample);
+    fake_system()->is_small = true;
+    assert_null(store_lmdb_open(&options, &error));
+    assert_null(strstr(error.text, STORE_KEPT_NAME));
+    add_old_files(sample);
+    assert_null(store_lmdb_open(&options, &error));
+    assert_non_null(strstr(error.text, OLD_FILES));
+}
+
+UNIT_TEST(health_of_a_full_disk_names_the_old_files, set_up, sample_tear_down)
+{
+    struct sample *sample = *state;
+    sample_open(sample);
+    add_old_files(sample);
+    break_leaf(sample);
+    fake_system()->is_small = true;
+    sample_put(sample->store, SHARE, SHARE + 1);
+    store_flush(sample->store);
+    expect_health(sample->store, STORE_DISK_FULL, OLD_FILES);
+    fake_system()->is_small = false;
+}
+
 UNIT_TEST(file_that_is_overwritten_while_running_is_beyond_repair, set_up, sample_tear_down)
 {
     struct sample *sample = *state;
