@@ -87,23 +87,6 @@ static bool fail_read_only(const char *path, struct error *error)
                      path, path);
 }
 
-static bool make_folder(const char *path, struct error *error)
-{
-    struct stat status;
-    if (mkdir(path, 0700) == 0)
-        return true;
-    int reason = errno;
-    if (stat(path, &status) == 0 && S_ISDIR(status.st_mode))
-        return true;
-    if (reason == EROFS)
-        return fail_read_only(path, error);
-    return error_set(
-        error,
-        "data: cannot create the directory \"%.300s\" (%s); its parent directory must exist "
-        "and be writable",
-        path, strerror(reason));
-}
-
 // After a start with sudo the files belong to root; "Permission denied" alone does not tell the
 // operator that.
 static bool may_use(const char *path, struct error *error)
@@ -121,7 +104,17 @@ static bool may_use(const char *path, struct error *error)
 
 bool data_store_make_folder(const char *folder, struct error *error)
 {
-    return make_folder(folder, error) && may_use(folder, error);
+    struct stat status;
+    int reason = mkdir(folder, 0700) == 0 ? 0 : errno;
+    if (reason == 0 || (stat(folder, &status) == 0 && S_ISDIR(status.st_mode)))
+        return may_use(folder, error);
+    if (reason == EROFS)
+        return fail_read_only(folder, error);
+    return error_set(
+        error,
+        "data: cannot create the directory \"%.300s\" (%s); its parent directory must exist "
+        "and be writable",
+        folder, strerror(reason));
 }
 
 static void wake_loop(void *context)

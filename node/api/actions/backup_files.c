@@ -55,12 +55,6 @@ const char *backup_node_file(size_t index)
     return index < sizeof(names) / sizeof(names[0]) ? names[index] : NULL;
 }
 
-static bool ends_with(const char *name, const char *end)
-{
-    size_t size = strlen(name), end_size = strlen(end);
-    return size >= end_size && strcmp(name + size - end_size, end) == 0;
-}
-
 // Lock files and unfinished files are left out, as are names that BACKUP_DOCUMENT cannot hold as
 // plain JSON text.
 bool backup_is_file_name(const char *name)
@@ -71,8 +65,8 @@ bool backup_is_file_name(const char *name)
     return size > 0 && size < BACKUP_NAME_SIZE && strcmp(name, ".") != 0 &&
            strcmp(name, "..") != 0 && json_text_is_plain(name, size) &&
            strcmp(name, BACKUP_DOCUMENT) != 0 && strcmp(name, BACKUP_JOURNAL) != 0 &&
-           !ends_with(name, ".lock") && !ends_with(name, ".new") &&
-           !ends_with(name, BACKUP_STAGED) && !ends_with(name, BACKUP_REPLACED);
+           fnmatch("*.lock", name, 0) != 0 && fnmatch("*.new", name, 0) != 0 &&
+           fnmatch("*" BACKUP_STAGED, name, 0) != 0 && fnmatch("*" BACKUP_REPLACED, name, 0) != 0;
 }
 
 bool backup_is_left_out(const char *name)
