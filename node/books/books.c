@@ -153,7 +153,7 @@ void books_follow(struct books *books, const struct books_tips *tips, struct now
     follow_efficiency(books, book_clock_now(&books->clock, now));
     repair_follow(&books->repair, books->ledger, book_clock_now(&books->clock, now));
     bool has_more = ledger_follow(books->ledger);
-    aux_book_follow(books->aux_book, tips->aux_prev);
+    aux_book_follow(books->aux_book, tips->aux);
     has_more |= own_breakdowns_follow(books->own_breakdowns, books->ledger,
                                       book_clock_now(&books->clock, now));
     if (has_more || aux_book_has_more(books->aux_book))

@@ -55,9 +55,9 @@ void books_apply(struct books *books, const struct event *event);
 
 // The state of mining, as input for books_follow.
 struct books_tips {
-    bool is_behind;                 // the node catches up with its pool
-    const struct hash256 *aux_prev; // auxiliary block that the jobs build on; NULL: none
-    int64_t block_s;                // Unix time of the daemon's newest block; 0: unknown
+    bool is_behind;                   // the node catches up with its pool
+    const struct block_template *aux; // auxiliary template of the jobs; NULL: none
+    int64_t block_s;                  // Unix time of the daemon's newest block; 0: unknown
 };
 // At the end of a turn of the loop: each book takes one short step.
 void books_follow(struct books *books, const struct books_tips *tips, struct now now);

@@ -243,10 +243,9 @@ void mining_configure(struct mining *mining)
 
 static void follow_books(struct mining *mining, struct now now)
 {
-    const struct block_template *aux = mining->merged.block_template;
     const struct books_tips tips = {
         .is_behind = mining->chain_news.seen.is_behind,
-        .aux_prev = aux == NULL ? NULL : &aux->prev,
+        .aux = mining->merged.block_template,
         .block_s = clock_block_time(&mining->clock, mining->work.block_template)};
     books_follow(mining->books, &tips, now);
     const struct book_clock *clock = &mining->books->clock;

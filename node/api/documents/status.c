@@ -360,8 +360,9 @@ static const struct column status_columns[] = {
            "Prices that the operator has set; null for the public on a node with an admin account.",
            .null = UNLESS(status_page, shows_prices)),
     NESTED("aux_tips", status_page, aux_tips, aux_tips_schema,
-           "Work of the newest links by the auxiliary tip that it builds on; fractions from 0 to "
-           "1, all 0 while unknown; only in pools with an auxiliary chain.",
+           "Work of recent links by the auxiliary tip that it builds on; fractions from 0 to "
+           "1, all 0 until the node has followed that chain for some blocks without a gap; only in "
+           "pools with an auxiliary chain.",
            .omit = UNLESS(status_page, pool.has_aux)),
     NESTED("daemons", status_page, daemons, document_daemons_summary_schema,
            "Coin daemons together; the document `daemons` has each."),

@@ -4,17 +4,19 @@
 #include "node/base/memory.h"
 #include "node/base/collections/ring.h"
 #include "node/books/payments/payments.h"
+#include "node/coin/block_template.h"
 #include "node/coin/pow/sha256.h"
 
 // The most links that one call reads, so that it does not hold up the event loop.
 #define LINKS_AT_ONCE 4
-// Links whose work is compared with the tips of the own daemon: half an hour.
-#define TIPS_LINKS 60
-// The daemon's tips that are remembered: enough for these links, at one block a minute.
+// The newest links from which the bits of the auxiliary chain are estimated.
+#define BITS_LINKS 60
+// The span of the links whose work is compared with the node's own auxiliary tips.
+#define TIPS_SPAN_S 1800
+// The tips that are remembered: enough for that span, at one block a minute.
 #define TIPS_MAX 128
-// The first links after the daemon's first tip may build on an older tip, which the book never saw.
-// This many are left out of the comparison.
-#define TIPS_DELAY 4
+// For this long after a new tip, links may include shares on the tips before it.
+#define TIPS_DELAY_S 120
 
 // The work in one link that has the same pair of addresses and the same auxiliary tip.
 struct aux_part {
@@ -27,7 +29,7 @@ struct aux_part {
 struct aux_link {
     struct aux_link *older, *newer;
     struct hash256 id;
-    uint32_t height;
+    uint32_t height, time;
     uint32_t bits; // of the auxiliary block in the link's own share; 0: none
     struct aux_part *parts;
     size_t count, capacity;
@@ -46,9 +48,10 @@ struct aux_book {
     struct map *sums;                  // by the key of the pair without an auxiliary address
     struct aux_link *oldest, *newest;  // one after another on the best chain
     struct hash256 tip;                // of the chain when all its links were read
-    struct hash256 aux_tips[TIPS_MAX]; // of the own daemon
+    struct hash256 aux_tips[TIPS_MAX]; // of the node's templates
     struct ring aux_tips_order;
-    uint32_t aux_tips_from; // the first link that is compared with them
+    int64_t aux_height;                // of the newest template
+    int64_t tips_from_s, tips_until_s; // aux_tips has every tip between these Unix times
     bool has_more;
 };
 
@@ -157,8 +160,7 @@ static MUST_USE enum found link_read(struct aux_book *book, uint32_t height, str
     if (!sharechain_link_at(book->chain, height, &view))
         return FOUND_NO;
     struct aux_link *link = memory_new(1, sizeof(*link));
-    link->id = view.id;
-    link->height = height;
+    *link = (struct aux_link){.id = view.id, .height = height, .time = view.time};
     struct link_read reading = {.book = book, .link = link};
     if (sharechain_link_shares(book->chain, &view.id, read_share, &reading) == FOUND_LATER) {
         link_free(book, link);
@@ -178,10 +180,7 @@ static void link_remove(struct aux_book *book, struct aux_link *link)
 struct aux_book *aux_book_new(const struct env *env, struct sharechain *chain, struct store *store)
 {
     struct aux_book *book = memory_new(1, sizeof(*book));
-    book->chain = chain;
-    book->store = store;
-    book->pairs = map_new(env);
-    book->sums = map_new(env);
+    *book = (struct aux_book){chain, store, .pairs = map_new(env), .sums = map_new(env)};
     return book;
 }
 
@@ -246,44 +245,42 @@ static MUST_USE enum found add_link(struct aux_book *book, uint32_t first, uint3
 static bool is_known_tip(const struct aux_book *book, const struct hash256 *tip)
 {
     for (size_t i = 0; i < book->aux_tips_order.count; i++) {
-        if (hash_equal(&book->aux_tips[i], tip))
+        if (hash_equal(&book->aux_tips[ring_from_newest(&book->aux_tips_order, i, TIPS_MAX)], tip))
             return true;
     }
     return false;
 }
 
-void aux_book_follow(struct aux_book *book, const struct hash256 *aux_tip)
+// An unknown tip is evidence only for a time of which the book has every tip. That time begins
+// again when templates skip a block, as after a pause. It ends at the median time of the newest
+// blocks, not at the clock, because a daemon that is cut off or catches up lacks the later ones.
+static void note_tip(struct aux_book *book, const struct block_template *aux)
+{
+    if (book->aux_tips_order.count == 0 || aux->height > book->aux_height + 1)
+        book->tips_from_s = (int64_t)aux->time + TIPS_DELAY_S;
+    book->tips_until_s = aux->min_time;
+    book->aux_height = aux->height;
+    book->aux_tips[ring_push(&book->aux_tips_order, TIPS_MAX)] = aux->prev;
+}
+
+void aux_book_follow(struct aux_book *book, const struct block_template *aux)
 {
     struct link_view tip;
     sharechain_tip(book->chain, &tip);
-    size_t tips = book->aux_tips_order.count;
-    bool is_new_tip =
-        aux_tip != NULL &&
-        (tips == 0 ||
-         !hash_equal(&book->aux_tips[ring_from_newest(&book->aux_tips_order, 0, TIPS_MAX)],
-                     aux_tip));
-    if (is_new_tip) {
-        if (tips == 0)
-            book->aux_tips_from = tip.height + TIPS_DELAY;
-        book->aux_tips[ring_push(&book->aux_tips_order, TIPS_MAX)] = *aux_tip;
-    }
+    if (aux != NULL && !is_known_tip(book, &aux->prev))
+        note_tip(book, aux);
     book->has_more = false;
     if (sharechain_pool(book->chain)->aux_chain == NULL || hash_equal(&tip.id, &book->tip))
         return;
     uint32_t first = first_height(book, &tip);
-    struct link_view known;
-    // If the share-chain was replaced, its heights have changed, so the comparison begins again.
-    if (book->newest != NULL && !sharechain_link(book->chain, &book->newest->id, &known))
-        book->aux_tips_from = tip.height + TIPS_DELAY;
     drop_links(book, first);
     for (unsigned i = 0; i < LINKS_AT_ONCE; i++) {
         enum found added = add_link(book, first, tip.height);
-        if (added == FOUND_YES)
-            continue;
         // After a pending read the tip is not noted, so that the next call continues.
         if (added == FOUND_NO)
             book->tip = tip.id;
-        return;
+        if (added != FOUND_YES)
+            return;
     }
     book->has_more = true;
 }
@@ -319,11 +316,11 @@ double aux_book_paid_part(const struct aux_book *book, const struct script *payo
 struct aux_tips aux_book_tips(const struct aux_book *book)
 {
     struct aux_tips tips = {0};
-    unsigned links = 0;
-    for (const struct aux_link *link = book->newest;
-         link != NULL && book->aux_tips_order.count > 0 && link->height >= book->aux_tips_from &&
-         links < TIPS_LINKS;
-         link = link->older, links++) {
+    for (const struct aux_link *link = book->newest; link != NULL; link = link->older) {
+        if (link->time < book->tips_from_s || link->time <= book->tips_until_s - TIPS_SPAN_S)
+            break;
+        if (link->time > book->tips_until_s)
+            continue;
         for (size_t i = 0; i < link->count; i++) {
             const struct aux_part *part = &link->parts[i];
             *(hash_is_zero(&part->tip)         ? &tips.none
@@ -345,9 +342,9 @@ static int compare_bits(const void *a, const void *b)
 
 uint32_t aux_book_bits(const struct aux_book *book)
 {
-    uint32_t bits[TIPS_LINKS];
+    uint32_t bits[BITS_LINKS];
     size_t count = 0, links = 0;
-    for (const struct aux_link *link = book->newest; link != NULL && links < TIPS_LINKS;
+    for (const struct aux_link *link = book->newest; link != NULL && links < BITS_LINKS;
          link = link->older, links++) {
         if (link->bits != 0)
             bits[count++] = link->bits;

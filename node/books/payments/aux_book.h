@@ -9,6 +9,7 @@
 #include "sharechain/sharechain.h"
 
 struct aux_book;
+struct block_template;
 
 // Shares with the same two addresses.
 struct aux_pair {
@@ -24,8 +25,8 @@ int aux_pair_compare_by_aux(const void *a, const void *b);
 struct aux_book *aux_book_new(const struct env *env, struct sharechain *chain, struct store *store);
 void aux_book_free(struct aux_book *book); // NULL is allowed
 // Reads a limited number of links per call. Call it at every turn of the event loop; it is cheap if
-// there is nothing new. tip: that of the node's own auxiliary daemon; NULL: none.
-void aux_book_follow(struct aux_book *book, const struct hash256 *tip);
+// there is nothing new. aux: the auxiliary template in use, own or borrowed; NULL: none.
+void aux_book_follow(struct aux_book *book, const struct block_template *aux);
 // True if the last call stopped at its limit, so that the next one should follow soon.
 bool aux_book_has_more(const struct aux_book *book);
 // True if all links up to the tip have been read, so that the pairs are complete.
@@ -39,8 +40,8 @@ double aux_book_paid_part(const struct aux_book *book, const struct script *payo
 // rule checks the bits in a share, so this is the median of the newest links.
 uint32_t aux_book_bits(const struct aux_book *book);
 
-// Fractions of the work of the newest links, by the auxiliary tip that the work builds on. All 0
-// while unknown.
+// Fractions of the work in recent links, by the auxiliary tip that the work builds on. Links count
+// only if the node followed the auxiliary chain at their time. All 0 without such links.
 struct aux_tips {
     double known;   // the node's own auxiliary daemon has the tip
     double unknown; // blocks found on such a tip may be worthless

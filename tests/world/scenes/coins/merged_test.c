@@ -1,5 +1,6 @@
 // Merged mining: blocks of the auxiliary chain on their way to its daemons.
 #include "tests/world/actors/scene.h"
+#include "tests/world/scenes/loans/loans.h"
 
 static struct scene begin_merged(struct world *world)
 {
@@ -76,4 +77,93 @@ WORLD_TEST(auxiliary_daemon_on_another_chain_is_named_as_such)
     coin_daemon_break(scene.aux_daemon, FAULT_OTHER_CHAIN, NULL);
     world_advance(world, MINUTE);
     assert_contains(shoal_log(scene.node), "but the auxiliary chain of this pool is devchain-aux");
+}
+
+static void mine_minutes(const struct scene *scene, int minutes)
+{
+    for (int i = 0; i < minutes; i++) {
+        coin_daemon_mine(scene->aux_daemon, 1);
+        world_advance(scene->world, MINUTE);
+        rig_submit(scene->rig, SHARE_LINK);
+    }
+}
+
+static double part_on(struct shoal *node, const char *tips)
+{
+    return number_at(value_at(shoal_ask(node, "status"), "aux_tips"), tips);
+}
+
+static void assert_accuses_no_node(const struct scene *scene, struct shoal *node)
+{
+    for (int i = 0; i < 12; i++) {
+        mine_minutes(scene, 1);
+        assert_true(part_on(node, "unknown") == 0);
+    }
+    assert_true(part_on(node, "known") == 1);
+}
+
+static struct shoal *start_peer(const struct scene *scene, const struct coin_daemon *aux_daemon)
+{
+    struct shoal *peer = scene_add_node(scene, "peer");
+    shoal_configure(peer, "aux-daemon = %s\nborrow-templates = 0", coin_daemon_url(aux_daemon));
+    shoal_seed(peer, scene->node);
+    shoal_start(peer);
+    scene_await_work(peer);
+    return peer;
+}
+
+WORLD_TEST(tips_missed_before_a_join_or_restart_accuse_no_node)
+{
+    struct scene scene = begin_merged(world);
+    mine_minutes(&scene, 8);
+    struct shoal *peer = start_peer(&scene, scene.aux_daemon);
+    assert_accuses_no_node(&scene, peer);
+    shoal_stop(peer);
+    mine_minutes(&scene, 8);
+    shoal_start(peer);
+    assert_accuses_no_node(&scene, peer);
+}
+
+WORLD_TEST(tips_missed_by_a_borrower_accuse_no_node)
+{
+    struct scene scene = begin_merged(world);
+    mine_minutes(&scene, 8);
+    struct shoal *borrower = loans_add_borrower(&scene, "borrower", scene.node);
+    loans_start(&scene, borrower, "ben");
+    assert_accuses_no_node(&scene, borrower);
+    host_set_line_down(shoal_host(borrower), true);
+    mine_minutes(&scene, 4);
+    host_set_line_down(shoal_host(borrower), false);
+    world_until(world, loans_is_current(&scene, borrower), 10 * MINUTE);
+    assert_accuses_no_node(&scene, borrower);
+}
+
+WORLD_TEST(tips_missed_by_the_own_daemon_accuse_no_node)
+{
+    struct scene scene = begin_merged(world);
+    struct coin_daemon *own = coin_daemon_new(world, "own", "devchain-aux");
+    coin_daemon_connect(own, scene.aux_daemon);
+    struct shoal *peer = start_peer(&scene, own);
+    assert_accuses_no_node(&scene, peer);
+    coin_daemon_isolate(own, true);
+    assert_accuses_no_node(&scene, peer);
+    coin_daemon_isolate(own, false);
+    assert_accuses_no_node(&scene, peer);
+    coin_daemon_stop(own);
+    mine_minutes(&scene, 4);
+    coin_daemon_start(own);
+    assert_accuses_no_node(&scene, peer);
+}
+
+WORLD_TEST(tips_of_another_branch_are_reported)
+{
+    struct scene scene = begin_merged(world);
+    struct coin_daemon *own = coin_daemon_new(world, "own", "devchain-aux");
+    coin_daemon_mine(scene.aux_daemon, 50);
+    struct shoal *peer = start_peer(&scene, own);
+    for (int i = 0; i < 12; i++) {
+        mine_minutes(&scene, 1);
+        coin_daemon_mine(own, 1);
+    }
+    assert_true(part_on(peer, "unknown") == 1);
 }

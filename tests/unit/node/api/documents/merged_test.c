@@ -291,17 +291,20 @@ UNIT_TEST(work_on_a_false_auxiliary_tip_is_told, node_fixture_set_up_merged, nod
 {
     struct node_fixture *fixture = *state;
     struct aux_book *book = fixture->node.books.aux_book;
-    const struct hash256 own_tip = fixture->aux_work.prev;
+    struct block_template own = {.prev = fixture->aux_work.prev};
     struct answer answer;
     node_fixture_grow(fixture, 30, 3);
-    aux_book_follow(book, &own_tip); // the daemon answers for the first time
-    node_fixture_grow(fixture, 14, 3);
+    own.time = (uint32_t)fixture->clock_s;
+    aux_book_follow(book, &own); // the daemon answers for the first time
+    node_fixture_grow(fixture, 22, 3);
     fixture->aux_work.prev = (struct hash256){{66}};
     node_fixture_grow(fixture, 5, 3);
     fixture->aux_work.height = 0; // mined without an auxiliary daemon
     node_fixture_grow(fixture, 5, 3);
+    own = (struct block_template){
+        .prev = {{67}}, .height = 1, .min_time = (uint32_t)fixture->clock_s};
     for (unsigned i = 0; i < 50; i++)
-        aux_book_follow(book, &own_tip);
+        aux_book_follow(book, &own);
     ask(&fixture->node, &answer, "{\"command\":\"status\"}");
     struct json_value tips = json_get(answer.root, "aux_tips");
     assert_fraction(tips, "known", 0.3, 0.7);

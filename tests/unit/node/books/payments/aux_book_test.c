@@ -3,6 +3,7 @@
 #include <math.h>
 #include <stdlib.h>
 #include <string.h>
+#include "node/coin/block_template.h"
 #include "tests/support/unit.h"
 #include "tests/unit/node/books/payments/late_read.h"
 #include "tests/unit/node/mining/chain_port/fixture.h"
@@ -69,12 +70,21 @@ static void mine(struct test *test, unsigned shares, uint32_t miner, uint8_t tip
     }
 }
 
-// tip: that of the own daemon; 0: none.
+// tip: that of the own daemon, and its height; 0: none. Its median time is lag_s behind the clock.
+static void follow_late(const struct test *test, uint8_t tip, int64_t lag_s)
+{
+    const struct block_template aux = {.prev = {{tip}},
+                                       .height = tip + 1,
+                                       .time = (uint32_t)test->clock_s,
+                                       .min_time = (uint32_t)(test->clock_s - lag_s)};
+    do
+        aux_book_follow(test->book, tip == 0 ? NULL : &aux);
+    while (aux_book_has_more(test->book));
+}
+
 static void follow(const struct test *test, uint8_t tip)
 {
-    do
-        aux_book_follow(test->book, tip == 0 ? NULL : &(struct hash256){{tip}});
-    while (aux_book_has_more(test->book));
+    follow_late(test, tip, 0);
 }
 
 // The number of pairs, times 1000, and that of their shares.
@@ -181,7 +191,7 @@ static void assert_tips(const struct test *test, double known, double unknown, d
                 fabs(tips.none - none) < 1e-3);
 }
 
-UNIT_TEST(last_60_links_are_compared_from_the_fourth_after_the_first_tip, set_up, tear_down)
+UNIT_TEST(half_an_hour_is_compared_from_two_minutes_after_the_first_tip, set_up, tear_down)
 {
     struct test *test = *state;
     mine(test, 2, 1, 9);
@@ -198,8 +208,33 @@ UNIT_TEST(last_60_links_are_compared_from_the_fourth_after_the_first_tip, set_up
         follow(test, 2);
     assert_tips(test, 0.5, 0.25, 0.25);
     mine(test, 57, 1, 2);
-    follow(test, 2);
+    follow(test, 3);
     assert_tips(test, 59.0 / 60, 0, 1.0 / 60);
+}
+
+UNIT_TEST(daemon_that_catches_up_block_by_block_accuses_no_node, set_up, tear_down)
+{
+    struct test *test = *state;
+    follow(test, 1);
+    for (uint8_t tip = 1; tip <= 10; tip++)
+        mine(test, 2, 1, tip);
+    for (uint8_t tip = 2; tip <= 10; tip++) {
+        follow_late(test, tip, INT64_C(60) * (11 - tip));
+        assert_true(aux_book_tips(test->book).unknown == 0);
+    }
+    assert_tips(test, 1, 0, 0);
+}
+
+UNIT_TEST(links_of_an_idle_pool_do_not_outlast_the_remembered_tips, set_up, tear_down)
+{
+    struct test *test = *state;
+    follow(test, 1);
+    mine(test, 8, 1, 1);
+    for (uint8_t tip = 2; tip < 200; tip++) {
+        test->clock_s += 60;
+        follow(test, tip);
+    }
+    assert_tips(test, 0, 0, 0);
 }
 
 UNIT_TEST(book_of_a_pool_with_one_coin_is_empty, set_up, tear_down)
@@ -221,7 +256,9 @@ UNIT_TEST(book_of_a_pool_with_one_coin_is_empty, set_up, tear_down)
 UNIT_TEST(shares_of_one_link_count_for_their_own_pair_and_tip, set_up, tear_down)
 {
     struct test *test = *state;
+    test->clock_s -= 100;
     follow(test, 1);
+    test->clock_s += 100;
     port_node_grow(&test->node, &(struct port_growth){12, .seconds = 1, .scripts = 1},
                    &test->clock_s);
     follow(test, 1);
@@ -231,7 +268,7 @@ UNIT_TEST(shares_of_one_link_count_for_their_own_pair_and_tip, set_up, tear_down
     mine(test, 1, 103, 1);
     test->want = MAKER_LINK;
     mine(test, 1, 101, 1);
-    follow(test, 1);
+    follow(test, 2);
     const struct aux_tips tips = aux_book_tips(test->book);
     assert_true(count(test->book) == before + 2003 && tips.known > 0 && tips.unknown > 0);
 }

@@ -3,6 +3,7 @@
 #include "node/books/payments/ledger.h"
 #include <stdlib.h>
 #include "node/books/payments/aux_book.h"
+#include "node/coin/block_template.h"
 #include "tests/support/unit.h"
 #include "tests/unit/node/mining/chain_port/fixture.h"
 
@@ -112,7 +113,8 @@ UNIT_TEST(auxiliary_addresses_are_those_of_the_new_chain)
     struct aux_book *ours = aux_book_new(&small.env, small.chain, NULL);
     uint64_t expected = follow_aux(theirs, &steps);
     assert_int_equal(follow_aux(ours, &steps), 5);
-    aux_book_follow(ours, &(struct hash256){{1}});
+    aux_book_follow(
+        ours, &(struct block_template){.time = (uint32_t)clock_s, .min_time = (uint32_t)clock_s});
 
     struct port_sync sync = {.from = &large, .to = &small, .clock_s = clock_s};
     assert_true(port_sync_run(&sync));
