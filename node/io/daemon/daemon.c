@@ -62,6 +62,9 @@ static void describe_refused(const struct daemon_client *client, struct error *e
     if (!client->is_local) {
         error_set(error, "connection refused by %s: start %s%s%s, or correct the URL",
                   client->shown, params->daemon_product, with, option);
+        if (params->daemon_rpc_option != NULL) // by default it listens only on loopback
+            error_append(error, "; if it runs on another machine or in a container, set rpcbind "
+                                "and rpcallowip in its configuration");
         return;
     }
     error_set(error, "no %s found on this machine (tried %s): ", params->daemon_product,
@@ -104,6 +107,13 @@ static void describe_failure(const struct daemon_client *client, const struct da
         describe_refused(client, error);
         break;
     case HTTP_TIMED_OUT:
+        if (answer->is_unsent) {
+            error_set(error,
+                      "connection to %s timed out: check that the machine of %s is on, that no "
+                      "firewall blocks the port, and that a host name in the URL resolves",
+                      url, name);
+            break;
+        }
         error_set(error, "no answer from %s within %lld ms: %s hangs%s; check its log", url,
                   (long long)call->timeout_ms, name,
                   client->params->daemon_rpc_option == NULL
@@ -157,48 +167,34 @@ static bool describe_refusal(const struct daemon_client *client, const struct ht
 {
     const char *name = client->params->daemon_product;
     const char *url = client->shown;
-    if (answer->status == 401) {
+    if (answer->status == 401)
         error_set_code(error, ERROR_LOGIN, "%s rejected the user and password: %s", url,
                        login_advice(client));
-        return true;
-    }
-    if (answer->status == 403) {
+    else if (answer->status == 403)
         error_set_code(
             error, ERROR_DENIED,
             "%s denies access to this machine or user: check rpcallowip and rpcwhitelist in "
             "its configuration",
             url);
-        return true;
-    }
-    if (is_queue_full(answer)) {
+    else if (is_queue_full(answer))
         error_set(
             error,
             "%s is shutting down or its work queue is full (HTTP %d): if this persists, raise "
             "rpcthreads and rpcworkqueue in the configuration of %s",
             url, answer->status, name);
-        return true;
-    }
-    if (answer->status == 404 && answer->body->size == 0) {
+    else if (answer->status == 404 && answer->body->size == 0)
         error_set(error, "no RPC at this path of %s (HTTP 404): write the URL of %s without a path",
                   url, name);
-        return true;
-    }
-    if (answer->status == 413) {
+    else if (answer->status == 413)
         error_set(error, "the request is too large (HTTP 413): allow 32 MB in the proxy at %s",
                   url);
-        return true;
-    }
-    if (answer->status >= 300 && answer->status < 400) {
+    else if (answer->status >= 300 && answer->status < 400)
         error_set(error, "%s sent a redirect (HTTP %d): use the RPC address of %s itself", url,
                   answer->status, name);
-        return true;
-    }
-    if (answer->body->size == 0) {
+    else if (answer->body->size == 0)
         error_set(error, "empty answer from %s (HTTP %d): check the log of %s", url, answer->status,
                   name);
-        return true;
-    }
-    return false;
+    return error_is_set(error);
 }
 
 static void report(struct daemon_call *call, const struct http_answer *answer)

@@ -102,7 +102,7 @@ static void free_exchange(struct http_exchange *exchange)
 
 static void finish(struct http_exchange *exchange, CURLcode code)
 {
-    long status = 0;
+    long status = 0, sent_size = 0;
     curl_off_t retry_after_s = 0;
     struct http_answer answer = {.result = result_from_curl(exchange, code)};
     if (client_route_explain(&exchange->route, exchange->easy, (int)code, exchange->detail,
@@ -110,6 +110,8 @@ static void finish(struct http_exchange *exchange, CURLcode code)
         answer.result = HTTP_PROXY_FAILED;
     curl_easy_getinfo(exchange->easy, CURLINFO_RESPONSE_CODE, &status);
     curl_easy_getinfo(exchange->easy, CURLINFO_RETRY_AFTER, &retry_after_s);
+    curl_easy_getinfo(exchange->easy, CURLINFO_REQUEST_SIZE, &sent_size);
+    answer.is_unsent = sent_size == 0;
     answer.is_cut_off = status == 0 && (code == CURLE_GOT_NOTHING || code == CURLE_RECV_ERROR ||
                                         code == CURLE_SEND_ERROR);
     answer.retry_after_s = retry_after_s;

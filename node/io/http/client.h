@@ -31,6 +31,7 @@ struct http_answer {
     enum http_result result;
     int status;            // 0 unless HTTP_OK
     bool is_cut_off;       // with HTTP_BROKEN: the connection ended before a status line
+    bool is_unsent;        // with HTTP_TIMED_OUT: the lookup or the connection did not complete
     int64_t retry_after_s; // from the header Retry-After; 0: none
     // Empty unless HTTP_OK. The callback may take over its memory and leave an empty buffer.
     struct buffer *body;

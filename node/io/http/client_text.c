@@ -5,27 +5,18 @@
 
 const char *http_result_text(enum http_result result)
 {
-    switch (result) {
-    case HTTP_OK:
-        return "answered";
-    case HTTP_NAME_UNKNOWN:
-        return "host name not found";
-    case HTTP_REFUSED:
-        return "connection refused";
-    case HTTP_TIMED_OUT:
-        return "request timed out";
-    case HTTP_BROKEN:
-        return "incomplete or invalid HTTP answer";
-    case HTTP_TOO_LARGE:
-        return "answer too large";
-    case HTTP_TLS_FAILED:
-        return "TLS connection failed";
-    case HTTP_PROXY_FAILED:
-        return "no connection through the proxy";
-    case HTTP_FAILED:
-        return "request failed";
-    }
-    return "";
+    static const char *const texts[] = {
+        [HTTP_OK] = "answered",
+        [HTTP_NAME_UNKNOWN] = "host name not found",
+        [HTTP_REFUSED] = "connection refused",
+        [HTTP_TIMED_OUT] = "request timed out",
+        [HTTP_BROKEN] = "incomplete or invalid HTTP answer",
+        [HTTP_TOO_LARGE] = "answer too large",
+        [HTTP_TLS_FAILED] = "TLS connection failed",
+        [HTTP_PROXY_FAILED] = "no connection through the proxy",
+        [HTTP_FAILED] = "request failed",
+    };
+    return texts[result];
 }
 
 bool http_url_parse(const char *text, uint16_t default_port, struct http_url *out)

@@ -38,6 +38,7 @@ static void finish(struct http_exchange *exchange, enum http_result result)
         buffer_reset(&got->body);
     const struct http_answer answer = {.result = result,
                                        .status = result == HTTP_OK ? got->reply.status : 0,
+                                       .is_unsent = !visit_is_connected(exchange->visit),
                                        .retry_after_s = got->reply.retry_after_s,
                                        .body = &got->body,
                                        .duration_ms = the_world->elapsed_ms - exchange->started_ms,

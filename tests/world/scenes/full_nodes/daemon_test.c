@@ -54,6 +54,17 @@ WORLD_TEST(daemon_hangs)
     assert_fault_is_handled(world, FAULT_HANG, "no answer from");
 }
 
+WORLD_TEST(daemon_behind_a_firewall_is_not_said_to_hang)
+{
+    struct scene scene = scene_prepare(world);
+    world_cut(world, world_host(world, "daemon"), NULL);
+    shoal_start(scene.node);
+    world_advance(world, 10 * SECOND);
+    assert_contains(text_at(shoal_ask(scene.node, "daemons"), "daemons.0.error"), "firewall");
+    world_heal(world);
+    assert_recovers(&scene);
+}
+
 WORLD_TEST(daemon_answers_nonsense)
 {
     assert_fault_is_handled(world, FAULT_GARBAGE, "is not JSON-RPC");

@@ -37,6 +37,8 @@ UNIT_TEST(advice_fits_the_daemon_of_the_chain)
         harness_start(&harness);
         harness_run_until(&harness, is_unreached);
         assert_non_null(strstr(harness_daemon_view(&harness, 0).error.text, cases[i].advice));
+        assert_int_equal(strstr(harness_daemon_view(&harness, 0).error.text, "rpcbind") != NULL,
+                         strcmp(cases[i].chain, "devchain") != 0);
         harness_clear(&harness);
     }
 }

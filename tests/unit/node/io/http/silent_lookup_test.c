@@ -76,6 +76,7 @@ UNIT_TEST(silent_lookups_delay_neither_another_one_nor_the_end_of_the_loop)
 static void on_answered(void *loop, const struct http_answer *answer)
 {
     assert_int_equal(answer->result, HTTP_TIMED_OUT);
+    assert_true(answer->is_unsent);
     net_loop_stop(loop);
 }
 
