@@ -11,6 +11,9 @@
 #include "stratum/login/login.h"
 #include "stratum/login/option_text.h"
 
+#define OTHER_ADDRESS "Connection in use for another address: open a second connection"
+#define OTHER_MODE    "Connection in use with another option solo: open a second connection"
+
 static const struct chain_params *aux_params(const struct channel *channel)
 {
     const struct aux_chain *chain = channel->session->engine->config.aux_chain;
@@ -44,11 +47,11 @@ static bool may_be_paid(const struct channel *channel, const struct user_name *n
 // A refused login delays only this connection, with a time that doubles. The address is not
 // penalised, so corrected miners and all others behind it are served at once. The log repeats the
 // reason rarely: a whole farm can have the same typing error.
-static void record(struct channel *channel, const struct login *login, const char *why)
+static void record(struct channel *channel, const struct login_fields *fields, const char *why)
 {
     struct stratum *stratum = channel->session->engine;
-    const struct user_name *name = &login->fields.name;
-    const char *aux = login->fields.aux;
+    const struct user_name *name = &fields->name;
+    const char *aux = fields->aux;
     bool is_secret = address_typed_is_secret(name->text, name->address_size);
     struct stratum_refused_device device = device_describe(channel, why);
     snprintf(device.user, sizeof(device.user), "%s", is_secret ? "(a private key)" : name->text);
@@ -59,10 +62,9 @@ static void record(struct channel *channel, const struct login *login, const cha
     log_event(stratum->env->log, is_due ? session_log_level(channel->session, LOG_WARN) : LOG_DEBUG,
               "stratum", "user name refused", LOG_TEXT("address", channel->session->peer.text),
               LOG_TEXT("user", device.user), LOG_TEXT("why", why));
-    if (session_has_miner(channel->session))
-        return;
     turned_away_add(channel, REBUFF_LOGIN);
-    failover_begin(channel->session, name->text);
+    if (!session_has_miner(channel->session))
+        failover_begin(channel->session, name->text);
 }
 
 // Sets the miner's script on the auxiliary chain. Returns false and the reason if it has none and
@@ -104,11 +106,6 @@ static bool is_own_aux(const struct channel *channel, const char *text)
     return script_equal(&aux, &channel->payee.aux);
 }
 
-static void count_user(struct channel *channel, const struct user_name *name)
-{
-    names_add(&channel->users, name, channel->session->engine->names_seed);
-}
-
 // The list is allocated on demand, because most miners have none.
 static void add_ignored(struct channel *channel, const char *entries)
 {
@@ -133,9 +130,13 @@ const struct user_name *login_find_user(struct channel *channel, const struct li
     *other = fields.name;
     bool is_same_text = other->address_size == user->address_size &&
                         memcmp(other->text, user->text, user->address_size) == 0;
-    if (!is_same_text &&
-        (!has_address(channel, other, &payout) || !script_equal(&payout, &channel->payee.payout)))
+    if (!is_same_text && !has_address(channel, other, &payout))
         return NULL;
+    if (!is_same_text && !script_equal(&payout, &channel->payee.payout)) {
+        // A proxy logs in once at most, so its shares must keep the owner's alert open.
+        record(channel, &fields, OTHER_ADDRESS);
+        return NULL;
+    }
     if (fields.options.solo_percent > 0 && channel->solo_percent == 0)
         add_ignored(channel, "(solo of a further worker)");
     // Some firmware omits the worker name in submits.
@@ -227,7 +228,7 @@ bool login_read(struct channel *channel, const struct line_value *name,
         address_typed_explain(config->chain, fields->name.text, &why);
         explain_cut(&cuts, &why);
         error_set(message, "Invalid user name: %s. Optional worker name: ADDRESS.rig1", why.text);
-        record(channel, login, why.text);
+        record(channel, fields, why.text);
         return false;
     }
     if (fields->fault != LOGIN_FIELDS_OK)
@@ -237,7 +238,7 @@ bool login_read(struct channel *channel, const struct line_value *name,
     else
         return true;
     explain_cut(&cuts, message);
-    record(channel, login, message->text);
+    record(channel, fields, message->text);
     return false;
 }
 
@@ -252,7 +253,7 @@ bool login_accept(struct channel *channel, const struct login *login, const stru
     if (channel->session->is_subscribed && !device_check(channel, id))
         return false;
     channel_set_authorized(channel, true);
-    count_user(channel, &channel->user);
+    names_add(&channel->users, &channel->user, channel->session->engine->names_seed);
     return true;
 }
 
@@ -277,16 +278,16 @@ static void ignore_further(struct channel *channel, const struct miner_options *
 const char *login_add_worker(struct channel *channel, const struct login *login)
 {
     const struct login_fields *fields = &login->fields;
-    if (!payee_equal(&channel->payee, &login->payee))
-        return "Connection in use for another address: open a second connection";
-    if (fields->has_mode && fields->options.solo_percent != channel->solo_percent) {
-        const char *why = "Connection in use with another option solo: open a second connection";
-        record(channel, login, why);
+    bool is_other_mode = fields->has_mode && fields->options.solo_percent != channel->solo_percent;
+    bool is_other_payee = !payee_equal(&channel->payee, &login->payee);
+    if (is_other_payee || is_other_mode) {
+        const char *why = is_other_payee ? OTHER_ADDRESS : OTHER_MODE;
+        record(channel, fields, why);
         return why;
     }
     add_ignored(channel, fields->ignored);
     ignore_further(channel, &fields->options);
-    count_user(channel, &fields->name);
+    names_add(&channel->users, &fields->name, channel->session->engine->names_seed);
     return NULL;
 }
 

@@ -24,7 +24,8 @@ void login_begin(struct channel *channel);
 // shares. Returns NULL, or an error message if the worker asks to be paid in another way.
 const char *login_add_worker(struct channel *channel, const struct login *login);
 // The user name for a share. Every worker of the channel's address is accepted, authorized or not.
-// Returns NULL for another address. `other` stores the name if it is not the channel's own.
+// Returns NULL for another address; a valid payout address is also listed as refused.
+// `other` stores the name if it is not the channel's own.
 // The share is already mined, so a solo option in its name is only listed as ignored.
 const struct user_name *login_find_user(struct channel *channel, const struct line_value *text,
                                         struct user_name *other);

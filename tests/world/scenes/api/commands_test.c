@@ -250,13 +250,15 @@ WORLD_TEST(names_in_all_alphabets_are_the_same_everywhere_also_after_a_restart)
 }
 
 struct login {
+    struct net_connection *connection;
     const char *lines;
     char answers[4096];
 };
 
 static void on_connected(void *context, struct net_connection *connection)
 {
-    const struct login *login = context;
+    struct login *login = context;
+    login->connection = connection;
     net_connection_write(connection, login->lines, strlen(login->lines));
 }
 
@@ -276,8 +278,8 @@ static void on_closed(void *context, struct net_connection *connection, const ch
     (void)reason;
 }
 
-// Signs in with any user name, which a rig cannot. Returns the node's lines, and stays connected.
-static const char *sign_in(struct shoal *node, const char *user)
+// Signs in with any user name, which a rig cannot. It stays connected.
+static struct login *sign_in(struct shoal *node, const char *user)
 {
     static const struct net_connection_events events = {
         .connected = on_connected, .received = on_received, .closed = on_closed};
@@ -292,7 +294,7 @@ static const char *sign_in(struct shoal *node, const char *user)
                                            .port = SHOAL_STRATUM_PORT};
     net_connect(host_loop(world_host(world, "stranger")), &to, &events, login);
     world_advance(world, SECOND);
-    return login->answers;
+    return login;
 }
 
 WORLD_TEST(refused_user_name_is_explained_to_the_miner_and_the_operator)
@@ -301,9 +303,33 @@ WORLD_TEST(refused_user_name_is_explained_to_the_miner_and_the_operator)
     const char *reason = "an MWEB address cannot be paid";
     char user[130] = "ltcmweb1";
     memset(user + 8, 'q', 113);
-    assert_contains(sign_in(scene.node, user), reason);
+    assert_contains(sign_in(scene.node, user)->answers, reason);
     assert_int_equal(shoal_logged(scene.node, reason), 1);
     assert_contains(shoal_run(scene.node, "miners"), reason);
+}
+
+WORLD_TEST(second_address_of_a_proxy_is_a_loss_while_its_shares_arrive)
+{
+    struct scene scene = scene_begin(world);
+    world_home_host(world, "stranger");
+    const struct login *proxy = sign_in(scene.node, rig_address(scene.rig));
+    const char *second = owner_address(world, "devchain", "ben");
+    for (int i = 0; i < 8; i++) {
+        const char *line = world_text(
+            world, "{\"id\":3,\"method\":\"mining.%s\",\"params\":[\"%s\",%s]}\n",
+            i == 0 ? "authorize" : "submit", second, i == 0 ? "\"x\"" : "\"1\",\"0\",\"0\",\"0\"");
+        net_connection_write(proxy->connection, line, strlen(line));
+        world_advance(world, 3 * MINUTE);
+        rig_submit(scene.rig, SHARE_PLAIN);
+        assert_string_equal(text_at(shoal_ask(scene.node, "status"), "verdict.code"),
+                            "login_refused");
+    }
+    assert_contains(shoal_run(scene.node, "status"), "another address");
+    assert_contains(shoal_run(scene.node, "workers"), second);
+    assert_int_equal(count_at(shoal_ask(scene.node, "miners"), "miners"), 2);
+    world_advance(world, 15 * MINUTE);
+    assert_string_not_equal(text_at(shoal_ask(scene.node, "status"), "verdict.code"),
+                            "login_refused");
 }
 
 WORLD_TEST(hostile_name_puts_no_control_character_into_a_table)
