@@ -365,6 +365,9 @@ void device_report_too_easy(struct channel *channel, double difficulty)
               "Difficulty too low: jobs of pool %s have at most %.10g, the minimum of %s is %.10g",
               stratum->config.pool_name, difficulty,
               is_of_kind ? channel->session->kind->name : "this miner", minimum);
+    // A minimum is granted before the job is known, so the miner that asked needs a correction.
+    if (channel->wishes.min > difficulty || channel->wishes.fixed > difficulty)
+        channel->session->dialect->message(channel->session, error.text);
     struct stratum_refused_device device = device_describe(channel, error.text);
     if (is_of_kind &&
         !refused_ring_add(&session_entrance(channel->session)->refused, &device, stratum->now.mono))

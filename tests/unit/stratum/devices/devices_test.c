@@ -246,3 +246,37 @@ UNIT_TEST(minimum_that_no_grain_reaches_is_told)
     assert_int_equal(count, 1);
     rig_free(rig);
 }
+
+UNIT_TEST(miner_is_told_once_that_its_own_minimum_is_not_kept)
+{
+    static const char configure[] =
+        "{\"id\":1,\"method\":\"mining.configure\",\"params\":[[\"minimum-difficulty\"],"
+        "{\"minimum-difficulty.value\":150000}]}";
+    static const struct {
+        const char *first_line, *password;
+        size_t messages;
+    } cases[] = {{configure, "x", 1},
+                 {NULL, "md=150000", 1},
+                 {NULL, "d=150000", 1},
+                 {NULL, "md=512", 0},
+                 {NULL, "x", 0}};
+    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+        char line[256];
+        struct rig *rig = rig_new("regtest");
+        rig->grain_target = rig_target(rig, 698);
+        rig_start(rig);
+        uint64_t session = rig_connect(rig, "10.0.0.1");
+        if (cases[i].first_line != NULL)
+            rig_send(rig, session, cases[i].first_line);
+        rig_send(rig, session, "{\"id\":2,\"method\":\"mining.subscribe\",\"params\":[]}");
+        snprintf(line, sizeof(line),
+                 "{\"id\":3,\"method\":\"mining.authorize\",\"params\":[\"%s\",\"%s\"]}",
+                 RIG_ADDRESS, cases[i].password);
+        rig_send(rig, session, line);
+        rig_work(rig, 9, true);
+        const char *sent = rig_take(rig, session);
+        assert_true(rig_count(sent, "\"method\":\"mining.notify") >= 2);
+        assert_int_equal(rig_count(sent, "client.show_message"), cases[i].messages);
+        rig_free(rig);
+    }
+}

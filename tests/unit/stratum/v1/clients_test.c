@@ -410,7 +410,10 @@ UNIT_TEST(bosminer_with_several_workers_on_one_connection)
          "\"pool.example\",3333]}",
          SUBSCRIBED("1"),
          "> {\"id\":2,\"method\":\"mining.authorize\",\"params\":[\"" RIG_ADDRESS ".a\",\"x\"]}",
-         TRUE("2"), DIFFICULTY("1e-07"), NOTIFY("true"),
+         TRUE("2"),
+         "< {\"id\":null,\"method\":\"client.show_message\",\"params\":[\"Difficulty too low: jobs "
+         "of pool shoal have at most 1e-07, the minimum of this miner is 2048\"]}",
+         DIFFICULTY("1e-07"), NOTIFY("true"),
          "> {\"id\":3,\"method\":\"mining.authorize\",\"params\":[\"" RIG_ADDRESS ".b\",\"x\"]}",
          TRUE("3"),
          "> {\"id\":4,\"method\":\"mining.authorize\",\"params\":[\"" RIG_ADDRESS ".b\",\"x\"]}",
