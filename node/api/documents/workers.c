@@ -44,6 +44,10 @@ static const struct column worker_columns[] = {
         .words = "away silent low mining inactive", .ref = "WorkerState", .head = "state",
         .metric = METRIC_SERIES("shoal_worker_state", "state", NULL,
                                 "1, with the current state of the worker as label.")),
+    COLUMN("condition", view_worker, book.condition, TEXT,
+           "The state as pages show it, where mining needs valid shares. waiting: connected, no "
+           "share yet. rejected: three or more shares, none valid. slow: see is_slow.",
+           .words = "away silent low mining inactive waiting rejected slow"),
     COLUMN("state_since", view_worker, book.since, TIME,
            "When the state began; of a mining worker: when it connected.", .head = "since"),
     COLUMN("hashrate_usual", view_worker, hashrate_usual, ESTIMATE,

@@ -137,6 +137,7 @@ struct worker_view {
     enum worker_state state;
     struct wall_time since; // when the state began; of a mining worker: when it connected
     enum worker_activity activity;
+    const char *condition;       // state and activity in one word, such as "rejected"
     struct wall_time stopped_at; // with ACTIVITY_STOPPED
     // For a connected worker: is_low, has_rejects and the figures that they are based on.
     const struct worker_pace *pace;

@@ -130,22 +130,39 @@ bool worker_has_mined(const struct worker *worker)
     return worker->visit == VISIT_WORKED || worker->tally.work_accepted > 0;
 }
 
+static bool has_only_rejects(const struct worker *worker)
+{
+    return !worker_has_mined(worker) &&
+           (worker->pace.rejected >= REJECTS_MIN || worker->pace.has_rejects);
+}
+
 enum worker_activity worker_activity_of(const struct worker *worker, enum worker_state state,
                                         struct now now)
 {
     const struct worker_pace *pace = &worker->pace;
     if (state == WORKER_AWAY || state == WORKER_INACTIVE)
         return state == WORKER_AWAY ? ACTIVITY_STOPPED : ACTIVITY_NONE;
-    if (!worker_has_mined(worker)) {
-        bool is_rejected = pace->rejected >= REJECTS_MIN || pace->has_rejects;
-        return state == WORKER_SILENT && is_rejected ? ACTIVITY_STOPPED : ACTIVITY_WAITING;
-    }
+    if (!worker_has_mined(worker))
+        return state == WORKER_SILENT && has_only_rejects(worker) ? ACTIVITY_STOPPED
+                                                                  : ACTIVITY_WAITING;
     if (!worker_is_overdue(worker, now))
         return pace->is_low || pace->trend.is_slow ? ACTIVITY_SLOW : ACTIVITY_MINING;
     // After a pause, one login gets the usual time for a share, which is long for a slow miner.
     bool is_starting = state != WORKER_SILENT && worker->visit != VISIT_LEFT_IDLE;
     bool is_expected = now.mono.ms - worker_worked_at(worker).ms < WORKER_INACTIVE_MS;
     return is_expected && !is_starting ? ACTIVITY_STOPPED : ACTIVITY_WAITING;
+}
+
+// A login is enough for the state mining, so the state alone can hide a faulty device.
+static const char *find_condition(const struct worker *worker, const struct worker_view *view)
+{
+    if (view->connections > 0 && !worker_has_mined(worker))
+        return has_only_rejects(worker) ? "rejected" : "waiting";
+    if (view->state != WORKER_MINING || view->activity == ACTIVITY_MINING)
+        return worker_state_text(view->state);
+    if (view->activity == ACTIVITY_SLOW)
+        return "slow";
+    return view->activity == ACTIVITY_STOPPED ? "silent" : "waiting";
 }
 
 void miner_book_glance_worker(const struct worker *worker, struct now now, struct worker_view *view)
@@ -159,6 +176,7 @@ void miner_book_glance_worker(const struct worker *worker, struct now now, struc
     };
     view->state = find_state(worker, now, &view->since);
     view->activity = worker_activity_of(worker, view->state, now);
+    view->condition = find_condition(worker, view);
     if (view->activity == ACTIVITY_STOPPED)
         view->stopped_at =
             worker_is_overdue(worker, now) ? to_wall(worker_worked_at(worker), now) : view->since;

@@ -25,11 +25,8 @@ static void add_difficulty(struct text_table *table, struct json_value row,
     char text[UNITS_TEXT_SIZE], wanted[UNITS_TEXT_SIZE], both[2 * UNITS_TEXT_SIZE + 16];
     units_count(difficulty, text);
     units_count(minimum, wanted);
-    if (difficulty > 0 && difficulty < minimum)
-        snprintf(both, sizeof(both), "%s, minimum %s", text, wanted);
-    else
-        snprintf(both, sizeof(both), "%s", text);
-    text_table_add(table, both);
+    snprintf(both, sizeof(both), "%s, minimum %s", text, wanted);
+    text_table_add(table, difficulty > 0 && difficulty < minimum ? both : text);
     text_table_set_key(table, difficulty);
 }
 
@@ -153,18 +150,13 @@ static void add_worker_name(struct text_table *table, struct json_value row,
     text_table_add(table, name.value[0] == '\0' ? "(no name)" : name.value);
 }
 
-// Adds the states "waiting" and "slow", which the API's member "state" does not have.
+// The node may be an older one, without the member "condition".
 static void add_worker_state(struct text_table *table, struct json_value row,
                              const struct show_rows *rows)
 {
     (void)rows;
-    struct show_text state = show_get_text(row, "state");
-    if (show_get_bool(row, "is_online") && json_is_null(json_get(row, "last_share_at")))
-        text_table_add(table, "waiting");
-    else if (show_get_bool(row, "is_slow") && strcmp(state.value, "mining") == 0)
-        text_table_add(table, "slow");
-    else
-        text_table_add(table, state.value);
+    const char *member = json_exists(json_get(row, "condition")) ? "condition" : "state";
+    text_table_add(table, show_get_text(row, member).value);
 }
 
 // Shows "-" without a connection, although the ten-minute average is still above zero.
@@ -189,6 +181,7 @@ static const struct show_cell workers_layout[] = {
     {.member = "hashrate_10m", .add = add_current_hashrate},
     {.member = "hashrate_24h", .fit = "~"},
     {.member = "shares", .fit = "~>", .head = "accepted", .add = show_add_accepted},
+    {.member = "shares", .fit = ">", .head = "rejected", .add = add_rejected},
     {.member = "best_difficulty", .fit = "~"},
     {.member = "last_share_at"},
     {.member = "device", .fit = "~"},

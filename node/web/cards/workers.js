@@ -32,29 +32,27 @@ function namesakeWords({ connections }) {
         'devices, give each its own name (ADDRESS.NAME), so that the node notices when one fails.';
 }
 
-/** @type {Record<Api['WorkerState'], { tone: Tone, advice: string }>} */
+/** @type {Record<Worker['condition'], { tone: Tone, advice: string }>} */
 export const STATES = {
     away: { tone: 'bad', advice: 'Check its power and network.' },
     silent: { tone: 'bad', advice: 'Connected, but no shares arrive: restart it.' },
     low: { tone: 'warn', advice: 'Below half of its usual hashrate: look for a failed hash board ' +
         'or overheating.' },
+    slow: { tone: 'warn', advice: 'Below 80 % of its usual hashrate: look for a failed hash ' +
+        'board or overheating.' },
+    waiting: { tone: 'idle', advice: 'Connected, no shares yet. That is normal while it warms ' +
+        'up, or if this node is its backup pool.' },
+    rejected: { tone: 'bad', advice: 'No share was valid: check its algorithm and firmware.' },
     mining: { tone: 'ok', advice: '' },
     inactive: { tone: 'none', advice: 'Away for more than three days. The node forgets it after ' +
         '30 days.' },
 };
 
 /** @param {Worker} worker @returns {{ word: string, tone: Tone, advice: string }} */
-export function stateOf({ state, is_sent_away: isSentAway, is_online: isOnline,
-                          is_slow: isSlow, last_share_at: last }) {
-    if (state === 'mining' && isSlow)
-        return { word: 'slow', tone: 'warn', advice: 'Below 80 % of its usual hashrate: look for ' +
-            'a failed hash board or overheating.' };
-    if (isOnline && last === null)
-        return { word: 'waiting', tone: 'idle', advice: 'Connected, no shares yet. That is ' +
-            'normal while it warms up, or if this node is its backup pool.' };
-    return { word: state, ...(isSentAway ? { tone: 'none', advice: 'This node disconnected it. ' +
+export function stateOf({ condition: word, is_sent_away: isSentAway }) {
+    return { word, ...(isSentAway ? { tone: 'none', advice: 'This node disconnected it. ' +
         'It may mine at another node or a backup pool. If not, check its power and network.' } :
-        STATES[state]) };
+        STATES[word]) };
 }
 
 /** @param {Worker} worker @returns {boolean} */

@@ -78,7 +78,8 @@ async function judgeGone(scene, watched) {
                                workers_away: 1,
                                paid: [payment(null, 9), payment('in_chain', 8),
                                       payment('orphaned', 7)] });
-        Object.assign(miner.workers[0], { is_online: false, state: 'away', hashrate_10m: 12000 });
+        Object.assign(miner.workers[0], { is_online: false, state: 'away', condition: 'away',
+                                          hashrate_10m: 12000 });
         miner.pending = { credited: '0', loose: '0', loose_count: 0 };
         miner.window = { weight: '0', part: 0 };
         Object.assign(miner.earnings, { best_part: 1 / 3.4e6 });

@@ -212,7 +212,8 @@ class Owner {
             history: { hour, day, week },
             workers: workers.map(({ name, device, rate, state, celsius }) => ({
                 temperature_c: celsius,
-                worker: { ...model, name, device, state, is_online: state !== 'away',
+                worker: { ...model, name, device, state, condition: state,
+                          is_online: state !== 'away',
                           shares: { accepted: 40310, stale: state === 'low' ? 1290 : 0 },
                           hashrate_10m: rate * recent / this.rate } })) });
     }

@@ -26,5 +26,6 @@ WORLD_TEST_V1(slow_worker_is_in_the_verdict_and_in_one_notification, "one protoc
     assert_int_equal(inbox_count(hook, "worker_slow"), 1);
     assert_contains(shoal_run(scene.node, "status --strict"), "1 slow");
     assert_true(truth_at(shoal_ask(scene.node, "workers"), "workers.0.is_slow"));
+    assert_string_equal(text_at(shoal_ask(scene.node, "workers"), "workers.0.condition"), "slow");
     assert_contains(shoal_run(scene.node, "workers"), " slow ");
 }

@@ -1,4 +1,5 @@
 // The node judges miners by their shares and jobs, not by their logins or its own plan.
+#include <string.h>
 #include "tests/world/actors/foreign_pool.h"
 #include "tests/world/actors/inbox.h"
 #include "tests/world/actors/scene.h"
@@ -90,6 +91,43 @@ WORLD_TEST(idle_backup_connection_has_not_stopped)
     assert_contains(shoal_run(home.node, "workers"), " waiting ");
     assert_string_equal(text_at(shoal_ask(home.node, "workers"), "workers.0.state"), "silent");
     assert_int_equal(inbox_count(home.hook, AWAY), 0);
+}
+
+static void assert_condition(const struct home *home, const char *condition)
+{
+    assert_contains(strchr(shoal_run(home->node, "workers"), '\n'), condition);
+    struct json_value worker = value_at(shoal_ask(home->node, "workers"), "workers.0");
+    assert_string_equal(text_at(worker, "condition"), condition);
+    assert_string_equal(text_at(worker, "state"), "mining");
+}
+
+static void send_invalid_shares(struct rig *rig, int count)
+{
+    for (int i = 0; i < count; i++) {
+        struct rig_share share = rig_find(rig, SHARE_TOO_EASY);
+        assert_string_not_equal(rig_send(rig, &share), "accepted");
+    }
+}
+
+WORLD_TEST(worker_without_valid_shares_does_not_look_healthy)
+{
+    struct home home = begin(world, "");
+    struct rig *rig = rig_start(home.node, "ana.rig");
+    send_invalid_shares(rig, 2);
+    assert_condition(&home, "waiting");
+    send_invalid_shares(rig, 5);
+    assert_condition(&home, "rejected");
+    assert_contains(shoal_run(home.node, "workers"), "  7  ");
+    rig_submit(rig, SHARE_PLAIN);
+    assert_condition(&home, "mining");
+    for (int i = 0; i < 2; i++) { // it returns from its backup pool
+        rig_disconnect(rig);
+        world_advance(world, 9 * MINUTE);
+        assert_true(rig_connect(rig));
+        world_until(world, rig_has_job(rig), SECOND);
+        send_invalid_shares(rig, 3);
+    }
+    assert_condition(&home, "silent");
 }
 
 WORLD_TEST(miner_that_no_fall_back_pool_suits_is_a_loss_until_it_has_work)
