@@ -77,6 +77,7 @@ struct address_page {
     struct document_history history;
     struct view_outlook outlook;
     struct view_earnings earnings;
+    struct view_aux_earnings aux;
     char notifications_url[600];
 };
 
@@ -129,12 +130,6 @@ static void put_workers(struct sink *sink, const void *parent)
     view_workers_each(&page->state->workers, sources->view, put_worker, sink);
 }
 
-static void put_aux_earnings(struct sink *sink, const void *parent)
-{
-    const struct address_page *page = parent;
-    document_put_aux_earnings(sink, &page->miner.book, &page->state->aux_miners);
-}
-
 static void put_paid(struct sink *sink, const void *parent)
 {
     const struct address_page *page = parent;
@@ -173,9 +168,9 @@ static const struct column address_columns[] = {
     NESTED("earnings", address_page, earnings, document_earnings_schema,
            "What it earns on average at its hashrate and the current difficulty. Luck decides "
            "about each block."),
-    NESTED_BY("aux", put_aux_earnings, document_aux_earnings_schema,
-              "What it earns on the auxiliary chain; only in pools that have one.",
-              .omit = IF_UNSET),
+    NESTED("aux", address_page, aux, document_aux_earnings_schema,
+           "What it earns on the auxiliary chain; only in pools that have one.",
+           .omit = UNLESS(address_page, earnings.odds.has_aux)),
     LIST("paid", put_paid, document_payment_schema,
          "Payouts of past blocks, the newest first, 100 at most."),
     COLUMN("notifications_url", address_page, notifications_url, TEXT,
@@ -211,11 +206,15 @@ static void put_address(const struct document_sources *sources, struct document_
         .history = {.payout = &payout},
         .outlook = view_outlook(sources->view, &payout),
     };
-    page.earnings = view_earnings(sources->view, &page.miner.book, page.outlook.part);
+    if (sources->pool->aux_chain != NULL)
+        view_aux_earnings_init(&page.aux, sources->view, &page.miner.book, &state->aux_miners);
+    page.earnings = view_earnings(sources->view, &page.miner.book, page.aux.part);
+    page.aux.payment = page.earnings.odds.aux_payment;
     if (sources->notify == NULL ||
         !notify_owner_url(sources->notify, &payout, page.notifications_url))
         page.notifications_url[0] = '\0';
     SINK_PUT(sink, &page);
+    view_aux_earnings_clear(&page.aux);
 }
 
 static const struct api_parameter address_parameters[] = {

@@ -58,15 +58,3 @@ static const struct column earnings_columns[] = {
            "What to do if its work earns nothing there; null: it does.", .null = IF_ZERO),
 };
 const struct schema document_aux_earnings_schema = SCHEMA(view_aux_earnings, earnings_columns);
-
-void document_put_aux_earnings(struct sink *sink, const struct miner_view *miner,
-                               const struct view_aux_miners *miners)
-{
-    const struct document_sources *sources = sink->context;
-    struct view_aux_earnings earnings;
-    if (sources->pool->aux_chain == NULL)
-        return;
-    view_aux_earnings_init(&earnings, sources->view, miner, miners);
-    SINK_PUT(sink, &earnings);
-    view_aux_earnings_clear(&earnings);
-}

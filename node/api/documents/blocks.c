@@ -3,16 +3,17 @@
 #include <stdlib.h>
 #include "node/base/memory.h"
 #include "node/api/documents/parts.h"
+#include "node/view/money/odds.h"
 #include "node/view/work/daemons.h"
 
-#define LUCK_DOC     "Expected work divided by the credited work; above 1 is lucky; null: unknown."
+#define LUCK_DOC     "Expected over credited work; above 1 is lucky; null: unknown, or regtest."
 #define SHARE_DOC    "Share that proves a block of the auxiliary chain; otherwise missing."
 #define FOUND_AT_DOC "When it was found; by another node: the time in the header."
 #define IS_LINK_DOC  "True if the share also extends the share-chain as a link."
 
 static double luck_of(const struct ledger_block *block)
 {
-    return block->work_done > 0 ? block->work_expected / block->work_done : NAN;
+    return odds_luck(1, block->work_done / block->work_expected, block->work_expected);
 }
 
 static const struct column epoch_columns[] = {

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include "node/api/documents/parts.h"
 #include "node/books/standings/standings.h"
+#include "node/view/money/earnings.h"
 
 #define DAY_S      86400
 #define LUCK_LINKS 32
@@ -32,8 +33,8 @@ static const struct column span_columns[] = {
     COLUMN("expected", luck_span, expected, ESTIMATE,
            "Blocks that the credited work finds on average.", .head = "expected"),
     COLUMN("luck", luck_span, luck, ESTIMATE,
-           "Found blocks divided by expected ones; null: no credited work.", .null = IF_UNSET,
-           .head = "luck"),
+           "Found blocks divided by expected ones; null: no credited work, or regtest.",
+           .null = IF_UNSET, .head = "luck"),
 };
 static const struct schema span_schema = SCHEMA(luck_span, span_columns);
 
@@ -125,8 +126,9 @@ static void put_spans(struct sink *sink, const void *parent)
     }
     add_expected(sources, spans, count);
     add_found(sources, spans, count);
+    double work = view_income(sources->view).block.work;
     for (size_t i = 0; i < count; i++) {
-        spans[i].luck = spans[i].expected > 0 ? (double)spans[i].found / spans[i].expected : NAN;
+        spans[i].luck = odds_luck((double)spans[i].found, spans[i].expected, work);
         SINK_PUT(sink, &spans[i]);
     }
 }

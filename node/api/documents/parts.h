@@ -130,8 +130,6 @@ void document_put_paid(struct sink *sink, const struct script *payout);
 void document_put_aux_paid(struct sink *sink, const struct script *payout,
                            const struct aux_pair *pairs, size_t count);
 extern const struct schema document_aux_earnings_schema;
-void document_put_aux_earnings(struct sink *sink, const struct miner_view *miner,
-                               const struct view_aux_miners *miners);
 
 // Members of the document "status". Their rows are the structs of the view with the same names.
 extern const struct schema document_job_schema, document_income_schema, document_borrowing_schema,
@@ -170,7 +168,7 @@ extern const struct schema document_worker_schema;
 // The state of a document that needs only a list of workers (document_state).
 struct view_workers *document_workers_state(struct document_call *call);
 
-// The columns of a struct view_earnings, and of a struct view_prospect.
+// The columns of a struct view_earnings, and of a struct odds_payment.
 extern const struct schema document_earnings_schema, document_prospect_schema;
 
 // Whether the caller may see power and its cost: only the operator's own devices have figures.

@@ -140,7 +140,8 @@ static const struct column counts_columns[] = {
 static const struct schema counts_schema = SCHEMA(sharechain_counts, counts_columns);
 
 struct finds_row {
-    uint64_t shares, links, blocks, solo_blocks, rejected_blocks, rejected_solo_blocks;
+    uint64_t shares, links;
+    struct ledger_finds pool, solo;
 };
 
 static const struct column found_columns[] = {
@@ -148,20 +149,22 @@ static const struct column found_columns[] = {
     COLUMN("links", finds_row, links, COUNT, "Links since the start.",
            .metric = METRIC("shoal_links_total",
                             "Links of the share-chain found by this node's miners.")),
-    COLUMN("blocks", finds_row, blocks, COUNT,
+    COLUMN("blocks", finds_row, pool.all, COUNT,
            "Coin blocks of the pool, those before a restart included.",
            .metric =
                METRIC("shoal_blocks_found_total",
                       "Blocks found by this node's miners, including those before a restart.")),
-    COLUMN("solo_blocks", finds_row, solo_blocks, COUNT,
+    COLUMN("solo_blocks", finds_row, solo.all, COUNT,
            "Coin blocks of solo miners, those before a restart included.",
            .metric =
                METRIC("shoal_solo_blocks_found_total",
                       "Blocks of solo miners, which shoal_blocks_found_total does not count.")),
-    COLUMN("rejected_blocks", finds_row, rejected_blocks, COUNT,
+    COLUMN("rejected_blocks", finds_row, pool.rejected, COUNT,
            "Those of `blocks` that the daemons have rejected as invalid."),
-    COLUMN("rejected_solo_blocks", finds_row, rejected_solo_blocks, COUNT,
-           "The same for `solo_blocks`."),
+    COLUMN("rejected_solo_blocks", finds_row, solo.rejected, COUNT, "The same for `solo_blocks`."),
+    COLUMN("lost_blocks", finds_row, pool.lost, COUNT,
+           "Those of `blocks` that are lost for another cause, such as a race."),
+    COLUMN("lost_solo_blocks", finds_row, solo.lost, COUNT, "The same for `solo_blocks`."),
 };
 static const struct schema found_schema = SCHEMA(finds_row, found_columns);
 
@@ -419,10 +422,8 @@ static void put_status(const struct document_sources *sources, struct document_c
         .pool = make_pool(sources),
         .found = {.shares = node.shares_found,
                   .links = node.links_found,
-                  .blocks = ledger_count_found(sources->books->ledger, COIN_OWN, false),
-                  .solo_blocks = ledger_count_found(sources->books->ledger, COIN_OWN, true),
-                  .rejected_blocks = view_count_rejected_blocks(view, false),
-                  .rejected_solo_blocks = view_count_rejected_blocks(view, true)},
+                  .pool = ledger_count_found(sources->books->ledger, COIN_OWN, false),
+                  .solo = ledger_count_found(sources->books->ledger, COIN_OWN, true)},
         .network_difficulty = view_network_difficulty(view),
         .self_check = view_self_check(view, COIN_OWN),
         .has_aux_daemon = view_has_daemon(view, COIN_AUX),

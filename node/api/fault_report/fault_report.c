@@ -51,7 +51,7 @@ static const struct fault_section {
      "choice.code choice.source choice.aux_source choice.jobs choice.reason job.is_stale "
      "job.is_solo "
      "job.outputs efficiency.useful_part efficiency.late_part credit.credited_part credit.strikes "
-     "found.rejected_blocks found.rejected_solo_blocks"},
+     "found.rejected_blocks found.rejected_solo_blocks found.lost_blocks found.lost_solo_blocks"},
     {"Full nodes", "daemons.daemons", DAEMON},
     {"Templates", "status.daemons", WORK},
     {"Self-check", "status.self_check", CHECK},

@@ -129,7 +129,7 @@ static void answer_pool(void *context, const struct api_call *call, struct http_
     sharechain_tip(sources->sharechain, &tip);
     const struct mint *mint = view_work(sources->view).mint;
     begin(&writer, call, reply);
-    json_write_estimate(&writer, "totalHashRate", view_forecast_hashrate(sources->view));
+    json_write_estimate(&writer, "totalHashRate", view_forecast_hashrate(sources->view, COIN_OWN));
     json_write_i64(&writer, "blockHeight", mint != NULL ? mint->height - 1 : tip.tip_height);
     json_write_u64(&writer, "totalMiners", view_stratum_totals(sources->view).sessions_authorized);
     write_blocks(&writer, sources);

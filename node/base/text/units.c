@@ -134,14 +134,14 @@ void units_average(double seconds, char out[UNITS_TEXT_SIZE])
     } units[] = {{"second", 1, 120}, {"minute", 60, 120},    {"hour", 3600, 48},
                  {"day", 86400, 60}, {"month", 2629800, 24}, {"year", 31557600, INFINITY}};
     char number[UNITS_TEXT_SIZE];
-    if (!(seconds >= 0) || !isfinite(seconds)) {
-        snprintf(out, UNITS_TEXT_SIZE, "-");
+    if (!(seconds >= 1) || !isfinite(seconds)) {
+        snprintf(out, UNITS_TEXT_SIZE, seconds >= 0 && seconds < 1 ? "under a second" : "-");
         return;
     }
     size_t i = 0;
     while (seconds >= (units[i].next - 0.5) * units[i].seconds)
         i++;
-    write_rounded(fmax(1, seconds / units[i].seconds), 3, 0, number);
+    write_rounded(seconds / units[i].seconds, 3, 0, number);
     snprintf(out, UNITS_TEXT_SIZE, "%.36s %s%s", number, units[i].word,
              strcmp(number, "1") == 0 ? "" : "s");
 }

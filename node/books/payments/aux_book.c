@@ -313,13 +313,13 @@ double aux_book_paid_part(const struct aux_book *book, const struct script *payo
     return all > 0 ? u256_to_double(&sums->with_address) / all : 1;
 }
 
-struct aux_tips aux_book_tips(const struct aux_book *book)
+static struct aux_tips count_tips(const struct aux_book *book, int64_t from_s, int64_t until_s)
 {
     struct aux_tips tips = {0};
     for (const struct aux_link *link = book->newest; link != NULL; link = link->older) {
-        if (link->time < book->tips_from_s || link->time <= book->tips_until_s - TIPS_SPAN_S)
+        if (link->time < from_s || link->time <= until_s - TIPS_SPAN_S)
             break;
-        if (link->time > book->tips_until_s)
+        if (link->time > until_s)
             continue;
         for (size_t i = 0; i < link->count; i++) {
             const struct aux_part *part = &link->parts[i];
@@ -334,6 +334,16 @@ struct aux_tips aux_book_tips(const struct aux_book *book)
 }
 
 // Compact targets in canonical form sort like the targets themselves.
+struct aux_tips aux_book_tips(const struct aux_book *book)
+{
+    return count_tips(book, book->tips_from_s, book->tips_until_s);
+}
+
+double aux_book_merged_part(const struct aux_book *book)
+{
+    return book->newest == NULL ? 1 : 1 - count_tips(book, 0, book->newest->time).none;
+}
+
 static int compare_bits(const void *a, const void *b)
 {
     const uint32_t *left = a, *right = b;

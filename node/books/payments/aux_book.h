@@ -48,5 +48,7 @@ struct aux_tips {
     double none;    // of nodes without an auxiliary daemon
 };
 struct aux_tips aux_book_tips(const struct aux_book *book);
+// The part of the work in the newest links that can find auxiliary blocks; 1 without any work.
+double aux_book_merged_part(const struct aux_book *book);
 
 #endif

@@ -184,13 +184,21 @@ struct ledger_list ledger_found(const struct ledger *ledger, enum coin coin)
     return (struct ledger_list){found->items, found->count};
 }
 
-size_t ledger_count_found(const struct ledger *ledger, enum coin coin, bool is_solo)
+struct ledger_finds ledger_count_found(const struct ledger *ledger, enum coin coin, bool is_solo)
 {
     const struct block_array *found = &ledger->books[coin].found;
-    size_t count = 0;
-    for (size_t i = 0; i < found->count; i++)
-        count += found->items[i]->is_solo == is_solo ? 1 : 0;
-    return count;
+    struct ledger_finds finds = {0};
+    for (size_t i = 0; i < found->count; i++) {
+        const struct ledger_block *block = found->items[i];
+        if (block->is_solo != is_solo)
+            continue;
+        finds.all++;
+        finds.rejected += block_is_rejected(block);
+        finds.lost +=
+            !block_is_rejected(block) &&
+            (block_is_lost(block) || block_is_refused(block) || block->state == BLOCK_ORPHANED);
+    }
+    return finds;
 }
 
 // A find that was carried over from an earlier pool counts only if this pool has its share, too.

@@ -179,6 +179,12 @@ static inline int64_t block_found_at(const struct ledger_block *block)
     return block_is_found_here(block) ? block->find.found_at : (int64_t)block->time;
 }
 
+// A block that has lost a race is stale or inconclusive, never rejected.
+static inline bool block_is_rejected(const struct ledger_block *block)
+{
+    return block->find.has_fate && block->find.fate == BLOCK_REJECTED;
+}
+
 static inline bool block_is_lost(const struct ledger_block *block)
 {
     return block->loss.verdict >= LOSS_UNKNOWN;

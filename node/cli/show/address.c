@@ -6,29 +6,51 @@
 #include "node/cli/show/parts.h"
 #include "node/base/text/units.h"
 
+#define RARE_S    (3 * 86400.0) // a longer wait also gets its chances
+#define DELAY_MIN 1.25          // a first wait is named if it is this many times the later ones
+
 static double get_decimal(struct json_value object, const char *name)
 {
     return strtod(show_get_text(object, name).value, NULL);
 }
 
-static bool is_paid_often(struct json_value earnings)
-{
-    double wait_s = show_get_double(earnings, "next_payment_s");
-    return wait_s > 0 && wait_s <= SHOW_RARE_S;
-}
-
-// When money comes, and how much.
-static void show_next_payment(struct json_value payment, const char *label, struct show_out *out)
+static void show_payment(struct json_value payment, const char *label, struct show_out *out)
 {
     double wait_s = show_get_double(payment, "wait_s");
-    bool is_rare = wait_s > SHOW_RARE_S;
-    if (!(wait_s > 0))
+    if (!json_is_object(payment))
         return;
-    if (is_rare)
-        show_line(out, label, "%s", show_odds(wait_s).value);
-    show_line(out, is_rare ? "" : label, "about %s, once in %s on average",
+    show_line(out, label, "about %s, once in %s on average",
               show_estimate(show_get_double(payment, "sats"), out->coin).value,
-              show_average(wait_s).value);
+              show_average(show_get_double(payment, "interval_s")).value);
+    if (wait_s >= DELAY_MIN * show_get_double(payment, "interval_s"))
+        show_line(out, "", "the first one takes about %s", show_average(wait_s).value);
+    if (wait_s > RARE_S)
+        show_line(out, "", "%s chance within a month, %s within a year",
+                  show_chance(show_get_double(payment, "chance_month")).value,
+                  show_chance(show_get_double(payment, "chance_year")).value);
+}
+
+void show_odds(struct json_value odds, struct show_out *out)
+{
+    struct json_value payment = json_get(odds, "payment"), example = json_get(odds, "example");
+    struct show_out aux_out = show_for_aux(out);
+    double aux_sats = show_get_double(odds, "aux_sats_per_day");
+    if (!show_get_bool(odds, "has_estimates") || !(show_get_double(odds, "hashrate") > 0))
+        return;
+    show_payment(payment, "payment", out);
+    if (json_is_object(example))
+        show_line(out, "", "if a pool had %s: about %s, once in %s",
+                  show_get_hashrate(odds, "example_hashrate").value,
+                  show_estimate(show_get_double(example, "sats"), out->coin).value,
+                  show_average(show_get_double(example, "interval_s")).value);
+    show_payment(json_get(odds, "aux_payment"), out->aux_name, &aux_out);
+    show_line(out, "earnings", "%s%s%s a day for %s, %s",
+              show_estimate(show_get_double(odds, "sats_per_day"), out->coin).value,
+              aux_sats > 0 ? " and " : "",
+              aux_sats > 0 ? show_estimate(aux_sats, out->aux_coin).value : "",
+              show_get_hashrate(odds, "hashrate").value,
+              show_get_bool(payment, "is_steady") ? "in the long run"
+                                                  : "once payments have settled");
 }
 
 static void show_best_share(struct json_value document, struct show_out *out)
@@ -86,20 +108,11 @@ static void show_earnings(struct json_value document, struct show_out *out)
     if (show_get_number(document, "connections") == 0 &&
         !show_get_bool(json_get(document, "credited"), "is_elsewhere"))
         return;
-    bool has_fall_back = show_get_double(earnings, "split_hashrate") > 0;
-    bool is_divided = has_fall_back || json_is_object(solo);
-    if (has_fall_back)
+    show_odds(earnings, out);
+    if (show_get_double(earnings, "split_hashrate") > 0)
         show_line(out, "fall-back",
                   "the fall-back pool gets %s, which is not counted in these odds and earnings",
                   show_get_hashrate(earnings, "split_hashrate").value);
-    bool has_income = show_get_double(earnings, "hashrate") > 0 &&
-                      !show_is_too_fast(show_get_double(earnings, "solo_wait_s"));
-    if (has_income && is_paid_often(earnings))
-        show_line(out, "per day", "%s on average at %s", show_daily_income(earnings, 1, out).value,
-                  is_divided ? show_get_hashrate(earnings, "hashrate").value : "this hashrate");
-    else if (has_income)
-        show_line(out, "long run", "%s a day on average; nothing arrives between payments",
-                  show_daily_income(earnings, 1, out).value);
     if (json_is_object(solo))
         show_solo(solo, out);
     else if (show_get_double(earnings, "block_chance_year") > 0)
@@ -174,11 +187,9 @@ void show_address(struct json_value document, struct show_out *out)
               show_get_count(document, "connections", "connection").value);
     show_credited(json_get(document, "credited"), out);
     struct show_out aux_out = show_for_aux(out);
-    show_next_payment(json_get(json_get(document, "earnings"), "payment"), "payment", out);
-    show_next_payment(json_get(json_get(document, "aux"), "payment"), out->aux_name, &aux_out);
+    show_earnings(document, out);
     show_best_share(document, out);
     show_owed(document, out);
-    show_earnings(document, out);
     show_aux(json_get(document, "aux"), out);
     show_own_workers(document, out);
     int64_t now = show_get_number(document, "now");

@@ -1,6 +1,5 @@
 #include "node/cli/show/parts.h"
 #include <inttypes.h>
-#include <math.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -12,7 +11,6 @@
 
 #define LINE_SIZE_MAX 1024
 #define LABEL_WIDTH   12
-#define YEAR_S        31557600.0
 
 struct show_text show_get_text(struct json_value object, const char *name)
 {
@@ -129,20 +127,6 @@ struct show_text show_estimate(double sats, const char *coin)
     return text;
 }
 
-struct show_text show_daily_income(struct json_value object, double factor,
-                                   const struct show_out *out)
-{
-    struct show_text own =
-                         show_estimate(show_get_double(object, "sats_per_day") * factor, out->coin),
-                     both;
-    if (!json_is_present(json_get(object, "aux_sats_per_day")))
-        return own;
-    snprintf(
-        both.value, sizeof(both.value), "%.100s and %.100s", own.value,
-        show_estimate(show_get_double(object, "aux_sats_per_day") * factor, out->aux_coin).value);
-    return both;
-}
-
 struct show_text show_average(double seconds)
 {
     struct show_text text;
@@ -150,23 +134,9 @@ struct show_text show_average(double seconds)
     return text;
 }
 
-bool show_is_too_fast(double block_s)
-{
-    return block_s > 0 && block_s < 0.01;
-}
-
 struct show_text show_chance(double chance)
 {
     return chance > 0.999 ? (struct show_text){"over 99.9 %"} : show_part(chance);
-}
-
-struct show_text show_odds(double average_s)
-{
-    struct show_text text;
-    snprintf(text.value, sizeof(text.value), "%.48s chance within a month, %.48s within a year",
-             show_chance(-expm1(-YEAR_S / 12 / average_s)).value,
-             show_chance(-expm1(-YEAR_S / average_s)).value);
-    return text;
 }
 
 struct show_text show_part(double part)

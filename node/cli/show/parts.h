@@ -9,9 +9,6 @@
 #include "node/base/text/table.h"
 
 #define SHOW_VALUE_SIZE 320
-// A payment that is further away than this on average is shown by its chance and size: a daily
-// income would promise money that does not come.
-#define SHOW_RARE_S (3 * 86400.0)
 
 struct show_text {
     char value[SHOW_VALUE_SIZE];
@@ -44,17 +41,11 @@ struct show_text show_get_part(struct json_value object, const char *name);
 struct show_text show_part(double part);
 // Like show_part, but never "100 %".
 struct show_text show_chance(double chance);
-// The chances of an event within a month and a year, from the average time between two of them.
-struct show_text show_odds(double average_s);
 // "3.125 BTC", with fewer digits than an exact amount.
 struct show_text show_estimate(double sats, const char *coin);
-// The members "sats_per_day" and "aux_sats_per_day", times the factor: "0.1200 LTC and 310.0 DOGE".
-struct show_text show_daily_income(struct json_value object, double factor,
-                                   const struct show_out *out);
 struct show_text show_average(double seconds);
-// True if no miner can find blocks at this interval. On a test chain, a block can be easier than a
-// share, and estimates from its difficulty are then far too high.
-bool show_is_too_fast(double block_s);
+// An income with its payments, from an object of the type Odds.
+void show_odds(struct json_value odds, struct show_out *out);
 // The address, or the script if it has no address.
 struct show_text show_get_payee(struct json_value object);
 

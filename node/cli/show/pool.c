@@ -111,7 +111,7 @@ void show_template(struct json_value document, struct show_out *out)
 static void add_luck(struct text_table *table, struct json_value row, const struct show_rows *rows)
 {
     (void)rows;
-    if (show_get_double(row, "expected") > 0)
+    if (json_is_present(json_get(row, "luck")))
         text_table_add_format(table, "%.0f %%", 100 * show_get_double(row, "luck"));
     else
         text_table_add(table, "-");

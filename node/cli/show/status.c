@@ -1,8 +1,6 @@
 // The document "status" as text for terminals: after the verdict, miners and earnings come first.
 #include <inttypes.h>
-#include <math.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include "node/cli/show/parts.h"
 #include "node/base/text/calendar.h"
@@ -123,50 +121,16 @@ static void show_miners_summary(struct json_value document, struct show_out *out
         show_idle(stratum, out, ": shoal workers");
 }
 
-// For a pool that finds few blocks: when money comes, and how much.
-static void show_rare_payments(struct json_value document, double hashrate, struct show_out *out)
-{
-    struct json_value job = json_get(document, "job");
-    double block_s = show_get_double(job, "expected_s");
-    double value = strtod(show_get_text(job, "value_sats").value, NULL);
-    double part = hashrate / fmax(hashrate, show_get_double(document, "pool_hashrate"));
-    show_line(out, "pool's block", "one in %s on average: %s", show_average(block_s).value,
-              show_odds(block_s).value);
-    if (hashrate > 0)
-        show_line(out, "", "this node's miners get %s of it on average, and nothing between blocks",
-                  show_estimate(value * part, out->coin).value);
-    double aux_s = show_get_double(json_get(job, "aux"), "expected_s");
-    if (aux_s > 0)
-        show_line(out, "", "%s: one in %s on average", out->aux_name, show_average(aux_s).value);
-}
-
-// Shows the daily income of the hashrate that works here. Without any miners, it uses the reference
-// hashrate in the member "income".
+// Without any miners, it shows what a small one would earn.
 static void show_earnings(struct json_value document, struct show_out *out)
 {
-    struct json_value income = json_get(document, "income"),
-                      stratum = json_get(document, "stratum");
-    double base = show_get_double(income, "hashrate"), here = hashrate_here(stratum);
-    double shared = here - show_get_double(stratum, "hashrate_solo");
-    double hashrate = show_get_double(stratum, "hashrate_10m") > 0 ? here : base;
-    char rate[UNITS_TEXT_SIZE];
-    if (!(base > 0) || !(hashrate > 0) || !json_is_present(json_get(income, "sats_per_day")))
+    struct json_value income = json_get(document, "income");
+    if (!json_is_object(json_get(document, "job")))
         return;
-    double block_sats = strtod(show_get_text(json_get(document, "job"), "value_sats").value, NULL);
-    double sats_per_s = show_get_double(income, "sats_per_day") * hashrate / base / 86400;
-    if (show_is_too_fast(block_sats / sats_per_s))
-        return;
-    bool is_solo = here > 0 && !(shared > 0);
-    double block_s = is_solo ? 0 : show_get_double(json_get(document, "job"), "expected_s");
-    bool is_frequent = block_s > 0 && block_s <= SHOW_RARE_S;
-    const char *condition = is_solo ? "; paid only for a block that these miners find"
-                                    : "; paid only when the pool finds a block";
-    if (block_s > SHOW_RARE_S)
-        show_rare_payments(document, shared, out);
-    units_hashrate(hashrate, rate);
-    show_line(out, is_frequent ? "earnings" : "long run", "%s a day for %s, on average%s",
-              show_daily_income(income, hashrate / base, out).value, rate,
-              is_frequent ? "" : condition);
+    if (json_is_object(json_get(income, "own")))
+        show_odds(json_get(income, "own"), out);
+    else if (show_get_number(json_get(document, "stratum"), "sessions_authorized") == 0)
+        show_odds(json_get(income, "newcomer"), out);
 }
 
 // Shows a block that miners still work on, although its daemons have failed. False for any other.
@@ -211,13 +175,16 @@ static void show_aux_tips(struct json_value tips, struct show_out *out)
                   show_part(none).value, out->aux_name);
 }
 
-// " (1 rejected)"; empty without any.
-static struct show_text rejected_of(struct json_value found, const char *name)
+// " (1 rejected, 2 lost)"; empty without any.
+static struct show_text name_unpaid(int64_t rejected, int64_t lost)
 {
     struct show_text text = {""};
-    if (show_get_number(found, name) > 0)
-        snprintf(text.value, sizeof(text.value), " (%" PRId64 " rejected)",
-                 show_get_number(found, name));
+    if (rejected > 0 && lost > 0)
+        snprintf(text.value, sizeof(text.value), " (%" PRId64 " rejected, %" PRId64 " lost)",
+                 rejected, lost);
+    else if (rejected + lost > 0)
+        snprintf(text.value, sizeof(text.value), " (%" PRId64 " %s)", rejected + lost,
+                 lost > 0 ? "lost" : "rejected");
     return text;
 }
 
@@ -238,13 +205,17 @@ static void show_blocks_summary(struct json_value document, struct show_out *out
     show_aux_tips(json_get(document, "aux_tips"), out);
     show_line(out, "found", "%s for the pool%s; %s and %s since the start",
               show_get_count(found, "blocks", "block").value,
-              rejected_of(found, "rejected_blocks").value,
+              name_unpaid(show_get_number(found, "rejected_blocks"),
+                          show_get_number(found, "lost_blocks"))
+                  .value,
               show_get_count(found, "shares", "share").value,
               show_get_count(found, "links", "link").value);
     if (show_get_number(found, "solo_blocks") > 0)
         show_line(out, "", "plus %s by solo miners%s",
                   show_get_count(found, "solo_blocks", "block").value,
-                  rejected_of(found, "rejected_solo_blocks").value);
+                  name_unpaid(show_get_number(found, "rejected_solo_blocks"),
+                              show_get_number(found, "lost_solo_blocks"))
+                      .value);
 }
 
 static void show_daemon_in_use(struct json_value daemons, const char *label, const char *before,

@@ -6,6 +6,9 @@
 #include "node/notify/detectors/workers_state.h"
 #include "node/view/miners/own_miners.h"
 #include "node/view/miners/stratum.h"
+#include "node/view/money/earnings.h"
+
+#define WAITS_MAX 16 // looked up for one event: each takes a pass over the pool's addresses
 
 // Describes the trouble of a gathered worker.
 static struct notify_fact fact_of(const struct detector_workers *detector,
@@ -86,7 +89,10 @@ static void gather(struct detector_workers *detector, struct watched *watched)
     struct look_progress *progress = &detector->progress;
     struct watched_trouble *trouble = watched->troubles[progress->group.kind];
     if (trouble->stage == FOUND || !trouble->finding.ends_silently) {
-        const struct notify_fact fact = fact_of(detector, watched);
+        struct notify_fact fact = fact_of(detector, watched);
+        if (detector->kinds[progress->group.kind]->is_about_power &&
+            progress->digest.count < WAITS_MAX)
+            fact.interval_s = view_payment_interval(detector->look.view, &watched->payout);
         progress->gathered[progress->digest.count + progress->digest.folded_count] = watched;
         digest_add(&progress->digest, &fact);
     }

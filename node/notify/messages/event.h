@@ -20,6 +20,7 @@ struct notify_fact {
     // Depending on the kind: hashrates, difficulties, or a day's income and cost. A fraction of
     // shares uses only `value`.
     double value, usual;
+    double interval_s; // with an income: the average time between its payments; 0: unknown
     uint64_t sats;
     int64_t height;
     uint64_t links_left;   // links abandoned on the old share-chain

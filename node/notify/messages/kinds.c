@@ -220,14 +220,19 @@ static int decimals_of(double amount)
 
 static void write_margin(const struct draft *draft)
 {
-    double income = 0, cost = 0;
+    char wait[UNITS_TEXT_SIZE];
+    double income = 0, cost = 0, interval_s = 0;
     for (size_t i = 0; i < draft->count; i++) {
         income += draft->facts[i]->value;
         cost += draft->facts[i]->usual;
+        interval_s = fmax(interval_s, draft->facts[i]->interval_s);
     }
     draft_text(draft,
                "Power costs %.*f a day, the average income is %.*f, by the configured prices.",
                decimals_of(cost), cost, decimals_of(cost), income);
+    units_average(interval_s, wait);
+    if (isnormal(interval_s))
+        draft_text(draft, " That income is paid once in %s on average.", wait);
 }
 
 static void write_unprofitable(const struct draft *draft)

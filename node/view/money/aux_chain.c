@@ -132,7 +132,6 @@ struct aux_outlook {
     struct coinbase_output outputs[COINBASE_OUTPUTS_MAX];
     size_t outputs_count;
     struct view_aux_earnings *earnings; // of the miner whose addresses are being added
-    double part;                        // fraction of the window that those addresses have
 };
 
 static void read_outlook(struct aux_outlook *outlook, const struct view *view)
@@ -164,7 +163,7 @@ static void add_address(void *context, const struct view_pair *pair)
         &outlook->earnings->addresses[outlook->earnings->addresses_count++];
     const struct script *script = pair->payee.script;
     double part = window_part(outlook, script);
-    outlook->part += part;
+    outlook->earnings->part += part;
     *row = (struct view_aux_address){.pair = *pair};
     for (size_t i = 0; i < outlook->outputs_count; i++) {
         if (script_equal(&outlook->outputs[i].script, script))
@@ -230,7 +229,6 @@ void view_aux_earnings_init(struct view_aux_earnings *earnings, const struct vie
     earnings->pairs = find_pairs(&earnings->beside, &miner->payout, &earnings->pairs_count);
     earnings->addresses = memory_new(earnings->pairs_count, sizeof(*earnings->addresses));
     view_beside_each(&earnings->beside, &miner->payout, add_address, &outlook);
-    earnings->payment = view_aux_prospect(view, miner, outlook.part);
     bool is_paid = earnings->pairs_count == 0 || earnings->addresses_count > 0;
     advise(view, miners, is_paid, &earnings->advice);
     free(outlook.payees.items);

@@ -50,9 +50,10 @@ struct view_aux_earnings {
     size_t addresses_count;
     const struct aux_pair *pairs; // of the payout address, also one without an auxiliary address
     size_t pairs_count;
-    struct view_prospect payment;
-    struct error advice;       // what to do if the miner earns nothing there; else clear
-    struct view_beside beside; // owns the pairs
+    double part;                 // of the window, for all those addresses
+    struct odds_payment payment; // the caller copies it from view_earnings
+    struct error advice;         // what to do if the miner earns nothing there; else clear
+    struct view_beside beside;   // owns the pairs
 };
 // Only for a pool with an auxiliary chain.
 void view_aux_earnings_init(struct view_aux_earnings *earnings, const struct view *view,

@@ -1,13 +1,13 @@
 #include "node/view/money/earnings.h"
 #include <math.h>
 #include "node/coin/pow/target.h"
+#include "node/io/pool/coins.h"
 #include "node/view/work/chain.h"
 #include "node/view/work/hashrate.h"
 #include "node/view/state.h"
 
-#define DAY_S   86400.0
-#define YEAR_S  (365.25 * DAY_S)
-#define MONTH_S (YEAR_S / 12)
+#define GAIN_MIN      1.1 // a smaller gain by a pool is within the noise of the hashrates
+#define ADDRESSES_MAX 16  // the status of a larger site uses totals, so that its cost is bounded
 
 #define NOT_COUNTED(blocks)                                                                        \
     "Work of this address is recorded, and counts after about " blocks " blocks of the coin."
@@ -15,24 +15,15 @@
     "This part is too small for a payout from every block, so payouts are drawn by lot. On "       \
     "average they equal the part. The next block " verb " this address."
 
-// The average number of hashes for the block of a coin; 0 if there is no work for it.
-static double block_work(const struct view *view, enum coin coin)
+// The block that miners work on.
+static struct odds_block mined_block(const struct view *view, enum coin coin)
 {
     const struct mint *mint = view->mining->work.mint;
-    return ledger_block_work(mint == NULL       ? 0
-                             : coin == COIN_AUX ? mint->aux_work.bits
-                                                : mint->header_bits);
-}
-
-static double block_value(const struct mint *mint, enum coin coin)
-{
-    return (double)(coin == COIN_AUX ? mint->aux_work.value : mint->coinbase_value);
-}
-
-// True while a block pays only the miner that finds it.
-static bool is_unshared(const struct mint *mint, enum coin coin)
-{
-    return coin == COIN_AUX ? mint->is_aux_solo : mint->is_solo;
+    if (mint == NULL)
+        return (struct odds_block){0, 0};
+    bool is_aux = coin == COIN_AUX;
+    return (struct odds_block){ledger_block_work(is_aux ? mint->aux_work.bits : mint->header_bits),
+                               (double)(is_aux ? mint->aux_work.value : mint->coinbase_value)};
 }
 
 double view_network_difficulty(const struct view *view)
@@ -52,16 +43,12 @@ static double hashrate_part(const struct view *view, const struct script *script
     if (!miner_book_find(view->books->miner_book, script, now, &miner))
         return 0;
     double own = miner.figures.hashrates[RATE_10M] * view_parts(view, script, RATE_10M).pool;
-    return own > 0 ? own / fmax(own, view_forecast_hashrate(view)) : 0;
+    return own > 0 ? own / fmax(own, view_forecast_hashrate(view, COIN_OWN)) : 0;
 }
 
 double view_sats_per_day(const struct view *view, enum coin coin, double hashrate)
 {
-    const struct mint *mint = view->mining->work.mint;
-    double work = block_work(view, coin);
-    if (!(work > 0))
-        return NAN;
-    return block_value(mint, coin) * hashrate * DAY_S / work;
+    return odds_sats_per_day(mined_block(view, coin), hashrate);
 }
 
 double view_aux_part(const struct view *view, const struct script *payout)
@@ -69,26 +56,14 @@ double view_aux_part(const struct view *view, const struct script *payout)
     return view->pool->aux_chain == NULL ? 0 : aux_book_paid_part(view->books->aux_book, payout);
 }
 
-// Time until new work counts for payouts.
-static double counting_s(const struct view *view)
-{
-    return (double)(EPOCH_LEVELS * view_spacing(view, COIN_OWN));
-}
-
-// The hashrate of a small device.
-static double usual_hashrate(const struct chain_params *chain)
-{
-    return chain_is_toy(chain) ? 1e6 : chain->pow == POW_SCRYPT ? 1e9 : 1e12;
-}
-
 // A node without work for the coin has its difficulty from the share-chain, and assumes no fees.
-static struct view_block estimate_block(const struct view *view, enum coin coin)
+static struct odds_block estimate_block(const struct view *view, enum coin coin)
 {
-    if (block_work(view, coin) > 0)
-        return (struct view_block){block_work(view, coin),
-                                   block_value(view->mining->work.mint, coin)};
+    struct odds_block mined = mined_block(view, coin);
+    if (mined.work > 0)
+        return mined;
     if (coin == COIN_AUX)
-        return (struct view_block){ledger_block_work(aux_book_bits(view->books->aux_book)),
+        return (struct odds_block){ledger_block_work(aux_book_bits(view->books->aux_book)),
                                    (double)view->pool->aux_chain->nominal_value};
     const struct header_chain *headers = sharechain_headers(view->core->sharechain);
     const struct header_node *best = header_chain_best(headers);
@@ -100,27 +75,8 @@ static struct view_block estimate_block(const struct view *view, enum coin coin)
     uint32_t fast_time = view->pool->chain->fast_time;
     bool is_outdated = !is_fast && fast_time != 0 && wall_seconds(view_now(view).wall) >= fast_time;
     double scale = is_outdated ? 1.0 / FAST_BLOCKS_PER_LEVEL : 1;
-    return (struct view_block){ledger_block_work(bits) * scale,
+    return (struct odds_block){ledger_block_work(bits) * scale,
                                (double)best->child_subsidy * scale};
-}
-
-struct view_income view_income(const struct view *view)
-{
-    struct view_block block = estimate_block(view, COIN_OWN);
-    double hashrate = usual_hashrate(view->pool->chain), pool = view_forecast_hashrate(view);
-    double pool_s = block_work(view, COIN_OWN) / pool;
-    return (struct view_income){
-        .hashrate = hashrate,
-        .sats_per_day = view_sats_per_day(view, COIN_OWN, hashrate),
-        .aux_sats_per_day = view_sats_per_day(view, COIN_AUX, hashrate),
-        .has_aux = view->pool->aux_chain != NULL,
-        .pool_hashrate = pool,
-        .counts_after_s = counting_s(view),
-        .first_payment_s = pool_s > 0 ? counting_s(view) + pool_s : NAN,
-        .block = block,
-        .payouts_max =
-            (size_t)fmin(view->pool->outputs, fmax(block.sats / (double)view->pool->min_payout, 1)),
-    };
 }
 
 struct view_prices view_prices(const struct view *view)
@@ -134,17 +90,29 @@ struct view_prices view_prices(const struct view *view)
     };
 }
 
-// The part of the address in the newest credited work: its chance to find the next block.
-static double part_of_newest(const struct view *view, const struct script *script)
+// The part of the address in the window that ends with this link; NaN if that is empty.
+static double window_part(const struct view *view, const struct script *script,
+                          struct hash256 epoch, struct script_weights *weights)
 {
+    struct window_view window = {.epoch = epoch};
+    sharechain_window(view->core->sharechain, &epoch, &window);
+    sharechain_script_weights(view->core->sharechain, script, &epoch, weights);
+    return u256_to_double(&weights->window) / u256_to_double(&window.sum);
+}
+
+// The window of the next shared payout. Without a job that has one, the newest is the best guess.
+static struct hash256 next_epoch(const struct view *view)
+{
+    const struct mint *mint = view->mining->work.mint;
     struct link_view tip;
-    struct script_weights weights;
     sharechain_tip(view->core->sharechain, &tip);
-    struct window_view window = {.epoch = tip.id};
-    sharechain_window(view->core->sharechain, &tip.id, &window);
-    sharechain_script_weights(view->core->sharechain, script, &tip.id, &weights);
-    double sum = u256_to_double(&window.sum);
-    return sum > 0 ? u256_to_double(&weights.window) / sum : hashrate_part(view, script);
+    return mint == NULL || mint->is_solo ? tip.id : view_epoch(view);
+}
+
+static double next_part(const struct view *view, const struct script *script)
+{
+    struct script_weights weights;
+    return window_part(view, script, next_epoch(view), &weights);
 }
 
 static struct view_outlook make_outlook(const struct view *view, const struct script *script,
@@ -163,7 +131,9 @@ static struct view_outlook make_outlook(const struct view *view, const struct sc
         return outlook;
     }
     if (mint->is_solo) {
-        outlook.expected_sats = (uint64_t)(part_of_newest(view, script) * value);
+        double chance = next_part(view, script); // to find the block
+        outlook.expected_sats =
+            (uint64_t)((isnan(chance) ? hashrate_part(view, script) : chance) * value);
         outlook.explanation =
             mint->is_detached
                 ? "The pool records no work at the moment: a block pays only the miner that finds "
@@ -188,7 +158,7 @@ static struct view_outlook make_outlook(const struct view *view, const struct sc
                               "pays it, and pays it alone.";
     else if (part <= 0 && !is_pending)
         outlook.explanation = "This address has no recent recorded share, so the pool's blocks do "
-                              "not pay it. A small miner can need hours to find one.";
+                              "not pay it. A small miner can need hours or days to find one.";
     else if (part <= 0)
         outlook.explanation =
             view_blocks_per_level(view) > 1 ? NOT_COUNTED("sixty") : NOT_COUNTED("six");
@@ -201,13 +171,8 @@ static struct view_outlook make_outlook(const struct view *view, const struct sc
 
 struct view_outlook view_outlook(const struct view *view, const struct script *payout)
 {
-    struct hash256 epoch = view_epoch(view);
-    struct window_view window = {.epoch = epoch};
     struct script_weights weights;
-    sharechain_window(view->core->sharechain, &epoch, &window);
-    sharechain_script_weights(view->core->sharechain, payout, &epoch, &weights);
-    double sum = u256_to_double(&window.sum);
-    double part = sum > 0 ? u256_to_double(&weights.window) / sum : 0;
+    double part = fmax(window_part(view, payout, view_epoch(view), &weights), 0);
     bool is_pending = weights.loose_count > 0 || !u256_is_zero(&weights.credited_after);
     struct view_outlook outlook = make_outlook(view, payout, part, is_pending);
     outlook.weights = weights;
@@ -215,166 +180,217 @@ struct view_outlook view_outlook(const struct view *view, const struct script *p
     return outlook;
 }
 
-// The part of a block that a payout drawn by lot receives (docs/protocol/protocol.md, section 8).
-// Every block pays addresses with a larger part of the work.
-static double lot_part(const struct view *view, enum coin coin)
+static void add_payee(void *context, const struct script *script, const struct u256 *weight)
 {
-    const struct mint *mint = view->mining->work.mint;
-    const struct pool *pool = view->pool;
-    bool is_aux = coin == COIN_AUX;
-    double part = is_aux
-                      ? (double)pool->aux_chain->min_payout / (double)pool->aux_chain->nominal_value
-                      : (double)pool->min_payout /
-                            (double)chain_subsidy(pool->chain, mint->pace, mint->height);
-    const struct payout_plan *plan = is_aux ? mint->aux_plan : mint->plan;
-    if (is_unshared(mint, coin) || payout_plan_count(plan) == payout_plan_exact(plan))
-        return fmin(part, 1);
-    struct coinbase_output outputs[COINBASE_OUTPUTS_MAX];
-    size_t exact = payout_plan_exact(plan);
-    if (mint_outputs(mint, coin, NULL, outputs) > exact)
-        part = (double)outputs[exact].amount / block_value(mint, coin);
-    return fmin(part, 1);
+    (void)script;
+    odds_add_payee(context, u256_to_double(weight));
 }
 
-// The chance of at least one event in a period.
-static double chance(double period_s, double average_s)
-{
-    return -expm1(-period_s / average_s);
-}
-
-// `part` is the address's fraction of the payout window, and `hashrate` is what its miners give to
-// the pool. If a block of the pool takes longer than a window, `part` is capped at the fraction
-// that the hashrate `ceiling` would earn.
-static struct view_prospect make_prospect(const struct view *view, enum coin coin, double part,
-                                          double hashrate, double ceiling)
+static void read_pools(const struct view *view, struct odds_pool pools[COINS_COUNT])
 {
     const struct mint *mint = view->mining->work.mint;
-    double work = block_work(view, coin);
+    const struct hash256 epoch = next_epoch(view);
     // A node that is alone records no work, so no block of other miners will pay for it.
-    bool is_alone = mint != NULL && mint->is_alone;
-    double pool = is_alone ? hashrate : fmax(view_lasting_hashrate(view), hashrate);
-    if (!(work > 0) || !(pool > 0))
-        return (struct view_prospect){.wait_s = INFINITY};
-    bool is_counted = part > 0 && !is_unshared(mint, coin);
-    // By the time that a slow pool finds a block, the window has only work of the current hashrate.
-    double window_s = (double)view->pool->window_blocks * view->pool->chain->spacing;
-    if (!is_counted || work / pool > window_s)
-        part = fmax(is_counted ? fmin(part, ceiling / pool) : 0, hashrate / pool);
-    double lot = lot_part(view, coin);
-    struct view_prospect prospect = {.sats = fmax(part, lot) * block_value(mint, coin),
-                                     .work_part = part,
-                                     .blocks_part = fmin(part / lot, 1)};
-    prospect.interval_s = work / pool / prospect.blocks_part;
-    prospect.wait_s = (is_counted ? 0 : counting_s(view)) + prospect.interval_s;
-    // Until shared payouts start, a block of its own miners can come first.
-    if (is_unshared(mint, coin) && work / hashrate < prospect.wait_s) {
-        prospect.wait_s = prospect.interval_s = work / hashrate;
-        prospect.sats = block_value(mint, coin);
-        prospect.blocks_part = part;
+    bool is_alone = mint != NULL ? mint->is_alone : !swarm_has_peers(view->mining->swarm);
+    pools[COIN_AUX] = (struct odds_pool){.outputs = 0};
+    for (enum coin coin = COIN_OWN;
+         coin < COINS_COUNT && pool_coins_chain(view->pool, coin) != NULL; coin++) {
+        struct payout_spec spec = payout_spec_of(
+            view->pool, header_chain_best(sharechain_headers(view->core->sharechain)), coin);
+        struct odds_pool *pool = &pools[coin];
+        *pool = (struct odds_pool){
+            .block = estimate_block(view, coin),
+            .hashrate = is_alone ? 0 : view_forecast_hashrate(view, coin),
+            .is_unshared = mint != NULL && (coin == COIN_AUX ? mint->is_aux_solo : mint->is_solo),
+            .counting_s = (double)(EPOCH_LEVELS * view_spacing(view, COIN_OWN)),
+            .min_part = (double)spec.min_payout / (double)spec.subsidy,
+            .outputs = spec.outputs_max};
+        sharechain_window_weights(view->core->sharechain, &epoch, coin, add_payee, pool);
+        pool->window_s = fmin(pools[COIN_OWN].sum / pools[COIN_OWN].hashrate,
+                              (double)view->pool->window_blocks * view->pool->chain->spacing);
     }
-    prospect.is_expected = isfinite(prospect.wait_s);
-    prospect.chance_month = chance(MONTH_S, prospect.wait_s);
-    prospect.chance_year = chance(YEAR_S, prospect.wait_s);
-    return prospect;
 }
 
+// aux_part: the part of the miner's work that earns the auxiliary coin.
+static struct view_odds make_odds(const struct odds_pool pools[COINS_COUNT],
+                                  struct odds_miner miner, double aux_part, double aux_window)
+{
+    const struct odds_pool *pool = &pools[COIN_OWN];
+    double aux_work = miner.part * pool->sum * aux_part;
+    const struct odds_miner aux = {
+        .hashrate = miner.hashrate * aux_part,
+        .part = aux_window > 0 ? aux_window : fmin(aux_work / fmax(pools[COIN_AUX].sum, 1), 1),
+        .ceiling = miner.ceiling * aux_part,
+        .is_joining = miner.is_joining};
+    struct view_odds odds = {
+        .hashrate = miner.hashrate,
+        .sats_per_day = odds_sats_per_day(pool->block, miner.hashrate),
+        .aux_sats_per_day = odds_sats_per_day(pools[COIN_AUX].block, aux.hashrate),
+        .has_aux = pools[COIN_AUX].outputs > 0,
+        .has_estimates = odds_apply_to(pool->block.work),
+        .payment = odds_payment(pool, &miner),
+        .aux_payment = odds_payment(&pools[COIN_AUX], &aux),
+        .solo_wait_s = pool->block.work / miner.hashrate,
+    };
+    odds.times_solo = odds.solo_wait_s / odds.payment.interval_s;
+    // The smallest pool that gives the shortest wait. One that found more than a block in six would
+    // raise the difficulty.
+    double payouts = (double)odds_payouts_max(pool);
+    if (odds.times_solo < fmin(GAIN_MIN, payouts) &&
+        odds.solo_wait_s / payouts >= fmax(pool->counting_s, 1)) {
+        struct odds_pool example = *pool;
+        example.hashrate = odds.example_hashrate = miner.hashrate * payouts;
+        example.largest[0] = 0;
+        odds.example = odds_payment(&example, &(struct odds_miner){.hashrate = miner.hashrate});
+    }
+    return odds;
+}
+
+// The hashrates of an address, or of several together.
 struct address_rates {
-    struct view_credited credited;
-    double shared; // for the pool, at all nodes
-    double solo;   // at this node
-    // The hashrate that this node passes to fall-back pools.
-    double foreign;
-    double ceiling; // as in make_prospect
+    const struct view *view;
+    struct odds_miner shared;
+    double solo, foreign; // at this node; `foreign` goes to fall-back pools
+    double aux;           // of `shared` and `solo`, the hashrate that earns the auxiliary coin
 };
+
+static double aux_part_here(const struct view *view)
+{
+    return mined_block(view, COIN_AUX).work > 0 ? 1 : 0;
+}
+
+static void add_rates(struct address_rates *rates, const struct miner_view *miner)
+{
+    struct view_parts parts = view_parts(rates->view, &miner->payout, RATE_1H);
+    double all = miner->figures.hashrates[RATE_1H], recent = miner->figures.hashrates[RATE_10M];
+    rates->shared.hashrate += all * parts.pool;
+    rates->shared.part += fmax(next_part(rates->view, &miner->payout), 0);
+    // After a pause, the hour's average is too low.
+    rates->shared.ceiling += (recent > ODDS_TREND_MIN * all ? recent : all) * parts.pool;
+    rates->solo += all * parts.solo;
+    rates->foreign += all * parts.foreign;
+    rates->aux += all * (1 - parts.foreign) * view_aux_part(rates->view, &miner->payout);
+}
+
+static void add_connected(void *context, const struct miner_view *miner)
+{
+    if (miner->connections > 0)
+        add_rates(context, miner);
+}
+
+// Miners that mine solo by choice count only if there are no others.
+static struct view_odds make_own_odds(const struct view *view, struct odds_pool pools[COINS_COUNT])
+{
+    struct address_rates rates = {.view = view};
+    if (miner_book_count(view->books->miner_book) <= ADDRESSES_MAX) {
+        miner_book_each(view->books->miner_book, view_now(view), add_connected, &rates);
+    } else {
+        struct stratum_totals totals;
+        stratum_totals(view->mining->miners.stratum, view_now(view), &totals);
+        struct view_hashrate all = view_hashrate(view, NULL, totals.hashrate_10m);
+        double shared = all.here - all.solo;
+        rates = (struct address_rates){
+            .shared = {shared, .part = shared / fmax(pools[COIN_OWN].hashrate, shared)},
+            .solo = all.solo,
+            .aux = all.here};
+    }
+    double aux_part = aux_part_here(view) * rates.aux / (rates.shared.hashrate + rates.solo);
+    if (rates.shared.hashrate == 0) {
+        rates.shared.hashrate = rates.solo;
+        pools[COIN_OWN].hashrate = pools[COIN_AUX].hashrate = 0;
+    }
+    return make_odds(pools, rates.shared, aux_part, 0);
+}
+
+struct view_income view_income(const struct view *view)
+{
+    const struct chain_params *chain = view->pool->chain;
+    double small = chain_is_toy(chain) ? 1e6 : chain->pow == POW_SCRYPT ? 1e9 : 1e12;
+    struct odds_pool pools[COINS_COUNT];
+    read_pools(view, pools);
+    struct view_income income = {
+        .newcomer = make_odds(pools, (struct odds_miner){small, .is_joining = true},
+                              aux_part_here(view), 0),
+        .sats_per_day = view_sats_per_day(view, COIN_OWN, small),
+        .aux_sats_per_day = view_sats_per_day(view, COIN_AUX, small),
+        .pool_hashrate = view_forecast_hashrate(view, COIN_OWN),
+        .counts_after_s = pools[COIN_OWN].counting_s,
+        .block = pools[COIN_OWN].block,
+        .payouts_max = odds_payouts_max(&pools[COIN_OWN]),
+    };
+    income.first_payment_s = view->mining->work.mint != NULL ? income.newcomer.payment.wait_s : NAN;
+    income.own = make_own_odds(view, pools);
+    income.has_own = income.own.hashrate > 0;
+    return income;
+}
 
 // The node measures its own miners by many small shares, so the few credited ones are the better
 // source only if the address also mines elsewhere.
-static struct address_rates read_rates(const struct view *view, const struct miner_view *miner)
+static struct address_rates read_rates(const struct view *view, const struct miner_view *miner,
+                                       struct view_credited *credited)
 {
-    double all = miner->figures.hashrates[RATE_1H];
-    struct view_parts parts = view_parts(view, &miner->payout, RATE_1H);
+    struct address_rates rates = {.view = view};
+    struct odds_miner *shared = &rates.shared;
+    add_rates(&rates, miner);
     // Hashes that go to a fall-back pool now may have been this pool's a moment ago.
-    struct address_rates rates = {.credited =
-                                      view_credited(view, miner, parts.pool + parts.foreign),
-                                  .shared = all * parts.pool,
-                                  .solo = all * parts.solo,
-                                  .foreign = all * parts.foreign};
-    if (rates.credited.is_elsewhere)
-        rates.shared = fmax(rates.shared, rates.credited.pace.hashrate);
-    // After a pause, the hour's average is too low. A stopped miner is paid for its recorded work.
-    double recent = fmax(rates.shared, miner->figures.hashrates[RATE_10M] * parts.pool);
-    bool is_mining = recent > 0 && (miner->connections > 0 || rates.credited.is_elsewhere);
-    rates.ceiling = is_mining ? recent : HUGE_VAL;
+    *credited = view_credited(view, miner, 1 - view_parts(view, &miner->payout, RATE_1H).solo);
+    if (credited->is_elsewhere)
+        shared->hashrate = fmax(shared->hashrate, credited->pace.hashrate);
+    // A stopped miner is paid for its recorded work.
+    if (shared->hashrate == 0 || (miner->connections == 0 && !credited->is_elsewhere))
+        shared->ceiling = HUGE_VAL;
     return rates;
-}
-
-// As view_sats_per_day, but also while the node has no work for the coin.
-static double address_sats_per_day(const struct view *view, enum coin coin, double hashrate)
-{
-    if (!(hashrate > 0) || (coin == COIN_AUX && view->pool->aux_chain == NULL))
-        return view_sats_per_day(view, coin, hashrate);
-    struct view_block block = estimate_block(view, coin);
-    return block.work > 0 ? block.sats * hashrate * DAY_S / block.work : NAN;
-}
-
-struct view_prospect view_aux_prospect(const struct view *view, const struct miner_view *miner,
-                                       double part)
-{
-    struct address_rates rates = read_rates(view, miner);
-    double hashrate = rates.shared * view_aux_part(view, &miner->payout);
-    return make_prospect(view, COIN_AUX, part, hashrate, rates.ceiling);
 }
 
 static struct view_solo make_solo(const struct view *view, double hashrate)
 {
     const struct mint *mint = view->mining->work.mint;
-    double block_s = block_work(view, COIN_OWN) / hashrate;
+    double block_s = mined_block(view, COIN_OWN).work / hashrate;
     return (struct view_solo){
         .hashrate = hashrate,
         .value_sats = mint->coinbase_value,
         .aux_value_sats = mint->aux_work.value,
         .has_aux = view->pool->aux_chain != NULL,
         .block_s = block_s,
-        .block_chance_day = chance(DAY_S, block_s),
-        .block_chance_year = chance(YEAR_S, block_s),
+        .block_chance_day = odds_chance(ODDS_DAY_S, block_s),
+        .block_chance_year = odds_chance(ODDS_YEAR_S, block_s),
     };
 }
 
-// A large miner is paid by every block of the pool, and a small one by the lots that it wins.
-static double times_solo(const struct view *view, double hashrate)
-{
-    if (view->mining->work.mint->is_alone)
-        return 1;
-    return fmin(fmax(view_forecast_hashrate(view) / hashrate, 1), 1 / lot_part(view, COIN_OWN));
-}
-
 struct view_earnings view_earnings(const struct view *view, const struct miner_view *miner,
-                                   double part)
+                                   double aux_window)
 {
-    struct address_rates rates = read_rates(view, miner);
-    double hashrate = rates.shared, all = rates.shared + rates.solo;
-    double best = miner->figures.best_difficulty;
-    double aux_hashrate = hashrate * view_aux_part(view, &miner->payout);
-    double work = block_work(view, COIN_OWN), difficulty = view_network_difficulty(view);
-    struct view_prospect payment = make_prospect(view, COIN_OWN, part, hashrate, rates.ceiling);
+    struct view_credited credited;
+    struct odds_pool pools[COINS_COUNT];
+    struct address_rates rates = read_rates(view, miner, &credited);
+    read_pools(view, pools);
+    double aux_part = view_aux_part(view, &miner->payout), here = aux_part * aux_part_here(view);
+    double best = miner->figures.best_difficulty, difficulty = view_network_difficulty(view);
+    double work = mined_block(view, COIN_OWN).work, all = rates.shared.hashrate + rates.solo;
+    // The pool's hashrate may still include the earlier work of this address.
+    const struct odds_miner split = {rates.foreign, .is_joining = rates.shared.part == 0};
+    struct view_odds odds =
+        make_odds(pools, rates.shared, credited.is_elsewhere ? aux_part : here, aux_window);
     struct view_earnings earnings = {
-        .credited = rates.credited,
-        .hashrate = hashrate,
-        .sats_per_day = address_sats_per_day(view, COIN_OWN, hashrate),
-        .aux_sats_per_day = address_sats_per_day(view, COIN_AUX, aux_hashrate),
-        .has_aux = view->pool->aux_chain != NULL,
-        .has_solo = view->mining->work.mint != NULL && rates.solo > 0,
-        .split_hashrate = rates.foreign,
-        .split_sats_per_day =
-            rates.foreign > 0 ? address_sats_per_day(view, COIN_OWN, rates.foreign) : NAN,
-        .payment = payment,
-        .payment_chance_day = work > 0 ? chance(DAY_S, payment.wait_s) : NAN,
-        .block_chance_year = work > 0 ? chance(YEAR_S, work / all) : NAN,
+        .credited = credited,
+        .odds = odds,
+        .split = make_odds(pools, split, here, 0),
+        .has_split = rates.foreign > 0,
+        .has_solo = work > 0 && rates.solo > 0,
+        .payment_chance_day = work > 0 ? odds_chance(ODDS_DAY_S, odds.payment.wait_s) : NAN,
+        .block_chance_year = work > 0 ? odds_chance(ODDS_YEAR_S, work / all) : NAN,
         .best_part = difficulty > 0 && best > 0 ? best / difficulty : NAN,
-        .solo_wait_s = work > 0 && hashrate > 0 ? work / hashrate : NAN,
-        .times_solo = work > 0 && hashrate > 0 ? times_solo(view, hashrate) : NAN,
     };
     if (earnings.has_solo)
         earnings.solo = make_solo(view, rates.solo);
     return earnings;
+}
+
+double view_payment_interval(const struct view *view, const struct script *payout)
+{
+    struct miner_view miner;
+    if (!miner_book_find(view->books->miner_book, payout, view_now(view), &miner))
+        return INFINITY;
+    struct view_earnings earnings = view_earnings(view, &miner, 0);
+    return fmin(earnings.odds.payment.interval_s, earnings.has_solo ? earnings.solo.block_s : NAN);
 }

@@ -1,10 +1,10 @@
-// What mining earns. All figures are averages at the current difficulty: luck decides about each
-// block. Unknown ones are NaN, hashrates are hashes per second, and parts go from 0 to 1.
+// What mining earns at this node: the inputs for the formulas of odds.h, and their results.
 #ifndef SHOAL_NODE_VIEW_MONEY_EARNINGS_H
 #define SHOAL_NODE_VIEW_MONEY_EARNINGS_H
 
 #include "node/books/miners/miner_book.h"
 #include "node/view/money/credited.h"
+#include "node/view/money/odds.h"
 #include "sharechain/sharechain.h"
 
 // Difficulty of the block being mined, on the scale of shares; 0 without work.
@@ -14,17 +14,25 @@ double view_sats_per_day(const struct view *view, enum coin coin, double hashrat
 // The part of an address's work that also earns the auxiliary coin.
 double view_aux_part(const struct view *view, const struct script *payout);
 
-// The average hashes that the next block needs, and its value.
-struct view_block {
-    double work, sats;
+// An income, with the payments in which it arrives.
+struct view_odds {
+    double hashrate, sats_per_day, aux_sats_per_day;
+    bool has_aux, has_estimates;
+    struct odds_payment payment, aux_payment;
+    double solo_wait_s; // wait for a block if this hashrate mined solo
+    double times_solo;  // payment frequency in the pool, relative to solo
+    // A pool that does not exist, for a hashrate whose wait no pool shortens.
+    double example_hashrate;
+    struct odds_payment example;
 };
 
-// What any miner earns with the hashrate of a small device.
 struct view_income {
-    double hashrate, sats_per_day, aux_sats_per_day;
-    bool has_aux;
-    double pool_hashrate, counts_after_s, first_payment_s;
-    struct view_block block;
+    struct view_odds newcomer;                              // a small device that would join now
+    struct view_odds own;                                   // the connected miners together
+    double sats_per_day, aux_sats_per_day, first_payment_s; // of the newcomer; unknown without work
+    double pool_hashrate, counts_after_s;
+    bool has_own;
+    struct odds_block block;
     size_t payouts_max; // of that block
 };
 struct view_income view_income(const struct view *view);
@@ -49,17 +57,6 @@ struct view_outlook {
 };
 struct view_outlook view_outlook(const struct view *view, const struct script *payout);
 
-// The next payment to an address.
-struct view_prospect {
-    bool is_expected;
-    double wait_s; // infinite unless it is expected
-    double interval_s, sats, work_part, blocks_part;
-    double chance_month, chance_year;
-};
-// The next auxiliary payment. part: the miner's addresses' fraction of that chain's window.
-struct view_prospect view_aux_prospect(const struct view *view, const struct miner_view *miner,
-                                       double part);
-
 // The chances of the miners of an address that mine solo.
 struct view_solo {
     double hashrate;
@@ -70,18 +67,18 @@ struct view_solo {
 
 struct view_earnings {
     struct view_credited credited;
-    double hashrate; // for the pool: the hourly average here, or as credited at all nodes
-    double sats_per_day, aux_sats_per_day;
-    bool has_aux, has_solo;
-    struct view_prospect payment;
+    // For its hashrate in the pool: the hourly average here, or as credited at all nodes.
+    struct view_odds odds;
+    struct view_odds split; // if the hashrate for fall-back pools worked here
+    bool has_solo, has_split;
     struct view_solo solo;
-    double split_hashrate, split_sats_per_day; // for a fall-back pool, in a split or not
     double payment_chance_day, block_chance_year, best_part;
-    double solo_wait_s; // wait for a block if this hashrate mined solo
-    double times_solo;  // payment frequency in the pool, relative to solo
 };
-// part: that of view_outlook.
+// aux_window: the part of its auxiliary addresses in that chain's window, which includes the work
+// of other payout addresses for them; 0: unknown.
 struct view_earnings view_earnings(const struct view *view, const struct miner_view *miner,
-                                   double part);
+                                   double aux_window);
+// The average time between the payments of the pool's coin to an address; infinite without any.
+double view_payment_interval(const struct view *view, const struct script *payout);
 
 #endif

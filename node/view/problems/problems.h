@@ -61,7 +61,4 @@ struct view_readiness view_readiness(const struct view *view);
 bool view_has_miners(const struct view *view);
 bool view_is_mining_solo(const struct view *view);
 
-// The blocks of the pool's own coin, pool or solo, that were found here and rejected.
-uint64_t view_count_rejected_blocks(const struct view *view, bool is_solo);
-
 #endif

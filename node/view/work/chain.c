@@ -67,28 +67,19 @@ double view_pool_hashrate(const struct view *view, const struct link_view *tip)
     return measure(view, tip, 0);
 }
 
-static double forecast(const struct view *view, int64_t pause_s)
+double view_forecast_hashrate(const struct view *view, enum coin coin)
 {
     struct link_view tip;
     struct stratum_totals totals;
     sharechain_tip(view->core->sharechain, &tip);
     stratum_totals(view->mining->miners.stratum, view_now(view), &totals);
-    double measured = fmax(measure(view, &tip, pause_s), totals.pool_hashrate_10m);
+    double all = fmax(measure(view, &tip, SHORT_PAUSE_S), totals.pool_hashrate_10m);
     const struct mint *mint = view->mining->work.mint;
-    if (mint == NULL || mint->is_alone)
-        return measured;
     // Both averages lag behind miners that have just come from a fall-back pool.
-    return fmax(measured, totals.hashrate_10m * view_parts(view, NULL, RATE_10M).pool);
-}
-
-double view_forecast_hashrate(const struct view *view)
-{
-    return forecast(view, 0);
-}
-
-double view_lasting_hashrate(const struct view *view)
-{
-    return forecast(view, SHORT_PAUSE_S);
+    if (mint != NULL && !mint->is_alone)
+        all = fmax(all, totals.hashrate_10m * view_parts(view, NULL, RATE_10M).pool);
+    // Nodes without a template of the auxiliary chain find none of its blocks.
+    return coin == COIN_AUX ? all * aux_book_merged_part(view->books->aux_book) : all;
 }
 
 static struct view_maturity mature(int64_t confirmations)

@@ -14,12 +14,9 @@ int64_t view_spacing(const struct view *view, enum coin coin);
 // The hashrate of the whole pool in hashes per second, from the credits of the newest links and
 // the time up to now; 0 while there are too few.
 double view_pool_hashrate(const struct view *view, const struct link_view *tip);
-// The pool's hashrate for forecasts. It is at least that of this node's miners, because a new pool
-// has too few links.
-double view_forecast_hashrate(const struct view *view);
-// As view_forecast_hashrate, but ignores a pause of a few minutes, which must not postpone the
-// forecast of an address's next payment.
-double view_lasting_hashrate(const struct view *view);
+// The pool's hashrate on a coin, for all forecasts. It is at least that of this node's miners,
+// because a new pool has too few links. A pause of a few minutes does not lower it.
+double view_forecast_hashrate(const struct view *view, enum coin coin);
 
 // Where a block stands in its coin's chain.
 struct view_maturity {

@@ -116,7 +116,7 @@ static void explain_detached(const struct view *view, const struct mint *mint, c
     struct link_view tip;
     sharechain_tip(view->core->sharechain, &tip);
     struct u256 work = target_work(&mint->link_target);
-    double link_s = u256_to_double(&work) / view_forecast_hashrate(view);
+    double link_s = u256_to_double(&work) / view_forecast_hashrate(view, COIN_OWN);
     if (link_s >= 1 && link_s < 1e9) {
         units_duration((int64_t)link_s, duration);
         snprintf(when, sizeof(when), ", expected in about %s at this hashrate", duration);
@@ -161,10 +161,10 @@ static void explain_job(const struct view *view, const struct mint *mint, char *
 }
 
 // The average time in which the pool finds a block with these bits; 0: unknown bits.
-static double expected_s(const struct view *view, uint32_t bits)
+static double expected_s(const struct view *view, enum coin coin, uint32_t bits)
 {
     double work = ledger_block_work(bits);
-    return work > 0 ? work / view_forecast_hashrate(view) : NAN;
+    return work > 0 ? work / view_forecast_hashrate(view, coin) : NAN;
 }
 
 static bool is_outdated(const struct view *view, enum coin coin)
@@ -184,7 +184,7 @@ static struct view_aux_job make_aux_job(const struct view *view, const struct mi
         .value_sats = mint->aux_work.value,
         .outputs = count_outputs(mint, COIN_AUX),
         .is_solo = mint->is_aux_solo,
-        .expected_s = expected_s(view, mint->aux_work.bits),
+        .expected_s = expected_s(view, COIN_AUX, mint->aux_work.bits),
     };
 }
 
@@ -207,7 +207,7 @@ bool view_job(const struct view *view, struct view_job *job)
         .is_detached = mint->is_detached && !mint->is_alone,
         .is_alone = mint->is_alone,
         .has_blocks_left = mint->is_solo && !mint->is_detached,
-        .expected_s = expected_s(view, block_template == NULL ? 0 : block_template->bits),
+        .expected_s = expected_s(view, COIN_OWN, block_template == NULL ? 0 : block_template->bits),
         .has_aux = mint->has_aux_work,
     };
     if (job->has_blocks_left)

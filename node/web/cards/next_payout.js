@@ -33,7 +33,7 @@ function reasonWords(miner, { job }) {
     if (paid.some(isPaid))
         return 'This address has no recent work to be paid for.';
     return 'No work is recorded for this address yet.' +
-        (mining > 0 ? ' A small miner can need hours for that.' : '');
+        (mining > 0 ? ' A small miner can need hours or days for that.' : '');
 }
 
 export function makeNextPayout() {

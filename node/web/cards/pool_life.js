@@ -1,6 +1,6 @@
 // The overview's card of the pool: its miners and nodes, the owner's place, and its latest work.
 import { make, partOf, setText, syncChildren } from '../widgets/dom.js';
-import { hasEstimates, waitWords } from '../figures/odds.js';
+import { waitWords } from '../figures/odds.js';
 import { fillFigures, linkLink, makeCard, makeFigures, sharesOf } from '../widgets/parts.js';
 import { ago, AUX_MONEY, count, hashrate, OWN_MONEY, percent, shortlyAgo } from '../figures/units.js';
 
@@ -15,7 +15,7 @@ export function poolDocuments(address) {
 
 /** @param {Shown} documents @returns {Figure[]} The work since the pool's last block. */
 function effortFigures({ status, luck }) {
-    return !luck || !hasEstimates(status) ? [] : [{
+    return !luck || !status.income.has_estimates ? [] : [{
         label: 'Current effort', value: percent(luck.round.expected),
         note: `${luck.round.is_complete ? '' : 'or more '}of an average block’s work` }];
 }

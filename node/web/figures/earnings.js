@@ -4,20 +4,17 @@
 // An average per day suggests daily payments. While a payment is more than RARE_S away, the figures
 // are its chance and its size instead.
 //
-// A payment follows the address's work in the PPLNS window, which lags behind its hashrate. All
-// figures are derived from that payment, so that they agree. A footnote tells where they are heading.
-import { hasEstimates, oddsFigures, oddsWords, waitWords } from './odds.js';
+// A payment follows the address's work in the PPLNS window, which lags behind its hashrate. The
+// income follows the hashrate. A footnote appears while the two do not match.
+import { firstWords, GAIN_MIN, oddsFigures, oddsWords, waitWords } from './odds.js';
 import { hashrateCell, isPaid } from '../widgets/parts.js';
 import { ago, AUX_MONEY, average, chance, count, counted, difficulty, hashrate, OWN_MONEY, percent,
          roughly, shortlyAgo, worth } from './units.js';
 import { monthOf, zone } from '../data/zone.js';
 
-const DAY_S = 86400;
-const RARE_S = 3 * DAY_S;
+const RARE_S = 3 * 86400;
 const MEASURED_S = 600; // the node's hashrate by the share-chain is too low in a shorter time
-const TREND_MIN = 1.25; // luck explains a smaller ratio between the window and the hashrate
 const CERTAIN = 0.95; // chances above this are not worth a word
-const GAIN_MIN = 1.1; // less is within the noise of the hashrates
 const SHARES_ROUGH = 25; // with fewer, luck changes a hashrate by more than a fifth
 const WORKERS_SHOWN = 10; // a farm has thousands; the page Workers lists them
 
@@ -144,6 +141,8 @@ export function stateOf(miner, now) {
     if (mining === 0)
         return { tone: 'warn', text: `Not mining here: ${share}.`,
                  advice: ' Check the power and network of your miner.' };
+    if (last === null)
+        return { tone: 'idle', text: `${counted(all, 'worker')} connected; no valid share yet.` };
     const words = workersWords(mining, all);
     const where = isAtFallBack(miner) ? 'at the fall-back pool' : 'here';
     return { tone: mining < all ? 'warn' : 'ok', text: `${words} mining ${where}; ${share}.`,
@@ -176,28 +175,13 @@ export function blocksWords({ blocks_part: part }) {
         `1 in ${count(Number((1 / part).toPrecision(2)))} blocks of the pool`;
 }
 
-/** @param {Prospect} prospect @returns {number} A node of an earlier release has only the wait. */
-function intervalOf({ interval_s: interval, wait_s: wait }) {
-    return interval ?? wait;
-}
-
-/**
- * @param {Prospect[]} prospects
- * @param {Api['Status']} status
- * @returns {string} As "average wait: 12 months (LTC), 4 months (DOGE)"; empty outside its range.
- */
-function waitNote(prospects, status) {
-    const waits = prospects.map((each) => waitWords(status, intervalOf(each)));
-    return waits.includes('') ? '' : `average wait: ${waits.map((wait, i) =>
-        (waits.length > 1 ? `${wait} (${prospects[i].money.name()})` : wait)).join(', ')}`;
+/** @param {Prospect[]} prospects @returns {string} As "average wait: 9 days (LTC), 2 days (DOGE)". */
+function waitNote(prospects) {
+    return `average wait: ${prospects.map(({ interval_s: seconds, money }) =>
+        average(seconds) + (prospects.length > 1 ? ` (${money.name()})` : '')).join(', ')}`;
 }
 
 /** @typedef {Pick<Prospect, 'money' | 'sats'>} Amount */
-
-/** @param {Prospect} prospect @returns {Amount} */
-function dailyOf(prospect) {
-    return { money: prospect.money, sats: prospect.sats * DAY_S / intervalOf(prospect) };
-}
 
 /** @param {Amount[]} amounts @param {string} label @param {string} note @returns {Figure} */
 function moneyFigure(amounts, label, note) {
@@ -219,22 +203,11 @@ function isMeasured({ credited: { is_elsewhere: isElsewhere, since }, now }) {
     return !isElsewhere || now - (since ?? now) >= MEASURED_S;
 }
 
-/** @param {Api['Address']} miner @returns {boolean} Whether its payments fit its hashrate. */
-function isSteady({ earnings: { payment, sats_per_day: sats } }) {
-    const ratio = payment && sats ? dailyOf({ ...payment, money: OWN_MONEY }).sats / sats : 1;
-    return ratio < TREND_MIN && ratio > 1 / TREND_MIN;
-}
-
-/**
- * A node without work expects no payment, but it can still value the hashrate at other nodes.
- * @param {Api['Address']} miner
- * @returns {Figure[]}
- */
-function elsewhereFigures(miner) {
-    const { sats_per_day: sats, aux_sats_per_day: auxSats } = miner.earnings;
-    return !sats || !miner.credited.is_elsewhere || !isMeasured(miner) ? [] : [moneyFigure(
-        [{ money: OWN_MONEY, sats }, ...(auxSats ? [{ money: AUX_MONEY, sats: auxSats }] : [])],
-        'Per day', 'on average, at all nodes together')];
+/** @param {Api['Address']} miner @returns {Figure} */
+function dailyFigure({ earnings: { sats_per_day: sats, aux_sats_per_day: auxSats, payment } }) {
+    return moneyFigure(
+        [{ money: OWN_MONEY, sats: sats ?? 0 }, ...(auxSats ? [{ money: AUX_MONEY, sats: auxSats }] : [])],
+        'Per day', payment?.is_steady ? 'on average' : 'once payments have settled');
 }
 
 /**
@@ -284,51 +257,52 @@ export function workFigures(miner, status) {
             ...bestFigures(miner, status)];
 }
 
-/** @param {Prospect} prospect @param {Api['Status']} status @returns {Figure[]} The pool's gain. */
-function gainFigures(prospect, status) {
-    const times = prospect.blocks_part / prospect.work_part;
-    const wait = waitWords(status, intervalOf(prospect) * times);
-    const rounded = Number(times.toPrecision(2));
-    return times < GAIN_MIN || wait === '' ? [] : [{
+/** @param {Api['Odds']} odds @returns {Figure[]} The pool's gain. */
+function gainFigures({ times_solo: times, solo_wait_s: wait, payment }) {
+    const rounded = Number(times?.toPrecision(2));
+    return !times || !wait || times < GAIN_MIN || !payment?.is_steady ? [] : [{
         label: 'The pool pays you', value: `${rounded < 10 ? rounded : count(rounded)} times as often`,
-        note: `as solo (every ${wait})` }];
+        note: `as solo (every ${average(wait)})` }];
 }
 
 /**
  * @param {Api['Address']} miner
  * @param {Api['Status']} status
- * @returns {number} Its hashrate while it is alone or at the fall-back pool, if that has odds; or 0.
+ * @returns {Api['Odds'] | null} Its odds while it is alone or at the fall-back pool.
  */
-function rateApart(miner, status) {
-    const { hashrate: shared, split_hashrate: there, solo } = miner.earnings;
-    const isAlone = miner.workers_mining > 0 && status.job?.is_alone && solo === null;
-    const rate = isAtFallBack(miner) ? there : isAlone ? shared : 0;
-    return oddsFigures(status, rate).length > 0 ? rate : 0;
+function oddsApart(miner, { job }) {
+    const { earnings } = miner;
+    const isAlone = miner.workers_mining > 0 && job?.is_alone && earnings.solo === null;
+    const odds = isAtFallBack(miner) ? earnings.split : isAlone ? earnings : null;
+    return odds?.has_estimates && odds.hashrate > 0 ? odds : null;
+}
+
+/** @param {Api['Address']} miner @returns {boolean} Whether it has a wait and an income to show. */
+function hasIncome(miner) {
+    return miner.earnings.has_estimates && miner.earnings.hashrate > 0 && isMeasured(miner);
 }
 
 /** @param {Api['Address']} miner @param {Api['Status']} status @returns {Figure[]} */
 function expectedFigures(miner, status) {
     const { earnings } = miner;
-    const prospects = prospectsOf(miner);
-    if (rateApart(miner, status) > 0)
-        return oddsFigures(status, rateApart(miner, status));
+    const [prospects, apart] = [prospectsOf(miner), oddsApart(miner, status)];
+    if (apart !== null)
+        return oddsFigures(status, apart);
     if (miner.workers_mining > 0 && earnings.solo !== null && !(earnings.hashrate > 0))
         return soloFigures(earnings.solo, status);
     if (prospects.length === 0)
-        return hasEstimates(status) ? elsewhereFigures(miner) : [];
+        return [];
     const blocks = prospects[0].work_part > 0.995 ? 'the whole block' :
         `from ${blocksWords(prospects[0])}`;
     if (!isMining(miner))
         return [moneyFigure(prospects, 'Size of a payment', `${blocks}, while its recent work counts`)];
-    const note = waitNote(prospects, status) || blocks;
-    if (!hasEstimates(status))
-        return [moneyFigure(prospects, 'Next payment', note)];
-    const gain = isSteady(miner) ? gainFigures(prospects[0], status) : [];
+    if (!hasIncome(miner))
+        return [moneyFigure(prospects, 'Next payment', blocks)];
+    const [note, gain] = [waitNote(prospects), gainFigures(earnings)];
     if (soonest(prospects).wait_s > RARE_S)
         return [moneyFigure(prospects, 'Size of a payment', note), chanceFigure(soonest(prospects)),
                 ...gain];
-    return [moneyFigure(prospects, 'Next payment', note),
-            moneyFigure(prospects.map(dailyOf), 'Per day', 'on average'), ...gain];
+    return [moneyFigure(prospects, 'Next payment', note), dailyFigure(miner), ...gain];
 }
 
 /**
@@ -356,23 +330,10 @@ function rareWords(miner, { job }) {
     const prospects = prospectsOf(miner);
     if (soonest(prospects).wait_s <= RARE_S)
         return [];
-    const { value, also, worth: money } = moneyFigure(prospects.map(dailyOf), '', '');
+    const { value, also, worth: money } = dailyFigure(miner);
     return [job?.is_solo ? '' : `You are paid from ${blocksWords(prospects[0])}.`,
-            !isSteady(miner) ? '' : `In the long run, you earn ${value}${also ? ` and ${also}` : ''}` +
+            `In the long run, you earn ${value}${also ? ` and ${also}` : ''}` +
                 `${money ? ` (${money})` : ''} a day.`];
-}
-
-/** @param {Prospect} prospect @returns {string} Empty unless the first wait is clearly longer. */
-function firstWords(prospect) {
-    return prospect.wait_s < TREND_MIN * intervalOf(prospect) ? '' :
-        `New work counts after a delay, so its first payment takes about ${average(prospect.wait_s)}.`;
-}
-
-/** @param {Api['Address']} miner @returns {string} Empty while its payments fit its hashrate. */
-function trendWords(miner) {
-    const { sats_per_day: sats, aux_sats_per_day: auxSats } = miner.earnings;
-    return !sats || isSteady(miner) || !isMeasured(miner) ? '' : 'Payments follow your recent work ' +
-        `(PPLNS). At the last hour’s hashrate, they will settle at ${bothCoins(sats, auxSats)} a day.`;
 }
 
 /** @param {Api['Address']['earnings']} earnings @returns {string} For a mix of solo and pool. */
@@ -382,15 +343,16 @@ function soloWords({ solo, hashrate: shared }) {
         `within a year: ${chance(solo.block_chance_year ?? 0)}.`;
 }
 
-/** @param {Api['Address']} miner @param {Api['Status']} status @returns {string} May be empty. */
-function splitWords(miner, status) {
-    const { split_hashrate: there, split_sats_per_day: sats, hashrate: shared, solo } = miner.earnings;
+/** @param {Api['Address']} miner @returns {string} May be empty. */
+function splitWords(miner) {
+    const { split_hashrate: there, split, hashrate: shared, solo } = miner.earnings;
+    const sats = split?.has_estimates && split.sats_per_day;
     if (isAtFallBack(miner))
         return 'Your fall-back pool gets all your work now, and pays for it itself.';
     const here = hashrate(shared + (solo?.hashrate ?? 0));
     return !isMining(miner) || !(there > 0) ? '' : `Income and odds count only the ${here} mined ` +
         `here. Your fall-back pool pays for the other ${hashrate(there)}` +
-        `${sats && hasEstimates(status) ? `: ${roughly(sats)} a day on this coin, before fees` : ''}.`;
+        `${sats ? `: ${roughly(sats)} a day on this coin, before fees` : ''}.`;
 }
 
 /**
@@ -401,12 +363,13 @@ function splitWords(miner, status) {
 export function earningWords(miner, status) {
     if (!isMining(miner))
         return '';
-    if (rateApart(miner, status) > 0)
-        return `${oddsWords(status, rateApart(miner, status))} ${splitWords(miner, status)}`.trim();
-    const prospects = miner.earnings.hashrate > 0 && hasEstimates(status) ? prospectsOf(miner) : [];
-    const estimates = prospects.length === 0 ? [] :
-        [...rareWords(miner, status), firstWords(soonest(prospects)), trendWords(miner)];
-    return [...estimates, soloWords(miner.earnings), splitWords(miner, status)].filter(Boolean).join(' ');
+    const [prospects, apart] = [prospectsOf(miner), oddsApart(miner, status)];
+    if (apart !== null)
+        return `${oddsWords(apart)} ${splitWords(miner)}`.trim();
+    const estimates = prospects.length === 0 || !hasIncome(miner) ? [] : [
+        ...rareWords(miner, status), firstWords(soonest(prospects)), prospects[0].is_steady ? '' :
+            'Payments follow your recent work (PPLNS), and will settle at this daily income.'];
+    return [...estimates, soloWords(miner.earnings), splitWords(miner)].filter(Boolean).join(' ');
 }
 
 /** @param {Api['Address']} miner @returns {string} The chance of its own workers; may be empty. */
@@ -414,20 +377,4 @@ export function findingWords({ workers_mining: mining, earnings }) {
     const { block_chance_year: year, solo } = earnings;
     return mining === 0 || solo !== null || !year || year > CERTAIN ? '' :
         `Your chance to find a block within a year: ${chance(year)}.`;
-}
-
-/** @param {Api['Status']} status @returns {string} What a new miner can expect; may be empty. */
-export function newcomerWords(status) {
-    const { income, job } = status;
-    const { first_payment_s: wait, counts_after_s: delay, pool_hashrate: pool, sats_per_day: sats } =
-        income;
-    if (!hasEstimates(status))
-        return '';
-    const growth = 1 + income.hashrate / pool; // the new miner enlarges the pool
-    // The blocks of a node that is alone pay a newcomer nothing.
-    const first = wait === null || job?.is_alone ? ', paid only when a block is found.' :
-        `. The first payment takes about ${average(delay + (wait - delay) / growth)}, or longer ` +
-            'for a small miner.';
-    return sats === null ? '' : `On average, ${hashrate(income.hashrate).replace('.00', '')} ` +
-        `earns ${bothCoins(sats, income.aux_sats_per_day)} a day${first}`;
 }

@@ -1,67 +1,51 @@
-// Estimates that follow from the difficulty alone: the odds of a hashrate that does not mine in a
-// pool yet, and the range in which any estimate holds.
+// Formats the node's odds for a hashrate that does not mine in a pool yet. The pages compute no wait
+// and no income themselves (node/view/money/odds.h).
 import { AUX_MONEY, average, hashrate, roughly } from './units.js';
 
-const BLOCK_WORK_MIN = 16;  // hashes; a block on regtest needs two
-const POOL_TIMES_MIN = 1.5; // a smaller pool may consist of the owner's own earlier work
-const WAIT_MIN_S = 1;       // faster blocks depend on how soon miners get their next job
-
-/**
- * On regtest a block is easier than a share, so miners find far fewer blocks than their hashrate
- * suggests. Pages then leave out all waits, daily incomes, luck and effort.
- * @param {Api['Status']} status
- */
-export function hasEstimates({ income }) {
-    return !(income.block_work < BLOCK_WORK_MIN); // a node of an earlier release does not tell
-}
+export const GAIN_MIN = 1.1; // a smaller gain by the pool is within the noise of the hashrates
 
 /**
  * @param {Api['Status']} status
- * @param {number | null | undefined} seconds - An average time between blocks or payments.
- * @returns {string} As "13 months"; empty if it is unknown or outside its range.
+ * @param {number | null | undefined} seconds - An average time between the pool's blocks.
+ * @returns {string} As "13 months"; empty if it is unknown, under a second, or on regtest.
  */
-export function waitWords(status, seconds) {
-    return seconds && seconds >= WAIT_MIN_S && hasEstimates(status) ? average(seconds) : '';
+export function waitWords({ income }, seconds) {
+    return seconds && seconds >= 1 && income.has_estimates ? average(seconds) : '';
 }
 
 /**
- * Returns the average wait for a payment, solo and in the pool. If the pool has no other miners,
- * the second figure is for an example pool: the smallest one that shortens the wait as far as the
- * number of payouts in a block allows. The wait is the main value, because a whole block in large
- * digits would look like the better offer.
+ * Returns the average wait for a payment, solo and in a pool. The wait is the main value, because a
+ * whole block in large digits would look like the better offer.
  * @param {Api['Status']} status
- * @param {number} rate - In hashes per second.
- * @returns {Figure[]} None outside their range.
+ * @param {Api['Odds']} odds - With estimates.
+ * @returns {Figure[]}
  */
-export function oddsFigures(status, rate) {
-    const { block_work: work, block_sats: sats, payouts_max: payouts, counts_after_s: countsAfter } =
-        status.income;
-    if (!(rate > 0) || waitWords(status, work / rate) === '')
-        return [];
-    /** @param {string} label @param {number} times - The pool's hashrate divided by this one. */
-    const figureOf = (label, times) => ({ label, value: average(work / rate / times),
-                                          note: `average wait for ${roughly(sats / times)}` });
-    const others = status.income.pool_hashrate / rate;
-    if (status.network?.peers && !status.job?.is_alone && others >= POOL_TIMES_MIN)
-        return [figureOf('Alone', 1), figureOf('In this pool', Math.min(others + 1, payouts))];
-    // A pool that found more than one block in six would raise the difficulty.
-    const canGrow = payouts > 1 && work / rate / payouts >= Math.max(countsAfter, WAIT_MIN_S);
-    return [figureOf('Alone', 1),
-            ...(canGrow ? [figureOf(`In a pool of ${hashrate(rate * payouts)}`, payouts)] : [])];
+export function oddsFigures({ income }, { payment, example, ...odds }) {
+    /** @param {string} label @param {{ interval_s: number, sats: number }} paid */
+    const figureOf = (label, paid) => ({ label, value: average(paid.interval_s),
+                                         note: `average wait for ${roughly(paid.sats)}` });
+    return [figureOf('Alone', { interval_s: odds.solo_wait_s ?? 0, sats: income.block_sats }),
+            ...(payment && (odds.times_solo ?? 0) >= GAIN_MIN ? [figureOf('In this pool', payment)] : []),
+            ...(example ? [figureOf(`If a pool had ${hashrate(odds.example_hashrate)}`, example)] : [])];
 }
 
-/** @param {Api['Status']} status @param {number} rate @returns {string} Empty with one coin. */
-function auxWords({ income: { aux_sats_per_day: sats, hashrate: example } }, rate) {
+/** @param {Api['Odds']} odds @returns {string} Empty with one coin. */
+function auxWords({ aux_sats_per_day: sats, aux_payment: payment }) {
     if (sats === undefined)
         return '';
-    return sats === null ? ` With its full node, ${AUX_MONEY.chain()} comes on top.` :
-        ` ${AUX_MONEY.chain()} can add ${AUX_MONEY.roughly(sats * rate / example)} a day.`;
+    return !sats || !payment ? ` With its full node and an address, ${AUX_MONEY.chain()} comes on top.` :
+        ` ${AUX_MONEY.chain()} can add ${AUX_MONEY.roughly(sats)} a day, paid once in ` +
+            `${average(payment.interval_s)} on average.`;
 }
 
-/** @param {Api['Status']} status @param {number} rate @returns {string} The footnote to the odds. */
-export function oddsWords(status, rate) {
-    const { block_work: work, block_sats: sats } = status.income;
-    return oddsFigures(status, rate).length === 0 ? '' :
-        `In the long run, ${hashrate(rate)} earns ${roughly(sats * rate * 86400 / work)} a day, ` +
-        `alone or in a pool.${auxWords(status, rate)}`;
+/** @param {Api['Odds']} odds @returns {string} The footnote to their figures. */
+export function oddsWords(odds) {
+    return `In the long run, ${hashrate(odds.hashrate)} earns ${roughly(odds.sats_per_day ?? 0)} a ` +
+        `day, alone or in a pool.${auxWords(odds)}`;
+}
+
+/** @param {Api['Prospect'] | null} payment @returns {string} Empty unless the first wait is longer. */
+export function firstWords(payment) {
+    return !payment || payment.wait_s < 1.25 * payment.interval_s ? '' :
+        `New work counts after a delay, so its first payment takes about ${average(payment.wait_s)}.`;
 }

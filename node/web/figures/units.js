@@ -254,9 +254,11 @@ const YEAR_S = 31557600;
  * @param {number} seconds
  */
 export function average(seconds) {
+    if (seconds < 1)
+        return 'under a second';
     const [word, length] = LENGTHS.find(([, each, most]) => seconds < (most - 0.5) * each) ??
         ['year', YEAR_S];
-    const value = Math.max(1, seconds / length);
+    const value = seconds / length;
     return counted(value < 1000 ? Math.round(value) : Number(value.toPrecision(3)), word);
 }
 

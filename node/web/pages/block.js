@@ -1,6 +1,5 @@
 // One block: its state, its payouts, and the work behind them.
 import { breakdownPaths, makeBreakdown } from '../cards/breakdown.js';
-import { hasEstimates } from '../figures/odds.js';
 import { fateOf, fillFacts, isPaid, linkLink, makeCard, makeFacts, minerLink, paidCell, payeeCell,
          reversedId, setLead, shareLink, showProblem } from '../widgets/parts.js';
 import { fillPlace, makeTablePlace } from '../widgets/table.js';
@@ -39,8 +38,8 @@ function luckRow({ luck = null }) {
  *     Pick<Api['PoolBlock'], 'value_sats'>} Known
  */
 
-/** @param {Api['Block']} document_ - Of a known block. @param {Api['Status']} status @param {number} now */
-function factsOf(document_, status, now) {
+/** @param {Api['Block']} document_ - Of a known block. @param {number} now */
+function factsOf(document_, now) {
     const { found, pool, id } = document_;
     const block = /** @type {Known} */ ({ fate: null, ...pool, ...found });
     const fate = fateOf(block);
@@ -57,7 +56,7 @@ function factsOf(document_, status, now) {
         ...(block.value_sats === null ? [] :
             [{ label: 'Value', words: moneyOf(document_).amount(block.value_sats),
                note: moneyOf(document_).worth(block.value_sats) }]),
-        ...(hasEstimates(status) ? luckRow(block) : []),
+        ...luckRow(block),
         block.is_solo ? { label: 'Pays', words: 'only its finder', note: 'which mines solo' } :
             { label: 'Share', words: 'all details', href: shareLink(share) },
     ];
@@ -128,7 +127,7 @@ export const block = {
                 known?.loss ? 'A lost block pays nothing. It would have paid:' : '';
             showProblem(about, breakdown === null ? context.problem(path) : null);
             setLead(about, shown && !known && !breakdown ? unknownWords(shown) : '');
-            fillFacts(facts, shown && known ? factsOf(shown, documents.status, context.now()) :
+            fillFacts(facts, shown && known ? factsOf(shown, context.now()) :
                 breakdown ? savedFacts(breakdown) : []);
             showBreakdown(documents, path, warning);
             outputs.card.hidden = shown === null || Boolean(breakdown?.is_whole && breakdown.window);

@@ -1,6 +1,6 @@
 // Blocks: luck, the block being mined, blocks found here, blocks of the whole pool, lost blocks.
 import { setText } from '../widgets/dom.js';
-import { hasEstimates, waitWords } from '../figures/odds.js';
+import { waitWords } from '../figures/odds.js';
 import { fillPager, makePager, pathAt } from '../widgets/pager.js';
 import { blockColumns, blockColumnsOf, blockLink, fateOf, fillFacts, fillFigures, lossWords,
          makeCard, makeFacts, makeFigures, makeFold, payeeCell, setLead, setTitle,
@@ -272,7 +272,7 @@ export const blocks = {
                                          poolColumnsOf(OWN_MONEY).concat(luckColumn));
         const poolPager = makePager(pool.body, 'pool', 'Pages of blocks of the whole pool');
         return (documents) => {
-            const hasLuck = hasEstimates(documents.status);
+            const hasLuck = documents.status.income.has_estimates;
             root.classList.toggle('lacks-luck', !hasLuck);
             setLead(pool, documents.history?.blocks.length ? maturityWords(hasLuck) : '');
             const now = context.now();

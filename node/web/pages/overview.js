@@ -5,13 +5,13 @@ import { verdictOf } from '../frame/banners.js';
 import { makeChecklist } from '../cards/checklist.js';
 import { fillConnect, makeConnect } from '../connect/card.js';
 import { make } from '../widgets/dom.js';
-import { ADDRESSES_PATH, earningFigures, earningWords, newcomerWords, pathOf, paymentsPathOf,
+import { ADDRESSES_PATH, earningFigures, earningWords, pathOf, paymentsPathOf,
          stateOf } from '../figures/earnings.js';
 import { losesWork, makeEfficiency } from '../cards/efficiency.js';
 import { factoryWarning } from '../connect/factory_users.js';
 import { makeHealth } from '../cards/health.js';
 import { fillNotified, makeNotified } from '../cards/notified.js';
-import { oddsFigures, oddsWords } from '../figures/odds.js';
+import { firstWords, oddsFigures, oddsWords } from '../figures/odds.js';
 import { fillFigures, fillVerdict, makeCard, makeFigures, makeLookup, makeVerdict, minerLink,
          onlyAddress, ownerAddress, paymentsLink, setLead, setTitle, troubleOf } from '../widgets/parts.js';
 import { makePool, poolDocuments } from '../cards/pool_life.js';
@@ -82,16 +82,19 @@ function makeMining() {
 }
 
 /**
- * Until the page knows the owner's miner, it describes those of the node, or else a small device.
+ * Until the page knows the owner's miner, it describes a small device, or the miners of a lone node.
  * @param {Api['Status']} status
- * @returns {{ shown: Figure[], footnote: string }}
+ * @returns {{ title: string, shown: Figure[], footnote: string }}
  */
 function generalEarnings(status) {
     const { stratum, job, checklist, income } = status;
-    const rate = (stratum.sessions_authorized > 0 && stratum.hashrate_10m) || income.hashrate;
-    return (job === null ? !stratum.is_paused || checklist?.length > 0 : job.is_alone) ?
-        { shown: oddsFigures(status, rate), footnote: oddsWords(status, rate) } :
-        { shown: [], footnote: newcomerWords(status) };
+    const odds = (job?.is_alone && income.own) || income.newcomer; // an earlier release has neither
+    const isBroken = job === null && stratum.is_paused && !(checklist?.length > 0);
+    if (isBroken || !odds?.has_estimates)
+        return { title: 'Your earnings', shown: [], footnote: '' };
+    return { title: odds === income.own ? 'Your earnings' : 'What a small miner earns',
+             shown: oddsFigures(status, odds),
+             footnote: `${oddsWords(odds)} ${firstWords(odds.payment)}`.trim() };
 }
 
 function makeOwn() {
@@ -108,11 +111,10 @@ function makeOwn() {
         const { own: miner = null, ownPayments: payments = null, status } = documents;
         const isKnown = miner !== null &&
             (miner.is_known_here || miner.credited.last_share_at !== null || Boolean(payments?.total));
-        const { shown, footnote } = !isKnown ? generalEarnings(status) : {
-            shown: earningFigures(miner, { status, payments }, now),
+        const { title, shown, footnote } = !isKnown ? generalEarnings(status) : {
+            title: 'Your earnings', shown: earningFigures(miner, { status, payments }, now),
             footnote: `${earningWords(miner, status)} ${miner.aux?.advice ?? ''}`.trim() };
-        setTitle({ card }, isKnown || status.stratum.sessions_authorized > 0 ? 'Your earnings' :
-            'What a small miner earns');
+        setTitle({ card }, title);
         fillFigures(figures, shown);
         setMessage(words, footnote);
         figures.hidden = shown.length === 0;

@@ -1,74 +1,83 @@
 // The estimates on each page agree with each other, and those outside their range are left out.
 import { check, part } from '../lib/checks.mjs';
+import { oddsOf } from '../lib/owners.mjs';
 import { asRealPool, BITCOIN } from '../lib/real_pool.mjs';
 
-const DAY_S = 86400;
-const SECONDS = { second: 1, minute: 60, hour: 3600, day: DAY_S, month: 2629800, year: 31557600 };
+export const DAY_S = 86400;
+export const SECONDS = { second: 1, minute: 60, hour: 3600, day: DAY_S,
+                         month: 2629800, year: 31557600 };
 const AMOUNT = String.raw`(?<amount>[\d.]+) (?<coin>sat|coin|BTC)s?`;
 const WAIT = String.raw`(?<wait>\d+) (?<unit>[a-z]+?)s?\b`;
 const PAYMENTS = [`${AMOUNT} average wait: ${WAIT}`, `${WAIT} average wait for ${AMOUNT}`];
 const DAILY = new RegExp(`(?:Per day|earns?) ${AMOUNT}`);
+const BLOCK = { sats: 3.125e8, work: 6e23 };
 const DIGITS_ERROR = 0.006; // of numbers with three or four digits
 
-const satsOf = (number, unit) => number * (unit === 'sat' ? 1 : 1e8);
-const pagesOf = (address) => ['', `miner/${address}`, `payments/${address}`];
+export const satsOf = (number, unit) => number * (unit === 'sat' ? 1 : 1e8);
+export const pagesOf = (address) => ['', `miner/${address}`, `payments/${address}`];
 
-async function readPage(watched, name) {
+export async function readPage(watched, name, selector = 'main') {
     await watched.goTo(name);
-    return (await watched.text('main')).replaceAll('\u202f', '').replace(/\s+/g, ' ');
+    const texts = await watched.page.locator(selector).allInnerTexts();
+    return texts.join(' ').replaceAll('\u202f', '').replace(/\s+/g, ' ');
 }
 
 /** True if each payment with its wait gives the daily income, within the rounding of the wait. */
-function agrees(text, paymentsCount) {
+function agrees(text, paymentsCount, times) {
     const payments = PAYMENTS.flatMap((pattern) => [...text.matchAll(pattern)]);
     const daily = DAILY.exec(text);
     return payments.length === paymentsCount && daily !== null &&
         payments.every(({ groups: { amount, coin, wait, unit } }) => {
-            const due = satsOf(amount, coin) / satsOf(daily[1], daily[2]) * DAY_S / SECONDS[unit];
+            const days = times * satsOf(amount, coin) / satsOf(daily[1], daily[2]);
+            const due = days * DAY_S / SECONDS[unit];
             return Math.abs(due - wait) <= 0.5 + DIGITS_ERROR * due;
         });
 }
 
 // The window of a few shares fits their hashrate only by luck, so each state sets the ratio.
-function earning(times) {
-    return (earnings) => {
-        earnings.sats_per_day = times * earnings.payment.sats * DAY_S / earnings.payment.interval_s;
-    };
+function setIncome(earnings, times) {
+    earnings.sats_per_day = times * earnings.payment.sats * DAY_S / earnings.payment.interval_s;
+    earnings.payment.is_steady = times === 1;
 }
 
-const atFallBack = (earnings) => Object.assign(earnings, { hashrate: 0, split_hashrate: 1e14 });
+function atFallBack(others) {
+    return (earnings) => Object.assign(earnings, {
+        hashrate: 0, split_hashrate: 1e14, split: oddsOf(1e14, others, [BLOCK], 1 / 48) });
+}
 
 // Each state changes the earnings of a real node, after they are scaled to one block in block_s.
 const STATES = {
     'a block every 90 seconds': { block_s: 90 },
-    'a block a year': { block_s: BITCOIN.block_s, change: earning(1.2) },
-    'a hashrate that has grown': { block_s: 20 * 3600, footnote: /settle at/, change: earning(3) },
-    'a rare payment that will shrink': {
-        block_s: 9 * DAY_S, footnote: /settle at/, change: earning(1 / 3), hasDaily: false },
+    'a block a year': { block_s: BITCOIN.block_s },
+    'a hashrate that has grown': { block_s: 20 * 3600, footnote: /settle at/, times: 3 },
+    'a rare payment that will shrink': { block_s: 9 * DAY_S, footnote: /settle at/, times: 1 / 3 },
     'work that does not count yet': {
         block_s: 1800, footnote: /first payment takes/,
         change: ({ payment }) => { payment.wait_s = 3 * payment.interval_s; } },
     'the fall-back pool': {
-        block_s: BITCOIN.block_s, footnote: /In a pool of/, paymentsCount: 2, change: atFallBack },
+        block_s: BITCOIN.block_s, footnote: /If a pool/, paymentsCount: 2, change: atFallBack(0) },
     'the fall-back pool, with peers': { block_s: BITCOIN.block_s, footnote: /In this pool/,
-                                        paymentsCount: 2, change: atFallBack, peers: 3 },
+                                        paymentsCount: 2, change: atFallBack(1e15) },
 };
 
 async function judgeAgreement(scene, watched, what, state) {
-    const { block_s: blockS, footnote = /./, paymentsCount = 1, hasDaily = true } = state;
+    const { block_s: blockS, footnote = /./, paymentsCount = 1, times = 1 } = state;
     await scene.ana.grain(); // or a slow machine would see a silent worker
     const scale = await asRealPool(scene.node, { ...BITCOIN, block_s: blockS });
     const change = (document) => {
         scale(document);
         if (document.document === 'status')
-            document.network.peers = state.peers ?? 0;
-        if (document.document === 'address')
-            state.change?.(document.earnings);
+            document.income.block_sats = BLOCK.sats;
+        if (document.document !== 'address')
+            return;
+        setIncome(document.earnings, times);
+        state.change?.(document.earnings);
     };
     await watched.whileChanged(change, async () => {
         for (const name of pagesOf(scene.address('p2wpkh'))) {
             const text = await readPage(watched, name);
-            const isRight = hasDaily ? agrees(text, paymentsCount) : !DAILY.test(text);
+            const isRight = agrees(text, paymentsCount, times) &&
+                /settle/.test(text) === (times !== 1);
             check(`${what}, “${name}”: income per day, payment and wait agree`,
                   isRight && footnote.test(text), text);
         }
@@ -79,12 +88,14 @@ async function judgeRange(scene, watched) {
     const { blocks: [block] } = await scene.node.ask('blocks');
     const estimates = /Per day|a day|average wait|block every|effort|Luck|expected on|as often/;
     const pages = [...pagesOf(scene.address('p2wpkh')), 'pool', 'blocks', `block/${block.id}`];
-    for (const [what, work, isShown] of [['devchain', 4096, true], ['regtest', 2, false]]) {
-        const change = ({ document, income, job, found }) => {
+    for (const [what, isShown] of [['devchain', true], ['regtest', false]]) {
+        const change = ({ document, income, job, found, earnings }) => {
             if (document === 'status')
-                [income.block_work, job.expected_s] = [work, 60];
+                [income.has_estimates, job.expected_s] = [isShown, 60];
+            if (document === 'address')
+                earnings.has_estimates = isShown;
             if (document === 'block')
-                found.luck = 0.5;
+                found.luck = isShown ? 0.5 : null;
         };
         await watched.whileChanged(change, async () => {
             for (const name of pages) {

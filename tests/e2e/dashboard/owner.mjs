@@ -279,7 +279,8 @@ async function judgeRare(scene, watched) {
         if (document.document === 'address') {
             Object.assign(document, { is_exact: false, next_block_sats: '0', paid: [] });
             const { earnings } = document;
-            Object.assign(earnings.payment, { sats: 1e6, blocks_part: 1 / 3, work_part: 1 / 48 });
+            Object.assign(earnings.payment, { sats: 1e6, blocks_part: 1 / 3, is_steady: true });
+            earnings.times_solo = 16;
             earnings.sats_per_day = 1e6 * 86400 / earnings.payment.interval_s;
         }
     };

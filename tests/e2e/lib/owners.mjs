@@ -98,6 +98,25 @@ const hexOf = (random) => Array.from({ length: 64 }, () => Math.floor(random() *
     .join('');
 const chanceIn = (seconds, wait) => -Math.expm1(-seconds / wait);
 
+function paymentOf(rate, others, { sats, work }, lot) {
+    const part = rate / (rate + others);
+    const paid = Math.max(part, lot);
+    const wait = work * paid / rate;
+    return { wait_s: wait, interval_s: wait, sats: paid * sats, work_part: part,
+             blocks_part: part / paid, is_steady: true,
+             chance_month: chanceIn(YEAR_S / 12, wait), chance_year: chanceIn(YEAR_S, wait) };
+}
+
+/** The API's type Odds, beside the hashrate `others`. lot: the smallest part of a block. */
+export function oddsOf(rate, others, coins, lot) {
+    const [payment, auxPayment = null] = coins.map((coin) => paymentOf(rate, others, coin, lot));
+    const [daily, auxDaily] = coins.map(({ sats, work }) => sats * rate * DAY_S / work);
+    return { hashrate: rate, sats_per_day: daily, aux_sats_per_day: auxDaily, has_estimates: true,
+             payment, aux_payment: auxPayment, solo_wait_s: coins[0].work / rate,
+             times_solo: coins[0].sats / payment.sats, example_hashrate: rate / lot,
+             example: others > 0 ? null : paymentOf(rate, rate / lot, coins[0], lot) };
+}
+
 class Owner {
     lot = 1 / 48; // the smallest part of a block
 
@@ -106,22 +125,15 @@ class Owner {
         this.rate = this.workers.reduce((sum, { rate }) => sum + rate, 0);
         this.poolRate = this.rate + (this.others?.rate ?? 0);
         this.part = this.rate / this.poolRate;
+        this.odds = oddsOf(this.rate, this.poolRate - this.rate, this.coins, this.lot);
         const count = (...states) =>
             this.workers.filter(({ state }) => states.includes(state)).length;
         this.counts = { workers_mining: count('mining', 'low'), workers_away: count('away'),
                         workers_low: count('low'), workers_silent: 0 };
     }
 
-    prospect({ sats, work }) {
-        const blocks = Math.min(1, this.part / this.lot);
-        const wait = work / this.poolRate / blocks;
-        return { wait_s: wait, sats: Math.max(this.part, this.lot) * sats, work_part: this.part,
-                 interval_s: wait, blocks_part: blocks, chance_month: chanceIn(YEAR_S / 12, wait),
-                 chance_year: chanceIn(YEAR_S, wait) };
-    }
-
-    perDay({ sats, work }) {
-        return sats * this.rate * DAY_S / work;
+    prospect(coin) {
+        return paymentOf(this.rate, this.poolRate - this.rate, coin, this.lot);
     }
 
     paid(index) {
@@ -142,9 +154,8 @@ class Owner {
         Object.assign(status.network, { is_first: false, sync: this.others ? 'done' : 'alone',
                                         peers: this.others?.peers ?? 0,
                                         nodes: this.others?.nodes ?? 1 });
-        Object.assign(status.income, { pool_hashrate: this.poolRate, block_work: own.work,
-                                       block_sats: own.sats,
-                                       payouts_max: Math.round(1 / this.lot) });
+        Object.assign(status.income, { pool_hashrate: this.poolRate, block_sats: own.sats,
+                                       newcomer: this.odds, own: this.odds });
         status.stratum.sessions_authorized = this.counts.workers_mining;
         const stopped = this.counts.workers_away + this.counts.workers_silent;
         const are = (count) => (count === 1 ? '1 worker is' : `${count} workers are`);
@@ -162,18 +173,14 @@ class Owner {
     }
 
     miner(miner) {
-        const [own, aux] = this.coins;
+        const [, aux] = this.coins;
         Object.assign(miner, this.counts, { paid: this.paid(0), last_share_at: miner.now - 2 });
-        Object.assign(miner.earnings, {
-            hashrate: this.rate, sats_per_day: this.perDay(own), payment: this.prospect(own),
-            solo_wait_s: own.work / this.rate,
-            times_solo: Math.min(1 / this.part, 1 / this.lot) });
+        Object.assign(miner.earnings, this.odds);
         if (this.steps === AT_OLD_POOL)
             Object.assign(miner.earnings, { hashrate: 0, sats_per_day: 0, payment: null,
-                                            split_hashrate: this.rate });
+                                            split_hashrate: this.rate, split: this.odds });
         if (aux === undefined)
             return;
-        miner.earnings.aux_sats_per_day = this.perDay(aux);
         Object.assign(miner.aux, { payment: this.prospect(aux), paid: this.paid(1), advice: null });
     }
 

@@ -35,7 +35,7 @@ function scale(object, factors, coins) {
             Object.values(value).flat()
                 .forEach((step) => { step[1] &&= step[1] * factors.rate; });
         else if (typeof value === 'object' && value !== null)
-            scale(value, factors, name === 'aux' || value.is_aux ? 1 : coins);
+            scale(value, factors, /^aux(_payment)?$/.test(name) || value.is_aux ? 1 : coins);
         else if (factor !== undefined && value !== null)
             object[name] = typeof value === 'string' ? String(Math.round(value * factor)) :
                 value * factor;

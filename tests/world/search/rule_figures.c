@@ -53,18 +53,20 @@ static void read_address(struct json_value page, struct json_value status,
 }
 
 // The other surfaces must repeat the status.
-static void check_surfaces(struct judge *judge, const struct site *site, double here)
+static void check_surfaces(struct judge *judge, const struct site *site, struct json_value status)
 {
     static const char before[] = " a day for ";
     double metric =
         client_metric(client_new(site->node, "owner"), "shoal_hashrate_here_hashes_per_second");
     const char *line = strstr(shoal_try(site->node, "status").out, before);
-    double shown = line == NULL || here == 0 ? here : strtod(line + strlen(before), NULL);
-    if (fabs(metric - here) > PRECISION * here || fabs(shown - here) > PRECISION * here)
+    double here = number_at(status, "stratum.hashrate_here");
+    double own = number_or(status, "income.own.hashrate", NAN);
+    double shown = line == NULL ? own : strtod(line + strlen(before), NULL);
+    if (fabs(metric - here) > PRECISION * here || fabs(shown - own) > PRECISION * own)
         judge_fail(judge, "figures differ",
-                   "node %s has %g H/s here, but %g in its metrics and %g in the earnings of "
-                   "\"shoal status\"",
-                   site->name, here, metric, shown);
+                   "node %s has %g H/s here, but %g in its metrics; or an income for %g H/s, but "
+                   "for %g in \"shoal status\"",
+                   site->name, here, metric, own, shown);
 }
 
 static void end_turn(struct judge *judge, const struct device *device,
@@ -135,7 +137,7 @@ static void read_site(struct judge *judge, const struct site *site, struct devic
                    "node %s counts %.0f %% of its hashrate here, but its addresses count %.0f %% "
                    "elsewhere",
                    site->name, 100 * part, 100 * elsewhere / sum);
-    check_surfaces(judge, site, here);
+    check_surfaces(judge, site, status);
 }
 
 static void look(struct judge *judge, void *context)

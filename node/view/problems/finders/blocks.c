@@ -12,28 +12,13 @@
 // One daemon may reject a block that another one accepts. The others get this long to answer.
 #define OTHER_DAEMONS_S 60
 
-// A block that has lost a race is stale or inconclusive, never rejected.
-static bool is_rejected(const struct ledger_block *block)
-{
-    return block->find.has_fate && block->find.fate == BLOCK_REJECTED;
-}
-
-uint64_t view_count_rejected_blocks(const struct view *view, bool is_solo)
-{
-    struct ledger_list found = ledger_found(view->books->ledger, COIN_OWN);
-    uint64_t count = 0;
-    for (size_t i = 0; i < found.count; i++)
-        count += found.items[i]->is_solo == is_solo && is_rejected(found.items[i]) ? 1 : 0;
-    return count;
-}
-
 // The ledger has the fate, so the problem survives a restart. It keeps the bytes of a rejected
 // block only while a daemon has yet to answer. The age counts in both directions, because a clock
 // that was years ahead must not leave the problem standing for years.
 static bool is_alarming(const struct ledger_block *block, int64_t now_s)
 {
     int64_t age_s = llabs(now_s - block->find.found_at);
-    return is_rejected(block) && age_s < SHOWN_S &&
+    return block_is_rejected(block) && age_s < SHOWN_S &&
            (!block->find.is_kept || age_s >= OTHER_DAEMONS_S);
 }
 
@@ -133,7 +118,7 @@ static enum finding find_lost(struct problem_search *search)
     bool has_own = false;
     for (size_t i = 0; i < blocks.count; i++) {
         const struct ledger_block *block = blocks.items[i];
-        if (!block_is_lost_by_fault(block) || is_rejected(block) ||
+        if (!block_is_lost_by_fault(block) || block_is_rejected(block) ||
             llabs(now_s - block->loss.fault_at) >= SHOWN_S)
             continue;
         if (newest == NULL || block->loss.fault_at >= newest->loss.fault_at)

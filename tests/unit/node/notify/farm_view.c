@@ -97,6 +97,13 @@ double view_aux_part(const struct view *view, const struct script *payout)
     return view->farm->workers[view->farm->visited].aux_part;
 }
 
+double view_payment_interval(const struct view *view, const struct script *payout)
+{
+    (void)view;
+    (void)payout;
+    return 40 * 86400.0;
+}
+
 struct view_market view_market(const struct view *view)
 {
     const struct farm *farm = view->farm;

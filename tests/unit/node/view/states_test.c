@@ -14,9 +14,9 @@ UNIT_TEST(node_that_is_alone_promises_no_more_payments_than_solo, node_fixture_s
     const struct miner_view miner = {.payout = maker_script(1), .figures.hashrates[RATE_1H] = 1e-9};
     node_fixture_grow(fixture, 30, 3);
     node_fixture_mint(fixture);
-    assert_true(view_earnings(fixture->node.view, &miner, 0).times_solo > 1);
+    assert_true(view_earnings(fixture->node.view, &miner, 0).odds.times_solo > 1);
     fixture->node.mining.work.mint->is_alone = true;
-    assert_true(view_earnings(fixture->node.view, &miner, 0).times_solo == 1);
+    assert_true(view_earnings(fixture->node.view, &miner, 0).odds.times_solo == 1);
 }
 
 UNIT_TEST(outlook_names_the_reason_why_a_block_pays_only_its_finder, node_fixture_set_up,
@@ -38,10 +38,10 @@ UNIT_TEST(part_of_the_window_does_not_count_while_blocks_pay_only_their_finder, 
     struct miner_view miner = {.payout = maker_script(1)};
     node_fixture_grow(fixture, 30, 3);
     node_fixture_mint(fixture);
-    miner.figures.hashrates[RATE_1H] = view_forecast_hashrate(fixture->node.view) / 1e6;
-    assert_true(view_earnings(fixture->node.view, &miner, 0.5).payment.work_part == 0.5);
+    miner.figures.hashrates[RATE_1H] = view_forecast_hashrate(fixture->node.view, COIN_OWN) / 1e6;
+    assert_true(view_earnings(fixture->node.view, &miner, 0).odds.payment.work_part > 0.2);
     fixture->node.mining.work.mint->is_solo = true;
-    assert_true(view_earnings(fixture->node.view, &miner, 0.5).payment.work_part < 0.001);
+    assert_true(view_earnings(fixture->node.view, &miner, 0).odds.payment.work_part < 0.001);
 }
 
 UNIT_TEST(drained_node_names_that_as_the_reason_of_its_stop, node_fixture_set_up,

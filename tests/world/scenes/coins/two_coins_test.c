@@ -286,8 +286,7 @@ WORLD_TEST(terminal_and_documents_show_both_coins_for_an_address_of_either)
                             world_text(world, "%lld", (long long)paid.sats[1 - i]));
         assert_int_equal(count_at(payments, "notes"), 0);
     }
-    assert_contains(shoal_run(scene->node, "address %s", addresses[0]),
-                    "aux coins on average at this hashrate");
+    assert_contains(shoal_run(scene->node, "address %s", addresses[0]), "aux coins a day");
 }
 
 WORLD_TEST(files_have_the_payments_of_a_miner_that_has_left_the_window)

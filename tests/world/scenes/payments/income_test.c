@@ -45,8 +45,8 @@ static void assert_percent_here(const struct scene *scene, int percent)
     assert_int_equal(integer_at(address, "workers.0.fall_back_percent"), 100 - percent);
     assert_int_equal(strstr(text, "of that works here") != NULL, percent > 0 && percent < 100);
     assert_int_equal(strstr(text, "all of that works for") != NULL, percent == 0);
-    units_hashrate(number_at(stratum, "hashrate_here"), rate);
-    if (percent > 0)
+    units_hashrate(number_at(address, "earnings.hashrate"), rate);
+    if (percent > 0 && truth_at(address, "earnings.has_estimates"))
         assert_contains(text, world_text(scene->world, "a day for %s", rate));
     else
         assert_null(strstr(text, "a day for"));
@@ -114,5 +114,7 @@ WORLD_TEST(status_promises_solo_miners_nothing_from_the_pool)
     mine(&scene, rig_start_with(scene.node, "ben.rig", RIG_ANY, "solo"));
     assert_part(shoal_ask(scene.node, "status"), "stratum.hashrate_solo", "stratum.hashrate_10m",
                 10);
-    assert_contains(shoal_run(scene.node, "status"), "paid only for a block");
+    struct json_value income = value_at(shoal_ask(scene.node, "status"), "income");
+    assert_part(income, "own.payment.sats", "block_sats", 100);
+    assert_part(income, "own.payment.wait_s", "own.solo_wait_s", 100);
 }

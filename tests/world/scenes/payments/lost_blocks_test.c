@@ -335,6 +335,7 @@ WORLD_TEST(lost_race_is_listed_and_no_problem)
         assert_loss(pair.watcher, coin, "race");
         assert_loss(pair.finder, coin, "race");
     }
+    assert_int_equal(integer_at(shoal_ask(pair.finder.node, "status"), "found.lost_blocks"), 1);
     assert_calm(pair.watcher);
     assert_calm(pair.finder);
     assert_int_equal(notified(pair.finder, "lost_payment"), 0); // none was reported

@@ -4,6 +4,7 @@
 #include <string.h>
 #include <sys/stat.h>
 #include "node/base/memory.h"
+#include "node/base/text/units.h"
 #include "tests/world/actors/inbox.h"
 #include "tests/world/actors/scene.h"
 #include "tests/world/client.h"
@@ -189,6 +190,10 @@ WORLD_TEST(program_learns_when_to_pause_a_machine_and_when_to_resume_it)
     assert_string_equal(text_at(event, "address"), rig_address(rig));
     assert_string_equal(text_at(event, "device"), host_ip(garage));
     assert_true(json_is_null(value_at(event, "until")));
+    char wait[UNITS_TEXT_SIZE];
+    units_average(number_at(shoal_ask(scene.node, "status"), "income.own.payment.interval_s"),
+                  wait);
+    assert_contains(text_at(event, "text"), wait);
 
     rig_disconnect(rig);
     shoal_kill(scene.node);

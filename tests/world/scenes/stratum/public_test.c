@@ -204,13 +204,16 @@ WORLD_TEST(each_node_shows_the_hashrate_and_both_incomes_of_an_address_wherever_
                     part * number_at(own, "earnings.sats_per_day"), 0.02);
         assert_near(number_at(page, "earnings.aux_sats_per_day"),
                     part * number_at(own, "earnings.aux_sats_per_day"), 0.02);
+        assert_near(number_at(page, "earnings.payment.interval_s"),
+                    number_at(own, "earnings.payment.interval_s"), 0.1);
+        assert_near(number_at(page, "aux.payment.interval_s"),
+                    number_at(own, "aux.payment.interval_s"), 0.1);
     }
     for (size_t i = 0; i < 3; i++)
         assert_credited_rate(page_of(nodes[i], ben), 2);
-    assert_true(number_at(page_of(nodes[1], ana), "aux.payment.wait_s") > 0);
     const char *text = shoal_run(nodes[1], "address %s", rig_address(ana));
     assert_contains(text, "in the share-chain");
-    assert_contains(text, "on average at this hashrate");
+    assert_contains(text, "aux coins a day");
 
     world_advance(world, 15 * MINUTE);
     assert_false(truth_at(page_of(nodes[1], ana), "credited.is_mining"));

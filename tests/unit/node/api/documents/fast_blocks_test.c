@@ -303,7 +303,7 @@ UNIT_TEST(income_of_a_node_without_work_uses_the_bits_of_fast_blocks, node_fixtu
     const struct miner_view miner = {.payout = maker_script(1), .figures.hashrates[RATE_1H] = 1};
     use_asert(fixture);
     reach(fixture, U);
-    double sats = view_earnings(fixture->node.view, &miner, 0).sats_per_day;
+    double sats = view_earnings(fixture->node.view, &miner, 0).odds.sats_per_day;
     assert_int_equal(lround(sats / (double)best_of(fixture)->child_subsidy), 86400 / 25);
 }
 

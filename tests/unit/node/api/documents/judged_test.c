@@ -68,7 +68,7 @@ UNIT_TEST(lost_race_and_rejected_block_of_a_peer_are_no_problem, node_fixture_se
         judge(fixture, &find_block(fixture)->id, fates[i], true);
     judge(fixture, &(struct hash256){{7}}, BLOCK_REJECTED, true);
     assert_int_equal(count_problems(fixture), 0);
-    assert_shown(fixture, "3 blocks for the pool;");
+    assert_shown(fixture, "3 blocks for the pool (1 lost);");
 }
 
 UNIT_TEST(other_daemons_have_a_minute_to_accept_a_rejected_block, node_fixture_set_up,

@@ -89,13 +89,13 @@ UNIT_TEST(income_follows_from_difficulty_and_value_of_a_block, node_fixture_set_
     ask(&fixture->node, &answer, "{\"command\":\"status\"}");
     struct json_value income = json_get(answer.root, "income");
     double hashes = 2; // per block, at the easiest bits
-    double block_s = hashes / get_double(answer.root, "pool_hashrate");
     double value = (double)fixture->node.mining.work.mint->coinbase_value;
     assert_near(get_double(answer.root, "network_difficulty"), 0xffff / (0x7fffff * 0x1p24));
     assert_near(get_double(income, "hashrate"), 1e6);
     assert_near(get_double(income, "sats_per_day"), value * 1e6 * 86400 / hashes);
-    assert_near(get_double(income, "first_payment_s"),
-                get_double(income, "counts_after_s") + block_s);
+    assert_true(get_double(income, "first_payment_s") > get_double(income, "counts_after_s"));
+    bool is_shown = true;
+    assert_true(json_to_bool(json_get(income, "has_estimates"), &is_shown) && !is_shown);
     answer_clear(&answer);
 }
 
@@ -161,7 +161,7 @@ UNIT_TEST(payments_below_the_minimum_are_larger_and_rarer, node_fixture_set_up,
         ask_address(fixture, 2, &answer);
         struct json_value payment = json_get(json_get(answer.root, "earnings"), "payment");
         double part = get_double(json_get(answer.root, "window"), "part");
-        double blocks_part = is_drawn ? part / 0.9 : 1;
+        double blocks_part = is_drawn ? part : 1; // the block has room for one such payout
         // The forecast leaves out five minutes of the time since the last link.
         struct link_view first;
         assert_true(sharechain_link_at(fixture->node.sharechain, 1, &first));

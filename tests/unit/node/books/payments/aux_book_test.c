@@ -125,6 +125,16 @@ UNIT_TEST(paid_part_is_that_of_the_work_with_an_auxiliary_address, set_up, tear_
     assert_true(aux_book_paid_part(test->book, &stranger) == 1);
 }
 
+UNIT_TEST(merged_part_leaves_out_work_without_an_auxiliary_block, set_up, tear_down)
+{
+    struct test *test = *state;
+    assert_true(aux_book_merged_part(test->book) == 1);
+    mine(test, 15, 1, 1);
+    mine(test, 5, 1, 0);
+    follow(test, 0);
+    assert_in_range(100 * aux_book_merged_part(test->book), 70, 80);
+}
+
 UNIT_TEST(bits_are_those_of_most_links_with_auxiliary_work, set_up, tear_down)
 {
     struct test *test = *state;

@@ -276,8 +276,8 @@ UNIT_TEST(solo_block_pays_the_address_of_its_coin_and_is_no_block_of_the_pool, s
         assert_true(found[0]->state == BLOCK_MATURE && !ledger_is_pool_block(found[0]));
         assert_true(found[0]->time == 99 && !found[0]->is_link && found[1]->is_link);
         assert_int_equal(found[0]->share.bytes[0], coin == COIN_AUX ? 3 : 1);
-        assert_int_equal(ledger_count_found(test->ledger, coin, true), 2);
-        assert_int_equal(ledger_count_found(test->ledger, coin, false), 0);
+        assert_int_equal(ledger_count_found(test->ledger, coin, true).all, 2);
+        assert_int_equal(ledger_count_found(test->ledger, coin, false).all, 0);
     }
 }
 

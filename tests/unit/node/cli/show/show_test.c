@@ -141,10 +141,7 @@ UNIT_TEST(figures_have_their_units)
                  "day                      3      2.50  120 %           1");
     assert_shows("address", "{\"next_block_sats\":\"12345\"}",
                  "pool's block the next one pays 0.00012345 coins");
-    assert_shows("address",
-                 "{\"connections\":1,\"earnings\":{\"hashrate\":1,\"sats_per_day\":57.9,"
-                 "\"next_payment_s\":3600,\"block_chance_year\":1}}",
-                 "per day      0.00000058 coins on average at this hashrate\n"
+    assert_shows("address", "{\"connections\":1,\"earnings\":{\"block_chance_year\":1}}",
                  "own block    over 99.9 % chance of finding one within a year");
     assert_shows("address", "{\"connections\":1,\"hashrate_10m\":5e12}",
                  "hashrate     5.00 TH/s (10 min)");
@@ -206,43 +203,53 @@ UNIT_TEST(status_is_said_in_words)
     assert_shows("address", "{\"paid\":[{\"height\":7,\"place\":\"in_chain\"}]}", "in the chain");
 }
 
-// 1 TH/s alone, against 1000 EH/s.
-UNIT_TEST(rare_blocks_are_shown_by_chance_and_size)
+#define ODDS                                                                                       \
+    "{\"hashrate\":1e12,\"sats_per_day\":45.4,\"aux_sats_per_day\":1.7e20,\"has_estimates\":true," \
+    "\"payment\":{\"wait_s\":6e11,\"interval_s\":6e11,\"sats\":3.15e8,\"chance_year\":5e-5,"       \
+    "\"chance_month\":4e-6},\"aux_payment\":{\"wait_s\":10800,\"interval_s\":7200,\"sats\":2e9}}"
+
+// On test chains, an income exceeds 64 bits.
+UNIT_TEST(income_is_shown_with_its_payments)
 {
-    assert_shows(
-        "status",
-        "{\"pool\":{\"coin\":\"BTC\"},\"pool_hashrate\":2e12,"
-        "\"stratum\":{\"hashrate_10m\":1e12},"
-        "\"job\":{\"expected_s\":3e11,\"value_sats\":\"315000000\"},"
-        "\"income\":{\"hashrate\":1e12,\"sats_per_day\":45.4}}",
-        "pool's block one in 9510 years on average: 0.001 % chance within a month, 0.011 % "
-        "within a year\n"
-        "             this node's miners get 1.575 BTC of it on average, and nothing between "
-        "blocks\n"
-        "long run     0.00000045 BTC a day for 1.00 TH/s, on average; paid only when the "
-        "pool finds a block\n");
-    static const char address[] =
-        "{\"connections\":1,\"best_difficulty\":2e9,\"earnings\":{\"hashrate\":1e12,"
-        "\"sats_per_day\":45.36,\"next_payment_s\":6e11,\"best_part\":1.25e-5,"
-        "\"payment\":{\"wait_s\":6e11,\"sats\":3.15e8}},"
-        "\"aux\":{\"payment\":{\"wait_s\":7200,\"sats\":2e9}}}";
-    assert_shows("address", address,
-                 "payment      under 0.001 % chance within a month, 0.005 % within a year\n"
-                 "             about 3.150 coins, once in 19000 years on average\n"
-                 "second coin  about 20.00 aux coins, once in 2 hours on average\n"
+    static const char lines[] =
+        "payment      about 3.150 coins, once in 19000 years on average\n"
+        "             under 0.001 % chance within a month, 0.005 % within a year\n"
+        "second coin  about 20.00 aux coins, once in 2 hours on average\n"
+        "             the first one takes about 3 hours\n"
+        "earnings     0.00000045 coins and 1700000000000 aux coins a day for 1.00 TH/s, once";
+    assert_shows("address", "{\"connections\":1,\"earnings\":" ODDS "}", lines);
+    assert_shows("status", "{\"job\":{},\"income\":{\"own\":" ODDS "}}", lines);
+    assert_shows("status", "{\"job\":{},\"income\":{\"newcomer\":" ODDS "}}", lines);
+    static const char *const without[] = {
+        "{\"income\":{\"own\":" ODDS "}}",
+        "{\"job\":{},\"income\":{\"own\":{\"hashrate\":1,\"has_estimates\":false}}}",
+        "{\"job\":{},\"stratum\":{\"sessions_authorized\":1},\"income\":{\"newcomer\":" ODDS "}}"};
+    for (size_t i = 0; i < sizeof(without) / sizeof(without[0]); i++) {
+        struct shown shown;
+        assert_true(show("status", without[i], 0, false, &shown));
+        assert_null(strstr(shown.text, "a day"));
+    }
+    assert_shows("address", "{\"best_difficulty\":2e9,\"earnings\":{\"best_part\":1.25e-5}}",
                  "best share   difficulty 2.00G; a block needs 160T\n");
-    assert_shows("address", address, "long run     0.00000045 coins a day on average; nothing");
+}
+
+UNIT_TEST(found_blocks_that_pay_nothing_are_named)
+{
+    static const char status[] = "{\"found\":{\"blocks\":6,\"rejected_blocks\":1,\"lost_blocks\":2,"
+                                 "\"solo_blocks\":4,\"lost_solo_blocks\":3}}";
+    assert_shows("status", status, "(1 rejected, 2 lost)");
+    assert_shows("status", status, "solo miners (3 lost)");
 }
 
 UNIT_TEST(address_shows_no_amount_that_does_not_arrive)
 {
     static const char stopped_and_not_drawn[] =
         "{\"connections\":0,\"expected_sats\":\"516500000\",\"next_block_sats\":\"0\","
-        "\"is_exact\":false,\"earnings\":{\"hashrate\":1e6,\"sats_per_day\":106500000000}}";
+        "\"is_exact\":false,\"earnings\":" ODDS "}";
     struct shown shown;
     assert_true(show("address", stopped_and_not_drawn, 0, false, &shown));
     assert_null(strstr(shown.text, "5.165"));
-    assert_null(strstr(shown.text, "1065"));
+    assert_null(strstr(shown.text, "a day"));
 }
 
 UNIT_TEST(one_of_anything_is_singular)
@@ -278,27 +285,15 @@ UNIT_TEST(status_begins_with_problems_miners_and_earnings)
         "\"pool\":{\"name\":\"reef\",\"coin\":\"BTC\"},"
         "\"stratum\":{\"sessions\":2,\"sessions_authorized\":2,\"hashrate_1m\":3e12,"
         "\"hashrate_10m\":2e12},"
-        "\"job\":{\"expected_s\":86400},\"income\":{\"hashrate\":1e12,\"sats_per_day\":45.5}}";
+        "\"job\":{},\"income\":{\"own\":" ODDS "}}";
     static const char begin[] = "Problem: The node needs attention.\n"
                                 "error        No full node is ready.\n\n"
                                 "miners       2 connected, 3.00 TH/s (10 min 2.00 TH/s)\n"
-                                "earnings     0.00000091 BTC a day for 2.00 TH/s, on average\n";
+                                "payment      about 3.150 BTC";
     struct shown shown;
     assert_true(show("status", document, 0, false, &shown));
     shown.text[strlen(begin)] = '\0';
     assert_string_equal(shown.text, begin);
-    // Without miners, those of a known hashrate. Without work, none.
-    assert_shows("status",
-                 "{\"income\":{\"hashrate\":1e9,\"sats_per_day\":100,\"aux_sats_per_day\":3e8}}",
-                 "0.00000100 coins and 3.000 aux coins a day for 1.00 GH/s, on average");
-    // On test chains, the estimate exceeds 64 bits.
-    assert_shows("status",
-                 "{\"income\":{\"hashrate\":1e6,\"sats_per_day\":28221347181122,"
-                 "\"aux_sats_per_day\":1.7e20}}",
-                 "282200 coins and 1700000000000 aux coins a day");
-    assert_true(
-        show("status", "{\"income\":{\"hashrate\":1e9,\"sats_per_day\":null}}", 0, false, &shown));
-    assert_null(strstr(shown.text, "earnings"));
 }
 
 UNIT_TEST(tables_have_the_ignored_options_if_there_are_any)

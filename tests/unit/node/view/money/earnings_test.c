@@ -28,8 +28,9 @@ UNIT_TEST(parts_below_the_smallest_payout_are_drawn_by_lot, node_fixture_set_up,
     }
     assert_true(paid == 2 && unpaid == 1);
     const struct miner_view miner = {.payout = maker_script(1), .figures.hashrates[RATE_1H] = 1e-9};
-    struct view_prospect payment = view_earnings(fixture->node.view, &miner, 0.25).payment;
-    assert_float_equal(payment.blocks_part, 0.5, 0.001);
+    struct odds_payment payment = view_earnings(fixture->node.view, &miner, 0).odds.payment;
+    double part = view_outlook(fixture->node.view, &miner.payout).part;
+    assert_true(fabs(payment.blocks_part - 2 * part) < 1e-6);
 }
 
 UNIT_TEST(address_without_work_in_the_window_learns_the_cause, node_fixture_set_up,
@@ -68,13 +69,13 @@ UNIT_TEST(payments_at_their_interval_give_the_daily_income, node_fixture_set_up,
     node_fixture_grow(fixture, 30, 3);
     node_fixture_mint(fixture);
     const struct miner_view miner = {.payout = maker_script(9), .figures.hashrates[RATE_1H] = 1e-9};
-    struct view_earnings earnings = view_earnings(fixture->node.view, &miner, 0);
+    struct view_odds earnings = view_earnings(fixture->node.view, &miner, 0).odds;
     double per_day = earnings.payment.sats * 86400 / earnings.payment.interval_s;
     assert_true(fabs(per_day / earnings.sats_per_day - 1) < 1e-6);
     assert_true(earnings.payment.wait_s > earnings.payment.interval_s);
 }
 
-// The address has half of the window, from a time in which the pool was smaller.
+// The address has a third of the window, from a time in which the pool was smaller.
 UNIT_TEST(rare_payment_follows_the_hashrate_while_the_address_mines, node_fixture_set_up,
           node_fixture_tear_down)
 {
@@ -82,14 +83,16 @@ UNIT_TEST(rare_payment_follows_the_hashrate_while_the_address_mines, node_fixtur
     node_fixture_grow(fixture, 30, 3);
     node_fixture_mint(fixture);
     fixture->node.mining.work.mint->header_bits = 0x1b00ffff;
-    struct miner_view miner = {.payout = maker_script(9), .figures.hashrates[RATE_1H] = 1e-9};
-    assert_true(view_earnings(fixture->node.view, &miner, 0.5).payment.work_part == 0.5);
+    struct miner_view miner = {.payout = maker_script(1), .figures.hashrates[RATE_1H] = 1e-9};
+    double part = view_outlook(fixture->node.view, &miner.payout).part;
+    assert_true(view_earnings(fixture->node.view, &miner, 0).odds.payment.work_part == part);
     miner.connections = 1;
-    struct view_earnings earnings = view_earnings(fixture->node.view, &miner, 0.5);
+    struct view_odds earnings = view_earnings(fixture->node.view, &miner, 0).odds;
     double per_day = earnings.payment.sats * 86400 / earnings.payment.interval_s;
     assert_true(fabs(per_day / earnings.sats_per_day - 1) < 1e-6);
-    miner.figures.hashrates[RATE_10M] = view_lasting_hashrate(fixture->node.view); // after a pause
-    assert_true(view_earnings(fixture->node.view, &miner, 0.5).payment.work_part == 0.5);
+    // After a pause, only the shorter average has recovered.
+    miner.figures.hashrates[RATE_10M] = view_forecast_hashrate(fixture->node.view, COIN_OWN);
+    assert_true(view_earnings(fixture->node.view, &miner, 0).odds.payment.work_part == part);
 }
 
 UNIT_TEST(large_parts_are_paid_exactly_and_listed_by_their_work, node_fixture_set_up,
