@@ -1,6 +1,7 @@
 // What the dashboard tells an owner about money, in a real browser.
 import { judgeEstimates } from './dashboard/estimates.mjs';
 import { judgeFirstScreen, judgeLosses } from './dashboard/first_screen.mjs';
+import { judgeWaits } from './dashboard/waits.mjs';
 import { WatchedPage, withBrowser } from './lib/browser.mjs';
 import { part, script } from './lib/checks.mjs';
 import { USUAL_DAY_S, setClock } from './lib/clock.mjs';
@@ -14,6 +15,7 @@ async function judgeOneCoin(browser) {
     await scene.mine([scene.ana, await scene.connect('ben', 'p2tr')], BLOCKS);
     const watched = await WatchedPage.open(browser, scene.url);
     await part('estimates', () => judgeEstimates(scene, watched));
+    await judgeWaits(scene, watched);
     await part('lost work', () => judgeLosses(watched));
     await judgeFirstScreen(scene, watched, ['cash', 'paid', 'alone', 'newcomer']);
     watched.judgeQuiet('one coin');

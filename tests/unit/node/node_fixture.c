@@ -38,6 +38,15 @@ static void open_node(struct node_fixture *fixture)
     struct idle_node *node = &fixture->node;
     maker_env_init(&node->env, &fixture->random, 7);
     fixture->clock_s = fixture->pool.genesis_time + 10;
+    if (fixture->pool.aux_chain != NULL)
+        fixture->aux_work = (struct aux_work){
+            .version = 0x620104,
+            .prev = {{1}},
+            .time = fixture->pool.genesis_time,
+            .bits = 0x207fffff,
+            .height = 1000,
+            .value = fixture->pool.aux_chain->nominal_value,
+        };
     node->config = &fixture->config;
     node->pool = &fixture->pool;
     node->store = store_memory_new();
@@ -59,14 +68,13 @@ void node_fixture_open_merged(struct node_fixture *fixture)
 {
     memset(fixture, 0, sizeof(*fixture));
     maker_merged_pool(&fixture->pool, &fixture->aux_chain);
-    fixture->aux_work = (struct aux_work){
-        .version = 0x620104,
-        .prev = {{1}},
-        .time = fixture->pool.genesis_time,
-        .bits = 0x207fffff,
-        .height = 1000,
-        .value = fixture->pool.aux_chain->nominal_value,
-    };
+    open_node(fixture);
+}
+
+void node_fixture_open_pool(struct node_fixture *fixture, const struct pool *pool)
+{
+    memset(fixture, 0, sizeof(*fixture));
+    fixture->pool = *pool;
     open_node(fixture);
 }
 

@@ -25,6 +25,8 @@ void node_fixture_open(struct node_fixture *fixture);
 // The same in a pool with an auxiliary chain. Scripts 1 and 2 have an auxiliary address, 3 has
 // none.
 void node_fixture_open_merged(struct node_fixture *fixture);
+// The same in any pool. The functions below that find shares need an easy one.
+void node_fixture_open_pool(struct node_fixture *fixture, const struct pool *pool);
 void node_fixture_close(struct node_fixture *fixture);
 // Set-up and tear-down functions for cmocka: *state is the fixture.
 int node_fixture_set_up(void **state);
