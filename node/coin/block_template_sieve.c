@@ -2,6 +2,7 @@
 
 #include <inttypes.h>
 #include <string.h>
+#include "node/base/encoding/decimal.h"
 #include "node/base/limits.h"
 
 #define MEMBER_DEPTH 3 // the reply, its result, and a member of that
@@ -47,17 +48,14 @@ static void extend_pair(struct template_sieve *sieve, const char *text, size_t s
     sieve->pair_size += taken;
 }
 
-// If the current pair is "fee":N, adds N to the sum. N cannot overflow, because a pair that fits
-// into the buffer has too few digits.
+// If the current pair is "fee":N, adds N to the sum.
 static void add_fee(struct template_sieve *sieve)
 {
     size_t at = strlen(FEE_NAME), size = sieve->pair_size;
     if (size <= at || size == sizeof(sieve->pair) || memcmp(sieve->pair, FEE_NAME, at) != 0)
         return;
-    uint64_t fee = 0;
-    for (; at < size && sieve->pair[at] >= '0' && sieve->pair[at] <= '9'; at++)
-        fee = fee * 10 + (uint64_t)(sieve->pair[at] - '0');
-    if (at < size || fee > UINT64_MAX - sieve->fees_sats)
+    uint64_t fee;
+    if (!decimal_decode(sieve->pair + at, size - at, UINT64_MAX - sieve->fees_sats, &fee))
         return;
     sieve->fees_sats += fee;
     sieve->fees_count++;

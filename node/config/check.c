@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
+#include "node/base/encoding/decimal.h"
 #include "node/base/encoding/hex.h"
 #include "node/base/addresses/home_network.h"
 #include "node/base/addresses/ip.h"
@@ -17,15 +18,7 @@
 
 bool config_parse_count(const char *text, uint64_t max, uint64_t *value)
 {
-    *value = 0;
-    for (const char *c = text; *c != '\0'; c++) {
-        if (*c < '0' || *c > '9')
-            return false;
-        *value = *value * 10 + (uint64_t)(*c - '0');
-        if (*value > max)
-            return false;
-    }
-    return text[0] != '\0';
+    return decimal_decode(text, strlen(text), max, value);
 }
 
 static bool is_ip(const char *text, size_t size)

@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include "node/base/encoding/decimal.h"
 #include "node/base/encoding/hex.h"
 #include "node/base/encoding/plain_text.h"
 #include "node/base/limits.h"
@@ -246,18 +247,7 @@ static bool row_check(const struct key_row *row, const struct pool *pool, struct
 static bool parse_number(const char *text, uint64_t *value)
 {
     size_t size = strlen(text);
-    if (size == 0 || (size > 1 && text[0] == '0'))
-        return false;
-    *value = 0;
-    for (size_t i = 0; i < size; i++) {
-        if (text[i] < '0' || text[i] > '9')
-            return false;
-        uint64_t digit = (uint64_t)(text[i] - '0');
-        if (*value > (UINT64_MAX - digit) / 10)
-            return false;
-        *value = *value * 10 + digit;
-    }
-    return true;
+    return (size == 1 || text[0] != '0') && decimal_decode(text, size, UINT64_MAX, value);
 }
 
 // Lower-case hex with exactly this many bytes.

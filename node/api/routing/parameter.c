@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include "node/base/encoding/decimal.h"
 #include "node/base/encoding/hex.h"
 #include "node/base/memory.h"
 
@@ -34,20 +35,6 @@ static bool is_hash(const char *text, size_t size)
             return false;
     }
     return size == 64;
-}
-
-static bool read_number(const char *text, size_t size, uint64_t *number)
-{
-    *number = 0;
-    for (size_t i = 0; i < size; i++) {
-        if (text[i] < '0' || text[i] > '9')
-            return false;
-        uint64_t digit = (uint64_t)(text[i] - '0');
-        if (*number > (UINT64_MAX - digit) / 10)
-            return false;
-        *number = *number * 10 + digit;
-    }
-    return size > 0;
 }
 
 static bool is_one_of(const char *words, const char *text, size_t size)
@@ -108,8 +95,8 @@ static bool is_right(const struct api_parameter *parameter, const char *text, si
 {
     switch (parameter->kind) {
     case API_NUMBER:
-        return read_number(text, size, &value->number) && value->number >= parameter->min &&
-               value->number <= parameter->max;
+        return decimal_decode(text, size, UINT64_MAX, &value->number) &&
+               value->number >= parameter->min && value->number <= parameter->max;
     case API_HASH:
         return is_hash(text, size);
     case API_WORD:

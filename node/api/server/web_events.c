@@ -4,6 +4,7 @@
 #include "node/api/accounts/access.h"
 #include "node/api/server/dashboard.h"
 #include "node/api/server/web_event_kinds.h"
+#include "node/base/encoding/decimal.h"
 #include "node/base/memory.h"
 #include "node/view/work/daemons.h"
 
@@ -146,10 +147,7 @@ static void on_access_timer(void *context, struct now now)
 static bool read_number(const char *text, uint64_t *number)
 {
     size_t size = strlen(text);
-    if (size == 0 || size > 19 || strspn(text, "0123456789") != size)
-        return false;
-    *number = strtoull(text, NULL, 10);
-    return true;
+    return size <= 19 && decimal_decode(text, size, UINT64_MAX, number);
 }
 
 // Converts "link,block" to bits; false if a kind is unknown.

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
+#include "node/base/encoding/decimal.h"
 #include "node/base/encoding/hex.h"
 #include "node/base/addresses/ip.h"
 
@@ -104,12 +105,9 @@ bool url_is_http(const struct url *url)
 
 bool url_read_port(const struct url *url, uint16_t *port)
 {
-    unsigned number = 0;
-    for (const char *at = url->port.at; at < end_of(url->port); at++) {
-        number = number * 10 + (unsigned)(*at - '0');
-        if (!isdigit((unsigned char)*at) || number > UINT16_MAX)
-            return false;
-    }
+    uint64_t number = 0;
+    if (url->port.size > 0 && !decimal_decode(url->port.at, url->port.size, UINT16_MAX, &number))
+        return false;
     *port = (uint16_t)number;
     return number > 0;
 }

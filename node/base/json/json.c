@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 #include <string.h>
+#include "node/base/encoding/decimal.h"
 #include "node/base/encoding/hex.h"
 #include "node/base/json/scan.h"
 #include "node/base/memory.h"
@@ -140,28 +141,12 @@ struct json_value json_get(struct json_value object, const char *name)
     return absent;
 }
 
-// Digits only: no sign, fraction or exponent.
-static bool parse_digits(const char *text, size_t size, uint64_t *out)
-{
-    uint64_t value = 0;
-    for (size_t i = 0; i < size; i++) {
-        if (text[i] < '0' || text[i] > '9')
-            return false;
-        uint64_t digit = (uint64_t)(text[i] - '0');
-        if (value > (UINT64_MAX - digit) / 10)
-            return false;
-        value = value * 10 + digit;
-    }
-    *out = value;
-    return true;
-}
-
 bool json_to_u64(struct json_value value, uint64_t *out)
 {
     const char *text;
     size_t size;
     json_raw(value, &text, &size);
-    return json_is_number(value) && parse_digits(text, size, out);
+    return json_is_number(value) && decimal_decode(text, size, UINT64_MAX, out);
 }
 
 bool json_to_i64(struct json_value value, int64_t *out)
@@ -173,7 +158,7 @@ bool json_to_i64(struct json_value value, int64_t *out)
         return false;
     bool is_negative = text[0] == '-';
     uint64_t magnitude;
-    if (!parse_digits(text + is_negative, size - is_negative, &magnitude))
+    if (!decimal_decode(text + is_negative, size - is_negative, UINT64_MAX, &magnitude))
         return false;
     if (magnitude > (uint64_t)INT64_MAX + is_negative)
         return false;

@@ -4,6 +4,7 @@
 #include <string.h>
 #include <strings.h>
 #include "node/base/addresses/ip.h"
+#include "node/base/encoding/decimal.h"
 
 #define DIGITS          "0123456789"
 #define NAME_CHARACTERS DIGITS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ-._"
@@ -12,12 +13,8 @@
 
 static bool parse_port(const char *at, const char *end, uint16_t *port)
 {
-    char digits[6] = "";
-    if (end - at >= (ptrdiff_t)sizeof(digits))
-        return false;
-    memcpy(digits, at, (size_t)(end - at));
-    unsigned long number = strtoul(digits, NULL, 10);
-    if (digits[strspn(digits, DIGITS)] != '\0' || number == 0 || number > UINT16_MAX)
+    uint64_t number;
+    if (end - at > 5 || !decimal_decode(at, (size_t)(end - at), UINT16_MAX, &number) || number == 0)
         return false;
     *port = (uint16_t)number;
     return true;

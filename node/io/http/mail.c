@@ -5,6 +5,7 @@
 #include <strings.h>
 #include "node/base/addresses/ip.h"
 #include "node/base/addresses/url.h"
+#include "node/base/encoding/decimal.h"
 #include "node/io/http/authorities.h"
 
 #define URL_SIZE 1024 // more than any receiver has
@@ -30,13 +31,8 @@ static size_t on_wanted(char *out, size_t one, size_t count, void *context)
 // The code at the beginning of a reply's line (RFC 5321, 4.2); 0: none.
 static int code_of(const char *line, size_t size)
 {
-    int code = 0;
-    for (size_t i = 0; i < 3; i++) {
-        if (i >= size || line[i] < '0' || line[i] > '9')
-            return 0;
-        code = 10 * code + line[i] - '0';
-    }
-    return code;
+    uint64_t code;
+    return size >= 3 && decimal_decode(line, 3, 999, &code) ? (int)code : 0;
 }
 
 // The first line of a refusal stays, unless the server accepts a later command: HELO may follow a

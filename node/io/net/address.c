@@ -2,6 +2,7 @@
 #include <arpa/inet.h>
 #include <stdio.h>
 #include <string.h>
+#include "node/base/encoding/decimal.h"
 
 void net_address_from_socket(const struct sockaddr *from, struct net_address *to)
 {
@@ -51,20 +52,6 @@ bool net_address_equal(const struct net_address *a, const struct net_address *b)
     return ip_equal(&a->ip, &b->ip) && a->port == b->port;
 }
 
-// Reads a port of decimal digits, 0 to 65535.
-static bool parse_port(const char *text, int *port)
-{
-    if (*text == '\0' || strlen(text) > 5)
-        return false;
-    *port = 0;
-    for (; *text != '\0'; text++) {
-        if (*text < '0' || *text > '9')
-            return false;
-        *port = *port * 10 + (*text - '0');
-    }
-    return *port <= 65535;
-}
-
 bool net_target_parse(const char *text, struct net_target *target)
 {
     memset(target, 0, sizeof(*target));
@@ -73,9 +60,11 @@ bool net_target_parse(const char *text, struct net_target *target)
         return text[5] != '\0';
     }
     const char *colon = strrchr(text, ':');
-    int port = 0;
-    if (colon == NULL || !parse_port(colon + 1, &port))
+    uint64_t number;
+    if (colon == NULL || strlen(colon + 1) > 5 ||
+        !decimal_decode(colon + 1, strlen(colon + 1), UINT16_MAX, &number))
         return false;
+    int port = (int)number;
     char host[INET6_ADDRSTRLEN + 2];
     size_t size = (size_t)(colon - text);
     if (size == 0 || size >= sizeof(host))

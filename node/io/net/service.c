@@ -11,6 +11,7 @@
 #include <sys/un.h>
 #include <sys/wait.h>
 #include <unistd.h>
+#include "node/base/encoding/decimal.h"
 #include "node/base/memory.h"
 #include "node/io/net/message.h"
 
@@ -110,12 +111,10 @@ void net_service_adopt(int parent)
 static int64_t variable_number(const char *name)
 {
     const char *text = getenv(name);
-    char *end;
-    if (text == NULL || text[0] < '0' || text[0] > '9')
+    uint64_t number;
+    if (text == NULL || !decimal_decode(text, strlen(text), INT64_MAX, &number))
         return -1;
-    errno = 0;
-    long long number = strtoll(text, &end, 10);
-    return errno == 0 && *end == '\0' ? number : -1;
+    return (int64_t)number;
 }
 
 int64_t net_service_watchdog_ms(void)
