@@ -6,6 +6,7 @@
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
+#include "node/io/descriptor.h"
 
 #define PART_SIZE 4096
 
@@ -89,20 +90,6 @@ enum private_file private_file_read(const char *path, const char *holds, struct 
     return is_good ? PRIVATE_FILE_READ : PRIVATE_FILE_FAILED;
 }
 
-static bool write_whole(int file, const uint8_t *bytes, size_t size)
-{
-    while (size > 0) {
-        ssize_t part = write(file, bytes, size);
-        if (part < 0 && errno == EINTR)
-            continue;
-        if (part <= 0)
-            return false;
-        bytes += part;
-        size -= (size_t)part;
-    }
-    return fsync(file) == 0;
-}
-
 bool private_file_check_unused(const char *path, struct error *error)
 {
     char fresh[PRIVATE_FILE_PATH_SIZE];
@@ -120,7 +107,8 @@ bool private_file_prepare(const char *path, const void *data, size_t size, struc
     int file = open(fresh, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
     if (file < 0)
         return fail(error, "make", fresh);
-    bool is_written = write_whole(file, data, size) || fail(error, "write", fresh);
+    bool is_written =
+        (descriptor_write_all(file, data, size) && fsync(file) == 0) || fail(error, "write", fresh);
     close(file);
     if (!is_written)
         unlink(fresh);

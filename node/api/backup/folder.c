@@ -10,6 +10,7 @@
 #include <unistd.h>
 #include "node/api/actions/backup_archive.h"
 #include "node/base/memory.h"
+#include "node/io/descriptor.h"
 #include "node/io/private_file.h"
 
 #define STEP_BYTES (1u << 20)
@@ -125,18 +126,6 @@ int backup_create(const char *folder, const char *name, struct error *error)
     return file;
 }
 
-static bool write_all(int file, const uint8_t *bytes, size_t size)
-{
-    while (size > 0) {
-        ssize_t written = write(file, bytes, size);
-        if (written <= 0)
-            return false;
-        bytes += written;
-        size -= (size_t)written;
-    }
-    return true;
-}
-
 static bool fail_copy(const struct backup_file *file, struct error *error)
 {
     return error_set(error,
@@ -162,7 +151,7 @@ static bool read_through(const char *folder, struct backup_file *file, int to, s
         }
         crypto_hash_sha256_update(&hash, bytes, (size_t)size);
         file->bytes += (uint64_t)size;
-        is_good = to < 0 || write_all(to, bytes, (size_t)size) || fail_copy(file, error);
+        is_good = to < 0 || descriptor_write_all(to, bytes, (size_t)size) || fail_copy(file, error);
     }
     crypto_hash_sha256_final(&hash, file->sha256.bytes);
     sodium_memzero(bytes, file->bytes < STEP_BYTES ? (size_t)file->bytes : STEP_BYTES);

@@ -6,6 +6,7 @@
 #include <sys/socket.h>
 #include <sys/stat.h>
 #include <unistd.h>
+#include "node/io/descriptor.h"
 
 // Room for the descriptors, aligned for its header.
 union descriptors_room {
@@ -74,22 +75,10 @@ enum net_message_result net_message_receive(int socket, int64_t wait_ms,
     return NET_MESSAGE_ARRIVED;
 }
 
-static bool write_all(int file, const uint8_t *data, size_t size)
-{
-    while (size > 0) {
-        ssize_t written = write(file, data, size);
-        if (written <= 0)
-            return false;
-        data += written;
-        size -= (size_t)written;
-    }
-    return true;
-}
-
 int net_memory_file(const void *data, size_t size)
 {
     int file = memfd_create("shoal", MFD_CLOEXEC);
-    if (file >= 0 && !write_all(file, data, size)) {
+    if (file >= 0 && !descriptor_write_all(file, data, size)) {
         close(file);
         return -1;
     }

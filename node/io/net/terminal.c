@@ -6,6 +6,7 @@
 #include <sys/ioctl.h>
 #include <termios.h>
 #include <unistd.h>
+#include "node/io/descriptor.h"
 #include "node/io/net/uv_state.h"
 #include "node/base/memory.h"
 
@@ -152,18 +153,8 @@ void net_terminal_size(const struct net_terminal *terminal, size_t *columns, siz
 
 bool net_terminal_write(struct net_terminal *terminal, const void *data, size_t size)
 {
-    const uint8_t *at = data;
-    while (size > 0 && !terminal->is_gone) {
-        ssize_t written = write(STDOUT_FILENO, at, size);
-        if (written < 0 && errno == EINTR)
-            continue;
-        if (written <= 0) {
-            terminal->is_gone = true;
-            break;
-        }
-        at += written;
-        size -= (size_t)written;
-    }
+    if (!terminal->is_gone)
+        terminal->is_gone = !descriptor_write_all(STDOUT_FILENO, data, size);
     return !terminal->is_gone;
 }
 

@@ -10,6 +10,7 @@
 #include "node/config/values/text_file.h"
 #include "node/base/limits.h"
 #include "node/base/encoding/plain_text.h"
+#include "node/io/descriptor.h"
 
 static bool fail(struct error *error, const char *what, const char *path)
 {
@@ -65,24 +66,12 @@ bool pool_file_read(const char *path, struct pool *pool, struct error *error)
     return is_good;
 }
 
-static bool write_whole(int file, const struct buffer *text)
-{
-    size_t done = 0;
-    while (done < text->size) {
-        ssize_t written = write(file, text->data + done, text->size - done);
-        if (written < 0 && errno != EINTR)
-            return false;
-        done += written > 0 ? (size_t)written : 0;
-    }
-    return true;
-}
-
 static bool write_new(const char *path, const struct buffer *text, struct error *error)
 {
     int file = open(path, O_WRONLY | O_CREAT | O_EXCL, 0644);
     if (file < 0)
         return fail(error, "cannot create", path);
-    bool is_written = write_whole(file, text) && fsync(file) == 0;
+    bool is_written = descriptor_write_all(file, text->data, text->size) && fsync(file) == 0;
     if (!is_written)
         fail(error, "cannot write", path);
     close(file);
@@ -98,7 +87,8 @@ bool pool_file_write(const char *path, const struct pool *pool, struct error *er
     pool_write_text(pool, &text);
     assert(!text.failed);
     bool is_written = strcmp(path, "-") == 0
-                          ? write_whole(STDOUT_FILENO, &text) || fail(error, "cannot write", "-")
+                          ? descriptor_write_all(STDOUT_FILENO, text.data, text.size) ||
+                                fail(error, "cannot write", "-")
                           : write_new(path, &text, error);
     buffer_clear(&text);
     return is_written;
