@@ -9,6 +9,7 @@
 #include "node/base/memory.h"
 #include "node/base/text/calendar.h"
 #include "node/books/miners/work_days.h"
+#include "node/books/miners/work_records.h"
 
 #define STEP_MAX       64 // addresses copied, or records removed
 #define VALUE_SIZE_MAX 64
@@ -23,23 +24,7 @@ struct credited_days {
     bool may_have_old;
 };
 
-struct credited_key {
-    uint8_t bytes[4 + SCRIPT_SIZE_MAX];
-    size_t size;
-};
-
-static struct credited_key key_of(const struct script *payout, int64_t day)
-{
-    struct credited_key key;
-    struct buffer out;
-    buffer_init_fixed(&out, key.bytes, sizeof(key.bytes));
-    write_u32_be(&out, (uint32_t)day);
-    write_bytes(&out, payout->bytes, payout->size);
-    key.size = out.size;
-    return key;
-}
-
-static struct bytes_view view_of(const struct credited_key *key)
+static struct bytes_view view_of(const struct day_key *key)
 {
     return (struct bytes_view){key->bytes, key->size};
 }
@@ -80,7 +65,7 @@ static void copy_address(const struct credited_days *days, const struct script *
         struct standings_day credited = standings_day(days->standings, payout, day);
         if (credited.shares == 0)
             continue;
-        const struct credited_key key = key_of(payout, day);
+        const struct day_key key = work_key_encode(payout, day);
         uint8_t bytes[VALUE_SIZE_MAX];
         struct buffer value;
         buffer_init_fixed(&value, bytes, sizeof(bytes));
@@ -93,14 +78,14 @@ static void copy_address(const struct credited_days *days, const struct script *
 
 struct expired_keys {
     int64_t first_kept_day;
-    struct credited_key items[STEP_MAX];
+    struct day_key items[STEP_MAX];
     size_t count;
 };
 
 static bool add_expired(void *context, struct bytes_view key, struct bytes_view value)
 {
     struct expired_keys *expired = context;
-    struct credited_key *item = &expired->items[expired->count];
+    struct day_key *item = &expired->items[expired->count];
     struct reader reader = reader_init(key.data, key.size);
     (void)value;
     if (key.size > sizeof(item->bytes) || read_u32_be(&reader) >= expired->first_kept_day)
@@ -145,7 +130,7 @@ enum found credited_days_read(const struct credited_days *days, const struct scr
     *credited = standings_day(days->standings, payout, day);
     if (credited->shares > 0)
         return FOUND_YES;
-    const struct credited_key key = key_of(payout, day);
+    const struct day_key key = work_key_encode(payout, day);
     struct buffer value;
     buffer_init(&value, VALUE_SIZE_MAX);
     enum found found = record_get(days->store, RECORD_CREDITED_DAY, view_of(&key), &value);
