@@ -9,12 +9,13 @@ struct walk {
     size_t elements_left;
 };
 
-static uint32_t read_size(struct reader *reader, unsigned bytes)
+// Reads a number of 1 to 8 bytes, most significant byte first, as in msgpack.
+static uint64_t read_big(struct reader *reader, unsigned size)
 {
-    uint32_t size = 0;
-    for (unsigned i = 0; i < bytes; i++)
-        size = size << 8 | read_u8(reader);
-    return size;
+    uint64_t value = 0;
+    for (unsigned i = 0; i < size; i++)
+        value = value << 8 | read_u8(reader);
+    return value;
 }
 
 static bool walk_value(struct walk *walk, unsigned depth);
@@ -40,15 +41,15 @@ static bool walk_value(struct walk *walk, unsigned depth)
     if (type >= 0x90 && type <= 0x9f)
         return walk_array(walk, type & 0x0f, depth) && !reader->failed;
     if (type == 0xdc || type == 0xdd) {
-        size = read_size(reader, type == 0xdc ? 2 : 4);
+        size = (uint32_t)read_big(reader, type == 0xdc ? 2 : 4);
         return !reader->failed && walk_array(walk, size, depth);
     }
     if (type >= 0xa0 && type <= 0xbf)
         size = type & 0x1f;
     else if (type >= 0xc4 && type <= 0xc6)
-        size = read_size(reader, 1u << (type - 0xc4));
+        size = (uint32_t)read_big(reader, 1u << (type - 0xc4));
     else if (type >= 0xd9 && type <= 0xdb)
-        size = read_size(reader, 1u << (type - 0xd9));
+        size = (uint32_t)read_big(reader, 1u << (type - 0xd9));
     else if (type >= 0xcc && type <= 0xcf)
         size = 1u << (type - 0xcc);
     else if (type >= 0xd0 && type <= 0xd3)
@@ -69,15 +70,6 @@ bool envelope_check(const void *data, size_t size, size_t *used)
         return false;
     *used = size - walk.reader.left;
     return true;
-}
-
-// Reads a number of 1 to 8 bytes, most significant byte first, as in msgpack.
-static uint64_t read_big(struct reader *reader, unsigned size)
-{
-    uint64_t value = 0;
-    for (unsigned i = 0; i < size; i++)
-        value = value << 8 | read_u8(reader);
-    return value;
 }
 
 bool envelope_read_array(struct reader *reader, uint32_t *count)
