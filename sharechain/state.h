@@ -162,9 +162,8 @@ struct body_entry {
     struct holding holding;
     struct hash256 root;
     bool is_used; // a link uses it, so it is among the recent bodies and no source is charged
-    bool is_bad;  // malformed, so no share that commits to it can be a link; the bytes are not kept
     struct body_entry *recent_next, *recent_previous;
-    size_t size;
+    size_t size; // 0: malformed, so no share that commits to it can be a link
     uint8_t bytes[];
 };
 

@@ -103,7 +103,7 @@ static bool includes_outdated(const struct chain_load *load, const struct hash25
     const struct body_entry *bytes =
         candidate == NULL ? NULL : map_find(chain->bodies, &candidate->body_root);
     struct body body;
-    if (bytes == NULL || bytes->is_bad ||
+    if (bytes == NULL ||
         !body_decode(bytes->bytes, bytes->size, chain->pool->body_grains_max, &body))
         return false;
     for (size_t i = 0; i < body.count; i++) {

@@ -345,7 +345,7 @@ void candidate_check(struct sharechain *chain, struct candidate *candidate)
     struct body_entry *bytes = map_find(chain->bodies, &candidate->body_root);
     struct body body;
     enum verdict verdict = bytes == NULL ? VERDICT_UNKNOWN : VERDICT_INVALID;
-    if (bytes != NULL && !bytes->is_bad &&
+    if (bytes != NULL &&
         body_decode(bytes->bytes, bytes->size, chain->pool->body_grains_max, &body))
         verdict = body_check(chain, candidate, &body);
     if (verdict == VERDICT_VALID && cheap_admit_link(chain, candidate, bytes->size)) {

@@ -321,7 +321,6 @@ struct body_entry *body_entry_add(struct sharechain *chain, const uint8_t *bytes
     body = memory_new(1, sizeof(*body) + kept);
     body->holding.is_body = true;
     body->root = root;
-    body->is_bad = is_bad;
     body->size = kept;
     if (kept > 0)
         memcpy(body->bytes, bytes, kept);
