@@ -1,5 +1,6 @@
 #include "node/mining/daemons/chain_reader.h"
 #include "node/base/pacing/backoff.h"
+#include "node/io/pool/coins.h"
 #include "node/mining/daemons/daemons.h"
 
 // A request that has ended without all its answers is repeated this long after its beginning.
@@ -43,8 +44,7 @@ void chain_reader_restart(struct chain_reader *reader)
 
 const char *chain_reader_name(const struct chain_reader *reader)
 {
-    const struct pool *pool = reader->core->pool;
-    return reader->coin == COIN_AUX ? pool->aux_chain->params.name : pool->chain->name;
+    return pool_coins_chain(reader->core->pool, reader->coin)->name;
 }
 
 void chain_reader_answered(void *context, const struct chain_query_question *question,

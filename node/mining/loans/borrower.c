@@ -2,6 +2,7 @@
 #include <stdlib.h>
 #include "node/base/telemetry/log_limit.h"
 #include "node/base/memory.h"
+#include "node/io/pool/coins.h"
 #include "node/mining/loans/borrower_check.h"
 #include "node/mining/loans/borrower_empty.h"
 #include "node/mining/loans/borrower_handed.h"
@@ -56,8 +57,7 @@ static struct now now_of(const struct node_borrower *borrower)
 
 static const char *chain_name(const struct node_borrower *borrower, enum coin coin)
 {
-    const struct pool *pool = borrower->core->pool;
-    return coin == COIN_AUX ? pool->aux_chain->params.name : pool->chain->name;
+    return pool_coins_chain(borrower->core->pool, coin)->name;
 }
 
 static bool may_log(struct node_borrower *borrower)

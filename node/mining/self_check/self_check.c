@@ -9,6 +9,7 @@
 #include "node/coin/aux_check.h"
 #include "node/coin/block_payouts.h"
 #include "node/io/net/lane.h"
+#include "node/io/pool/coins.h"
 #include "node/mining/daemons/daemons.h"
 #include "node/mining/work/merged.h"
 #include "node/mining/self_check/sample.h"
@@ -82,8 +83,7 @@ static bool is_aux(const struct self_check *check)
 
 static const char *chain_name(const struct self_check *check)
 {
-    const struct pool *pool = check->core->pool;
-    return is_aux(check) ? pool->aux_chain->params.name : pool->chain->name;
+    return pool_coins_chain(check->core->pool, check->daemons->coin)->name;
 }
 
 static const struct block_template *newest_template(const struct self_check *check, enum coin coin)
