@@ -30,11 +30,8 @@ void api_parameter_default(const struct api_parameter *parameter, struct api_val
 
 static bool is_hash(const char *text, size_t size)
 {
-    for (size_t i = 0; i < size; i++) {
-        if (hex_digit(text[i]) < 0)
-            return false;
-    }
-    return size == 64;
+    uint8_t bytes[32];
+    return hex_decode(text, size, bytes, sizeof(bytes));
 }
 
 static bool is_one_of(const char *words, const char *text, size_t size)
