@@ -381,7 +381,7 @@ size_t job_notify_size_max(const struct workbase *work)
 }
 
 // Writes the hex digits directly into the line.
-static void write_hex(struct buffer *out, const uint8_t *bytes, size_t size)
+static void write_hex(struct buffer *out, const void *bytes, size_t size)
 {
     if (buffer_reserve(out, 2 * size + 1)) {
         hex_encode(bytes, size, (char *)out->data + out->size);
@@ -396,12 +396,7 @@ static void write_hex_u32(struct buffer *out, uint32_t value)
     write_hex(out, bytes, sizeof(bytes));
 }
 
-typedef void byte_writer(struct buffer *out, const uint8_t *bytes, size_t size);
-
-static void write_raw(struct buffer *out, const uint8_t *bytes, size_t size)
-{
-    write_bytes(out, bytes, size);
-}
+typedef void byte_writer(struct buffer *out, const void *bytes, size_t size);
 
 // Writes the prefix after its head, and then H(share_info). The hex form usually comes from the
 // text that all miners share.
@@ -460,8 +455,8 @@ static void write_after(const struct sent_job *sent, const uint8_t *number, byte
 void job_write_coinbase(const struct sent_job *sent, const uint8_t *number, struct buffer *before,
                         struct buffer *after)
 {
-    write_before(sent->job, write_raw, before);
-    write_after(sent, number, write_raw, after);
+    write_before(sent->job, write_bytes, before);
+    write_after(sent, number, write_bytes, after);
 }
 
 void job_write_notify(const struct sent_job *sent, const uint8_t *number, bool is_clean,
