@@ -28,27 +28,17 @@ static void mix_hash(struct symmetric *state, const void *data, size_t size)
     sha256_final(&sha, &state->h);
 }
 
-static void hmac(const uint8_t key[V2_NOISE_KEY_SIZE], const void *data, size_t size,
-                 uint8_t out[V2_NOISE_KEY_SIZE])
-{
-    crypto_auth_hmacsha256_state state;
-    crypto_auth_hmacsha256_init(&state, key, V2_NOISE_KEY_SIZE);
-    crypto_auth_hmacsha256_update(&state, data, size);
-    crypto_auth_hmacsha256_final(&state, out);
-    sodium_memzero(&state, sizeof state);
-}
-
 // Noise's HKDF with two outputs. An output may overwrite the chaining key.
 static void derive(const uint8_t ck[V2_NOISE_KEY_SIZE], const void *material, size_t size,
                    uint8_t first[V2_NOISE_KEY_SIZE], uint8_t second[V2_NOISE_KEY_SIZE])
 {
     uint8_t temporary[V2_NOISE_KEY_SIZE];
     uint8_t input[V2_NOISE_KEY_SIZE + 1];
-    hmac(ck, material, size, temporary);
-    hmac(temporary, (uint8_t[]){1}, 1, first);
+    crypto_auth_hmacsha256(temporary, material, size, ck);
+    crypto_auth_hmacsha256(first, (uint8_t[]){1}, 1, temporary);
     memcpy(input, first, V2_NOISE_KEY_SIZE);
     input[V2_NOISE_KEY_SIZE] = 2;
-    hmac(temporary, input, sizeof input, second);
+    crypto_auth_hmacsha256(second, input, sizeof input, temporary);
     sodium_memzero(temporary, sizeof temporary);
     sodium_memzero(input, sizeof input);
 }
