@@ -6,6 +6,7 @@
 #include <assert.h>
 #include <stdlib.h>
 #include <string.h>
+#include "node/base/collections/sorted.h"
 #include "node/base/memory.h"
 #include "node/coin/pow/sha256.h"
 
@@ -78,19 +79,12 @@ size_t sync_batch_missing(const struct batch *batch, struct hash256 *ids)
     return count;
 }
 
-static int compare_items(const void *a, const void *b)
-{
-    const struct item *left = a;
-    const struct item *right = b;
-    return hash_compare(&left->id, &right->id);
-}
-
 struct item *sync_batch_find_share(const struct batch *batch, const struct hash256 *id)
 {
     struct item key = {.id = *id};
     if (batch->items_count == 0)
         return NULL;
-    return bsearch(&key, batch->items, batch->items_count, sizeof key, compare_items);
+    return bsearch(&key, batch->items, batch->items_count, sizeof key, sorted_compare_hashes);
 }
 
 bool sync_batch_has_share_of(const struct batch *batch, uint32_t peer)
@@ -218,7 +212,7 @@ void sync_batch_list_shares(struct batch *batch, const struct fetching *fetching
     batch->items = memory_new(shares_max, sizeof *batch->items);
     for (size_t i = 0; i < batch->links_now; i++)
         count = list_link(batch, i, fetching, count);
-    qsort(batch->items, count, sizeof *batch->items, compare_items);
+    qsort(batch->items, count, sizeof *batch->items, sorted_compare_hashes);
     for (size_t i = 0; i < count; i++) {
         size_t last = batch->items_count;
         if (last == 0 || !hash_equal(&batch->items[last - 1].id, &batch->items[i].id))

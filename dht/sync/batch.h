@@ -11,10 +11,10 @@
 
 // Received bytes of a share or of a link's body.
 struct item {
-    struct hash256 id;
-    uint32_t offset; // offset in the batch's bytes
-    uint32_t size;   // 0: not received
-    uint32_t peer;   // the sender
+    struct hash256 id; // first, for sorted_compare_hashes
+    uint32_t offset;   // offset in the batch's bytes
+    uint32_t size;     // 0: not received
+    uint32_t peer;     // the sender
 };
 
 // A body that did not lead to a valid link. Once the link is valid, a comparison shows whether it

@@ -12,6 +12,7 @@
 #include <assert.h>
 #include <stdlib.h>
 #include "dht/sync/batch.h"
+#include "node/base/collections/sorted.h"
 #include "node/base/pacing/backoff.h"
 
 #define REFRESH_MS     100 // between two queries to the share-chain
@@ -21,17 +22,10 @@
 
 static const struct token_limit requests_allowed = {.count = 2, .per_ms = 1000, .burst = 40};
 
-static int compare_lacks(const void *a, const void *b)
-{
-    const struct lack *left = a;
-    const struct lack *right = b;
-    return hash_compare(&left->id, &right->id);
-}
-
 static const struct lack *find_lack(const struct lack_list *list, const struct hash256 *id)
 {
     const struct lack key = {.id = *id};
-    return bsearch(&key, list->lacks, list->count, sizeof key, compare_lacks);
+    return bsearch(&key, list->lacks, list->count, sizeof key, sorted_compare_hashes);
 }
 
 bool sync_lack_has(const struct sync *sync, enum missing_kind kind, const struct hash256 *id)
@@ -58,7 +52,7 @@ static void keep_requested(struct sync *sync, const struct lack_list *old, struc
         fresh->lacks[count++].is_listed = false;
     }
     fresh->count = count;
-    qsort(fresh->lacks, fresh->count, sizeof *fresh->lacks, compare_lacks);
+    qsort(fresh->lacks, fresh->count, sizeof *fresh->lacks, sorted_compare_hashes);
 }
 
 // The missing objects of one kind, as the share-chain reports them.
@@ -87,7 +81,7 @@ static void update(struct sync *sync, struct lack_set *set, const struct listing
         fresh.lacks[i].source = listing->sources[i];
         fresh.lacks[i].is_listed = true;
     }
-    qsort(fresh.lacks, listing->count, sizeof *fresh.lacks, compare_lacks);
+    qsort(fresh.lacks, listing->count, sizeof *fresh.lacks, sorted_compare_hashes);
     fresh.count = 0;
     for (size_t i = 0; i < listing->count; i++) { // without duplicates
         if (fresh.count == 0 || !hash_equal(&fresh.lacks[fresh.count - 1].id, &fresh.lacks[i].id))

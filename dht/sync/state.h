@@ -189,7 +189,7 @@ struct progress {
 
 // An object that the share-chain needs and does not have.
 struct lack {
-    struct hash256 id;
+    struct hash256 id;  // first, for sorted_compare_hashes
     uint32_t source;    // the peer that sent the object that waits for it
     uint32_t requested; // the peer that was asked; 0: none at the moment
     bool is_listed;     // the share-chain listed it as missing at the last query

@@ -1,6 +1,7 @@
 #include "sharechain/rules/share.h"
 #include <stdlib.h>
 #include <string.h>
+#include "node/base/collections/sorted.h"
 #include "node/coin/pow/sha256.h"
 #include "node/coin/pow/target.h"
 
@@ -248,14 +249,10 @@ void body_id_at(const struct body *body, size_t i, struct hash256 *id)
     memcpy(id->bytes, body->ids + i * sizeof(id->bytes), sizeof(id->bytes));
 }
 
-static int compare_ids(const void *a, const void *b)
-{
-    return memcmp(a, b, sizeof(struct hash256));
-}
-
 bool body_contains(const struct body *body, const struct hash256 *id)
 {
-    return body->count > 0 && bsearch(id, body->ids, body->count, sizeof(*id), compare_ids) != NULL;
+    return body->count > 0 &&
+           bsearch(id, body->ids, body->count, sizeof(*id), sorted_compare_hashes) != NULL;
 }
 
 void body_encode(const struct hash256 *ids, size_t count, struct buffer *out)

@@ -4,6 +4,7 @@
 #include <math.h>
 #include <stdlib.h>
 #include <string.h>
+#include "node/base/collections/sorted.h"
 #include "node/base/memory.h"
 #include "sharechain/rules/retarget.h"
 #include "sharechain/state.h"
@@ -504,11 +505,6 @@ static int compare_choices(const void *a, const void *b)
     return hash_compare(&left->entry->id, &right->entry->id);
 }
 
-static int compare_ids(const void *a, const void *b)
-{
-    return hash_compare(a, b);
-}
-
 static bool is_chosen(const struct grain_choice *choices, size_t count, struct grain_choice key)
 {
     const struct grain_choice *found =
@@ -557,6 +553,6 @@ struct hash256 *loose_choose(struct sharechain *chain, struct link *anchor, size
             ids[(*count)++] = choices[i].entry->id;
     }
     free(choices);
-    qsort(ids, *count, sizeof(*ids), compare_ids);
+    qsort(ids, *count, sizeof(*ids), sorted_compare_hashes);
     return ids;
 }

@@ -2,6 +2,7 @@
 #include <assert.h>
 #include <stdlib.h>
 #include <string.h>
+#include "node/base/encoding/hash.h"
 
 #define SORTED_WHOLE_MAX 32 // a range of up to this many items is sorted without partitioning
 #define DIVISIONS_MAX    48 // depth limit: an attacker can choose values that partition badly
@@ -75,4 +76,9 @@ void sorted_part(void *array, size_t count, size_t size,
 {
     assert(size % sizeof(uint32_t) == 0);
     sort(&(struct sorting){array, size, compare}, (struct sorted_range){0, count}, wanted, 0);
+}
+
+int sorted_compare_hashes(const void *a, const void *b)
+{
+    return hash_compare(a, b);
 }

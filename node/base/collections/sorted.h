@@ -23,6 +23,9 @@ static inline size_t sorted_index(const void *key, const void *array, size_t cou
     return low;
 }
 
+// hash_compare for qsort and bsearch. Each item is a struct hash256, or begins with one.
+int sorted_compare_hashes(const void *a, const void *b);
+
 struct sorted_range {
     size_t begin, end;
 };

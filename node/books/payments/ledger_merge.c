@@ -5,6 +5,7 @@
 #include "node/books/payments/ledger_merge.h"
 #include <stdlib.h>
 #include <string.h>
+#include "node/base/collections/sorted.h"
 #include "node/base/encoding/codec.h"
 #include "node/base/memory.h"
 #include "node/books/payments/coinbases.h"
@@ -13,7 +14,7 @@
 #define BLOCK_KEY_SIZE (4 + 32)
 
 struct known_find {
-    struct hash256 id; // first, for compare_ids
+    struct hash256 id; // first, for sorted_compare_hashes
     uint64_t number;
 };
 
@@ -130,11 +131,6 @@ static bool decode_find(const struct coin_merge *coin, struct bytes_view value,
     return codec_is_done(&codec);
 }
 
-static int compare_ids(const void *a, const void *b)
-{
-    return memcmp(a, b, sizeof(struct hash256));
-}
-
 static bool list_find(void *context, struct bytes_view key, struct bytes_view value)
 {
     struct coin_merge *coin = context;
@@ -162,10 +158,10 @@ static void write_find_key(struct coin_merge *coin, const struct ledger_block *f
         write_bytes(key, find->id.bytes, sizeof(find->id.bytes));
         return;
     }
-    const struct known_find *known =
-        coin->known_count == 0
-            ? NULL
-            : bsearch(&find->id, coin->known, coin->known_count, sizeof(*known), compare_ids);
+    const struct known_find *known = coin->known_count == 0
+                                         ? NULL
+                                         : bsearch(&find->id, coin->known, coin->known_count,
+                                                   sizeof(*known), sorted_compare_hashes);
     uint64_t number = known != NULL ? known->number : ++coin->last_number;
     write_u32_be(key, (uint32_t)(number >> 32));
     write_u32_be(key, (uint32_t)number);
@@ -214,7 +210,7 @@ static void merge_finds(struct coin_merge *coin)
     if (coin->coin.to < COINS_COUNT)
         pool_merge_each_own(coin->merge, finds_of(coin->coin.to), list_find, coin);
     if (coin->known_count > 0)
-        qsort(coin->known, coin->known_count, sizeof(*coin->known), compare_ids);
+        qsort(coin->known, coin->known_count, sizeof(*coin->known), sorted_compare_hashes);
     pool_merge_each(coin->merge, finds_of(coin->coin.from), merge_find, coin);
     free(coin->known);
 }

@@ -2,6 +2,7 @@
 // to a daemon. The daemon validates the rest. The blocks of the auxiliary chain come last.
 #include <stdlib.h>
 #include <string.h>
+#include "node/base/collections/sorted.h"
 #include "node/base/memory.h"
 #include "node/coin/handed_block.h"
 #include "node/coin/header.h"
@@ -66,16 +67,11 @@ static bool parts_read(const uint8_t *block, size_t size, struct block_parts *pa
     return true;
 }
 
-static int compare_hashes(const void *a, const void *b)
-{
-    return hash_compare(a, b);
-}
-
 // A list of transactions and the same list with a repeated end can have the same merkle root. Sorts
 // the ids to detect duplicates.
 static bool are_distinct(struct hash256 *txids, size_t count)
 {
-    qsort(txids, count, sizeof(*txids), compare_hashes);
+    qsort(txids, count, sizeof(*txids), sorted_compare_hashes);
     for (size_t i = 1; i < count; i++) {
         if (hash_equal(&txids[i - 1], &txids[i]))
             return false;
