@@ -83,20 +83,13 @@ static int compare_work(const struct sharechain *chain, struct link *a, const st
     return u256_compare(&work_a, &b->work);
 }
 
-static bool has_smaller_id(const struct hash256 *a, const struct hash256 *b)
-{
-    struct u256 id_a = u256_from_bytes_le(a->bytes);
-    struct u256 id_b = u256_from_bytes_le(b->bytes);
-    return u256_compare(&id_a, &id_b) < 0;
-}
-
 bool link_is_better(const struct sharechain *chain, struct link *a, struct link *b)
 {
     const struct u256 none = u256_from_u64(0);
     int order = compare_work(chain, a, &none, b);
     if (order != 0 || a->entry == NULL || b->entry == NULL)
         return order > 0;
-    return has_smaller_id(&a->entry->id, &b->entry->id);
+    return target_hash_is_lower(&a->entry->id, &b->entry->id);
 }
 
 bool link_would_be_best(const struct sharechain *chain, struct link *anchor, uint32_t bits,
@@ -104,7 +97,7 @@ bool link_would_be_best(const struct sharechain *chain, struct link *anchor, uin
 {
     struct u256 work = work_of(bits);
     int order = compare_work(chain, anchor, &work, chain->best);
-    return order > 0 || (order == 0 && has_smaller_id(id, link_id(chain, chain->best)));
+    return order > 0 || (order == 0 && target_hash_is_lower(id, link_id(chain, chain->best)));
 }
 
 // Makes `best` the tip, and writes it and its ancestors into the ring buffer best_chain. It stops

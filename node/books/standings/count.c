@@ -5,6 +5,7 @@
 #include "node/base/memory.h"
 #include "node/coin/pow/sha256.h"
 #include "node/books/standings/state.h"
+#include "node/coin/pow/target.h"
 
 static const size_t rows_max[STANDINGS_SUBJECTS_COUNT] = {
     [STANDINGS_ADDRESSES] = STANDINGS_ADDRESSES_MAX,
@@ -151,14 +152,6 @@ static struct credited_work *tally_at(struct credited_work *ring, size_t count, 
     return tally;
 }
 
-bool hash_is_lower(const struct hash256 *a, const struct hash256 *b)
-{
-    size_t i = sizeof(a->bytes) - 1;
-    while (i > 0 && a->bytes[i] == b->bytes[i])
-        i--;
-    return a->bytes[i] < b->bytes[i];
-}
-
 // share: NULL for a fee.
 static void tally_add(struct credited_work *tally, const struct u256 *work,
                       const struct counted_share *share)
@@ -166,7 +159,7 @@ static void tally_add(struct credited_work *tally, const struct u256 *work,
     tally->work = u256_add(&tally->work, work);
     if (share == NULL)
         return;
-    if (tally->shares == 0 || hash_is_lower(&share->pow, &tally->best))
+    if (tally->shares == 0 || target_hash_is_lower(&share->pow, &tally->best))
         tally->best = share->pow;
     tally->shares++;
     tally->blocks += share->is_block ? 1 : 0;
@@ -257,7 +250,7 @@ static void share_count(struct standings_state *state, const struct counted_link
         add_milestone(state, link, share, MILESTONE_GRAINS, row->all.shares);
     if (share->is_block)
         add_milestone(state, link, share, MILESTONE_BLOCK, row->all.blocks);
-    if (state->records == 0 || hash_is_lower(&share->pow, &state->best)) {
+    if (state->records == 0 || target_hash_is_lower(&share->pow, &state->best)) {
         state->best = share->pow;
         add_milestone(state, link, share, MILESTONE_BEST_SHARE, state->records++);
     }

@@ -3,6 +3,7 @@
 #include <string.h>
 #include "node/base/memory.h"
 #include "node/books/standings/state.h"
+#include "node/coin/pow/target.h"
 
 static uint32_t back(uint32_t number, uint32_t steps)
 {
@@ -40,7 +41,7 @@ static struct credited_work sum(const struct credited_work *ring, size_t count, 
         if (tally->number == 0 || tally->number < first)
             continue;
         all.work = u256_add(&all.work, &tally->work);
-        if (tally->shares > 0 && (all.shares == 0 || hash_is_lower(&tally->best, &all.best)))
+        if (tally->shares > 0 && (all.shares == 0 || target_hash_is_lower(&tally->best, &all.best)))
             all.best = tally->best;
         all.shares += tally->shares;
         all.blocks += tally->blocks;

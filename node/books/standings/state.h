@@ -90,8 +90,6 @@ struct standings_row *state_row(struct standings_state *state, enum standings_su
 void state_add_milestone(struct standings_state *state, const struct milestone *milestone);
 // Counts the link after state->at.
 void state_count(struct standings_state *state, const struct counted_link *link);
-// Compares the hashes as 256-bit little-endian integers.
-bool hash_is_lower(const struct hash256 *a, const struct hash256 *b);
 
 // save.c
 struct state_encoder {

@@ -65,6 +65,14 @@ struct u256 target_work(const struct u256 *target)
     return u256_add(&quotient, &one);
 }
 
+bool target_hash_is_lower(const struct hash256 *a, const struct hash256 *b)
+{
+    size_t i = sizeof(a->bytes) - 1;
+    while (i > 0 && a->bytes[i] == b->bytes[i])
+        i--;
+    return a->bytes[i] < b->bytes[i];
+}
+
 bool target_is_met(const struct hash256 *hash, const struct u256 *target)
 {
     struct u256 value = target_of_hash(hash);

@@ -21,6 +21,8 @@ bool target_is_met(const struct hash256 *hash, const struct u256 *target);
 // The same for a target in compact form. False if the bits do not expand.
 bool target_bits_are_met(const struct hash256 *hash, uint32_t bits);
 struct u256 target_of_hash(const struct hash256 *hash);
+// Compares two hashes as 256-bit little-endian integers.
+bool target_hash_is_lower(const struct hash256 *a, const struct hash256 *b);
 // Converts between Stratum difficulty and target. Difficulty 1 is 00000000FFFF0000... times the
 // algorithm's scale.
 double target_to_difficulty(const struct u256 *target, const struct pow_algorithm *algorithm);
