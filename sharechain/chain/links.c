@@ -113,9 +113,7 @@ void link_set_skip(const struct sharechain *chain, struct link *link)
 // Section 8, window of E: the total credits that end it.
 struct u256 sharechain_window_wanted(const struct sharechain *chain, const struct header_node *tip)
 {
-    struct u256 target;
-    bool is_good = target_expand(header_chain_plain_bits(chain->headers, tip), &target);
-    assert(is_good); // bits of a good header
+    struct u256 target = link_target_of(header_chain_plain_bits(chain->headers, tip));
     struct u256 work = target_work(&target);
     // The window counts the work of levels. k, the blocks per level, is taken at the header that
     // supplies the bits. That header can still be slow when the tip is fast.

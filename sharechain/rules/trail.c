@@ -112,7 +112,6 @@ int64_t trail_base(const struct trail *trail, const struct pool *pool)
 
 bool trail_recent_work(const struct trail *trail, struct level cut, struct u256 *work)
 {
-    struct u256 target;
     *work = u256_from_u64(0);
     if (trail->count == 0)
         return false;
@@ -121,9 +120,7 @@ bool trail_recent_work(const struct trail *trail, struct level cut, struct u256 
     *work = u256_subtract(&trail->links[trail->count - 1].work, &old->work);
     if (height == 0 || !level_is_below(cut, old->tip_level))
         return true;
-    if (target_expand(old->bits, &target)) {
-        struct u256 first = target_work(&target);
-        *work = u256_add(work, &first);
-    }
+    struct u256 first = target_bits_work(old->bits);
+    *work = u256_add(work, &first);
     return false;
 }

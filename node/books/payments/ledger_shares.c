@@ -14,10 +14,7 @@
 
 double ledger_block_work(uint32_t bits)
 {
-    struct u256 target;
-    if (!target_expand(bits, &target))
-        return 0;
-    struct u256 work = target_work(&target);
+    struct u256 work = target_bits_work(bits);
     return u256_to_double(&work);
 }
 

@@ -65,6 +65,12 @@ struct u256 target_work(const struct u256 *target)
     return u256_add(&quotient, &one);
 }
 
+struct u256 target_bits_work(uint32_t bits)
+{
+    struct u256 target;
+    return target_expand(bits, &target) ? target_work(&target) : u256_from_u64(0);
+}
+
 bool target_hash_is_lower(const struct hash256 *a, const struct hash256 *b)
 {
     size_t i = sizeof(a->bytes) - 1;

@@ -16,6 +16,8 @@ uint32_t target_compact(const struct u256 *target);
 bool target_bits_are_canonical(uint32_t bits);
 // floor(2^256 / (target + 1)).
 struct u256 target_work(const struct u256 *target);
+// The same for a target in compact form. 0 if the bits do not expand.
+struct u256 target_bits_work(uint32_t bits);
 // True if the hash, as a 256-bit little-endian integer, is at most the target.
 bool target_is_met(const struct hash256 *hash, const struct u256 *target);
 // The same for a target in compact form. False if the bits do not expand.

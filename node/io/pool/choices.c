@@ -28,9 +28,6 @@ uint32_t pool_easiest_bits(double hashrate, uint32_t link_spacing)
 
 double pool_expected_hashrate(const struct pool *pool)
 {
-    struct u256 target;
-    if (!target_expand(pool->easiest_bits, &target))
-        return 0;
-    struct u256 hashes = target_work(&target);
+    struct u256 hashes = target_bits_work(pool->easiest_bits);
     return u256_to_double(&hashes) / easiest_seconds(pool->link_spacing);
 }

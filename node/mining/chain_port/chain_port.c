@@ -117,7 +117,6 @@ void port_tip(void *context, struct chain_tip *tip)
 {
     const struct chain_port *port = context;
     struct link_view view;
-    struct u256 target;
     uint32_t root = sharechain_root_height(port->chain);
     struct level level = sharechain_coin_level(port->chain);
     sharechain_tip(port->chain, &view);
@@ -129,8 +128,7 @@ void port_tip(void *context, struct chain_tip *tip)
         .is_damaged = sharechain_is_damaged(port->chain),
     };
     sharechain_work_at(port->chain, &view.id, level, &tip->work);
-    if (target_expand(view.link_bits, &target))
-        tip->link_work = target_work(&target);
+    tip->link_work = target_bits_work(view.link_bits);
 }
 
 static void port_work_at(void *context, const struct chain_tip *tip, uint32_t level,
