@@ -226,10 +226,9 @@ void dht_set_endpoint(struct dht *dht, const struct endpoint *endpoint, struct n
     change_own(dht, now);
 }
 
-void dht_set_flag(struct dht *dht, enum record_flag flag, bool is_set, struct now now)
+void dht_set_flag(struct dht *dht, enum record_flag flag, struct now now)
 {
-    dht->own.flags &= (uint8_t)~flag;
-    dht->own.flags |= is_set ? (uint8_t)flag : 0;
+    dht->own.flags |= (uint8_t)flag;
     change_own(dht, now);
 }
 

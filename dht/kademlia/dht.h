@@ -117,8 +117,8 @@ struct mono_time dht_next_deadline(const struct dht *dht);
 // this node to their tables, and its record is published. An endpoint of no family: no longer
 // reachable.
 void dht_set_endpoint(struct dht *dht, const struct endpoint *endpoint, struct now now);
-// Sets or clears RECORD_ENTRY_POINT or RECORD_MINERS in our record.
-void dht_set_flag(struct dht *dht, enum record_flag flag, bool is_set, struct now now);
+// Sets RECORD_ENTRY_POINT or RECORD_MINERS in our record.
+void dht_set_flag(struct dht *dht, enum record_flag flag, struct now now);
 // Adds a credited share of ours to the record as proof of work (record.h).
 void dht_set_work(struct dht *dht, const struct hash256 *share_id,
                   const uint8_t salt[RECORD_SALT_SIZE], struct now now);

@@ -249,16 +249,12 @@ static bool is_given(const struct own_address *own)
 
 // A node in our own home proves nothing about a public address, even if it comes through the
 // router. But all nodes of a crowded pool may share a server, and need each other's addresses.
-static bool is_prover(const struct network *network, const struct ip *from, const struct ip *own)
+static bool is_prover(void *context, const struct ip *from, const struct ip *own)
 {
+    const struct network *network = context;
     bool may_share =
         network->config.is_crowded && !is_given(&network->addresses[own->family == IP_V6]);
     return !ip_is_public(own) || (ip_is_public(from) && (may_share || !is_same_host(from, own)));
-}
-
-static bool can_prove(void *context, const struct ip *from, const struct ip *own)
-{
-    return is_prover(context, from, own);
 }
 
 // Whether the peer has dialled us in a way that shows this address to be reachable.
@@ -365,7 +361,7 @@ static void request_next(struct network *network, struct now now)
 {
     struct own_address *own = network->check.own;
     if (network->check.asked == REQUESTED_MAX ||
-        !dht_request_dial_back(network->dht, subject_of(own), can_prove, now)) {
+        !dht_request_dial_back(network->dht, subject_of(own), is_prover, now)) {
         network->check.own = NULL;
         fail(network, own, now);
         return;

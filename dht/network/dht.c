@@ -130,9 +130,9 @@ void network_make_dht(struct network *network, struct now now)
     network->dht = dht_new(&network->env, &dht, now);
     network->discovery.at = MONO_NEVER;
     if (config->is_entry_point)
-        dht_set_flag(network->dht, RECORD_ENTRY_POINT, true, now);
+        dht_set_flag(network->dht, RECORD_ENTRY_POINT, now);
     if (config->serves_miners)
-        dht_set_flag(network->dht, RECORD_MINERS, true, now);
+        dht_set_flag(network->dht, RECORD_MINERS, now);
     network_fix_configured(network, now);
 }
 
@@ -179,7 +179,7 @@ void network_dht_tick(struct network *network, struct now now)
         // Signs a new record and publishes it under the new topic keys.
         network->publish_at = MONO_NEVER;
         if (network->config.is_entry_point)
-            dht_set_flag(network->dht, RECORD_ENTRY_POINT, true, now);
+            dht_set_flag(network->dht, RECORD_ENTRY_POINT, now);
     }
     struct discovery *discovery = &network->discovery;
     if (discovery->at.ms > now.mono.ms)

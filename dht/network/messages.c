@@ -95,7 +95,7 @@ void network_make_sync(struct network *network)
                                                   .fault = network_fault,
                                                   .phase_changed = on_phase,
                                                   .voters = list_voters}};
-    network->sync = sync_new(&network->env, &config);
+    network->sync = sync_new(&config);
 }
 
 bool network_is_arriving(const struct stream *stream)

@@ -237,7 +237,6 @@ struct sync {
     struct lead lead;
     struct progress progress;
     struct chain_tip own;
-    const struct env *env;
     struct sync_events events;
     size_t slots_used; // slots from here on were never used
     size_t peers_count;

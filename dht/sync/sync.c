@@ -87,10 +87,9 @@ const char *sync_phase_text(enum sync_phase phase)
     return "unknown";
 }
 
-struct sync *sync_new(const struct env *env, const struct sync_config *config)
+struct sync *sync_new(const struct sync_config *config)
 {
     struct sync *sync = memory_new(1, sizeof *sync);
-    sync->env = env;
     sync->chain = config->chain;
     sync->events = config->events;
     sync->deadline = MONO_NEVER;

@@ -60,8 +60,7 @@ struct sync_config {
     struct sync_events events;
 };
 
-// env is borrowed.
-struct sync *sync_new(const struct env *env, const struct sync_config *config);
+struct sync *sync_new(const struct sync_config *config);
 void sync_free(struct sync *sync);
 
 // A connection is open. Its number is never 0 and never reused. False if there are SYNC_PEERS_MAX.

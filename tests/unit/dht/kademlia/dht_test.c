@@ -186,7 +186,7 @@ UNIT_TEST(entry_points_are_found_under_the_topic_of_the_block)
     toynet_fill(toynet, 30);
     for (size_t i = 0; i < 30; i++)
         dht_set_block(toynet->nodes[i].dht, &block);
-    dht_set_flag(toynet->nodes[7].dht, RECORD_ENTRY_POINT, true, toynet->now);
+    dht_set_flag(toynet->nodes[7].dht, RECORD_ENTRY_POINT, toynet->now);
     toynet_run(toynet, 60000);
     for (unsigned i = 0; i < DHT_TOPIC_KEYS; i++) {
         struct toynet_node *node = &toynet->nodes[20 + i];

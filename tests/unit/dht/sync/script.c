@@ -273,7 +273,7 @@ int script_set_up(void **state)
     }
     buffer_init(&script->items, SIZE_MAX);
     const struct sync_events events = {script, on_send, on_fault, on_phase, list_voters};
-    script->sync = sync_new(&script->env, &(struct sync_config){&script->chain, events});
+    script->sync = sync_new(&(struct sync_config){&script->chain, events});
     script_set_own(script, 0);
     for (uint32_t number = 1; number <= SCRIPT_PEERS; number++)
         assert_true(sync_peer_opened(script->sync, number, script->now));

@@ -135,7 +135,7 @@ void toynet_add_sync(struct sync_toynet *toynet, size_t number)
                    .phase_changed = on_phase,
                    .voters = list_voters},
     };
-    node->sync = sync_new(&node->toy.env, &config);
+    node->sync = sync_new(&config);
     assert(node->sync != NULL);
 }
 

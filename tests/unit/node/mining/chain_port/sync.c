@@ -111,7 +111,7 @@ void port_sync_begin(struct port_sync *sync)
     state->table.add_share = add_share;
     state->table.proof_accept = accept_proof;
     const struct sync_config config = {&state->table, {state, on_send, on_fault, on_phase, NULL}};
-    state->engine = sync_new(&sync->to->env, &config);
+    state->engine = sync_new(&config);
     assert_non_null(state->engine);
     open_peer(state, sync->from, sync->source);
     if (sync->second != NULL)
