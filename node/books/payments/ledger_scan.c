@@ -42,7 +42,8 @@ static int64_t height_before_tip(const struct ledger *ledger, const struct coin_
                                seconds / spacing_s(ledger, book->coin));
 }
 
-int64_t ledger_lowest_height(const struct ledger *ledger, enum coin coin)
+// No block of the pool is at this height or below.
+static int64_t ledger_lowest_height(const struct ledger *ledger, enum coin coin)
 {
     return coin == COIN_AUX ? 0 : (int64_t)sharechain_pool(ledger->chain)->anchor_height;
 }

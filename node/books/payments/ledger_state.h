@@ -232,8 +232,6 @@ bool ledger_follow_suspects(struct ledger *ledger);
 void ledger_follow_headers(struct ledger *ledger);
 
 // ledger_scan.c
-// No block of the pool is at this height or below.
-int64_t ledger_lowest_height(const struct ledger *ledger, enum coin coin);
 // Called for each new block, so that a scan that begins later goes back far enough.
 void ledger_scan_expect(struct ledger *ledger, struct coin_book *book);
 // Chooses the next block to read, at each new tip.

@@ -23,7 +23,8 @@ static bool follows_own_rules(const struct sharechain *chain, const struct heade
            (!lent->has_witness || chain_has_segwit(pool->chain));
 }
 
-bool borrower_check_is_old(const struct sharechain *chain, const struct hash256 *prev)
+// True if this header is known, and too far behind the best one to mine on.
+static bool borrower_check_is_old(const struct sharechain *chain, const struct hash256 *prev)
 {
     const struct header_chain *headers = sharechain_headers(chain);
     const struct header_node *node = header_chain_find(headers, prev);

@@ -26,8 +26,6 @@ struct borrower_evidence {
     struct now now;
 };
 
-// True if this header is known, and too far behind the best one to mine on.
-bool borrower_check_is_old(const struct sharechain *chain, const struct hash256 *prev);
 // True if this auxiliary tip has lasted too long. On a test chain such pauses are normal.
 bool borrower_check_is_stalled(const struct borrower_evidence *evidence,
                                const struct hash256 *prev);
