@@ -16,11 +16,6 @@
 #define OTLP_PORT ":4318"
 #define OTLP_PATH "/v1/traces"
 
-bool config_parse_count(const char *text, uint64_t max, uint64_t *value)
-{
-    return decimal_decode(text, strlen(text), max, value);
-}
-
 static bool is_ip(const char *text, size_t size)
 {
     struct ip ip;
@@ -67,7 +62,7 @@ bool config_check_address(const char *value, struct error *wrong)
     uint64_t port;
     if (colon == NULL || colon == value)
         return error_set(wrong, "is not an address with a port");
-    if (!config_parse_count(colon + 1, 65535, &port))
+    if (!decimal_decode(colon + 1, strlen(colon + 1), 65535, &port))
         return error_set(wrong, "has no valid port (0 to 65535)");
     return is_ip(value, (size_t)(colon - value)) ||
            error_set(wrong, "has no valid IP address before the port");

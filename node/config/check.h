@@ -13,8 +13,6 @@
 bool config_address_is_home(const char *address);
 // Removes scheme, port, path and a trailing dot from a host name, as copied from a browser.
 void config_reduce_to_host(char text[CONFIG_TEXT_SIZE]);
-// Decimal digits only; false for anything else, or above max.
-bool config_parse_count(const char *text, uint64_t max, uint64_t *value);
 
 // Completes a port without an IP address: "8080" and ":8080" become "0.0.0.0:8080".
 void config_complete_address(char address[CONFIG_TEXT_SIZE]);

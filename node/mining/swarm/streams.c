@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include "node/base/collections/map.h"
+#include "node/base/encoding/decimal.h"
 #include "node/base/memory.h"
 #include "node/io/net/proxy.h"
 #include "node/mining/stopwatch.h"
@@ -32,7 +33,8 @@ bool swarm_parse_endpoint(const char *text, uint16_t default_port, struct endpoi
     const char *end = bracket != NULL ? bracket + 1 : text + strcspn(text, ":");
     *endpoint = (struct endpoint){.port = 0};
     if (!ip_parse_host(text, (size_t)(end - text), &ip) ||
-        (*end != '\0' && (*end != ':' || !config_parse_count(end + 1, UINT16_MAX, &port))))
+        (*end != '\0' &&
+         (*end != ':' || !decimal_decode(end + 1, strlen(end + 1), UINT16_MAX, &port))))
         return false;
     *endpoint = (struct endpoint){ip, (uint16_t)port};
     return true;
