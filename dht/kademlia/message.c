@@ -8,21 +8,6 @@
 #define NODE_IPV4_SIZE 46
 #define NODE_IPV6_SIZE 58
 
-static void write_endpoint(const struct endpoint *endpoint, struct buffer *out)
-{
-    switch (endpoint->address.family) {
-    case IP_NONE:
-        return;
-    case IP_V4:
-        write_bytes(out, endpoint->address.bytes, 4);
-        break;
-    case IP_V6:
-        write_bytes(out, endpoint->address.bytes, 16);
-        break;
-    }
-    write_u16(out, endpoint->port);
-}
-
 void dht_request_encode(const struct dht_request *request, struct buffer *out)
 {
     msgpack_packer packer;
@@ -48,7 +33,7 @@ static void pack_nodes(msgpack_packer *packer, const struct dht_answer *answer,
             continue;
         write_u64_be(&nodes, hint->id_start.value);
         write_bytes(&nodes, hint->key.bytes, sizeof hint->key.bytes);
-        write_endpoint(&hint->endpoint, &nodes);
+        endpoint_write(&hint->endpoint, &nodes);
     }
     assert(!nodes.failed);
     envelope_pack_bytes(packer, nodes.data, nodes.size);
@@ -60,7 +45,7 @@ static void encode_answer(const struct dht_answer *answer, struct buffer *out)
     uint8_t bytes[18];
     struct buffer requester;
     buffer_init_fixed(&requester, bytes, sizeof bytes);
-    write_endpoint(&answer->requester, &requester);
+    endpoint_write(&answer->requester, &requester);
     msgpack_packer_init(&packer, out, envelope_append);
     msgpack_pack_array(&packer, 7);
     msgpack_pack_unsigned_int(&packer, answer->status);
@@ -153,21 +138,6 @@ bool dht_request_decode(const void *data, size_t size, struct dht_request *reque
     return envelope_read_bytes(&reader, &request->value.data, &request->value.size);
 }
 
-static struct endpoint read_endpoint(struct reader *reader, enum ip_family family)
-{
-    uint8_t bytes[16];
-    struct endpoint endpoint;
-    if (family == IP_V4) {
-        read_bytes(reader, bytes, 4);
-        endpoint.address = ip_v4(bytes);
-    } else {
-        read_bytes(reader, bytes, 16);
-        endpoint.address = ip_v6(bytes);
-    }
-    endpoint.port = read_u16(reader);
-    return endpoint;
-}
-
 static bool read_nodes(struct reader *message, enum ip_family family, struct dht_answer *answer)
 {
     size_t node_size = family == IP_V4 ? NODE_IPV4_SIZE : NODE_IPV6_SIZE;
@@ -180,7 +150,7 @@ static bool read_nodes(struct reader *message, enum ip_family family, struct dht
         struct hint *hint = &answer->nodes[answer->nodes_count];
         hint->id_start.value = read_u64_be(&reader);
         read_bytes(&reader, hint->key.bytes, sizeof hint->key.bytes);
-        hint->endpoint = read_endpoint(&reader, family);
+        hint->endpoint = endpoint_read(&reader, family);
         // An IPv4-mapped address does not belong to the IPv6 list.
         answer->nodes_count += hint->endpoint.port != 0 && hint->endpoint.address.family == family;
     }
@@ -195,7 +165,7 @@ static bool read_requester(struct reader *message, struct endpoint *requester)
         return false;
     struct reader reader = reader_init(bytes.data, bytes.size);
     if (bytes.size != 0)
-        *requester = read_endpoint(&reader, bytes.size == 6 ? IP_V4 : IP_V6);
+        *requester = endpoint_read(&reader, bytes.size == 6 ? IP_V4 : IP_V6);
     return true;
 }
 

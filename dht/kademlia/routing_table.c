@@ -505,8 +505,7 @@ static void encode_contact(const struct contact *contact, struct buffer *out)
     write_bytes(out, contact->id.hash.bytes, sizeof contact->id.hash.bytes);
     write_bytes(out, contact->key.bytes, sizeof contact->key.bytes);
     write_u8(out, is_ipv4 ? 4 : 6);
-    write_bytes(out, contact->endpoint.address.bytes, is_ipv4 ? 4 : 16);
-    write_u16(out, contact->endpoint.port);
+    endpoint_write(&contact->endpoint, out);
 }
 
 // Writes the k-th node of every bucket. Returns the number written.
@@ -540,15 +539,12 @@ void routing_table_encode(const struct routing_table *table, struct buffer *out)
 
 static bool decode_contact(struct reader *reader, struct contact *contact)
 {
-    uint8_t bytes[16] = {0};
     read_bytes(reader, contact->id.hash.bytes, sizeof contact->id.hash.bytes);
     read_bytes(reader, contact->key.bytes, sizeof contact->key.bytes);
     uint8_t family = read_u8(reader);
     if (family != 4 && family != 6)
         return false;
-    read_bytes(reader, bytes, family == 4 ? 4 : 16);
-    contact->endpoint.address = family == 4 ? ip_v4(bytes) : ip_v6(bytes);
-    contact->endpoint.port = read_u16(reader);
+    contact->endpoint = endpoint_read(reader, family == 4 ? IP_V4 : IP_V6);
     return !reader->failed && contact->endpoint.port != 0;
 }
 

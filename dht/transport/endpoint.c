@@ -47,3 +47,18 @@ void endpoint_to_text(const struct endpoint *endpoint, char out[ENDPOINT_TEXT_SI
     else
         ip_port_to_text(&endpoint->address, endpoint->port, out);
 }
+
+void endpoint_write(const struct endpoint *endpoint, struct buffer *out)
+{
+    if (endpoint->address.family == IP_NONE)
+        return;
+    write_bytes(out, endpoint->address.bytes, endpoint->address.family == IP_V4 ? 4 : 16);
+    write_u16(out, endpoint->port);
+}
+
+struct endpoint endpoint_read(struct reader *reader, enum ip_family family)
+{
+    uint8_t bytes[16] = {0};
+    read_bytes(reader, bytes, family == IP_V4 ? 4 : 16);
+    return (struct endpoint){family == IP_V4 ? ip_v4(bytes) : ip_v6(bytes), read_u16(reader)};
+}

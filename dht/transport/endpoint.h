@@ -7,6 +7,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 #include "node/base/addresses/ip.h"
+#include "node/base/bytes.h"
 
 struct endpoint {
     struct ip address;
@@ -35,6 +36,11 @@ struct address_group address_group_host(const struct ip *address);
 // The group that a vote counts for: the wide one, as an attacker has many addresses but few
 // networks. In a crowded pool, whose nodes may share an address, each endpoint has a vote.
 struct address_group address_group_voter(const struct endpoint *endpoint, bool is_crowded);
+
+// The address (4 or 16 bytes), then the port as u16. Writes nothing for IP_NONE.
+void endpoint_write(const struct endpoint *endpoint, struct buffer *out);
+// An IPv4-mapped address becomes IP_V4.
+struct endpoint endpoint_read(struct reader *reader, enum ip_family family);
 
 #define ENDPOINT_TEXT_SIZE IP_PORT_TEXT_SIZE
 // "192.0.2.1:8400", "[2001:db8::1]:8400" as in RFC 5952, or "-" for no address.

@@ -55,14 +55,10 @@ static void write_signed_part(const struct node_record *record, struct buffer *o
     write_bytes(out, record->transport_key.bytes, sizeof record->transport_key.bytes);
     write_bytes(out, record->dht_key.bytes, sizeof record->dht_key.bytes);
     write_u8(out, record->flags);
-    if (record->flags & RECORD_HAS_IPV4) {
-        write_bytes(out, record->ipv4.address.bytes, 4);
-        write_u16(out, record->ipv4.port);
-    }
-    if (record->flags & RECORD_HAS_IPV6) {
-        write_bytes(out, record->ipv6.address.bytes, 16);
-        write_u16(out, record->ipv6.port);
-    }
+    if (record->flags & RECORD_HAS_IPV4)
+        endpoint_write(&record->ipv4, out);
+    if (record->flags & RECORD_HAS_IPV6)
+        endpoint_write(&record->ipv6, out);
     if (record->flags & RECORD_HAS_WORK) {
         write_bytes(out, record->work_share.bytes, sizeof record->work_share.bytes);
         write_bytes(out, record->work_salt, sizeof record->work_salt);
@@ -89,16 +85,13 @@ void record_encode(const struct node_record *record, struct buffer *out)
 // False if the flagged fields are not as the format requires.
 static bool read_endpoints(struct reader *reader, struct node_record *record)
 {
-    uint8_t bytes[16];
     bool is_right = true;
     if (record->flags & RECORD_HAS_IPV4) {
-        read_bytes(reader, bytes, 4);
-        record->ipv4 = (struct endpoint){ip_v4(bytes), read_u16(reader)};
+        record->ipv4 = endpoint_read(reader, IP_V4);
         is_right = record->ipv4.port != 0;
     }
     if (record->flags & RECORD_HAS_IPV6) {
-        read_bytes(reader, bytes, 16);
-        record->ipv6 = (struct endpoint){ip_v6(bytes), read_u16(reader)};
+        record->ipv6 = endpoint_read(reader, IP_V6);
         is_right = is_right && record->ipv6.port != 0 && record->ipv6.address.family == IP_V6;
     }
     return is_right;
