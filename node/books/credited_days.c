@@ -24,11 +24,6 @@ struct credited_days {
     bool may_have_old;
 };
 
-static struct bytes_view view_of(const struct day_key *key)
-{
-    return (struct bytes_view){key->bytes, key->size};
-}
-
 static void day_fields(struct codec *codec, struct standings_day *credited)
 {
     codec_double(codec, "work", &credited->work);
@@ -71,7 +66,7 @@ static void copy_address(const struct credited_days *days, const struct script *
         buffer_init_fixed(&value, bytes, sizeof(bytes));
         struct codec codec = codec_writer(CODEC_PACKED, &value);
         day_fields(&codec, &credited);
-        record_put(days->store, RECORD_CREDITED_DAY, view_of(&key),
+        record_put(days->store, RECORD_CREDITED_DAY, day_key_view(&key),
                    (struct bytes_view){value.data, value.size});
     }
 }
@@ -105,7 +100,7 @@ static void remove_old(struct credited_days *days)
     days->may_have_old =
         record_each(days->store, &walk) == FOUND_LATER || expired.count == STEP_MAX;
     for (size_t i = 0; i < expired.count; i++)
-        record_remove(days->store, RECORD_CREDITED_DAY, view_of(&expired.items[i]));
+        record_remove(days->store, RECORD_CREDITED_DAY, day_key_view(&expired.items[i]));
 }
 
 void credited_days_follow(struct credited_days *days, struct now now)
@@ -133,7 +128,7 @@ enum found credited_days_read(const struct credited_days *days, const struct scr
     const struct day_key key = work_key_encode(payout, day);
     struct buffer value;
     buffer_init(&value, VALUE_SIZE_MAX);
-    enum found found = record_get(days->store, RECORD_CREDITED_DAY, view_of(&key), &value);
+    enum found found = record_get(days->store, RECORD_CREDITED_DAY, day_key_view(&key), &value);
     if (found == FOUND_YES) {
         struct codec codec = codec_reader(CODEC_PACKED, value.data, value.size);
         day_fields(&codec, credited);

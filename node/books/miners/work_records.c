@@ -46,11 +46,6 @@ static bool copy_key(struct bytes_view stored, struct day_key *key)
     return true;
 }
 
-static struct bytes_view view_of(const struct day_key *key)
-{
-    return (struct bytes_view){key->bytes, key->size};
-}
-
 static struct hash256 hash_of(const struct day_key *key)
 {
     struct hash256 hash;
@@ -91,7 +86,7 @@ bool work_records_read_mark(const struct work_records *records, const struct wor
                             uint64_t *mark)
 {
     struct day_key key = work_key_encode(&day->payout, day->day);
-    return read_mark(records, view_of(&key), mark);
+    return read_mark(records, day_key_view(&key), mark);
 }
 
 static bool load_remainder(void *context, struct bytes_view stored, struct bytes_view value)
@@ -156,7 +151,7 @@ static MUST_USE enum found read_record(struct work_records *records, const struc
         drop_copy(records);
         buffer_init(&records->copy, VALUE_SIZE_MAX);
         records->copied = *key;
-        found = record_get(records->store, RECORD_WORK_DAY, view_of(key), &records->copy);
+        found = record_get(records->store, RECORD_WORK_DAY, day_key_view(key), &records->copy);
     }
     list->count = 0;
     if (found == FOUND_YES)
@@ -203,10 +198,10 @@ static size_t put_day(struct work_records *records, const struct work_remainder 
     if (is_copied(records, &remainder->key))
         drop_copy(records);
     if (!value.failed)
-        record_put(records->store, RECORD_WORK_DAY, view_of(&remainder->key),
+        record_put(records->store, RECORD_WORK_DAY, day_key_view(&remainder->key),
                    (struct bytes_view){value.data, value.size});
     if (remainder->is_stored)
-        record_remove(records->store, RECORD_WORK_REMAINDER, view_of(&remainder->key));
+        record_remove(records->store, RECORD_WORK_REMAINDER, day_key_view(&remainder->key));
     buffer_clear(&value);
     return size;
 }
@@ -223,7 +218,7 @@ bool work_records_settle(struct work_records *records)
         const struct work_remainder *remainder = item;
         struct buffer day;
         buffer_init(&day, VALUE_SIZE_MAX);
-        if (record_get(records->store, RECORD_WORK_DAY, view_of(&remainder->key), &day) ==
+        if (record_get(records->store, RECORD_WORK_DAY, day_key_view(&remainder->key), &day) ==
             FOUND_LATER) {
             is_read = false;
         } else {
@@ -246,7 +241,7 @@ void work_records_each_remainder(const struct work_records *records, record_visi
     struct hash256 hash;
     void *remainder;
     for (size_t cursor = 0; map_next(records->remainders, &cursor, &hash, &remainder);)
-        visitor(context, view_of(&((struct work_remainder *)remainder)->key), RECORD_NO_KEY);
+        visitor(context, day_key_view(&((struct work_remainder *)remainder)->key), RECORD_NO_KEY);
 }
 
 struct old_keys {
@@ -279,7 +274,7 @@ void work_records_remove_before(struct work_records *records, int64_t day)
     if (record_each(records->store, &walk) == FOUND_NO)
         return;
     for (size_t i = 0; i < old.count; i++)
-        record_remove(records->store, RECORD_WORK_DAY, view_of(&old.keys[i]));
+        record_remove(records->store, RECORD_WORK_DAY, day_key_view(&old.keys[i]));
 }
 
 static bool is_before(const struct work_key *a, const struct work_key *b)

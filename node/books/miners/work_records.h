@@ -37,6 +37,11 @@ struct day_key {
 };
 struct day_key work_key_encode(const struct script *payout, int64_t day);
 
+static inline struct bytes_view day_key_view(const struct day_key *key)
+{
+    return (struct bytes_view){key->bytes, key->size};
+}
+
 // The store is borrowed. NULL if it cannot be read.
 struct work_records *work_records_new(const struct env *env, struct store *store);
 void work_records_free(struct work_records *records);

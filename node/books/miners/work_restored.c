@@ -4,11 +4,6 @@
 // More than one is copied, because a wrong clock may have dated some work ahead.
 #define COPIED_DAYS 3
 
-static struct bytes_view view_of(const struct day_key *key)
-{
-    return (struct bytes_view){key->bytes, key->size};
-}
-
 enum found work_restored_find(struct store *store, struct work_restore *restore)
 {
     uint8_t bytes[sizeof(uint64_t) + sizeof(uint32_t)];
@@ -27,7 +22,7 @@ enum found work_restored_read(struct store *store, const struct work_key *key,
     const struct day_key stored = work_key_encode(&key->payout, key->day);
     struct buffer value;
     buffer_init(&value, SIZE_MAX);
-    enum found found = record_get(store, RECORD_WORK_RESTORED, view_of(&stored), &value);
+    enum found found = record_get(store, RECORD_WORK_RESTORED, day_key_view(&stored), &value);
     work_list_decode_part(list, (struct bytes_view){value.data, value.size}, part);
     buffer_clear(&value);
     return found;
@@ -51,7 +46,7 @@ static bool remove_copy(struct store *store)
     enum found found;
     while ((found = work_restored_next(store, &key)) == FOUND_YES) {
         const struct day_key stored = work_key_encode(&key.payout, key.day);
-        record_remove(store, RECORD_WORK_RESTORED, view_of(&stored));
+        record_remove(store, RECORD_WORK_RESTORED, day_key_view(&stored));
     }
     return found == FOUND_NO;
 }
@@ -82,7 +77,7 @@ static bool copy_days(struct store *store, struct work_days *days, int64_t first
         const struct day_key stored = work_key_encode(&key.payout, key.day);
         buffer_reset(&value);
         work_list_encode(&list, (struct bytes_view){NULL, 0}, 0, &value);
-        record_put(store, RECORD_WORK_RESTORED, view_of(&stored),
+        record_put(store, RECORD_WORK_RESTORED, day_key_view(&stored),
                    (struct bytes_view){value.data, value.size});
     }
     buffer_clear(&value);
