@@ -6,6 +6,7 @@
 #include "node/base/memory.h"
 #include "node/mining/chain_port/state.h"
 #include "node/coin/pow/target.h"
+#include "sharechain/rules/retarget.h"
 
 #define TIDY_MS 5 // between two steps of sharechain_tidy
 // Reads that returned FOUND_LATER are repeated when the disk answers, and at least this often.
@@ -18,14 +19,11 @@
 // than any that this node has seen.
 static struct u256 easiest_id(const struct pool *pool)
 {
-    bool overflowed = false;
-    struct u256 easiest;
-    struct u256 one = u256_from_u64(1);
-    struct u256 most = u256_shift_left(&one, 255);
-    bool expands = target_expand(pool->easiest_bits, &easiest);
+    struct u256 link, grain;
+    bool expands = target_expand(pool->easiest_bits, &link);
     assert(expands); // pool_finish has checked it
-    easiest = u256_multiply_u64(&easiest, pool->grains_per_link, &overflowed);
-    return overflowed || u256_compare(&easiest, &most) > 0 ? most : easiest;
+    (void)retarget_grain_target(pool, &link, 0, &grain);
+    return grain;
 }
 
 static struct chain_port *port_new(const struct env *env, const struct pool *pool,
