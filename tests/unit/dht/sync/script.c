@@ -255,8 +255,7 @@ static struct network_chain table_of(struct script *script)
 int script_set_up(void **state)
 {
     struct script *script = test_malloc(sizeof *script);
-    *script = (struct script){.seeded = {1},
-                              .chain = table_of(script),
+    *script = (struct script){.chain = table_of(script),
                               .now = {.mono = {1000000}},
                               .proof = {script, 0},
                               .verdict = VERDICT_VALID,
@@ -265,7 +264,6 @@ int script_set_up(void **state)
                               .has_body = FOUND_NO,
                               .plan = {.height = 1},
                               .lacking_first = 200};
-    script->env = seeded_env(&script->seeded);
     for (uint32_t n = 0; n < SCRIPT_IDS; n++) {
         uint8_t bytes[SHARE_SIZE];
         make_share(n, bytes);
@@ -291,7 +289,6 @@ int script_tear_down(void **state)
     struct script *script = *state;
     sync_free(script->sync);
     buffer_clear(&script->items);
-    seeded_env_clear(&script->env);
     test_free(script);
     return 0;
 }

@@ -5,7 +5,6 @@
 #define SHOAL_TESTS_UNIT_DHT_SYNC_SCRIPT_H
 
 #include "dht/sync/batch.h"
-#include "tests/support/seeded.h"
 #include "tests/support/unit.h"
 
 #define SCRIPT_PEERS     3   // inbound peers, numbered from 1
@@ -19,8 +18,6 @@ struct chain_proof {
 };
 
 struct script {
-    struct seeded seeded;
-    struct env env;
     struct network_chain chain;
     struct sync *sync;
     struct now now;
