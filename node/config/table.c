@@ -458,11 +458,6 @@ static void *field_of(const struct config_row *row, struct config *config)
     return (uint8_t *)config + row->offset;
 }
 
-static bool fail(struct error *wrong, const char *text)
-{
-    return error_set(wrong, "%s", text);
-}
-
 static bool set_text(char *field, size_t size, const char *value, struct error *wrong)
 {
     size_t value_size = strlen(value);
@@ -486,11 +481,11 @@ static bool set_path(char *field, size_t size, const char *value, struct error *
         return set_text(field, size, value, wrong);
     const char *home = getenv("HOME");
     if (home == NULL || home[0] == '\0')
-        return fail(wrong, "begins with ~/, but HOME is not set");
+        return error_set(wrong, "begins with ~/, but HOME is not set");
     char path[2 * CONFIG_TEXT_SIZE];
     int path_size = snprintf(path, sizeof(path), "%s%s", home, value + 1);
     if (path_size < 0 || (size_t)path_size >= sizeof(path))
-        return fail(wrong, "is too long");
+        return error_set(wrong, "is too long");
     return set_text(field, size, path, wrong);
 }
 
@@ -519,7 +514,7 @@ static bool set_count(const struct config_row *row, const char *value, uint32_t 
     if (row->is_percent && text.size > 0 && value[text.size - 1] == '%')
         text.size--;
     if (!typed_number_read_count(text, &count))
-        return fail(wrong, "is not a whole number");
+        return error_set(wrong, "is not a whole number");
     if (count < row->min || count > row->max)
         return false;
     *field = (uint32_t)count;
@@ -549,7 +544,7 @@ static bool set_number(const struct config_row *row, const char *value, double *
     char digits[TYPED_NUMBER_SIZE];
     enum typed_number result = read_number(row, value, digits);
     if (result == TYPED_NUMBER_INVALID)
-        return fail(wrong, value[0] == '-' ? "is negative" : "is not a number");
+        return error_set(wrong, value[0] == '-' ? "is negative" : "is not a number");
     if (typed_number_is_unclear(result))
         return typed_number_refuse(digits, wrong);
     double number = strtod(digits, NULL);
@@ -578,7 +573,7 @@ static bool set_mask(const char *value, uint32_t *field, struct error *wrong)
     struct reader reader = reader_init(bytes, sizeof(bytes));
     *field = read_u32_be(&reader);
     return (*field & ~VERSION_BITS_FREE) == 0 ||
-           fail(wrong, "sets bits outside 1fffffe0, which miners may not roll");
+           error_set(wrong, "sets bits outside 1fffffe0, which miners may not roll");
 }
 
 static bool set_switch(const char *value, bool *field)

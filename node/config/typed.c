@@ -10,11 +10,6 @@
 
 #define TOO_MANY_SEEDS "Enter eight seeds at most."
 
-static bool fail(struct error *problem, const char *text)
-{
-    return error_set(problem, "%s", text);
-}
-
 // Such a character would end the value in the configuration file, or begin another URL.
 static bool has_separator(const char *url)
 {
@@ -36,12 +31,13 @@ bool typed_daemon_url(char url[CONFIG_TEXT_SIZE], const char *user, const char *
     // A URL has = only behind its scheme or its user, so a line such as rpcconnect=HOST is not a
     // URL.
     if (url[strcspn(url, "=:/")] == '=' && daemon_setting_advice(url) != NULL)
-        return fail(problem,
-                    "This is a line of the full node's own configuration. Write the URL as "
-                    "http://192.168.1.20:8332, with the values of rpcconnect and rpcport.");
+        return error_set(problem,
+                         "This is a line of the full node's own configuration. Write the URL as "
+                         "http://192.168.1.20:8332, with the values of rpcconnect and rpcport.");
     if (has_separator(url))
-        return fail(problem, "The URL has a line break, a space, a comma or a quote. Write it as "
-                             "http://192.168.1.20:8332, and the password in its own field.");
+        return error_set(problem,
+                         "The URL has a line break, a space, a comma or a quote. Write it as "
+                         "http://192.168.1.20:8332, and the password in its own field.");
     if (!config_read_daemon(url, &wrong))
         return error_set(problem, "The URL %s. Write it as http://192.168.1.20:8332.", wrong.text);
     if ((user[0] == '\0' && password[0] == '\0') || url_split(url).has_login)
@@ -55,7 +51,7 @@ bool typed_daemon_url(char url[CONFIG_TEXT_SIZE], const char *user, const char *
     hex_percent_write(&whole, password);
     write_format(&whole, "@%s", host);
     write_u8(&whole, '\0');
-    return !whole.failed || fail(problem, "The URL is too long.");
+    return !whole.failed || error_set(problem, "The URL is too long.");
 }
 
 bool typed_next_word(const char **remainder, char word[CONFIG_TEXT_SIZE])
@@ -75,13 +71,13 @@ bool typed_seeds(const char *text, struct config_list *seeds, struct error *prob
     if (config_read_seeds(text, seeds, &wrong))
         return true;
     if (seeds->count == CONFIG_LIST_MAX)
-        return fail(problem, TOO_MANY_SEEDS);
+        return error_set(problem, TOO_MANY_SEEDS);
     memset(seeds, 0, sizeof(*seeds));
     while (typed_next_word(&text, word)) {
         if (strchr(word, mark) == NULL || !config_read_seed(word, &wrong))
             continue;
         if (seeds->count == CONFIG_LIST_MAX)
-            return fail(problem, TOO_MANY_SEEDS);
+            return error_set(problem, TOO_MANY_SEEDS);
         snprintf(seeds->items[seeds->count++], CONFIG_TEXT_SIZE, "%s", word);
     }
     return seeds->count > 0 ||
@@ -112,7 +108,7 @@ static bool add_port(char pool[CONFIG_TEXT_SIZE], const char *digits, struct err
                          pool, digits);
     if (snprintf(whole, sizeof(whole), "%.*s:%s%s", (int)(colon - pool), pool, digits, end) >=
         (int)sizeof(whole))
-        return fail(problem, "The address is too long.");
+        return error_set(problem, "The address is too long.");
     memcpy(pool, whole, strlen(whole) + 1);
     return true;
 }
@@ -139,7 +135,7 @@ static bool add_pool_word(struct config_list *pools, const char *word, struct er
         }
     }
     if (pools->count == CONFIG_LIST_MAX)
-        return fail(problem, "Enter eight at most.");
+        return error_set(problem, "Enter eight at most.");
     memcpy(pools->items[pools->count++], word, strlen(word) + 1);
     return true;
 }
@@ -150,7 +146,7 @@ bool typed_pools(const char *text, const char *port, struct config_list *pools,
     char word[CONFIG_TEXT_SIZE];
     memset(pools, 0, sizeof(*pools));
     if (port[0] != '\0' && port_digits(port) == NULL)
-        return fail(problem, "The port must be a number, such as 3333.");
+        return error_set(problem, "The port must be a number, such as 3333.");
     while (typed_next_word(&text, word)) {
         if (!add_pool_word(pools, word, problem))
             return false;
