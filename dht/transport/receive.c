@@ -9,15 +9,9 @@
 // least_ms adapts to a slower network path over about this many round trips.
 #define LEAST_MEMORY 64
 
-// Unread input of one call of transport_receive.
-struct input {
-    const uint8_t *data;
-    size_t size;
-};
-
 // Returns the next `size` bytes in one piece without consuming them: directly from the input if
 // complete, else collected in transport->in. NULL if there are fewer, which are then stored.
-static const uint8_t *gather(struct transport *transport, struct input *input, size_t size)
+static const uint8_t *gather(struct transport *transport, struct bytes_view *input, size_t size)
 {
     if (transport->in.size == 0 && input->size >= size)
         return input->data;
@@ -31,7 +25,7 @@ static const uint8_t *gather(struct transport *transport, struct input *input, s
     return transport->in.size >= size ? transport->in.data : NULL;
 }
 
-static void use_up(struct transport *transport, struct input *input, size_t size)
+static void use_up(struct transport *transport, struct bytes_view *input, size_t size)
 {
     if (transport->in.size > 0) {
         assert(transport->in.size == size);
@@ -96,7 +90,7 @@ static bool check_initiator(struct transport *transport, const uint8_t payload[R
 }
 
 // False if the input has no complete message.
-static bool receive_handshake(struct transport *transport, struct input *input, struct now now)
+static bool receive_handshake(struct transport *transport, struct bytes_view *input, struct now now)
 {
     static const size_t sizes[NOISE_MESSAGES] = {TRANSPORT_HANDSHAKE_1, TRANSPORT_HANDSHAKE_2,
                                                  TRANSPORT_HANDSHAKE_3};
@@ -229,7 +223,7 @@ static void handle_frame(struct transport *transport, const uint8_t *plain, size
 }
 
 // False if the input has no complete frame.
-static bool receive_frame(struct transport *transport, struct input *input, struct now now)
+static bool receive_frame(struct transport *transport, struct bytes_view *input, struct now now)
 {
     uint8_t room[FRAME_SIZE_MAX];
     if (frame_cipher_is_used_up(&transport->receiver)) {
@@ -260,7 +254,7 @@ static bool receive_frame(struct transport *transport, struct input *input, stru
 
 void transport_receive(struct transport *transport, const void *data, size_t size, struct now now)
 {
-    struct input input = {data, size};
+    struct bytes_view input = {data, size}; // the unread part
     bool goes_on = !transport_is_closed(transport) && size > 0;
     assert(!transport->is_receiving);
     transport->is_receiving = true;
