@@ -163,7 +163,8 @@ static void on_timer(uv_timer_t *handle)
     struct net_timer *timer = handle->data;
     struct net_loop *loop = timer->loop;
     loop->is_firing = true;
-    timer->fired(timer->context, net_loop_now(loop)); // may free the timer
+    if (timer->fired != NULL)
+        timer->fired(timer->context, net_loop_now(loop)); // may free the timer
     loop->is_firing = false;
 }
 

@@ -42,7 +42,7 @@ uint64_t net_loop_idle_ns(const struct net_loop *loop);
 typedef void net_turn_ended(void *context, struct now now);
 void net_loop_each_turn(struct net_loop *loop, net_turn_ended *turn_ended, void *context);
 
-// A one-shot timer.
+// A one-shot timer. If `fired` is NULL, it only causes a turn of the loop.
 struct net_timer;
 typedef void net_timer_fired(void *context, struct now now);
 struct net_timer *net_timer_new(struct net_loop *loop, net_timer_fired *fired, void *context);

@@ -229,13 +229,6 @@ static void on_checked(void *context, struct ledger_block *block, enum block_sta
         offer_again(blocks, block, OFFER_DUE_MISSING);
 }
 
-// The timer only causes a turn of the loop.
-static void on_timer(void *context, struct now now)
-{
-    (void)context;
-    (void)now;
-}
-
 void blocks_open(struct node_blocks *blocks)
 {
     blocks->reader = (struct chain_reader){.core = blocks->core,
@@ -246,7 +239,7 @@ void blocks_open(struct node_blocks *blocks)
                                            .context = blocks};
     chain_reader_open(&blocks->reader);
     blocks->handed.daemons = blocks->daemons;
-    blocks->timer = net_timer_new(blocks->core->loop, on_timer, NULL);
+    blocks->timer = net_timer_new(blocks->core->loop, NULL, NULL);
 }
 
 void blocks_close(struct node_blocks *blocks)

@@ -17,16 +17,10 @@
 #define REFUSED_FIRST_MS INT64_C(60000)
 #define REFUSED_MAX_MS   (INT64_C(6) * 3600000)
 
-// The timer only wakes the loop. chain_reader_turn_ended does the work.
-static void on_timer(void *context, struct now now)
-{
-    (void)context;
-    (void)now;
-}
-
 void chain_reader_open(struct chain_reader *reader)
 {
-    reader->timer = net_timer_new(reader->core->loop, on_timer, reader);
+    // The timer only wakes the loop. chain_reader_turn_ended does the work.
+    reader->timer = net_timer_new(reader->core->loop, NULL, NULL);
 }
 
 void chain_reader_close(struct chain_reader *reader)

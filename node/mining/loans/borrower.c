@@ -508,19 +508,12 @@ void borrower_turn_ended(struct node_borrower *borrower, struct now now)
     net_timer_start(borrower->timer, next);
 }
 
-// The timer only causes a turn of the loop.
-static void on_timer(void *context, struct now now)
-{
-    (void)context;
-    (void)now;
-}
-
 struct node_borrower *borrower_new(const struct node_core *core,
                                    const struct borrower_coin coins[COINS_COUNT])
 {
     struct node_borrower *borrower = memory_new(1, sizeof(*borrower));
     borrower->core = core;
-    borrower->timer = net_timer_new(core->loop, on_timer, NULL);
+    borrower->timer = net_timer_new(core->loop, NULL, NULL);
     for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++)
         borrower->coins[coin] =
             (struct coin_borrowing){.coin = coin, .parts = coins[coin], .expires_at = MONO_NEVER};

@@ -534,13 +534,6 @@ void self_check_daemons_changed(struct self_check *check)
     publish(check, now);
 }
 
-// The timer only causes a turn of the loop.
-static void on_timer(void *context, struct now now)
-{
-    (void)context;
-    (void)now;
-}
-
 struct self_check *self_check_new(struct node_work *work, struct node_daemons *daemons,
                                   struct self_check_result *result)
 {
@@ -555,7 +548,7 @@ struct self_check *self_check_new(struct node_work *work, struct node_daemons *d
         .attempt = {.coin = daemons->coin},
         .lane = net_lane_new(
             &(struct net_lane_options){.loop = loop, .load_max = 1, .is_low_priority = true}),
-        .timer = net_timer_new(loop, on_timer, NULL),
+        .timer = net_timer_new(loop, NULL, NULL),
         .fresh_at = MONO_NEVER,
         .refusal_until = now,
         .calm_until = now,

@@ -50,18 +50,11 @@ static void on_timer(void *context, struct now now)
         work_want(work);
 }
 
-// This timer only causes a turn of the loop.
-static void on_facts_due(void *context, struct now now)
-{
-    (void)context;
-    (void)now;
-}
-
 void work_open(struct node_work *work)
 {
     work->stale_since = MONO_NEVER;
     work->timer = net_timer_new(work->core->loop, on_timer, work);
-    work->facts_timer = net_timer_new(work->core->loop, on_facts_due, NULL);
+    work->facts_timer = net_timer_new(work->core->loop, NULL, NULL);
     work->facts.pools = feeds_offer(work->feeds);
     work->plan = plan_choose(&work->facts);
     feeds_follow(work->feeds, &work->plan);

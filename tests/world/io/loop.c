@@ -75,7 +75,8 @@ void net_loop_stop(struct net_loop *loop)
 static void fire(struct net_timer *timer)
 {
     net_timer_stop(timer);
-    timer->fired(timer->context, net_loop_now(timer->loop));
+    if (timer->fired != NULL)
+        timer->fired(timer->context, net_loop_now(timer->loop));
 }
 
 void net_loop_free(struct net_loop *loop)
