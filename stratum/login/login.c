@@ -12,7 +12,7 @@
 #include "stratum/login/option_text.h"
 
 #define OTHER_ADDRESS "Connection in use for another address: open a second connection"
-#define OTHER_MODE    "Connection in use with another option solo: open a second connection"
+#define OTHER_MODE    "Connection in use with a different solo option: open a second connection"
 
 static const struct chain_params *aux_params(const struct channel *channel)
 {
@@ -125,14 +125,13 @@ const struct user_name *login_find_user(struct channel *channel, const struct li
     if (!channel->is_authorized)
         return NULL;
     login_fields_parse_name(text, channel->session->engine->config.aux_chain, &fields);
-    if (!is_own_aux(channel, fields.aux))
-        return NULL;
     *other = fields.name;
     bool is_same_text = other->address_size == user->address_size &&
                         memcmp(other->text, user->text, user->address_size) == 0;
     if (!is_same_text && !has_address(channel, other, &payout))
         return NULL;
-    if (!is_same_text && !script_equal(&payout, &channel->payee.payout)) {
+    if ((!is_same_text && !script_equal(&payout, &channel->payee.payout)) ||
+        !is_own_aux(channel, fields.aux)) {
         // A proxy logs in once at most, so its shares must keep the owner's alert open.
         record(channel, &fields, OTHER_ADDRESS);
         return NULL;

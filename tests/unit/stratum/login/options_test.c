@@ -305,8 +305,8 @@ UNIT_TEST(further_worker_of_a_connection_cannot_have_another_mode)
     struct rig *rig = open_rig(false);
     uint64_t session = subscribe(rig);
     expect(authorize(rig, session, ME ".a", "d=4"), "a|d=4|", "a", "");
-    expect(authorize(rig, session, ME ".b", "m=solo"), "Connection in use with another option solo",
-           "b", "");
+    expect(authorize(rig, session, ME ".b", "m=solo"),
+           "Connection in use with a different solo option", "b", "");
     expect(authorize(rig, session, ME ".c@reef", "d=4,c=BTC"), "a|d=4|c=..., team=reef", "c", "");
     assert_int_equal(rig_view(rig, session).users_count, 2);
     rig_free(rig);

@@ -308,13 +308,14 @@ WORLD_TEST(refused_user_name_is_explained_to_the_miner_and_the_operator)
     assert_contains(shoal_run(scene.node, "miners"), reason);
 }
 
-WORLD_TEST(second_address_of_a_proxy_is_a_loss_while_its_shares_arrive)
+// A proxy either logs in with the second user name, or only sends shares with it.
+static void assert_loss_while_shares_arrive(struct scene scene, const char *first,
+                                            const char *second)
 {
-    struct scene scene = scene_begin(world);
+    struct world *world = scene.world;
     world_home_host(world, "stranger");
-    const struct login *proxy = sign_in(scene.node, rig_address(scene.rig));
-    const char *second = owner_address(world, "devchain", "ben");
-    for (int i = 0; i < 8; i++) {
+    for (int i = 0; i < 2; i++) {
+        const struct login *proxy = sign_in(scene.node, first);
         const char *line = world_text(
             world, "{\"id\":3,\"method\":\"mining.%s\",\"params\":[\"%s\",%s]}\n",
             i == 0 ? "authorize" : "submit", second, i == 0 ? "\"x\"" : "\"1\",\"0\",\"0\",\"0\"");
@@ -323,13 +324,31 @@ WORLD_TEST(second_address_of_a_proxy_is_a_loss_while_its_shares_arrive)
         rig_submit(scene.rig, SHARE_PLAIN);
         assert_string_equal(text_at(shoal_ask(scene.node, "status"), "verdict.code"),
                             "login_refused");
+        assert_contains(shoal_run(scene.node, "status"), "another address");
+        assert_contains(shoal_run(scene.node, "workers"), world_text(world, "%.30s", second));
+        assert_int_equal(count_at(shoal_ask(scene.node, "miners"), "miners"), 2);
+        net_connection_close(proxy->connection);
+        world_advance(world, 15 * MINUTE);
+        assert_string_not_equal(text_at(shoal_ask(scene.node, "status"), "verdict.code"),
+                                "login_refused");
     }
-    assert_contains(shoal_run(scene.node, "status"), "another address");
-    assert_contains(shoal_run(scene.node, "workers"), second);
-    assert_int_equal(count_at(shoal_ask(scene.node, "miners"), "miners"), 2);
-    world_advance(world, 15 * MINUTE);
-    assert_string_not_equal(text_at(shoal_ask(scene.node, "status"), "verdict.code"),
-                            "login_refused");
+}
+
+WORLD_TEST(second_address_of_a_proxy_is_a_loss_while_its_shares_arrive)
+{
+    struct scene scene = scene_begin(world);
+    assert_loss_while_shares_arrive(scene, rig_address(scene.rig),
+                                    owner_address(world, "devchain", "ben"));
+}
+
+WORLD_TEST(second_auxiliary_address_of_a_proxy_is_a_loss_too)
+{
+    struct scene scene = scene_prepare_merged(world);
+    scene_start(&scene);
+    const char *own = rig_address(scene.rig), *other = owner_address(world, "devchain-aux", "ben");
+    assert_loss_while_shares_arrive(scene,
+                                    world_text(world, "%s,%s", own, rig_aux_address(scene.rig)),
+                                    world_text(world, "%s,%s", own, other));
 }
 
 WORLD_TEST(hostile_name_puts_no_control_character_into_a_table)
