@@ -32,13 +32,6 @@ bool books_open_standings(struct books *books, struct error *error)
     return true;
 }
 
-// The timer only wakes the loop. books_follow does the work at the end of the turn.
-static void on_timer(void *context, struct now now)
-{
-    (void)context;
-    (void)now;
-}
-
 bool books_open(struct books *books, struct error *error)
 {
     struct u256 target = target_from_difficulty(1, pow_algorithm(books->pool->chain->pow));
@@ -64,7 +57,8 @@ bool books_open(struct books *books, struct error *error)
     books->own_breakdowns =
         own_breakdowns_new(books->env, books->sharechain, books->store, books->miner_book);
     efficiency_open(&books->efficiency, books->store, now_of(books));
-    books->timer = net_timer_new(books->loop, on_timer, books);
+    // The timer only wakes the loop. books_follow does the work at the end of the turn.
+    books->timer = net_timer_new(books->loop, NULL, NULL);
     return work_restored_renew(books->store, books->work_days, now_of(books)) ||
            refuse("the work of miners", error);
 }
