@@ -6,7 +6,7 @@
 #include "node/view/money/odds.h"
 #include "node/view/work/daemons.h"
 
-#define LUCK_DOC     "Expected over credited work; above 1 is lucky; null: unknown, or regtest."
+#define LUCK_DOC     "Expected work per credited work; above 1 is lucky; null: unknown, or regtest."
 #define SHARE_DOC    "Share that proves a block of the auxiliary chain; otherwise missing."
 #define FOUND_AT_DOC "When it was found; by another node: the time in the header."
 #define IS_LINK_DOC  "True if the share also extends the share-chain as a link."

@@ -46,10 +46,11 @@ static const struct column odds_columns[] = {
            "Average seconds in which this hashrate would find a block alone; null: no hashrate.",
            .null = IF_UNSET),
     COLUMN("times_solo", view_odds, times_solo, ESTIMATE,
-           "How many times as often it is paid as in solo mining; null: no hashrate.",
+           "How many times as often the pool pays it as solo mining would, in the long run; null: "
+           "no hashrate.",
            .null = IF_UNSET),
     COLUMN("example_hashrate", view_odds, example_hashrate, ESTIMATE,
-           "Hashes per second of the pool of `example`, or 0.", .unit = UNIT_HASHRATE),
+           "Hashes per second of the pool of `example`.", .unit = UNIT_HASHRATE),
     NESTED("example", view_odds, example, document_prospect_schema,
            "Its payment in an imagined pool; null if a real one shortens the wait, or none can.",
            .null = UNLESS(view_odds, example.is_expected)),
@@ -86,8 +87,11 @@ static const struct column income_columns[] = {
     COLUMN("has_estimates", view_income, newcomer.has_estimates, BOOL, ESTIMATES_DOC),
     NESTED("newcomer", view_income, newcomer, odds_schema, "For `hashrate`, if it started now."),
     NESTED("own", view_income, own, odds_schema,
-           "For this node's pool miners together, or else its solo miners; null: it has neither.",
+           "For the connected miners together, without those of `solo`; null: none works here.",
            .null = UNLESS(view_income, has_own)),
+    NESTED("solo", view_income, solo, odds_schema, "The same for those that have chosen solo.",
+           .null = UNLESS(view_income, has_solo)),
+    COLUMN("addresses", view_income, addresses, COUNT, "Connected addresses with a hashrate."),
 };
 const struct schema document_income_schema = SCHEMA(view_income, income_columns);
 

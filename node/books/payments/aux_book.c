@@ -333,7 +333,6 @@ static struct aux_tips count_tips(const struct aux_book *book, int64_t from_s, i
                    : tips;
 }
 
-// Compact targets in canonical form sort like the targets themselves.
 struct aux_tips aux_book_tips(const struct aux_book *book)
 {
     return count_tips(book, book->tips_from_s, book->tips_until_s);
@@ -344,6 +343,7 @@ double aux_book_merged_part(const struct aux_book *book)
     return book->newest == NULL ? 1 : 1 - count_tips(book, 0, book->newest->time).none;
 }
 
+// Compact targets in canonical form sort like the targets themselves.
 static int compare_bits(const void *a, const void *b)
 {
     const uint32_t *left = a, *right = b;

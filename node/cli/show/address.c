@@ -30,14 +30,14 @@ static void show_payment(struct json_value payment, const char *label, struct sh
                   show_chance(show_get_double(payment, "chance_year")).value);
 }
 
-void show_odds(struct json_value odds, struct show_out *out)
+void show_odds(struct json_value odds, const char *label, struct show_out *out)
 {
     struct json_value payment = json_get(odds, "payment"), example = json_get(odds, "example");
     struct show_out aux_out = show_for_aux(out);
     double aux_sats = show_get_double(odds, "aux_sats_per_day");
-    if (!show_get_bool(odds, "has_estimates") || !(show_get_double(odds, "hashrate") > 0))
+    if (!json_is_object(payment))
         return;
-    show_payment(payment, "payment", out);
+    show_payment(payment, label, out);
     if (json_is_object(example))
         show_line(out, "", "if a pool had %s: about %s, once in %s",
                   show_get_hashrate(odds, "example_hashrate").value,
@@ -50,7 +50,7 @@ void show_odds(struct json_value odds, struct show_out *out)
               aux_sats > 0 ? show_estimate(aux_sats, out->aux_coin).value : "",
               show_get_hashrate(odds, "hashrate").value,
               show_get_bool(payment, "is_steady") ? "in the long run"
-                                                  : "once payments have settled");
+                                                  : "if this hashrate continues");
 }
 
 static void show_best_share(struct json_value document, struct show_out *out)
@@ -100,15 +100,21 @@ static void show_solo(struct json_value solo, struct show_out *out)
                   show_get_amount(solo, "aux_value_sats", &aux_out).value);
 }
 
-// Shows nothing if the address has stopped mining. Earnings are based on the last hour's hashrate,
-// which stays above zero after the last connection has closed.
+// A stopped miner has no wait and no income, although its hashrate of the last hour is above zero.
 static void show_earnings(struct json_value document, struct show_out *out)
 {
     struct json_value earnings = json_get(document, "earnings"), solo = json_get(earnings, "solo");
-    if (show_get_number(document, "connections") == 0 &&
-        !show_get_bool(json_get(document, "credited"), "is_elsewhere"))
+    struct json_value payment = json_get(earnings, "payment");
+    bool is_mining = show_get_number(document, "connections") > 0 ||
+                     show_get_bool(json_get(document, "credited"), "is_elsewhere");
+    if (is_mining && show_get_bool(earnings, "has_estimates") &&
+        show_get_double(earnings, "hashrate") > 0)
+        show_odds(earnings, "payment", out);
+    else if (json_is_object(payment) && show_get_double(json_get(document, "window"), "part") > 0)
+        show_line(out, "payment", "about %s, while its recent work counts",
+                  show_estimate(show_get_double(payment, "sats"), out->coin).value);
+    if (!is_mining)
         return;
-    show_odds(earnings, out);
     if (show_get_double(earnings, "split_hashrate") > 0)
         show_line(out, "fall-back",
                   "the fall-back pool gets %s, which is not counted in these odds and earnings",

@@ -45,7 +45,7 @@ struct show_text show_chance(double chance);
 struct show_text show_estimate(double sats, const char *coin);
 struct show_text show_average(double seconds);
 // An income with its payments, from an object of the type Odds.
-void show_odds(struct json_value odds, struct show_out *out);
+void show_odds(struct json_value odds, const char *label, struct show_out *out);
 // The address, or the script if it has no address.
 struct show_text show_get_payee(struct json_value object);
 

@@ -125,12 +125,17 @@ static void show_miners_summary(struct json_value document, struct show_out *out
 static void show_earnings(struct json_value document, struct show_out *out)
 {
     struct json_value income = json_get(document, "income");
-    if (!json_is_object(json_get(document, "job")))
+    int64_t addresses = show_get_number(income, "addresses");
+    if (!json_is_object(json_get(document, "job")) || !show_get_bool(income, "has_estimates"))
         return;
-    if (json_is_object(json_get(income, "own")))
-        show_odds(json_get(income, "own"), out);
-    else if (show_get_number(json_get(document, "stratum"), "sessions_authorized") == 0)
-        show_odds(json_get(income, "newcomer"), out);
+    if (addresses == 0) {
+        show_line(out, "example", "what a small miner would get:");
+        show_odds(json_get(income, "newcomer"), "payment", out);
+    }
+    show_odds(json_get(income, "own"), "payment", out);
+    show_odds(json_get(income, "solo"), "solo block", out);
+    if (addresses > 1 && json_is_object(json_get(income, "own")))
+        show_line(out, "", "for all addresses together; each may wait longer: shoal address");
 }
 
 // Shows a block that miners still work on, although its daemons have failed. False for any other.

@@ -231,8 +231,8 @@ static void write_margin(const struct draft *draft)
                "Power costs %.*f a day, the average income is %.*f, by the configured prices.",
                decimals_of(cost), cost, decimals_of(cost), income);
     units_average(interval_s, wait);
-    if (isnormal(interval_s))
-        draft_text(draft, " That income is paid once in %s on average.", wait);
+    if (interval_s > 0)
+        draft_text(draft, " A payment comes once in %s on average.", wait);
 }
 
 static void write_unprofitable(const struct draft *draft)

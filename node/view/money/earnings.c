@@ -7,7 +7,7 @@
 #include "node/view/state.h"
 
 #define GAIN_MIN      1.1 // a smaller gain by a pool is within the noise of the hashrates
-#define ADDRESSES_MAX 16  // the status of a larger site uses totals, so that its cost is bounded
+#define ADDRESSES_MAX 16  // looked up for a status, which bounds its cost at a large site
 
 #define NOT_COUNTED(blocks)                                                                        \
     "Work of this address is recorded, and counts after about " blocks " blocks of the coin."
@@ -231,8 +231,8 @@ static struct view_odds make_odds(const struct odds_pool pools[COINS_COUNT],
         .payment = odds_payment(pool, &miner),
         .aux_payment = odds_payment(&pools[COIN_AUX], &aux),
         .solo_wait_s = pool->block.work / miner.hashrate,
+        .times_solo = odds_times_solo(pool, &miner),
     };
-    odds.times_solo = odds.solo_wait_s / odds.payment.interval_s;
     // The smallest pool that gives the shortest wait. One that found more than a block in six would
     // raise the difficulty.
     double payouts = (double)odds_payouts_max(pool);
@@ -252,6 +252,8 @@ struct address_rates {
     struct odds_miner shared;
     double solo, foreign; // at this node; `foreign` goes to fall-back pools
     double aux;           // of `shared` and `solo`, the hashrate that earns the auxiliary coin
+    size_t count;
+    double all; // also of the addresses beyond ADDRESSES_MAX, which the figures above leave out
 };
 
 static double aux_part_here(const struct view *view)
@@ -274,32 +276,34 @@ static void add_rates(struct address_rates *rates, const struct miner_view *mine
 
 static void add_connected(void *context, const struct miner_view *miner)
 {
-    if (miner->connections > 0)
-        add_rates(context, miner);
+    struct address_rates *rates = context;
+    if (miner->connections == 0 || miner->figures.hashrates[RATE_1H] == 0)
+        return;
+    rates->all += miner->figures.hashrates[RATE_1H];
+    if (++rates->count <= ADDRESSES_MAX)
+        add_rates(rates, miner);
 }
 
-// Miners that mine solo by choice count only if there are no others.
-static struct view_odds make_own_odds(const struct view *view, struct odds_pool pools[COINS_COUNT])
+static void add_own_odds(struct view_income *income, const struct view *view,
+                         struct odds_pool pools[COINS_COUNT])
 {
     struct address_rates rates = {.view = view};
-    if (miner_book_count(view->books->miner_book) <= ADDRESSES_MAX) {
-        miner_book_each(view->books->miner_book, view_now(view), add_connected, &rates);
-    } else {
-        struct stratum_totals totals;
-        stratum_totals(view->mining->miners.stratum, view_now(view), &totals);
-        struct view_hashrate all = view_hashrate(view, NULL, totals.hashrate_10m);
-        double shared = all.here - all.solo;
-        rates = (struct address_rates){
-            .shared = {shared, .part = shared / fmax(pools[COIN_OWN].hashrate, shared)},
-            .solo = all.solo,
-            .aux = all.here};
-    }
+    miner_book_each(view->books->miner_book, view_now(view), add_connected, &rates);
     double aux_part = aux_part_here(view) * rates.aux / (rates.shared.hashrate + rates.solo);
-    if (rates.shared.hashrate == 0) {
-        rates.shared.hashrate = rates.solo;
-        pools[COIN_OWN].hashrate = pools[COIN_AUX].hashrate = 0;
+    if (rates.count > ADDRESSES_MAX) {
+        struct view_parts parts = view_parts(view, NULL, RATE_1H);
+        double shared = rates.all * parts.pool;
+        rates.shared =
+            (struct odds_miner){shared, .part = shared / fmax(pools[COIN_OWN].hashrate, shared)};
+        rates.solo = rates.all * parts.solo;
     }
-    return make_odds(pools, rates.shared, aux_part, 0);
+    income->addresses = rates.count;
+    income->has_own = rates.shared.hashrate > 0;
+    income->has_solo = rates.solo > 0;
+    income->own = make_odds(pools, rates.shared, aux_part, 0);
+    pools[COIN_OWN].hashrate = pools[COIN_AUX].hashrate = 0;
+    income->solo = make_odds(pools, (struct odds_miner){.hashrate = rates.solo}, aux_part, 0);
+    income->solo.example.is_expected = false; // these miners have declined a real pool
 }
 
 struct view_income view_income(const struct view *view)
@@ -319,8 +323,7 @@ struct view_income view_income(const struct view *view)
         .payouts_max = odds_payouts_max(&pools[COIN_OWN]),
     };
     income.first_payment_s = view->mining->work.mint != NULL ? income.newcomer.payment.wait_s : NAN;
-    income.own = make_own_odds(view, pools);
-    income.has_own = income.own.hashrate > 0;
+    add_own_odds(&income, view, pools);
     return income;
 }
 
@@ -390,7 +393,9 @@ double view_payment_interval(const struct view *view, const struct script *payou
 {
     struct miner_view miner;
     if (!miner_book_find(view->books->miner_book, payout, view_now(view), &miner))
-        return INFINITY;
+        return 0;
     struct view_earnings earnings = view_earnings(view, &miner, 0);
-    return fmin(earnings.odds.payment.interval_s, earnings.has_solo ? earnings.solo.block_s : NAN);
+    double interval_s =
+        fmin(earnings.odds.payment.interval_s, earnings.odds.aux_payment.interval_s);
+    return isfinite(interval_s) ? interval_s : earnings.solo.block_s;
 }

@@ -27,11 +27,12 @@ struct view_odds {
 };
 
 struct view_income {
-    struct view_odds newcomer;                              // a small device that would join now
-    struct view_odds own;                                   // the connected miners together
+    struct view_odds newcomer;  // a small device that would join now
+    struct view_odds own, solo; // the connected miners together; `solo` mine so by choice
+    size_t addresses;           // of those miners
     double sats_per_day, aux_sats_per_day, first_payment_s; // of the newcomer; unknown without work
     double pool_hashrate, counts_after_s;
-    bool has_own;
+    bool has_own, has_solo;
     struct odds_block block;
     size_t payouts_max; // of that block
 };
@@ -78,7 +79,8 @@ struct view_earnings {
 // of other payout addresses for them; 0: unknown.
 struct view_earnings view_earnings(const struct view *view, const struct miner_view *miner,
                                    double aux_window);
-// The average time between the payments of the pool's coin to an address; infinite without any.
+// The average time between the payments to an address, in the coin that pays most often; 0 without
+// any.
 double view_payment_interval(const struct view *view, const struct script *payout);
 
 #endif

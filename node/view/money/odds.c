@@ -55,10 +55,21 @@ static double rising_wait(double rise_s, double interval_s)
     return interval_s * (sqrt(acos(-1) * events) * erf(sqrt(events)) + exp(-events));
 }
 
+static double hashrate_with(const struct odds_pool *pool, const struct odds_miner *miner)
+{
+    return miner->is_joining ? pool->hashrate + miner->hashrate
+                             : fmax(pool->hashrate, miner->hashrate);
+}
+
+double odds_times_solo(const struct odds_pool *pool, const struct odds_miner *miner)
+{
+    double part = miner->hashrate / hashrate_with(pool, miner);
+    return part > 0 ? 1 / fmax(part, lot_part(pool, miner->part, part)) : NAN;
+}
+
 struct odds_payment odds_payment(const struct odds_pool *pool, const struct odds_miner *miner)
 {
-    double own = miner->hashrate;
-    double all = miner->is_joining ? pool->hashrate + own : fmax(pool->hashrate, own);
+    double own = miner->hashrate, all = hashrate_with(pool, miner);
     double block_s = pool->block.work / all, solo_s = pool->block.work / own;
     bool is_unshared = pool->is_unshared || pool->hashrate == 0;
     bool is_counted = miner->part > 0 && !is_unshared;

@@ -47,6 +47,8 @@ struct odds_payment {
     double chance_month, chance_year;
 };
 struct odds_payment odds_payment(const struct odds_pool *pool, const struct odds_miner *miner);
+// How many times as often the pool pays its hashrate as solo mining would, in the long run.
+double odds_times_solo(const struct odds_pool *pool, const struct odds_miner *miner);
 // The most addresses that a block can pay.
 size_t odds_payouts_max(const struct odds_pool *pool);
 

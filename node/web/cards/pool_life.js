@@ -15,7 +15,7 @@ export function poolDocuments(address) {
 
 /** @param {Shown} documents @returns {Figure[]} The work since the pool's last block. */
 function effortFigures({ status, luck }) {
-    return !luck || !status.income.has_estimates ? [] : [{
+    return !luck || status.income.has_estimates === false ? [] : [{
         label: 'Current effort', value: percent(luck.round.expected),
         note: `${luck.round.is_complete ? '' : 'or more '}of an average block’s work` }];
 }

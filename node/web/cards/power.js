@@ -37,24 +37,26 @@ const columns = [
 /**
  * The figures of all devices together.
  * @param {Api['Power']} power
+ * @param {string} wait - For a payment to their address; may be empty.
  * @returns {Figure[]}
  */
 function sums({ watts, joules_per_th: joules, margin_per_day: margin, income_per_day: income,
-                cost_per_day: cost, workers }) {
+                cost_per_day: cost, workers }, wait) {
     const measured = workers.filter((worker) => worker.watts !== null).length;
     const note = measured === 0 ? 'the devices report only their temperature' :
         `${counted(measured, 'device')}, ${figure(joules, 'J/TH')}`;
     const list = [{ label: 'Power', value: figure(watts, 'W'), note }];
     if (margin !== null)
         list.push({ label: 'Margin a day', value: figure(margin, ''),
-                    note: `${figure(income, '')} income on average, ${figure(cost, '')} for power` });
+                    note: `${figure(income, '')} income on average, ${figure(cost, '')} for power` +
+                        (wait && `; ${wait}`) });
     return list;
 }
 
 /**
  * Fills a card with the document and hides it while there are no figures.
  * @param {Card} card
- * @returns {(power: Api['Power'] | null) => void}
+ * @returns {(power: Api['Power'] | null, wait: string) => void}
  */
 export function makePower({ card, body }) {
     const figures = makeFigures('Power of all devices');
@@ -62,11 +64,11 @@ export function makePower({ card, body }) {
     body.append(figures, list);
     const place = makeTablePlace(list, 'Power of each device', columns);
     card.hidden = true;
-    return (power) => {
+    return (power, wait) => {
         card.hidden = power === null || power.workers.length === 0;
         if (power === null || card.hidden)
             return;
-        fillFigures(figures, sums(power));
+        fillFigures(figures, sums(power, wait));
         fillPlace(place, power.workers, { key: ({ name }) => name, shownMax: SHOWN_MAX, empty: '' });
     };
 }

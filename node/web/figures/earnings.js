@@ -207,7 +207,7 @@ function isMeasured({ credited: { is_elsewhere: isElsewhere, since }, now }) {
 function dailyFigure({ earnings: { sats_per_day: sats, aux_sats_per_day: auxSats, payment } }) {
     return moneyFigure(
         [{ money: OWN_MONEY, sats: sats ?? 0 }, ...(auxSats ? [{ money: AUX_MONEY, sats: auxSats }] : [])],
-        'Per day', payment?.is_steady ? 'on average' : 'once payments have settled');
+        'Per day', payment?.is_steady ? 'on average' : 'if this hashrate continues');
 }
 
 /**
@@ -368,8 +368,16 @@ export function earningWords(miner, status) {
         return `${oddsWords(apart)} ${splitWords(miner)}`.trim();
     const estimates = prospects.length === 0 || !hasIncome(miner) ? [] : [
         ...rareWords(miner, status), firstWords(soonest(prospects)), prospects[0].is_steady ? '' :
-            'Payments follow your recent work (PPLNS), and will settle at this daily income.'];
+            'Payments follow your recent work (PPLNS), so they settle at this income only later.'];
     return [...estimates, soloWords(miner.earnings), splitWords(miner)].filter(Boolean).join(' ');
+}
+
+/** @param {Api['Address']} miner @returns {string} To stand beside an income; may be empty. */
+export function waitOf(miner) {
+    const { solo, has_estimates: hasEstimates } = miner.earnings;
+    if (hasIncome(miner))
+        return waitNote(prospectsOf(miner));
+    return hasEstimates && solo?.block_s ? `average wait: ${average(solo.block_s)}` : '';
 }
 
 /** @param {Api['Address']} miner @returns {string} The chance of its own workers; may be empty. */

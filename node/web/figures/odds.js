@@ -10,7 +10,7 @@ export const GAIN_MIN = 1.1; // a smaller gain by the pool is within the noise o
  * @returns {string} As "13 months"; empty if it is unknown, under a second, or on regtest.
  */
 export function waitWords({ income }, seconds) {
-    return seconds && seconds >= 1 && income.has_estimates ? average(seconds) : '';
+    return seconds && seconds >= 1 && income.has_estimates !== false ? average(seconds) : '';
 }
 
 /**

@@ -272,7 +272,7 @@ export const blocks = {
                                          poolColumnsOf(OWN_MONEY).concat(luckColumn));
         const poolPager = makePager(pool.body, 'pool', 'Pages of blocks of the whole pool');
         return (documents) => {
-            const hasLuck = documents.status.income.has_estimates;
+            const hasLuck = documents.status.income.has_estimates !== false;
             root.classList.toggle('lacks-luck', !hasLuck);
             setLead(pool, documents.history?.blocks.length ? maturityWords(hasLuck) : '');
             const now = context.now();

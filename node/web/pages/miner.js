@@ -2,7 +2,7 @@
 import { activityPathOf, hasStopped, makeBest } from '../cards/activity.js';
 import { make, rebuild, setText } from '../widgets/dom.js';
 import { earningFigures, earningWords, findingWords, pathOf, paymentsPathOf, powerPathOf, stateOf,
-         workFigures } from '../figures/earnings.js';
+         waitOf, workFigures } from '../figures/earnings.js';
 import { followActions, makeOutcome } from '../widgets/forms.js';
 import { makeHistory } from '../charts/hashrate.js';
 import { rejectionWords } from './miners.js';
@@ -226,7 +226,7 @@ export const miner = {
                 return;
             const last = documents.miner;
             showAux(last);
-            showPower(documents.power);
+            showPower(documents.power, waitOf(last));
             showWorkers(documents, last, { now, mayAct: hasRole(context.role(), 'operator') });
             rebuild(subscription, last.notifications_url, subscriptionWords);
             fillFigures(parts.figures, [...earningFigures(last, documents, now),

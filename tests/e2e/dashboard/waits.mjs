@@ -9,6 +9,8 @@ const DEVICES = { 'a Bitaxe': ['bitcoincash', 1e12], '200 TH/s': ['bitcoin', 2e1
                   'a scrypt machine': ['litecoin', 1e9] };
 const AMOUNTS = /([\d.]+) (sat|BTC|BCH|LTC|DOGE)/g;
 const WAITS = /(\d+) (hour|day|month|year)/g;
+const POWER = { watts: 17, joules_per_th: 17, income_per_day: 2, cost_per_day: 1,
+                margin_per_day: 1 };
 
 const isNear = (value, wanted, error) => Math.abs(value / wanted - 1) <= error;
 const coinsOf = (odds) => [
@@ -54,6 +56,7 @@ async function judgePages(what, watched, own, { status, address }) {
         status: { income, job, pool: { ...pool, id: document.pool?.id } },
         address: { ...address, address: own, now: document.now },
         payments: { sums: [], related: [] },
+        power: { ...POWER, workers: [{ ...POWER, name: 'desk', temperature_c: 58 }] },
     }[document.document]);
     const read = (name) => readPage(watched, name,
         'main :is([aria-label="Your earnings"], [aria-label="At a glance"], ' +
@@ -62,6 +65,10 @@ async function judgePages(what, watched, own, { status, address }) {
         await watched.page.evaluate((text) => localStorage.setItem('address', text), own);
         for (const name of pagesOf(own))
             judgeText(`${what}: page “${name}”`, await read(name), income.own, income.block_sats);
+        const power = await readPage(watched, `miner/${own}`, '#power');
+        const waits = coinsOf(income.own).map((each) => each.interval_s);
+        check(`${what}: the margin has the wait beside it`,
+              shows(power, { waits, amounts: [] }, { waits: [], amounts: [] }), power);
         await watched.page.evaluate(() => localStorage.removeItem('address'));
         judgeText(`${what}: a visitor's overview`, await read(''),
                   job.is_alone ? income.own : income.newcomer, income.block_sats);
@@ -81,8 +88,9 @@ async function judgePool(what, scene, watched, [pool, rate, addresses]) {
         check(`${what}: the newcomer's first payment`,
               isNear(income.first_payment_s, draws[0].wait, 0.1));
     }
-    check(`${what}: notifications have its wait`,
-          isNear(more.notified, income.own.payment.interval_s, 0.001));
+    const waits = coinsOf(income.own).map((each) => each.interval_s);
+    check(`${what}: notifications have its shortest wait`,
+          isNear(more.notified, Math.min(...waits), 0.001));
     checkEqual(`${what}: only a lone node imagines a pool`,
                income.own.example !== null, addresses === 1);
     for (const name of ['status', 'address'])

@@ -115,6 +115,30 @@ WORLD_TEST(status_promises_solo_miners_nothing_from_the_pool)
     assert_part(shoal_ask(scene.node, "status"), "stratum.hashrate_solo", "stratum.hashrate_10m",
                 10);
     struct json_value income = value_at(shoal_ask(scene.node, "status"), "income");
-    assert_part(income, "own.payment.sats", "block_sats", 100);
-    assert_part(income, "own.payment.wait_s", "own.solo_wait_s", 100);
+    assert_true(json_is_null(value_at(income, "own")));
+    assert_part(income, "solo.payment.sats", "block_sats", 100);
+    assert_part(income, "solo.payment.wait_s", "solo.solo_wait_s", 100);
+}
+
+WORLD_TEST(status_of_a_large_site_adds_up_the_connected_addresses)
+{
+    struct scene scene = scene_begin(world);
+    struct rig *rigs[20];
+    for (size_t i = 0; i < 20; i++) {
+        rigs[i] = rig_start(scene.node, world_text(world, "owner%zu", i));
+        mine(&scene, rigs[i]);
+    }
+    for (size_t left = 20; left > 0; left--) {
+        double sats = 0;
+        for (size_t i = 0; i < left; i++)
+            sats += number_at(shoal_ask(scene.node, "{\"command\":\"address\",\"address\":\"%s\"}",
+                                        rig_address(rigs[i])),
+                              "earnings.sats_per_day");
+        struct json_value status = shoal_ask(scene.node, "status");
+        assert_int_equal(integer_at(status, "income.addresses"), left);
+        assert_true(fabs(number_at(status, "income.own.sats_per_day") / sats - 1) < 0.01);
+        rig_disconnect(rigs[left - 1]);
+        world_advance(world, SECOND);
+    }
+    assert_true(json_is_null(value_at(shoal_ask(scene.node, "status"), "income.own")));
 }

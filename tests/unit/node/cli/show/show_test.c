@@ -203,6 +203,7 @@ UNIT_TEST(status_is_said_in_words)
     assert_shows("address", "{\"paid\":[{\"height\":7,\"place\":\"in_chain\"}]}", "in the chain");
 }
 
+#define INCOME(count) "\"income\":{\"has_estimates\":true,\"addresses\":" #count ","
 #define ODDS                                                                                       \
     "{\"hashrate\":1e12,\"sats_per_day\":45.4,\"aux_sats_per_day\":1.7e20,\"has_estimates\":true," \
     "\"payment\":{\"wait_s\":6e11,\"interval_s\":6e11,\"sats\":3.15e8,\"chance_year\":5e-5,"       \
@@ -216,14 +217,16 @@ UNIT_TEST(income_is_shown_with_its_payments)
         "             under 0.001 % chance within a month, 0.005 % within a year\n"
         "second coin  about 20.00 aux coins, once in 2 hours on average\n"
         "             the first one takes about 3 hours\n"
-        "earnings     0.00000045 coins and 1700000000000 aux coins a day for 1.00 TH/s, once";
+        "earnings     0.00000045 coins and 1700000000000 aux coins a day for 1.00 TH/s, if";
     assert_shows("address", "{\"connections\":1,\"earnings\":" ODDS "}", lines);
-    assert_shows("status", "{\"job\":{},\"income\":{\"own\":" ODDS "}}", lines);
-    assert_shows("status", "{\"job\":{},\"income\":{\"newcomer\":" ODDS "}}", lines);
-    static const char *const without[] = {
-        "{\"income\":{\"own\":" ODDS "}}",
-        "{\"job\":{},\"income\":{\"own\":{\"hashrate\":1,\"has_estimates\":false}}}",
-        "{\"job\":{},\"stratum\":{\"sessions_authorized\":1},\"income\":{\"newcomer\":" ODDS "}}"};
+    assert_shows("status", "{\"job\":{}," INCOME(1) "\"own\":" ODDS "}}", lines);
+    assert_shows("status", "{\"job\":{}," INCOME(0) "\"newcomer\":" ODDS "}}", lines);
+    assert_shows("status", "{\"job\":{}," INCOME(2) "\"own\":" ODDS "}}", "shoal address");
+    assert_shows("status", "{\"job\":{}," INCOME(1) "\"solo\":" ODDS "}}", "solo block   about");
+    assert_shows("address", "{\"window\":{\"part\":0.1},\"earnings\":" ODDS "}", "3.150 coins");
+    static const char *const without[] = {"{" INCOME(1) "\"own\":" ODDS "}}",
+                                          "{\"job\":{},\"income\":{\"own\":" ODDS "}}",
+                                          "{\"job\":{}," INCOME(1) "\"newcomer\":" ODDS "}}"};
     for (size_t i = 0; i < sizeof(without) / sizeof(without[0]); i++) {
         struct shown shown;
         assert_true(show("status", without[i], 0, false, &shown));
@@ -285,7 +288,7 @@ UNIT_TEST(status_begins_with_problems_miners_and_earnings)
         "\"pool\":{\"name\":\"reef\",\"coin\":\"BTC\"},"
         "\"stratum\":{\"sessions\":2,\"sessions_authorized\":2,\"hashrate_1m\":3e12,"
         "\"hashrate_10m\":2e12},"
-        "\"job\":{},\"income\":{\"own\":" ODDS "}}";
+        "\"job\":{}," INCOME(1) "\"own\":" ODDS "}}";
     static const char begin[] = "Problem: The node needs attention.\n"
                                 "error        No full node is ready.\n\n"
                                 "miners       2 connected, 3.00 TH/s (10 min 2.00 TH/s)\n"

@@ -104,6 +104,7 @@ UNIT_TEST(frequent_payment_follows_the_window)
     struct odds_payment payment = odds_payment(&pool, &(struct odds_miner){12e15, .part = 0.25});
     assert_ratio(payment.sats, block.sats / 4, 1e-6);
     assert_false(payment.is_steady);
+    assert_ratio(odds_times_solo(&pool, &(struct odds_miner){6e12, .part = 0.25}), 4000, 1e-6);
 }
 
 UNIT_TEST(regtest_has_no_luck)
