@@ -41,13 +41,18 @@ set(SLOW_TESTS dht_test dht_mend_test dht_network_mend_test dht_gossip_mesh_test
   world_search_117 world_search_fast world_cash_crossing world_two_coins world_firmware
   world_old_pool world_doubt world_reach world_search_punched_lender)
 
+# --release runs the tests with these two labels under ThreadSanitizer and for ARM, and --all runs
+# the rest.
+set(tsan_core_PATTERN "^(store|net|http)_")
+set(arm64_core_PATTERN "^(base|coin|pow|store)_|^world_cluster$")
+
 add_custom_target(unit_tests)
-foreach(speed short long slow)
-  add_custom_target(${speed}_tests)
-  add_dependencies(unit_tests ${speed}_tests)
+foreach(label short long slow tsan_core arm64_core)
+  add_custom_target(${label}_tests)
+  add_dependencies(unit_tests ${label}_tests)
 endforeach()
 
-# shoal_label_test(TEST PROGRAM): the label "unit" and that of its speed. The target LABEL_tests
+# shoal_label_test(TEST PROGRAM): the label "unit" and those above. The target LABEL_tests
 # builds the programs of a label.
 function(shoal_label_test test program)
   set(speed short)
@@ -59,4 +64,10 @@ function(shoal_label_test test program)
   set_tests_properties(${test} PROPERTIES LABELS "unit;${speed}")
   shoal_test_needs(${test} ${program})
   add_dependencies(${speed}_tests ${program})
+  foreach(label tsan_core arm64_core)
+    if(test MATCHES "${${label}_PATTERN}")
+      set_property(TEST ${test} APPEND PROPERTY LABELS ${label})
+      add_dependencies(${label}_tests ${program})
+    endif()
+  endforeach()
 endfunction()

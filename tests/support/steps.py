@@ -95,12 +95,10 @@ def scripts(folder: str, containing: bytes = b"") -> list[str]:
 
 VERSION = version_number((ROOT / "CMakeLists.txt").read_text(encoding="utf-8"))
 PROGRAMS = ["all", "testnet/all"]
-# tests/speeds.cmake explains the labels short, long and slow.
+# tests/speeds.cmake explains the labels short, long, slow, tsan_core and arm64_core.
 WORLD = "^world_"
 WITHOUT_THREADS = "^(dht|sharechain|standings|stratum)_"
-# --release has these parts of three long runs, and --all has the rest.
-THREADS_CORE = "^(store|net|http)_"
-ARM_CORE = "^(base|coin|pow|store)_|^world_cluster$"
+# --release has this part of a long run, and --all has the rest.
 V2_CORE = ("^world_(cash|connect|extranonce|fallback|job_time|merged|needs|screening|split|"
            "upstream)[.]")
 SLOW_SCENARIOS = "black-holes,nat,flood,eclipse,churn,catch-up-120,catch-up-v2,decade,replay"
@@ -200,15 +198,15 @@ RELEASE = [
     *INSTALLED,
     *SEARCHES,
     ctest("world-v2-core", "tools-build", "dev", "-C", "all", "-L", "v2", "-R", V2_CORE),
-    Step("tsan-build", [], build("tsan", *PROGRAMS, "unit_tests", "bad_peer"), count_one,
+    Step("tsan-build", [], build("tsan", *PROGRAMS, "tsan_core_tests", "bad_peer"), count_one,
          packages=["build", "test", "web"]),
-    ctest("tsan-core", "tsan-build", "tsan", "-L", "unit", "-R", THREADS_CORE),
+    ctest("tsan-core", "tsan-build", "tsan", "-L", "tsan_core"),
     Step("tsan-e2e", ["tsan-build"], [[E2E, "--build", "build/tsan", "web", "peers"]], count_again,
          packages=E2E_PACKAGES, npm=["tests/e2e"]),
     Step("arm64-build", [],
-         [["tests/support/arm64_root"], *build("arm64", *PROGRAMS, "tests/all", "unit_tests")],
+         [["tests/support/arm64_root"], *build("arm64", "vectors", "arm64_core_tests")],
          count_one, packages=["build", "test", "arm64"]),
-    ctest("arm64-core", "arm64-build", "arm64", "-L", "unit", "-R", ARM_CORE),
+    ctest("arm64-core", "arm64-build", "arm64", "-L", "arm64_core"),
     ctest("arm64-vectors", "arm64-build", "arm64", "-R", "^vectors$"),
 ]
 ALL = [
@@ -240,8 +238,12 @@ ALL = [
     ctest("asan-slow", "asan-build", "asan", "-L", "slow"),
     Step("fuzz-guided", [], [*build("fuzz", "fuzzers"), [FUZZ, "--guided", "6"]],
          packages=["build", "fuzz"]),
-    ctest("tsan", "tsan-build", "tsan", "-L", "unit", "-E", f"{WITHOUT_THREADS}|{THREADS_CORE}"),
-    ctest("arm64", "arm64-build", "arm64", "-L", "unit", "-E", ARM_CORE),
+    Step("tsan-build-all", ["tsan-build"], build_more("tsan", "unit_tests"), count_one),
+    ctest("tsan", "tsan-build-all", "tsan", "-L", "unit", "-LE", "tsan_core",
+          "-E", WITHOUT_THREADS),
+    Step("arm64-build-all", ["arm64-build"],
+         build_more("arm64", *PROGRAMS, "tests/all", "unit_tests"), count_one),
+    ctest("arm64", "arm64-build-all", "arm64", "-L", "unit", "-LE", "arm64_core"),
 ]
 # A tier runs its own steps and those of the tiers before it.
 TIERS = {"default": DEFAULT, "full": FULL, "release": RELEASE, "all": ALL}
