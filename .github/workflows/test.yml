@@ -35,6 +35,10 @@ jobs:
       - run: .github/in-debian 13 tests/run
 
   debian-12-full:
+    strategy:
+      fail-fast: false
+      matrix:
+        half: [plain, sanitized]
     runs-on: ubuntu-24.04
     timeout-minutes: 90
     steps:
@@ -42,7 +46,15 @@ jobs:
         with:
           persist-credentials: false
           fetch-depth: 0 # clang-tidy finds the changed files in the history
-      - run: .github/in-debian 12 .ci/run
+      - uses: actions/cache@0057852bfaa89a56745cba8c7296529d2fc39830 # v4.3.0
+        with:
+          path: build/ccache
+          key: ccache-${{ matrix.half }}-${{ github.sha }}
+          restore-keys: ccache-${{ matrix.half }}-
+      - run: >
+          .github/in-debian 12
+          env CMAKE_C_COMPILER_LAUNCHER=ccache CCACHE_DIR=/src/build/ccache CCACHE_MAXSIZE=500M
+          sh -c 'node/packaging/install-packages cache && .ci/run --half ${{ matrix.half }}'
 
   # Finds renamed packages and changed libraries before they reach users. A push does not run it,
   # because sid can break without any change of shoal.

@@ -230,6 +230,9 @@ def choose(arguments: argparse.Namespace) -> list[Step]:
     if arguments.release or arguments.all:
         steps = STEPS if arguments.all else DEFAULT + FULL + RELEASE
         return with_needs(FIRST + [step.name for step in steps])
+    if arguments.half:
+        return [step for step in DEFAULT + FULL
+                if ("asan-build" in (step.name, *step.needs)) == (arguments.half == "sanitized")]
     return DEFAULT + FULL if arguments.full else DEFAULT
 
 
@@ -245,9 +248,15 @@ def read_arguments(words: list[str]) -> argparse.Namespace:
     tier = parser.add_mutually_exclusive_group()
     for option in ("--quick", "--full", "--release", "--all"):
         tier.add_argument(option, action="store_true")
+    tier.add_argument("--half", choices=["plain", "sanitized"])
     parser.add_argument("--only", metavar="STEP", action="append", choices=[s.name for s in STEPS])
     parser.add_argument("--list", action="store_true")
     return parser.parse_args(words)
+
+
+def is_resumed(arguments: argparse.Namespace) -> bool:
+    is_long = arguments.full or arguments.half or arguments.release or arguments.all
+    return bool(is_long) and not arguments.only
 
 
 def main() -> int:
@@ -269,7 +278,7 @@ def main() -> int:
         signal.signal(number, lambda *_: sys.exit(1))
     print("running; a line follows for each step:", *(step.name for step in steps), flush=True)
     start = time.monotonic()
-    is_long = (arguments.release or arguments.all) and not arguments.only
+    is_long = is_resumed(arguments)
     run = Run(steps, LOGS, resumes=is_long)
     passed, failed = run.run()
     if is_long:

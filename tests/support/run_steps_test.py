@@ -16,7 +16,7 @@ import unittest.mock
 
 sys.dont_write_bytecode = True
 
-from run_steps import Run, choose, end_group, installations, read_arguments, report_gaps
+from run_steps import Run, choose, end_group, installations, is_resumed, read_arguments, report_gaps
 from step_results import count_again, count_ctest, count_each
 from steps import E2E, PREVIOUS, ROOT, STEPS, VERSION, Step, seeds_of, version_number
 
@@ -41,7 +41,8 @@ class Tiers(unittest.TestCase):
         self.assertEqual(npm, ["tests/support/npm_install", "tests/e2e"])
 
     def test_needed_steps_come_first(self) -> None:
-        for options in ("", "--quick", "--full", "--release", "--all"):
+        for options in ("", "--quick", "--half plain", "--half sanitized", "--full", "--release",
+                        "--all"):
             done: set[str] = set()
             for step in chosen(*options.split()):
                 self.assertLessEqual(set(step.needs), done, step.name)
@@ -54,6 +55,15 @@ class Tiers(unittest.TestCase):
                  for options in ("", "--full", "--release", "--all")]
         for lower, higher in zip(tiers, tiers[1:]):
             self.assertLess(lower, higher)
+
+    def test_halves_have_each_step_of_full_once(self) -> None:
+        self.assertCountEqual(chosen("--half", "plain") + chosen("--half", "sanitized"),
+                              chosen("--full"))
+
+    def test_only_long_tiers_resume(self) -> None:
+        options = ["--full", "--release", "--all", "", "--quick", "--full --only lint"]
+        self.assertEqual([each for each in options if is_resumed(read_arguments(each.split()))],
+                         options[:3])
 
     def test_release_begins_with_what_users_install(self) -> None:
         names = [step.name for step in chosen("--release")]
