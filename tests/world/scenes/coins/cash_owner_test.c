@@ -110,6 +110,7 @@ static void assert_odds_of_a_newcomer(struct world *world, double blocks)
     struct shoal *node = scene_add_node(&scene, "node");
     shoal_configure(node, "first-node =\ndaemon =\npool = bitcoincash\nborrow-templates = 1\n"
                           "rendezvous-node = 127.0.0.1:6881");
+    shoal_give_identity(node);
     shoal_start(node);
     struct json_value status = shoal_ask(node, "status");
     assert_true(json_is_null(value_at(status, "job")));
