@@ -40,7 +40,8 @@ class PassedSteps:
 
     def conditions(self, step: Step) -> list[object]:
         """The user and the variables decide which checks a step skips, and what a build makes."""
-        return [self.tree, os.geteuid(), [variables_of(command) for command in step.commands],
+        return [self.tree, os.geteuid(), os.environ.get("PATH"),
+                [variables_of(command) for command in step.commands],
                 *(self.conditions(self.steps[name]) for name in step.needs)]
 
     def add(self, step: Step, result: Result) -> None:

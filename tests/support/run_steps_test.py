@@ -151,6 +151,11 @@ class Resumes(unittest.TestCase):
             self.ran(self.step("a", "echo 1 >>code"), resumes=resumes)
             self.assertEqual(self.totals, (2, int(resumes)))
 
+    def test_new_programs_repeat_a_step_that_may_have_skipped_them(self) -> None:
+        self.ran(self.step("a"))
+        os.environ["PATH"] += ":/opt/helm"
+        self.assertEqual(self.ran(self.step("a")), "a")
+
     def test_new_variable_repeats_the_step_that_reads_it(self) -> None:
         steps = [self.step("a"), self.step("b")]
         steps[1].commands[0].append(E2E)
