@@ -135,8 +135,12 @@ static void grow_chain(struct main_pool *pool, int64_t end_s)
 static void run_device(struct main_pool *pool)
 {
     const struct script payout = maker_aux_script(0);
-    const struct stratum_session_view session = {
-        .channel = {1}, .worker = "desk", .kind = "bitaxe", .team = "", .payout = &payout};
+    const struct stratum_session_view session = {.channel = {1},
+                                                 .worker = "desk",
+                                                 .kind = "bitaxe",
+                                                 .team = "",
+                                                 .payout = &payout,
+                                                 .aux_payout = &payout};
     double unit = pool->fixture.pool.chain->pow == POW_SCRYPT ? 0x1p16 : 0x1p32;
     const struct stratum_checked_share share = {
         .channel = {1}, .worker = "desk", .difficulty = pool->rates[0] * 10 / unit};

@@ -88,6 +88,7 @@ struct miner_view {
     bool is_guest; // only guests have used the address
     size_t workers_count;
     uint32_t connections;
+    uint32_t aux_connections; // those with an address on the auxiliary chain
     struct miner_figures figures;
     double foreign_hashrate_1d; // the part of the day's average that went to fall-back pools
 };

@@ -109,8 +109,8 @@ _Static_assert(offsetof(struct worker, tally) <= 56, "a list reads these bytes o
 struct payout_group {
     struct script payout;
     struct worker_order workers;
-    TAILQ_HEAD(, worker) idle; // workers without a connection, the idlest first
-    uint32_t connections;
+    TAILQ_HEAD(, worker) idle;             // workers without a connection, the idlest first
+    uint32_t connections, aux_connections; // as in struct miner_view
     enum miner_origin origin;
     // Another address has taken its place. It is freed once its workers are forgotten.
     bool is_evicted;
@@ -177,6 +177,7 @@ struct miner_book {
 struct session_owner {
     struct channel_id channel; // must be first: the key in book->sessions
     struct payout_group *group;
+    bool has_aux_address;
     // It is NULL if the book had no room, or if a guest uses the name of one of the owner's
     // workers.
     struct worker *worker;

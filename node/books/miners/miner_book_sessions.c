@@ -29,6 +29,8 @@ void miner_book_connected(struct miner_book *book, const struct stratum_session_
     team_from_text(session->team, strlen(session->team), &owner->team);
     map_set_number(book->sessions, session->channel.number, owner);
     group_set_connections(book, group, group->connections + 1, now);
+    owner->has_aux_address = session->aux_payout != NULL;
+    group->aux_connections += owner->has_aux_address;
     if (worker == NULL)
         return;
     owner->entry = worker->entry;
@@ -69,6 +71,7 @@ static void end_session(struct miner_book *book, struct channel_id channel, bool
     struct session_owner *owner = map_remove_number(book->sessions, channel.number);
     if (owner == NULL)
         return;
+    owner->group->aux_connections -= owner->has_aux_address;
     group_set_connections(book, owner->group, owner->group->connections - 1, now);
     while (!LIST_EMPTY(&owner->proxied)) {
         struct worker *worker = LIST_FIRST(&owner->proxied);

@@ -32,6 +32,7 @@ static void view_group(const struct payout_group *group, struct now now, struct 
     view->is_guest = group->origin == ORIGIN_GUEST;
     view->workers_count = group->workers.count;
     view->connections = group->connections;
+    view->aux_connections = group->aux_connections;
     view_tally(&group->tally, &view->figures);
     view_rate(&group->tally.rate, now, &view->figures);
     view->foreign_hashrate_1d = rate_get(&group->foreign_rate, RATE_1D, now.mono);

@@ -1,4 +1,5 @@
 #include "node/books/payments/aux_book.h"
+#include <math.h>
 #include <stdlib.h>
 #include "node/base/collections/map.h"
 #include "node/base/memory.h"
@@ -310,7 +311,7 @@ double aux_book_paid_part(const struct aux_book *book, const struct script *payo
     pair_key(payout, &(struct script){.size = 0}, &key);
     const struct aux_sums *sums = map_find(book->sums, &key);
     double all = sums == NULL ? 0 : u256_to_double(&sums->all);
-    return all > 0 ? u256_to_double(&sums->with_address) / all : 1;
+    return all > 0 ? u256_to_double(&sums->with_address) / all : NAN;
 }
 
 static struct aux_tips count_tips(const struct aux_book *book, int64_t from_s, int64_t until_s)

@@ -34,7 +34,7 @@ bool aux_book_is_current(const struct aux_book *book);
 
 // All pairs, in arbitrary order; start with cursor 0. NULL after the last one.
 const struct aux_pair *aux_book_next(const struct aux_book *book, size_t *cursor);
-// The part of the work of a payout address that names an auxiliary address; 1 without any work.
+// The part of the work of a payout address that names an auxiliary address; NaN without any work.
 double aux_book_paid_part(const struct aux_book *book, const struct script *payout);
 // The bits of the auxiliary chain, for estimates at a node without work for it; 0 if unknown. No
 // rule checks the bits in a share, so this is the median of the newest links.

@@ -134,8 +134,8 @@ static void show_earnings(struct json_value document, struct show_out *out)
     }
     show_odds(json_get(income, "own"), "payment", out);
     show_odds(json_get(income, "solo"), "solo block", out);
-    if (addresses > 1 && json_is_object(json_get(income, "own")))
-        show_line(out, "", "for all addresses together; each may wait longer: shoal address");
+    if (addresses > 1 && hashrate_here(json_get(document, "stratum")) > 0)
+        show_line(out, "", "these add up several addresses; for each, see shoal address");
 }
 
 // Shows a block that miners still work on, although its daemons have failed. False for any other.

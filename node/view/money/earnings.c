@@ -53,7 +53,13 @@ double view_sats_per_day(const struct view *view, enum coin coin, double hashrat
 
 double view_aux_part(const struct view *view, const struct script *payout)
 {
-    return view->pool->aux_chain == NULL ? 0 : aux_book_paid_part(view->books->aux_book, payout);
+    struct miner_view miner;
+    double part =
+        view->pool->aux_chain == NULL ? 0 : aux_book_paid_part(view->books->aux_book, payout);
+    // A solo miner never has a recorded share, and a small one seldom. Its logins tell instead.
+    if (isnan(part) && miner_book_find(view->books->miner_book, payout, view_now(view), &miner))
+        part = (double)miner.aux_connections / miner.connections;
+    return isnan(part) ? 1 : part;
 }
 
 // A node without work for the coin has its difficulty from the share-chain, and assumes no fees.
@@ -250,8 +256,8 @@ static struct view_odds make_odds(const struct odds_pool pools[COINS_COUNT],
 struct address_rates {
     const struct view *view;
     struct odds_miner shared;
-    double solo, foreign; // at this node; `foreign` goes to fall-back pools
-    double aux;           // of `shared` and `solo`, the hashrate that earns the auxiliary coin
+    double solo, foreign;        // at this node; `foreign` goes to fall-back pools
+    double aux_shared, aux_solo; // of those two, the hashrates that earn the auxiliary coin
     size_t count;
     double all; // also of the addresses beyond ADDRESSES_MAX, which the figures above leave out
 };
@@ -271,7 +277,9 @@ static void add_rates(struct address_rates *rates, const struct miner_view *mine
     rates->shared.ceiling += (recent > ODDS_TREND_MIN * all ? recent : all) * parts.pool;
     rates->solo += all * parts.solo;
     rates->foreign += all * parts.foreign;
-    rates->aux += all * (1 - parts.foreign) * view_aux_part(rates->view, &miner->payout);
+    double aux = all * view_aux_part(rates->view, &miner->payout) * aux_part_here(rates->view);
+    rates->aux_shared += aux * parts.pool;
+    rates->aux_solo += aux * parts.solo;
 }
 
 static void add_connected(void *context, const struct miner_view *miner)
@@ -289,7 +297,8 @@ static void add_own_odds(struct view_income *income, const struct view *view,
 {
     struct address_rates rates = {.view = view};
     miner_book_each(view->books->miner_book, view_now(view), add_connected, &rates);
-    double aux_part = aux_part_here(view) * rates.aux / (rates.shared.hashrate + rates.solo);
+    double aux_part = rates.aux_shared / rates.shared.hashrate;
+    double aux_solo_part = rates.aux_solo / rates.solo;
     if (rates.count > ADDRESSES_MAX) {
         struct view_parts parts = view_parts(view, NULL, RATE_1H);
         double shared = rates.all * parts.pool;
@@ -302,7 +311,7 @@ static void add_own_odds(struct view_income *income, const struct view *view,
     income->has_solo = rates.solo > 0;
     income->own = make_odds(pools, rates.shared, aux_part, 0);
     pools[COIN_OWN].hashrate = pools[COIN_AUX].hashrate = 0;
-    income->solo = make_odds(pools, (struct odds_miner){.hashrate = rates.solo}, aux_part, 0);
+    income->solo = make_odds(pools, (struct odds_miner){.hashrate = rates.solo}, aux_solo_part, 0);
     income->solo.example.is_expected = false; // these miners have declined a real pool
 }
 
@@ -345,14 +354,15 @@ static struct address_rates read_rates(const struct view *view, const struct min
     return rates;
 }
 
-static struct view_solo make_solo(const struct view *view, double hashrate)
+static struct view_solo make_solo(const struct view *view, double hashrate, double aux_hashrate)
 {
     const struct mint *mint = view->mining->work.mint;
     double block_s = mined_block(view, COIN_OWN).work / hashrate;
     return (struct view_solo){
         .hashrate = hashrate,
         .value_sats = mint->coinbase_value,
-        .aux_value_sats = mint->aux_work.value,
+        .aux_value_sats = aux_hashrate > 0 ? mint->aux_work.value : 0,
+        .aux_block_s = mined_block(view, COIN_AUX).work / aux_hashrate,
         .has_aux = view->pool->aux_chain != NULL,
         .block_s = block_s,
         .block_chance_day = odds_chance(ODDS_DAY_S, block_s),
@@ -385,7 +395,7 @@ struct view_earnings view_earnings(const struct view *view, const struct miner_v
         .best_part = difficulty > 0 && best > 0 ? best / difficulty : NAN,
     };
     if (earnings.has_solo)
-        earnings.solo = make_solo(view, rates.solo);
+        earnings.solo = make_solo(view, rates.solo, rates.aux_solo);
     return earnings;
 }
 
@@ -397,5 +407,6 @@ double view_payment_interval(const struct view *view, const struct script *payou
     struct view_earnings earnings = view_earnings(view, &miner, 0);
     double interval_s =
         fmin(earnings.odds.payment.interval_s, earnings.odds.aux_payment.interval_s);
-    return isfinite(interval_s) ? interval_s : earnings.solo.block_s;
+    return isfinite(interval_s) ? interval_s
+                                : fmin(earnings.solo.block_s, earnings.solo.aux_block_s);
 }

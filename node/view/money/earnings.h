@@ -63,7 +63,7 @@ struct view_solo {
     double hashrate;
     uint64_t value_sats, aux_value_sats;
     bool has_aux;
-    double block_s, block_chance_day, block_chance_year;
+    double block_s, aux_block_s, block_chance_day, block_chance_year;
 };
 
 struct view_earnings {

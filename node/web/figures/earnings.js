@@ -6,7 +6,7 @@
 //
 // A payment follows the address's work in the PPLNS window, which lags behind its hashrate. The
 // income follows the hashrate. A footnote appears while the two do not match.
-import { firstWords, GAIN_MIN, oddsFigures, oddsWords, waitWords } from './odds.js';
+import { firstWords, GAIN_MIN, oddsFigures, oddsWords } from './odds.js';
 import { hashrateCell, isPaid } from '../widgets/parts.js';
 import { ago, AUX_MONEY, average, chance, count, counted, difficulty, hashrate, OWN_MONEY, percent,
          roughly, shortlyAgo, worth } from './units.js';
@@ -175,7 +175,10 @@ export function blocksWords({ blocks_part: part }) {
         `1 in ${count(Number((1 / part).toPrecision(2)))} blocks of the pool`;
 }
 
-/** @param {Prospect[]} prospects @returns {string} As "average wait: 9 days (LTC), 2 days (DOGE)". */
+/**
+ * @param {Pick<Prospect, 'money' | 'interval_s'>[]} prospects
+ * @returns {string} As "average wait: 9 days (LTC), 2 days (DOGE)".
+ */
 function waitNote(prospects) {
     return `average wait: ${prospects.map(({ interval_s: seconds, money }) =>
         average(seconds) + (prospects.length > 1 ? ` (${money.name()})` : '')).join(', ')}`;
@@ -210,17 +213,23 @@ function dailyFigure({ earnings: { sats_per_day: sats, aux_sats_per_day: auxSats
         'Per day', payment?.is_steady ? 'on average' : 'if this hashrate continues');
 }
 
+/** @param {Api['Address']['earnings']} earnings @returns {string} Empty if it is unknown. */
+function soloWaitNote({ solo, has_estimates: hasEstimates }) {
+    return !hasEstimates || !solo?.block_s ? '' : waitNote([
+        { money: OWN_MONEY, interval_s: solo.block_s },
+        ...(solo.aux_block_s ? [{ money: AUX_MONEY, interval_s: solo.aux_block_s }] : [])]);
+}
+
 /**
  * @param {NonNullable<Api['Address']['earnings']['solo']>} solo
- * @param {Api['Status']} status
+ * @param {string} wait
  * @returns {Figure[]}
  */
-function soloFigures({ value_sats: sats, aux_value_sats: auxSats = null, ...chances }, status) {
-    const wait = waitWords(status, chances.block_s);
+function soloFigures({ value_sats: sats, aux_value_sats: auxSats = null, ...chances }, wait) {
     return [{ label: 'Chance of a solo block', value: chance(chances.block_chance_year ?? 0),
               note: `within a year; ${chance(chances.block_chance_day ?? 0)} within a day` },
             { label: 'Size of a payment', value: roughly(Number(sats)),
-              note: `the whole block${wait && `; average wait: ${wait}`}`,
+              note: `the whole block${wait && `; ${wait}`}`,
               worth: worth(Number(sats), Number(auxSats)),
               also: auxSats === null ? undefined : AUX_MONEY.roughly(Number(auxSats)) }];
 }
@@ -289,7 +298,7 @@ function expectedFigures(miner, status) {
     if (apart !== null)
         return oddsFigures(status, apart);
     if (miner.workers_mining > 0 && earnings.solo !== null && !(earnings.hashrate > 0))
-        return soloFigures(earnings.solo, status);
+        return soloFigures(earnings.solo, soloWaitNote(earnings));
     if (prospects.length === 0)
         return [];
     const blocks = prospects[0].work_part > 0.995 ? 'the whole block' :
@@ -374,10 +383,11 @@ export function earningWords(miner, status) {
 
 /** @param {Api['Address']} miner @returns {string} To stand beside an income; may be empty. */
 export function waitOf(miner) {
-    const { solo, has_estimates: hasEstimates } = miner.earnings;
-    if (hasIncome(miner))
-        return waitNote(prospectsOf(miner));
-    return hasEstimates && solo?.block_s ? `average wait: ${average(solo.block_s)}` : '';
+    if (isAtFallBack(miner))
+        return 'paid by your fall-back pool';
+    const prospects = hasIncome(miner) ? prospectsOf(miner) : [];
+    const wait = prospects.length > 0 ? waitNote(prospects) : soloWaitNote(miner.earnings);
+    return wait && miner.earnings.split_hashrate > 0 ? `${wait} for the part mined here` : wait;
 }
 
 /** @param {Api['Address']} miner @returns {string} The chance of its own workers; may be empty. */

@@ -142,3 +142,24 @@ WORLD_TEST(status_of_a_large_site_adds_up_the_connected_addresses)
     }
     assert_true(json_is_null(value_at(shoal_ask(scene.node, "status"), "income.own")));
 }
+
+// Neither miner has a share in the share-chain.
+WORLD_TEST(only_miner_with_an_auxiliary_address_is_promised_that_coin)
+{
+    struct scene scene = scene_prepare_merged(world);
+    scene_start(&scene);
+    struct rig *solo = rig_start_with(scene.node, "ben.rig", RIG_ANY, "solo");
+    struct rig *without =
+        rig_new(scene.node, &(struct rig_options){.name = "eva.rig", .has_no_aux_address = true});
+    assert_true(rig_connect(without));
+    world_advance(world, 10 * SECOND);
+    rig_submit(solo, SHARE_PLAIN);
+    rig_submit(without, SHARE_PLAIN);
+    struct json_value income = value_at(shoal_ask(scene.node, "status"), "income");
+    assert_true(number_at(income, "own.aux_sats_per_day") == 0);
+    assert_true(json_is_null(value_at(income, "own.aux_payment")));
+    assert_part(income, "solo.aux_payment.wait_s", "solo.payment.wait_s", 50);
+    struct json_value page =
+        shoal_ask(scene.node, "{\"command\":\"address\",\"address\":\"%s\"}", rig_address(solo));
+    assert_part(page, "earnings.solo.aux_block_s", "earnings.solo.block_s", 50);
+}

@@ -122,7 +122,7 @@ UNIT_TEST(paid_part_is_that_of_the_work_with_an_auxiliary_address, set_up, tear_
     mine(test, 1, 3, 1);
     follow(test, 0);
     assert_float_equal(aux_book_paid_part(test->book, &miner), 0.25, 1e-3);
-    assert_true(aux_book_paid_part(test->book, &stranger) == 1);
+    assert_true(isnan(aux_book_paid_part(test->book, &stranger)));
 }
 
 UNIT_TEST(merged_part_leaves_out_work_without_an_auxiliary_block, set_up, tear_down)

@@ -221,7 +221,9 @@ UNIT_TEST(income_is_shown_with_its_payments)
     assert_shows("address", "{\"connections\":1,\"earnings\":" ODDS "}", lines);
     assert_shows("status", "{\"job\":{}," INCOME(1) "\"own\":" ODDS "}}", lines);
     assert_shows("status", "{\"job\":{}," INCOME(0) "\"newcomer\":" ODDS "}}", lines);
-    assert_shows("status", "{\"job\":{}," INCOME(2) "\"own\":" ODDS "}}", "shoal address");
+    assert_shows("status",
+                 "{\"job\":{},\"stratum\":{\"hashrate_here\":1}," INCOME(2) "\"own\":" ODDS "}}",
+                 "shoal address");
     assert_shows("status", "{\"job\":{}," INCOME(1) "\"solo\":" ODDS "}}", "solo block   about");
     assert_shows("address", "{\"window\":{\"part\":0.1},\"earnings\":" ODDS "}", "3.150 coins");
     static const char *const without[] = {"{" INCOME(1) "\"own\":" ODDS "}}",
