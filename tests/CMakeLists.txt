@@ -51,6 +51,9 @@ endif()
 
 shoal_library(scaffolding SOURCES support/test_folder.c support/test_log.c LINKS shoal_base)
 shoal_library(share_maker SOURCES support/share_maker.c LINKS shoal_sharechain)
+shoal_library(cheap_pow SOURCES support/cheap_pow.c LINKS shoal_pow)
+target_link_options(cheap_pow INTERFACE
+  -Wl,--wrap=sha256d_80,--wrap=roots_hash,--wrap=pow_hash,--wrap=pow_hash_many)
 shoal_library(mainline_model SOURCES support/mainline_model.c LINKS shoal_mainline)
 shoal_library(flights SOURCES support/flights.c LINKS shoal_transport)
 shoal_library(dht_toynet SOURCES support/dht_toynet.c LINKS flights shoal_kademlia)

@@ -4,6 +4,5 @@ include(bad_peer.cmake)
 # tests/support/at_date builds its own copy. This one gets the project's warnings and clang-tidy.
 add_library(shifted_clock OBJECT ../support/shifted_clock.c)
 if(CMOCKA_FOUND)
-  shoal_program(main_pool SOURCES main_pool.c LINKS documents_fixture shoal_cli)
-  target_link_options(main_pool PRIVATE -Wl,--wrap=sha256d_80,--wrap=pow_hash)
+  shoal_program(main_pool SOURCES main_pool.c LINKS cheap_pow documents_fixture shoal_cli)
 endif()

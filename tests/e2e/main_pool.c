@@ -15,6 +15,7 @@
 #include "node/coin/pow/target.h"
 #include "node/view/money/earnings.h"
 #include "sharechain/pool/built_in.h"
+#include "tests/support/cheap_pow.h"
 #include "tests/support/unit.h"
 #include "tests/unit/node/api/documents/ask.h"
 #include "tests/unit/node/node_fixture.h"
@@ -22,8 +23,7 @@
 #define ADDRESSES_MAX 5000
 #define MINED_S       (4 * 3600)
 #define WINS_MIN      800 // of a simulation; luck then moves its result by less than 4 %
-// In a header of this version, the nonce gives the bits that its hash meets.
-#define MARK          0x2051e000u
+#define VERSION       0x20000000
 #define DOGECOIN_BITS 0x19664200u // difficulty 42 million
 #define GOLDEN        0.6180339887498949
 
@@ -33,29 +33,6 @@ struct main_pool {
     size_t count, twins;
     double rates[ADDRESSES_MAX], sum;
 };
-
-// The linker sets these names. NOLINTBEGIN(bugprone-reserved-identifier)
-void __real_sha256d_80(const uint8_t bytes[HEADER_SIZE], struct hash256 *out);
-void __wrap_sha256d_80(const uint8_t bytes[HEADER_SIZE], struct hash256 *out);
-void __wrap_sha256d_80(const uint8_t bytes[HEADER_SIZE], struct hash256 *out)
-{
-    struct header header;
-    header_decode(bytes, &header);
-    __real_sha256d_80(bytes, out);
-    if ((uint32_t)header.version != MARK)
-        return;
-    uint32_t low = (header.nonce >> 24) - 3, mantissa = (header.nonce & 0xffffff) - 1;
-    for (size_t i = low; i < sizeof(out->bytes); i++, mantissa >>= 8)
-        out->bytes[i] = (uint8_t)mantissa;
-}
-
-void __wrap_pow_hash(struct pow_memory *memory, const uint8_t *bytes, struct hash256 *out);
-void __wrap_pow_hash(struct pow_memory *memory, const uint8_t *bytes, struct hash256 *out)
-{
-    (void)memory;
-    __wrap_sha256d_80(bytes, out);
-}
-// NOLINTEND(bugprone-reserved-identifier)
 
 static double work_of(uint32_t bits)
 {
@@ -76,12 +53,12 @@ static void follow_coin(struct main_pool *pool)
         uint8_t bytes[HEADER_SIZE];
         uint32_t bits =
             header_chain_required_bits(sharechain_headers(chain), best_header(pool), time);
-        const struct header header = {.version = MARK,
-                                      .prev = best_header(pool)->id,
-                                      .time = time,
-                                      .bits = bits,
-                                      .nonce = bits};
+        const struct header header = {
+            .version = VERSION, .prev = best_header(pool)->id, .time = time, .bits = bits};
+        struct u256 target;
+        assert_true(target_expand(bits, &target));
         header_encode(&header, bytes);
+        cheap_pow_solve(bytes, &target);
         assert_int_equal(sharechain_add_header(chain, bytes), VERDICT_VALID);
     }
 }
@@ -97,13 +74,9 @@ static void add_share(struct main_pool *pool, const struct mint *mint, const str
                                     .aux_script = maker_aux_script(miner),
                                     .salt = pool->fixture.salt};
     struct share share;
-    struct header header;
     struct made_share made;
     maker_fill(mint, &spec, &share);
-    header_decode(share.header, &header);
-    header.version = MARK;
-    header.nonce = target_compact(target);
-    header_encode(&header, share.header);
+    cheap_pow_solve(share.header, target);
     maker_encode(mint, &share, &made);
     assert_int_equal(maker_add(pool->fixture.node.sharechain, &made, SHARECHAIN_OWN),
                      VERDICT_VALID);

@@ -9,14 +9,13 @@ file(GLOB_RECURSE scene_sources CONFIGURE_DEPENDS scenes/*.c)
 # The linker takes a file from a library only for a symbol that is still missing. So the files of
 # io/ replace those of node/io, and a function that they lack shows as a duplicate symbol.
 add_library(world OBJECT ${sources})
-target_link_libraries(world PUBLIC shoal_cli devchain_http miner_core mainline_model
+target_link_libraries(world PUBLIC cheap_pow shoal_cli devchain_http miner_core mainline_model
   scaffolding PkgConfig::CMOCKA)
 target_link_options(world INTERFACE -Wl,--wrap=store_lmdb_open
   -Wl,--wrap=swarm_new -Wl,--wrap=swarm_lend -Wl,--wrap=swarm_hand_over
   -Wl,--wrap=store_reread -Wl,--wrap=sharechain_load_newer
   -Wl,--wrap=pow_algorithm -Wl,--wrap=pow_memory_new
   -Wl,--wrap=header_chain_new -Wl,--wrap=chain_retarget_bits
-  -Wl,--wrap=sha256d_80 -Wl,--wrap=pow_hash -Wl,--wrap=pow_hash_many
   -Wl,--wrap=miner_kind_find -Wl,--wrap=miner_kind_find_extended)
 add_executable(world_test main.c ${scene_sources})
 target_link_libraries(world_test PRIVATE world)

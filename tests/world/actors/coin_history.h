@@ -1,6 +1,5 @@
 // The blocks that a coin has before a world begins. They hold only a coinbase, and are the same for
-// all daemons that share block 0. Their proof of work is faked: the linker gives their headers a
-// hash that meets any target. All other headers keep their true hashes.
+// all daemons that share block 0. Their proof of work is that of cheap_pow.h, and meets any target.
 //
 // They cost a world about 30 ms for each node. Auxiliary chains have no history.
 #ifndef SHOAL_TESTS_WORLD_ACTORS_COIN_HISTORY_H
