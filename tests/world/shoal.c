@@ -6,6 +6,7 @@
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
+#include "dht/transport/identity.h"
 #include "node/api/backup/upload.h"
 #include "node/io/private_file.h"
 #include "node/base/encoding/hex.h"
@@ -278,18 +279,32 @@ void shoal_set_switch(struct shoal *shoal, uint32_t height)
     shoal->switch_level = height;
 }
 
+static void write_identity(struct shoal *shoal, const char *hex)
+{
+    uint8_t bytes[IDENTITY_KEY_FILE_SIZE];
+    struct error error;
+    const char *path = world_text(shoal_world(shoal), "%s/identity.key", shoal_data(shoal));
+    assert_true(hex_decode(hex, strlen(hex), bytes, sizeof(bytes)));
+    (void)mkdir(shoal_data(shoal), 0700); // it may exist
+    assert_true(private_file_write(path, bytes, sizeof(bytes), &error));
+}
+
 void shoal_give_identity(struct shoal *shoal)
 {
     static const char hex[] =
         "73686f616c6b657901966af94f937e2c8570aa255d70783596406b4215e3320214951a0337bc51bc75"
         "9d9494fe21a17c8cd6e2ddcbe69ff90bd229d16e075074a913a37f169f624209ecde8cc3e02c9d15f2"
         "b51836bb57aa63eaa153c355fbfea6b3f32aa8621308bd23c6664d0ae92f9610da14646b4179b0";
-    uint8_t bytes[sizeof(hex) / 2];
-    struct error error;
-    const char *path = world_text(shoal_world(shoal), "%s/identity.key", shoal_data(shoal));
-    assert_true(hex_decode(hex, sizeof(hex) - 1, bytes, sizeof(bytes)));
-    (void)mkdir(shoal_data(shoal), 0700); // it may exist
-    assert_true(private_file_write(path, bytes, sizeof(bytes), &error));
+    write_identity(shoal, hex);
+}
+
+void shoal_give_second_identity(struct shoal *shoal)
+{
+    static const char hex[] =
+        "73686f616c6b6579010101010101010101010101010101010101010101010101010101010101010101"
+        "4925b40100000000020202020202020202020202020202020202020202020202020202020202020203"
+        "03030303030303030303030303030303030303030303030303030303030303fe0f9a4d43b6ad99";
+    write_identity(shoal, hex);
 }
 
 bool shoal_try_start(struct shoal *shoal)

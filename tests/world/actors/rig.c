@@ -1,5 +1,6 @@
 #include "tests/world/actors/rig.h"
 
+#include <math.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -9,6 +10,7 @@
 #include "node/io/net/tcp.h"
 #include "sharechain/rules/retarget.h"
 #include "testnet/miner/client.h"
+#include "tests/support/cheap_pow.h"
 #include "tests/world/actors/coin_daemon.h"
 #include "tests/world/actors/foreign_pool.h"
 #include "tests/world/document.h"
@@ -36,6 +38,7 @@ struct rig {
     struct client_config config;
     struct miner_client *client;
     struct scanner *scanner;
+    bool has_cheap_pow;
     struct net_connection *connection; // NULL: none
     const char *error;
     struct device_model model;
@@ -329,13 +332,15 @@ struct rig *rig_new(struct shoal *node, const struct rig_options *options)
     struct rig *rig = memory_new(1, sizeof *rig);
     rig->world = world;
     rig->port = options->port != 0 ? options->port : SHOAL_STRATUM_PORT;
+    rig->has_cheap_pow = options->has_cheap_pow;
     rig->node = node;
     rig->server = options->server;
     rig->loop = host_loop(world_host(world, options->host != NULL ? options->host : "rigs"));
     rig->address = options->address != NULL
                        ? options->address
                        : owner_address(world, pool->chain->name, options->name);
-    if (pool->aux_chain != NULL)
+    rig->aux_address = options->aux_address;
+    if (pool->aux_chain != NULL && rig->aux_address == NULL)
         rig->aux_address =
             owner_address(world, pool->aux_chain->params.name,
                           options->aux_name != NULL ? options->aux_name : options->name);
@@ -535,9 +540,20 @@ static bool find_in_task(struct rig *rig, const struct u256 *missed, const struc
     return false;
 }
 
+// Each share needs a header of its own, so it takes all nonces.
+static struct rig_share find_cheaply(struct rig *rig, const struct u256 *target)
+{
+    struct rig_share share = {.task = rig_take(rig, UINT64_C(1) << 32)};
+    share.hit.nonce = cheap_pow_solve(share.task.work.header, target);
+    header_id(share.task.work.header, &share.hit.hash);
+    return share;
+}
+
 // Finds a hash that misses the first target and meets the second one.
 static struct rig_share find_between(struct rig *rig, struct u256 missed, struct u256 met)
 {
+    if (rig->has_cheap_pow)
+        return find_cheaply(rig, &met);
     uint32_t count = rig->settings.pow == POW_SCRYPT ? scanner_lanes(rig->scanner) : NONCES_AT_ONCE;
     struct u256 all = u256_max();
     if ((u256_to_double(&met) - u256_to_double(&missed)) * HASHES_MAX < u256_to_double(&all))
@@ -724,10 +740,34 @@ void rig_hash(struct rig *rig, const struct client_task *task, struct scan_hits 
     flush(rig);
 }
 
+// Between 0 and 1, without these two.
+static double draw_fraction(const struct rig *rig)
+{
+    return ldexp((double)(env_random_u64(world_env(rig->world)) >> 12) + 0.5, -52);
+}
+
+// As with real hashes, the gaps between shares are exponential, and every second share also meets
+// half the target.
+static void mine_cheaply(struct rig *rig, double hashes)
+{
+    const struct u256 target = reported_target(rig);
+    double expected = ldexp(hashes * u256_to_double(&target), -256);
+    while ((expected += log(draw_fraction(rig))) > 0) {
+        const struct u256 met = u256_shift_right(&target, (unsigned)-log2(draw_fraction(rig)));
+        const struct rig_share share = find_cheaply(rig, &met);
+        (void)report_hit(rig, &share.task, share.hit);
+    }
+    flush(rig);
+}
+
 void rig_mine(struct rig *rig, double hashes)
 {
     if (rig_is_silent(rig))
         return;
+    if (rig->has_cheap_pow) {
+        mine_cheaply(rig, hashes);
+        return;
+    }
     for (rig->hashes_owed += hashes; rig->hashes_owed >= 1;) {
         struct client_task task = rig_take(rig, (uint64_t)rig->hashes_owed);
         struct scan_work work = task.work;

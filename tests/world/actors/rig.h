@@ -31,6 +31,7 @@ struct rig_options {
     const char *name;
     const char *address;     // as it is typed; NULL: that of `name`
     const char *aux_name;    // selects the address on the auxiliary chain; NULL: `name` does
+    const char *aux_address; // as it is typed; NULL: that of `aux_name`
     bool has_no_aux_address; // logs in with "doge=none"
     enum rig_protocol protocol;
     const char *password; // options such as "solo"; a fixed, tiny difficulty unless it has "d="
@@ -46,6 +47,9 @@ struct rig_options {
     bool ignores_version_mask; // it ignores mining.set_version_mask, as much firmware does
     bool keeps_extranonce;     // sends no mining.extranonce.subscribe
     uint16_t extranonce_min;   // bytes that an extended channel asks for; 0: two
+    // It finds shares of any difficulty by cheap_pow.h, each with a hash above half its target.
+    // rig_mine then costs only as much as its shares.
+    bool has_cheap_pow;
     // The device that it behaves like; copied. It sets the defaults of the members above. NULL: it
     // can use any job.
     const struct device_model *model;

@@ -1,0 +1,37 @@
+// The facts of the four main networks. They repeat chain_params.c and built_in.c on purpose: a
+// wrong value there must disagree with the one here.
+#ifndef SHOAL_TESTS_WORLD_SCENES_MAINNET_COINS_H
+#define SHOAL_TESTS_WORLD_SCENES_MAINNET_COINS_H
+
+#include <stdint.h>
+
+#define MAINNET_PERIOD    2016       // blocks between two retargets
+#define MAINNET_FAST_TIME 1810382400 // 2027-05-15 12:00 UTC
+
+enum mainnet_kind { MAINNET_BITCOIN, MAINNET_CASH, MAINNET_LITECOIN, MAINNET_DOGECOIN };
+
+struct mainnet_address {
+    const char *text;
+    const char *script; // in hex
+};
+
+struct mainnet_coin {
+    enum mainnet_kind kind;
+    const char *name;
+    int64_t spacing_s, halving_blocks, maturity_blocks;
+    int64_t anchor_height;
+    const char *anchor; // its header in hex; made up for Dogecoin, which has no anchor
+    uint32_t time_before_anchor;
+    struct {
+        int64_t height;
+        const char *id;
+    } old_blocks[5]; // ends with a NULL id
+    uint16_t rpc_port;
+    uint32_t version;
+    const char *subversion;
+    struct mainnet_address addresses[3]; // of each kind; a coin with fewer kinds repeats one
+};
+
+const struct mainnet_coin *mainnet_coin(enum mainnet_kind kind);
+
+#endif
