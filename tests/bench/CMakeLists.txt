@@ -16,7 +16,6 @@ shoal_library(node_load
   LINKS bench_support scaffolding shoal_io shoal_web miner_core)
 
 shoal_bench(pow_bench SOURCES pow_bench.c LINKS shoal_pow PkgConfig::CRYPTO PkgConfig::SODIUM)
-shoal_bench(sharechain_bench SOURCES sharechain_bench.c LINKS shoal_books share_maker)
 shoal_bench(books_bench SOURCES books_bench.c LINKS node_load shoal_books share_maker)
 shoal_bench(header_bench SOURCES header_bench.c LINKS node_load share_maker)
 shoal_bench(report_bench
@@ -27,8 +26,6 @@ shoal_bench(breakdown_bench SOURCES breakdown_bench.c ${CMAKE_SOURCE_DIR}/tests/
 shoal_bench(stratum_bench
   SOURCES stratum_bench.c stratum_bench_v2.c ${CMAKE_SOURCE_DIR}/tests/support/deaf_stratum.c
   LINKS shoal_stratum PkgConfig::CRYPTO)
-shoal_bench(transport_bench SOURCES transport_bench.c LINKS shoal_dht PkgConfig::SODIUM)
-shoal_bench(v2_bench SOURCES v2_bench.c LINKS shoal_stratum)
 shoal_bench(handshakes_bench SOURCES handshakes_bench.c LINKS shoal_node)
 shoal_bench(node_bench SOURCES node_bench.c node_bench_rounds.c LINKS node_load)
 add_dependencies(node_bench shoal devchain)
@@ -44,8 +41,21 @@ shoal_bench(v2_node_bench SOURCES v2_node_bench.c LINKS node_load)
 add_dependencies(v2_node_bench shoal devchain miner)
 shoal_bench(site_bench SOURCES site_bench.c site_load.c site_watchers.c LINKS node_load)
 add_dependencies(site_bench shoal devchain)
-include(network_bench.cmake)
-shoal_bench(sim_bench
-  SOURCES sim_bench.c ../sim/datagrams.c ../sim/events.c ../sim/geography.c ../sim/pipe.c
-    ../sim/random.c ../sim/sim.c
-  LINKS shoal_dht crypto_model m)
+
+# Benches with a pool of years.
+shoal_library(bench_pool
+  SOURCES filled_ledger.c grown_pool.c life_busy.c life_nodes.c node_set.c
+  LINKS node_load share_maker shoal_books testnet_common)
+
+shoal_program(dated_coin SOURCES dated_coin.c LINKS devchain_core)
+shoal_bench(grow_pool SOURCES grow_pool.c LINKS bench_pool)
+add_dependencies(grow_pool dated_coin)
+
+add_library(life_probe MODULE life_probe.c)
+set_target_properties(life_probe PROPERTIES LIBRARY_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests)
+foreach(name life_bench start_bench tax_bench)
+  shoal_bench(${name} SOURCES ${name}.c LINKS bench_pool)
+  add_dependencies(${name} shoal devchain miner dated_coin life_probe)
+endforeach()
+target_sources(life_bench PRIVATE life_years.c)
+target_sources(tax_bench PRIVATE job_watch.c)

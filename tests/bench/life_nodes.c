@@ -67,7 +67,7 @@ static void start_node(struct life_scene *scene, const char *store, struct life_
     process_path("../tests/liblife_probe.so", library);
     setenv(LIFE_PROBE_VARIABLE, path, 1);
     setenv("LD_PRELOAD", library, 1);
-    node->process = nodes_add(&scene->set, false);
+    node->process = nodes_add(&scene->set);
     unsetenv("LD_PRELOAD");
 }
 

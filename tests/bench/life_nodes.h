@@ -4,7 +4,7 @@
 #define SHOAL_TESTS_BENCH_LIFE_NODES_H
 
 #include "tests/bench/life_probe.h"
-#include "tests/bench/network_bench_nodes.h"
+#include "tests/bench/node_set.h"
 
 struct life_node {
     const struct node_process *process;

@@ -11,9 +11,8 @@
 // Both servers run on one processor, and the load on another. The daemon may use any. In the last
 // measure the node may use any too, so that it parses the template while it sends empty jobs.
 //
-// Thousands of grains in a second are a surge, so the node drops most of them; sharechain_bench
-// measures those that are stored. Blocks are found without transactions, so that the daemon accepts
-// them at once and has 4,000 for the next.
+// Thousands of grains in a second are a surge, so the node drops most of them. Blocks are found
+// without transactions, so that the daemon accepts them at once and has 4,000 for the next.
 //
 // The variable NODE_BENCH_ONLY selects measures by their names, for example "own,submit".
 #include <stdio.h>

@@ -143,7 +143,7 @@ static double measure_start(const char *path, struct node_set *set)
     struct node_answer answer;
     close(open_cold(path));
     double before = count_requests(path), end_ns = bench_now_ns() + START_S * 1e9;
-    const struct node_process *node = nodes_add(set, false);
+    const struct node_process *node = nodes_add(set);
     for (; !nodes_ask(node, "chain", &answer); process_wait_ms(REST_MS)) {
         if (bench_now_ns() > end_ns)
             process_fail("the node has not started within %d s", START_S);

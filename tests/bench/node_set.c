@@ -1,10 +1,9 @@
-#include "tests/bench/network_bench_nodes.h"
+#include "tests/bench/node_set.h"
 
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
-#include <unistd.h>
 #include "node/base/memory.h"
 #include "tests/bench/bench.h"
 
@@ -35,15 +34,15 @@ void nodes_store_path(const struct node_set *set, size_t number, char path[PROCE
     snprintf(path, PROCESS_PATH_SIZE, "%s/node-%zu/chain", set->folder, number);
 }
 
-struct node_process *nodes_add(struct node_set *set, bool is_heard)
+struct node_process *nodes_add(struct node_set *set)
 {
     char program[PROCESS_PATH_SIZE], log[PROCESS_PATH_SIZE], pool[PROCESS_PATH_SIZE];
     char daemon[64], stratum[64], peer[64];
     if (set->count == NODES_MAX)
         process_fail("more than %d nodes", NODES_MAX);
     struct node_process *node = &set->nodes[set->count++];
-    *node = (struct node_process){
-        .stratum_port = process_free_port(), .peer_port = process_free_port(), .heard = -1};
+    *node = (struct node_process){.stratum_port = process_free_port(),
+                                  .peer_port = process_free_port()};
     process_path("shoal", program);
     snprintf(log, sizeof log, "%s/node-%zu.log", set->folder, set->count);
     snprintf(node->data, sizeof node->data, "%s/node-%zu", set->folder, set->count);
@@ -77,22 +76,18 @@ struct node_process *nodes_add(struct node_set *set, bool is_heard)
                           "--log-format",
                           "json",
                           "--log-level",
-                          is_heard ? "debug" : "info",
+                          "info",
                           is_first ? "--first-node" : "--seed",
                           is_first ? NULL : set->seed,
                           NULL};
-    node->pid = is_heard ? process_start_heard(argv, &node->heard) : process_start(argv, log);
+    node->pid = process_start(argv, log);
     return node;
 }
 
 void nodes_stop(struct node_set *set)
 {
-    while (set->count > 0) {
-        struct node_process *node = &set->nodes[--set->count];
-        process_stop(node->pid);
-        if (node->heard >= 0)
-            close(node->heard);
-    }
+    while (set->count > 0)
+        process_stop(set->nodes[--set->count].pid);
     process_stop(set->daemon_pid);
 }
 
@@ -128,21 +123,6 @@ uint64_t nodes_number(const struct json *json, const char *group, const char *na
     return number;
 }
 
-static size_t open_links(const struct node_process *node)
-{
-    struct node_answer answer;
-    size_t count = 0;
-    if (!nodes_ask(node, "peers", &answer))
-        return 0;
-    struct json_value peer = json_first(json_get(json_root(answer.json), "peers"));
-    for (; json_exists(peer); peer = json_next(peer)) {
-        bool is_open = false;
-        count += json_to_bool(json_get(peer, "is_open"), &is_open) && is_open;
-    }
-    nodes_answer_clear(&answer);
-    return count;
-}
-
 static bool learn_seed(struct node_set *set)
 {
     struct node_answer answer;
@@ -164,18 +144,5 @@ void nodes_await_seed(struct node_set *set, int wait_ms)
         if (bench_now_ns() > deadline)
             process_fail("the first node is no seed after %d ms", wait_ms);
         process_wait_ms(POLL_MS);
-    }
-}
-
-void nodes_await_links(const struct node_set *set, size_t least, int wait_ms)
-{
-    double deadline = bench_now_ns() + wait_ms * 1e6;
-    for (size_t i = 0; i < set->count; i++) {
-        while (open_links(&set->nodes[i]) < least) {
-            if (bench_now_ns() > deadline)
-                process_fail("node %zu has fewer than %zu links after %d ms", i + 1, least,
-                             wait_ms);
-            process_wait_ms(POLL_MS);
-        }
     }
 }

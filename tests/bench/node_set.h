@@ -1,8 +1,7 @@
-// Starts and queries the nodes of network_bench: `shoal node` processes that share one coin daemon.
-// The first node is the seed of the others. Every wait is bounded, and the program ends if a node
-// fails.
-#ifndef SHOAL_TESTS_BENCH_NETWORK_BENCH_NODES_H
-#define SHOAL_TESTS_BENCH_NETWORK_BENCH_NODES_H
+// Starts and queries `shoal node` processes that share one coin daemon. The first node is the seed
+// of the other. Every wait is bounded, and the program ends if a node fails.
+#ifndef SHOAL_TESTS_BENCH_NODE_SET_H
+#define SHOAL_TESTS_BENCH_NODE_SET_H
 
 #include <stdbool.h>
 #include <stddef.h>
@@ -12,14 +11,13 @@
 #include "node/base/json/json.h"
 #include "tests/bench/node_bench_process.h"
 
-#define NODES_MAX 5
+#define NODES_MAX 2
 
 struct node_process {
     pid_t pid;
     char data[PROCESS_PATH_SIZE];
     uint16_t stratum_port;
     uint16_t peer_port;
-    int heard; // descriptor for reading the node's log; -1 unless started with is_heard
 };
 
 struct node_set {
@@ -29,13 +27,13 @@ struct node_set {
     pid_t daemon_pid;
     struct node_process nodes[NODES_MAX];
     size_t count;
-    char seed[256]; // the first node as a seed for the others
+    char seed[256]; // the first node as a seed for the other
 };
 
 // Starts the coin daemon with up to eight further arguments; the list ends with NULL.
 void nodes_start_daemon(struct node_set *set, const char *const *more);
-// Starts a node. Its log goes to a file or, if is_heard, to `heard`, which the caller must drain.
-struct node_process *nodes_add(struct node_set *set, bool is_heard);
+// Starts a node. Its log goes to a file.
+struct node_process *nodes_add(struct node_set *set);
 // The path of the share-chain store of a node that has not been added yet.
 void nodes_store_path(const struct node_set *set, size_t number, char path[PROCESS_PATH_SIZE]);
 // Kills all nodes, then the daemon.
@@ -53,7 +51,5 @@ void nodes_answer_clear(struct node_answer *answer);
 uint64_t nodes_number(const struct json *json, const char *group, const char *name);
 // Waits until the first node can be a seed.
 void nodes_await_seed(struct node_set *set, int wait_ms);
-// Waits until each node is connected to at least `least` others.
-void nodes_await_links(const struct node_set *set, size_t least, int wait_ms);
 
 #endif
