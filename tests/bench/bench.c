@@ -7,9 +7,14 @@
 
 #define TURN_NS 2e6
 
+bool bench_is_brief(void)
+{
+    return getenv("BENCH_BRIEF") != NULL;
+}
+
 bool bench_init(struct bench *bench, size_t rounds_default, int argc, char **argv)
 {
-    *bench = (struct bench){.rounds = rounds_default};
+    *bench = (struct bench){.rounds = BENCH_SIZE(rounds_default, 1)};
     if (argc < 2)
         return true;
     char *end;
@@ -136,5 +141,5 @@ void bench_row_print(struct bench *bench, const struct bench_row *row)
 
 int bench_finish(const struct bench *bench)
 {
-    return bench->missed == 0 ? 0 : 1;
+    return bench->missed == 0 || bench_is_brief() ? 0 : 1;
 }

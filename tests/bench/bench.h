@@ -11,6 +11,11 @@
 
 enum { BENCH_ROUNDS_MAX = 1000 };
 
+// Whether the variable BENCH_BRIEF is set, as by tests/bench/brief. Such a run only shows that the
+// program works: it has one round and small sizes, so its figures mean nothing.
+bool bench_is_brief(void);
+#define BENCH_SIZE(full, brief) (bench_is_brief() ? (brief) : (full))
+
 // One program's run. `rounds`: how often each side of a contest takes its turn.
 struct bench {
     size_t rounds;
@@ -66,7 +71,7 @@ void bench_contest_run(struct bench *bench, const struct bench_contest *contest,
 // Prints a row that the caller measured, and counts it if it misses its goal.
 void bench_row_print(struct bench *bench, const struct bench_row *row);
 
-// The exit status of the program: 0, or 1 if a row missed its goal.
+// The exit status of the program: 0, or 1 if a row missed its goal in a run of full size.
 int bench_finish(const struct bench *bench);
 
 #endif

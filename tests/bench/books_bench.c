@@ -98,7 +98,7 @@ static void mine(struct farm *farm, unsigned seconds, unsigned share_s, unsigned
 // A share in every ten minutes. To save time, the log merges only four times a day.
 static void fill_charts(struct farm *farm)
 {
-    for (unsigned period = 1; period <= DAYS_BEFORE * DAY_S / 600; period++) {
+    for (unsigned period = 1; period <= BENCH_SIZE(DAYS_BEFORE * DAY_S / 600, 36); period++) {
         if (period % 36 == 0) {
             mine(farm, 600, 600, 600);
             continue;
@@ -108,7 +108,7 @@ static void fill_charts(struct farm *farm)
         for (unsigned i = 0; i < WORKERS; i++)
             submit(farm, i);
     }
-    mine(farm, DAY_S / 4, 600, 3600);
+    mine(farm, BENCH_SIZE(DAY_S / 4, 600), 600, 3600);
 }
 
 // The log is longest just before a merge.
@@ -146,7 +146,7 @@ static int run(struct bench *bench, const char *folder)
     open_farm(&farm);
     fill_charts(&farm);
     double before_mb = written_mb();
-    mine(&farm, DAY_S, 4, 30);
+    mine(&farm, BENCH_SIZE(DAY_S, 60), 4, 30);
     double day_mb = written_mb() - before_mb;
     bench_row_print(bench, &(struct bench_row){"a day's writes, 10,000 workers with 400 addresses",
                                                "MB", day_mb, .most = 1000});

@@ -12,10 +12,11 @@ import { Devchain } from '../e2e/lib/daemons.mjs';
 import { BIN, folder, freePort, runCommand } from '../e2e/lib/processes.mjs';
 import { Node } from '../e2e/lib/shoal.mjs';
 import { check, script, sleep, waitFor } from '../e2e/lib/checks.mjs';
+import { benchSize } from './sizes.mjs';
 
-const RUNS = Number(process.argv[2] ?? 200);
+const RUNS = Number(process.argv[2] ?? benchSize(200, 2));
 const FIRST = Number(process.argv[3] ?? 1);
-const LINKS = 3000;
+const LINKS = benchSize(3000, 1200);
 const STORED_LINKS = LINKS - 10; // of the damaged store
 const WINDOW_BLOCKS = 20;
 const NODES = 6; // damaged ones at a time: most of a run is waiting

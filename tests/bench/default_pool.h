@@ -4,6 +4,7 @@
 #define SHOAL_TESTS_BENCH_DEFAULT_POOL_H
 
 #include <stdlib.h>
+#include "tests/bench/bench.h"
 #include "tests/support/share_maker.h"
 
 static inline void default_pool(struct pool *pool)
@@ -14,7 +15,7 @@ static inline void default_pool(struct pool *pool)
     maker_pool(pool, fresh.link_spacing, fresh.grains_per_link);
     pool->version = fresh.version;
     pool->body_grains_max = fresh.body_grains_max;
-    pool->window_blocks = fresh.window_blocks;
+    pool->window_blocks = BENCH_SIZE(fresh.window_blocks, 20);
     pool->window_multiple = 1000000000;
     if (!pool_finish(pool, &error))
         abort();

@@ -117,6 +117,7 @@ static void choose_pool(const struct grown_spec *spec, struct pool *pool)
         pool->grains_per_link = (uint16_t)spec->grains;
         pool->body_grains_max = (uint16_t)(8 * spec->grains);
     }
+    pool->window_blocks /= BENCH_SIZE(1, 60);
     if (spec->window > 0)
         pool->window_blocks = spec->window;
     memcpy(pool->name, "grown", sizeof "grown");

@@ -9,9 +9,11 @@
 #include <stdbool.h>
 #include <stdint.h>
 #include "sharechain/pool/pool.h"
+#include "tests/bench/bench.h"
 #include "tests/bench/node_bench_process.h"
 
-#define GROWN_LINKS_A_DAY 2880
+// In a brief run, a day and the payout window are 60 times shorter.
+#define GROWN_LINKS_A_DAY BENCH_SIZE(2880u, 48u)
 #define GROWN_COPIES_MAX  4
 
 // A zero is the default: what `shoal pool new` writes, and 1,000 addresses.

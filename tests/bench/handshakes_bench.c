@@ -13,7 +13,7 @@ struct crowd {
     struct env env;
     struct net_loop *loop;
     struct handshakes *handshakes;
-    size_t answered;
+    size_t count, answered;
     double turn_began_ns;
     double turns_ns[2 * CROWD]; // CPU time of the loop's thread
     size_t turns;
@@ -26,7 +26,7 @@ static void on_answered(void *context, uint64_t session, const uint8_t answer[V2
     (void)answer;
     (void)keys;
     struct crowd *crowd = context;
-    if (++crowd->answered == CROWD)
+    if (++crowd->answered == crowd->count)
         net_loop_stop(crowd->loop);
 }
 
@@ -49,6 +49,7 @@ static bool is_open(void *context, uint64_t session)
 static bool open_crowd(struct crowd *crowd)
 {
     static const struct v2_keys keys = {.secret = {1}};
+    crowd->count = BENCH_SIZE(CROWD, 200);
     crowd->log = log_new_silent();
     crowd->loop = net_loop_new();
     if (!net_env_init(&crowd->env, crowd->log) || crowd->loop == NULL)
@@ -67,7 +68,7 @@ static bool open_crowd(struct crowd *crowd)
 static double serve_crowd(struct crowd *crowd)
 {
     double began_ns = bench_now_ns();
-    for (size_t i = 0; i < CROWD; i++) {
+    for (size_t i = 0; i < crowd->count; i++) {
         uint8_t hello[V2_NOISE_HELLO_SIZE]; // any bytes are a valid one
         env_random_bytes(&crowd->env, hello, sizeof hello);
         handshakes_add(crowd->handshakes, i, hello, net_loop_now(crowd->loop));

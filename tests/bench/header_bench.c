@@ -9,7 +9,7 @@
 #include "tests/bench/node_bench_process.h"
 #include "tests/bench/supervise.h"
 
-#define HEADERS     2104000
+#define HEADERS     BENCH_SIZE(2104000, 40000)
 #define BATCH       2000 // of a peer's answer
 #define SPACING_S   60
 #define LOCATOR_IDS 64

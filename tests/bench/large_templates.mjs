@@ -14,9 +14,10 @@ import { freePort } from '../e2e/lib/processes.mjs';
 import { httpText } from '../e2e/lib/prometheus.mjs';
 import { Rig, steadyPool } from '../e2e/lib/rig.mjs';
 import { Node } from '../e2e/lib/shoal.mjs';
+import { benchSize } from './sizes.mjs';
 
 const MEMORY_MB = 200; // as in the README
-const BLOCKS = 12;     // more than a miner has jobs
+const BLOCKS = benchSize(12, 2); // more than a miner has jobs
 const ADDRESS = 'bchreg:qz693kls2hz9clfx9fxwfkn8359qwxdejqcxmmndfh';
 const CASES = [
     { mb: 4, txSize: 220, fits: true },
@@ -114,7 +115,7 @@ await script('large_templates', async () => {
     const pool = await steadyPool('pool', daemon, { 'easiest-bits': '200fffff' });
     const rows = ['| template | transactions | answer | mined | peak of memory | loop CPU each | ' +
                   'longest turn, at most |', '|---|---|---|---|---|---|---|'];
-    for (const sizes of CASES)
+    for (const sizes of benchSize(CASES, [CASES[0], CASES[5]]))
         rows.push(await measure(daemon, pool, sizes));
     console.log(rows.join('\n'));
 });

@@ -6,7 +6,7 @@
 // life_bench [--pools FOLDER] [PART]...
 // Parts: sync, mine, week, weeks, litecoin and years (life_years.h), which are the default;
 // version-2 and busy (life_busy.h). The pools are grown in FOLDER if they are not there, and stay
-// for the next run.
+// for the next run. A brief run has all parts.
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -20,14 +20,14 @@
 #include "tests/support/raw_store.h"
 
 #define SECONDS_MAX 7200
-#define MINE_S      300
+#define MINE_S      BENCH_SIZE(300, 3)
 #define DAY_S       86400
 #define TEN_YEARS   3653.0 // days
 
 // Pruning has begun at these heights.
-#define STEADY_LINKS  46080
-#define STEADY_LTC    15000
-#define STEADY_V2     52000
+#define STEADY_LINKS  (16 * GROWN_LINKS_A_DAY)
+#define STEADY_LTC    BENCH_SIZE(15000, 100)
+#define STEADY_V2     BENCH_SIZE(52000, 100)
 #define WEEK_LINKS    (7 * GROWN_LINKS_A_DAY)
 #define WEEK_AGO      (STEADY_LINKS + 2 * WEEK_LINKS)
 #define NODE_OVERHEAD 18 // bytes beside a record's key and value: checksum, LMDB's node and pointer
@@ -130,7 +130,7 @@ static double records_mb(const char *grown, const char *name)
 static void growth_rows(struct life *life, const struct life_scene *scene)
 {
     char earlier[32];
-    snprintf(earlier, sizeof earlier, "chain-%d", WEEK_AGO);
+    snprintf(earlier, sizeof earlier, "chain-%u", WEEK_AGO);
     double now_mb = records_mb(scene->grown, "chain");
     double daily_mb = (now_mb - records_mb(scene->grown, earlier)) / 7;
     double disk_mb = life_disk_mb(&scene->server);
@@ -165,13 +165,17 @@ static void measure_mining(struct life *life, struct life_scene *scene)
     printf("a day is scaled from %d s with %llu links\n", MINE_S, (unsigned long long)links);
 }
 
-static const struct grown_spec bitcoin = {.links = WEEK_AGO + WEEK_LINKS,
-                                          .copies = {STEADY_LINKS, WEEK_AGO}};
+static void find_bitcoin(const struct life *life, char path[PROCESS_PATH_SIZE])
+{
+    const struct grown_spec spec = {.links = WEEK_AGO + WEEK_LINKS,
+                                    .copies = {STEADY_LINKS, WEEK_AGO}};
+    find_pool(life, "bitcoin", &spec, path);
+}
 
 static void measure_busy(struct life *life)
 {
     char grown[PROCESS_PATH_SIZE];
-    find_pool(life, "bitcoin", &bitcoin, grown);
+    find_bitcoin(life, grown);
     life_busy_measure(life->bench, grown, life->folder);
 }
 
@@ -179,7 +183,7 @@ static void measure_bitcoin(struct life *life)
 {
     char grown[PROCESS_PATH_SIZE];
     struct life_scene scene;
-    find_pool(life, "bitcoin", &bitcoin, grown);
+    find_bitcoin(life, grown);
     life_open(&scene, grown, life->folder);
     node_rows(life, "restart", &scene.server, RESTART_BAR_S);
     growth_rows(life, &scene);
@@ -255,7 +259,7 @@ static void measure_years(struct life *life, uint32_t years)
 static void measure_version_2(struct life *life)
 {
     const struct grown_spec spec = {
-        .version = 2, .links = STEADY_V2 + 3 * WEEK_LINKS, .copies = {STEADY_V2}};
+        .version = 2, .links = STEADY_V2 + BENCH_SIZE(3 * WEEK_LINKS, 50), .copies = {STEADY_V2}};
     char grown[PROCESS_PATH_SIZE];
     struct life_scene scene;
     life->has_bars = false;
@@ -293,7 +297,7 @@ int main(int argc, char **argv)
     struct life life = {.has_bars = true};
     int first = argc > 2 && strcmp(argv[1], "--pools") == 0 ? 3 : 1;
     life.pools = first == 3 ? argv[2] : NULL;
-    for (size_t part = 0; first == argc && part < VERSION_2; part++)
+    for (size_t part = 0; first == argc && part < BENCH_SIZE(VERSION_2, PARTS_COUNT); part++)
         life.is_wanted[part] = true;
     for (int i = first; i < argc; i++) {
         size_t part = 0;

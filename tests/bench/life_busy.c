@@ -18,11 +18,12 @@ static void spin(uint16_t port)
 static double sync_seconds(const char *grown, const char *folder, const char *program)
 {
     struct life_scene scene;
+    const size_t busy_count = BENCH_SIZE(BUSY_COUNT, 1);
     pid_t busy[BUSY_COUNT];
     life_open_with(&scene, grown, folder, program);
     pid_t server = scene.server.process->pid;
     process_pin(server, true);
-    for (size_t i = 0; i < BUSY_COUNT; i++) {
+    for (size_t i = 0; i < busy_count; i++) {
         busy[i] = process_fork(spin, 0);
         process_pin(busy[i], true);
     }
@@ -33,7 +34,7 @@ static double sync_seconds(const char *grown, const char *folder, const char *pr
            program != NULL ? program : "this build", scene.other.fetched_mb, seconds,
            (process_cpu_ns(server) - cpu_ns) / 1e9);
     fflush(stdout);
-    for (size_t i = 0; i < BUSY_COUNT; i++)
+    for (size_t i = 0; i < busy_count; i++)
         process_stop(busy[i]);
     life_close(&scene);
     return seconds;
@@ -42,8 +43,9 @@ static double sync_seconds(const char *grown, const char *folder, const char *pr
 void life_busy_measure(struct bench *bench, const char *grown, const char *folder)
 {
     const char *baseline = getenv("SHOAL_BASELINE");
+    const size_t rounds = BENCH_SIZE(ROUNDS, 1);
     double ours[ROUNDS], theirs[ROUNDS] = {0};
-    for (size_t i = 0; i < ROUNDS; i++) {
+    for (size_t i = 0; i < rounds; i++) {
         ours[i] = sync_seconds(grown, folder, NULL);
         if (baseline != NULL)
             theirs[i] = sync_seconds(grown, folder, baseline);
@@ -51,8 +53,8 @@ void life_busy_measure(struct bench *bench, const char *grown, const char *folde
     bench_row_print(bench,
                     &(struct bench_row){.what = "first sync from a node beside four busy processes",
                                         .unit = "s",
-                                        .ours = bench_median(ours, ROUNDS),
+                                        .ours = bench_median(ours, rounds),
                                         .baseline_name = baseline != NULL ? "SHOAL_BASELINE" : NULL,
-                                        .baseline = bench_median(theirs, ROUNDS),
+                                        .baseline = bench_median(theirs, rounds),
                                         .least_speed = baseline != NULL ? 1 : 0});
 }

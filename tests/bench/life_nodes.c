@@ -14,9 +14,9 @@
 
 #define SAMPLE_MS   20
 #define ASK_MS      1000
-#define IDLE_CPU_NS 20e6 // in ASK_MS
-#define STALL_S     300  // without progress and without work
-#define REST_S      40   // a store commits after 30 s
+#define IDLE_CPU_NS 20e6              // in ASK_MS
+#define STALL_S     300               // without progress and without work
+#define REST_S      BENCH_SIZE(40, 1) // a store commits after 30 s
 #define ADDRESS     "bcrt1qwjrgsg0ha6qrwqvxyaannl7ls7wwrlpvwdk7k7.w%n"
 
 static void run(const char *const *argv)
@@ -185,13 +185,17 @@ uint64_t life_mine(struct life_scene *scene, int seconds)
     process_path("miner", program);
     snprintf(log, sizeof log, "%s/miner.log", scene->set.folder);
     snprintf(url, sizeof url, "127.0.0.1:%u", scene->server.process->stratum_port);
-    snprintf(hashrate, sizeof hashrate, "%.0f", u256_to_double(&work) / pool.link_spacing);
+    snprintf(hashrate, sizeof hashrate, "%.0f",
+             u256_to_double(&work) / BENCH_SIZE(pool.link_spacing, 1));
     const char *argv[] = {
         program,         "--url",      url,      "--user",        ADDRESS, "--password",
         "d=0.000000001", "--hashrate", hashrate, "--connections", "2",     NULL};
     pid_t miner = process_start(argv, log);
     uint64_t before = ask_height(&scene->other);
     watch(scene, seconds * 1000);
+    // A brief run is too short to be sure of a link.
+    for (int i = 0; bench_is_brief() && i < STALL_S && ask_height(&scene->other) <= before; i++)
+        watch(scene, ASK_MS);
     process_stop(miner);
     scene->links = ask_height(&scene->other);
     if (scene->links <= before)

@@ -90,9 +90,9 @@ static void add_headers(const char *path, uint32_t count)
 void life_years_add(const char *grown, const char *name, uint32_t years)
 {
     char path[2 * PROCESS_PATH_SIZE];
-    const uint32_t days = years * 365 + years / 4;
+    const uint32_t days = years * BENCH_SIZE(365, 4) + years / 4;
     snprintf(path, sizeof path, "%s/%s", grown, name);
     filled_ledger_make(&(struct filled_spec){.days = days, .addresses = ADDRESSES, .store = name},
                        grown);
-    add_headers(path, days * HEADERS_A_DAY);
+    add_headers(path, BENCH_SIZE(days * HEADERS_A_DAY, 0));
 }

@@ -7,9 +7,11 @@
 #define SHOAL_TESTS_BENCH_LIFE_YEARS_H
 
 #include <stdint.h>
+#include "tests/bench/bench.h"
 
 // A page of the header index is saved by this link. Without one, a starting node reads all headers.
-#define YEARS_LINKS_MIN 21000
+// A brief run ends before that page, and therefore adds no headers.
+#define YEARS_LINKS_MIN BENCH_SIZE(21000, 150)
 
 // Changes the store with this name in the folder of the grown pool.
 void life_years_add(const char *grown, const char *name, uint32_t years);

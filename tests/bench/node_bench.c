@@ -27,16 +27,16 @@
 #define STARTS       3
 #define RETURNS      21
 #define SUBMIT_TURNS 35 // a session may send so many lines at once and no more
-#define MEMORY_FEW   1000
-#define MEMORY_MANY  4000
-#define SUBMITTERS   1000
+#define MEMORY_FEW   BENCH_SIZE(1000, 100)
+#define MEMORY_MANY  BENCH_SIZE(4000, 400)
+#define SUBMITTERS   BENCH_SIZE(1000, 50)
 #define SUBMITS_EACH 16 // in one turn
 #define GRAINS_EACH  4
 #define TURN_MS      20000
-#define FARM         9000
-#define SHARERS      25   // of one address
-#define SETTLE_MS    500  // until a server has finished what follows its turn
-#define REFILL_MS    9000 // after that the node takes as many new connections again
+#define FARM         BENCH_SIZE(9000, 200)
+#define SHARERS      25                   // of one address
+#define SETTLE_MS    BENCH_SIZE(500, 100) // until a server has finished what follows its turn
+#define REFILL_MS    9000                 // after that the node takes as many new connections again
 
 #define START_BAR_MS     2000
 #define MEMORY_BAR_BYTES 8192

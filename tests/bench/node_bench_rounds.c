@@ -159,7 +159,7 @@ void rounds_run(struct rounds *rounds, const struct measure *measure)
     for (size_t i = 0; i < rounds->count; i++)
         carry_out(rounds->sockets[i], (struct order){measure, false});
     for (size_t round = 0; round < count; round++) {
-        process_wait_ms(measure->rest_ms);
+        process_wait_ms(BENCH_SIZE(measure->rest_ms, 0));
         for (size_t turn = 0; turn < rounds->count; turn++) {
             size_t i = (round + turn) % rounds->count; // each is the first in every other round
             results[i][round] = carry_out(rounds->sockets[i], (struct order){measure, true});

@@ -10,8 +10,9 @@ import { WatchedPage, withBrowser } from '../e2e/lib/browser.mjs';
 import { check, script, sleep } from '../e2e/lib/checks.mjs';
 import { Scene } from '../e2e/lib/devchain_scene.mjs';
 import { freePort } from '../e2e/lib/processes.mjs';
+import { benchSize, checkGoal } from './sizes.mjs';
 
-const SECONDS = Number(process.argv[2] ?? 300);
+const SECONDS = Number(process.argv[2] ?? benchSize(300, 3));
 const SHARE_MS = 3870; // no multiple of the page's intervals
 const SHARES_PER_LINK = 7;
 const SETTLE_MS = 5000;
@@ -88,7 +89,7 @@ await script('open_overview', () => withBrowser(async (browser) => {
                    `at most ${DAY_MB_MAX} MB`],
                   [`${who}: mean time until a share shows`,
                    ...cells(({ delayS }) => `${delayS.toFixed(1)} s`), '']);
-        check(`${who}: at most ${DAY_MB_MAX} MB a day`, both[0].dayMb <= DAY_MB_MAX);
+        checkGoal(`${who}: at most ${DAY_MB_MAX} MB a day`, both[0].dayMb <= DAY_MB_MAX);
         check(`${who}: the page shows every share`, both[0].delayS > 0);
     }
     console.log(rows.map((row) => `| ${row.join(' | ')} |`).join('\n'));

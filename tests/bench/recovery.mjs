@@ -13,10 +13,12 @@ import { folder } from '../e2e/lib/processes.mjs';
 import { readHeader } from '../e2e/lib/block.mjs';
 import { heldShares } from '../e2e/lib/referee.mjs';
 import { ADDRESS, HARD_BITS, known, poolOn } from '../e2e/lib/scene.mjs';
-import { check, checkEqual, script, sleep, waitFor } from '../e2e/lib/checks.mjs';
+import { checkEqual, script, sleep, waitFor } from '../e2e/lib/checks.mjs';
+import { benchSize, checkGoal } from './sizes.mjs';
 
-const ROUNDS = Number(process.argv[2] ?? 5);
-const SETTLE_MS = 3000; // of mining before and after an outage
+const ROUNDS = Number(process.argv[2] ?? benchSize(5, 1));
+const SETTLE_MS = benchSize(3000, 500); // of mining before and after an outage
+const AWAY_S = benchSize(75, 1);
 const AFTER_S = 2; // without own work until miners get that of the fall-back pool
 const OTHER_WORK_S = AFTER_S + 5; // most, from the loss of the daemon on
 
@@ -132,8 +134,8 @@ function killDaemonBeside(other) {
         await waitFor('a share for the fall-back pool', 60,
                       () => other.accepted().length > before);
         const seconds = (Date.now() - begun) / 1000;
-        check(`work of the fall-back pool within ${OTHER_WORK_S} s`, seconds <= OTHER_WORK_S,
-              `${seconds} s`);
+        checkGoal(`work of the fall-back pool within ${OTHER_WORK_S} s`, seconds <= OTHER_WORK_S,
+                  `${seconds} s`);
         await daemon.start();
         await waitFor('the return of the miner', 60, () => other.connections.size === 0);
     };
@@ -197,8 +199,8 @@ const rows = [];
 
 await script('recovery', async () => {
     rows.push(await measure('node killed', 1, killNode, ROUNDS));
-    rows.push(await measure('coin daemon away for 75 s', 1, killDaemonFor(75), 1));
-    rows.push(await measure('the same, with a second daemon', 2, killDaemonFor(75), 1));
+    rows.push(await measure(`coin daemon away for ${AWAY_S} s`, 1, killDaemonFor(AWAY_S), 1));
+    rows.push(await measure('the same, with a second daemon', 2, killDaemonFor(AWAY_S), 1));
     const other = await new MockPool({ difficulty: 0.000001 }).listen();
     const flags = { 'upstream-url': other.url, 'upstream-after': AFTER_S, 'upstream-back': 1 };
     rows.push(await measure('coin daemon killed, with a fall-back pool', 1,

@@ -17,8 +17,8 @@
 #include "tests/support/share_maker.h"
 #include "tests/support/test_folder.h"
 
-#define GRAINS           340000 // the history of a default pool
-#define EARLY_LINKS      150    // come faster, until a link is worth enough
+#define GRAINS           BENCH_SIZE(340000, 5000) // the history of a default pool
+#define EARLY_LINKS      150                      // come faster, until a link is worth enough
 #define EARLY_S          4
 #define SPACING_S        30
 #define LINKS_PER_BLOCK  20

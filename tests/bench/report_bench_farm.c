@@ -10,8 +10,8 @@
 #include "tests/bench/default_pool.h"
 #include "tests/support/share_maker.h"
 
-#define FEW         2000
-#define MANY        20000
+#define FEW         BENCH_SIZE(2000, 200)
+#define MANY        BENCH_SIZE(20000, 2000)
 #define SHARES      20000 // in one turn
 #define TURN_MS     50.0
 #define PROXY       (UINT64_C(1) << 40) // session of a proxy for all workers

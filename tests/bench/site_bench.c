@@ -34,8 +34,8 @@
 
 #define MINERS         100000
 #define FILES_RESERVED 350 // by the node for other things, and for the proxies
-#define ROUND_MS       30000
-#define IDLE_MS        5000
+#define ROUND_MS       BENCH_SIZE(30000, 5000)
+#define IDLE_MS        BENCH_SIZE(5000, 500)
 #define BLOCKS         3
 #define BLOCK_MS       3000 // before and after each
 #define COMMITTED      "shoal_store_committed_bytes_total"
@@ -348,8 +348,9 @@ static void print_results(struct bench *bench, const struct site *site)
            site->miners, site->devices, site->shares_per_minute, site->long_turns, TURN_BAR_MS,
            site->wrong_workers, site->written_mb);
     printf("%.0f stale shares\n", site->stale);
-    // A baseline that falls behind after a block must still give its figures.
-    if (site->stale > 0 && getenv("SHOAL_MEASURED") == NULL)
+    // A baseline that falls behind after a block must still give its figures. A brief run may
+    // share its cores with other tests.
+    if (site->stale > 0 && !bench_is_brief() && getenv("SHOAL_MEASURED") == NULL)
         process_fail("the node has refused shares as stale");
     if (site->wrong_workers > 0)
         process_fail("the statements lack shares");
@@ -358,7 +359,7 @@ static void print_results(struct bench *bench, const struct site *site)
 static size_t read_miners(void)
 {
     const char *text = getenv("SITE_MINERS");
-    size_t miners = text == NULL ? MINERS : strtoul(text, NULL, 10);
+    size_t miners = text == NULL ? BENCH_SIZE(MINERS, 500) : strtoul(text, NULL, 10);
     if (miners == 0 || miners > MINERS || miners % SITE_MINERS_PER_ADDRESS != 0)
         process_fail("SITE_MINERS must be a multiple of %d, up to %d", SITE_MINERS_PER_ADDRESS,
                      MINERS);

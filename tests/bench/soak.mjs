@@ -13,8 +13,9 @@ import { folder, freePort } from '../e2e/lib/processes.mjs';
 import { newPool, shoal } from '../e2e/lib/shoal.mjs';
 import { httpAnswer } from '../e2e/lib/http.mjs';
 import { check, say, script, sleep, waitFor } from '../e2e/lib/checks.mjs';
+import { benchSize } from './sizes.mjs';
 
-const MINUTES = Number(process.argv[2] ?? 20);
+const MINUTES = Number(process.argv[2] ?? benchSize(20, 0.3));
 const ROUND_MS = 10000;
 const ROWS = 60;
 const HASHRATE = 20000;

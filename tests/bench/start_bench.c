@@ -25,19 +25,19 @@
 #include "tests/bench/supervise.h"
 
 #define SECONDS_MAX  3600
-#define DAYS         90
+#define DAYS         BENCH_SIZE(90, 5)
 #define ROUNDS       9
 #define MEMORY_MB    1000
 #define REQUESTS_BAR 2 // times the baseline
 #define START_S      600
-#define REST_MS      3000
+#define REST_MS      BENCH_SIZE(3000, 500)
 #define PIECE_BYTES  (1 << 20)
 #define CGROUPS      "/sys/fs/cgroup/memory"
 
 struct start {
     const char *pools; // NULL: in the temporary folder
     double memory_mb;
-    char cgroup[PROCESS_PATH_SIZE]; // "": the system refuses one
+    char cgroup[PROCESS_PATH_SIZE]; // "": the system refuses one, or the run is brief
 };
 
 // The first number in a file of the kernel.
@@ -160,9 +160,9 @@ static double measure_start(const char *path, struct node_set *set)
 // single rounds. The node of the last round stays. Returns the size of the file in MB.
 static double measure_requests(struct bench *bench, const char *path, struct node_set *set)
 {
-    double reads[ROUNDS], starts[ROUNDS], file_mb;
+    double reads[ROUNDS], starts[ROUNDS], file_mb = 0;
     printf("requests of each start:");
-    for (size_t i = 0; i < ROUNDS; i++) {
+    for (size_t i = 0; i < bench->rounds; i++) {
         if (set->count > 0)
             process_stop(set->nodes[--set->count].pid);
         reads[i] = measure_read(path, &file_mb);
@@ -172,9 +172,9 @@ static double measure_requests(struct bench *bench, const char *path, struct nod
     printf("\n");
     bench_row_print(bench, &(struct bench_row){.what = "cold start: reads of the disk",
                                                .unit = "requests",
-                                               .ours = bench_median(starts, ROUNDS),
+                                               .ours = bench_median(starts, bench->rounds),
                                                .baseline_name = "reading the file once",
-                                               .baseline = bench_median(reads, ROUNDS),
+                                               .baseline = bench_median(reads, bench->rounds),
                                                .least_speed = 1.0 / REQUESTS_BAR});
     return file_mb;
 }
@@ -188,7 +188,7 @@ static void print_memory(struct bench *bench, pid_t node, double file_mb)
                             .most = start->memory_mb};
     bench_row_print(bench, &row);
     if (start->cgroup[0] == '\0') {
-        printf("the system refuses a cgroup, so the memory was not limited\n");
+        printf("the node had no cgroup, so the memory was not limited\n");
         return;
     }
     row.what = "peak of memory, including the page cache";
@@ -235,9 +235,10 @@ int main(int argc, char **argv)
         else
             process_fail("usage: [--pools FOLDER] [--memory MB]");
     }
-    make_cgroup(&start);
-    const struct supervised what = {.rounds = 1,
-                                    .rounds_max = 1,
+    if (!bench_is_brief())
+        make_cgroup(&start);
+    const struct supervised what = {.rounds = ROUNDS,
+                                    .rounds_max = ROUNDS,
                                     .seconds_max = SECONDS_MAX,
                                     .run = measure,
                                     .context = &start};

@@ -407,5 +407,5 @@ int main(int argc, char **argv)
     stratum_free(engine->stratum);
     log_free(engine->log);
     free(engine);
-    return bench_finish(&bench);
+    return refused > 0 || totals.shares[STRATUM_ACCEPTED] == 0 ? 2 : bench_finish(&bench);
 }

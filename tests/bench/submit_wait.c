@@ -1,6 +1,7 @@
 #include "tests/bench/submit_wait.h"
 #include <math.h>
 #include <stdlib.h>
+#include "tests/bench/bench.h"
 
 #define MINERS       64
 #define SUBMITS_EACH 16
@@ -35,8 +36,9 @@ static void measure(struct scene *scene, struct load *load, struct submit_waits 
 {
     double values[SUBMITS];
     struct work_lines lines[MINERS];
+    const size_t count = BENCH_SIZE(SUBMITS, 2 * MINERS);
     prepare(scene, lines);
-    for (size_t i = 0; i < SUBMITS; i++) {
+    for (size_t i = 0; i < count; i++) {
         size_t miner = i % MINERS;
         struct load_turn turn = {miner, 1, &lines[miner], 1, TURN_MS};
         load_idle(load, PAUSE_MS);
@@ -44,8 +46,8 @@ static void measure(struct scene *scene, struct load *load, struct submit_waits 
         load_run(load, &turn);
         values[i] = (bench_now_ns() - begin) / 1e6;
     }
-    out->p50[round] = percentile(values, SUBMITS, 0.5);
-    out->p99[round] = percentile(values, SUBMITS, 0.99);
+    out->p50[round] = percentile(values, count, 0.5);
+    out->p99[round] = percentile(values, count, 0.99);
     for (size_t i = 0; i < MINERS; i++)
         work_lines_clear(&lines[i]);
 }

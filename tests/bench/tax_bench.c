@@ -20,11 +20,12 @@
 #include "tests/support/share_maker.h"
 
 #define SECONDS_MAX   1800
-#define DAYS          1826
+#define DAYS          BENCH_SIZE(1826, 40)
+#define DAYS_AGO      BENCH_SIZE(366, 20) // a day of the exported year and month
 #define ADDRESSES     1000
 #define DEEP_BLOCKS   120 // above the last one that pays, so that it is mature
 #define BUSY_COUNT    4
-#define RUNS          20
+#define RUNS          BENCH_SIZE(20, 1)
 #define FILE_SIZE_MAX (256u << 20)
 
 #define READ_FACTOR  20
@@ -89,8 +90,8 @@ static void measure_with_miner(struct tax *tax, int64_t today)
     address_encode(pool.chain, &payee.payout, address);
     address_encode(&pool.aux_chain->params, &payee.aux, aux);
     snprintf(user, sizeof user, "%s,%s", address, aux);
-    calendar_write_day(today - 366, CALENDAR_YEAR, year);
-    calendar_write_day(today - 366, CALENDAR_MONTH, month);
+    calendar_write_day(today - DAYS_AGO, CALENDAR_YEAR, year);
+    calendar_write_day(today - DAYS_AGO, CALENDAR_MONTH, month);
     const struct tax_case cases[] = {
         {"a year", NULL, year, year, RUNS, false},
         {"five years", NULL, "1970", "9999", 1, false},
@@ -132,6 +133,7 @@ static int measure_all(struct bench *bench, const char *folder)
 {
     struct tax *tax = bench->context;
     char grown[PROCESS_PATH_SIZE];
+    const size_t busy_count = BENCH_SIZE(BUSY_COUNT, 1);
     pid_t busy[BUSY_COUNT];
     snprintf(grown, sizeof grown, "%s/grown", folder);
     tax->bench = bench;
@@ -139,7 +141,7 @@ static int measure_all(struct bench *bench, const char *folder)
     tax->file = memory_new(FILE_SIZE_MAX, 1);
     grow(tax->grown);
     life_open(&tax->scene, tax->grown, folder);
-    for (size_t i = 0; i < BUSY_COUNT; i++) {
+    for (size_t i = 0; i < busy_count; i++) {
         busy[i] = process_fork(spin, 0);
         process_pin(busy[i], true);
     }
@@ -150,9 +152,9 @@ static int measure_all(struct bench *bench, const char *folder)
     measure(tax, &(struct tax_case){"a node without miners", NULL, "1970", "9999", 1, true});
     measure_with_miner(tax, calendar_day(wall_seconds(clock_now().wall), 0));
     row(tax, "tax file: longest turn", life_longest_turn_ms(&tax->scene.server), "ms", TURN_BAR_MS);
-    row(tax, "tax file: failed runs", (double)tax->failed, "", 0);
-    bench->missed += tax->failed > 0;
-    for (size_t i = 0; i < BUSY_COUNT; i++)
+    if (tax->failed > 0)
+        process_fail("%zu exports have failed", tax->failed);
+    for (size_t i = 0; i < busy_count; i++)
         process_stop(busy[i]);
     life_close(&tax->scene);
     free(tax->file);

@@ -9,8 +9,8 @@
 
 #define ROUNDS_DEFAULT 3
 #define SECONDS_MAX    240
-#define SETTLE_MS      5000 // until buffers are full, or empty again
-#define CLIENTS        "200"
+#define SETTLE_MS      BENCH_SIZE(5000, 1000) // until buffers are full, or empty again
+#define CLIENTS        BENCH_SIZE("200", "10")
 #define ADDRESS        "bcrt1qwjrgsg0ha6qrwqvxyaannl7ls7wwrlpvwdk7k7"
 
 #define SLOWER_MAX 2.0

@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/wait.h>
 #include "node/base/json/json.h"
 #include "tests/bench/node_bench_scene.h"
 #include "tests/bench/supervise.h"
@@ -40,13 +41,13 @@ static void prepare(struct scene *scene, struct work_lines lines[MINERS])
     }
 }
 
-static void ask_upgrade(const struct scene *scene)
+static pid_t ask_upgrade(const struct scene *scene)
 {
     char program[PROCESS_PATH_SIZE], log[PROCESS_PATH_SIZE];
     process_path("shoal", program);
     scene_path(scene, "upgrade.log", log);
     const char *argv[] = {program, "upgrade", "--data", scene->data, NULL};
-    (void)process_start(argv, log);
+    return process_start(argv, log);
 }
 
 static void send_line(struct load *load, size_t miner, struct work_lines *lines)
@@ -80,10 +81,11 @@ static double longest_silence(struct scene *scene, struct work_lines lines[MINER
     size_t count = lines[0].count * MINERS;
     double begun = bench_now_ns();
     struct silence silence = {.since_ns = begun};
+    pid_t command = 0;
     load_mark(load);
     for (size_t i = 0; i < count; i++) {
         if (i == BEFORE)
-            ask_upgrade(scene);
+            command = ask_upgrade(scene);
         while (bench_now_ns() < begun + (double)i * 1e9 / PER_SECOND)
             listen_for(load, 0, &silence);
         send_line(load, i % MINERS, &lines[i % MINERS]);
@@ -93,6 +95,9 @@ static double longest_silence(struct scene *scene, struct work_lines lines[MINER
         listen_for(load, 10, &silence);
     if (load->answers != count)
         process_fail("%zu submits, %llu answers", count, (unsigned long long)load->answers);
+    // Beside other tests, the upgrade can outlast the submits.
+    if (bench_is_brief())
+        waitpid(command, NULL, 0);
     return silence.longest_ns / 1e6;
 }
 

@@ -14,16 +14,17 @@
 
 #define ROUNDS_DEFAULT 3
 #define SECONDS_MAX    240
-#define DEVICES        "10000"
+#define DEVICES        BENCH_SIZE("10000", "100")
 #define WAIT_MS        60000
 #define POLL_MS        100
-#define SETTLE_MS      6000 // until the node's limit of new connections is at its highest again
-#define ADDRESS        "bcrt1qwjrgsg0ha6qrwqvxyaannl7ls7wwrlpvwdk7k7"
+#define SETTLE_MS                                                                                  \
+    BENCH_SIZE(6000, 500) // until the node's limit of new connections is at its highest again
+#define ADDRESS "bcrt1qwjrgsg0ha6qrwqvxyaannl7ls7wwrlpvwdk7k7"
 
 #define SUBMITTERS       "128"
 #define SUBMITTERS_SPEED "40000" // hashes per second; a share takes 4
 #define SHARES_FEW       "128"
-#define SHARES_MANY      "10000" // more of a miner would be a flood
+#define SHARES_MANY      BENCH_SIZE("10000", "2000") // more of a miner would be a flood
 #define ACCEPTED         "\"accepted\":"
 
 #define SUBMIT_TIMES_MAX 1.2
@@ -122,7 +123,8 @@ static pid_t start_devices(const struct scene *scene, const char *option, const 
         "--hashrate", "1000",  "--json", "--report",      "0.1",   option,   NULL};
     pid_t pid = process_start(argv, log);
     const struct sched_param none = {.sched_priority = 0};
-    if (sched_setscheduler(pid, SCHED_IDLE, &none) != 0)
+    // Beside other tests, a process of idle priority might never run.
+    if (!bench_is_brief() && sched_setscheduler(pid, SCHED_IDLE, &none) != 0)
         process_fail("the devices cannot run at idle priority");
     return pid;
 }
@@ -130,12 +132,13 @@ static pid_t start_devices(const struct scene *scene, const char *option, const 
 // The time of the first report with work for all devices; 0: none yet.
 static double read_seconds(const char *log)
 {
-    char line[4096];
+    char line[4096], all[32];
+    snprintf(all, sizeof all, "\"connections\":%s,", DEVICES);
     double seconds = 0;
     FILE *file = fopen(log, "r");
     while (file != NULL && seconds <= 0 && fgets(line, sizeof line, file) != NULL) {
         const char *time = strstr(line, "\"seconds\":");
-        if (time != NULL && strstr(line, "\"connections\":" DEVICES ",") != NULL)
+        if (time != NULL && strstr(line, all) != NULL)
             seconds = strtod(time + strlen("\"seconds\":"), NULL);
     }
     if (file != NULL)
@@ -151,7 +154,7 @@ static double await_devices(struct scene *scene, const char *log)
             return seconds;
         load_idle(&scene->node, POLL_MS);
     }
-    process_fail("not all of " DEVICES " devices had work within %d s", WAIT_MS / 1000);
+    process_fail("not all of %s devices had work within %d s", DEVICES, WAIT_MS / 1000);
 }
 
 // Returns the seconds until all devices have work.

@@ -35,7 +35,8 @@ static void take_loaded(struct scene *scene, struct submit_waits *out, size_t ro
     printf("round %zu: %.0f readers and %.0f requests/s; a submit waits %.2f ms (median), %.2f ms "
            "(p99)\n",
            round + 1, readers, requests / seconds, out->p50[round], out->p99[round]);
-    if (readers < WEB_READERS || requests / seconds < 0.95 * WEB_REQUESTS_PER_SECOND)
+    if (readers < BENCH_SIZE(WEB_READERS, 1) ||
+        requests / seconds < BENCH_SIZE(0.95 * WEB_REQUESTS_PER_SECOND, 0))
         process_fail("that is not the load that was wanted");
 }
 
