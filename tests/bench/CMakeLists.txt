@@ -44,7 +44,7 @@ add_dependencies(site_bench shoal devchain)
 
 # Benches with a pool of years.
 shoal_library(bench_pool
-  SOURCES filled_ledger.c grown_pool.c life_busy.c life_nodes.c node_set.c
+  SOURCES filled_ledger.c grown_pool.c life_nodes.c node_set.c
   LINKS node_load share_maker shoal_books testnet_common)
 
 shoal_program(dated_coin SOURCES dated_coin.c LINKS devchain_core)

@@ -4,16 +4,15 @@
 // simulated day has all addresses, pruning and standings. A devchain stands in for the daemons.
 //
 // life_bench [--pools FOLDER] [PART]...
-// Parts: sync, mine, week, weeks, litecoin and years (life_years.h), which are the default;
-// version-2 and busy (life_busy.h). The pools are grown in FOLDER if they are not there, and stay
-// for the next run. A brief run has all parts.
+// Parts: sync, mine, week, weeks, litecoin and years (life_years.h), which are the default, and
+// version-2. A brief run has all parts. The pools are grown in FOLDER if they are not there, and
+// stay for the next run.
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 #include "sharechain/store/store.h"
 #include "tests/bench/grown_pool.h"
-#include "tests/bench/life_busy.h"
 #include "tests/bench/life_nodes.h"
 #include "tests/bench/life_years.h"
 #include "tests/bench/supervise.h"
@@ -41,9 +40,9 @@
 #define SYNC_LTC_BAR_S 40
 #define TURN_BAR_MS    50
 
-enum part { SYNC, MINE, WEEK, WEEKS, LITECOIN, YEARS, VERSION_2, BUSY, PARTS_COUNT };
-static const char *const part_names[PARTS_COUNT] = {"sync",     "mine",  "week",      "weeks",
-                                                    "litecoin", "years", "version-2", "busy"};
+enum part { SYNC, MINE, WEEK, WEEKS, LITECOIN, YEARS, VERSION_2, PARTS_COUNT };
+static const char *const part_names[PARTS_COUNT] = {"sync",     "mine",  "week",     "weeks",
+                                                    "litecoin", "years", "version-2"};
 
 struct life {
     struct bench *bench;
@@ -165,25 +164,13 @@ static void measure_mining(struct life *life, struct life_scene *scene)
     printf("a day is scaled from %d s with %llu links\n", MINE_S, (unsigned long long)links);
 }
 
-static void find_bitcoin(const struct life *life, char path[PROCESS_PATH_SIZE])
+static void measure_bitcoin(struct life *life)
 {
     const struct grown_spec spec = {.links = WEEK_AGO + WEEK_LINKS,
                                     .copies = {STEADY_LINKS, WEEK_AGO}};
-    find_pool(life, "bitcoin", &spec, path);
-}
-
-static void measure_busy(struct life *life)
-{
-    char grown[PROCESS_PATH_SIZE];
-    find_bitcoin(life, grown);
-    life_busy_measure(life->bench, grown, life->folder);
-}
-
-static void measure_bitcoin(struct life *life)
-{
     char grown[PROCESS_PATH_SIZE];
     struct life_scene scene;
-    find_bitcoin(life, grown);
+    find_pool(life, "bitcoin", &spec, grown);
     life_open(&scene, grown, life->folder);
     node_rows(life, "restart", &scene.server, RESTART_BAR_S);
     growth_rows(life, &scene);
@@ -287,8 +274,6 @@ static int measure_all(struct bench *bench, const char *folder)
     }
     if (is_wanted[VERSION_2])
         measure_version_2(life);
-    if (is_wanted[BUSY])
-        measure_busy(life);
     return bench_finish(bench);
 }
 
@@ -305,7 +290,7 @@ int main(int argc, char **argv)
             part++;
         if (part == PARTS_COUNT)
             process_fail(
-                "usage: [--pools FOLDER] [sync|mine|week|weeks|litecoin|years|version-2|busy]...");
+                "usage: [--pools FOLDER] [sync|mine|week|weeks|litecoin|years|version-2]...");
         life.is_wanted[part] = true;
     }
     const struct supervised what = {.rounds = 1,

@@ -123,11 +123,6 @@ static uint64_t await_tip(struct life_scene *scene, struct life_node *node)
     }
 }
 
-void life_open(struct life_scene *scene, const char *grown, const char *folder)
-{
-    life_open_with(scene, grown, folder, NULL);
-}
-
 void life_prepare(struct life_scene *scene, const char *grown, const char *folder)
 {
     *scene = (struct life_scene){.grown = grown};
@@ -139,11 +134,9 @@ void life_prepare(struct life_scene *scene, const char *grown, const char *folde
     start_coin(scene);
 }
 
-void life_open_with(struct life_scene *scene, const char *grown, const char *folder,
-                    const char *program)
+void life_open(struct life_scene *scene, const char *grown, const char *folder)
 {
     life_prepare(scene, grown, folder);
-    scene->set.first_program = program;
     start_node(scene, "chain", &scene->server);
     scene->links = await_tip(scene, &scene->server);
     nodes_await_seed(&scene->set, STALL_S * 1000);

@@ -27,9 +27,6 @@ struct life_scene {
 void life_open(struct life_scene *scene, const char *grown, const char *folder);
 // Like life_open, but starts only the coin daemon.
 void life_prepare(struct life_scene *scene, const char *grown, const char *folder);
-// As life_open, with another program as the serving node; NULL: that of this build.
-void life_open_with(struct life_scene *scene, const char *grown, const char *folder,
-                    const char *program);
 // Starts `other`, in place of an earlier one, and waits until it has caught up. It begins with the
 // copy of the store at this link; 0: as a new node.
 void life_catch_up(struct life_scene *scene, uint32_t link);

@@ -1,4 +1,4 @@
-// The brief run of a script (tests/bench/brief) has small sizes, and checks no goal.
+// A brief run of a script (tests/bench/brief) has small sizes, and checks no goal.
 import { check } from '../e2e/lib/checks.mjs';
 
 const IS_BRIEF = process.env.BENCH_BRIEF !== undefined;

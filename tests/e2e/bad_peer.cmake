@@ -2,7 +2,6 @@
 shoal_program(bad_peer
   SOURCES ${CMAKE_SOURCE_DIR}/tests/support/bad_peer.c
     ${CMAKE_SOURCE_DIR}/tests/support/bad_peer_member.c
-    ${CMAKE_SOURCE_DIR}/tests/support/bad_peer_stranger.c
   LINKS shoal_dht testnet_common)
 shoal_program(unread_clients
   SOURCES ${CMAKE_SOURCE_DIR}/tests/support/unread_clients.c

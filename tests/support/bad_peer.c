@@ -31,10 +31,8 @@ struct typed {
     const char *secret;
     double seconds;
     uint64_t rate;
-    uint64_t connections;
     uint64_t members;
     uint64_t addresses;
-    uint64_t address_first;
 };
 
 #define FIELD(name) offsetof(struct typed, name)
@@ -43,7 +41,7 @@ static const struct option options[] = {
     {.name = "way",
      .kind = OPTION_CHOICE,
      .offset = FIELD(way),
-     .choices = "garbage|drip|greet|flood|junk|forge|deaf",
+     .choices = "greet|junk|forge|deaf",
      .fallback = "greet",
      .help = "kind of misbehaviour, see tests/support/bad_peer.h"},
     {.name = "port",
@@ -84,15 +82,7 @@ static const struct option options[] = {
      .max = 10000000,
      .fallback = "100k",
      .value_name = "N",
-     .help = "messages per second, for flood and junk"},
-    {.name = "connections",
-     .kind = OPTION_COUNT,
-     .offset = FIELD(connections),
-     .min = 1,
-     .max = CONNECTIONS_MAX,
-     .fallback = "300",
-     .value_name = "N",
-     .help = "parallel connections, for drip"},
+     .help = "messages per second, for junk"},
     {.name = "members",
      .kind = OPTION_COUNT,
      .offset = FIELD(members),
@@ -100,7 +90,7 @@ static const struct option options[] = {
      .max = CONNECTIONS_MAX,
      .fallback = "1",
      .value_name = "N",
-     .help = "parallel connections, for the other ways with a handshake"},
+     .help = "parallel connections"},
     {.name = "addresses",
      .kind = OPTION_COUNT,
      .offset = FIELD(addresses),
@@ -109,13 +99,6 @@ static const struct option options[] = {
      .fallback = "1",
      .value_name = "N",
      .help = "number of source addresses, each in another /24"},
-    {.name = "address-first",
-     .kind = OPTION_COUNT,
-     .offset = FIELD(address_first),
-     .max = ADDRESSES_MAX,
-     .fallback = "0",
-     .value_name = "N",
-     .help = "number of the first source address"},
 };
 
 static const struct option_set option_set = {
@@ -133,7 +116,7 @@ bool bad_peer_goes_on(const struct bad_peer *peer)
 // 127.16.0.1, 127.16.1.1, ...: each in a network of its own.
 static struct sockaddr_in own_address(const struct bad_peer *peer)
 {
-    uint32_t number = (uint32_t)(peer->address_first + peer->dials % peer->addresses);
+    uint32_t number = (uint32_t)(peer->dials % peer->addresses);
     return (struct sockaddr_in){.sin_family = AF_INET,
                                 .sin_addr.s_addr = htonl(0x7f100001u + (number << 8))};
 }
@@ -234,8 +217,9 @@ static struct membership read_membership(const struct typed *typed)
 static enum bad_way read_way(const char *text)
 {
     static const char *const names[] = {
-        [BAD_GARBAGE] = "garbage", [BAD_DRIP] = "drip", [BAD_GREET] = "greet",
-        [BAD_FLOOD] = "flood",     [BAD_JUNK] = "junk", [BAD_FORGE] = "forge",
+        [BAD_GREET] = "greet",
+        [BAD_JUNK] = "junk",
+        [BAD_FORGE] = "forge",
         [BAD_DEAF] = "deaf",
     };
     for (unsigned i = 0; i < BAD_WAYS_COUNT; i++) {
@@ -266,27 +250,6 @@ static struct typed read_options(int argc, char **argv)
     exit(STATUS_USAGE);
 }
 
-static void run(struct bad_peer *peer)
-{
-    switch (peer->way) {
-    case BAD_GARBAGE:
-        bad_peer_garbage(peer);
-        return;
-    case BAD_DRIP:
-        bad_peer_drip(peer);
-        return;
-    case BAD_GREET:
-    case BAD_FLOOD:
-    case BAD_JUNK:
-    case BAD_FORGE:
-    case BAD_DEAF:
-        bad_peer_member(peer);
-        return;
-    case BAD_WAYS_COUNT:
-        return;
-    }
-}
-
 static void say(const struct bad_tally *tally)
 {
     printf("{\"connections\":%" PRIu64 ",\"refused\":%" PRIu64 ",\"handshakes\":%" PRIu64
@@ -311,10 +274,8 @@ int main(int argc, char **argv)
         .membership = read_membership(&typed),
         .env = &env,
         .rate = typed.rate,
-        .connections_max = typed.connections,
         .members = typed.members,
         .addresses = typed.addresses,
-        .address_first = typed.address_first,
         .end_ns = clock_mono_ns() + (int64_t)(typed.seconds * 1e9),
     };
     struct rlimit limit;
@@ -324,7 +285,7 @@ int main(int argc, char **argv)
     }
     // Real attackers run on other machines, so use only idle processor time.
     setpriority(PRIO_PROCESS, 0, 19);
-    run(&peer);
+    bad_peer_member(&peer);
     say(&peer.tally);
     membership_clear(&peer.membership);
     log_free(env.log);

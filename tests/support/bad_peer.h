@@ -1,7 +1,7 @@
 // A hostile program for benchmarks and end-to-end tests. It connects to a node over loopback,
 // misbehaves in one of the ways below for a limited time, and prints a line of JSON with what it
-// did and how the node reacted. Where a way needs a member of the pool, it completes the handshake
-// with an identity of its own. It uses only addresses in 127.0.0.0/8.
+// did and how the node reacted. It completes the handshake with an identity of its own, and uses
+// only addresses in 127.0.0.0/8.
 #ifndef SHOAL_TESTS_SUPPORT_BAD_PEER_H
 #define SHOAL_TESTS_SUPPORT_BAD_PEER_H
 
@@ -13,13 +13,10 @@
 #include "node/base/env.h"
 
 enum bad_way {
-    BAD_GARBAGE, // random bytes at full speed, repeatedly
-    BAD_DRIP,    // many connections, each with a valid first message at a byte per second
-    BAD_GREET,   // completes the handshake, then does nothing
-    BAD_FLOOD,   // a member that sends `rate` small messages per second
-    BAD_JUNK,    // a member that announces impossible ids
-    BAD_FORGE,   // a member that alters the shares it receives and relays them
-    BAD_DEAF,    // a member that requests much and reads nothing
+    BAD_GREET, // completes the handshake, then does nothing
+    BAD_JUNK,  // a member that announces impossible ids
+    BAD_FORGE, // a member that alters the shares it receives and relays them
+    BAD_DEAF,  // a member that requests much and reads nothing
     BAD_WAYS_COUNT
 };
 
@@ -40,10 +37,8 @@ struct bad_peer {
     struct membership membership;
     const struct env *env;
     uint64_t rate;
-    uint64_t connections_max; // for BAD_DRIP
-    uint64_t members;         // parallel connections, for members
-    uint64_t addresses;       // number of source addresses, used in turn
-    uint64_t address_first;
+    uint64_t members;   // parallel connections
+    uint64_t addresses; // number of source addresses, used in turn
     uint64_t dials;
     int64_t end_ns;
     struct bad_tally tally;
@@ -60,10 +55,7 @@ long bad_peer_receive(struct bad_peer *peer, int fd, void *data, size_t size);
 // Waits until fd is readable, or writable if requested, for at most this time.
 void bad_peer_wait(int fd, bool wants_to_write, int ms);
 
-// bad_peer_stranger.c: BAD_GARBAGE and BAD_DRIP.
-void bad_peer_garbage(struct bad_peer *peer);
-void bad_peer_drip(struct bad_peer *peer);
-// bad_peer_member.c: the other ways, with a new connection after each that ended.
+// bad_peer_member.c: misbehaves, with a new connection after each that ended.
 void bad_peer_member(struct bad_peer *peer);
 
 #endif

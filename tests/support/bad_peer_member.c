@@ -17,7 +17,6 @@
 #define PUZZLE_TRIES   (1u << 16)
 #define DEAF_REQUESTS  12 // fewer than a node accepts at once from one peer
 #define SHARE_NONCE_AT 77 // offset in a share: version, then the nonce at the end of the header
-#define TYPE_UNKNOWN   200
 
 struct member {
     struct bad_peer *peer;
@@ -30,8 +29,7 @@ struct member {
     bool is_welcome; // a frame was received
     int64_t again_ns;
     int64_t since_ns;
-    uint64_t told;  // messages sent on this connection
-    uint64_t turns; // selects the next kind
+    uint64_t told; // messages sent on this connection
 };
 
 static bool tell(struct member *member, uint8_t type, const void *data, size_t size)
@@ -53,32 +51,18 @@ static bool say(struct member *member, const struct peer_message *message)
     return is_told;
 }
 
-// An id that is plausible for a share, or one that is impossible.
-static struct hash256 make_id(const struct member *member, bool is_plausible)
+// An id that is impossible for a share.
+static struct hash256 make_id(const struct member *member)
 {
     struct hash256 id;
     env_random_bytes(member->peer->env, id.bytes, sizeof id.bytes);
-    memset(id.bytes + 24, is_plausible ? 0 : 0xff, 8);
+    memset(id.bytes + 24, 0xff, 8);
     return id;
-}
-
-// Sends a small message, each time of another kind.
-static bool say_small(struct member *member)
-{
-    static const enum peer_message_type types[] = {PEER_HAVE, PEER_WANT, PEER_CHOKE, PEER_UNCHOKE};
-    const struct hash256 id = make_id(member, true);
-    size_t turn = member->turns++ % 5;
-    if (turn == 4)
-        return tell(member, TYPE_UNKNOWN, id.bytes, 8);
-    struct peer_message message = {.type = types[turn]};
-    if (turn < 2)
-        message.ids = (struct bytes_view){id.bytes, sizeof id.bytes};
-    return say(member, &message);
 }
 
 static bool say_junk(struct member *member)
 {
-    const struct hash256 id = make_id(member, false);
+    const struct hash256 id = make_id(member);
     const struct peer_message message = {.type = PEER_HAVE, .ids = {id.bytes, sizeof id.bytes}};
     return say(member, &message);
 }
@@ -103,10 +87,6 @@ static bool is_due(const struct member *member)
 static void misbehave(struct member *member)
 {
     switch (member->peer->way) {
-    case BAD_FLOOD:
-        while (is_due(member) && say_small(member))
-            continue;
-        return;
     case BAD_JUNK:
         while (is_due(member) && say_junk(member))
             continue;
@@ -117,8 +97,6 @@ static void misbehave(struct member *member)
         return;
     case BAD_GREET:
     case BAD_FORGE: // reacts to received shares
-    case BAD_GARBAGE:
-    case BAD_DRIP:
     case BAD_WAYS_COUNT:
         return;
     }
