@@ -190,7 +190,10 @@ WORLD_TEST(each_node_shows_the_hashrate_and_both_incomes_of_an_address_wherever_
     struct rig *ben = rig_start_with(nodes[0], "ben.a", RIG_ANY, TWO_HASHES);
     struct rig *const rigs[RIGS] = {ana, ben,
                                     rig_start_with(nodes[1], "ben.b", RIG_ANY, TWO_HASHES)};
-    mine(world, rigs, 30 * MINUTE);
+    for (int i = 0; i < 10; i++) { // so that shared payouts start
+        coin_daemon_mine(scene.daemon, 1);
+        mine(world, rigs, 3 * MINUTE);
+    }
 
     struct json_value own = page_of(nodes[0], ana);
     assert_false(truth_at(own, "credited.is_elsewhere"));
