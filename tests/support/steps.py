@@ -232,6 +232,8 @@ ALL = [
          is_patient=True),
     Step("search-damaged", ["unit-build"], [[SEARCH, "--store", "damaged", "--last-seed", "100"]],
          is_patient=True),
+    Step("benches", ["tools-build"], [*build_more("dev", "benches"), ["tests/bench/brief"]],
+         packages=E2E_PACKAGES, npm=["tests/e2e"]),
     Step("tidy-all", ["build"], [[TIDY]], is_patient=True, packages=["lint"]),
     ctest("unit-long", "tools-build", "dev", "-L", "long"),
     ctest("world-v2", "tools-build", "dev", "-C", "all", "-L", "v2", "-E", V2_CORE),
