@@ -18,11 +18,14 @@ set(LONG_TESTS chain_port_headers_test dht_network_test dht_sync_hostile_test
   miners_work_log_test stratum_walk_test world_pausing world_cash_work world_checklist
   world_chain_payments world_choice world_daemon_progress world_delivery world_fallback world_gaps
   world_guests_news world_late world_lending world_lending_bad_lender world_lost_blocks
-  world_metrics world_no_daemon world_openapi world_partition world_pool_change world_public
+  world_no_daemon world_partition world_pool_change world_public
   world_rule_change world_search_154 world_search_292 world_search_635 world_seeds world_self_check
   world_search_57351 world_search_57374 world_search_160 world_search_outage
   world_settings world_split world_surge world_tcp_join world_upstream_login world_paid_once
-  payments_ledger_repair_test
+  payments_ledger_repair_test world_activity world_borrowing world_built_in world_credit
+  world_daemon_reports world_efficiency world_healing world_merged world_needs world_newcomer
+  world_miner_problems world_repair world_upgrade world_search_30 world_search_long_absence
+  world_search_old_backup
   notify_detectors_slow_worker_test world_miner_facts world_notify world_scope world_screening)
 
 # These need the most time under the sanitizers. Tests of foreign input do not belong here.
