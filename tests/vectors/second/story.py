@@ -5,7 +5,7 @@ from random import Random
 from typing import Any
 
 from basics import Fields, H, Outputs, expand, sha256, sha256d, u
-from chain import Link, World, grain_target
+from chain import Link, Valid, World, grain_target
 from coin import has_segwit, pow_value, required_bits
 from judge import judge_chain
 from judge_objects import pool_of
@@ -121,14 +121,20 @@ class Story:
 
     def add(self, note: str, share: Share, is_link: bool = True) -> Share:
         """Mines a draft on the last block and adds it. Returns it with its header."""
-        prev, pool = self.block, self.world.pool
-        root, time = share_root(prev, *self.lists(share), share), prev.time + 60
-        start = u(4, 2**29) + prev.id + root + u(4, time)
+        return self.give(note, self.mine(share, self.header(share), is_link))
+
+    def header(self, share: Share, payouts: Outputs | None = None) -> bytes:
+        """A header for a draft on the last block. `payouts` replaces the right list."""
+        prev, (right, aux) = self.block, self.lists(share)
+        root, time = share_root(prev, payouts or right, aux, share), prev.time + 60
+        bits = required_bits(self.world.pool, prev, time)
+        return u(4, 2**29) + prev.id + root + u(4, time) + u(4, bits) + bytes(4)
+
+    def mine(self, share: Share, header: bytes, is_link: bool) -> Share:
         link = expand(share.info.link_bits)
-        grain = grain_target(pool, share.info.link_bits, share.info.grain_shift)
+        grain = grain_target(self.world.pool, share.info.link_bits, share.info.grain_shift)
         bounds = (-1, link) if is_link else (link, grain or link)
-        header = self.grind(start + u(4, required_bits(pool, prev, time)) + bytes(4), *bounds)
-        return self.give(note, share._replace(header=header))
+        return share._replace(header=self.grind(header, *bounds))
 
     def give(self, note: str, share: Share) -> Share:
         data, body = write_share(self.pool, share), self.world.bodies[share.info.body_root]
@@ -139,8 +145,7 @@ class Story:
         self.link = link if isinstance(link, Link) else self.link
         return share
 
-    def skeleton(self, link: Link) -> bytes:
-        valid = self.world.share(link.id)
+    def skeleton(self, valid: Valid) -> bytes:
         share, height = valid.share, valid.prev.height + 1
         aux = b""
         if share.aux_work:
@@ -156,7 +161,7 @@ class Story:
             "kind": "follow",
             "pool": self.pool,
             "headers": [thing["header"] for thing in self.objects if "header" in thing],
-            "skeletons": [self.skeleton(link).hex() for link in links],
+            "skeletons": [self.skeleton(self.world.share(link.id)).hex() for link in links],
         }
 
     def case(self) -> Fields:

@@ -104,6 +104,24 @@ def skeleton_cases() -> Iterator[tuple[str, Fields]]:
     yield "from link 2 without a cut", story.proof(2)
     for first, cut in ((1, 0), (1, 8), (2, -1), (3, 1), (4, 7), (7, 10)):
         yield f"from link {first}, cut {cut}", story.proof(first) | {"cut": cut}
+    yield from first_link_cases()
+
+
+def first_link_cases() -> Iterator[tuple[str, Fields]]:
+    """Proofs of one link, which has no anchor to be compared with."""
+    story = begin("a proof of one link")
+    story.add("link", story.draft(0))
+    valid, proof, easiest = story.world.share(story.link.id), story.proof(), expand(story.link.bits)
+    changes = {
+        "link 1 with easier bits than the easiest": {"link_bits": compact(2 * easiest)},
+        "link 1 with harder bits than the easiest": {"link_bits": compact(easiest // 2)},
+        "as many links as seconds": {"link_height": story.pace},
+        "more links than seconds": {"link_height": story.pace + 1},
+    }
+    for name, fields in changes.items():
+        link = story.add(name, changed(valid.share, **fields))
+        skeleton = story.skeleton(valid._replace(share=link))
+        yield name, proof | {"skeletons": [skeleton.hex()], "cut": 0}
 
 
 MAKERS = {
