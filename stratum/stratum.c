@@ -22,7 +22,7 @@ struct stratum_config stratum_config_default(const struct chain_params *chain)
 {
     return (struct stratum_config){
         .chain = chain,
-        .pool_version = 1,
+        .pool_version = 3,
         .pool_name = "shoal",
         .version_mask = 0x1fffe000,
         .extranonce_max = COINBASE_EXTRANONCE_SIZE,

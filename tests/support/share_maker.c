@@ -23,6 +23,7 @@ void maker_env_clear(struct env *env)
 
 static void fill_pool(struct pool *pool, uint32_t link_spacing, uint16_t grains_per_link)
 {
+    pool->version = POOL_VERSION_MAX;
     pool->chain = chain_params_by_code(CHAIN_DEVCHAIN);
     memcpy(pool->name, "made", sizeof("made"));
     pool->link_spacing = link_spacing;
@@ -47,7 +48,6 @@ void maker_merged_pool(struct pool *pool, struct aux_chain *aux_chain)
     *aux_chain = *aux_chain_by_name("devchain-aux");
     aux_chain->params.pow = POW_SHA256D;
     pool_defaults(pool);
-    pool->version = 2;
     pool->aux_chain = aux_chain;
     fill_pool(pool, 30, 16);
 }

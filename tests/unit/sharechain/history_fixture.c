@@ -21,6 +21,17 @@ void pair_open(struct pair *pair, void **state, uint64_t seed)
     pair_open_with(pair, &pool, seed);
 }
 
+void pair_open_long(struct pair *pair)
+{
+    struct pool pool;
+    port_pool(&pool);
+    port_pool_shorten(&pool);
+    pair_open_with(pair, &pool, 1);
+    pair_grow(pair, &pair->a, 200);
+    port_node_fill(&pair->a, PORT_KEPT_LINKS + 100, &pair->clock_s);
+    pair->sync.clock_s = pair->clock_s;
+}
+
 void pair_close(struct pair *pair)
 {
     port_node_close(&pair->a);

@@ -31,6 +31,8 @@ struct pair {
 // `state` is the argument of such a test. `a` has 12 links.
 void pair_open(struct pair *pair, void **state, uint64_t seed);
 void pair_open_with(struct pair *pair, const struct pool *pool, uint64_t seed);
+// In the current version. `a` has enough links to prune about 100 of them.
+void pair_open_long(struct pair *pair);
 void pair_close(struct pair *pair);
 // Mines links with four grains each at any node of the pool.
 void pair_grow(struct pair *pair, struct port_node *node, uint32_t links);

@@ -318,6 +318,15 @@ struct rig *rig_started(void)
     return rig;
 }
 
+struct rig *rig_calm_version_1(void)
+{
+    struct rig *rig = rig_new("regtest");
+    rig->config.pool_version = 1;
+    rig->config.difficulty_fixed = 1e-7;
+    rig_start(rig);
+    return rig;
+}
+
 struct rig *rig_calm(void)
 {
     struct rig *rig = rig_new("regtest");

@@ -136,6 +136,8 @@ void rig_start(struct rig *rig);
 struct rig *rig_started(void);
 // The same without vardiff, so that jobs change only when a test wants it.
 struct rig *rig_calm(void);
+// The same in a pool of version 1, where the extranonce of every device follows the outputs.
+struct rig *rig_calm_version_1(void);
 // Continues in a new engine, as after an upgrade. `more` is an unknown field to add to the passed
 // state, or NULL.
 void rig_pass_on(struct rig *rig, const char *more);

@@ -72,7 +72,6 @@ struct rig *rig_with_fall_back(void)
     struct rig *rig = rig_new("regtest");
     rig->config.difficulty_fixed = 1e-7;
     rig->config.extranonce_max = 8;
-    rig->config.pool_version = 2;
     rig_start(rig);
     return rig;
 }

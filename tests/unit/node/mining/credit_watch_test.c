@@ -23,7 +23,6 @@ static int set_up(void **state)
     struct pool_error error;
     maker_env_init(&test->env, &test->random, 1);
     maker_pool(&test->pool, 30, 8);
-    test->pool.version = 3;
     test->pool.easiest_bits = 0x2007ffff; // leaves room for grains
     assert_true(pool_finish(&test->pool, &error));
     test->best = sharechain_new(&test->env, &test->pool, NULL, NULL);

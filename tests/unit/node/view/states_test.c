@@ -61,8 +61,8 @@ UNIT_TEST(links_aside_are_counted_from_the_root_of_a_pruned_chain, node_fixture_
     struct idle_node *node = &((struct node_fixture *)*state)->node;
     struct view_sharechain chain;
     struct pair pair;
-    pair_open(&pair, &(void *){&(uint8_t){1}}, 1);
-    pair_grow_far(&pair, &pair.a);
+    pair_open_long(&pair);
+    assert_true(sharechain_prune(pair.a.chain, SIZE_MAX) > 0);
     node->core.sharechain = pair.a.chain;
     view_sharechain(node->view, &chain);
     assert_int_equal(chain.links_aside, 0);

@@ -38,7 +38,6 @@ static int open_islands(void **state)
     struct pool_error error;
     maker_env_init(&islands->env, &islands->random, 1);
     maker_pool(pool, SPACING_S, 8);
-    pool->version = 3;
     pool->easiest_bits = 0x2007ffff;
     assert_true(pool_finish(pool, &error));
     islands->store = store_memory_new();

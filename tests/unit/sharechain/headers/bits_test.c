@@ -9,9 +9,6 @@ UNIT_TEST(version_3_has_no_median_near_the_anchor_but_a_time_for_daemons)
 {
     struct fixture f;
     open_chain(&f, "bitcoin", PERIOD, 0x1c123456);
-    f.pool.version = 3;
-    header_chain_free(f.chain);
-    f.chain = header_chain_new(&f.env, &f.pool, NULL);
     const struct header_node *node = extend(&f, header_chain_anchor(f.chain), START - 100);
     assert_int_equal(header_chain_time_min(f.chain, node), START + 1);
     node = extend_by(&f, node, 8, 600);

@@ -338,7 +338,7 @@ UNIT_TEST(anchor_is_good_and_has_no_work)
     const struct header_node *anchor = header_chain_anchor(f.chain);
     assert_true(u256_is_zero(&anchor->chainwork));
     assert_int_equal(anchor->height, 2016);
-    assert_int_equal(anchor->median_time, START);
+    assert_int_equal(anchor->median_time, 0); // the headers before it are unknown
     assert_ptr_equal(header_chain_best(f.chain), anchor);
     assert_int_equal(header_chain_add(f.chain, f.pool.anchor_header, NULL), VERDICT_VALID);
     assert_int_equal(f.good_count, 0);

@@ -45,6 +45,7 @@ static inline void open_chain(struct fixture *fixture, const char *chain, uint32
     memset(fixture, 0, sizeof(*fixture));
     fixture->env = seeded_env(&fixture->seeded);
     pool_defaults(&fixture->pool);
+    fixture->pool.version = POOL_VERSION_MAX;
     fixture->pool.chain = chain_params_by_name(chain);
     fixture->pool.anchor_height = anchor_height;
     header_encode(&anchor, fixture->pool.anchor_header);

@@ -541,11 +541,13 @@ VERSION_TEST(proof_that_is_not_followed_leaves_nothing, 1)
     pair_close(&pair);
 }
 
+// Only versions 1 and 2 estimate their start by work.
 UNIT_TEST(links_of_little_credit_are_fetched_from_further_back)
 {
     struct pair pair;
     struct pool pool;
     port_pool_window(&pool, 4500000);
+    pool.version = 1;
     pair_open_with(&pair, &pool, 7);
     // No grains: a link credits a quarter of its work, so a window needs four times as many links.
     struct port_growth bare = {.links = 1500, .seconds = 30, .block_links = 11, .scripts = 3};

@@ -221,7 +221,7 @@ static void count_share(void *count, const struct credited_share *share)
 }
 
 // The books must not take a part of a link's shares for all of them.
-VERSION_TEST(list_of_shares_fails_if_the_record_of_a_grain_is_cut_short, 1)
+VERSION_TEST(list_of_shares_fails_if_the_record_of_a_grain_is_cut_short, 3)
 {
     struct pair pair;
     uint8_t bytes[RECORD_KEY_SIZE];
@@ -249,7 +249,7 @@ VERSION_TEST(list_of_shares_fails_if_the_record_of_a_grain_is_cut_short, 1)
     pair_close(&pair);
 }
 
-VERSION_TEST(record_of_the_pool_that_is_cut_short_refuses_the_load, 1)
+VERSION_TEST(record_of_the_pool_that_is_cut_short_refuses_the_load, 3)
 {
     struct pair pair;
     struct error error = {0};
@@ -264,7 +264,7 @@ VERSION_TEST(record_of_the_pool_that_is_cut_short_refuses_the_load, 1)
 }
 
 // The hash of an own share's bytes is computed from its record, when a copy arrives.
-VERSION_TEST(copy_of_a_share_whose_record_is_late_is_not_added_twice, 1)
+VERSION_TEST(copy_of_a_share_whose_record_is_late_is_not_added_twice, 3)
 {
     struct pair pair;
     struct hanging_store hanging;
@@ -301,7 +301,7 @@ enum found __wrap_header_chain_read(const struct header_chain *chain, const stru
 // NOLINTEND(bugprone-reserved-identifier, readability-identifier-naming)
 
 // Lost records are removed, and these are intact.
-VERSION_TEST(share_whose_header_is_late_refuses_the_load_and_is_not_lost, 1)
+VERSION_TEST(share_whose_header_is_late_refuses_the_load_and_is_not_lost, 3)
 {
     struct pair pair;
     struct error error = {0};
@@ -500,7 +500,7 @@ static struct skeleton put_proven(struct pair *pair, size_t cut)
     return skeleton;
 }
 
-VERSION_TEST(only_a_whole_skeleton_of_the_proven_links_refutes_a_link, 1)
+VERSION_TEST(only_a_whole_skeleton_of_the_proven_links_refutes_a_link, 3)
 {
     struct pair pair;
     pair_open(&pair, state, 1);
@@ -517,12 +517,11 @@ VERSION_TEST(only_a_whole_skeleton_of_the_proven_links_refutes_a_link, 1)
     pair_close(&pair);
 }
 
-VERSION_TEST(root_without_a_record_and_a_link_left_of_a_side_branch_are_no_damage, 1)
+UNIT_TEST(root_without_a_record_and_a_link_left_of_a_side_branch_are_no_damage)
 {
     struct pair pair;
     uint8_t bytes[RECORD_KEY_SIZE];
-    pair_open(&pair, state, 1);
-    pair_grow(&pair, &pair.a, 700);
+    pair_open_long(&pair);
     pair_grow(&pair, &pair.b, 4);
     struct buffer value =
         value_of(&pair.b, RECORD_SHARE, key_of(bytes, 0, pair.b.chain->best->entry->record));
@@ -537,11 +536,10 @@ VERSION_TEST(root_without_a_record_and_a_link_left_of_a_side_branch_are_no_damag
     pair_close(&pair);
 }
 
-VERSION_TEST(window_of_the_link_below_the_root_is_not_whole, 1)
+UNIT_TEST(window_of_the_link_below_the_root_is_not_whole)
 {
     struct pair pair;
-    pair_open(&pair, state, 1);
-    pair_grow(&pair, &pair.a, 700);
+    pair_open_long(&pair);
     struct sharechain *chain = pair.a.chain;
     assert_int_equal(sharechain_prune(chain, 4), 4);
     chain->trust.whole_from = 1; // as if pruning had passed it since
@@ -555,7 +553,7 @@ static void count_announced(void *count, const struct new_share *share)
     ++*(unsigned *)count;
 }
 
-VERSION_TEST(link_whose_share_is_lost_or_cut_short_is_not_announced, 1)
+VERSION_TEST(link_whose_share_is_lost_or_cut_short_is_not_announced, 3)
 {
     struct pair pair;
     unsigned count = 0;
@@ -594,19 +592,19 @@ VERSION_TEST(chain_whose_newest_window_is_not_whole_is_not_pruned_by_work, 1)
     pair_close(&pair);
 }
 
-static void open_with_horizon(struct pair *pair, uint16_t horizon)
+static void open_with_horizon(struct pair *pair, void **state, uint16_t horizon)
 {
     struct pool pool;
-    port_pool(&pool);
+    port_pool_version(&pool, *(const uint8_t *)*state);
     pool.horizon = horizon;
     assert_true(pool_finish(&pool, &(struct pool_error){0}));
     pair_open_with(pair, &pool, 1);
 }
 
-UNIT_TEST(chain_is_not_pruned_while_the_window_of_late_grains_is_not_whole)
+VERSION_TEST(chain_is_not_pruned_by_work_while_the_window_of_late_grains_is_not_whole, 1)
 {
     struct pair pair;
-    open_with_horizon(&pair, 100);
+    open_with_horizon(&pair, state, 100);
     pair_grow(&pair, &pair.a, 900);
     struct sharechain *chain = pair.a.chain;
     struct link *anchor = best_at(chain, chain->best->height - 2 * pair.pool.horizon);
@@ -618,11 +616,11 @@ UNIT_TEST(chain_is_not_pruned_while_the_window_of_late_grains_is_not_whole)
 }
 
 // An entry holds the distance to the link that credits it in one byte.
-UNIT_TEST(grain_that_is_credited_far_above_its_anchor_becomes_loose_again)
+VERSION_TEST(grain_that_is_credited_far_above_its_anchor_becomes_loose_again, 3)
 {
     struct pair pair;
     struct port_growth growth = {.links = UINT8_MAX + 5, .seconds = 30, .scripts = 1};
-    open_with_horizon(&pair, 300);
+    open_with_horizon(&pair, state, 300);
     struct made_share grain = pair_make(&pair, &pair.a, MAKER_GRAIN);
     port_node_grow(&pair.a, &growth, &pair.clock_s);
     pair_learn(&pair, &pair.a, &pair.b);

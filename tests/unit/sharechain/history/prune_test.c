@@ -28,6 +28,7 @@ static void pair_open(struct pair *pair, uint64_t seed)
 {
     struct pool pool;
     port_pool(&pool);
+    port_pool_shorten(&pool);
     pair_open_with(pair, seed, &pool);
 }
 
@@ -67,6 +68,15 @@ static void race(struct pair *pair)
     learn(pair, &pair->pruner, &pair->keeper);
 }
 
+// The next links make the pruner remove those of these races.
+static void race_long_ago(struct pair *pair, size_t races)
+{
+    for (size_t i = 0; i < races; i++)
+        race(pair);
+    port_node_fill(&pair->keeper, PORT_KEPT_LINKS, &pair->clock_s);
+    learn(pair, &pair->keeper, &pair->pruner);
+}
+
 static void prune_all(struct port_node *node)
 {
     while (sharechain_prune(node->chain, 16) > 0) {
@@ -79,30 +89,34 @@ static void prune_and_agree(const struct pool *pool)
     pair_open_with(&pair, 1, pool);
     struct sharechain_counts kept, pruned;
     uint32_t root_before = 0;
-    for (size_t i = 0; i < 120; i++) {
+    const bool is_by_work = pool->version < 3;
+    if (!is_by_work)
+        race_long_ago(&pair, 25);
+    for (size_t i = 0; i < (is_by_work ? 120 : 25); i++) {
         race(&pair);
         prune_all(&pair.pruner);
         port_assert_equal(&pair.keeper, &pair.pruner);
         assert_true(sharechain_root_height(pair.pruner.chain) >= root_before);
         root_before = sharechain_root_height(pair.pruner.chain);
     }
-    assert_true(root_before > 200);
+    assert_true(root_before > (is_by_work ? 200 : 64));
     sharechain_counts(pair.keeper.chain, &kept);
     sharechain_counts(pair.pruner.chain, &pruned);
-    assert_true(pruned.shares < kept.shares * 2 / 3);
-    assert_true(pruned.links < kept.links * 2 / 3);
-    // Memory and store have the same contents. Skeletons of removed links are present.
+    assert_true(pruned.shares < kept.shares - 4 * root_before);
+    assert_true(pruned.links < kept.links - root_before);
+    // Memory and store have the same contents. Old versions keep the skeletons of removed links.
     assert_int_equal(port_node_entries(&pair.pruner, STORE_SHARES), pruned.shares - 1);
     assert_int_equal(port_node_entries(&pair.pruner, STORE_BODIES), pruned.links - 1);
     assert_int_equal(port_node_entries(&pair.pruner, STORE_SKELETONS), pruned.links - 1);
-    assert_int_equal(port_node_entries(&pair.pruner, STORE_OLD_LINKS), 2 * root_before);
+    assert_int_equal(port_node_entries(&pair.pruner, STORE_OLD_LINKS),
+                     is_by_work ? 2 * root_before : 1);
     pair_close(&pair);
 }
 
-UNIT_TEST(pruned_chain_agrees_with_one_that_keeps_all)
+UNIT_TEST(chain_of_version_2_that_is_pruned_by_work_agrees_with_one_that_keeps_all)
 {
     struct pool pool;
-    port_pool(&pool);
+    port_pool_version(&pool, 2);
     prune_and_agree(&pool);
 }
 
@@ -110,6 +124,7 @@ UNIT_TEST(pruned_chain_agrees_on_both_coins)
 {
     struct pool pool;
     port_pool_aux(&pool);
+    port_pool_shorten(&pool);
     prune_and_agree(&pool);
 }
 
@@ -118,7 +133,8 @@ UNIT_TEST(disk_that_hangs_only_delays_pruning)
     struct pair pair;
     size_t delayed = 0;
     pair_open(&pair, 6);
-    for (size_t i = 0; i < 120; i++) {
+    race_long_ago(&pair, 15);
+    for (size_t i = 0; i < 20; i++) {
         struct hanging_store hanging;
         uint32_t root = sharechain_root_height(pair.pruner.chain);
         race(&pair);
@@ -139,7 +155,9 @@ UNIT_TEST(disk_that_hangs_only_delays_pruning)
 UNIT_TEST(disk_that_hangs_during_a_reorganisation_costs_no_credit)
 {
     struct pair pair;
-    pair_open(&pair, 7);
+    struct pool pool;
+    port_pool(&pool);
+    pair_open_with(&pair, 7, &pool);
     for (size_t i = 0; i < 20; i++) {
         struct hanging_store hanging;
         struct sharechain_counts before, after;
@@ -167,7 +185,8 @@ UNIT_TEST(pruned_store_gives_the_same_state_again)
 {
     struct pair pair;
     pair_open(&pair, 2);
-    for (size_t i = 0; i < 100; i++) {
+    race_long_ago(&pair, 25);
+    for (size_t i = 0; i < 30; i++) {
         race(&pair);
         prune_all(&pair.pruner);
         if (i % 10 != 9)
@@ -189,11 +208,13 @@ UNIT_TEST(pruned_store_gives_the_same_state_again)
 }
 
 // If a window is shorter than the horizon, a late grain is paid by a window that ended long before.
+// Only the old versions prune by the length of such a window.
 UNIT_TEST(late_grain_is_judged_after_a_restart)
 {
     struct pair pair;
     struct pool pool;
     port_pool_window(&pool, 100000);
+    pool.version = 1;
     pair_open_with(&pair, 9, &pool);
     struct port_node *node = &pair.keeper;
     grow(&pair, node, 600);
@@ -226,7 +247,7 @@ UNIT_TEST(work_of_one_call_is_bounded)
     struct pair pair;
     pair_open(&pair, 3);
     assert_int_equal(sharechain_prune(pair.keeper.chain, 100), 0);
-    grow(&pair, &pair.keeper, 750);
+    port_node_fill(&pair.keeper, PORT_KEPT_LINKS + 290, &pair.clock_s);
     uint32_t root = 0;
     size_t count;
     while ((count = sharechain_prune(pair.keeper.chain, 7)) > 0) {
@@ -249,7 +270,8 @@ UNIT_TEST(interrupted_removal_is_finished_at_the_next_start)
 {
     struct pair pair;
     pair_open(&pair, 4);
-    grow(&pair, &pair.keeper, 650);
+    grow(&pair, &pair.keeper, 100);
+    port_node_fill(&pair.keeper, PORT_KEPT_LINKS + 100, &pair.clock_s);
     struct port_node *node = &pair.keeper;
     // A stored share that will be below the root.
     struct link_view view;
@@ -274,7 +296,8 @@ UNIT_TEST(store_that_cannot_be_read_is_left_as_it_is)
 {
     struct pair pair;
     pair_open(&pair, 10);
-    grow(&pair, &pair.keeper, 650);
+    grow(&pair, &pair.keeper, 100);
+    port_node_fill(&pair.keeper, PORT_KEPT_LINKS + 100, &pair.clock_s);
     struct port_node *node = &pair.keeper;
     prune_all(node);
     uint32_t root = sharechain_root_height(node->chain);
@@ -294,10 +317,12 @@ UNIT_TEST(store_that_cannot_be_read_is_left_as_it_is)
     pair_close(&pair);
 }
 
-UNIT_TEST(links_below_the_root_are_served_as_skeletons_and_not_taken)
+UNIT_TEST(version_1_serves_links_below_the_root_as_skeletons_and_does_not_take_them)
 {
     struct pair pair;
-    pair_open(&pair, 5);
+    struct pool pool;
+    port_pool_version(&pool, 1);
+    pair_open_with(&pair, 5, &pool);
     grow(&pair, &pair.keeper, 20);
     learn(&pair, &pair.keeper, &pair.pruner);
     struct port_node *node = &pair.pruner;
@@ -324,6 +349,18 @@ UNIT_TEST(links_below_the_root_are_served_as_skeletons_and_not_taken)
     assert_int_equal(node->table.add_share(node->table.context, &arrival, port_now(pair.clock_s)),
                      VERDICT_IGNORED);
     buffer_clear(&bytes);
+    // An id of a locator that is read late is not passed over.
+    struct link_view tip;
+    sharechain_tip(node->chain, &tip);
+    store_end_start(node->store);
+    for (size_t count = 2; count <= 3; count++) {
+        const struct locator locator = {(struct hash256[]){old.id, {{1}}, tip.id}, count};
+        struct hanging_store hanging;
+        hanging_store_delay(&hanging, node->store, 100);
+        enum found found = sharechain_common_height(node->chain, &locator, &none.id, &none.height);
+        hanging_store_respond(&hanging, node->store);
+        assert_int_equal(found, FOUND_LATER);
+    }
     // From an old link and from link 1: one chain of skeletons up to the tip.
     pair.keeper.is_pruned_by_test = false;
     learn(&pair, node, &pair.keeper);
@@ -347,7 +384,7 @@ UNIT_TEST(copies_that_wait_for_what_is_gone_are_dropped)
     uint8_t bytes[CHAIN_SHARE_MAX];
     struct buffer out;
     buffer_init_fixed(&out, bytes, sizeof(bytes));
-    assert_true(sharechain_link_at(node->chain, 20, &link));
+    assert_true(sharechain_link_at(node->chain, 30, &link));
     assert_true(sharechain_share_bytes(node->chain, &link.id, &out) == FOUND_YES);
     assert_true(share_decode(&pair.pool, bytes, out.size, &share));
     memset(share.info.anchor.bytes, 0x11, 32); // an unknown link on a losing branch
@@ -356,12 +393,12 @@ UNIT_TEST(copies_that_wait_for_what_is_gone_are_dropped)
     struct share_arrival arrival = {.source = 3, .bytes = bytes, .size = out.size};
     assert_int_equal(node->table.add_share(node->table.context, &arrival, port_now(pair.clock_s)),
                      VERDICT_UNKNOWN);
-    grow(&pair, node, 550);
+    port_node_fill(node, PORT_KEPT_LINKS + 100, &pair.clock_s);
     struct sharechain_counts counts;
     sharechain_counts(node->chain, &counts);
     assert_int_equal(counts.waiting, 1);
     prune_all(node);
-    assert_true(sharechain_root_height(node->chain) > 20);
+    assert_true(sharechain_root_height(node->chain) > 30);
     sharechain_counts(node->chain, &counts);
     assert_int_equal(counts.waiting, 0);
     pair_close(&pair);

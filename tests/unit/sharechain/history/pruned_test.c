@@ -3,24 +3,20 @@
 #include "tests/support/unit.h"
 #include "tests/unit/sharechain/history_fixture.h"
 
-// The node `a` has pruned its chain, of version 1.
+// The node `a` has pruned its chain.
 struct scene {
     struct pair pair;
     struct sharechain *chain;
-    struct hash256 first; // its link 1
     struct link_view root;
 };
 
 static int set_up(void **state)
 {
     struct scene *scene = test_malloc(sizeof *scene);
-    struct pool pool;
-    port_pool(&pool);
-    pair_open_with(&scene->pair, &pool, 1);
+    pair_open_long(&scene->pair);
     scene->chain = scene->pair.a.chain;
-    assert_true(sharechain_link_at(scene->chain, 1, &scene->root));
-    scene->first = scene->root.id;
-    pair_grow_far(&scene->pair, &scene->pair.a);
+    port_node_tidy(&scene->pair.a, scene->pair.clock_s);
+    assert_true(sharechain_root_height(scene->chain) > 0);
     assert_true(
         sharechain_link_at(scene->chain, sharechain_root_height(scene->chain), &scene->root));
     store_end_start(scene->pair.a.store);
@@ -101,22 +97,6 @@ UNIT_TEST(list_of_blocks_has_no_pruned_share)
          count++)
         assert_true(sharechain_has_share(scene->chain, &id));
     assert_true(count > 0);
-}
-
-UNIT_TEST(late_id_of_a_locator_is_not_passed_over)
-{
-    struct scene *scene = *state;
-    const struct hash256 ids[] = {scene->first, {{1}}, tip_of(&scene->pair.a)};
-    struct hanging_store hanging;
-    struct hash256 id;
-    uint32_t height;
-    for (size_t count = 2; count <= 3; count++) {
-        hanging_store_delay(&hanging, scene->pair.a.store, 100);
-        enum found found =
-            sharechain_common_height(scene->chain, &(struct locator){ids, count}, &id, &height);
-        hanging_store_respond(&hanging, scene->pair.a.store);
-        assert_int_equal(found, FOUND_LATER);
-    }
 }
 
 UNIT_TEST(late_skeleton_delays_the_pruning)

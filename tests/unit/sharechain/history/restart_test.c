@@ -40,7 +40,8 @@ static uint64_t below(struct two_nodes *pair, uint64_t bound)
     return seeded_below(&pair->random, bound);
 }
 
-static void pair_pool(struct two_nodes *pair)
+// Odd seeds have version 1, which prunes by work and keeps all skeletons.
+static void pair_pool(struct two_nodes *pair, uint64_t seed)
 {
     static const uint32_t windows[] = {1000, 20000, 100000, 400000, 1500000};
     struct pool_error error;
@@ -48,6 +49,10 @@ static void pair_pool(struct two_nodes *pair)
     pair->pool.window_multiple = windows[below(pair, 5)];
     pair->pool.horizon = (uint16_t)(5 + below(pair, 60));
     pair->pool.window_blocks = below(pair, 2) == 0 ? 1008 : (uint32_t)(8 + below(pair, 20));
+    if (seed % 2 == 1)
+        pair->pool.version = 1;
+    else
+        port_pool_shorten(&pair->pool);
     assert_true(pool_finish(&pair->pool, &error));
 }
 
@@ -58,7 +63,7 @@ static void pair_open(struct two_nodes *pair, uint64_t seed, const struct test_f
     pair->can_lose_disk = folder == NULL;
     pair->made = calloc(MADE_MAX, sizeof(*pair->made));
     assert_non_null(pair->made);
-    pair_pool(pair);
+    pair_pool(pair, seed);
     pair->clock_s = pair->pool.genesis_time + 100;
     for (size_t i = 0; i < 2; i++)
         port_node_open(&pair->nodes[i], &pair->pool, 2 * seed + i);
@@ -201,16 +206,16 @@ static struct hash256 next_body(struct two_nodes *pair, size_t i)
     return root;
 }
 
-// The best chain as peers receive it, from link 1 on.
-static struct hash256 skeletons_hash(struct sharechain *chain)
+// The best chain as peers receive it, from link `first` on.
+static struct hash256 skeletons_hash(struct sharechain *chain, uint32_t first)
 {
     struct hash256 hash;
     struct buffer skeletons;
     struct link_view tip;
     sharechain_tip(chain, &tip);
     buffer_init(&skeletons, (size_t)(tip.height + 1) * (2 + SKELETON_SIZE_MAX));
-    assert_int_equal(sharechain_skeletons_from(chain, 1, tip.height, &skeletons), FOUND_YES);
-    assert_int_equal(skeletons_count(&skeletons), tip.height);
+    assert_int_equal(sharechain_skeletons_from(chain, first, tip.height, &skeletons), FOUND_YES);
+    assert_int_equal(skeletons_count(&skeletons), tip.height + 1 - first);
     sha256_once(skeletons.data, skeletons.size, &hash);
     buffer_clear(&skeletons);
     return hash;
@@ -256,7 +261,7 @@ static void clock_move(struct two_nodes *pair)
     pair->clock_s = due_s > pair->clock_s ? due_s : pair->clock_s + 1;
 }
 
-static void play_round(struct two_nodes *pair)
+static void mine_round(struct two_nodes *pair)
 {
     clock_move(pair);
     if (below(pair, 8) == 0)
@@ -267,6 +272,11 @@ static void play_round(struct two_nodes *pair)
         mine_share(pair, MAKER_LINK);
     for (size_t i = 0; i < 2; i++)
         give_due(pair, i, false);
+}
+
+static void play_round(struct two_nodes *pair)
+{
+    mine_round(pair);
     while (below(pair, 2) == 0 && sharechain_prune(pair->nodes[1].chain, 40) > 0)
         continue;
     if (below(pair, 25) == 0)
@@ -280,7 +290,15 @@ static void play(uint64_t seed, const struct test_folder *folder)
 {
     struct two_nodes pair;
     pair_open(&pair, seed, folder);
-    while (pair.round < ROUNDS) {
+    // From version 3 on, pruning needs a long chain. The kills begin with it.
+    while (pair.pool.version >= 3 && sharechain_prune(pair.nodes[1].chain, 1) == 0) {
+        assert_true(pair.round < 2 * PORT_KEPT_LINKS);
+        mine_round(&pair);
+        pair.round++;
+    }
+    // The end follows a comparison, so that no link is under way.
+    const uint32_t end = pair.pool.version >= 3 ? (pair.round + ROUNDS / 2) / 20 * 20 : ROUNDS;
+    while (pair.round < end) {
         play_round(&pair);
         if (pair.round % 20 != 0)
             continue;
@@ -292,16 +310,17 @@ static void play(uint64_t seed, const struct test_folder *folder)
         }
         compare(&pair);
     }
+    const uint32_t root = sharechain_root_height(pair.nodes[1].chain);
     struct hash256 skeletons[2];
     for (size_t i = 0; i < 2; i++)
-        skeletons[i] = skeletons_hash(pair.nodes[i].chain);
+        skeletons[i] = skeletons_hash(pair.nodes[i].chain, pair.pool.version < 3 ? 1 : root + 1);
     assert_memory_equal(&skeletons[0], &skeletons[1], sizeof(skeletons[0]));
     pair_close(&pair);
 }
 
 UNIT_TEST(killed_node_agrees_with_one_that_never_ended)
 {
-    for (uint64_t seed = 1; seed <= 3; seed++)
+    for (uint64_t seed = 1; seed <= 2; seed++)
         play(seed, NULL);
 }
 

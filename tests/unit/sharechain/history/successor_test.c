@@ -17,14 +17,15 @@ static void grow(struct pair *pair, uint32_t links)
     port_node_grow(&pair->old, &growth, &pair->clock_s);
 }
 
-static void pair_open(struct pair *pair)
+static void pair_open(struct pair *pair, uint32_t height)
 {
     pair->clock_s = pair->pool.genesis_time + 100;
     port_node_open(&pair->old, &pair->pool, 1);
     port_node_open(&pair->successor, &pair->pool, 2);
     const struct port_growth fast = {.links = 12, .seconds = 1, .block_links = 6, .scripts = 3};
     port_node_grow(&pair->old, &fast, &pair->clock_s);
-    grow(pair, 400);
+    port_node_fill(&pair->old, height - 100, &pair->clock_s);
+    grow(pair, 100);
     store_close(pair->successor.store);
     pair->successor.store = pair->old.store;
     port_node_restart(&pair->successor);
@@ -42,7 +43,8 @@ UNIT_TEST(successor_adds_what_was_stored_meanwhile)
 {
     struct pair pair;
     port_pool_window(&pair.pool, 100000);
-    pair_open(&pair);
+    port_pool_shorten(&pair.pool);
+    pair_open(&pair, PORT_KEPT_LINKS);
     uint32_t root = sharechain_root_height(pair.old.chain);
     sharechain_keep_root(pair.old.chain, true);
     for (unsigned i = 0; i < 3; i++) {
@@ -84,12 +86,9 @@ static void assert_same_shares(const struct mint *a, const struct mint *b, uint3
 UNIT_TEST(successor_makes_the_same_shares)
 {
     struct pair pair;
-    for (unsigned version = 1; version <= 2; version++) {
-        if (version == 1)
-            port_pool_window(&pair.pool, 100000);
-        else
-            port_pool_aux(&pair.pool);
-        pair_open(&pair);
+    for (uint8_t version = 1; version <= POOL_VERSION_MAX; version++) {
+        port_pool_version(&pair.pool, version);
+        pair_open(&pair, 200);
         struct maker_spec spec = {
             .prev = header_chain_best(sharechain_headers(pair.old.chain))->id,
             .now = {pair.clock_s * 1000},

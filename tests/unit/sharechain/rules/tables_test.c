@@ -22,7 +22,7 @@ static uint32_t hold(struct sharechain *chain, struct script script)
 }
 
 // Credits name a script by its index, so a wrong one pays another miner.
-VERSION_TEST(index_of_a_script_is_reused_only_after_its_last_use, 1)
+VERSION_TEST(index_of_a_script_is_reused_only_after_its_last_use, 3)
 {
     struct pair pair;
     pair_open(&pair, state, 1);
@@ -42,7 +42,7 @@ VERSION_TEST(index_of_a_script_is_reused_only_after_its_last_use, 1)
     pair_close(&pair);
 }
 
-VERSION_TEST(own_bodies_stay_even_above_the_limit_of_all_sources, 1)
+VERSION_TEST(own_bodies_stay_even_above_the_limit_of_all_sources, 3)
 {
     static const uint8_t bodies[][1 + 32] = {{1, 1}, {1, 2}};
     struct pair pair;
@@ -60,7 +60,7 @@ VERSION_TEST(own_bodies_stay_even_above_the_limit_of_all_sources, 1)
     pair_close(&pair);
 }
 
-VERSION_TEST(reader_of_blocks_that_is_behind_pruning_continues_at_the_oldest_one, 1)
+VERSION_TEST(reader_of_blocks_that_is_behind_pruning_continues_at_the_oldest_one, 3)
 {
     struct pair pair;
     struct hash256 oldest, next;
@@ -75,7 +75,7 @@ VERSION_TEST(reader_of_blocks_that_is_behind_pruning_continues_at_the_oldest_one
     pair_close(&pair);
 }
 
-VERSION_TEST(window_of_more_work_than_a_number_holds_takes_all_links, 1)
+VERSION_TEST(window_of_more_work_than_a_number_holds_takes_all_links, 3)
 {
     struct pair pair;
     pair_open(&pair, state, 1);

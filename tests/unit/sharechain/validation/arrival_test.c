@@ -42,7 +42,7 @@ static enum verdict add_grain(struct pair *pair, const struct mint *source, stru
     const struct maker_spec spec = {.script = maker_script(1),
                                     .salt = env_random_u64(&pair->a.env)};
     assert_true(maker_share_of(source, &spec, &made));
-    made.bytes[1 + HEADER_SIZE + 8] ^= is_altered; // the extranonce
+    made.bytes[share_header_at(&pair->pool) + HEADER_SIZE + 8] ^= is_altered; // the extranonce
     const struct share_arrival arrival = {
         .bytes = made.bytes, .size = made.size, .pow = &made.pow, .mint = claimed};
     enum verdict verdict = sharechain_add_share(pair->a.chain, &arrival);
@@ -282,15 +282,16 @@ UNIT_TEST(chain_without_a_store_stores_and_prunes_nothing)
     pair_close(&pair);
 }
 
-UNIT_TEST(other_chain_needs_its_root_and_a_known_link_to_continue)
+TWO_VERSIONS_TEST(other_chain_needs_its_root_and_in_version_1_a_known_link_to_continue, 1, 3)
 {
     struct pair pair;
     const struct trail trail = {.count = 0};
-    open_with(&pair, 0);
+    pair_open(&pair, state, 1);
     struct sharechain_start start = {.trail = &trail, .height = 5, .from = pair.pool.id};
     assert_int_equal(sharechain_other_begin(pair.a.chain, &start), FOUND_NO);
     start = (struct sharechain_start){.from = {{1}}};
-    assert_int_equal(sharechain_other_begin(pair.a.chain, &start), FOUND_NO);
+    assert_int_equal(sharechain_other_begin(pair.a.chain, &start),
+                     found_if(pair.pool.version >= 3));
     pair_close(&pair);
 }
 
@@ -537,7 +538,8 @@ UNIT_TEST(scripts_of_a_share_must_be_payable_on_their_chain)
 {
     struct pool pool;
     const struct script none = {.size = 0}, junk = {.size = 1, .bytes = {0x51}};
-    const struct share share = {.header = {7}, .info = {.version = 2, .link_bits = 0x1d00ffff}};
+    const struct share share = {.header = {7},
+                                .info = {.version = POOL_VERSION_MAX, .link_bits = 0x1d00ffff}};
     port_pool_aux(&pool);
     assert_true(decodes_with(&pool, share, maker_script(1), maker_aux_script(1)));
     assert_false(decodes_with(&pool, share, maker_script(1), maker_script(1)));
@@ -590,10 +592,11 @@ static enum verdict add_with_aux(struct pair *pair, struct mint *mint, uint8_t c
     return verdict;
 }
 
-UNIT_TEST(own_commitment_of_a_miner_makes_another_coinbase)
+VERSION_TEST(own_commitment_of_a_miner_makes_another_coinbase, 1)
 {
     struct pair pair;
-    open_with(&pair, 80);
+    pair_open(&pair, state, 1);
+    pair_grow(&pair, &pair.a, 80);
     struct mint *mint = mint_of(&pair.a, spec_of(&pair, &pair.a));
     assert_int_equal(add_grain(&pair, mint, mint, false), VERDICT_VALID);
     assert_int_equal(add_with_aux(&pair, mint, 1, false), VERDICT_VALID);

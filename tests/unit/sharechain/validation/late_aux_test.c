@@ -28,7 +28,6 @@ static enum share_credit late_credit(unsigned before, unsigned without)
     struct made_share grain;
     maker_env_init(&env, &random, 1);
     maker_merged_pool(&pool, &aux_chain);
-    pool.version = 3;
     pool.easiest_bits = 0x2007ffff;
     assert_true(pool_finish(&pool, &error));
     struct sharechain *chain = sharechain_new(&env, &pool, NULL, NULL);

@@ -27,13 +27,13 @@ struct pair {
     size_t valid, invalid, links, short_ways;
 };
 
-enum form { VERSION_1, VERSION_2, WITH_AUX_CHAIN, FORMS_COUNT };
+enum form { VERSION_1, CURRENT, WITH_AUX_CHAIN, FORMS_COUNT };
 
 static void pair_open(struct pair *pair, uint64_t seed, enum form form)
 {
     memset(pair, 0, sizeof(*pair));
     maker_pool(&pair->pool, 10, 30);
-    pair->pool.version = form == VERSION_1 ? 1 : 2;
+    pair->pool.version = form == VERSION_1 ? 1 : POOL_VERSION_MAX;
     // A pool file would need scrypt, which these rules do not depend on.
     pair->pool.aux_chain = form == WITH_AUX_CHAIN ? aux_chain_by_name("devchain-aux") : NULL;
     maker_env_init(&pair->env, &pair->random, seed);

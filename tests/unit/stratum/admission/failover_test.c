@@ -19,7 +19,6 @@
 static struct rig *pool_with(size_t prefix_size)
 {
     struct rig *rig = rig_new("regtest");
-    rig->config.pool_version = 2;
     rig->config.difficulty_fixed = 1e-7;
     rig->prefix_size = prefix_size;
     rig_start(rig);

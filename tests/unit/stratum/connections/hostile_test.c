@@ -98,7 +98,7 @@ UNIT_TEST(device_mines_while_few_are_paid)
 
 UNIT_TEST(device_that_ignores_long_jobs_mines_while_they_are_short)
 {
-    struct rig *rig = rig_calm();
+    struct rig *rig = rig_calm_version_1();
     struct rig_miner miner = rig_miner_open(rig, "bitaxe/BM1370/v2.16.0");
     rig_work_sized(rig, 0x22, true, 1024 - 32, 3);
     rig_miner_read(&miner);

@@ -29,7 +29,7 @@ UNIT_TEST(extranonce2_padded_with_blanks_is_the_same_with_zeros)
 // ESP-Miner looks for outputs after the extranonce, from the fifth byte on.
 UNIT_TEST(device_that_decodes_the_coinbase_gets_a_zero_before_the_locktime)
 {
-    struct rig *rig = rig_calm();
+    struct rig *rig = rig_calm_version_1();
     struct rig_miner miner = rig_miner_open(rig, "bitaxe/BM1370/v2.14.2");
     assert_int_equal(miner.extranonce2_size, 7);
     assert_int_equal(miner.job.coinbase2_size, 5);
@@ -48,7 +48,7 @@ UNIT_TEST(device_that_decodes_the_coinbase_gets_a_zero_before_the_locktime)
 // Shares found before would not fit another extranonce size.
 UNIT_TEST(session_taken_up_again_keeps_the_size_of_its_extranonce)
 {
-    struct rig *rig = rig_calm();
+    struct rig *rig = rig_calm_version_1();
     struct rig_miner miner = rig_miner_open(rig, "bitaxe/BM1370/v2.14.2");
     struct rig_miner old = miner;
     struct rig_solution solution = rig_miner_mine(&miner, miner.difficulty);
@@ -128,7 +128,7 @@ UNIT_TEST(device_that_decodes_the_coinbase_finds_its_payout)
     static const char *const agents[] = {"bitaxe/BM1370/v2.16.0", "bitaxe/BM1370/v2.14.2", "bitaxe",
                                          "NerdQAxe++/BM1370/v1.0", "LuckyMiner"};
     for (size_t i = 0; i < sizeof(agents) / sizeof(agents[0]); i++) {
-        struct rig *rig = large_pool(2);
+        struct rig *rig = large_pool(3);
         struct rig_miner miner = rig_miner_open(rig, agents[i]);
         assert_true(miner.job.coinbase1_size <= 1024);
         assert_displayed(&miner);
@@ -181,7 +181,7 @@ UNIT_TEST(pool_of_version_1_keeps_the_extranonce_in_the_last_output)
 
 UNIT_TEST(unknown_device_gets_the_extranonce_in_the_last_output)
 {
-    struct rig *rig = large_pool(2);
+    struct rig *rig = large_pool(3);
     struct rig_miner miner = rig_miner_open(rig, "test/1");
     assert_int_equal(miner.job.coinbase2_size, 4);
     rig_free(rig);

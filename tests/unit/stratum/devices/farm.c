@@ -14,7 +14,7 @@
 
 #define RECONNECT_MS (10 * SECOND)
 #define WORK_MS      (30 * SECOND)
-#define AFTER_PREFIX 48 // bytes of a coinbase
+#define AFTER_PREFIX 61 // bytes of a coinbase with an early extranonce
 #define SHARE_GAP_MS 10 // no device reports shares faster
 
 static const uint8_t prefix[4096] = {[RIG_SCRIPT_SIG_AT] = 20};
@@ -286,7 +286,7 @@ static void submit(struct farm *farm, struct farm_device *device)
     const struct farm_job *job = &device->job;
     bool is_valid =
         fits(device, job) && !random_chance(&farm->random, device->model.errors_permille);
-    bool is_solo = is_valid && job->size == FARM_COINBASE(1);
+    bool is_solo = is_valid && job->size <= FARM_COINBASE(1);
     char *at = memcpy(device->submit + device->submit_size, remainder, sizeof(remainder)),
          extranonce[17];
     farm->submits++;

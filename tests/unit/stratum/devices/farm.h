@@ -13,8 +13,8 @@
 #define SECOND           INT64_C(1000)
 #define MINUTE           (60 * SECOND)
 #define HOUR             (60 * MINUTE)
-// Bytes of a coinbase with this many payouts.
-#define FARM_COINBASE(payouts) (164u + 31u * (payouts))
+// Bytes of a coinbase with this many payouts and an early extranonce.
+#define FARM_COINBASE(payouts) (177u + 31u * (payouts))
 
 // What a device does with a job that is too long for it.
 enum farm_fault {

@@ -39,7 +39,9 @@ static int64_t await_report(struct farm *farm, enum farm_fault fault, int64_t mo
         farm_run(farm, SECOND);
     }
     assert_int_equal(farm->report.symptom, symptoms[fault]);
-    assert_int_equal(farm->report.coinbase_size, FARM_COINBASE(farm->payouts));
+    const bool is_early = miner_kind_find(farm->devices->model.agent, false)->wants_early;
+    assert_int_equal(farm->report.coinbase_size + (is_early ? 0 : COINBASE_EARLY_SIZE),
+                     FARM_COINBASE(farm->payouts));
     return ms;
 }
 
@@ -102,7 +104,7 @@ UNIT_TEST(each_fault_is_named_from_the_first_job_on)
     for (enum farm_fault fault = 0; fault < FARM_FAULTS; fault++) {
         struct farm *farm = with_refused(faulty(fault));
         assert_non_null(strstr(farm->report.reason, texts[symptoms[fault]]));
-        assert_non_null(strstr(farm->report.reason, "of 1652 bytes, but works with 195 bytes"));
+        assert_non_null(strstr(farm->report.reason, "of 1665 bytes, but works with 208 bytes"));
         farm_free(farm);
     }
 }
@@ -434,7 +436,6 @@ static bool is_probe_refused(struct farm *farm)
 UNIT_TEST(probe_without_a_login_meets_the_verdict)
 {
     struct farm *farm = farm_new(1, 48);
-    farm->stratum->config.pool_version = 2;
     struct farm_model model = faulty(FARM_STOPS);
     model.agent = BITAXE;
     farm_add(farm, model);
@@ -449,7 +450,6 @@ UNIT_TEST(probe_without_a_login_meets_the_verdict)
 UNIT_TEST(verdict_on_a_guest_behind_a_proxy_meets_no_probe)
 {
     struct farm *farm = farm_new(1, 48);
-    farm->stratum->config.pool_version = 2;
     struct farm_model model = faulty(FARM_STOPS);
     model.agent = BITAXE;
     model.is_guest = model.is_on_loopback = true;

@@ -144,6 +144,7 @@ UNIT_TEST(device_that_cannot_take_the_other_coinbase_stays)
 UNIT_TEST(bitaxe_of_an_old_pool_stays_until_it_subscribes)
 {
     struct rig *rig = rig_new("regtest");
+    rig->config.pool_version = 1;
     rig->config.extranonce_max = 8;
     rig_start(rig);
     struct rig_feed pool;

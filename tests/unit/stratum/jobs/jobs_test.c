@@ -415,7 +415,6 @@ static void check_random_header(struct rig *rig, bool is_early, uint8_t prev)
 UNIT_TEST(engine_and_miner_build_the_same_header)
 {
     struct rig *rig = rig_new("regtest");
-    rig->config.pool_version = 2;
     rig->config.difficulty_fixed = 1e-10; // each hash is a grain
     rig->config.difficulty_min = 0;
     rig->config.connections_per_second_address = 1e9;

@@ -98,7 +98,6 @@ static struct scene open_scene(bool is_aux_optional)
     struct script payout;
     scene.rig->config.aux_chain = aux_chain_by_name("dogecoin");
     scene.rig->config.is_aux_optional = is_aux_optional;
-    scene.rig->config.pool_version = 2;
     scene.rig->config.difficulty_fixed = 1e-7;
     scene.own = scene.rig->config.chain;
     scene.aux = &scene.rig->config.aux_chain->params;

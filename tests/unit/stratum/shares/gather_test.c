@@ -25,7 +25,6 @@ UNIT_TEST(shares_of_all_kinds_and_several_works_are_accepted)
     struct rig *rig = working_rig();
     struct rig_miner miner = rig_miner_open(rig, "test/1");
     rig_work_sized(rig, 0x11, false, 900, 7); // the miner of V1 stays on the first work
-    rig->stratum->config.pool_version = 2;    // with an early extranonce
     struct rig_v2 *proxy = rig_v2_open(rig, "proxy", 0);
     struct rig_v2_channel channels[2 * ROUNDS];
     for (size_t i = 0; i < 2 * ROUNDS; i++)

@@ -173,10 +173,9 @@ static void play(struct rig *rig, const char *const *lines, size_t count)
     } while (0)
 
 #define USER RIG_ADDRESS ".rig"
-#define SUBSCRIBED_WITH(size, n)                                                                   \
+#define SUBSCRIBED(n)                                                                              \
     "< {\"id\":" n ",\"result\":[[[\"mining.notify\",\"*\"],[\"mining.set_difficulty\",\"*\"]],"   \
-    "\"*\"," size "],\"error\":null}"
-#define SUBSCRIBED(n) SUBSCRIBED_WITH("8", n)
+    "\"*\",8],\"error\":null}"
 #define TRUE(n)       "< {\"id\":" n ",\"result\":true,\"error\":null}"
 #define DIFFICULTY(d) "< {\"id\":null,\"method\":\"mining.set_difficulty\",\"params\":[" d "]}"
 #define NOTIFY(clean)                                                                              \
@@ -304,7 +303,7 @@ UNIT_TEST(bitaxe)
          "\"error\":null}",
          "> {\"id\": 2, \"method\": \"mining.subscribe\", \"params\": "
          "[\"bitaxe/BM1370/v2.11.0\"]}",
-         SUBSCRIBED_WITH("7", "2"),
+         SUBSCRIBED("2"),
          "> {\"id\": 3, \"method\": \"mining.authorize\", \"params\": [\"" USER "\", \"x\"]}",
          TRUE("3"), DIFFICULTY("1e-07"), NOTIFY("true"),
          "> {\"id\": 4, \"method\": \"mining.suggest_difficulty\", \"params\": [1000]}", TRUE("4"),
@@ -320,7 +319,7 @@ UNIT_TEST(esp_miner_sends_version_bits_without_having_asked_for_them)
 {
     struct rig *rig = small_pool();
     PLAY(rig, "> {\"id\": 2, \"method\": \"mining.subscribe\", \"params\": [\"ESP-Miner/1.0\"]}",
-         SUBSCRIBED_WITH("7", "2"),
+         SUBSCRIBED("2"),
          "> {\"id\": 3, \"method\": \"mining.authorize\", \"params\": [\"" USER "\", \"x\"]}",
          TRUE("3"), DIFFICULTY("1e-07"), NOTIFY("true"),
          "> {\"id\": 6, \"method\": \"mining.submit\", \"params\": [\"" USER

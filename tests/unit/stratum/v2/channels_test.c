@@ -219,7 +219,7 @@ UNIT_TEST(growing_coinbase_ends_extended_channels_only)
     struct scene scene = {.rig = rig, .v2 = rig_v2_open(rig, "bitaxe", 0)};
     scene.first = rig_v2_channel(scene.v2, STANDARD, RIG_ADDRESS);
     scene.second = rig_v2_channel(scene.v2, EXTENDED, RIG_ADDRESS);
-    rig_work_sized(rig, 0x22, true, 3000, 3);
+    rig_work_sized(rig, 0x22, true, 8000, 3);
     rig_v2_read_job(scene.v2, &scene.first, true);
     expect_closed(scene.v2, scene.second.id, "coinbase-too-long-choose-standard-channel");
     rig_v2_expect_refused(scene.v2, EXTENDED, RIG_ADDRESS,

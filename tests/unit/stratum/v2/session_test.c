@@ -63,7 +63,7 @@ static void mine_a_grain(uint8_t pool_version, enum v2_message_type type, size_t
     assert_int_equal(rig->shares_count, 1);
     assert_string_equal(rig->shares[0].user, RIG_ADDRESS ".v2");
     assert_true(rig->shares[0].share.is_grain);
-    assert_report_is_complete(&rig->shares[0], pool_version == 2 && type == EXTENDED);
+    assert_report_is_complete(&rig->shares[0], pool_version >= 2 && type == EXTENDED);
     rig_v2_free(v2);
     rig_free(rig);
 }
@@ -74,8 +74,8 @@ UNIT_TEST(grains_of_each_kind_of_channel_are_reported)
     for (size_t i = 0; i < sizeof(own_sizes) / sizeof(own_sizes[0]); i++) {
         mine_a_grain(1, STANDARD, own_sizes[i]);
         mine_a_grain(1, EXTENDED, own_sizes[i]);
-        mine_a_grain(2, STANDARD, own_sizes[i]);
-        mine_a_grain(2, EXTENDED, own_sizes[i]);
+        mine_a_grain(3, STANDARD, own_sizes[i]);
+        mine_a_grain(3, EXTENDED, own_sizes[i]);
     }
 }
 
@@ -242,7 +242,7 @@ UNIT_TEST(wrong_user_name_can_be_corrected)
 UNIT_TEST(large_coinbase_needs_a_standard_channel)
 {
     struct rig *rig = rig_new("regtest");
-    rig->prefix_size = 3000;
+    rig->prefix_size = 8000;
     rig->config.difficulty_fixed = NUMBER;
     rig_start(rig);
     struct rig_v2 *v2 = rig_v2_open(rig, "bitaxe", 0);

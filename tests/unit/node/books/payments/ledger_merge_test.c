@@ -27,9 +27,9 @@ static void reopen(struct side *side)
     assert_true(ledger_is_loaded(side->ledger));
 }
 
-static void open_side(struct side *side, uint8_t version)
+static void open_side(struct side *side, void (*make_pool)(struct pool *))
 {
-    port_pool_version(&side->pool, version);
+    make_pool(&side->pool);
     port_node_open(&side->node, &side->pool, 1);
     reopen(side);
 }
@@ -43,9 +43,9 @@ static void close_side(struct side *side)
 static int set_up(void **state)
 {
     struct test *test = *state = calloc(1, sizeof(*test));
-    open_side(&test->earlier, 2);
-    open_side(&test->used, 2);
-    open_side(&test->plain, 1);
+    open_side(&test->earlier, port_pool_aux);
+    open_side(&test->used, port_pool_aux);
+    open_side(&test->plain, port_pool);
     return 0;
 }
 

@@ -263,17 +263,20 @@ UNIT_TEST(node_that_has_joined_later_leaves_its_oldest_blocks_to_the_scan, set_u
 {
     struct test *test = *state;
     struct port_node joined;
+    port_pool_shorten(&test->pool); // the chain is still empty
     int64_t clock_s = test->link_s;
     port_node_grow(&test->node,
                    &(struct port_growth){12, .seconds = 1, .block_links = 6, .scripts = 2},
                    &clock_s);
-    for (uint32_t i = 1; i <= 60; i++) {
+    port_node_fill(&test->node, PORT_KEPT_LINKS - 200, &clock_s);
+    for (uint32_t i = 1; i <= 30; i++) {
         port_node_grow(&test->node, &(struct port_growth){9, .seconds = 30, .scripts = 2},
                        &clock_s);
         test->link_s = (uint32_t)clock_s;
         mine_block(test, i, true);
         clock_s = test->link_s;
     }
+    assert_true(sharechain_prune(test->node.chain, SIZE_MAX) > 0);
     port_node_open(&joined, &test->pool, 2);
     port_node_give_headers(&joined, &test->node);
     assert_true(port_sync_run(&(struct port_sync){&test->node, &joined, .clock_s = clock_s}));

@@ -45,12 +45,14 @@ UNIT_TEST(blocks_of_both_chains_are_known_after_a_replacement)
     struct pool pool;
     struct port_node large, small;
     port_pool(&pool);
+    port_pool_shorten(&pool);
     port_node_open(&large, &pool, 1);
     port_node_open(&small, &pool, 2);
     int64_t clock_s = pool.genesis_time + 100;
     const struct port_growth fast = {.links = 12, .seconds = 1, .block_links = 6, .scripts = 2};
     port_node_grow(&large, &fast, &clock_s);
     grow(&large, 1000, 9, &clock_s);
+    assert_true(sharechain_prune(large.chain, SIZE_MAX) > 0); // no common link remains
     const struct hash256 theirs = find_block(&large, &clock_s);
     grow(&large, 1, 0, &clock_s);
 
@@ -62,6 +64,7 @@ UNIT_TEST(blocks_of_both_chains_are_known_after_a_replacement)
     assert_true(is_recorded(ledger, &ours));
     assert_false(is_recorded(ledger, &theirs));
 
+    port_node_give_daemon(&small, &large);
     struct port_sync sync = {.from = &large, .to = &small, .clock_s = clock_s};
     struct link_view link;
     assert_true(port_sync_run(&sync));
@@ -101,12 +104,14 @@ UNIT_TEST(auxiliary_addresses_are_those_of_the_new_chain)
     struct port_node large, small;
     size_t steps;
     port_pool_aux(&pool);
+    port_pool_shorten(&pool);
     port_node_open(&large, &pool, 3);
     port_node_open(&small, &pool, 4);
     int64_t clock_s = pool.genesis_time + 100;
     const struct port_growth fast = {.links = 12, .seconds = 1, .block_links = 6, .scripts = 2};
     port_node_grow(&large, &fast, &clock_s);
     grow(&large, 1000, 9, &clock_s);
+    assert_true(sharechain_prune(large.chain, SIZE_MAX) > 0); // no common link remains
     port_node_give_headers(&small, &large);
     grow(&small, 5, 0, &clock_s);
     struct aux_book *theirs = aux_book_new(&large.env, large.chain, NULL);
@@ -116,6 +121,7 @@ UNIT_TEST(auxiliary_addresses_are_those_of_the_new_chain)
     aux_book_follow(
         ours, &(struct block_template){.time = (uint32_t)clock_s, .min_time = (uint32_t)clock_s});
 
+    port_node_give_daemon(&small, &large);
     struct port_sync sync = {.from = &large, .to = &small, .clock_s = clock_s};
     assert_true(port_sync_run(&sync));
     assert_int_equal(follow_aux(ours, &steps), expected);

@@ -51,9 +51,9 @@ static struct naive_credit *read_share(struct naive *naive, const struct sharech
     credit->script = share.info.payout_script;
     read_team(share.info.node_tag, credit->team);
     credit->work = view.weight;
-    uint32_t bits = (uint32_t)bytes[1 + 72] | (uint32_t)bytes[1 + 73] << 8 |
-                    (uint32_t)bytes[1 + 74] << 16 | (uint32_t)bytes[1 + 75] << 24;
-    assert_true(target_expand(bits, &target));
+    struct header header;
+    header_decode(share.header, &header);
+    assert_true(target_expand(header.bits, &target));
     credit->is_block = target_is_met(id, &target);
     return credit;
 }
@@ -109,17 +109,9 @@ void naive_clear(struct naive *naive)
 
 static bool is_of(const struct naive_credit *credit, const struct standings_entry *entry)
 {
-    bool is_script = script_equal(&credit->script, &entry->script);
-    bool is_team = strcmp(credit->team, entry->team.name) == 0;
-    switch (entry->subject) {
-    case STANDINGS_ADDRESSES:
-        return is_script;
-    case STANDINGS_TEAMS:
-        return is_team;
-    case STANDINGS_MEMBERS:
-        return is_script && is_team;
-    }
-    return false;
+    if (entry->subject != STANDINGS_ADDRESSES && strcmp(credit->team, entry->team.name) != 0)
+        return false;
+    return entry->subject == STANDINGS_TEAMS || script_equal(&credit->script, &entry->script);
 }
 
 static uint32_t period_start(const struct naive *naive, enum standings_period period)

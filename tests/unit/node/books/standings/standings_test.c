@@ -68,6 +68,7 @@ static void pair_open(struct two_followers *pair, uint64_t seed)
 {
     memset(pair, 0, sizeof(*pair));
     port_pool(&pair->pool);
+    port_pool_shorten(&pair->pool);
     port_node_open(&pair->a.port, &pair->pool, seed);
     port_node_open(&pair->b.port, &pair->pool, seed + 1000);
     pair->clock_s = pair->pool.genesis_time + 100;
@@ -264,16 +265,34 @@ static void prune(struct follower *follower)
     }
 }
 
+// Gives both the longest chain that is not pruned yet. Only its first links have grains.
+static void fill(struct two_followers *pair)
+{
+    grow(pair, &pair->a, 80, SPACING);
+    for (uint32_t step = 1; step <= 6; step++) { // `b` saves its standings in between
+        port_node_fill(&pair->a.port, PORT_KEPT_LINKS * step / 6, &pair->clock_s);
+        learn(pair, &pair->a, &pair->b);
+    }
+}
+
 // Mines until the first links are pruned. `b` has the same chain and prunes; `a` keeps all.
 static void grow_old(struct two_followers *pair)
 {
-    learn(pair, &pair->a, &pair->b);
+    fill(pair);
     for (size_t i = 0; i < 400 && sharechain_root_height(pair->b.port.chain) < 30; i++) {
         grow(pair, &pair->a, 8, SPACING);
         learn(pair, &pair->a, &pair->b);
         prune(&pair->b);
     }
     assert_true(sharechain_root_height(pair->b.port.chain) >= 30);
+}
+
+// A node starts from a base only if its peer has pruned.
+static void grow_pruned_peer(struct two_followers *pair)
+{
+    port_node_fill(&pair->a.port, PORT_KEPT_LINKS, &pair->clock_s);
+    grow(pair, &pair->a, 100, SPACING);
+    prune(&pair->a);
 }
 
 static uint32_t since_height(const struct follower *follower)
@@ -379,7 +398,7 @@ static void assert_carried_over(struct two_followers *pair)
     struct u256 later = credits_after(&pair->a, before.time);
     assert_false(u256_is_zero(&later));
     expected = u256_add(&expected, &later);
-    port_node_give_headers(&pair->b.port, &pair->a.port);
+    port_node_give_daemon(&pair->b.port, &pair->a.port);
     assert_true(learn(pair, &pair->a, &pair->b));
     for (size_t i = 0; i < 2; i++) {
         struct u256 work = standings_work(pair->b.standings, STANDINGS_ALL);
@@ -411,7 +430,7 @@ UNIT_TEST(chain_without_a_common_link_keeps_the_counts)
 {
     struct two_followers pair;
     pair_open(&pair, 26);
-    grow(&pair, &pair.a, 1000, SPACING);
+    grow_pruned_peer(&pair);
     int64_t clock_s = pair.clock_s - 40 * SPACING;
     const struct port_growth apart = {.links = 20, .seconds = SPACING, .scripts = 9};
     port_node_grow(&pair.b.port, &apart, &clock_s);
@@ -425,8 +444,8 @@ UNIT_TEST(pruned_links_stay_counted)
 {
     struct two_followers pair;
     pair_open(&pair, 31);
-    learn(&pair, &pair.a, &pair.b);
-    for (size_t i = 0; i < 80; i++) {
+    fill(&pair);
+    for (size_t i = 0; i < 30; i++) {
         grow(&pair, &pair.a, 8, SPACING);
         learn(&pair, &pair.a, &pair.b);
         while (sharechain_prune(pair.b.port.chain, 16) > 0) {
@@ -446,7 +465,8 @@ UNIT_TEST(standings_without_kept_states_say_from_where_they_are_known)
 {
     struct two_followers pair;
     pair_open(&pair, 32);
-    grow(&pair, &pair.a, 480, SPACING);
+    fill(&pair);
+    grow(&pair, &pair.a, 90, SPACING);
     learn(&pair, &pair.a, &pair.b);
     struct follower *pruner = &pair.b;
     while (sharechain_prune(pruner->port.chain, 16) > 0) {
@@ -470,7 +490,7 @@ UNIT_TEST(pruned_start_counts_from_where_credits_are_known)
 {
     struct two_followers pair;
     pair_open(&pair, 33);
-    grow(&pair, &pair.a, 700, SPACING);
+    grow_pruned_peer(&pair);
     assert_true(learn(&pair, &pair.a, &pair.b));
     assert_true(sharechain_root_height(pair.b.port.chain) > 0);
     struct standings_view view;

@@ -28,21 +28,25 @@ void port_pool(struct pool *pool)
 void port_pool_aux(struct pool *pool)
 {
     port_pool(pool);
-    pool->version = 2;
     pool->aux_chain = aux_chain_by_name("devchain-aux"); // a pool file would need scrypt for it
+}
+
+void port_pool_shorten(struct pool *pool)
+{
+    pool->horizon = 10;
+    pool->window_blocks = 2;
 }
 
 void port_pool_version(struct pool *pool, uint8_t version)
 {
     struct pool_error error;
     port_pool(pool);
-    if (version == 2)
-        port_pool_aux(pool);
-    if (version < 3)
-        return;
     pool->version = version;
-    pool->window_blocks = 6;
+    if (version >= 3)
+        pool->window_blocks = 6;
     assert_true(pool_finish(pool, &error));
+    if (version == 2)
+        pool->aux_chain = aux_chain_by_name("devchain-aux");
 }
 
 static void on_share(void *context, const struct new_share *news)
@@ -225,6 +229,14 @@ static bool give_header(void *context, const void *key, size_t key_size, const v
                          HEADER_FORM_NONE);
     assert_int_equal(sharechain_add_header(context, node.bytes), VERDICT_VALID);
     return true;
+}
+
+void port_node_fill(struct port_node *node, uint32_t height, int64_t *clock_s)
+{
+    assert_true(height >= port_node_height(node));
+    const struct port_growth growth = {
+        .links = height - port_node_height(node), .seconds = 30, .block_links = 9, .scripts = 6};
+    port_node_grow(node, &growth, clock_s);
 }
 
 void port_node_give_headers(struct port_node *node, const struct port_node *from)

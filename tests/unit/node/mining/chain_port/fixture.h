@@ -28,11 +28,15 @@ struct port_node {
 // A devchain pool in which the difficulty of links doubles within two links if they come every
 // second. A window holds about 1500 of the easiest links, or 30 after 12 such fast links.
 void port_pool(struct pool *pool);
-// The same in version 2 with an auxiliary chain. Most of its miners earn both coins.
+// The same with an auxiliary chain. Most of its miners earn both coins.
 void port_pool_aux(struct pool *pool);
 // Like port_pool, with another window.
 void port_pool_window(struct pool *pool, uint32_t window_multiple);
-// Version 1 is port_pool, and version 2 port_pool_aux. In version 3, a window ends after 6 blocks.
+// The pools above have the current version, and keep the links of 2,000 blocks. After this call,
+// pruning keeps about PORT_KEPT_LINKS, if a block follows every ninth link.
+void port_pool_shorten(struct pool *pool);
+#define PORT_KEPT_LINKS 780
+// Like port_pool. Version 2 has an auxiliary chain. In version 3, a window ends after 6 blocks.
 void port_pool_version(struct pool *pool, uint8_t version);
 void port_node_open(struct port_node *node, const struct pool *pool, uint64_t seed);
 void port_node_close(struct port_node *node);
@@ -55,6 +59,8 @@ struct port_growth {
 };
 // Mines from *clock_s on, and advances it.
 void port_node_grow(struct port_node *node, const struct port_growth *growth, int64_t *clock_s);
+// Mines up to this height quickly: without grains, and with a block after every ninth link.
+void port_node_fill(struct port_node *node, uint32_t height, int64_t *clock_s);
 // Both clocks at this second.
 struct now port_now(int64_t seconds);
 

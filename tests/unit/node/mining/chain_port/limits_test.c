@@ -44,7 +44,7 @@ UNIT_TEST(freeing_nothing_is_allowed)
 }
 
 // Sync takes all shares from one peer while it cannot check them.
-VERSION_TEST(only_the_other_chain_can_be_unconfirmed, 1)
+VERSION_TEST(only_the_other_chain_can_be_unconfirmed, 3)
 {
     struct pair pair;
     pair_open(&pair, state, 1);
@@ -61,7 +61,7 @@ VERSION_TEST(only_the_other_chain_can_be_unconfirmed, 1)
     pair_close(&pair);
 }
 
-VERSION_TEST(held_links_of_other_sources_stay_when_one_is_forgotten, 1)
+VERSION_TEST(held_links_of_other_sources_stay_when_one_is_forgotten, 3)
 {
     struct pair pair;
     pair_open(&pair, state, 1);
@@ -152,7 +152,7 @@ VERSION_TEST(late_header_delays_a_proof_and_the_choice_of_its_start, 1)
     pair_close(&pair);
 }
 
-VERSION_TEST(older_proof_is_accepted_and_freed_beside_a_newer_one, 1)
+VERSION_TEST(older_proof_is_accepted_and_freed_beside_a_newer_one, 3)
 {
     struct pair pair;
     struct chain_plan plan;
@@ -178,7 +178,7 @@ static void begin_other_chain(struct pair *pair)
 }
 
 // A proof from such a link would continue the other chain, although the own one can take its links.
-VERSION_TEST(locator_leaves_out_links_of_the_other_chain_that_the_own_one_has, 1)
+VERSION_TEST(locator_leaves_out_links_of_the_other_chain_that_the_own_one_has, 3)
 {
     struct pair pair;
     struct hash256 ids[CHAIN_LOCATOR_MAX];

@@ -113,7 +113,7 @@ UNIT_TEST(skeleton_without_the_work_of_a_link_is_refused)
 {
     struct pair pair;
     unsigned refused = 0;
-    open_in(&pair, 1, 1);
+    open_in(&pair, 3, 1);
     port_node_give_headers(&pair.b, &pair.a);
     for (uint8_t nonce = 1; nonce < 16; nonce++) {
         struct chain_proof *proof = prove(&pair, LINKS - 1);
@@ -122,6 +122,15 @@ UNIT_TEST(skeleton_without_the_work_of_a_link_is_refused)
     }
     assert_true(refused > 0);
     pair_close(&pair);
+}
+
+TWO_VERSIONS_TEST(proof_begins_after_an_unknown_link_only_in_version_3, 1, 3)
+{
+    struct pair pair;
+    pair_open(&pair, state, 1);
+    struct chain_proof *proof = port_proof_new(pair.b.port, &(struct hash256){{1}});
+    assert_int_equal(proof != NULL, pair.pool.version == 3);
+    close_with(&pair, proof);
 }
 
 UNIT_TEST(only_version_3_limits_the_length_of_a_proof)
@@ -158,7 +167,7 @@ UNIT_TEST(chain_is_followed_only_while_it_has_more_work)
 {
     struct pair pair;
     struct chain_plan plan;
-    open_in(&pair, 1, 1);
+    open_in(&pair, 3, 1);
     const struct now now = port_now(pair.clock_s);
     port_node_give_headers(&pair.b, &pair.a);
     struct chain_proof *proof = prove(&pair, LINKS);
@@ -175,7 +184,7 @@ UNIT_TEST(anchor_on_the_proven_chain_needs_no_side_body)
 {
     struct pair pair;
     struct hash256 id;
-    open_in(&pair, 1, 1);
+    open_in(&pair, 3, 1);
     port_node_give_headers(&pair.b, &pair.a);
     struct chain_proof *proof = prove(&pair, LINKS);
     struct made_share made = pair_make(&pair, &pair.a, MAKER_GRAIN);
@@ -190,7 +199,7 @@ UNIT_TEST(anchor_on_the_proven_chain_needs_no_side_body)
 UNIT_TEST(stuck_link_causes_one_start_from_the_base_an_hour_unless_the_clock_is_slow)
 {
     struct pair pair;
-    open_in(&pair, 1, 1);
+    open_in(&pair, 3, 1);
     port_node_give_headers(&pair.b, &pair.a);
     struct chain_proof *proof = prove(&pair, LINKS);
     int64_t time = link_of(&pair.a, LINKS).time;
@@ -251,7 +260,7 @@ UNIT_TEST(chain_from_link_1_takes_nothing_on_trust)
     assert_false(port_proof_stuck(proof, 1, port_now(pair.clock_s + 100)));
     struct made_share made = pair_make(&pair, &pair.a, MAKER_GRAIN);
     copy_links(&pair, plan.chain);
-    made.bytes[1 + HEADER_SIZE + 8] ^= 1; // the extranonce
+    made.bytes[share_header_at(&pair.pool) + HEADER_SIZE + 8] ^= 1; // the extranonce
     const struct share_arrival arrival = {.source = 1, .bytes = made.bytes, .size = made.size};
     assert_int_equal(plan.chain->add_share(plan.chain->context, &arrival, port_now(pair.clock_s)),
                      VERDICT_INVALID);
@@ -341,7 +350,7 @@ UNIT_TEST(skeleton_on_an_invalid_header_is_refused)
 {
     struct pair pair;
     struct hash256 no_work;
-    open_in(&pair, 1, 1);
+    open_in(&pair, 3, 1);
     const struct link_view first = link_of(&pair.a, 1);
     const struct header_node *header =
         header_chain_find(sharechain_headers(pair.a.chain), &first.tip);

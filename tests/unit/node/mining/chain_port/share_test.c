@@ -281,8 +281,8 @@ static void hold(struct pair *pair, uint32_t number, uint32_t source, size_t bod
 {
     static const uint8_t body[CHAIN_PORT_HELD_BODY + 1];
     const struct share share = {.info.time = UINT32_MAX};
-    uint8_t bytes[1 + HEADER_SIZE] = {0};
-    memcpy(bytes + 1, &number, sizeof number);
+    uint8_t bytes[2 + HEADER_SIZE] = {0};
+    memcpy(bytes + share_header_at(&pair->pool), &number, sizeof number);
     const struct share_arrival arrival = {.source = source,
                                           .bytes = bytes,
                                           .size = sizeof bytes,
