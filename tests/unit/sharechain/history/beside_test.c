@@ -497,7 +497,10 @@ static void spoil(void *context, uint8_t *bytes, size_t size)
     buffer_init_fixed(&out, altered.bytes, sizeof(altered.bytes));
     share_encode(&share, &out);
     assert_non_null(other);
+    header_id(share.header, &altered.id);
+    const enum verdict before = sharechain_link_verdict(other, &altered.id, NULL);
     assert_int_not_equal(maker_add(other, &altered, 9), VERDICT_VALID);
+    assert_int_equal(sharechain_link_verdict(other, &altered.id, NULL), before);
     liar->lies++;
 }
 

@@ -52,6 +52,33 @@ VERSION_TEST(share_that_is_cut_short_is_reported_and_fetched_again, 3)
     pair_close(&pair);
 }
 
+// Only fast blocks spare the coinbases on the level of their anchor.
+VERSION_TEST(stored_share_with_a_wrong_coinbase_is_not_loaded, 3)
+{
+    struct pair pair;
+    struct share share;
+    struct buffer altered;
+    uint8_t bytes[RECORD_KEY_SIZE];
+    pair_open(&pair, state, 1);
+    port_node_grow(&pair.a, &(struct port_growth){.links = 1, .scripts = 1}, &pair.clock_s);
+    struct made_share grain = pair_make(&pair, &pair.a, MAKER_GRAIN);
+    assert_int_equal(pair_relay(&pair, &pair.a, &grain), VERDICT_VALID);
+    const struct entry *entry = map_find(pair.a.chain->entries, &grain.id);
+    assert_ptr_equal(entry->prev, entry->anchor->tip);
+    const struct bytes_view key = key_of(bytes, 0, entry->record);
+    struct buffer value = value_of(&pair.a, RECORD_SHARE, key);
+    assert_true(share_decode(&pair.pool, grain.bytes, grain.size, &share));
+    share.coinbase_value++;
+    buffer_init_fixed(&altered, value.data + value.size - grain.size, grain.size);
+    share_encode(&share, &altered);
+    record_put(pair.a.store, RECORD_SHARE, key, first_bytes(&value, value.size));
+    port_node_restart(&pair.a);
+    assert_false(sharechain_has_share(pair.a.chain, &grain.id));
+    buffer_clear(&value);
+    made_share_clear(&grain);
+    pair_close(&pair);
+}
+
 // The body and the skeleton of a link have the number of its first record.
 VERSION_TEST(second_record_of_a_share_is_removed, 3)
 {

@@ -187,6 +187,30 @@ UNIT_TEST(skeleton_cut_anywhere_or_longer_is_refused)
     }
 }
 
+// The fields before the remainder hold the missing start of the commitment, so only the check of
+// the size refuses this skeleton.
+UNIT_TEST(remainder_that_is_shorter_than_the_commitment_is_refused)
+{
+    enum { TAIL = 63, SHORT = 47 };
+    struct seeded seeded = {3};
+    struct skeleton skeleton, again;
+    struct sha256 sha;
+    struct hash256 txid;
+    struct header header = {.version = 1};
+    uint8_t bytes[BYTES_MAX];
+    do {
+        make_any(&seeded, &skeleton);
+        memmove((uint8_t *)&skeleton + offsetof(struct skeleton, remainder) + SHORT - TAIL,
+                skeleton.remainder + skeleton.remainder_size - TAIL, TAIL);
+    } while (skeleton.remainder_size != SHORT);
+    sha256_init_from_midstate(&sha, &skeleton.state, skeleton.blocks);
+    sha256_update(&sha, skeleton.remainder, SHORT);
+    sha256d_final(&sha, &txid);
+    merkle_branch_root(&skeleton.branch, &txid, &header.merkle_root);
+    header_encode(&header, skeleton.header);
+    assert_false(skeleton_decode(&version_1, bytes, encode(&skeleton, bytes), &again));
+}
+
 // The merkle root or the id depends on every field of the header, so no change can keep the link's
 // id.
 UNIT_TEST(only_header_fields_outside_the_merkle_root_can_be_altered)

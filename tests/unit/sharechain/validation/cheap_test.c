@@ -389,6 +389,28 @@ UNIT_TEST(only_the_newest_candidates_wait_for_their_grains)
     pair_close(&pair);
 }
 
+UNIT_TEST(old_candidate_becomes_a_link_when_its_body_arrives_again)
+{
+    struct pair pair;
+    open_pool(&pair);
+    struct made_share grain = pair_make(&pair, &pair.b, MAKER_GRAIN);
+    assert_int_equal(pair_relay(&pair, &pair.b, &grain), VERDICT_VALID);
+    struct mint *mint = mint_of(&pair, &pair.b);
+    struct made_share old = share_of(&pair, mint, MAKER_LINK);
+    assert_int_equal(pair_relay(&pair, &pair.a, &old), VERDICT_VALID);
+    mint->body[1] ^= 1; // the newer candidates include a grain that does not exist
+    body_root(mint->body, mint->body_size, &mint->info.body_root);
+    assert_int_equal(flood(&pair, mint, MAKER_LINK, YOUNG_CANDIDATES_MAX), YOUNG_CANDIDATES_MAX);
+    assert_int_equal(pair_relay(&pair, &pair.a, &grain), VERDICT_VALID);
+    assert_int_equal(sharechain_link_verdict(pair.a.chain, &old.id, NULL), VERDICT_UNKNOWN);
+    sharechain_add_body(pair.a.chain, old.body, old.body_size, 9);
+    assert_int_equal(sharechain_link_verdict(pair.a.chain, &old.id, NULL), VERDICT_VALID);
+    made_share_clear(&old);
+    made_share_clear(&grain);
+    mint_release(mint);
+    pair_close(&pair);
+}
+
 // The outlook decides whether a slow proof of work is computed at all.
 UNIT_TEST(dropped_share_is_known_without_its_hash)
 {

@@ -79,6 +79,30 @@ UNIT_TEST(aux_block_is_reported_like_a_block)
     rig_free(rig);
 }
 
+static bool finds_aux_block(const char *user)
+{
+    struct rig *rig = rig_new("regtest");
+    rig->config.aux_chain = aux_chain_by_name("dogecoin");
+    rig->config.difficulty_fixed = 1e-7;
+    rig->aux_target = rig_target(rig, 1e-6);
+    rig_start(rig);
+    struct rig_miner miner = {.rig = rig, .session = rig_connect(rig, "192.0.2.1")};
+    rig_miner_begin(&miner, "test/1", user, NULL);
+    struct rig_solution solution = rig_miner_mine(&miner, 1.01e-6);
+    rig_miner_expect(&miner, &solution, "null");
+    bool is_found = rig->shares_count > 0 && rig->shares[0].share.is_aux_block;
+    rig_free(rig);
+    return is_found;
+}
+
+// Its coinbase commits to none.
+UNIT_TEST(solo_miner_without_an_auxiliary_address_finds_no_aux_block)
+{
+    assert_false(finds_aux_block("solo:" RIG_ADDRESS ",none"));
+    assert_true(finds_aux_block("solo:" RIG_ADDRESS "," DOGECOIN));
+    assert_true(finds_aux_block(RIG_ADDRESS ",none"));
+}
+
 static const uint8_t hash[20] = {1, 2, 3}, other_hash[20] = {4, 5, 6};
 
 // A miner of a Litecoin pool that also pays Dogecoin.

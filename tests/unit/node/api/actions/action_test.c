@@ -147,6 +147,22 @@ UNIT_TEST(drained_node_makes_no_work_until_it_is_undrained, set_up, tear_down)
                                 "\"action\":\"drain\",\"what\":\"\",\"result\":\"done\""));
 }
 
+// Only this reason makes the engine ask them to reconnect.
+UNIT_TEST(drain_sends_miners_away_at_once, set_up, tear_down)
+{
+    struct test *test = *state;
+    struct idle_node *node = &test->fixture.node;
+    const struct stratum_peer peer = {.ip = {IP_V4, {127, 0, 0, 1}}, .text = "127.0.0.1:9"};
+    struct now now = net_loop_now(node->loop);
+    struct stratum_totals totals;
+    uint64_t session;
+    node_fixture_serve(node);
+    assert_int_equal(stratum_connected(node->stratum, &peer, now, &session), STRATUM_CONNECTED);
+    assert_answers(test, "{\"command\":\"drain\"}", "\"is_drained\":true");
+    stratum_totals(node->stratum, net_loop_now(node->loop), &totals);
+    assert_int_equal(totals.closes[STRATUM_CLOSE_DRAINED], 1);
+}
+
 UNIT_TEST(members_are_checked_before_anything_is_done, set_up, tear_down)
 {
     struct test *test = *state;
