@@ -129,3 +129,17 @@ UNIT_TEST(window_ends_where_the_protocol_ends_it)
     }
     assert_in_range(ended_by_blocks, 500, 5500); // both ends occur
 }
+
+// A draw costs far more than the rest of a share's check.
+UNIT_TEST(plan_is_drawn_once_for_each_epoch_and_prev)
+{
+    struct tree tree;
+    tree_open(&tree, 1);
+    struct header_node prev = *header_chain_anchor(sharechain_headers(tree.chain));
+    const struct plan_slot *first = window_plans(tree.chain, tree.links[1], &prev);
+    assert_ptr_not_equal(window_plans(tree.chain, tree.links[2], &prev), first);
+    assert_ptr_equal(window_plans(tree.chain, tree.links[1], &prev), first);
+    prev.id.bytes[0] ^= 1;
+    assert_ptr_not_equal(window_plans(tree.chain, tree.links[1], &prev), first);
+    tree_close(&tree);
+}

@@ -5,10 +5,13 @@
 #include "sharechain/headers/state.h"
 #include "sharechain/state.h"
 #include "tests/support/hanging_store.h"
+#include "tests/support/test_log.h"
 #include "tests/support/unit.h"
 #include "tests/unit/sharechain/history_fixture.h"
 
-#define ROOT_TIP_AT 40 // in the record of the root
+// In the record of the root.
+#define ROOT_TIP_AT      40
+#define ROOT_SEGMENTS_AT 81
 
 // A key of two 32-bit numbers, such as a serial number and a height. `bytes` holds it.
 static struct bytes_view key_of(uint8_t bytes[RECORD_KEY_SIZE], uint64_t high, uint64_t low)
@@ -205,7 +208,7 @@ VERSION_TEST(pruning_stops_at_a_skeleton_that_cannot_be_rebuilt, 1)
     pair_close(&pair);
 }
 
-// The following tests share one pruned chain of version 1, and put back what they change.
+// The last tests share one pruned chain of version 1, and put back what they change.
 static int open_pruned(void **state)
 {
     struct pair *pair = test_malloc(sizeof *pair);
@@ -368,121 +371,6 @@ VERSION_TEST(other_chain_is_discarded_if_the_own_one_cannot_supply_its_skeletons
     }
 }
 
-UNIT_GROUP(open_pruned, close_pruned);
-
-UNIT_TEST(root_with_a_wrong_record_is_not_used)
-{
-    struct port_node *node = &((struct pair *)*state)->a;
-    struct buffer root = value_of(node, RECORD_ROOT, RECORD_NO_KEY);
-    assert_int_equal(root_with(node, RECORD_ROOT, RECORD_NO_KEY, first_bytes(&root, root.size - 1)),
-                     0);
-    root.data[ROOT_TIP_AT] ^= 1;
-    assert_int_equal(root_with(node, RECORD_ROOT, RECORD_NO_KEY, first_bytes(&root, root.size)), 0);
-    buffer_clear(&root);
-}
-
-UNIT_TEST(root_with_a_wrong_skeleton_is_not_used)
-{
-    struct port_node *node = &((struct pair *)*state)->a;
-    uint8_t bytes[RECORD_KEY_SIZE];
-    uint32_t height = sharechain_root_height(node->chain);
-    struct buffer earlier = value_of(node, RECORD_OLD_LINK, key_of(bytes, 0, height - 1));
-    const struct bytes_view key = key_of(bytes, 0, height);
-    struct buffer own = value_of(node, RECORD_OLD_LINK, key);
-    assert_int_equal(root_with(node, RECORD_OLD_LINK, key, first_bytes(&earlier, earlier.size)), 0);
-    write_u8(&own, 0);
-    assert_int_equal(root_with(node, RECORD_OLD_LINK, key, first_bytes(&own, own.size)), 0);
-    buffer_clear(&earlier);
-    buffer_clear(&own);
-}
-
-UNIT_TEST(index_entry_that_leads_to_no_such_link_is_not_believed)
-{
-    struct port_node *node = &((struct pair *)*state)->a;
-    struct hash256 id;
-    const struct bytes_view key = {id.bytes, sizeof id.bytes};
-    static const uint8_t heights[][4] = {{0, 0, 0, 0}, {0, 0, 0, 2}, {1, 0, 0, 0}, {0, 0, 0, 1}};
-    assert_int_equal(old_id(node->chain, 1, &id), FOUND_YES);
-    for (size_t i = 0; i < 4; i++) {
-        record_put(node->store, RECORD_OLD_LINK, key, (struct bytes_view){heights[i], 4});
-        assert_int_equal(sharechain_is_old_link(node->chain, &id), found_if(i == 3));
-    }
-    uint32_t height = UINT32_MAX;
-    record_put(node->store, RECORD_OLD_LINK, key, (struct bytes_view){heights[3], 3});
-    assert_int_equal(old_height(node->chain, &id, &height), FOUND_NO);
-    assert_int_equal(height, UINT32_MAX);
-}
-
-UNIT_TEST(skeleton_that_is_cut_short_has_no_id)
-{
-    struct port_node *node = &((struct pair *)*state)->a;
-    struct hash256 id;
-    uint8_t bytes[RECORD_KEY_SIZE];
-    const struct bytes_view key = key_of(bytes, 0, 1);
-    struct buffer value = value_of(node, RECORD_OLD_LINK, key);
-    record_put(node->store, RECORD_OLD_LINK, key, first_bytes(&value, HEADER_SIZE));
-    assert_int_equal(old_id(node->chain, 1, &id), FOUND_NO);
-    record_put(node->store, RECORD_OLD_LINK, key, first_bytes(&value, value.size));
-    buffer_clear(&value);
-}
-
-// A few shares without their anchor are normal after pruning. An invalid one is not.
-UNIT_TEST(one_invalid_share_of_a_pruned_chain_is_reported)
-{
-    struct port_node *node = &((struct pair *)*state)->a;
-    uint8_t bytes[RECORD_KEY_SIZE];
-    const struct bytes_view key = key_of(bytes, 0, node->chain->best->entry->record);
-    struct buffer value = value_of(node, RECORD_SHARE, key);
-    size_t reports = node->damage_reports;
-    assert_int_equal(root_with(node, RECORD_SHARE, key, first_bytes(&value, value.size - 1)),
-                     sharechain_root_height(node->chain));
-    assert_int_equal(node->damage_reports, reports + 1);
-    buffer_clear(&value);
-}
-
-// The own skeleton of the same height decides whether an entry of the index stays.
-UNIT_TEST(removal_of_a_proof_waits_for_a_late_skeleton)
-{
-    struct pair *pair = *state;
-    struct port_node *node = &pair->a;
-    struct hanging_store hanging;
-    struct buffer list;
-    size_t count = port_node_entries(node, STORE_OLD_LINKS);
-    buffer_init(&list, SIZE_MAX);
-    assert_int_equal(sharechain_skeletons_from(node->chain, port_node_height(node), 1, &list),
-                     FOUND_YES);
-    uint32_t serial = sharechain_proof_begin(node->chain);
-    sharechain_proof_put(node->chain, serial, 1,
-                         &(struct bytes_view){list.data + 2, list.size - 2});
-    sharechain_proof_end(node->chain, serial);
-    hanging_store_hang_from(&hanging, node->store, 0);
-    sharechain_tidy(node->chain, 0);
-    hanging_store_respond(&hanging, node->store);
-    assert_true(hanging.late_count > 0);
-    port_node_tidy(node, pair->clock_s);
-    assert_int_equal(port_node_entries(node, STORE_OLD_LINKS), count);
-    buffer_clear(&list);
-}
-
-UNIT_TEST(hand_over_of_skeletons_waits_while_the_pruned_common_link_is_late)
-{
-    struct port_node *node = &((struct pair *)*state)->a;
-    struct chain_home *home = node->chain->home;
-    struct hanging_store hanging;
-    const struct sharechain_start start = {.from = tip_of(node)};
-    assert_int_equal(sharechain_other_begin(node->chain, &start), FOUND_YES);
-    home->common_height = 2; // as if pruning had passed it since
-    assert_int_equal(old_id(node->chain, 2, &home->common), FOUND_YES);
-    store_end_start(node->store);
-    hanging_store_hang(&hanging, node->store);
-    beside_hand_over(node->chain);
-    hanging_store_respond(&hanging, node->store);
-    assert_true(beside_awaits_skeletons(home));
-    beside_hand_over(node->chain);
-    assert_true(home->other != NULL && !beside_awaits_skeletons(home));
-    sharechain_other_discard(node->chain);
-}
-
 VERSION_TEST(other_chain_needs_a_link_after_its_root_and_continues_no_damaged_one, 1)
 {
     struct pair pair;
@@ -539,8 +427,77 @@ VERSION_TEST(only_a_whole_skeleton_of_the_proven_links_refutes_a_link, 3)
     assert_int_equal(trust_check_link(pair.b.chain, &copy), VERDICT_VALID);
     pair.b.chain->trust.trusted_to = 1;
     assert_int_equal(trust_check_link(pair.b.chain, &copy), VERDICT_INVALID);
+    altered.header[HEADER_SIZE - 1] ^= 1; // another link of this height, which lost its race
+    assert_int_equal(trust_check_link(pair.b.chain, &copy), VERDICT_VALID);
+    altered.header[HEADER_SIZE - 1] ^= 1;
     put_proven(&pair, 1);
     assert_int_equal(trust_check_link(pair.b.chain, &copy), VERDICT_VALID);
+    pair_close(&pair);
+}
+
+VERSION_TEST(only_a_link_of_a_peer_waits_for_its_proven_skeleton, 3)
+{
+    struct pair pair;
+    struct hanging_store hanging;
+    pair_open(&pair, state, 1);
+    struct sharechain *chain = pair.b.chain;
+    const struct share share = {.info = put_proven(&pair, 0).info};
+    const struct copy link = {.share = &share}, grain = {.share = &share, .pow.bytes[31] = 0xff};
+    chain->trust.trusted_to = 1;
+    store_end_start(pair.b.store);
+    hanging_store_hang(&hanging, pair.b.store);
+    assert_int_equal(trust_check_link(chain, &link), VERDICT_LATER);
+    assert_int_equal(trust_check_link(chain, &grain), VERDICT_VALID);
+    chain->is_loading = true;
+    assert_int_equal(trust_check_link(chain, &link), VERDICT_VALID);
+    chain->is_loading = false;
+    hanging_store_respond(&hanging, pair.b.store);
+    pair_close(&pair);
+}
+
+static void assert_needs_tidying(struct pair *pair)
+{
+    assert_false(sharechain_is_tidy(pair->b.chain));
+    port_node_tidy(&pair->b, pair->clock_s);
+    assert_false(tidy_has_records(&pair->b.chain->home->tidy));
+}
+
+VERSION_TEST(each_kind_of_pending_work_keeps_a_chain_untidy, 3)
+{
+    struct pair pair;
+    open_with_other_chain(&pair, state);
+    struct tidy *tidy = &pair.b.chain->home->tidy;
+    sharechain_other_discard(pair.b.chain);
+    assert_needs_tidying(&pair);
+    tidy->level = level_add(tidy->level, -1);
+    assert_needs_tidying(&pair);
+    tidy->best_header--;
+    assert_needs_tidying(&pair);
+    for (uint64_t i = 1; i <= 3000; i++) // more than one step removes
+        tidy_add_lost(tidy, pair.b.chain->last_record + i);
+    assert_needs_tidying(&pair);
+    pair_close(&pair);
+}
+
+UNIT_TEST(lost_skeleton_whose_window_is_pruned_is_not_rebuilt_and_is_logged_once)
+{
+    static struct test_log lines;
+    struct pair pair;
+    struct buffer out;
+    uint8_t bytes[RECORD_KEY_SIZE];
+    pair_open_long(&pair);
+    struct sharechain *chain = pair.a.chain;
+    assert_int_equal(sharechain_prune(chain, 60), 60);
+    record_remove(pair.a.store, RECORD_SKELETON,
+                  key_of(bytes, 0, best_at(chain, 62)->entry->record));
+    log_free(pair.a.env.log);
+    pair.a.env.log = test_log_new(&lines, LOG_WARN);
+    buffer_init(&out, SKELETON_SIZE_MAX);
+    for (size_t i = 0; i < 2; i++)
+        assert_int_equal(skeleton_at(chain, 62, &out), FOUND_NO);
+    assert_true(sharechain_is_damaged(chain));
+    assert_int_equal(test_log_count(&lines, "skeleton"), 1);
+    buffer_clear(&out);
     pair_close(&pair);
 }
 
@@ -642,6 +599,33 @@ VERSION_TEST(chain_is_not_pruned_by_work_while_the_window_of_late_grains_is_not_
     pair_close(&pair);
 }
 
+VERSION_TEST(chain_that_is_shorter_than_two_horizons_is_not_pruned_by_work, 1)
+{
+    struct pair pair;
+    open_with_horizon(&pair, state, 300);
+    pair.pool.window_multiple = 100000;
+    port_node_fill(&pair.a, 150, &pair.clock_s);
+    assert_int_equal(sharechain_prune(pair.a.chain, 1), 0);
+    pair_close(&pair);
+}
+
+VERSION_TEST(pruning_by_work_keeps_ten_windows_and_needs_two_whole_ones, 1)
+{
+    struct pair pair;
+    open_with_horizon(&pair, state, 5);
+    pair.pool.window_multiple = 2400000; // about 60 links
+    struct sharechain *chain = pair.a.chain;
+    pair_grow(&pair, &pair.a, 510);
+    assert_int_equal(sharechain_prune(chain, 1), 0);
+    pair_grow(&pair, &pair.a, 260);
+    chain->trust.whole_from =
+        link_window_low(chain, link_epoch(chain->best, chain->best->tip)) - 20;
+    assert_int_equal(sharechain_prune(chain, 1), 0);
+    chain->trust.whole_from = 0;
+    assert_int_equal(sharechain_prune(chain, 1), 1);
+    pair_close(&pair);
+}
+
 // An entry holds the distance to the link that credits it in one byte.
 VERSION_TEST(grain_that_is_credited_far_above_its_anchor_becomes_loose_again, 3)
 {
@@ -661,4 +645,123 @@ VERSION_TEST(grain_that_is_credited_far_above_its_anchor_becomes_loose_again, 3)
     assert_int_not_equal(entry->loose_index, LOOSE_NONE);
     made_share_clear(&grain);
     pair_close(&pair);
+}
+
+// The state of a group would replace the version of any later VERSION_TEST.
+UNIT_GROUP(open_pruned, close_pruned);
+
+UNIT_TEST(root_with_a_wrong_record_is_not_used)
+{
+    struct port_node *node = &((struct pair *)*state)->a;
+    struct buffer root = value_of(node, RECORD_ROOT, RECORD_NO_KEY);
+    assert_int_equal(root_with(node, RECORD_ROOT, RECORD_NO_KEY, first_bytes(&root, root.size - 1)),
+                     0);
+    root.data[ROOT_TIP_AT] ^= 1;
+    assert_int_equal(root_with(node, RECORD_ROOT, RECORD_NO_KEY, first_bytes(&root, root.size)), 0);
+    root.data[ROOT_TIP_AT] ^= 1;
+    memset(root.data + ROOT_SEGMENTS_AT, 0xff, 4);
+    assert_int_equal(root_with(node, RECORD_ROOT, RECORD_NO_KEY, first_bytes(&root, root.size)), 0);
+    buffer_clear(&root);
+}
+
+UNIT_TEST(root_with_a_wrong_skeleton_is_not_used)
+{
+    struct port_node *node = &((struct pair *)*state)->a;
+    uint8_t bytes[RECORD_KEY_SIZE];
+    uint32_t height = sharechain_root_height(node->chain);
+    struct buffer earlier = value_of(node, RECORD_OLD_LINK, key_of(bytes, 0, height - 1));
+    const struct bytes_view key = key_of(bytes, 0, height);
+    struct buffer own = value_of(node, RECORD_OLD_LINK, key);
+    assert_int_equal(root_with(node, RECORD_OLD_LINK, key, first_bytes(&earlier, earlier.size)), 0);
+    write_u8(&own, 0);
+    assert_int_equal(root_with(node, RECORD_OLD_LINK, key, first_bytes(&own, own.size)), 0);
+    buffer_clear(&earlier);
+    buffer_clear(&own);
+}
+
+UNIT_TEST(index_entry_that_leads_to_no_such_link_is_not_believed)
+{
+    struct port_node *node = &((struct pair *)*state)->a;
+    struct hash256 id;
+    const struct bytes_view key = {id.bytes, sizeof id.bytes};
+    static const uint8_t heights[][4] = {{0, 0, 0, 0}, {0, 0, 0, 2}, {1, 0, 0, 0}, {0, 0, 0, 1}};
+    assert_int_equal(old_id(node->chain, 1, &id), FOUND_YES);
+    for (size_t i = 0; i < 4; i++) {
+        record_put(node->store, RECORD_OLD_LINK, key, (struct bytes_view){heights[i], 4});
+        assert_int_equal(sharechain_is_old_link(node->chain, &id), found_if(i == 3));
+    }
+    uint32_t height = UINT32_MAX;
+    record_put(node->store, RECORD_OLD_LINK, key, (struct bytes_view){heights[3], 3});
+    assert_int_equal(old_height(node->chain, &id, &height), FOUND_NO);
+    assert_int_equal(height, UINT32_MAX);
+}
+
+UNIT_TEST(skeleton_that_is_cut_short_has_no_id)
+{
+    struct port_node *node = &((struct pair *)*state)->a;
+    struct hash256 id;
+    uint8_t bytes[RECORD_KEY_SIZE];
+    const struct bytes_view key = key_of(bytes, 0, 1);
+    struct buffer value = value_of(node, RECORD_OLD_LINK, key);
+    record_put(node->store, RECORD_OLD_LINK, key, first_bytes(&value, HEADER_SIZE));
+    assert_int_equal(old_id(node->chain, 1, &id), FOUND_NO);
+    record_put(node->store, RECORD_OLD_LINK, key, first_bytes(&value, value.size));
+    buffer_clear(&value);
+}
+
+// A few shares without their anchor are normal after pruning. An invalid one is not.
+UNIT_TEST(one_invalid_share_of_a_pruned_chain_is_reported)
+{
+    struct port_node *node = &((struct pair *)*state)->a;
+    uint8_t bytes[RECORD_KEY_SIZE];
+    const struct bytes_view key = key_of(bytes, 0, node->chain->best->entry->record);
+    struct buffer value = value_of(node, RECORD_SHARE, key);
+    size_t reports = node->damage_reports;
+    assert_int_equal(root_with(node, RECORD_SHARE, key, first_bytes(&value, value.size - 1)),
+                     sharechain_root_height(node->chain));
+    assert_int_equal(node->damage_reports, reports + 1);
+    buffer_clear(&value);
+}
+
+// The own skeleton of the same height decides whether an entry of the index stays.
+UNIT_TEST(removal_of_a_proof_waits_for_a_late_skeleton)
+{
+    struct pair *pair = *state;
+    struct port_node *node = &pair->a;
+    struct hanging_store hanging;
+    struct buffer list;
+    size_t count = port_node_entries(node, STORE_OLD_LINKS);
+    buffer_init(&list, SIZE_MAX);
+    assert_int_equal(sharechain_skeletons_from(node->chain, port_node_height(node), 1, &list),
+                     FOUND_YES);
+    uint32_t serial = sharechain_proof_begin(node->chain);
+    sharechain_proof_put(node->chain, serial, 1,
+                         &(struct bytes_view){list.data + 2, list.size - 2});
+    sharechain_proof_end(node->chain, serial);
+    hanging_store_hang_from(&hanging, node->store, 0);
+    sharechain_tidy(node->chain, 0);
+    hanging_store_respond(&hanging, node->store);
+    assert_true(hanging.late_count > 0);
+    port_node_tidy(node, pair->clock_s);
+    assert_int_equal(port_node_entries(node, STORE_OLD_LINKS), count);
+    buffer_clear(&list);
+}
+
+UNIT_TEST(hand_over_of_skeletons_waits_while_the_pruned_common_link_is_late)
+{
+    struct port_node *node = &((struct pair *)*state)->a;
+    struct chain_home *home = node->chain->home;
+    struct hanging_store hanging;
+    const struct sharechain_start start = {.from = tip_of(node)};
+    assert_int_equal(sharechain_other_begin(node->chain, &start), FOUND_YES);
+    home->common_height = 2; // as if pruning had passed it since
+    assert_int_equal(old_id(node->chain, 2, &home->common), FOUND_YES);
+    store_end_start(node->store);
+    hanging_store_hang(&hanging, node->store);
+    beside_hand_over(node->chain);
+    hanging_store_respond(&hanging, node->store);
+    assert_true(beside_awaits_skeletons(home));
+    sharechain_tidy(node->chain, 0);
+    assert_true(home->other != NULL && !beside_awaits_skeletons(home));
+    sharechain_other_discard(node->chain);
 }

@@ -1,4 +1,5 @@
 // Queries that reach the root of a pruned chain, or below it.
+#include "sharechain/state.h"
 #include "tests/support/hanging_store.h"
 #include "tests/support/unit.h"
 #include "tests/unit/sharechain/history_fixture.h"
@@ -55,6 +56,34 @@ UNIT_TEST(root_has_no_weight_just_as_it_has_no_credits)
     assert_true(u256_is_zero(&scene->root.credits));
     assert_true(u256_is_zero(&of_root));
     assert_false(u256_is_zero(&of_next));
+}
+
+UNIT_TEST(window_of_the_root_is_empty)
+{
+    const struct scene *scene = *state;
+    assert_int_equal(link_window_low(scene->chain, scene->chain->root), scene->root.height + 1);
+}
+
+// A root from a proof lacks the time of its anchor, and has the bits of its proven child.
+UNIT_TEST(proven_bits_above_the_root_are_not_eased_again)
+{
+    const struct sharechain *chain = ((struct scene *)*state)->chain;
+    const struct link *root = chain->root;
+    const uint32_t time = chain->below->time;
+    assert_int_not_equal(link_required_bits(chain, root, chain->best->tip), root->child_bits);
+    chain->below->time = 0;
+    assert_int_equal(link_required_bits(chain, root, chain->best->tip), root->child_bits);
+    chain->below->time = time;
+}
+
+UNIT_TEST(no_link_is_checkable_without_a_whole_window)
+{
+    struct sharechain *chain = ((struct scene *)*state)->chain;
+    const uint32_t whole_from = chain->trust.whole_from;
+    assert_true(sharechain_checkable_from(chain) < chain->best->height);
+    chain->trust.whole_from = chain->best->height - 1;
+    assert_int_equal(sharechain_checkable_from(chain), chain->best->height + 1);
+    chain->trust.whole_from = whole_from;
 }
 
 static void count_share(void *context, const struct share_view *view)
