@@ -183,10 +183,6 @@ uint32_t link_window_low(const struct sharechain *chain, struct link *epoch)
 
 void link_window_sum(struct link *epoch, uint32_t low, struct u256 *sum)
 {
-    if (low > epoch->height) {
-        *sum = u256_from_u64(0);
-        return;
-    }
     *sum = u256_subtract(&epoch->credits_to, &link_ancestor(epoch, low - 1)->credits_to);
 }
 
