@@ -13,7 +13,6 @@ static inline void default_pool(struct pool *pool)
     struct pool_error error;
     pool_defaults_new(&fresh, chain_params_by_code(CHAIN_DEVCHAIN));
     maker_pool(pool, fresh.link_spacing, fresh.grains_per_link);
-    pool->version = fresh.version;
     pool->body_grains_max = fresh.body_grains_max;
     pool->window_blocks = BENCH_SIZE(fresh.window_blocks, 20);
     pool->window_multiple = 1000000000;
