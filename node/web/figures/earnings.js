@@ -288,7 +288,8 @@ function oddsApart(miner, { job }) {
 
 /** @param {Api['Address']} miner @returns {boolean} Whether it has a wait and an income to show. */
 function hasIncome(miner) {
-    return miner.earnings.has_estimates && miner.earnings.hashrate > 0 && isMeasured(miner);
+    return miner.earnings.has_estimates && miner.earnings.hashrate > 0 &&
+        (miner.connections > 0 || isMeasured(miner));
 }
 
 /** @param {Api['Address']} miner @param {Api['Status']} status @returns {Figure[]} */

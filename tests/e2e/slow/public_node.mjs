@@ -50,8 +50,9 @@ async function checkAtAnotherNode(watched, scene) {
     await watched.goTo(`miner/${scene.address('p2wpkh')}`);
     await watched.waitForText('#verdict', 'Mining at another node');
     await watched.waitForText('.figures', `from ${LINKS}\u00a0recorded shares`);
-    const day = await watched.page.locator('.figure', { hasText: 'Per day' }).innerText();
-    check('the page has the income of both coins', /\d coins[^]*\d aux coins/.test(day), day);
+    const next = await watched.page.locator('.figure', { hasText: 'Next payment' }).innerText();
+    check('the page has the payment in both coins', /\d coins[^]*\d aux coins/.test(next), next);
+    check('and no income from a hashrate of seconds', !/Per day/.test(await watched.text('main')));
     await look(watched, 'the address');
 }
 
