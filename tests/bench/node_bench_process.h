@@ -1,4 +1,4 @@
-// The processes that node_bench and network_bench start and looks at from outside: the CPU time and
+// The processes that benchmarks start and look at from outside: the CPU time and
 // the memory of each. Every process that is started here dies with the one that started it.
 // Whatever goes wrong ends the program: a bench has nothing sensible to do without its processes.
 #ifndef SHOAL_TESTS_BENCH_NODE_BENCH_PROCESS_H

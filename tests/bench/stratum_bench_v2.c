@@ -64,7 +64,7 @@ static void flush(struct bench_engine *engine, struct v2_miner *miner)
     buffer_reset(&miner->out);
 }
 
-// The handshake is not measured here (v2_bench), so its keys are zeros.
+// The handshake is not measured here, so its keys are zeros.
 static void connect_miner(struct bench_engine *engine, struct v2_miner *miner)
 {
     static const uint8_t hello[V2_NOISE_HELLO_SIZE] = {0x81};
