@@ -95,9 +95,10 @@ static void show_solo(struct json_value solo, struct show_out *out)
               show_chance(show_get_double(solo, "block_chance_year")).value,
               show_get_amount(solo, "value_sats", out).value,
               show_get_hashrate(solo, "hashrate").value);
-    if (json_is_present(json_get(solo, "aux_value_sats")))
-        show_line(out, "", "a solo block of %s pays %s", out->aux_name,
-                  show_get_amount(solo, "aux_value_sats", &aux_out).value);
+    if (json_is_present(json_get(solo, "aux_block_s")))
+        show_line(out, "", "a solo block of %s pays %s, once in %s on average", out->aux_name,
+                  show_get_amount(solo, "aux_value_sats", &aux_out).value,
+                  show_average(show_get_double(solo, "aux_block_s")).value);
 }
 
 // A stopped miner has no wait and no income, although its hashrate of the last hour is above zero.

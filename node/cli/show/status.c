@@ -135,7 +135,7 @@ static void show_earnings(struct json_value document, struct show_out *out)
     show_odds(json_get(income, "own"), "payment", out);
     show_odds(json_get(income, "solo"), "solo block", out);
     if (addresses > 1 && hashrate_here(json_get(document, "stratum")) > 0)
-        show_line(out, "", "these add up several addresses; for each, see shoal address");
+        show_line(out, "", "sums of several addresses; each may wait longer: shoal address");
 }
 
 // Shows a block that miners still work on, although its daemons have failed. False for any other.

@@ -51,14 +51,20 @@ double view_sats_per_day(const struct view *view, enum coin coin, double hashrat
     return odds_sats_per_day(mined_block(view, coin), hashrate);
 }
 
+// The part of an address's connections that name an auxiliary address; NaN without any. It stands
+// for the part of its work where no recorded share tells that, as in solo mining.
+static double aux_login_part(const struct miner_view *miner)
+{
+    return (double)miner->aux_connections / miner->connections;
+}
+
 double view_aux_part(const struct view *view, const struct script *payout)
 {
     struct miner_view miner;
     double part =
         view->pool->aux_chain == NULL ? 0 : aux_book_paid_part(view->books->aux_book, payout);
-    // A solo miner never has a recorded share, and a small one seldom. Its logins tell instead.
     if (isnan(part) && miner_book_find(view->books->miner_book, payout, view_now(view), &miner))
-        part = (double)miner.aux_connections / miner.connections;
+        part = aux_login_part(&miner);
     return isnan(part) ? 1 : part;
 }
 
@@ -217,7 +223,8 @@ static void read_pools(const struct view *view, struct odds_pool pools[COINS_COU
     }
 }
 
-// aux_part: the part of the miner's work that earns the auxiliary coin.
+// aux_part: the part of the miner's work that earns the auxiliary coin. aux_window: as in
+// view_earnings.
 static struct view_odds make_odds(const struct odds_pool pools[COINS_COUNT],
                                   struct odds_miner miner, double aux_part, double aux_window)
 {
@@ -246,7 +253,7 @@ static struct view_odds make_odds(const struct odds_pool pools[COINS_COUNT],
         odds.solo_wait_s / payouts >= fmax(pool->counting_s, 1)) {
         struct odds_pool example = *pool;
         example.hashrate = odds.example_hashrate = miner.hashrate * payouts;
-        example.largest[0] = 0;
+        example.largest[0] = 0; // none of the real payees
         odds.example = odds_payment(&example, &(struct odds_miner){.hashrate = miner.hashrate});
     }
     return odds;
@@ -256,8 +263,9 @@ static struct view_odds make_odds(const struct odds_pool pools[COINS_COUNT],
 struct address_rates {
     const struct view *view;
     struct odds_miner shared;
-    double solo, foreign;        // at this node; `foreign` goes to fall-back pools
-    double aux_shared, aux_solo; // of those two, the hashrates that earn the auxiliary coin
+    double solo, foreign; // at this node; `foreign` goes to fall-back pools
+    double aux_shared,
+        aux_solo; // of `shared` and `solo`, the hashrates that earn the auxiliary coin
     size_t count;
     double all; // also of the addresses beyond ADDRESSES_MAX, which the figures above leave out
 };
@@ -277,9 +285,9 @@ static void add_rates(struct address_rates *rates, const struct miner_view *mine
     rates->shared.ceiling += (recent > ODDS_TREND_MIN * all ? recent : all) * parts.pool;
     rates->solo += all * parts.solo;
     rates->foreign += all * parts.foreign;
-    double aux = all * view_aux_part(rates->view, &miner->payout) * aux_part_here(rates->view);
-    rates->aux_shared += aux * parts.pool;
-    rates->aux_solo += aux * parts.solo;
+    double aux = all * aux_part_here(rates->view);
+    rates->aux_shared += aux * parts.pool * view_aux_part(rates->view, &miner->payout);
+    rates->aux_solo += aux * parts.solo * aux_login_part(miner);
 }
 
 static void add_connected(void *context, const struct miner_view *miner)

@@ -163,3 +163,21 @@ WORLD_TEST(only_miner_with_an_auxiliary_address_is_promised_that_coin)
         shoal_ask(scene.node, "{\"command\":\"address\",\"address\":\"%s\"}", rig_address(solo));
     assert_part(page, "earnings.solo.aux_block_s", "earnings.solo.block_s", 50);
 }
+
+WORLD_TEST(solo_miner_is_promised_the_coins_of_its_login_whatever_its_old_shares_name)
+{
+    struct scene scene = scene_prepare_merged(world);
+    scene_start(&scene);
+    scene_share_payouts(&scene);
+    rig_disconnect(scene.rig);
+    struct rig *solo = rig_new(
+        scene.node,
+        &(struct rig_options){.name = "ana.rig", .password = "solo", .has_no_aux_address = true});
+    assert_true(rig_connect(solo));
+    world_advance(world, 10 * SECOND);
+    rig_submit(solo, SHARE_PLAIN);
+    struct json_value page =
+        shoal_ask(scene.node, "{\"command\":\"address\",\"address\":\"%s\"}", rig_address(solo));
+    assert_true(number_at(page, "earnings.solo.block_s") > 0);
+    assert_true(json_is_null(value_at(page, "earnings.solo.aux_value_sats")));
+}
