@@ -55,7 +55,8 @@ VERSION_TEST(share_that_is_cut_short_is_reported_and_fetched_again, 3)
     pair_close(&pair);
 }
 
-// Only fast blocks spare the coinbases on the level of their anchor.
+// Loading skips the coinbase check of a share on its anchor's level only if the coin has fast
+// blocks. This coin has none.
 VERSION_TEST(stored_share_with_a_wrong_coinbase_is_not_loaded, 3)
 {
     struct pair pair;

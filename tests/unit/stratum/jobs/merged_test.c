@@ -95,7 +95,7 @@ static bool finds_aux_block(const char *user)
     return is_found;
 }
 
-// Its coinbase commits to none.
+// The coinbase of such a solo miner commits to no auxiliary block.
 UNIT_TEST(solo_miner_without_an_auxiliary_address_finds_no_aux_block)
 {
     assert_false(finds_aux_block("solo:" RIG_ADDRESS ",none"));

@@ -147,7 +147,7 @@ UNIT_TEST(drained_node_makes_no_work_until_it_is_undrained, set_up, tear_down)
                                 "\"action\":\"drain\",\"what\":\"\",\"result\":\"done\""));
 }
 
-// Only this reason makes the engine ask them to reconnect.
+// Only the close reason STRATUM_CLOSE_DRAINED makes the Stratum engine ask miners to reconnect.
 UNIT_TEST(drain_sends_miners_away_at_once, set_up, tear_down)
 {
     struct test *test = *state;
