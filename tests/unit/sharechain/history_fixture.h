@@ -15,20 +15,7 @@ struct pair {
     struct port_sync sync; // from a to b
 };
 
-// Tests that run in one version of the protocol, in two, or in each. They begin with pair_open.
-#define VERSION_TEST(name, version)   UNIT_CASES(name, IN_VERSION(name, version))
-#define TWO_VERSIONS_TEST(name, a, b) UNIT_CASES(name, IN_VERSION(name, a), IN_VERSION(name, b))
-#define EACH_VERSION_TEST(name)                                                                    \
-    UNIT_CASES(name, IN_VERSION(name, 1), IN_VERSION(name, 2), IN_VERSION(name, 3))
-#define IN_VERSION(test, version)                                                                  \
-    {                                                                                              \
-        #test " (version " #version ")", test, NULL, NULL, &(uint8_t)                              \
-        {                                                                                          \
-            version                                                                                \
-        }                                                                                          \
-    }
-
-// `state` is the argument of such a test. `a` has 12 links.
+// `state` is the argument of a VERSION_TEST. `a` has 12 links.
 void pair_open(struct pair *pair, void **state, uint64_t seed);
 void pair_open_with(struct pair *pair, const struct pool *pool, uint64_t seed);
 // In the current version. `a` has enough links to prune about 100 of them.

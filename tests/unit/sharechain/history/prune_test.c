@@ -24,11 +24,11 @@ static void pair_open_with(struct pair *pair, uint64_t seed, const struct pool *
     port_node_grow(&pair->keeper, &fast, &pair->clock_s);
 }
 
-static void pair_open(struct pair *pair, uint64_t seed)
+static void pair_open(struct pair *pair, void **state, uint64_t seed)
 {
     struct pool pool;
     port_pool(&pool);
-    port_pool_shorten(&pool);
+    port_pool_for_pruning(&pool, state);
     pair_open_with(pair, seed, &pool);
 }
 
@@ -128,13 +128,15 @@ UNIT_TEST(pruned_chain_agrees_on_both_coins)
     prune_and_agree(&pool);
 }
 
-UNIT_TEST(disk_that_hangs_only_delays_pruning)
+TWO_VERSIONS_TEST(disk_that_hangs_only_delays_pruning, 1, 3)
 {
     struct pair pair;
     size_t delayed = 0;
-    pair_open(&pair, 6);
-    race_long_ago(&pair, 15);
-    for (size_t i = 0; i < 20; i++) {
+    pair_open(&pair, state, 6);
+    const bool is_by_work = pair.pool.version < 3;
+    if (!is_by_work)
+        race_long_ago(&pair, 15);
+    for (size_t i = 0; i < (is_by_work ? 120 : 20); i++) {
         struct hanging_store hanging;
         uint32_t root = sharechain_root_height(pair.pruner.chain);
         race(&pair);
@@ -152,12 +154,14 @@ UNIT_TEST(disk_that_hangs_only_delays_pruning)
 
 // Grains of an abandoned link can be credited again, even if its body cannot be read meanwhile. A
 // restart finds them all.
-UNIT_TEST(disk_that_hangs_during_a_reorganisation_costs_no_credit)
+TWO_VERSIONS_TEST(disk_that_hangs_during_a_reorganisation_costs_no_credit, 1, 3)
 {
     struct pair pair;
-    struct pool pool;
-    port_pool(&pool);
-    pair_open_with(&pair, 7, &pool);
+    pair_open(&pair, state, 7);
+    // Otherwise the first race would fork at link 0, 15 links below the winner. With a horizon of
+    // 10, no link may include the loser's shares (protocol section 7, rule 2), whatever the disk
+    // does. They would stay loose for another horizon and be counted in the next round.
+    learn(&pair, &pair.keeper, &pair.pruner);
     for (size_t i = 0; i < 20; i++) {
         struct hanging_store hanging;
         struct sharechain_counts before, after;
@@ -181,12 +185,14 @@ UNIT_TEST(disk_that_hangs_during_a_reorganisation_costs_no_credit)
     pair_close(&pair);
 }
 
-UNIT_TEST(pruned_store_gives_the_same_state_again)
+TWO_VERSIONS_TEST(pruned_store_gives_the_same_state_again, 1, 3)
 {
     struct pair pair;
-    pair_open(&pair, 2);
-    race_long_ago(&pair, 25);
-    for (size_t i = 0; i < 30; i++) {
+    pair_open(&pair, state, 2);
+    const bool is_by_work = pair.pool.version < 3;
+    if (!is_by_work)
+        race_long_ago(&pair, 25);
+    for (size_t i = 0; i < (is_by_work ? 100 : 30); i++) {
         race(&pair);
         prune_all(&pair.pruner);
         if (i % 10 != 9)
@@ -242,10 +248,10 @@ UNIT_TEST(late_grain_is_judged_after_a_restart)
     pair_close(&pair);
 }
 
-UNIT_TEST(work_of_one_call_is_bounded)
+TWO_VERSIONS_TEST(work_of_one_call_is_bounded, 1, 3)
 {
     struct pair pair;
-    pair_open(&pair, 3);
+    pair_open(&pair, state, 3);
     assert_int_equal(sharechain_prune(pair.keeper.chain, 100), 0);
     port_node_fill(&pair.keeper, PORT_KEPT_LINKS + 290, &pair.clock_s);
     uint32_t root = 0;
@@ -266,10 +272,10 @@ UNIT_TEST(work_of_one_call_is_bounded)
 }
 
 // kill -9 during a removal: the new root is written first, obsolete data is removed after it.
-UNIT_TEST(interrupted_removal_is_finished_at_the_next_start)
+TWO_VERSIONS_TEST(interrupted_removal_is_finished_at_the_next_start, 1, 3)
 {
     struct pair pair;
-    pair_open(&pair, 4);
+    pair_open(&pair, state, 4);
     grow(&pair, &pair.keeper, 100);
     port_node_fill(&pair.keeper, PORT_KEPT_LINKS + 100, &pair.clock_s);
     struct port_node *node = &pair.keeper;
@@ -292,10 +298,10 @@ UNIT_TEST(interrupted_removal_is_finished_at_the_next_start)
     pair_close(&pair);
 }
 
-UNIT_TEST(store_that_cannot_be_read_is_left_as_it_is)
+TWO_VERSIONS_TEST(store_that_cannot_be_read_is_left_as_it_is, 1, 3)
 {
     struct pair pair;
-    pair_open(&pair, 10);
+    pair_open(&pair, state, 10);
     grow(&pair, &pair.keeper, 100);
     port_node_fill(&pair.keeper, PORT_KEPT_LINKS + 100, &pair.clock_s);
     struct port_node *node = &pair.keeper;
@@ -373,10 +379,10 @@ UNIT_TEST(version_1_serves_links_below_the_root_as_skeletons_and_does_not_take_t
     pair_close(&pair);
 }
 
-UNIT_TEST(copies_that_wait_for_what_is_gone_are_dropped)
+TWO_VERSIONS_TEST(copies_that_wait_for_what_is_gone_are_dropped, 1, 3)
 {
     struct pair pair;
-    pair_open(&pair, 8);
+    pair_open(&pair, state, 8);
     grow(&pair, &pair.keeper, 20);
     struct port_node *node = &pair.keeper;
     struct link_view link;

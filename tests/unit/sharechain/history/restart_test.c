@@ -320,15 +320,17 @@ static void play(uint64_t seed, const struct test_folder *folder)
 
 UNIT_TEST(killed_node_agrees_with_one_that_never_ended)
 {
-    for (uint64_t seed = 1; seed <= 2; seed++)
+    for (uint64_t seed = 1; seed <= 3; seed++)
         play(seed, NULL);
 }
 
 UNIT_TEST(killed_node_with_a_disk_agrees_too)
 {
-    struct test_folder folder = test_folder_new();
-    play(4, &folder);
-    test_folder_remove(&folder);
+    for (uint64_t seed = 4; seed <= 5; seed++) {
+        struct test_folder folder = test_folder_new();
+        play(seed, &folder);
+        test_folder_remove(&folder);
+    }
 }
 
 int main(int argc, char **argv)

@@ -39,11 +39,11 @@ static void pair_close(struct pair *pair)
     port_node_close(&pair->old);
 }
 
-UNIT_TEST(successor_adds_what_was_stored_meanwhile)
+TWO_VERSIONS_TEST(successor_adds_what_was_stored_meanwhile, 1, 3)
 {
     struct pair pair;
     port_pool_window(&pair.pool, 100000);
-    port_pool_shorten(&pair.pool);
+    port_pool_for_pruning(&pair.pool, state);
     pair_open(&pair, PORT_KEPT_LINKS);
     uint32_t root = sharechain_root_height(pair.old.chain);
     sharechain_keep_root(pair.old.chain, true);

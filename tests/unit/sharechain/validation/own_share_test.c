@@ -27,13 +27,13 @@ struct pair {
     size_t valid, invalid, links, short_ways;
 };
 
-enum form { VERSION_1, CURRENT, WITH_AUX_CHAIN, FORMS_COUNT };
+enum form { ONE_COIN, WITH_AUX_CHAIN };
 
-static void pair_open(struct pair *pair, uint64_t seed, enum form form)
+static void pair_open(struct pair *pair, uint64_t seed, uint8_t version, enum form form)
 {
     memset(pair, 0, sizeof(*pair));
     maker_pool(&pair->pool, 10, 30);
-    pair->pool.version = form == VERSION_1 ? 1 : POOL_VERSION_MAX;
+    pair->pool.version = version;
     // A pool file would need scrypt, which these rules do not depend on.
     pair->pool.aux_chain = form == WITH_AUX_CHAIN ? aux_chain_by_name("devchain-aux") : NULL;
     maker_env_init(&pair->env, &pair->random, seed);
@@ -238,10 +238,10 @@ static void assert_same_state(const struct pair *pair)
     assert_int_equal(own.loose, other.loose);
 }
 
-static void compare_ways(enum form form)
+static void compare_ways(uint8_t version, enum form form)
 {
     struct pair pair;
-    pair_open(&pair, 11, form);
+    pair_open(&pair, 11, version, form);
     for (size_t i = 0; i < MINTS; i++) {
         pair.clock_s += pick(&pair, 8);
         if (i % BLOCK_EVERY == 0)
@@ -261,8 +261,11 @@ static void compare_ways(enum form form)
 
 UNIT_TEST(own_and_others_way_give_the_same_verdicts)
 {
-    for (enum form form = 0; form < FORMS_COUNT; form++)
-        compare_ways(form);
+    for (uint8_t version = 1; version <= POOL_VERSION_MAX; version++) {
+        compare_ways(version, ONE_COIN);
+        if (version >= 2)
+            compare_ways(version, WITH_AUX_CHAIN);
+    }
 }
 
 // Until the window has credits, each miner has a coinbase of its own. Until links have become
@@ -306,7 +309,7 @@ static void spoil(struct share *share)
 UNIT_TEST(wrong_coinbase_is_found_out_until_a_mint_is_proven)
 {
     struct pair pair;
-    pair_open(&pair, 12, WITH_AUX_CHAIN);
+    pair_open(&pair, 12, POOL_VERSION_MAX, WITH_AUX_CHAIN);
     struct mint *mint = shared_mint(&pair);
     struct hash256 pow;
     struct share share = good_share(&pair, mint, false, &pow);
@@ -323,7 +326,7 @@ UNIT_TEST(wrong_coinbase_is_found_out_until_a_mint_is_proven)
 UNIT_TEST(wrong_coinbase_of_a_link_is_always_found_out)
 {
     struct pair pair;
-    pair_open(&pair, 13, WITH_AUX_CHAIN);
+    pair_open(&pair, 13, POOL_VERSION_MAX, WITH_AUX_CHAIN);
     struct mint *mint = shared_mint(&pair);
     struct hash256 pow;
     struct share share = good_share(&pair, mint, false, &pow);
@@ -340,7 +343,7 @@ UNIT_TEST(wrong_coinbase_of_a_link_is_always_found_out)
 UNIT_TEST(share_of_another_coinbase_is_not_taken_for_the_mints)
 {
     struct pair pair;
-    pair_open(&pair, 14, WITH_AUX_CHAIN);
+    pair_open(&pair, 14, POOL_VERSION_MAX, WITH_AUX_CHAIN);
     struct mint *mint = shared_mint(&pair);
     struct hash256 pow;
     struct share share = good_share(&pair, mint, false, &pow);
@@ -356,7 +359,7 @@ UNIT_TEST(share_of_another_coinbase_is_not_taken_for_the_mints)
 UNIT_TEST(copies_of_own_shares_that_come_back_are_judged_by_their_bytes)
 {
     struct pair pair;
-    pair_open(&pair, 15, WITH_AUX_CHAIN);
+    pair_open(&pair, 15, POOL_VERSION_MAX, WITH_AUX_CHAIN);
     struct mint *mint = shared_mint(&pair);
     struct hash256 pow;
     for (size_t i = 0; i < 3; i++) {

@@ -72,10 +72,10 @@ UNIT_TEST(grains_of_each_kind_of_channel_are_reported)
 {
     const size_t own_sizes[] = {0, RIG_SCRIPT_SIG_AT + 1 + 20, 100}; // none, the head, all
     for (size_t i = 0; i < sizeof(own_sizes) / sizeof(own_sizes[0]); i++) {
-        mine_a_grain(1, STANDARD, own_sizes[i]);
-        mine_a_grain(1, EXTENDED, own_sizes[i]);
-        mine_a_grain(3, STANDARD, own_sizes[i]);
-        mine_a_grain(3, EXTENDED, own_sizes[i]);
+        for (uint8_t version = 1; version <= 3; version++) {
+            mine_a_grain(version, STANDARD, own_sizes[i]);
+            mine_a_grain(version, EXTENDED, own_sizes[i]);
+        }
     }
 }
 

@@ -40,19 +40,20 @@ static bool is_recorded(const struct ledger *ledger, const struct hash256 *id)
     return block != NULL && ledger_is_pool_block(block) && block->outputs_count > 0;
 }
 
-UNIT_TEST(blocks_of_both_chains_are_known_after_a_replacement)
+TWO_VERSIONS_TEST(blocks_of_both_chains_are_known_after_a_replacement, 1, 3)
 {
     struct pool pool;
     struct port_node large, small;
     port_pool(&pool);
-    port_pool_shorten(&pool);
+    port_pool_for_pruning(&pool, state);
     port_node_open(&large, &pool, 1);
     port_node_open(&small, &pool, 2);
     int64_t clock_s = pool.genesis_time + 100;
     const struct port_growth fast = {.links = 12, .seconds = 1, .block_links = 6, .scripts = 2};
     port_node_grow(&large, &fast, &clock_s);
     grow(&large, 1000, 9, &clock_s);
-    assert_true(sharechain_prune(large.chain, SIZE_MAX) > 0); // no common link remains
+    if (pool.version >= 3) // older versions replace the chain even if the peer has all links
+        assert_true(sharechain_prune(large.chain, SIZE_MAX) > 0); // no common link remains
     const struct hash256 theirs = find_block(&large, &clock_s);
     grow(&large, 1, 0, &clock_s);
 
@@ -64,7 +65,8 @@ UNIT_TEST(blocks_of_both_chains_are_known_after_a_replacement)
     assert_true(is_recorded(ledger, &ours));
     assert_false(is_recorded(ledger, &theirs));
 
-    port_node_give_daemon(&small, &large);
+    if (pool.version >= 3)
+        port_node_give_daemon(&small, &large);
     struct port_sync sync = {.from = &large, .to = &small, .clock_s = clock_s};
     struct link_view link;
     assert_true(port_sync_run(&sync));

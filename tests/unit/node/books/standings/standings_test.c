@@ -64,17 +64,24 @@ static void harden(struct two_followers *pair)
     follow(pair->a.standings);
 }
 
-static void pair_open(struct two_followers *pair, uint64_t seed)
+static void pair_open_with(struct two_followers *pair, const struct pool *pool, uint64_t seed)
 {
     memset(pair, 0, sizeof(*pair));
-    port_pool(&pair->pool);
-    port_pool_shorten(&pair->pool);
+    pair->pool = *pool;
     port_node_open(&pair->a.port, &pair->pool, seed);
     port_node_open(&pair->b.port, &pair->pool, seed + 1000);
     pair->clock_s = pair->pool.genesis_time + 100;
     follower_start(&pair->a);
     follower_start(&pair->b);
     harden(pair);
+}
+
+static void pair_open(struct two_followers *pair, uint64_t seed)
+{
+    struct pool pool;
+    port_pool(&pool);
+    port_pool_shorten(&pool);
+    pair_open_with(pair, &pool, seed);
 }
 
 static void pair_close(struct two_followers *pair)
@@ -486,11 +493,17 @@ UNIT_TEST(standings_without_kept_states_say_from_where_they_are_known)
     pair_close(&pair);
 }
 
-UNIT_TEST(pruned_start_counts_from_where_credits_are_known)
+TWO_VERSIONS_TEST(pruned_start_counts_from_where_credits_are_known, 1, 3)
 {
     struct two_followers pair;
-    pair_open(&pair, 33);
-    grow_pruned_peer(&pair);
+    struct pool pool;
+    port_pool(&pool);
+    port_pool_for_pruning(&pool, state);
+    pair_open_with(&pair, &pool, 33);
+    if (pool.version >= 3)
+        grow_pruned_peer(&pair);
+    else
+        grow(&pair, &pair.a, 700, SPACING);
     assert_true(learn(&pair, &pair.a, &pair.b));
     assert_true(sharechain_root_height(pair.b.port.chain) > 0);
     struct standings_view view;

@@ -49,6 +49,15 @@ void port_pool_version(struct pool *pool, uint8_t version)
         pool->aux_chain = aux_chain_by_name("devchain-aux");
 }
 
+void port_pool_for_pruning(struct pool *pool, void **state)
+{
+    struct pool_error error;
+    pool->version = *(const uint8_t *)*state;
+    assert_true(pool_finish(pool, &error));
+    if (pool->version >= 3)
+        port_pool_shorten(pool);
+}
+
 static void on_share(void *context, const struct new_share *news)
 {
     struct port_node *node = context;

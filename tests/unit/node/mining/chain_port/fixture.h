@@ -5,6 +5,20 @@
 
 #include "node/mining/chain_port/chain_port.h"
 #include "tests/support/share_maker.h"
+#include "tests/support/unit.h"
+
+// Tests that run in one version of the protocol, in two, or in each.
+#define VERSION_TEST(name, version)   UNIT_CASES(name, IN_VERSION(name, version))
+#define TWO_VERSIONS_TEST(name, a, b) UNIT_CASES(name, IN_VERSION(name, a), IN_VERSION(name, b))
+#define EACH_VERSION_TEST(name)                                                                    \
+    UNIT_CASES(name, IN_VERSION(name, 1), IN_VERSION(name, 2), IN_VERSION(name, 3))
+#define IN_VERSION(test, version)                                                                  \
+    {                                                                                              \
+        #test " (version " #version ")", test, NULL, NULL, &(uint8_t)                              \
+        {                                                                                          \
+            version                                                                                \
+        }                                                                                          \
+    }
 
 struct port_node {
     struct maker_random random;
@@ -38,6 +52,9 @@ void port_pool_shorten(struct pool *pool);
 #define PORT_KEPT_LINKS 780
 // Like port_pool. Version 2 has an auxiliary chain. In version 3, a window ends after 6 blocks.
 void port_pool_version(struct pool *pool, uint8_t version);
+// Gives the pool the version in `state`, the argument of a VERSION_TEST. Shortens it from version 3
+// on; older versions prune by work, and so keep fewer links anyway.
+void port_pool_for_pruning(struct pool *pool, void **state);
 void port_node_open(struct port_node *node, const struct pool *pool, uint64_t seed);
 void port_node_close(struct port_node *node);
 // Stops the node and starts it again with its store.
