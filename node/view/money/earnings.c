@@ -1,7 +1,6 @@
 #include "node/view/money/earnings.h"
 #include <math.h>
 #include "node/coin/pow/target.h"
-#include "node/io/pool/coins.h"
 #include "node/view/work/chain.h"
 #include "node/view/work/hashrate.h"
 #include "node/view/state.h"
@@ -205,8 +204,8 @@ static void read_pools(const struct view *view, struct odds_pool pools[COINS_COU
     // A node that is alone records no work, so no block of other miners will pay for it.
     bool is_alone = mint != NULL ? mint->is_alone : !swarm_has_peers(view->mining->swarm);
     pools[COIN_AUX] = (struct odds_pool){.outputs = 0};
-    for (enum coin coin = COIN_OWN;
-         coin < COINS_COUNT && pool_coins_chain(view->pool, coin) != NULL; coin++) {
+    enum coin last = view->pool->aux_chain != NULL ? COIN_AUX : COIN_OWN;
+    for (enum coin coin = COIN_OWN; coin <= last; coin++) {
         struct payout_spec spec = payout_spec_of(
             view->pool, header_chain_best(sharechain_headers(view->core->sharechain)), coin);
         struct odds_pool *pool = &pools[coin];

@@ -82,9 +82,12 @@ struct odds_payment odds_payment(const struct odds_pool *pool, const struct odds
         part = fmax(fmin(part, miner->ceiling / all), own / all);
     double lot = lot_part(pool, miner->part, part), paid = fmax(part, lot);
     double wait_s = block_s * paid / part;
-    // The chance of a new address grows with its work in the window.
+    // The chance of a new address grows with its work in the window. Before shared payouts start,
+    // the window is too short for that to matter.
+    if (miner->part == 0 && !is_unshared)
+        wait_s = rising_wait(pool->window_s * lot / paid, wait_s);
     if (!is_counted)
-        wait_s = pool->counting_s + rising_wait(pool->window_s * lot / paid, wait_s);
+        wait_s += pool->counting_s;
     // Until shared payouts start, a block of its own miners can come first.
     if (is_unshared && solo_s <= wait_s) {
         wait_s = solo_s;

@@ -107,6 +107,15 @@ UNIT_TEST(frequent_payment_follows_the_window)
     assert_ratio(odds_times_solo(&pool, &(struct odds_miner){6e12, .part = 0.25}), 4000, 1e-6);
 }
 
+UNIT_TEST(recorded_work_of_a_new_pool_waits_only_until_it_counts)
+{
+    struct odds_pool pool = make_pool((double[]){18e15, 6e15}, 2);
+    pool.is_unshared = true;
+    pool.counting_s = 3600;
+    struct odds_payment payment = odds_payment(&pool, &(struct odds_miner){6e15, .part = 0.25});
+    assert_ratio(payment.wait_s, 3600 + block.work / 24e15, 1e-6);
+}
+
 UNIT_TEST(regtest_has_no_luck)
 {
     assert_true(odds_luck(3, 2, 4096) == 1.5);
