@@ -10,6 +10,7 @@ static struct pool pool_of(uint32_t spacing, uint32_t half_life, uint32_t easies
 {
     struct pool pool;
     pool_defaults(&pool);
+    pool.version = POOL_VERSION_MAX;
     pool.link_spacing = spacing;
     pool.half_life = half_life;
     pool.easiest_bits = easiest_bits;

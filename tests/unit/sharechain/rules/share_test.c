@@ -5,10 +5,12 @@
 #include "tests/support/seeded.h"
 #include "tests/support/unit.h"
 
-// A share from another implementation, with its ids.
 static const struct chain_params segwit_chain = {.bech32_prefix = "bc"};
 static const struct pool version_1 = {.version = 1, .chain = &segwit_chain};
+static const struct pool current = {.version = POOL_VERSION_MAX, .chain = &segwit_chain};
+static const struct pool *const each_encoding[] = {&current, &version_1};
 
+// A share from another implementation.
 static const char known_share[] =
     "01aa7cbcf44894d2fdef9a028e9b4a91f2d429c3a81e15da9efc7da32092f128c7f25a75ad37b6e03c59f0d5"
     "85f39f509c2344e32d01527323a4649fb77ba72b4fd5322cbb77240fd98aa15b386e79b7a4dcfe40f94cb41a"
@@ -45,7 +47,7 @@ static struct script any_script(struct seeded *seeded)
     return script;
 }
 
-static struct share any_share(struct seeded *seeded)
+static struct share any_share(struct seeded *seeded, const struct pool *pool)
 {
     struct share share;
     memset(&share, 0, sizeof(share));
@@ -58,7 +60,8 @@ static struct share any_share(struct seeded *seeded)
     share.branch.count = (size_t)seeded_below(seeded, MERKLE_BRANCH_MAX + 1);
     for (size_t i = 0; i < share.branch.count; i++)
         share.branch.hashes[i] = seeded_hash(seeded);
-    share.info.version = 1;
+    share.is_early = pool->version > 1 && seeded_below(seeded, 2) == 1;
+    share.info.version = pool->version;
     share.info.anchor = seeded_hash(seeded);
     share.info.link_height = (uint32_t)seeded_u64(seeded);
     share.info.time = (uint32_t)seeded_u64(seeded);
@@ -67,7 +70,7 @@ static struct share any_share(struct seeded *seeded)
     seeded_bytes(seeded, share.info.node_tag, sizeof(share.info.node_tag));
     share.info.payout_script = any_script(seeded);
     share.info.body_root = seeded_hash(seeded);
-    share.info.has_aux = seeded_below(seeded, 2) == 1;
+    share.info.has_aux = pool->version == 1 && seeded_below(seeded, 2) == 1;
     if (share.info.has_aux) {
         seeded_bytes(seeded, share.info.aux, sizeof(share.info.aux));
         memcpy(share.info.aux, "\xfa\xbe\x6d\x6d", 4);
@@ -108,12 +111,13 @@ UNIT_TEST(share_survives_encoding)
 {
     struct seeded seeded = {1};
     for (int round = 0; round < 300; round++) {
+        const struct pool *pool = each_encoding[round % 2];
         uint8_t bytes[SHARE_SIZE_MAX];
-        struct share share = any_share(&seeded);
+        struct share share = any_share(&seeded, pool);
         struct share again;
         size_t size = encode(&share, bytes);
         memset(&again, 0xff, sizeof(again));
-        assert_true(share_decode(&version_1, bytes, size, &again));
+        assert_true(share_decode(pool, bytes, size, &again));
         assert_memory_equal(&share.info.payout_script, &again.info.payout_script,
                             sizeof(share.info.payout_script));
         uint8_t second[SHARE_SIZE_MAX];
@@ -126,13 +130,14 @@ UNIT_TEST(share_cut_anywhere_or_longer_is_refused)
 {
     struct seeded seeded = {2};
     for (int round = 0; round < 20; round++) {
+        const struct pool *pool = each_encoding[round % 2];
         uint8_t bytes[SHARE_SIZE_MAX + 1] = {0};
-        struct share share = any_share(&seeded);
+        struct share share = any_share(&seeded, pool);
         struct share again;
         size_t size = encode(&share, bytes);
         for (size_t cut = 0; cut < size; cut++)
-            assert_false(share_decode(&version_1, bytes, cut, &again));
-        assert_false(share_decode(&version_1, bytes, size + 1, &again));
+            assert_false(share_decode(pool, bytes, cut, &again));
+        assert_false(share_decode(pool, bytes, size + 1, &again));
     }
 }
 
@@ -142,14 +147,15 @@ UNIT_TEST(altered_share_is_refused_or_has_its_one_form)
     struct seeded seeded = {3};
     size_t refused = 0;
     for (int round = 0; round < 3000; round++) {
+        const struct pool *pool = each_encoding[round % 2];
         uint8_t bytes[SHARE_SIZE_MAX];
         uint8_t second[SHARE_SIZE_MAX];
-        struct share share = any_share(&seeded);
+        struct share share = any_share(&seeded, pool);
         struct share again;
         size_t size = encode(&share, bytes);
         size_t at = (size_t)seeded_below(&seeded, size);
         bytes[at] = (uint8_t)seeded_u64(&seeded);
-        if (!share_decode(&version_1, bytes, size, &again)) {
+        if (!share_decode(pool, bytes, size, &again)) {
             refused++;
             continue;
         }
@@ -159,12 +165,12 @@ UNIT_TEST(altered_share_is_refused_or_has_its_one_form)
     assert_true(refused > 10);
 }
 
-static bool decodes_with(const struct share *share)
+static bool decodes_with(const struct pool *pool, const struct share *share)
 {
     uint8_t bytes[SHARE_SIZE_MAX];
     struct share again;
     size_t size = encode(share, bytes);
-    return share_decode(&version_1, bytes, size, &again);
+    return share_decode(pool, bytes, size, &again);
 }
 
 UNIT_TEST(link_bits_that_are_not_canonical_are_refused)
@@ -172,19 +178,19 @@ UNIT_TEST(link_bits_that_are_not_canonical_are_refused)
     static const uint32_t wrong[] = {0,          0x00123456, 0x1d800001, 0x04923456, 0xff123456,
                                      0x2200ffff, 0x01003456, 0x1e0000ff, 0x1d007fff, 0x04000012};
     struct seeded seeded = {4};
-    struct share share = any_share(&seeded);
+    struct share share = any_share(&seeded, &current);
     for (size_t i = 0; i < sizeof(wrong) / sizeof(wrong[0]); i++) {
         share.info.link_bits = wrong[i];
-        assert_false(decodes_with(&share));
+        assert_false(decodes_with(&current, &share));
     }
     share.info.link_bits = 0x01010000;
-    assert_true(decodes_with(&share));
+    assert_true(decodes_with(&current, &share));
 }
 
 UNIT_TEST(script_that_is_none_of_the_five_is_refused)
 {
     struct seeded seeded = {5};
-    struct share share = any_share(&seeded);
+    struct share share = any_share(&seeded, &current);
     static const struct script wrong[] = {
         {0, {0}},
         {1, {0x6a}},
@@ -199,27 +205,27 @@ UNIT_TEST(script_that_is_none_of_the_five_is_refused)
     };
     for (size_t i = 0; i < sizeof(wrong) / sizeof(wrong[0]); i++) {
         share.info.payout_script = wrong[i];
-        assert_false(decodes_with(&share));
+        assert_false(decodes_with(&current, &share));
     }
 }
 
-UNIT_TEST(aux_without_its_magic_is_refused)
+UNIT_TEST(version_1_aux_without_its_magic_is_refused)
 {
     struct seeded seeded = {6};
-    struct share share = any_share(&seeded);
+    struct share share = any_share(&seeded, &version_1);
     share.info.has_aux = true;
     memcpy(share.info.aux, "\x6d\x6d\xbe\xfa", 4);
-    assert_false(decodes_with(&share));
+    assert_false(decodes_with(&version_1, &share));
     memcpy(share.info.aux, "\xfa\xbe\x6d\x6d", 4);
-    assert_true(decodes_with(&share));
+    assert_true(decodes_with(&version_1, &share));
 }
 
 // A share ends with aux and its length of one byte.
-UNIT_TEST(aux_of_another_length_is_refused)
+UNIT_TEST(version_1_aux_of_another_length_is_refused)
 {
     struct seeded seeded = {9};
     uint8_t bytes[SHARE_SIZE_MAX + 256];
-    struct share share = any_share(&seeded);
+    struct share share = any_share(&seeded, &version_1);
     struct share again;
     share.info.has_aux = true;
     memcpy(share.info.aux, "\xfa\xbe\x6d\x6d", 4);
@@ -237,7 +243,7 @@ UNIT_TEST(script_longer_than_any_is_refused)
 {
     struct seeded seeded = {10};
     uint8_t bytes[SHARE_SIZE_MAX];
-    struct share_info info = any_share(&seeded).info;
+    struct share_info info = any_share(&seeded, &current).info;
     struct buffer out;
     info.payout_script = (struct script){.size = 34, .bytes = {0x51, 0x20}};
     buffer_init_fixed(&out, bytes, sizeof(bytes));
@@ -247,30 +253,30 @@ UNIT_TEST(script_longer_than_any_is_refused)
     for (unsigned length = 0; length < 253; length++) {
         struct reader reader = reader_init(bytes, sizeof(bytes));
         bytes[at] = (uint8_t)length;
-        bool is_read = share_info_decode(&version_1, &reader, &info);
+        bool is_read = share_info_decode(&current, &reader, &info);
         assert_true(length == 34 || !is_read);
     }
 }
 
-UNIT_TEST(version_and_witness_flag_have_no_other_values)
+UNIT_TEST(version_and_flags_have_no_other_values)
 {
     struct seeded seeded = {7};
-    uint8_t bytes[SHARE_SIZE_MAX];
-    struct share share = any_share(&seeded);
-    struct share again;
-    share.has_witness = true;
-    size_t size = encode(&share, bytes);
-    const size_t flag = 1 + HEADER_SIZE + 8 + COINBASE_EXTRANONCE_SIZE;
-    assert_int_equal(bytes[flag], 1);
-    for (unsigned value = 2; value < 256; value++) {
-        bytes[flag] = (uint8_t)value;
-        assert_false(share_decode(&version_1, bytes, size, &again));
-    }
-    bytes[flag] = 1;
-    assert_true(share_decode(&version_1, bytes, size, &again));
-    for (unsigned version = 0; version < 256; version++) {
-        bytes[0] = (uint8_t)version;
-        assert_int_equal(share_decode(&version_1, bytes, size, &again), version == 1);
+    for (size_t i = 0; i < 2; i++) {
+        const struct pool *pool = each_encoding[i];
+        uint8_t bytes[SHARE_SIZE_MAX];
+        struct share share = any_share(&seeded, pool), again;
+        share.has_witness = true;
+        size_t size = encode(&share, bytes);
+        size_t at = pool->version == 1 ? 1 + HEADER_SIZE + 8 + COINBASE_EXTRANONCE_SIZE : 1;
+        for (unsigned flags = 255; flags >= 1; flags--) {
+            bytes[at] = (uint8_t)flags;
+            assert_int_equal(share_decode(pool, bytes, size, &again),
+                             flags == 1 || (flags == 3 && pool->version > 1));
+        }
+        for (unsigned version = 0; version < 256; version++) {
+            bytes[0] = (uint8_t)version;
+            assert_int_equal(share_decode(pool, bytes, size, &again), version == pool->version);
+        }
     }
 }
 

@@ -11,7 +11,7 @@
 #define COINBASE_MAX 65536
 
 static const struct chain_params segwit_chain = {.bech32_prefix = "bc"};
-static const struct pool version_1 = {.version = 1, .chain = &segwit_chain};
+static const struct pool current = {.version = POOL_VERSION_MAX, .chain = &segwit_chain};
 
 static const struct hash256 best_pow = {{0}}; // meets every target
 
@@ -28,9 +28,8 @@ static void open_pool(struct fixture *fixture)
     struct pool_error error;
     memset(fixture, 0, sizeof(*fixture));
     fixture->env = seeded_env(&fixture->seeded);
-    pool_defaults(&fixture->pool);
+    pool_defaults_new(&fixture->pool, chain_params_by_name("devchain"));
     memcpy(fixture->pool.name, "test", 5);
-    fixture->pool.chain = chain_params_by_name("devchain");
     fixture->pool.easiest_bits = 0x1d00ffff;
     fixture->pool.genesis_time = START;
     header_encode(&anchor, fixture->pool.anchor_header);
@@ -61,16 +60,13 @@ static struct share_info any_info(struct seeded *seeded)
 {
     struct share_info info;
     memset(&info, 0, sizeof(info));
-    info.version = 1;
+    info.version = current.version;
     info.anchor = seeded_hash(seeded);
     info.link_height = (uint32_t)seeded_u64(seeded);
     info.time = (uint32_t)seeded_u64(seeded);
     info.link_bits = 0x1d00ffff;
     info.payout_script = (struct script){.size = 22, .bytes = {0x00, 0x14, 1, 2, 3}};
     info.body_root = seeded_hash(seeded);
-    info.has_aux = seeded_below(seeded, 2) == 1;
-    if (info.has_aux)
-        memcpy(info.aux, "\xfa\xbe\x6d\x6d", 4);
     return info;
 }
 
@@ -78,6 +74,7 @@ static struct share_info any_info(struct seeded *seeded)
 static void write_coinbase(struct seeded *seeded, const struct share_info *info, int64_t height,
                            size_t outputs_count, struct buffer *out)
 {
+    static const uint8_t aux[COINBASE_AUX_SIZE] = {0xfa, 0xbe, 0x6d, 0x6d};
     static struct coinbase_output outputs[COINBASE_OUTPUTS_MAX];
     struct hash256 hash;
     uint8_t extranonce[COINBASE_EXTRANONCE_SIZE];
@@ -90,10 +87,11 @@ static void write_coinbase(struct seeded *seeded, const struct share_info *info,
     struct hash256 commitment = seeded_hash(seeded);
     struct coinbase_spec spec = {
         .height = height,
-        .aux = info->has_aux ? info->aux : NULL,
+        .aux = outputs_count > 0 && seeded_below(seeded, 2) == 1 ? aux : NULL,
         .outputs = outputs,
         .outputs_count = outputs_count,
-        .witness_commitment = seeded_below(seeded, 2) == 1 ? &commitment : NULL,
+        .witness_commitment =
+            outputs_count > 0 && seeded_below(seeded, 2) == 1 ? &commitment : NULL,
     };
     seeded_bytes(seeded, extranonce, sizeof(extranonce));
     coinbase_write_prefix(&spec, out);
@@ -149,7 +147,7 @@ UNIT_TEST(skeleton_survives_encoding_for_coinbases_of_every_length)
         uint8_t second[BYTES_MAX];
         make_any(&seeded, &skeleton);
         size_t size = encode(&skeleton, bytes);
-        assert_true(skeleton_decode(&version_1, bytes, size, &again));
+        assert_true(skeleton_decode(&current, bytes, size, &again));
         assert_int_equal(encode(&again, second), size);
         assert_memory_equal(bytes, second, size);
         assert_int_equal(skeleton_height(&again), skeleton_height(&skeleton));
@@ -182,8 +180,8 @@ UNIT_TEST(skeleton_cut_anywhere_or_longer_is_refused)
         make_any(&seeded, &skeleton);
         size_t size = encode(&skeleton, bytes);
         for (size_t cut = 0; cut < size; cut++)
-            assert_false(skeleton_decode(&version_1, bytes, cut, &again));
-        assert_false(skeleton_decode(&version_1, bytes, size + 1, &again));
+            assert_false(skeleton_decode(&current, bytes, cut, &again));
+        assert_false(skeleton_decode(&current, bytes, size + 1, &again));
     }
 }
 
@@ -208,7 +206,7 @@ UNIT_TEST(remainder_that_is_shorter_than_the_commitment_is_refused)
     sha256d_final(&sha, &txid);
     merkle_branch_root(&skeleton.branch, &txid, &header.merkle_root);
     header_encode(&header, skeleton.header);
-    assert_false(skeleton_decode(&version_1, bytes, encode(&skeleton, bytes), &again));
+    assert_false(skeleton_decode(&current, bytes, encode(&skeleton, bytes), &again));
 }
 
 // The merkle root or the id depends on every field of the header, so no change can keep the link's
@@ -225,7 +223,7 @@ UNIT_TEST(only_header_fields_outside_the_merkle_root_can_be_altered)
         for (size_t i = 0; i < size; i++) {
             bool is_free = (i >= 1 && i < 1 + 36) || (i >= 1 + 68 && i < 1 + 80);
             bytes[i] ^= 1;
-            assert_int_equal(skeleton_decode(&version_1, bytes, size, &again), is_free);
+            assert_int_equal(skeleton_decode(&current, bytes, size, &again), is_free);
             bytes[i] ^= 1;
         }
     }
@@ -250,7 +248,7 @@ static size_t write_cut(struct seeded *seeded, const struct buffer *coinbase, si
     header_encode(&header, bytes);
     sha256_init(&sha);
     sha256_update(&sha, whole.data, blocks * 64);
-    write_u8(out, 1);
+    write_u8(out, info.version);
     write_bytes(out, bytes, sizeof(bytes));
     write_varint(out, 0);
     share_info_encode(&info, out);
@@ -269,11 +267,10 @@ UNIT_TEST(coinbase_is_cut_at_one_place_only)
     struct seeded seeded = {5};
     struct share_info info = any_info(&seeded);
     size_t accepted = 0;
-    info.has_aux = false;
     for (size_t outputs = 0; outputs < 48; outputs++) {
         struct buffer coinbase;
         buffer_init(&coinbase, COINBASE_MAX);
-        // Without outputs and aux, the coinbase can be too short for a block before its last part.
+        // Without outputs, the coinbase is too short for a block before its last part.
         write_coinbase(&seeded, &info, 9, outputs / 4, &coinbase);
         for (size_t blocks = 0; blocks * 64 < coinbase.size; blocks++) {
             struct buffer bytes;
@@ -281,14 +278,14 @@ UNIT_TEST(coinbase_is_cut_at_one_place_only)
             buffer_init(&bytes, COINBASE_MAX);
             size_t remainder = write_cut(&seeded, &coinbase, blocks, &bytes);
             bool is_right = blocks >= 1 && remainder >= 63 && remainder <= SKELETON_REMAINDER_MAX;
-            assert_int_equal(skeleton_decode(&version_1, bytes.data, bytes.size, &skeleton),
+            assert_int_equal(skeleton_decode(&current, bytes.data, bytes.size, &skeleton),
                              is_right);
             accepted += is_right;
             buffer_clear(&bytes);
         }
         buffer_clear(&coinbase);
     }
-    assert_true(accepted >= 44 && accepted < 48);
+    assert_int_equal(accepted, 44);
 }
 
 // A chain of three links, and valid values for the fourth.
@@ -403,9 +400,9 @@ UNIT_TEST(grain_shift_under_the_link_target_is_refused)
 {
     struct chain chain;
     open_links(&chain);
-    chain.info.grain_shift = 7; // 120 >> 7 is nothing
+    chain.info.grain_shift = 4; // 8 >> 4 is nothing
     assert_false(step(&chain));
-    chain.info.grain_shift = 6;
+    chain.info.grain_shift = 3;
     assert_true(step(&chain));
     close_pool(&chain.f);
 }
