@@ -13,7 +13,7 @@
 #include "tests/unit/node/io/http/texts.h"
 #include "tests/unit/node/io/net/tcp_pair.h"
 
-#define LIMIT_MS     30000
+#define LIMIT_MS     120000 // one test takes 10 s under ThreadSanitizer on an idle machine
 #define LARGE_SIZE   (4u << 20)
 #define GET(path)    "GET " path " HTTP/1.1\r\nHost: localhost\r\n\r\n"
 #define MESSAGE_SIZE 30000
