@@ -91,6 +91,8 @@ static void assert_full(const struct mainnet_daemon *daemon, size_t payouts)
 {
     const struct mainnet_judged *block = &daemon->state.last;
     assert_int_equal(block->coinbase.payouts, payouts);
+    size_t longest_output = mainnet_has_segwit(&daemon->state.chain) ? 43 : 34;
+    assert_true(block->coinbase.outputs.size >= payouts * longest_output);
     assert_true(block->weight > 3850000); // Dogecoin's loses most, to the sigops of its payouts
     assert_int_equal(block->txs_dropped == 0, daemon->state.chain.coin->kind == MAINNET_CASH);
 }
