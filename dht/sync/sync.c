@@ -345,7 +345,7 @@ void sync_peer_closed(struct sync *sync, uint32_t number, struct now now)
 // request.
 static bool fetches_far_ahead(const struct sync *sync)
 {
-    return sync->fetching.proof != NULL && sync->fetching.is_far_ahead;
+    return sync->fetching.is_far_ahead;
 }
 
 void sync_receive(struct sync *sync, uint32_t number, const struct peer_message *message,
