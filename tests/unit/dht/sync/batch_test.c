@@ -49,6 +49,7 @@ UNIT_TEST(shares_must_have_a_header_and_count_once, script_set_up, script_tear_d
     sync_batch_list_shares(batch, &script->sync->fetching);
     assert_false(add_shares(batch, script_items(script, PEER_SHARES, 1, CHAIN_HEADER_SIZE), 0));
     assert_true(add_shares(batch, script_shares(script, 200, 1), 1));
+    assert_false(add_shares(batch, script_share_and_stub(script, 200), 0));
     assert_true(sync_batch_find_missing(batch, &link));
     assert_true(add_shares(batch, script_shares(script, 200, 2), 1));
     assert_false(sync_batch_find_missing(batch, &link));

@@ -129,6 +129,9 @@ UNIT_TEST(start_from_the_base_waits_while_most_peers_are_on_the_own_chain, scrip
     script_claim(script, script->b, 9);
     assert_true(is_stuck_with(script, 5, true));
     script_claim(script, script->c, 9);
+    script->b->claim.id = script->c->claim.id = script->ids[200]; // on a third chain
+    assert_true(is_stuck_with(script, 1, true));
+    script->b->claim.id = script->c->claim.id = script->own.id;
     for (unsigned hour = 0; hour < 2; hour++) {
         assert_false(is_stuck_with(script, 1, true));
         script->now.mono.ms += WAIT_MS - 1;
@@ -174,6 +177,29 @@ UNIT_TEST(second_round_without_a_peer_starts_from_the_base, script_set_up, scrip
     script->sync->fetching.progress_at = script_in(script, ROUND_MS);
     assert_false(goes_on_after(script, ROUND_MS));
     assert_false(is_refused(script));
+}
+
+static bool wait_when_stuck(struct chain_proof *proof, uint32_t height, struct now now)
+{
+    (void)height, (void)now;
+    proof->script->fetch = CHAIN_FETCH_WAITS;
+    return true;
+}
+
+UNIT_TEST(fetch_is_not_given_up_while_the_share_chain_waits, script_set_up, script_tear_down)
+{
+    struct script *script = *state;
+    script_fetch(script);
+    script->fetch = CHAIN_FETCH_WAITS; // with all links
+    assert_true(goes_on_after(script, 0));
+    script_fetch(script);
+    struct batch *batch = script_batch(script, 1, 1);
+    for (unsigned slot = 0; slot < SCRIPT_PEERS; slot++)
+        peer_set_add(&batch->failed, slot);
+    batch->ended_invalid = batch->failed;
+    batch->rounds = 3; // the next one is the last
+    script->chain.proof_stuck = wait_when_stuck;
+    assert_true(goes_on_after(script, 0));
 }
 
 // Peer `c` is the only outbound one. It claims a chain of this height.
@@ -300,6 +326,12 @@ UNIT_TEST(body_is_suspected_if_all_peers_deny_its_grain_in_the_first_round, scri
         assert_true(goes_on_after(script, 0));
         assert_int_equal(batch->suspects_count, i == 0);
     }
+    // A time-out is no denial.
+    struct batch *batch = deny_shares(script, 1);
+    batch->late = batch->tried;
+    batch->tried = (struct peer_set){{0}};
+    assert_true(goes_on_after(script, 0));
+    assert_int_equal(batch->suspects_count, 0);
 }
 
 UNIT_TEST(side_bodies_are_charged_and_not_awaited_from_late_peers, script_set_up, script_tear_down)
@@ -362,6 +394,7 @@ UNIT_TEST(fetch_without_a_batch_survives_a_proof_that_ends_early, script_set_up,
     script_fetch(script);
     script->sync->fetching.next_height = 1;
     script->sync->fetching.side_bytes_left = 0;
+    script->c->is_outbound = true;
     script->proof.height = 0;
     assert_true(goes_on_after(script, OUTVOTED_MS));
     assert_int_equal(script->sent, 0);

@@ -82,6 +82,15 @@ UNIT_TEST(claim_that_is_due_keeps_the_node_waiting_for_a_minute_at_most, script_
     assert_int_equal(phase_after(script, SYNC_UNPROVEN_MS), SYNC_DONE);
 }
 
+UNIT_TEST(node_is_not_synced_during_its_first_fetch, script_set_up, script_tear_down)
+{
+    struct script *script = *state;
+    script_fetch(script);
+    script->fetch = CHAIN_FETCH_WAITS;
+    assert_int_equal(phase_after(script, 0), SYNC_FETCHING);
+    assert_int_equal(phase_after(script, SYNC_UNPROVEN_MS), SYNC_FETCHING);
+}
+
 UNIT_TEST(after_the_minute_the_node_waits_for_a_promising_or_a_higher_proof, script_set_up,
           script_tear_down)
 {

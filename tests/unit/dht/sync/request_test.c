@@ -230,6 +230,7 @@ UNIT_TEST(request_for_the_batch_keeps_to_its_budget, script_set_up, script_tear_
     lack_in_batch(script, MISSING_SHARE, 3);
     assert_int_equal(script->last_ids_count, 2);
     const struct peer_message message = script_items(script, PEER_SHARES, 1, CHAIN_HEADER_SIZE);
+    script->b->has_dropped_lacks = true; // excuses an unrequested share, but no malformed one
     answer(script, &message);
     assert_int_equal(script->last_fault, PEER_FAULT_BAD_ANSWER);
     assert_int_equal(script->sync->fetching.side_bytes_left, 2048 - (int64_t)message.items.size);
@@ -378,7 +379,7 @@ UNIT_TEST(time_out_or_a_share_without_a_header_ends_the_turn, script_set_up, scr
     sync_loose_step(script->sync, script->now);
     answer_loose(script, &bodies);
     sync_loose_step(script->sync, script->now);
-    const struct peer_message message = script_items(script, PEER_SHARES, 1, CHAIN_HEADER_SIZE);
+    const struct peer_message message = script_share_and_stub(script, 200);
     answer_loose(script, &message);
     assert_int_equal(script->sync->loose.peer, 0);
     assert_int_equal(script->faults, 1);

@@ -69,6 +69,8 @@ struct batch *script_received(struct script *script, uint32_t first, uint32_t co
 struct peer_message script_bodies(struct script *script, uint32_t first, uint32_t count,
                                   uint32_t grains);
 struct peer_message script_shares(struct script *script, uint32_t first, uint32_t count);
+// Share n, followed by an item that is too short for a header.
+struct peer_message script_share_and_stub(struct script *script, uint32_t n);
 // `count` items of `size` zeros.
 struct peer_message script_items(struct script *script, enum peer_message_type type, size_t count,
                                  size_t size);
