@@ -55,6 +55,29 @@ VERSION_TEST(share_that_is_cut_short_is_reported_and_fetched_again, 3)
     pair_close(&pair);
 }
 
+// The value has no memory, so a read beyond its end crashes even without a sanitizer.
+static enum found visit_empty_share(struct store *store, const struct store_range *range)
+{
+    uint8_t key[RECORD_KEY_SIZE];
+    (void)store;
+    persist_key(1, key);
+    if (range->table == STORE_SHARES)
+        range->visitor(range->context, key, sizeof key, NULL, 0);
+    return found_if(range->table == STORE_SHARES);
+}
+
+VERSION_TEST(empty_record_of_a_share_is_reported_and_not_read, 3)
+{
+    struct pair pair;
+    pair_open(&pair, state, 1);
+    struct store_kind kind = *pair.b.store->kind;
+    kind.each = visit_empty_share;
+    pair.b.store->kind = &kind;
+    port_node_restart(&pair.b);
+    assert_int_equal(pair.b.damage_reports, 1);
+    pair_close(&pair);
+}
+
 // Loading skips the coinbase check of a share on its anchor's level only if the coin has fast
 // blocks. This coin has none.
 VERSION_TEST(stored_share_with_a_wrong_coinbase_is_not_loaded, 3)
@@ -102,6 +125,68 @@ VERSION_TEST(second_record_of_a_share_is_removed, 3)
     pair_close(&pair);
 }
 
+VERSION_TEST(share_whose_key_is_too_long_is_not_loaded, 3)
+{
+    struct pair pair;
+    uint8_t bytes[RECORD_KEY_SIZE + 1] = {0};
+    pair_open(&pair, state, 1);
+    const struct hash256 tip = tip_of(&pair.a);
+    const struct bytes_view key = key_of(bytes, 0, pair.a.chain->best->entry->record);
+    struct buffer value = value_of(&pair.a, RECORD_SHARE, key);
+    record_remove(pair.a.store, RECORD_SHARE, key);
+    record_put(pair.a.store, RECORD_SHARE, (struct bytes_view){bytes, sizeof bytes},
+               first_bytes(&value, value.size));
+    buffer_clear(&value);
+    port_node_restart(&pair.a);
+    assert_false(sharechain_has_share(pair.a.chain, &tip));
+    pair_close(&pair);
+}
+
+UNIT_TEST(invalid_share_with_the_right_subsidy_is_damage_on_slow_and_fast_blocks)
+{
+    for (int is_fast = 0; is_fast < 2; is_fast++) {
+        struct pair pair;
+        struct pool pool;
+        uint8_t bytes[RECORD_KEY_SIZE];
+        port_pool_version(&pool, 3);
+        struct chain_params params = *pool.chain;
+        params.fast_time = is_fast ? 1 : UINT32_MAX;
+        pool.chain = &params;
+        pair_open_with(&pair, &pool, 1);
+        const struct entry *entry = pair.a.chain->best->entry;
+        assert_int_equal(pace_is_fast(entry->prev->pace, entry->prev->height + 1), is_fast);
+        const struct bytes_view key = key_of(bytes, 0, entry->record);
+        struct buffer value = value_of(&pair.a, RECORD_SHARE, key);
+        memset(value.data, 0xff, 32); // its proof of work
+        record_put(pair.a.store, RECORD_SHARE, key, first_bytes(&value, value.size));
+        buffer_clear(&value);
+        port_node_restart(&pair.a);
+        assert_int_equal(pair.a.damage_reports, 1);
+        pair_close(&pair);
+    }
+}
+
+VERSION_TEST(share_on_an_invalid_header_is_damage_if_the_coin_has_no_fast_blocks, 3)
+{
+    struct pair pair;
+    struct header header;
+    uint8_t bytes[RECORD_KEY_SIZE];
+    pair_open(&pair, state, 1);
+    const struct bytes_view key = key_of(bytes, 0, pair.a.chain->best->entry->record);
+    struct buffer value = value_of(&pair.a, RECORD_SHARE, key);
+    uint8_t *stored = value.data + 32 + share_header_at(&pair.pool);
+    stored[4] ^= 1; // in prev
+    header_decode(stored, &header);
+    record_put(pair.a.store, RECORD_SHARE, key, first_bytes(&value, value.size));
+    buffer_clear(&value);
+    struct sharechain *chain = sharechain_new(&pair.a.env, &pair.pool, pair.a.store, NULL);
+    hash_set_add(&chain->headers->invalid, &header.prev);
+    assert_true(sharechain_load(chain, &(struct error){0}));
+    assert_true(sharechain_load_found_damage(chain));
+    sharechain_free(chain);
+    pair_close(&pair);
+}
+
 VERSION_TEST(header_that_is_cut_short_is_reported_and_skipped, 3)
 {
     struct pair pair;
@@ -133,10 +218,14 @@ VERSION_TEST(unfinished_proof_is_removed_without_an_id_that_resembles_its_keys, 
     key_of(id, serial, 0);
     record_put(pair.b.store, RECORD_OLD_LINK, (struct bytes_view){id, sizeof id},
                (struct bytes_view){id, 4});
+    // Malformed records are skipped: a short skeleton, and the mark of a proof with a long key.
+    record_put(pair.b.store, RECORD_OLD_LINK, key_of(id, serial, 2),
+               first_bytes(&list, HEADER_SIZE));
+    record_put(pair.b.store, RECORD_PROOF, key_of(id, serial + 9, 0), first_bytes(&list, 1));
     port_node_restart(&pair.b);
     assert_int_equal(sharechain_proof_begin(pair.b.chain), serial + 1);
     port_node_tidy(&pair.b, pair.clock_s);
-    assert_int_equal(port_node_entries(&pair.b, STORE_OLD_LINKS), 1);
+    assert_int_equal(port_node_entries(&pair.b, STORE_OLD_LINKS), 2);
     buffer_clear(&list);
     pair_close(&pair);
 }
@@ -190,6 +279,22 @@ VERSION_TEST(other_chain_whose_record_names_another_root_is_removed, 3)
     assert_tip(&pair.b, &tip);
     port_node_tidy(&pair.b, pair.clock_s);
     assert_int_equal(port_node_entries(&pair.b, STORE_SHARES), 1);
+    pair_close(&pair);
+}
+
+VERSION_TEST(outdated_shares_of_the_other_chain_count_as_no_replacement, 3)
+{
+    struct pair pair;
+    open_with_other_chain(&pair, state);
+    pair.sync.links_max = 5;
+    assert_true(port_sync_run(&pair.sync));
+    persist_drop(pair.b.chain, pair.b.chain->best->entry); // it would be outdated, too
+    struct chain_params params = *pair.pool.chain;
+    params.fast_time = 1;
+    pair.pool.chain = &params;
+    port_node_restart(&pair.b);
+    assert_true(sharechain_tip_height(sharechain_other(pair.b.chain)) < 11);
+    assert_int_equal(stats_of(&pair.b).replacements, 0);
     pair_close(&pair);
 }
 
@@ -314,6 +419,21 @@ VERSION_TEST(copy_of_a_share_whose_record_is_late_is_not_added_twice, 3)
     pair_close(&pair);
 }
 
+VERSION_TEST(new_link_does_not_wait_for_a_read_of_its_share, 3)
+{
+    struct pair pair;
+    struct hanging_store hanging;
+    pair_open(&pair, state, 1);
+    struct made_share made = pair_make(&pair, &pair.a, MAKER_LINK);
+    store_end_start(pair.a.store);
+    hanging_store_hang(&hanging, pair.a.store);
+    assert_int_equal(maker_add(pair.a.chain, &made, 5), VERDICT_VALID);
+    hanging_store_respond(&hanging, pair.a.store);
+    assert_tip(&pair.a, &made.id);
+    made_share_clear(&made);
+    pair_close(&pair);
+}
+
 static bool *is_header_late(void)
 {
     static bool is_late;
@@ -368,6 +488,9 @@ VERSION_TEST(other_chain_is_discarded_if_the_own_one_cannot_supply_its_skeletons
         chain->is_damaged = i == DAMAGED;
         beside_hand_over(chain);
         assert_int_equal(sharechain_other(chain) != NULL, i == INTACT);
+        assert_false(beside_awaits_skeletons(chain->home));
+        if (i == INTACT)
+            assert_int_equal(sharechain_other_depth(chain), 0);
         pair_close(&pair);
     }
 }
@@ -469,6 +592,7 @@ VERSION_TEST(each_kind_of_pending_work_keeps_a_chain_untidy, 3)
     open_with_other_chain(&pair, state);
     struct tidy *tidy = &pair.b.chain->home->tidy;
     sharechain_other_discard(pair.b.chain);
+    assert_false(sharechain_frees_room(pair.b.chain)); // the disk has room, so sync goes on
     assert_needs_tidying(&pair);
     tidy->level = level_add(tidy->level, -1);
     assert_needs_tidying(&pair);
@@ -510,6 +634,12 @@ UNIT_TEST(root_without_a_record_and_a_link_left_of_a_side_branch_are_no_damage)
     pair_grow(&pair, &pair.b, 4);
     struct buffer value =
         value_of(&pair.b, RECORD_SHARE, key_of(bytes, 0, pair.b.chain->best->entry->record));
+    // An interrupted removal may leave any number of shares below the root.
+    struct buffer old = value_of(&pair.a, RECORD_SHARE, key_of(bytes, 0, 1));
+    for (size_t i = 0; i <= pair.pool.body_grains_max; i++)
+        record_put(pair.a.store, RECORD_SHARE, key_of(bytes, 0, ++pair.a.chain->last_record),
+                   first_bytes(&old, old.size));
+    buffer_clear(&old);
     assert_int_equal(sharechain_prune(pair.a.chain, 2), 2);
     sharechain_check_stored(pair.a.chain, &pair.a.chain->root->entry->id);
     assert_false(sharechain_is_damaged(pair.a.chain));

@@ -203,6 +203,8 @@ VERSION_TEST(successor_continues_the_other_chain, 3)
             port_assert_clean(&pair.b, pair.clock_s + PAIR_KEPT_S);
         fetch_some(&pair, 100);
         assert_true(sharechain_load_newer(successor.chain));
+        // Only the records of a discarded chain may be removed.
+        assert_int_equal(tidy_has_records(&successor.chain->home->tidy), generation == 2);
         const struct sharechain *other = sharechain_other(successor.chain);
         assert_int_equal(chain_generation(other), generation);
         assert_int_equal(sharechain_tip_height(other),
@@ -268,6 +270,7 @@ TWO_VERSIONS_TEST(dead_chain_makes_room_on_a_full_disk, 1, 3)
         assert_true(port_sync_step(&pair.sync));
     port_sync_end(&pair.sync);
     pair.b.is_pruned_by_test = false;
+    assert_false(sharechain_is_in_the_way(pair.b.chain));
     assert_true(sharechain_frees_room(pair.b.chain));
     if (pair.pool.version < 3)
         port_node_restart(&pair.b); // before any record is removed
@@ -328,6 +331,7 @@ VERSION_TEST(live_chain_stays_on_a_full_disk, 3)
     port_node_give_daemon(&pair.b, &pair.a);
     fill_disk(&pair.b, &kind);
     fetch_all_but_the_last_link(&pair);
+    assert_false(sharechain_is_in_the_way(pair.b.chain));
     assert_kept(&pair, &pair.b, &kept);
     pair_close(&pair);
 }
