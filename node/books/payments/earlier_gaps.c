@@ -92,7 +92,7 @@ static bool next_record(struct cursor *cursor)
                                      .context = cursor};
     cursor->has_record = false;
     cursor->is_late = record_each(cursor->store, &walk) == FOUND_LATER;
-    return cursor->has_record && !cursor->is_late;
+    return cursor->has_record;
 }
 
 // Makes the pool's whole time a gap, until blocks close it or a complete store replaces the record.

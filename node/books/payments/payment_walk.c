@@ -150,8 +150,6 @@ static int compare_heights(const void *a, const void *b)
 // completes all payments.
 static MUST_USE enum found add_txids(struct store *store, enum coin coin, struct payment_list *list)
 {
-    if (list->count == 0)
-        return FOUND_NO;
     struct payment *sorted = memory_copy(list->items, list->count * sizeof(*sorted));
     qsort(sorted, list->count, sizeof(*sorted), compare_heights);
     enum found found = coinbases_complete(store, coin, sorted, list->count);
