@@ -369,6 +369,7 @@ UNIT_TEST(other_coin_is_a_gap_from_a_repair_until_its_store_is_taken_in_again, s
     assert_int_equal(gaps_of(side, coin, 9).count, 0);
     assert_true(earlier_gaps_renew(side->node.store, GAP_DAMAGED));
     assert_true(ledger_renew(side->ledger, side->pool.genesis_time + 9));
+    assert_int_equal(gaps_of(side, COIN_AUX, 9).count, 0);
     for (int i = 0; i < 2; i++) {
         const struct gaps gaps = gaps_of(side, coin, 9);
         assert_true(gaps.count == 1 && gaps.items[0].cause == GAP_DAMAGED);
@@ -453,6 +454,7 @@ UNIT_TEST(miners_of_earlier_pools_are_known_whatever_the_size_of_their_scripts, 
     reopen(side);
     book = ledger_earlier(side->ledger);
     assert_int_equal(book->miners_count, 4);
+    assert_false(book->has_guests || earlier_book_has_owner(book, &scripts[0]));
     for (size_t i = 0; i < 4; i++)
         assert_true(earlier_book_has_miner(book, &scripts[i]));
     assert_false(earlier_book_has_miner(book, &(struct script){.size = 2, .bytes = {0x51, 0x20}}));
@@ -471,6 +473,12 @@ UNIT_TEST(damaged_gap_is_replaced_and_that_of_an_unknown_coin_is_left_behind, se
     merge(&test->plain, &test->used);
     assert_int_equal(gaps_of(&test->used, COIN_OWN, 0).count, 1);
     assert_int_equal(gaps_of(&test->used, COIN_AUX, 0).count, 0);
+    const uint8_t as_own[10] = {COIN_OWN, 7, [9] = 1};
+    assert_int_equal(
+        record_any(test->used.node.store, RECORD_EARLIER_GAPS, (struct bytes_view){as_own, 10}),
+        FOUND_NO);
+    reopen(&test->plain);
+    assert_int_equal(gaps_of(&test->plain, COIN_AUX, 0).count, 0);
     assert_int_equal(ledger_maturity(test->plain.ledger, COIN_AUX, 1),
                      test->plain.pool.chain->maturity);
 }
@@ -502,4 +510,94 @@ UNIT_TEST(damaged_find_of_the_store_in_use_keeps_its_number, set_up, tear_down)
     merge(&test->earlier, &test->used);
     assert_int_equal(ledger_found(test->used.ledger, COIN_OWN).count, 1);
     assert_int_equal(find(&test->used, COIN_OWN, 3)->find.number, 2);
+}
+
+UNIT_TEST(gap_of_a_pool_with_one_coin_is_carried_over, set_up, tear_down)
+{
+    struct test *test = *state;
+    ledger_add_gap(test->plain.ledger, COIN_OWN, &(struct gap){GAP_JOINED_LATER, 1, 2});
+    merge(&test->plain, &test->used);
+    assert_int_equal(gaps_of(&test->used, COIN_OWN, 9).count, 1);
+}
+
+UNIT_TEST(late_read_fails_a_renewal, set_up, tear_down)
+{
+    struct test *test = *state;
+    struct side *side = &test->used;
+    struct hanging_store hanging;
+    hanging_store_hang(&hanging, side->node.store);
+    assert_false(earlier_gaps_renew(side->node.store, GAP_DAMAGED));
+    assert_false(ledger_renew(side->ledger, side->pool.genesis_time));
+    hanging_store_respond(&hanging, side->node.store);
+}
+
+UNIT_TEST(store_of_an_unknown_pool_is_a_lasting_gap_of_the_known_coins, set_up, tear_down)
+{
+    struct test *test = *state;
+    struct side *side = &test->plain;
+    earlier_gaps_add(side->node.store, &side->pool, &(struct pool_kept){.has_pool = false},
+                     GAP_DAMAGED, 9);
+    reopen(side);
+    for (unsigned coin = 0; coin < COINS_RECORDED_MAX; coin++)
+        assert_int_equal(ledger_earlier(side->ledger)->gaps[coin].count, coin == COIN_OWN);
+}
+
+UNIT_TEST(other_store_of_the_current_pool_is_a_gap_until_it_is_taken_in, set_up, tear_down)
+{
+    struct test *test = *state;
+    struct side *side = &test->plain;
+    struct pool_kept kept = {.has_pool = true, .pool = side->pool};
+    memcpy(kept.id, side->pool.id.bytes, POOL_KEPT_ID_SIZE);
+    earlier_gaps_add(side->node.store, &side->pool, &kept, GAP_NOT_TAKEN,
+                     side->pool.genesis_time + 9);
+    reopen(side);
+    assert_int_equal(gaps_of(side, COIN_OWN, 9).count, 1);
+}
+
+enum damage { LONGER_KEY, LONGER_VALUE };
+
+// Appends a byte to the key or the value of a record. With LONGER_KEY, key.data must have that
+// byte.
+static void damage_record(const struct side *side, enum record_kind kind, struct bytes_view key,
+                          enum damage damage)
+{
+    uint8_t bytes[512] = {0};
+    struct buffer value;
+    buffer_init_fixed(&value, bytes, sizeof(bytes) - 1);
+    assert_int_equal(record_get(side->node.store, kind, key, &value), FOUND_YES);
+    record_remove(side->node.store, kind, key);
+    key.size += damage == LONGER_KEY;
+    record_put(side->node.store, kind, key,
+               (struct bytes_view){bytes, value.size + (damage == LONGER_VALUE)});
+}
+
+UNIT_TEST(record_with_a_byte_too_many_is_neither_a_block_nor_a_find, set_up, tear_down)
+{
+    struct test *test = *state;
+    const uint8_t block[37] = {[3] = 9, [4] = 9};
+    add(&test->earlier, COIN_OWN, 9, OF_POOL, BLOCK_MATURE);
+    damage_record(&test->earlier, RECORD_BLOCK, (struct bytes_view){block, 36}, LONGER_KEY);
+    for (uint8_t i = 1; i <= 2; i++) {
+        const uint8_t key[9] = {[7] = i};
+        add(&test->earlier, COIN_OWN, i, SOLO, BLOCK_MATURE);
+        add(&test->used, COIN_OWN, i, SOLO, BLOCK_MATURE);
+        damage_record(&test->used, RECORD_FIND, (struct bytes_view){key, 8},
+                      i == 1 ? LONGER_KEY : LONGER_VALUE);
+    }
+    merge(&test->earlier, &test->used);
+    assert_int_equal(record_any(test->used.node.store, RECORD_BLOCK, RECORD_NO_KEY), FOUND_NO);
+    assert_int_equal(find(&test->used, COIN_OWN, 2)->find.number, 4);
+}
+
+UNIT_TEST(damaged_find_of_another_coin_is_replaced, set_up, tear_down)
+{
+    struct test *test = *state;
+    enum coin coin = pool_coins_number(&test->plain.pool, &test->earlier.pool.aux_chain->params);
+    const uint8_t key[37] = {(uint8_t)coin, [4] = 1, [5] = 1};
+    add(&test->earlier, COIN_AUX, 1, SOLO, BLOCK_PENDING);
+    merge(&test->earlier, &test->plain);
+    damage_record(&test->plain, RECORD_EARLIER_FIND, (struct bytes_view){key, 37}, LONGER_VALUE);
+    merge(&test->earlier, &test->plain);
+    merge(&test->plain, &test->used);
+    assert_non_null(find(&test->used, COIN_AUX, 1));
 }

@@ -109,3 +109,14 @@ UNIT_TEST(repeated_renewals_leave_no_block_unread, set_up, tear_down)
     assert_int_equal(count_middle_payments(test), 2);
     assert_int_equal(count_gaps(test, GAP_DAMAGED, NULL), 0);
 }
+
+UNIT_TEST(renewal_includes_the_time_before_a_gap_of_another_cause, set_up, tear_down)
+{
+    struct test *test = *state;
+    restart(test, 1000);
+    supply_all(test);
+    ledger_add_gap(test->ledger, COIN_AUX,
+                   &(struct gap){GAP_NO_SHARES, time_at(test, 700), time_at(test, 800)});
+    assert_true(ledger_renew(test->ledger, time_at(test, 1000)));
+    assert_gap(test, GAP_DAMAGED, 0, 1000);
+}
