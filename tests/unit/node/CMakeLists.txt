@@ -88,7 +88,8 @@ target_sources(chain_port_hostile_peer_test PRIVATE ${support}/heap.c)
 target_link_libraries(chain_port_hostile_peer_test PRIVATE network_toynet)
 target_link_options(payments_ledger_shares_test PRIVATE
   -Wl,--wrap=sharechain_share_outputs,--wrap=header_chain_is_on_branch
-  -Wl,--wrap=header_chain_find,--wrap=sharechain_share,--wrap=sharechain_link)
+  -Wl,--wrap=header_chain_find,--wrap=sharechain_share,--wrap=sharechain_link
+  -Wl,--wrap=sharechain_share_stored)
 target_link_libraries(daemons_chain_reader_test PRIVATE chain_port_fixture)
 target_link_options(chain_port_hostile_peer_test PRIVATE ${HEAP_LINK_OPTIONS})
 target_link_libraries(chain_port_limits_test PRIVATE history_fixture)

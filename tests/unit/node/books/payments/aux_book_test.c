@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include "node/coin/block_template.h"
+#include "sharechain/state.h"
 #include "tests/support/unit.h"
 #include "tests/unit/node/books/payments/late_read.h"
 #include "tests/unit/node/mining/chain_port/fixture.h"
@@ -147,7 +148,9 @@ UNIT_TEST(bits_are_those_of_most_links_with_auxiliary_work, set_up, tear_down)
         mine(test, 1, 1, 1);
     }
     follow(test, 0);
-    assert_int_equal(aux_book_bits(test->book), 0x1a010000);
+    struct aux_book *empty = aux_book_new(&test->node.env, test->node.chain, test->node.store);
+    assert_true(aux_book_bits(test->book) == 0x1a010000 && aux_book_bits(empty) == 0);
+    aux_book_free(empty);
 }
 
 UNIT_TEST(links_that_a_reorganisation_replaces_leave_the_book, set_up, tear_down)
@@ -281,4 +284,13 @@ UNIT_TEST(shares_of_one_link_count_for_their_own_pair_and_tip, set_up, tear_down
     follow(test, 2);
     const struct aux_tips tips = aux_book_tips(test->book);
     assert_true(count(test->book) == before + 2003 && tips.known > 0 && tips.unknown > 0);
+}
+
+UNIT_TEST(link_whose_credits_are_unknown_is_left_out, set_up, tear_down)
+{
+    struct test *test = *state;
+    mine(test, 1, 1, 1);
+    test->node.chain->trust.whole_from = 1; // as at the beginning of a sync
+    follow(test, 0);
+    assert_true(aux_book_is_current(test->book) && count(test->book) == 0);
 }

@@ -216,3 +216,19 @@ UNIT_TEST(share_below_all_blocks_counts_unless_the_ledger_is_full_of_final_ones,
     ledger_follow(test->ledger);
     assert_true(has_share(test, &share));
 }
+
+// Only its output leads to the payment that a reorganisation has to remove.
+UNIT_TEST(solo_find_that_is_stored_too_keeps_its_output_beyond_the_limit, set_up, tear_down)
+{
+    struct test *test = *state;
+    add(test, 1, id_at(test, 1));
+    const struct ledger_block *oldest = ledger_blocks(test->ledger, COIN_AUX).items[0];
+    const struct coinbase_output *output = oldest->outputs;
+    for (int64_t height = 1; height <= LEDGER_SCANNED_MAX + 1; height++)
+        ledger_store_block(test->ledger, add_solo(test, COIN_AUX, height));
+    answer_at(test, 1000);
+    assert_true(!oldest->upkeep.is_stored && oldest->outputs == output);
+    test->branch = 1;
+    answer_at(test, 1001);
+    assert_int_equal(count_payments(test, COIN_AUX), 0);
+}

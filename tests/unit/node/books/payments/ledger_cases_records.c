@@ -314,3 +314,46 @@ UNIT_TEST(find_has_the_bytes_that_earlier_releases_read, set_up, tear_down)
     struct ledger_list found = ledger_found(test->ledger, COIN_OWN);
     assert_true(found.count == 1 && found.items[0]->state == BLOCK_MATURE);
 }
+
+UNIT_TEST(mark_of_missing_pairs_stays_without_a_daemon_and_with_unread_blocks, set_up, tear_down)
+{
+    struct test *test = *state;
+    int64_t until_s;
+    payments_mark_unpaired(test->node.store, 1);
+    ledger_follow(test->ledger);
+    answer_at(test, 1);
+    ledger_scan_block(test->ledger, COIN_AUX, NULL, 0);
+    answer_at(test, 1);
+    assert_int_equal(payments_read_unpaired(test->node.store, &until_s), FOUND_YES);
+}
+
+UNIT_TEST(idle_ledger_reads_nothing_and_a_claim_or_a_repeated_share_writes_nothing, set_up,
+          tear_down)
+{
+    struct test *test = *state;
+    struct hanging_store hanging;
+    answer_at(test, 0);
+    hanging_store_hang(&hanging, test->node.store);
+    ledger_follow(test->ledger);
+    hanging_store_respond(&hanging, test->node.store);
+    assert_int_equal(hanging.reads, 0);
+    uint64_t written = store_durable(test->node.store);
+    struct ledger_block *block = add_share_without_outputs(test, 1);
+    assert_int_equal(store_durable(test->node.store), written);
+    ledger_store_block(test->ledger, block);
+    written = store_durable(test->node.store);
+    add_share_without_outputs(test, 1);
+    assert_int_equal(store_durable(test->node.store), written);
+}
+
+UNIT_TEST(older_record_of_a_loss_does_not_erase_the_finder, set_up, tear_down)
+{
+    struct test *test = *state;
+    ledger_store_loss(test->ledger, add_three_outputs(test, 1));
+    ledger_store_loss(test->ledger, add_three_outputs(test, 2));
+    ledger_store_block(test->ledger, add_share_without_outputs(test, 1));
+    add_find(test, 2);
+    reopen(test);
+    for (size_t i = 0; i < 2; i++)
+        assert_true(block_has_share(ledger_blocks(test->ledger, COIN_AUX).items[i]));
+}

@@ -801,3 +801,32 @@ UNIT_TEST(gap_of_a_block_that_a_release_has_left_out_is_read_again, set_up, tear
     assert_int_equal(count_middle_payments(test), 2);
     assert_int_equal(count_gaps(test, GAP_NO_SHARES, NULL), 0);
 }
+
+UNIT_TEST(new_tip_and_short_reorganisation_after_a_jump_cost_no_older_blocks, set_up, tear_down)
+{
+    struct test *test = *state;
+    const int64_t first = 2050 - NEWEST_BLOCKS + 1;
+    restart(test, 2050);
+    set_tip(test, 2051);
+    assert_int_equal(supply(test), first);
+    test->fork = first - 1;
+    make_chain(test);
+    supply(test); // this uses up the only mark
+    int64_t until_s = 0;
+    assert_true(ledger_read_scanned(test->node.store, COIN_AUX, &until_s));
+    assert_int_equal(until_s, time_at(test, first));
+    assert_int_equal(supply(test), first);
+}
+
+UNIT_TEST(scan_stores_no_second_record_of_a_solo_find, set_up, tear_down)
+{
+    struct test *test = *state;
+    test->solo_from = test->solo_until = 5;
+    make_chain(test);
+    restart(test, 5);
+    ledger_add_found(
+        test->ledger,
+        &(struct ledger_block){.coin = COIN_AUX, .id = test->ids[5], .height = 5, .is_solo = true});
+    supply_all(test);
+    assert_int_equal(record_any(test->node.store, RECORD_AUX_BLOCK, RECORD_NO_KEY), FOUND_NO);
+}

@@ -6,11 +6,16 @@
 #include "tests/unit/node/books/payments/late_read.h"
 #include "tests/unit/node/mining/chain_port/fixture.h"
 
+#define EASY_BITS 0x207fffffu // every link meets them
+#define HARD_BITS 0x1a010000u // no link does
+
 // Faults that a small share-chain never has. The linker leads the ledger's calls to these
 // functions.
 struct faults {
     unsigned calls_until_late; // of outputs and of the best headers; 0: none is late
     bool lacks_headers, lacks_shares, lacks_links;
+    bool is_share_late; // only at the next read
+    struct hash256 pruned_link;
 };
 
 static struct faults *faults(void)
@@ -32,6 +37,7 @@ __typeof__(header_chain_is_on_branch) __real_header_chain_is_on_branch,
 __typeof__(header_chain_find) __real_header_chain_find, __wrap_header_chain_find;
 __typeof__(sharechain_share) __real_sharechain_share, __wrap_sharechain_share;
 __typeof__(sharechain_link) __real_sharechain_link, __wrap_sharechain_link;
+__typeof__(sharechain_share_stored) __real_sharechain_share_stored, __wrap_sharechain_share_stored;
 
 enum found __wrap_sharechain_share_outputs(struct sharechain *chain, const struct hash256 *id,
                                            enum coin coin, struct coinbase_output *outputs,
@@ -63,7 +69,19 @@ bool __wrap_sharechain_share(const struct sharechain *chain, const struct hash25
 bool __wrap_sharechain_link(const struct sharechain *chain, const struct hash256 *id,
                             struct link_view *view)
 {
-    return __real_sharechain_link(chain, id, view) && !faults()->lacks_links;
+    return __real_sharechain_link(chain, id, view) && !faults()->lacks_links &&
+           !hash_equal(id, &faults()->pruned_link);
+}
+
+enum found __wrap_sharechain_share_stored(const struct sharechain *chain, const struct hash256 *id,
+                                          struct share *share, struct hash256 *pow)
+{
+    if (!faults()->is_share_late)
+        return __real_sharechain_share_stored(chain, id, share, pow);
+    faults()->is_share_late = false;
+    memset(share, 0, sizeof(*share));
+    memset(pow, 0, sizeof(*pow)); // would meet any target
+    return FOUND_LATER;
 }
 // NOLINTEND(bugprone-reserved-identifier, readability-identifier-naming)
 
@@ -71,7 +89,8 @@ struct test {
     struct pool pool;
     struct port_node node;
     struct ledger *ledger;
-    uint32_t link_s; // time of the newest link
+    uint32_t link_s;   // time of the newest link
+    uint32_t aux_bits; // that the next links claim
 };
 
 static void reopen(struct test *test)
@@ -86,6 +105,7 @@ static int set_up(void **state)
     port_pool_aux(&test->pool);
     port_node_open(&test->node, &test->pool, 1);
     test->link_s = test->pool.genesis_time + 100;
+    test->aux_bits = EASY_BITS;
     reopen(test);
     return 0;
 }
@@ -111,7 +131,7 @@ static struct mined mine_block(struct test *test, uint32_t aux_height, bool is_i
 {
     struct sharechain *chain = test->node.chain;
     const struct aux_work work = {.time = test->link_s += 30,
-                                  .bits = 0x207fffff,
+                                  .bits = test->aux_bits,
                                   .height = aux_height,
                                   .value = test->pool.aux_chain->nominal_value};
     const struct maker_spec spec = {.prev = header_chain_best(sharechain_headers(chain))->id,
@@ -195,6 +215,11 @@ UNIT_TEST(without_a_daemon_the_headers_decide_a_race_but_pay_nothing, set_up, te
     follow(test);
     assert_int_equal(ledger_header_evidence(test->ledger, find(test, &winner)), HEADERS_HAVE_IT);
     assert_int_equal(ledger_header_evidence(test->ledger, find(test, &loser)), HEADERS_HAVE_OTHER);
+    ledger_set_tip(test->ledger, COIN_OWN, &(struct chain_query_tip){.height = 0});
+    assert_int_equal(ledger_header_evidence(test->ledger, find(test, &loser)), HEADERS_UNKNOWN);
+    ledger_set_tip(test->ledger, COIN_OWN, NULL);
+    find(test, &loser)->state = BLOCK_IN_CHAIN;
+    assert_int_equal(ledger_header_evidence(test->ledger, find(test, &loser)), HEADERS_UNKNOWN);
     reopen(test);
     assert_null(find(test, &loser));
     assert_int_equal(find(test, &winner)->state, BLOCK_PENDING);
@@ -325,7 +350,13 @@ UNIT_TEST(work_is_unknown_if_a_share_or_its_anchor_is_gone, set_up, tear_down)
         follow(test);
         *faults() = (struct faults){0};
         assert_true(find(test, &mined)->work_done < 0);
+        assert_int_equal(hash_is_zero(&find(test, &mined)->txid), i == 0);
     }
+    struct mined next = mine_block(test, 0, true);
+    follow(test);
+    faults()->pruned_link = mined.id; // the anchor of the last block in the chain
+    assert_int_equal(links_for_next_block(test, &next), -1);
+    *faults() = (struct faults){0};
 }
 
 // A miner can build a block on an older link than that of the block before it.
@@ -340,4 +371,121 @@ UNIT_TEST(work_is_unknown_if_the_last_block_has_a_later_anchor, set_up, tear_dow
     ledger_store_block(test->ledger, ledger_add(test->ledger, &last));
     follow(test);
     assert_true(find(test, &mined)->work_done < 0);
+}
+
+// The daemon has this block as its tip, and names it in each answer.
+static void answer_with(const struct test *test, struct hash256 id, int64_t height)
+{
+    struct chain_query_question question;
+    ledger_set_tip(test->ledger, COIN_OWN, &(struct chain_query_tip){.id = id, .height = height});
+    while (ledger_questions(test->ledger, COIN_OWN, &question, 1) == 1)
+        ledger_receive(test->ledger, COIN_OWN,
+                       &(struct ledger_answer){.question = &question, .id = &id});
+}
+
+static void add_headers(struct test *test, unsigned count)
+{
+    struct sharechain *chain = test->node.chain;
+    uint8_t header[HEADER_SIZE];
+    for (unsigned i = 0; i < count; i++) {
+        maker_header(chain, header_chain_best(sharechain_headers(chain)), test->link_s, 1, header);
+        assert_int_equal(sharechain_add_header(chain, header), VERDICT_VALID);
+    }
+}
+
+UNIT_TEST(block_that_the_daemon_lacks_is_stored_after_a_late_header, set_up, tear_down)
+{
+    struct test *test = *state;
+    answer_with(test, (struct hash256){{1}}, test->pool.anchor_height);
+    const struct mined mined = mine_block(test, 0, true);
+    faults()->calls_until_late = 2;
+    follow(test);
+    follow(test);
+    reopen(test);
+    assert_non_null(find(test, &mined));
+}
+
+UNIT_TEST(header_on_a_block_ends_its_dispute_although_the_daemon_is_cut_off, set_up, tear_down)
+{
+    struct test *test = *state;
+    const struct mined mined = mine_block(test, 0, true);
+    uint32_t time;
+    follow(test);
+    answer_with(test, mined.id, find(test, &mined)->height);
+    ledger_review_disputes(test->ledger, COIN_OWN, true);
+    assert_int_equal(payments_find(test->node.store, find(test, &mined), &time), FOUND_NO);
+    add_headers(test, 1);
+    ledger_review_disputes(test->ledger, COIN_OWN, true);
+    assert_int_equal(payments_find(test->node.store, find(test, &mined), &time), FOUND_YES);
+}
+
+// The result must not depend on whether an old header happens to be in memory.
+UNIT_TEST(old_headers_decide_a_pending_block_but_dispute_none, set_up, tear_down)
+{
+    struct test *test = *state;
+    const struct mined mined = mine_block(test, 0, false);
+    follow(test);
+    const struct ledger_block *block = find(test, &mined);
+    add_headers(test, HEADER_CHAIN_RECENT + 2);
+    follow(test);
+    assert_int_equal(ledger_header_evidence(test->ledger, block), HEADERS_HAVE_OTHER);
+    answer_with(test, mined.id, block->height);
+    assert_true(block_is_paying(block) && !block_is_disputed(block));
+}
+
+UNIT_TEST(fast_blocks_affect_neither_earlier_work_nor_the_auxiliary_coin, set_up, tear_down)
+{
+    struct test *test = *state;
+    static struct chain_params fast;
+    struct link_view link;
+    mine_block(test, 0, false);
+    mine_block(test, 0, false);
+    sharechain_tip(test->node.chain, &link);
+    fast = *test->pool.chain;
+    fast.fast_time = test->link_s;
+    test->pool.chain = &fast;
+    for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++)
+        ledger_set_tip(test->ledger, coin, &(struct chain_query_tip){.median_time = test->link_s});
+    assert_true(ledger_fast_work(test->ledger, &link) == 0);
+    link.tip_height += 10;
+    assert_true(ledger_fast_work(test->ledger, &link) > 0);
+    link.credits_to = (struct u256){{0}}; // as on a branch with less work
+    assert_true(ledger_fast_work(test->ledger, &link) == 0);
+    assert_int_equal(ledger_maturity(test->ledger, COIN_AUX, link.tip_height),
+                     test->pool.aux_chain->params.maturity);
+}
+
+UNIT_TEST(false_auxiliary_bits_count_only_if_they_hide_a_block, set_up, tear_down)
+{
+    struct test *test = *state;
+    static const struct {
+        uint32_t claimed, required;
+        bool is_on_tip, is_fetched, lacks_address, is_hidden;
+    } rows[] = {
+        {HARD_BITS, EASY_BITS, .is_hidden = true},
+        {HARD_BITS, EASY_BITS, .is_fetched = true},
+        {HARD_BITS, EASY_BITS, .lacks_address = true},
+        {HARD_BITS, EASY_BITS, .is_on_tip = true, .is_fetched = true, .is_hidden = true},
+        {HARD_BITS, HARD_BITS + 1, .is_on_tip = true},
+        {EASY_BITS - 1, EASY_BITS, .is_on_tip = true},
+    };
+    for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
+        const struct block_template next = {
+            .prev = {{!rows[i].is_on_tip}}, .height = 5, .bits = rows[i].required};
+        const struct share share = {.aux_work = {.height = 5, .bits = rows[i].claimed},
+                                    .info.aux_script = rows[i].lacks_address
+                                                           ? (struct script){.size = 0}
+                                                           : maker_aux_script(1)};
+        reopen(test);
+        ledger_find_losses(test->ledger, COIN_AUX, &(struct ledger_sight){.block_template = &next},
+                           (struct now){.mono = {1}});
+        test->aux_bits = rows[i].claimed;
+        ledger_note_share(test->ledger, &(struct new_share){mine_block(test, 5, false).id, &share,
+                                                            .is_fetched = rows[i].is_fetched});
+        faults()->is_share_late = true;
+        ledger_follow_suspects(test->ledger);
+        faults()->is_share_late = false;
+        ledger_follow_suspects(test->ledger);
+        assert_int_equal(count_blocks(test, COIN_AUX), rows[i].is_hidden);
+    }
 }
