@@ -131,10 +131,10 @@ bool worker_has_mined(const struct worker *worker)
     return worker->visit == VISIT_WORKED || worker->tally.work_accepted > 0;
 }
 
+// For a worker that has not mined yet.
 static bool has_only_rejects(const struct worker *worker)
 {
-    return !worker_has_mined(worker) &&
-           (worker->pace.rejected >= REJECTS_MIN || worker->pace.has_rejects);
+    return worker->pace.rejected >= REJECTS_MIN || worker->pace.has_rejects;
 }
 
 enum worker_activity worker_activity_of(const struct worker *worker, enum worker_state state,
