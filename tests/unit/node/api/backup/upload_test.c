@@ -153,8 +153,18 @@ static const struct config *restore(struct fixture *fixture, const char *setting
 UNIT_TEST(entries_that_no_backup_has_are_refused, set_up, tear_down)
 {
     struct fixture *fixture = *state;
-    static const char *const paths[] = {"/pool",   "../pool", "b/../pool",         "b/",
-                                        "b/chain", "b/..",    "b/restore.journal", "b/\x1b"};
+    static const char *const paths[] = {"/pool",
+                                        "../pool",
+                                        "b/../pool",
+                                        "b/",
+                                        "b/chain",
+                                        "b/..",
+                                        "b/restore.journal",
+                                        "b/accounts.lock",
+                                        "b/pool.new",
+                                        "b/pool.shoal-new",
+                                        "b/pool.shoal-old",
+                                        "b/\x1b"};
     for (size_t i = 0; i < sizeof(paths) / sizeof(paths[0]); i++) {
         add_header(fixture, paths[i], '0', 0);
         assert_refused(fixture, "has a name that no backup has");
@@ -359,6 +369,19 @@ UNIT_TEST(upload_that_a_power_failure_has_damaged_is_not_restored, set_up, tear_
                      0);
     assert_false(backup_upload_restore(data, &fixture->error));
     assert_false(backup_has(data, BACKUP_STORE) || backup_upload_is_ready(data));
+}
+
+UNIT_TEST(upload_with_a_damaged_document_is_not_restored, set_up, tear_down)
+{
+    struct fixture *fixture = *state;
+    char path[TEST_PATH_SIZE];
+    end_backup(fixture, LOCAL "stratum-listen =\n");
+    assert_true(commit(fixture));
+    test_folder_file(&fixture->folder, "restore.ready/" BACKUP_DOCUMENT, path);
+    assert_int_equal(truncate(path, 1), 0);
+    assert_false(backup_upload_restore(fixture->folder.path, &fixture->error));
+    assert_has(&fixture->error, BACKUP_DOCUMENT);
+    assert_false(backup_has(fixture->folder.path, BACKUP_STORE));
 }
 
 UNIT_TEST(audit_log_that_cannot_be_opened_does_not_hide_the_failure, set_up, tear_down)

@@ -163,6 +163,12 @@ static long *upload_buffer_size(void)
     return &size;
 }
 
+static long *refused_option(void)
+{
+    static long option;
+    return &option;
+}
+
 CURLcode real_setopt(CURL *easy, CURLoption option, ...) __asm__("__real_curl_easy_setopt");
 CURLcode watch_setopt(CURL *easy, CURLoption option, ...) __asm__("__wrap_curl_easy_setopt");
 
@@ -175,7 +181,24 @@ CURLcode watch_setopt(CURL *easy, CURLoption option, ...)
     va_end(values);
     if (option == CURLOPT_UPLOAD_BUFFERSIZE)
         *upload_buffer_size() = value;
-    return real_setopt(easy, option, value);
+    return (long)option == *refused_option() ? CURLE_UNKNOWN_OPTION
+                                             : real_setopt(easy, option, value);
+}
+
+// Without these options, libcurl would change signal handlers or block the loop.
+UNIT_TEST(request_does_not_start_if_libcurl_refuses_a_needed_option)
+{
+    static const long options[] = {CURLOPT_NOSIGNAL, CURLOPT_QUICK_EXIT};
+    struct http_pair pair;
+    pair_init(&pair);
+    const struct http_call request = request_to(&pair, 0, LIMIT_MS);
+    for (size_t i = 0; i < sizeof(options) / sizeof(options[0]); i++) {
+        *refused_option() = options[i];
+        bool has_started = http_client_start(pair.client, &request) != NULL;
+        *refused_option() = 0;
+        assert_false(has_started);
+    }
+    pair_clear(&pair);
 }
 
 // A found block. Data that is not offered to the socket at once waits for the next turns of the
