@@ -312,6 +312,35 @@ UNIT_TEST(further_worker_of_a_connection_cannot_have_another_mode)
     rig_free(rig);
 }
 
+UNIT_TEST(further_worker_of_a_solo_connection_may_repeat_or_omit_the_mode)
+{
+    struct rig *rig = open_rig(false);
+    uint64_t session = subscribe(rig);
+    authorize(rig, session, ME ".a", "m=solo");
+    authorize(rig, session, ME ".b", "m=solo");
+    authorize(rig, session, ME ".c", "x");
+    assert_int_equal(rig_view(rig, session).users_count, 3);
+    rig_free(rig);
+}
+
+static void count_device(void *count, const struct stratum_refused_device *device)
+{
+    (void)device;
+    ++*(size_t *)count;
+}
+
+UNIT_TEST(share_without_an_address_is_not_listed_as_a_login_of_another_one)
+{
+    struct rig *rig = rig_calm();
+    struct rig_miner miner = rig_miner_open(rig, "test/1");
+    size_t refused = 0;
+    snprintf(miner.user, sizeof(miner.user), "garbled.b");
+    assert_null(strstr(rig_miner_share(&miner), "\"result\":true"));
+    stratum_each_refused(rig->stratum, count_device, &refused);
+    assert_int_equal(refused, 0);
+    rig_free(rig);
+}
+
 UNIT_TEST(solo_that_is_only_in_the_name_of_a_share_is_listed)
 {
     struct rig *rig = rig_calm();
