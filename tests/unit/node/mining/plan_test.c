@@ -200,3 +200,17 @@ UNIT_TEST(resting_node_makes_no_jobs_for_the_pool)
                 plan.is_lasting);
     assert_int_equal(plan.supply[STRATUM_ONE_COIN], SUPPLY_FALL_BACK);
 }
+
+UNIT_TEST(missing_second_coin_hides_no_reason_that_concerns_all_miners)
+{
+    struct work_facts facts = {
+        .coins = {{.daemon = DAEMON_OFFER_GOOD}, {.daemon = DAEMON_OFFER_NONE}},
+        .pools = POOLS_OFFER_USABLE,
+        .is_aux_required = true};
+    assert_int_equal(plan_choose(&facts).reason, REASON_NO_AUX);
+    facts.is_resting = true;
+    assert_int_equal(plan_choose(&facts).reason, REASON_NOT_CREDITED);
+    facts.pools = POOLS_OFFER_NONE;
+    facts.has_old_tips = true;
+    assert_int_equal(plan_choose(&facts).reason, REASON_OLD_TIPS);
+}

@@ -41,6 +41,8 @@ WORLD_TEST(wrong_request_gets_a_problem_that_names_what_is_valid)
     assert_problem(client_get(client, "events?kinds=link,gossip"), 400, "miner_up");
     client_set_field(client, HTTP_LAST_EVENT_ID, "x");
     assert_problem(client_get(client, "events"), 400, "Last-Event-ID");
+    client_set_field(client, HTTP_LAST_EVENT_ID, "18446744073709551615");
+    assert_problem(client_get(client, "events"), 400, "Last-Event-ID");
 }
 
 WORLD_TEST(without_tls_only_private_addresses_and_configured_names_are_served)

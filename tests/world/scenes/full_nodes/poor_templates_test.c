@@ -1,5 +1,6 @@
 // The owner is told if the node's templates give blocks of little worth.
 #include <string.h>
+#include "tests/world/actors/foreign_pool.h"
 #include "tests/world/actors/inbox.h"
 #include "tests/world/scenes/notifications/lasting.h"
 #include "tests/world/scenes/loans/loans.h"
@@ -29,6 +30,19 @@ static struct scene begin_fast(struct world *world)
     coin_daemon_activate(scene.daemon);
     scene_start(&scene);
     return scene;
+}
+
+WORLD_TEST(old_fast_blocks_are_no_loss_while_a_fall_back_pool_serves_the_miners)
+{
+    struct scene scene = begin_fast(world);
+    struct foreign_pool *other = foreign_pool_new(world, "other");
+    struct shoal *node = loans_add_newcomer(&scene, "ahead", scene.node);
+    shoal_configure(node, "upstream-url = %s", foreign_pool_url(other));
+    struct rig *rig = loans_start(&scene, node, "ben");
+    host_set_clock(shoal_host(node), 20 * MINUTE);
+    mine_each_minute(&scene, 10);
+    world_until(world, rig_works_on(rig, foreign_pool_tip(other)), MINUTE);
+    assert_string_equal(severity_of(node, "old_tips"), "warning");
 }
 
 WORLD_TEST(old_fast_blocks_are_a_loss_until_the_clock_is_set)

@@ -187,8 +187,10 @@ WORLD_TEST(short_doubt_moves_no_miner_and_its_own_block_does_not_end_it)
 {
     struct foreign_pool *other = foreign_pool_new(world, "other");
     struct club club = begin(world, FALL_BACK);
+    size_t stops = shoal_logged(club.large.node, "not serving miners");
     shoal_stop(club.small.node);
     AWAIT_CHOICE(club.large.node, "solo in_doubt", SECOND);
+    assert_contains(text_at(shoal_ask(club.large.node, "status"), "choice.reason"), "mine solo:");
     world_advance(world, 8 * MINUTE);
     assert_int_equal(foreign_pool_counts(other).connections, 0);
     // The lack of any peer is reported, whether or not the node is in doubt.
@@ -202,6 +204,7 @@ WORLD_TEST(short_doubt_moves_no_miner_and_its_own_block_does_not_end_it)
     mine_outside(&club);
     assert_string_equal(choice_of(club.large.node), "pool daemon");
     world_until(world, inbox_count(club.hook, cause + 2) == 1, MINUTE);
+    assert_int_equal(shoal_logged(club.large.node, "not serving miners"), stops);
 }
 
 static void visit(const struct club *club, int64_t ms)

@@ -295,6 +295,8 @@ WORLD_TEST(lone_node_prefers_its_fall_back_pool_to_solo)
     world_until(world, rig_works_on(rig, coin_daemon_tip(scene.daemon).id), MINUTE);
     shoal_stop(peer);
     world_until(world, rig_works_on(rig, foreign_pool_tip(foreign)), 3 * MINUTE);
+    assert_int_equal(count_at(shoal_ask(scene.node, "status"), "alerts"), 1);
+    assert_null(strstr(text_at(shoal_ask(scene.node, "status"), "alerts.0.text"), "mine solo"));
 }
 
 WORLD_TEST(lone_node_mines_its_part_of_a_split_solo)

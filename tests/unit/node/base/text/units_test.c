@@ -134,3 +134,13 @@ UNIT_TEST(durations_are_read)
             fail_msg("\"%s\" was taken", wrong[i]);
     }
 }
+
+UNIT_TEST(average_without_a_value_has_no_number)
+{
+    static const double values[] = {INFINITY, NAN, -1};
+    char text[UNITS_TEXT_SIZE];
+    for (size_t i = 0; i < sizeof(values) / sizeof(values[0]); i++) {
+        units_average(values[i], text);
+        assert_string_equal(text, "-");
+    }
+}

@@ -15,6 +15,8 @@ static void assert_state(struct fixture *fixture, const char *name, const char *
     struct worker_view worker;
     assert_true(find_worker(fixture, 1, name, &worker));
     assert_string_equal(worker_state_text(worker.state), state);
+    if (worker.connections == 0)
+        assert_string_equal(worker.condition, state);
     assert_int_equal(worker.since.ms / 1000 - BEGIN_S, since_s);
 }
 

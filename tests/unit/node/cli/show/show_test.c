@@ -255,6 +255,18 @@ UNIT_TEST(address_shows_no_amount_that_does_not_arrive)
     assert_true(show("address", stopped_and_not_drawn, 0, false, &shown));
     assert_null(strstr(shown.text, "5.165"));
     assert_null(strstr(shown.text, "a day"));
+    assert_true(show("address", "{\"earnings\":{\"solo\":{\"value_sats\":\"516500000\"}}}", 0,
+                     false, &shown));
+    assert_null(strstr(shown.text, "5.165"));
+}
+
+UNIT_TEST(pool_of_one_coin_shows_one_payment)
+{
+    static const char document[] = "{\"job\":{}," INCOME(1) "\"own\":{\"payment\":{\"sats\":1}}}}";
+    struct shown shown;
+    assert_true(show("status", document, 0, false, &shown));
+    const char *payment = strstr(shown.text, "once in");
+    assert_true(payment != NULL && strstr(payment + 1, "once in") == NULL);
 }
 
 UNIT_TEST(one_of_anything_is_singular)

@@ -33,6 +33,7 @@ UNIT_TEST(refusal_names_the_cause_and_no_password, set_up, tear_down)
         {"socks4a://127.0.0.1:9050", "is a SOCKS4 proxy"},
         {"tor://127.0.0.1:9050", "unknown scheme"},
         {"socks5://127.0.0.1", "has no valid port"},
+        {"socks5://127.0.0.1:009050", "has no valid port"},
         {"socks5://127.0.0.1:9050/x", "has a path"},
         {"socks5://::1:9050", "has no valid host"},
         {"socks5://127.0.1:9050", "has no valid host"},

@@ -200,6 +200,17 @@ UNIT_TEST(work_after_a_pause_is_of_the_same_block, set_up, node_fixture_tear_dow
 }
 
 // One that breaks the pool's rules never comes, however often the daemon delivers it.
+UNIT_TEST(header_of_an_older_template_does_not_interrupt_a_fetch, set_up, node_fixture_tear_down)
+{
+    struct node_fixture *fixture = *state;
+    struct node_work *work = &fixture->node.mining.work;
+    const struct hash256 older = {.bytes = {7}}, newer = {.bytes = {8}};
+    bring_template_on(fixture, &older, best_header(&fixture->node)->bits);
+    work_tip_changed(work, &newer);
+    work_make(work);
+    assert_true(hash_equal(&work->fetched_tip, &newer));
+}
+
 UNIT_TEST(header_that_does_not_come_is_asked_for_once_a_second, set_up, node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;

@@ -110,3 +110,28 @@ UNIT_TEST(large_parts_are_paid_exactly_and_listed_by_their_work, node_fixture_se
         assert_true(u256_compare(&payees.items[i - 1].weight, &payees.items[i].weight) >= 0);
     free(payees.items);
 }
+
+UNIT_TEST(income_counts_only_connected_addresses_with_shares, node_fixture_set_up,
+          node_fixture_tear_down)
+{
+    struct node_fixture *fixture = *state;
+    struct idle_node *node = &fixture->node;
+    const struct script payout = maker_script(9), unknown = maker_script(10);
+    const struct stratum_session_view session = {
+        .channel = {1}, .worker = "rig", .kind = "bitaxe", .team = "", .payout = &payout};
+    const struct stratum_checked_share share = {.channel = {1}, .worker = "rig", .difficulty = 1};
+    node_fixture_grow(fixture, 3, 3);
+    node_fixture_mint(fixture);
+    struct now now = net_loop_now(node->loop);
+    now.mono.ms -= 600000;
+    now.wall.ms -= 600000;
+    miner_book_connected(node->books.miner_book, &session, now);
+    assert_int_equal(view_income(node->view).addresses, 0);
+    for (int i = 0; i < 10; i++, now.mono.ms += 60000, now.wall.ms += 60000)
+        miner_book_checked(node->books.miner_book, &share, now);
+    assert_int_equal(view_income(node->view).addresses, 1);
+    assert_true(view_payment_interval(node->view, &payout) > 0 &&
+                view_payment_interval(node->view, &unknown) == 0);
+    miner_book_gone(node->books.miner_book, session.channel, now);
+    assert_int_equal(view_income(node->view).addresses, 0);
+}

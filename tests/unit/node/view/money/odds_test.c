@@ -121,3 +121,12 @@ UNIT_TEST(regtest_has_no_luck)
     assert_true(odds_luck(3, 2, 4096) == 1.5);
     assert_true(isnan(odds_luck(3, 2, 2)) && isnan(odds_luck(0, 0, 4096)));
 }
+
+UNIT_TEST(no_payment_is_expected_without_a_hashrate_or_a_difficulty)
+{
+    struct odds_pool pool = make_pool((const double[]){1e15, 1e12}, 2);
+    const struct odds_payment idle = odds_payment(&pool, &(struct odds_miner){.hashrate = 0});
+    assert_true(!idle.is_expected && idle.sats == 0);
+    pool.block.work = 0;
+    assert_false(odds_payment(&pool, &(struct odds_miner){1e12, .part = 0.001}).is_expected);
+}

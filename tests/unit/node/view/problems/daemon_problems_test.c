@@ -2,6 +2,7 @@
 #include "node/view/problems/problems.h"
 #include <stdlib.h>
 #include <string.h>
+#include "node/view/problems/alerts.h"
 #include "node/view/work/daemons.h"
 #include "tests/support/unit.h"
 #include "tests/unit/node/node_fixture.h"
@@ -128,4 +129,59 @@ UNIT_TEST(warnings_are_those_of_the_first_daemon_that_has_one, node_fixture_set_
     view_daemons(fixture->node.view, COIN_OWN, &shown);
     assert_string_equal(shown.warning, "old 1");
     assert_string_equal(shown.notice, "notice 1");
+}
+
+UNIT_TEST(solo_problem_needs_jobs_and_yields_to_a_fault_of_the_daemon, node_fixture_set_up,
+          node_fixture_tear_down)
+{
+    struct node_fixture *fixture = *state;
+    struct node_work *work = &fixture->node.mining.work;
+    reset(COIN_OWN);
+    work->facts.is_resting = true;
+    assert_int_equal(find(fixture, PROBLEM_SOLO, COIN_OWN).level, NONE);
+    node_fixture_grow(fixture, 3, 3);
+    node_fixture_mint(fixture);
+    work->mint->is_alone = true;
+    assert_int_equal(find(fixture, PROBLEM_SOLO, COIN_OWN).level, WARNING);
+    work->plan.solo_reason = REASON_BEHIND;
+    assert_false(view_is_mining_solo(fixture->node.view));
+    work->plan.solo_reason = REASON_DISAGREES;
+    work->facts.coins[COIN_OWN].disagrees = true;
+    assert_false(view_is_mining_solo(fixture->node.view));
+}
+
+static void begin_long_doubt(struct idle_node *node)
+{
+    reset(COIN_OWN);
+    node->core.started.mono.ms = net_loop_now(node->loop).mono.ms - 86400000;
+    node->mining.doubt = (struct line_doubt){LINE_IN_DOUBT, .since = node->core.started.mono};
+    node->mining.work.plan.solo_reason = REASON_IN_DOUBT;
+}
+
+UNIT_TEST(long_doubt_yields_to_a_fault_of_the_daemon, node_fixture_set_up, node_fixture_tear_down)
+{
+    struct node_fixture *fixture = *state;
+    begin_long_doubt(&fixture->node);
+    assert_int_equal(find(fixture, PROBLEM_CUT_OFF, COIN_OWN).level, WARNING);
+    fixture->node.mining.work.plan.solo_reason = REASON_BEHIND;
+    assert_int_equal(find(fixture, PROBLEM_CUT_OFF, COIN_OWN).level, NONE);
+}
+
+static void count_pauses(void *count, const struct view_alert *alert)
+{
+    *(size_t *)count += strcmp(alert->code, view_problem_code(PROBLEM_PAUSED, COIN_OWN)) == 0;
+}
+
+UNIT_TEST(pause_for_lack_of_peers_is_part_of_their_alert, node_fixture_set_up,
+          node_fixture_tear_down)
+{
+    static const enum work_reason reasons[] = {REASON_NOT_SYNCED, REASON_IN_DOUBT, REASON_NO_JOBS};
+    struct node_fixture *fixture = *state;
+    begin_long_doubt(&fixture->node);
+    for (size_t i = 0; i < sizeof(reasons) / sizeof(reasons[0]); i++) {
+        size_t count = 0;
+        fixture->node.mining.work.plan.reason = reasons[i];
+        view_each_alert(fixture->node.view, false, count_pauses, &count);
+        assert_int_equal(count, reasons[i] == REASON_NO_JOBS);
+    }
 }
