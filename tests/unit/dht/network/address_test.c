@@ -33,6 +33,7 @@ UNIT_TEST(configured_address_stays_in_the_record_but_is_reachable_only_if_reache
     node->config.public_ipv4 = node->endpoint;
     node->is_closed_in = true;
     net_start(node);
+    map(node, elsewhere);
     net_run(node->toynet, 10 * MINUTE_MS);
     assert_false(stats_of(node).is_reachable);
     assert_true(publishes(node, &node->endpoint));
@@ -40,6 +41,9 @@ UNIT_TEST(configured_address_stays_in_the_record_but_is_reachable_only_if_reache
     node->is_closed_in = false;
     net_run(node->toynet, 10 * MINUTE_MS);
     assert_true(stats_of(node).is_reachable);
+    uint64_t accepted = stats_of(node).accepted;
+    net_run(node->toynet, MINUTE_MS);
+    assert_int_equal(stats_of(node).accepted, accepted); // no further dial-back is due
     network_toynet_free(node->toynet);
 }
 
@@ -77,6 +81,7 @@ static void call_from(struct net_node *node, const char *address)
 UNIT_TEST(peer_in_the_same_home_confirms_nothing)
 {
     struct net_node *node = net_add(network_toynet_new(2));
+    node->config.is_crowded = true; // makes no exception for a configured address
     node->config.public_ipv4 = node->config.public_ipv6 = elsewhere;
     assert_true(ip_parse("2a01:4f8:1:2::5", &node->config.public_ipv6.address));
     net_start(node);
@@ -161,4 +166,108 @@ UNIT_TEST(one_wrong_vote_does_not_cost_a_good_address)
         assert_true(stats_of(node).is_reachable && publishes(node, &node->endpoint));
     }
     network_toynet_free(toynet);
+}
+
+UNIT_TEST(only_a_greeted_caller_of_the_same_family_replaces_a_dial_back)
+{
+    struct network_toynet *toynet = lonely_toynet(6);
+    struct net_node *node = &toynet->nodes[0];
+    net_run(toynet, MINUTE_MS - 2000); // until shortly before the first check
+    call_from(node, "2a01:4f8:2:2::6");
+    net_attack(node, NULL, NULL);
+    net_run(toynet, 2000);
+    assert_int_equal(network_reach(node->network), NETWORK_UNCONFIRMED);
+    network_toynet_free(toynet);
+}
+
+static void restart(struct net_node *node)
+{
+    net_stop(node);
+    node->config.saved = node->saved;
+    node->config.saved_size = node->saved_size;
+    net_start(node);
+}
+
+UNIT_TEST(configured_or_mapped_address_is_not_restored)
+{
+    struct network_toynet *toynet = lonely_toynet(7);
+    struct net_node *node = &toynet->nodes[0];
+    node->config.public_ipv4 = (struct endpoint){0};
+    restart(node);
+    assert_false(publishes(node, &node->endpoint));
+    map(node, node->endpoint);
+    restart(node);
+    assert_false(publishes(node, &node->endpoint));
+    network_toynet_free(toynet);
+}
+
+UNIT_TEST(restored_address_is_dropped_if_the_only_peer_cannot_confirm_it)
+{
+    struct net_node *node = net_add(network_toynet_new(8));
+    net_start(node);
+    network_restore_addresses(node->network, (struct ip[2]){elsewhere.address}, net_now(node));
+    map(node, (struct endpoint){0}); // the router has no UPnP
+    assert_true(publishes(node, &elsewhere));
+    for (unsigned i = 0; i < 2; i++) {
+        net_run(node->toynet, MINUTE_MS - 1000);
+        call_from(node, "30.1.1.1");
+        net_run(node->toynet, 1000);
+    }
+    net_run(node->toynet, 1000);
+    assert_false(publishes(node, &elsewhere));
+    network_toynet_free(node->toynet);
+}
+
+UNIT_TEST(port_of_a_mapping_is_not_tried_at_another_address)
+{
+    struct net_node *node = newcomer();
+    node->is_closed_in = true;
+    net_start(node);
+    map(node, (struct endpoint){elsewhere.address, 8401});
+    for (unsigned minutes = 0; minutes < 15; minutes++) {
+        net_run(node->toynet, MINUTE_MS);
+        assert_false(
+            endpoint_equal(&node->learned, &(struct endpoint){node->endpoint.address, 8401}));
+    }
+    assert_true(endpoint_equal(&node->learned, &node->endpoint));
+    network_toynet_free(node->toynet);
+}
+
+// Whether the node will check this address, after so many networks have reported it.
+static bool wins(struct net_node *node, struct endpoint reported, uint8_t voters)
+{
+    for (uint8_t i = 0; i < voters; i++) {
+        const struct endpoint voter = {{IP_V4, {50, i, reported.address.bytes[0], 1}}, 8400};
+        network_vote(node->network, &voter, &reported);
+    }
+    return endpoint_equal(&node->network->addresses[0].candidate, &reported);
+}
+
+UNIT_TEST(single_vote_wins_only_without_a_rival_or_a_mapping)
+{
+    struct net_node *node = net_add(network_toynet_new(9));
+    node->config.is_crowded = true;
+    net_start(node);
+    assert_true(wins(node, elsewhere, 1));
+    assert_false(wins(node, node->endpoint, 1));
+    map(node, node->endpoint);
+    assert_false(wins(node, elsewhere, 1));
+    assert_true(wins(node, elsewhere, VOTERS_MIN));
+    call_from(node, "40.1.1.1"); // it cannot have dialled an address that was never published
+    assert_true(publishes(node, &node->endpoint));
+    network_toynet_free(node->toynet);
+}
+
+UNIT_TEST(private_address_wins_only_in_a_crowded_pool_without_a_mapping)
+{
+    const struct endpoint at_home = {{IP_V4, {192, 168, 1, 5}}, 8400};
+    for (unsigned is_crowded = 0; is_crowded < 2; is_crowded++) {
+        struct net_node *node = net_add(network_toynet_new(10));
+        node->config.is_crowded = is_crowded;
+        net_start(node);
+        assert_int_equal(wins(node, at_home, VOTERS_MIN), is_crowded);
+        map(node, node->endpoint);
+        assert_false(wins(node, at_home, VOTERS_MIN));
+        network_toynet_free(node->toynet);
+    }
 }

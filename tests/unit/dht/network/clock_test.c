@@ -98,3 +98,14 @@ UNIT_TEST(strangers_who_come_cannot_raise_an_alarm)
     assert_int_equal(ahead_ms(node), 0);
     network_toynet_free(toynet);
 }
+
+UNIT_TEST(peer_that_reports_no_time_has_no_vote)
+{
+    struct network_toynet *toynet = lonely_toynet(35);
+    struct net_node *node = &toynet->nodes[0];
+    const struct peer_message hello = {.type = PEER_HELLO, .version = PEER_VERSION};
+    net_attacker_say(net_attack(node, NULL, NULL), &hello);
+    assert_int_equal(node->peers, 1);
+    assert_int_equal(network_clock_hint_ms(node->network, net_now(node)), 0);
+    network_toynet_free(toynet);
+}

@@ -253,6 +253,22 @@ UNIT_TEST(peer_confirms_a_mapping_unless_it_comes_from_its_listening_port)
     }
 }
 
+UNIT_TEST(node_with_enough_reachable_peers_does_not_punch_a_published_address)
+{
+    struct network_toynet *toynet = strangers(15, 2 + VOTERS_MIN, false);
+    struct net_node *node = &toynet->nodes[0];
+    node->is_closed_in = toynet->nodes[1 + VOTERS_MIN].is_closed_in = true;
+    for (size_t i = 1; i < toynet->nodes_count; i++) {
+        struct net_node *other = &toynet->nodes[i];
+        network_set_mapping(other->network, &other->endpoint, net_now(other));
+        knock(node, other);
+        net_run(toynet, 5 * SECOND_MS);
+    }
+    assert_int_equal(stats_of(node).dht.knocks_answered, 1 + VOTERS_MIN);
+    assert_int_equal(node->punches, 0);
+    network_toynet_free(toynet);
+}
+
 UNIT_TEST(banned_node_and_peer_are_not_dialled)
 {
     struct network_toynet *toynet = strangers(8, 3, false);

@@ -135,7 +135,7 @@ UNIT_TEST(crowded_pool_bans_by_identity_only)
     uint32_t evicted = 0;
     struct peers_config config = {.is_crowded = true};
     pool_open(&pool, &config);
-    struct endpoint there = host(127, 0, 0, 1);
+    struct endpoint there = host(20, 1, 1, 1);
     struct transport_key key = key_of(1);
     ban_ms(&pool, 1, there);
     assert_false(peers_is_banned(pool.peers, &there.address, pool.now));
@@ -229,6 +229,7 @@ UNIT_TEST(reconnecting_does_not_reset_the_score)
     pool_wait(&pool, PEERS_SCORE_HALF_MS);
     call_us(&pool, 9, host(20, 2, 1, 1), &evicted);
     assert_int_equal(score_of(&pool, 4), 45);
+    peers_closed(pool.peers, 4, pool.now);
     call_us(&pool, 10, host(20, 3, 1, 1), &evicted);
     assert_int_equal(score_of(&pool, 5), 0);
     pool_close(&pool);

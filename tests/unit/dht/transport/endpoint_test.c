@@ -84,6 +84,15 @@ UNIT_TEST(groups_are_the_first_bits_of_a_family)
     assert_false(share(a, b, 0, 56));
 }
 
+UNIT_TEST(missing_endpoint_is_written_as_no_bytes)
+{
+    uint8_t bytes[18];
+    struct buffer out;
+    buffer_init_fixed(&out, bytes, sizeof bytes);
+    endpoint_write(&(struct endpoint){0}, &out);
+    assert_int_equal(out.size, 0);
+}
+
 UNIT_TEST(shared_bytes_live_as_long_as_somebody_holds_them)
 {
     struct shared_bytes *bytes = shared_bytes_new("twelve bytes", 12);
