@@ -119,6 +119,18 @@ WORLD_TEST(status_names_the_port_if_no_found_node_is_reachable)
     world_until(world, node_peers(ann) > 0, 30 * SECOND);
 }
 
+WORLD_TEST(node_without_a_peer_port_is_advised_to_open_one)
+{
+    struct scene scene = scene_prepare(world);
+    mainline_dht_new(world);
+    struct shoal *ann = stranger(&scene, "ann"), *ben = stranger(&scene, "ben");
+    shoal_configure(ben, "peer-listen = \"\"");
+    host_block_tcp(shoal_host(ann), true);
+    shoal_start(ann);
+    shoal_start(ben);
+    await_problem(ben, "nodes found, none reachable: open a port", "peer-listen");
+}
+
 WORLD_TEST(restart_of_a_first_node_does_not_solve_a_search_that_fails)
 {
     struct inbox *hook = inbox_new(world, "hook");

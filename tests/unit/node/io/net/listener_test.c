@@ -128,6 +128,7 @@ UNIT_TEST(errors_of_listening_say_what_to_do)
         {"0.0.0.0", "write an address and a port"},
         {"0.0.0.0:", "write an address and a port"},
         {"0.0.0.0:65536", "write an address and a port"},
+        {"127.0.0.1:000000", "write an address and a port"},
         {"0.0.0.0:33x", "write an address and a port"},
         {"[::1:3333", "write an address and a port"},
         {":3333", "write an address and a port"},

@@ -1,6 +1,7 @@
 // Messages with descriptors between two ends of a socket pair.
 #include "node/io/net/message.h"
 #include <fcntl.h>
+#include <signal.h>
 #include <sys/resource.h>
 #include <sys/socket.h>
 #include <unistd.h>
@@ -57,4 +58,15 @@ UNIT_TEST(files_above_the_limit_do_not_arrive)
     assert_int_equal(message.files_count, 0);
     close(pair[0]);
     close(pair[1]);
+}
+
+UNIT_TEST(memory_file_that_is_written_in_part_is_an_error)
+{
+    struct rlimit limit;
+    signal(SIGXFSZ, SIG_IGN);
+    assert_int_equal(getrlimit(RLIMIT_FSIZE, &limit), 0);
+    assert_int_equal(setrlimit(RLIMIT_FSIZE, &(struct rlimit){2, limit.rlim_max}), 0);
+    int file = net_memory_file("state", 5);
+    assert_int_equal(setrlimit(RLIMIT_FSIZE, &limit), 0);
+    assert_int_equal(file, -1);
 }

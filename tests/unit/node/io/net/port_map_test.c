@@ -6,6 +6,7 @@
 #include <string.h>
 #include <sys/wait.h>
 #include <unistd.h>
+#include "node/io/net/router.h"
 #include "tests/support/fake_daemon_http.h"
 #include "tests/support/test_loop.h"
 #include "tests/support/unit.h"
@@ -26,7 +27,7 @@ struct home_network {
     struct net_loop *loop;
     struct fake_http *router;
     struct net_port_map *map;
-    char url[64];
+    char url[2 * ROUTER_TEXT_SIZE];
     int64_t check_ms;
     // Router
     struct mapping mappings[MAPPINGS_MAX];
@@ -38,7 +39,7 @@ struct home_network {
     bool is_television;
     bool is_disconnected; // from the internet
     bool is_hanging;
-    const char *outside; // its address
+    const char *outside; // its address; NULL: it refuses the request
     unsigned stop_when_added, stop_when_removed, stop_when_checked;
     // Recorded events
     int mapped_count, failed_count;
@@ -176,7 +177,7 @@ static void on_request(void *context, struct fake_http_exchange *exchange,
     struct home_network *home = context;
     char address[128];
     snprintf(address, sizeof(address), "<NewExternalIPAddress>%s</NewExternalIPAddress>",
-             home->outside);
+             home->outside != NULL ? home->outside : "");
     if (home->is_hanging) {
         fake_http_misbehave(exchange, FAULT_HANG);
         net_loop_stop(home->loop);
@@ -191,7 +192,7 @@ static void on_request(void *context, struct fake_http_exchange *exchange,
                      "</NewUptime><NewLastConnectionError>none</NewLastConnectionError>"
                    : "<NewConnectionStatus>Connected</NewConnectionStatus><NewUptime>9"
                      "</NewUptime><NewLastConnectionError>none</NewLastConnectionError>");
-    else if (strstr(request->body, "GetExternalIPAddress") != NULL)
+    else if (strstr(request->body, "GetExternalIPAddress") != NULL && home->outside != NULL)
         answer(exchange, "GetExternalIPAddress", address);
     else if (strstr(request->body, "AddPortMapping") != NULL)
         add(home, exchange, request->body);
@@ -268,6 +269,13 @@ static void assert_outside(const struct home_network *home, const char *expected
     char text[NET_ADDRESS_TEXT_SIZE];
     net_address_to_text(&home->told, text);
     assert_string_equal(text, expected);
+}
+
+// No test may search the real network.
+void forbidden_search(void) __asm__("__wrap_upnpDiscover");
+void forbidden_search(void)
+{
+    abort();
 }
 
 // In a process with a network namespace of its own, which has no route. miniupnpc prints errors of
@@ -373,6 +381,7 @@ UNIT_TEST(taken_port_is_passed_over_unless_an_earlier_run_has_left_it, set_up, t
         {8400, "TCP", 8400, 0, "127.0.0.2", "shoal"}, // another machine
         {8400, "TCP", 8500, 0, "127.0.0.1", "shoal"}, // another node on this one
         {8400, "TCP", 8400, 0, "127.0.0.1", "by hand"},
+        {8400, "TCP", 8400, 0, "", "shoal"}, // the router does not name the machine
     };
     struct home_network *home = *state;
     home->refuses_renewals = true;
@@ -448,13 +457,35 @@ UNIT_TEST(router_without_a_connection_is_said, set_up, tear_down)
 
 UNIT_TEST(router_with_an_address_that_is_none_is_said, set_up, tear_down)
 {
+    static const char *const addresses[] = {"300.1.2.3", "2001:db8::1", NULL};
     struct home_network *home = *state;
-    home->outside = "300.1.2.3";
-    begin(home, 0);
-    run_until_stopped(home);
-    assert_int_equal(home->mapped_count, 0);
+    home->check_ms = 1;
+    home->outside = addresses[0];
+    begin_anew(home);
     assert_int_equal(home->mappings_count, 0);
-    assert_int_equal(home->failed_count, 1);
+    for (size_t i = 0; i < sizeof(addresses) / sizeof(addresses[0]); i++) {
+        home->outside = "203.0.113.77";
+        run_until_stopped(home);
+        home->outside = addresses[i]; // the same at the check of a mapping
+        run_until_stopped(home);
+        assert_int_equal(home->mapped_count, 1 + i);
+        assert_int_equal(home->failed_count, 2 + i);
+    }
+}
+
+UNIT_TEST(router_with_too_long_a_url_is_refused, set_up, tear_down)
+{
+    struct home_network *home = *state;
+    unsigned port = fake_http_port(home->router);
+    snprintf(home->url, sizeof(home->url), "http://127.0.0.1:%u/%0*d", port, ROUTER_TEXT_SIZE - 20,
+             0);
+    begin_anew(home);
+    assert_int_equal(home->failure.cause, NET_PORT_MAP_REFUSED);
+    // This one fits, but not with the path of the control URL.
+    snprintf(home->url, sizeof(home->url), "http://127.0.0.1:%0*u/", ROUTER_TEXT_SIZE - 20, port);
+    begin_anew(home);
+    assert_int_equal(home->failure.cause, NET_PORT_MAP_REFUSED);
+    assert_int_equal(home->added_count, 0);
 }
 
 UNIT_TEST(router_that_is_not_there_is_said, set_up, tear_down)
@@ -498,4 +529,34 @@ UNIT_TEST(check_maps_again_only_after_a_new_address_or_a_restart, set_up, tear_d
     run_until_stopped(home);
     assert_int_equal(home->mappings_count, 2);
     assert_int_equal(home->failed_count, 0);
+}
+
+UNIT_TEST(check_notices_that_the_port_leads_to_another_machine, set_up, tear_down)
+{
+    struct home_network *home = *state;
+    home->check_ms = 1;
+    begin_anew(home);
+    home->mappings[0].client = "127.0.0.2";
+    run_until_stopped(home);
+    assert_int_equal(home->told.port, 8401);
+}
+
+UNIT_TEST(lost_mapping_is_reported_with_its_cause_and_made_anew, set_up, tear_down)
+{
+    struct home_network *home = *state;
+    home->check_ms = 1;
+    begin_anew(home);
+    home->is_disconnected = true;
+    home->outside = "";
+    run_until_stopped(home);
+    assert_int_equal(home->failure.cause, NET_PORT_MAP_DISCONNECTED);
+    home->is_disconnected = false;
+    home->outside = "203.0.113.77";
+    home->mappings_count = 1; // a check would not notice that UDP is missing
+    run_until_stopped(home);
+    assert_int_equal(home->mappings_count, 2);
+    fake_http_free(home->router);
+    home->router = NULL;
+    run_until_stopped(home);
+    assert_int_equal(home->failure.cause, NET_PORT_MAP_NO_UPNP);
 }

@@ -2,6 +2,7 @@
 #include "node/io/net/resolve.h"
 #include <stdio.h>
 #include <string.h>
+#include <uv.h>
 #include "tests/support/unit.h"
 
 struct answer {
@@ -54,6 +55,25 @@ UNIT_TEST(name_in_the_hosts_file_is_found_once_per_address)
         for (size_t j = 0; j < i; j++)
             assert_string_not_equal(answer.text[i], answer.text[j]);
     }
+}
+
+static _Atomic bool lacks_descriptors;
+
+__typeof__(uv_loop_init) __real_uv_loop_init, __wrap_uv_loop_init;
+int __wrap_uv_loop_init(uv_loop_t *loop)
+{
+    return lacks_descriptors ? UV_EMFILE : __real_uv_loop_init(loop);
+}
+
+UNIT_TEST(lookup_without_free_descriptors_fails_with_that_reason)
+{
+    struct answer answer = {.loop = net_loop_new()};
+    lacks_descriptors = true;
+    net_resolve_begin(answer.loop, "127.0.0.1", 1, on_resolved, &answer);
+    net_loop_run(answer.loop);
+    lacks_descriptors = false;
+    net_loop_free(answer.loop);
+    assert_string_equal(answer.reason, uv_strerror(UV_EMFILE));
 }
 
 UNIT_TEST(what_cannot_be_a_name_is_refused)

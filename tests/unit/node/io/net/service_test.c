@@ -178,6 +178,8 @@ UNIT_TEST(watchdog_is_only_for_the_process_that_is_meant)
     snprintf(pid, sizeof(pid), "%d", (int)getpid());
     setenv("WATCHDOG_PID", pid, 1);
     assert_int_equal(net_service_watchdog_ms(), 60000);
+    setenv("WATCHDOG_PID", "none", 1); // as if it were not set
+    assert_int_equal(net_service_watchdog_ms(), 60000);
     const char *const wrong[] = {"", "soon", "-5", "999999999999999999999", "5s", "999"};
     for (size_t i = 0; i < sizeof(wrong) / sizeof(wrong[0]); i++) {
         setenv("WATCHDOG_USEC", wrong[i], 1);

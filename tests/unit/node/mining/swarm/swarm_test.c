@@ -131,6 +131,7 @@ UNIT_TEST(node_that_has_met_nobody_may_not_mint, set_up, tear_down)
     swarm_view(swarm, &view);
     assert_false(view.has_had_peers);
     assert_false(view.is_first);
+    assert_false(swarm_has_outside_peer(swarm));
 }
 
 static void tick_later(struct test *test, int64_t ms)
@@ -359,6 +360,13 @@ UNIT_TEST(node_without_proof_names_the_team_in_every_job, set_up, tear_down)
     run_until_begun(test);
     for (size_t i = 0; i < 16; i++)
         assert_true(job_is_of_team(test));
+}
+
+UNIT_TEST(endpoint_with_a_malformed_port_does_not_get_the_default)
+{
+    struct endpoint endpoint;
+    assert_false(swarm_parse_endpoint("203.0.113.5:65536", 8400, &endpoint));
+    assert_false(swarm_parse_endpoint("[2001:db8::1]8401", 8400, &endpoint));
 }
 
 UNIT_TEST(public_address_needs_a_port, set_up, tear_down)

@@ -1,0 +1,77 @@
+// What the node reports about its peer port, for each state of the router and of a mock engine.
+#include "dht/network/state.h"
+#include "node/mining/swarm/state.h"
+#include "tests/support/test_log.h"
+#include "tests/support/unit.h"
+
+static const struct endpoint mapped = {{IP_V4, {203, 0, 113, 5}}, 8400};
+
+static struct network engine;
+static enum network_reach reach;
+static struct endpoint published;
+
+__typeof__(network_reach) __wrap_network_reach;
+enum network_reach __wrap_network_reach(const struct network *network)
+{
+    assert_non_null(network);
+    return reach;
+}
+
+__typeof__(network_stats) __wrap_network_stats;
+void __wrap_network_stats(const struct network *network, struct network_stats *stats)
+{
+    assert_non_null(network);
+    *stats = (struct network_stats){.own_ipv4 = published};
+}
+
+UNIT_TEST(mapping_is_blocked_if_its_check_fails_or_another_endpoint_works)
+{
+    struct swarm swarm = {.router = ROUTER_UNCONFIRMED, .mapped = mapped};
+    assert_int_equal(swarm_router_state(&swarm), ROUTER_UNCONFIRMED); // before the engine starts
+    swarm.network = &engine;
+    published = mapped;
+    reach = NETWORK_NOT_REACHED;
+    assert_int_equal(swarm_router_state(&swarm), ROUTER_BLOCKED);
+    reach = NETWORK_REACHED;
+    assert_int_equal(swarm_router_state(&swarm), ROUTER_CONFIRMED);
+    published.port++;
+    assert_int_equal(swarm_router_state(&swarm), ROUTER_BLOCKED);
+}
+
+UNIT_TEST(router_without_a_mapping_is_reported_with_its_reason)
+{
+    const struct swarm swarm = {
+        .network = &engine, .router = ROUTER_REFUSED, .router_reason = "501"};
+    char text[SWARM_ROUTER_SIZE];
+    swarm_router_text(&swarm, text);
+    assert_string_equal(text, "501");
+    assert_int_equal(swarm_router_state(&swarm), ROUTER_REFUSED);
+}
+
+UNIT_TEST(advice_is_about_the_router_only_while_the_node_is_not_reached)
+{
+    static const enum router_state states[] = {ROUTER_NO_UPNP, ROUTER_SECOND, ROUTER_DISCONNECTED};
+    for (size_t i = 0; i < sizeof(states) / sizeof(states[0]); i++) {
+        const struct swarm swarm = {.network = &engine, .router = states[i]};
+        reach = NETWORK_NOT_REACHED;
+        assert_ptr_not_equal(swarm_port_advice(&swarm), swarm.firewall_advice);
+        assert_int_equal(swarm_port_advice(&swarm) == swarm.forwarding_advice,
+                         states[i] == ROUTER_NO_UPNP);
+        reach = NETWORK_REACHED;
+        assert_ptr_equal(swarm_port_advice(&swarm), swarm.firewall_advice);
+    }
+}
+
+UNIT_TEST(only_an_unreachable_address_is_a_warning_and_cannot_flood_the_log)
+{
+    static struct test_log lines;
+    const struct node_core core = {.log = test_log_new(&lines, LOG_WARN)};
+    const struct now now = {.mono = {1000}};
+    struct swarm swarm = {.core = &core};
+    swarm_address_learned(&swarm, &mapped, true, now);
+    assert_int_equal(lines.size, 0);
+    for (unsigned i = 0; i < 2 * LOG_BUDGET_BURST; i++)
+        swarm_address_learned(&swarm, &mapped, false, now);
+    assert_in_range(test_log_count(&lines, ""), 1, LOG_BUDGET_BURST);
+    log_free(core.log);
+}
