@@ -99,7 +99,7 @@ void network_write_addresses(const struct network *network, struct buffer *out)
 {
     for (unsigned i = 0; i < 2; i++) {
         const struct own_address *own = &network->addresses[i];
-        bool is_kept = is_set(&own->current) && !own->is_fixed && !is_mapping_current(own);
+        bool is_kept = !own->is_fixed && !is_mapping_current(own);
         write_u8(out, is_kept ? (uint8_t)own->current.address.family : IP_NONE);
         write_bytes(out, own->current.address.bytes, sizeof own->current.address.bytes);
     }
@@ -162,7 +162,7 @@ static bool has_won(const struct network *network, const struct own_address *own
     }
     if (count >= VOTERS_MIN)
         return 2 * count > 3 * rivals;
-    return is_few && count > 0 && rivals == 0 && !is_mapping_current(own);
+    return is_few && rivals == 0 && !is_mapping_current(own);
 }
 
 void network_vote(void *context, const struct endpoint *teller, const struct endpoint *own_endpoint)
@@ -198,7 +198,7 @@ void network_vote(void *context, const struct endpoint *teller, const struct end
 
 static bool is_same_host(const struct ip *a, const struct ip *b)
 {
-    return b->family != IP_NONE && address_group_host(a).value == address_group_host(b).value;
+    return address_group_host(a).value == address_group_host(b).value;
 }
 
 // The votes for public addresses count here even if these are not reachable, and at any age,

@@ -112,7 +112,7 @@ bool router_locate(struct router *router)
     char own[ROUTER_ADDRESS_SIZE] = "";
     int size;
     free(miniwget_getaddr(router->description_url, &size, own, sizeof(own), 0, NULL));
-    return own[0] != '\0' && copy_text(router->own_address, sizeof(router->own_address), own);
+    return copy_text(router->own_address, sizeof(router->own_address), own);
 }
 
 // miniupnpd reports an empty address in place of one that is not public.
