@@ -9,6 +9,10 @@ import subprocess
 from step_results import Result
 from steps import Step, variables_of
 
+# The beginnings of the names of variables that can change the result of any step.
+SETTINGS = ("PATH", "CC", "CFLAGS", "LD_", "CHROMIUM", "CLOCK_", "E2E_", "INVITATION_", "SEEDS",
+            "STORE_", "WORLD_")
+
 
 def tree_state(top: pathlib.Path) -> str | None:
     """A hash of all files that git does not ignore. None outside a checkout of git."""
@@ -40,7 +44,8 @@ class PassedSteps:
 
     def conditions(self, step: Step) -> list[object]:
         """The user and the variables decide which checks a step skips, and what a build makes."""
-        return [self.tree, os.geteuid(), os.environ.get("PATH"),
+        settings = {name: value for name, value in os.environ.items() if name.startswith(SETTINGS)}
+        return [self.tree, os.geteuid(), settings,
                 [variables_of(command) for command in step.commands],
                 *(self.conditions(self.steps[name]) for name in step.needs)]
 

@@ -156,6 +156,13 @@ class Resumes(unittest.TestCase):
         os.environ["PATH"] += ":/opt/helm"
         self.assertEqual(self.ran(self.step("a")), "a")
 
+    def test_another_date_seed_or_browser_repeats_a_step(self) -> None:
+        self.ran(self.step("a"))
+        for name, ran in (("CLOCK_SHIFT_S", "a"), ("WORLD_SEED", "a"), ("CHROMIUM", "a"),
+                          ("SSH_TTY", "")):
+            os.environ[name] = "7"
+            self.assertEqual(self.ran(self.step("a")), ran)
+
     def test_new_variable_repeats_the_step_that_reads_it(self) -> None:
         steps = [self.step("a"), self.step("b")]
         steps[1].commands[0].append(E2E)
