@@ -222,7 +222,7 @@ bool router_map(const struct router *router, struct router_mapping *mapping,
 
 bool router_has_mapping(const struct router *router, const struct net_address *outside)
 {
-    struct ip present;
+    struct ip present = {0};
     struct upnp_entry entry;
     return request_outside(router, &present) && ip_equal(&present, &outside->ip) &&
            request_entry(router, outside->port, "TCP", &entry) &&
