@@ -178,7 +178,8 @@ static struct stratum *make_engine(struct fuzzed_server *fuzzed)
     fuzzed->is_slow = (options & 1) != 0;
     struct stratum_config config = stratum_config_default(
         chain_params_by_name(fuzzed->is_slow ? "litecoin-regtest" : "regtest"));
-    config.pool_version = (options & 2) != 0 ? 2 : 1;
+    if ((options & 2) == 0)
+        config.pool_version = 1; // has no early extranonce
     config.hashes_pending_max = (options & 4) != 0 ? 4 : TOKENS_MAX;
     config.sessions_max = 12;
     config.lines_burst = 100;

@@ -45,6 +45,8 @@ int unit_run(const char *title, void *state)
             for (size_t i = 0; i < entries[at]->count; i++, n++) {
                 assert(n < TESTS_MAX);
                 tests[n] = entries[at]->cases[i];
+                // cmocka would silently replace the state of the case with that of the group.
+                assert(tests[n].initial_state == NULL || group.setup_func == NULL);
                 if (tests[n].initial_state == NULL)
                     tests[n].initial_state = state;
             }

@@ -75,6 +75,7 @@ static void open_node(struct test *test)
     node->env = (struct env){.random = fixed_random, .log = log_new_silent()};
     node->loop = net_loop_new();
     struct stratum_config config = stratum_config_default(test->pool.chain);
+    assert_int_equal(config.pool_version, POOL_VERSION_MAX); // stratum/ cannot include it
     node->stratum = stratum_new(&node->env, &events, &config);
     node->mining.miners.stratum = node->stratum;
     node->mining.miners.hasher =

@@ -76,7 +76,7 @@ static void fill_segments(struct sharechain *chain)
     chain->home->serial_last = 2000;
 }
 
-// With no room for another segment, the node fetches all skeletons again.
+// Versions 1 and 2: with no room for another segment, the node fetches all skeletons again.
 VERSION_TEST(node_that_was_away_very_often_begins_anew_all_the_same, 1)
 {
     struct pair pair;
@@ -525,6 +525,7 @@ static void prove_most(struct pair *pair)
         assert_true(port_sync_step(&pair->sync));
 }
 
+// A proof of version 1 begins at link 1, so a short chain makes it too long for the memory.
 VERSION_TEST(proof_that_is_not_followed_leaves_nothing, 1)
 {
     struct pair pair;

@@ -203,7 +203,7 @@ VERSION_TEST(header_that_is_cut_short_is_reported_and_skipped, 3)
 }
 
 // The index of ids shares its table with the skeletons, whose keys begin with a serial number.
-VERSION_TEST(unfinished_proof_is_removed_without_an_id_that_resembles_its_keys, 1)
+VERSION_TEST(unfinished_proof_is_removed_without_an_id_that_resembles_its_keys, 3)
 {
     struct pair pair;
     struct buffer list;
@@ -314,8 +314,17 @@ VERSION_TEST(pruning_stops_at_a_skeleton_that_cannot_be_rebuilt, 1)
     pair_close(&pair);
 }
 
-// The last tests share one pruned chain of version 1, and put back what they change.
+// The tests of a group share one pruned chain, and put back what they change.
 static int open_pruned(void **state)
+{
+    struct pair *pair = test_malloc(sizeof *pair);
+    pair_open_long(pair);
+    port_node_tidy(&pair->a, pair->clock_s);
+    *state = pair;
+    return sharechain_root_height(pair->a.chain) == 0;
+}
+
+static int open_pruned_version_1(void **state)
 {
     struct pair *pair = test_malloc(sizeof *pair);
     pair_open(pair, &(void *){&(uint8_t){1}}, 1);
@@ -495,6 +504,7 @@ VERSION_TEST(other_chain_is_discarded_if_the_own_one_cannot_supply_its_skeletons
     }
 }
 
+// Only in versions 1 and 2 does it depend on the skeletons of the own chain.
 VERSION_TEST(other_chain_needs_a_link_after_its_root_and_continues_no_damaged_one, 1)
 {
     struct pair pair;
@@ -662,6 +672,30 @@ UNIT_TEST(window_of_the_link_below_the_root_is_not_whole)
     pair_close(&pair);
 }
 
+static void add_headers(struct sharechain *chain, size_t count)
+{
+    for (size_t i = 0; i < count; i++) {
+        uint8_t header[HEADER_SIZE];
+        const struct header_node *best = header_chain_best(chain->headers);
+        maker_header(chain, best, best->time + 1, 0, header);
+        assert_int_equal(sharechain_add_header(chain, header), VERDICT_VALID);
+    }
+}
+
+VERSION_TEST(header_of_the_first_link_stays_in_memory_until_that_is_pruned, 3)
+{
+    struct pair pair;
+    pair_open(&pair, state, 1);
+    struct sharechain *chain = pair.b.chain;
+    add_headers(chain, 3);
+    port_node_grow(&pair.b, &(struct port_growth){.links = 1, .scripts = 1}, &pair.clock_s);
+    const struct hash256 prev = chain->best->tip->id;
+    add_headers(chain, (size_t)2 * HEADER_CHAIN_RECENT);
+    prune_headers(chain, INT64_MAX);
+    assert_non_null(header_chain_find(chain->headers, &prev));
+    pair_close(&pair);
+}
+
 static void count_announced(void *count, const struct new_share *share)
 {
     (void)share;
@@ -692,6 +726,7 @@ VERSION_TEST(link_whose_share_is_lost_or_cut_short_is_not_announced, 3)
     pair_close(&pair);
 }
 
+// Only versions 1 and 2 prune by work.
 VERSION_TEST(chain_whose_newest_window_is_not_whole_is_not_pruned_by_work, 1)
 {
     struct pair pair;
@@ -778,7 +813,6 @@ VERSION_TEST(grain_that_is_credited_far_above_its_anchor_becomes_loose_again, 3)
     pair_close(&pair);
 }
 
-// The state of a group would replace the version of any later VERSION_TEST.
 UNIT_GROUP(open_pruned, close_pruned);
 
 UNIT_TEST(root_with_a_wrong_record_is_not_used)
@@ -800,15 +834,34 @@ UNIT_TEST(root_with_a_wrong_skeleton_is_not_used)
     struct port_node *node = &((struct pair *)*state)->a;
     uint8_t bytes[RECORD_KEY_SIZE];
     uint32_t height = sharechain_root_height(node->chain);
-    struct buffer earlier = value_of(node, RECORD_OLD_LINK, key_of(bytes, 0, height - 1));
+    struct buffer later;
+    buffer_init(&later, SKELETON_SIZE_MAX);
+    assert_int_equal(skeleton_at(node->chain, height + 1, &later), FOUND_YES);
     const struct bytes_view key = key_of(bytes, 0, height);
     struct buffer own = value_of(node, RECORD_OLD_LINK, key);
-    assert_int_equal(root_with(node, RECORD_OLD_LINK, key, first_bytes(&earlier, earlier.size)), 0);
+    assert_int_equal(root_with(node, RECORD_OLD_LINK, key, first_bytes(&later, later.size)), 0);
     write_u8(&own, 0);
     assert_int_equal(root_with(node, RECORD_OLD_LINK, key, first_bytes(&own, own.size)), 0);
-    buffer_clear(&earlier);
+    buffer_clear(&later);
     buffer_clear(&own);
 }
+
+// A few shares without their anchor are normal after pruning. An invalid one is not.
+UNIT_TEST(one_invalid_share_of_a_pruned_chain_is_reported)
+{
+    struct port_node *node = &((struct pair *)*state)->a;
+    uint8_t bytes[RECORD_KEY_SIZE];
+    const struct bytes_view key = key_of(bytes, 0, node->chain->best->entry->record);
+    struct buffer value = value_of(node, RECORD_SHARE, key);
+    size_t reports = node->damage_reports;
+    assert_int_equal(root_with(node, RECORD_SHARE, key, first_bytes(&value, value.size - 1)),
+                     sharechain_root_height(node->chain));
+    assert_int_equal(node->damage_reports, reports + 1);
+    buffer_clear(&value);
+}
+
+// Only versions 1 and 2 keep the skeletons of all pruned links, with an index of their ids.
+UNIT_GROUP(open_pruned_version_1, close_pruned);
 
 UNIT_TEST(index_entry_that_leads_to_no_such_link_is_not_believed)
 {
@@ -837,20 +890,6 @@ UNIT_TEST(skeleton_that_is_cut_short_has_no_id)
     record_put(node->store, RECORD_OLD_LINK, key, first_bytes(&value, HEADER_SIZE));
     assert_int_equal(old_id(node->chain, 1, &id), FOUND_NO);
     record_put(node->store, RECORD_OLD_LINK, key, first_bytes(&value, value.size));
-    buffer_clear(&value);
-}
-
-// A few shares without their anchor are normal after pruning. An invalid one is not.
-UNIT_TEST(one_invalid_share_of_a_pruned_chain_is_reported)
-{
-    struct port_node *node = &((struct pair *)*state)->a;
-    uint8_t bytes[RECORD_KEY_SIZE];
-    const struct bytes_view key = key_of(bytes, 0, node->chain->best->entry->record);
-    struct buffer value = value_of(node, RECORD_SHARE, key);
-    size_t reports = node->damage_reports;
-    assert_int_equal(root_with(node, RECORD_SHARE, key, first_bytes(&value, value.size - 1)),
-                     sharechain_root_height(node->chain));
-    assert_int_equal(node->damage_reports, reports + 1);
     buffer_clear(&value);
 }
 

@@ -134,7 +134,7 @@ static struct chain_proof *prove(struct pair *pair)
     return proof;
 }
 
-// A start without these headers would be too high or too low.
+// Versions 1 and 2 estimate their start. Without these headers, it would be too high or too low.
 VERSION_TEST(late_header_delays_a_proof_and_the_choice_of_its_start, 1)
 {
     struct pair pair;
@@ -193,7 +193,7 @@ VERSION_TEST(locator_leaves_out_links_of_the_other_chain_that_the_own_one_has, 3
 }
 
 // A peer can repeat its proof at no cost.
-VERSION_TEST(refusals_of_a_deep_fork_are_all_counted_and_logged_within_a_budget, 1)
+VERSION_TEST(refusals_of_a_deep_fork_are_all_counted_and_logged_within_a_budget, 3)
 {
     struct pair pair;
     struct chain_plan plan;
@@ -237,6 +237,7 @@ static struct chain_proof *prove_from_tip(struct pair *pair, uint32_t oldest)
     return proof;
 }
 
+// Only versions 1 and 2 have a choice of start.
 VERSION_TEST(start_that_saves_few_links_is_taken_only_if_the_peer_has_pruned_them, 1)
 {
     struct pair pair;
