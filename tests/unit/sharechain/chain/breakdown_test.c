@@ -1,4 +1,5 @@
 #include "sharechain/chain/breakdown.h"
+#include "sharechain/state.h"
 #include "tests/support/share_maker.h"
 #include "tests/support/unit.h"
 
@@ -36,6 +37,9 @@ UNIT_TEST(tally_in_steps_equals_the_window_while_new_miners_arrive)
     assert_int_equal(breakdown_tally_step(&tally, chain, 1, &made), TALLY_IMPOSSIBLE);
     for (uint32_t i = 0; i < 30; i++)
         tally.share = mine(chain, i % 3);
+    // A chain that replaces this one numbers its scripts anew, so the tally must begin again.
+    assert_int_equal(breakdown_tally_step(&tally, chain, 1, &made), TALLY_STEPPED);
+    chain->last_record += (uint64_t)1 << GENERATION_SHIFT;
     uint32_t steps = 1;
     while (breakdown_tally_step(&tally, chain, 1, &made) == TALLY_STEPPED)
         mine(chain, 100 + steps++);

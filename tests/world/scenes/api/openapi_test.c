@@ -224,6 +224,16 @@ static void visit_settings(struct tour *tour)
     visit(tour, "post /settings/hosts", NULL, "{\"stratum_address\":\"node\"}");
 }
 
+static void assert_parameters(struct world *world, const char *path, struct json_value route)
+{
+    for (EACH(parameter, json_get(route, "parameters"))) {
+        bool is_required = false;
+        const char *place = world_text(world, "{%s}", text_at(parameter, "name"));
+        json_to_bool(json_get(parameter, "required"), &is_required);
+        assert_int_equal(is_required, strstr(path, place) != NULL);
+    }
+}
+
 WORLD_TEST(each_route_answers_as_described)
 {
     struct tour tour = begin_tour(scene_prepare(world));
@@ -240,6 +250,7 @@ WORLD_TEST(each_route_answers_as_described)
             if (strcmp(id, "events") != 0 &&
                 strncmp(member_name(world, routes), "/settings/", 10) != 0)
                 assert_contains(tour.visited, world_text(world, " %s ", id));
+            assert_parameters(world, member_name(world, routes), route);
             count++;
         }
     }

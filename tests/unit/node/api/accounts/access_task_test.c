@@ -177,6 +177,29 @@ UNIT_TEST(task_whose_files_are_blocked_delays_no_other_for_long, set_up, tear_do
     assert_true(has_account(test, "eve"));
 }
 
+static void enter_gate(void *files, struct net_call *call)
+{
+    sem_post(&(*(struct test **)files)->freed); // it has started
+    pass_gate(files, call);
+}
+
+UNIT_TEST(close_reports_a_thread_that_is_still_blocked, set_up, tear_down)
+{
+    struct test *test = *state;
+    struct access *access = test->fixture->access;
+    struct test **files = malloc(sizeof(test));
+    const struct net_task task = {.run = enter_gate, .free_data = free_files, .data = files};
+    *files = test;
+    pthread_mutex_lock(&test->gate);
+    assert_true(net_lane_submit(access->tasks.reads, &task));
+    sem_wait(&test->freed);
+    bool is_idle = access_tasks_close(access, 0);
+    access->tasks.reads = access->tasks.writes = NULL;
+    pthread_mutex_unlock(&test->gate);
+    sem_wait(&test->freed);
+    assert_false(is_idle);
+}
+
 struct late {
     struct test *test;
     struct access_change change;

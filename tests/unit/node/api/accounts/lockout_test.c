@@ -158,6 +158,24 @@ static struct lockout *over_a_restart(struct lockout *lockout, struct now before
     return next;
 }
 
+// Names share a table of 4,096 places, and these fill all of them.
+UNIT_TEST(lock_of_any_name_outlives_a_restart, set_up, tear_down)
+{
+    enum { NAMES = 50000 };
+    char name[16];
+    for (int i = 0; i < NAMES; i++) {
+        snprintf(name, sizeof(name), "%d", i);
+        while (lockout_wait_s(*state, name, "::1", at(0)) == 0)
+            lockout_wrong(*state, name, "::1", at(0));
+    }
+    struct lockout *next = over_a_restart(*state, at(0), at(0));
+    for (int i = 0; i < NAMES; i++) {
+        snprintf(name, sizeof(name), "%d", i);
+        assert_true(lockout_wait_s(next, name, "::1", at(0)) > 0);
+    }
+    lockout_free(next);
+}
+
 UNIT_TEST(locks_go_on_after_a_restart_and_end_when_they_would_have, set_up, tear_down)
 {
     struct lockout *lockout = *state;

@@ -484,6 +484,18 @@ static void end_log(struct idle_node *node)
     node->core.log = node->env.log;
 }
 
+UNIT_TEST(new_auxiliary_tip_is_logged_once_with_its_id, set_up, node_fixture_tear_down)
+{
+    static struct test_log lines;
+    char id[65];
+    struct idle_node *node = serve_with_log(*state, &lines);
+    bring_aux_template(*state, 2, 0);
+    bring_aux_template(*state, 2, 1000);
+    hash_to_display(&(struct hash256){{2}}, id);
+    assert_int_equal(test_log_count(&lines, id), 1);
+    end_log(node);
+}
+
 UNIT_TEST(block_that_is_too_large_is_logged_and_not_submitted, set_up, node_fixture_tear_down)
 {
     static struct test_log lines;

@@ -130,6 +130,7 @@ UNIT_TEST(new_tip_has_empty_work_until_its_template_arrives, set_up, node_fixtur
     assert_true(hash_equal(&node->mining.work.prev, &tip->id));
     assert_int_equal(node->mining.work.mint->coinbase_value,
                      chain_subsidy(node->pool->chain, tip->pace, tip->height + 1));
+    assert_null(work_draft(&node->mining.work, COIN_OWN)); // no daemon has made this template
 
     // Its template arrives: shares of the empty block stay valid.
     bring_template(fixture, tip->bits);
