@@ -57,21 +57,27 @@ UNIT_TEST(name_in_the_hosts_file_is_found_once_per_address)
     }
 }
 
-static _Atomic bool lacks_descriptors;
+static _Atomic bool *lacks_descriptors(void)
+{
+    static _Atomic bool is_lacking;
+    return &is_lacking;
+}
 
+// NOLINTBEGIN(bugprone-reserved-identifier, readability-identifier-naming): the linker's names
 __typeof__(uv_loop_init) __real_uv_loop_init, __wrap_uv_loop_init;
 int __wrap_uv_loop_init(uv_loop_t *loop)
 {
-    return lacks_descriptors ? UV_EMFILE : __real_uv_loop_init(loop);
+    return *lacks_descriptors() ? UV_EMFILE : __real_uv_loop_init(loop);
 }
+// NOLINTEND(bugprone-reserved-identifier, readability-identifier-naming)
 
 UNIT_TEST(lookup_without_free_descriptors_fails_with_that_reason)
 {
     struct answer answer = {.loop = net_loop_new()};
-    lacks_descriptors = true;
+    *lacks_descriptors() = true;
     net_resolve_begin(answer.loop, "127.0.0.1", 1, on_resolved, &answer);
     net_loop_run(answer.loop);
-    lacks_descriptors = false;
+    *lacks_descriptors() = false;
     net_loop_free(answer.loop);
     assert_string_equal(answer.reason, uv_strerror(UV_EMFILE));
 }

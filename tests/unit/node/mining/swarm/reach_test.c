@@ -6,42 +6,46 @@
 
 static const struct endpoint mapped = {{IP_V4, {203, 0, 113, 5}}, 8400};
 
-static struct network engine;
-static enum network_reach reach;
-static struct endpoint published;
+struct mock {
+    struct network engine; // first, so that its address leads to the mock
+    enum network_reach reach;
+    struct endpoint published;
+};
 
+// NOLINTBEGIN(bugprone-reserved-identifier, readability-identifier-naming): the linker's names
 __typeof__(network_reach) __wrap_network_reach;
 enum network_reach __wrap_network_reach(const struct network *network)
 {
-    assert_non_null(network);
-    return reach;
+    return ((const struct mock *)network)->reach;
 }
 
 __typeof__(network_stats) __wrap_network_stats;
 void __wrap_network_stats(const struct network *network, struct network_stats *stats)
 {
-    assert_non_null(network);
-    *stats = (struct network_stats){.own_ipv4 = published};
+    *stats = (struct network_stats){.own_ipv4 = ((const struct mock *)network)->published};
 }
+// NOLINTEND(bugprone-reserved-identifier, readability-identifier-naming)
 
 UNIT_TEST(mapping_is_blocked_if_its_check_fails_or_another_endpoint_works)
 {
+    static struct mock mock;
     struct swarm swarm = {.router = ROUTER_UNCONFIRMED, .mapped = mapped};
     assert_int_equal(swarm_router_state(&swarm), ROUTER_UNCONFIRMED); // before the engine starts
-    swarm.network = &engine;
-    published = mapped;
-    reach = NETWORK_NOT_REACHED;
+    swarm.network = &mock.engine;
+    mock.published = mapped;
+    mock.reach = NETWORK_NOT_REACHED;
     assert_int_equal(swarm_router_state(&swarm), ROUTER_BLOCKED);
-    reach = NETWORK_REACHED;
+    mock.reach = NETWORK_REACHED;
     assert_int_equal(swarm_router_state(&swarm), ROUTER_CONFIRMED);
-    published.port++;
+    mock.published.port++;
     assert_int_equal(swarm_router_state(&swarm), ROUTER_BLOCKED);
 }
 
 UNIT_TEST(router_without_a_mapping_is_reported_with_its_reason)
 {
+    static struct mock mock;
     const struct swarm swarm = {
-        .network = &engine, .router = ROUTER_REFUSED, .router_reason = "501"};
+        .network = &mock.engine, .router = ROUTER_REFUSED, .router_reason = "501"};
     char text[SWARM_ROUTER_SIZE];
     swarm_router_text(&swarm, text);
     assert_string_equal(text, "501");
@@ -50,14 +54,15 @@ UNIT_TEST(router_without_a_mapping_is_reported_with_its_reason)
 
 UNIT_TEST(advice_is_about_the_router_only_while_the_node_is_not_reached)
 {
+    static struct mock mock;
     static const enum router_state states[] = {ROUTER_NO_UPNP, ROUTER_SECOND, ROUTER_DISCONNECTED};
     for (size_t i = 0; i < sizeof(states) / sizeof(states[0]); i++) {
-        const struct swarm swarm = {.network = &engine, .router = states[i]};
-        reach = NETWORK_NOT_REACHED;
+        const struct swarm swarm = {.network = &mock.engine, .router = states[i]};
+        mock.reach = NETWORK_NOT_REACHED;
         assert_ptr_not_equal(swarm_port_advice(&swarm), swarm.firewall_advice);
         assert_int_equal(swarm_port_advice(&swarm) == swarm.forwarding_advice,
                          states[i] == ROUTER_NO_UPNP);
-        reach = NETWORK_REACHED;
+        mock.reach = NETWORK_REACHED;
         assert_ptr_equal(swarm_port_advice(&swarm), swarm.firewall_advice);
     }
 }

@@ -200,7 +200,6 @@ UNIT_TEST(work_after_a_pause_is_of_the_same_block, set_up, node_fixture_tear_dow
     assert_int_equal(stratum_era(node->stratum), era + 1);
 }
 
-// One that breaks the pool's rules never comes, however often the daemon delivers it.
 UNIT_TEST(header_of_an_older_template_does_not_interrupt_a_fetch, set_up, node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
@@ -212,6 +211,7 @@ UNIT_TEST(header_of_an_older_template_does_not_interrupt_a_fetch, set_up, node_f
     assert_true(hash_equal(&work->fetched_tip, &newer));
 }
 
+// One that breaks the pool's rules never comes, however often the daemon delivers it.
 UNIT_TEST(header_that_does_not_come_is_asked_for_once_a_second, set_up, node_fixture_tear_down)
 {
     struct node_fixture *fixture = *state;
