@@ -328,7 +328,7 @@ void ledger_follow_headers(struct ledger *ledger)
 {
     struct coin_book *book = &ledger->books[COIN_OWN];
     const struct header_node *best = header_chain_best(sharechain_headers(ledger->chain));
-    if (book->has_tip || hash_equal(&book->header, &best->id))
+    if (hash_equal(&book->header, &best->id))
         return;
     for (size_t i = book->blocks.count; i > 0; i--) {
         struct ledger_block *block = book->blocks.items[i - 1];

@@ -149,6 +149,7 @@ UNIT_TEST(bits_are_those_of_most_links_with_auxiliary_work, set_up, tear_down)
     }
     follow(test, 0);
     struct aux_book *empty = aux_book_new(&test->node.env, test->node.chain, test->node.store);
+    // The first call leaves its bits on the stack, where the second must not find them.
     assert_true(aux_book_bits(test->book) == 0x1a010000 && aux_book_bits(empty) == 0);
     aux_book_free(empty);
 }

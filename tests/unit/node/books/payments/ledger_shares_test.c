@@ -393,13 +393,25 @@ static void add_headers(struct test *test, unsigned count)
     }
 }
 
-UNIT_TEST(block_that_the_daemon_lacks_is_stored_after_a_late_header, set_up, tear_down)
+UNIT_TEST(block_that_the_daemon_lacks_is_stored_after_a_late_read, set_up, tear_down)
 {
     struct test *test = *state;
     answer_with(test, (struct hash256){{1}}, test->pool.anchor_height);
     const struct mined mined = mine_block(test, 0, true);
     faults()->calls_until_late = 2;
     follow(test);
+    follow(test);
+    reopen(test);
+    assert_non_null(find(test, &mined));
+}
+
+UNIT_TEST(block_that_the_daemon_lacks_is_stored_if_its_header_follows_its_share, set_up, tear_down)
+{
+    struct test *test = *state;
+    answer_with(test, (struct hash256){{1}}, test->pool.anchor_height);
+    const struct mined mined = mine_block(test, 0, false);
+    follow(test);
+    assert_int_equal(sharechain_add_header(test->node.chain, mined.header), VERDICT_VALID);
     follow(test);
     reopen(test);
     assert_non_null(find(test, &mined));
