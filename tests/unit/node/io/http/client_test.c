@@ -198,6 +198,7 @@ UNIT_TEST(request_does_not_start_if_libcurl_refuses_a_needed_option)
         *refused_option() = 0;
         assert_false(has_started);
     }
+    free(request.context);
     pair_clear(&pair);
 }
 

@@ -68,5 +68,6 @@ UNIT_TEST(memory_file_that_is_written_in_part_is_an_error)
     assert_int_equal(setrlimit(RLIMIT_FSIZE, &(struct rlimit){2, limit.rlim_max}), 0);
     int file = net_memory_file("state", 5);
     assert_int_equal(setrlimit(RLIMIT_FSIZE, &limit), 0);
+    signal(SIGXFSZ, SIG_DFL);
     assert_int_equal(file, -1);
 }

@@ -39,6 +39,7 @@ struct home_network {
     bool is_television;
     bool is_disconnected; // from the internet
     bool is_hanging;
+    bool vanishes;       // with the next mapping, before any check can connect
     const char *outside; // its address; NULL: it refuses the request
     unsigned stop_when_added, stop_when_removed, stop_when_checked;
     // Recorded events
@@ -209,6 +210,10 @@ static void on_mapped(void *context, const struct net_address *outside)
     struct home_network *home = context;
     home->mapped_count++;
     home->told = *outside;
+    if (home->vanishes) {
+        fake_http_free(home->router);
+        home->router = NULL;
+    }
     if (home->stop_when_added == 0)
         net_loop_stop(home->loop);
 }
@@ -553,10 +558,9 @@ UNIT_TEST(lost_mapping_is_reported_with_its_cause_and_made_anew, set_up, tear_do
     home->is_disconnected = false;
     home->outside = "203.0.113.77";
     home->mappings_count = 1; // a check would not notice that UDP is missing
+    home->vanishes = true;
     run_until_stopped(home);
     assert_int_equal(home->mappings_count, 2);
-    fake_http_free(home->router);
-    home->router = NULL;
     run_until_stopped(home);
     assert_int_equal(home->failure.cause, NET_PORT_MAP_NO_UPNP);
 }
