@@ -10,8 +10,8 @@ from step_results import Result
 from steps import Step, variables_of
 
 # The beginnings of the names of variables that can change the result of any step.
-SETTINGS = ("PATH", "CC", "CFLAGS", "LD_", "CHROMIUM", "CLOCK_", "E2E_", "INVITATION_", "SEEDS",
-            "STORE_", "WORLD_")
+SETTINGS = ("PATH", "CC", "CFLAGS", "LD", "CHROMIUM", "CLOCK_", "E2E_", "INVITATION_", "SEEDS",
+            "STORE_", "TMPDIR", "UPDATE_DOCS", "WORLD_")
 
 
 def tree_state(top: pathlib.Path) -> str | None:
