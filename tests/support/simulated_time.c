@@ -16,9 +16,10 @@
 // What the work of one turn of the loop takes.
 #define TURN_NS 100000
 
+// Other threads read it, such as those that resolve names.
 struct simulated_clock {
-    bool is_running;
-    int64_t ns;
+    _Atomic bool is_running;
+    _Atomic int64_t ns;
 };
 
 static struct simulated_clock *simulated(void)
@@ -46,8 +47,9 @@ int clock_gettime(clockid_t clock, struct timespec *now)
         clock == CLOCK_MONOTONIC || clock == CLOCK_MONOTONIC_COARSE || clock == CLOCK_MONOTONIC_RAW;
     if (!simulated()->is_running || !is_monotonic)
         return (int)syscall(SYS_clock_gettime, clock, now);
-    now->tv_sec = simulated()->ns / 1000000000;
-    now->tv_nsec = simulated()->ns % 1000000000;
+    int64_t ns = simulated()->ns;
+    now->tv_sec = ns / 1000000000;
+    now->tv_nsec = ns % 1000000000;
     return 0;
 }
 
