@@ -5,7 +5,7 @@
 #include "node/io/http/server.h"
 #include "tests/world/document.h"
 
-#define BODY_MAX (16u << 20)
+#define BODY_MAX (64u << 20)
 
 static int64_t now_of(const struct mainnet_daemon *daemon)
 {
@@ -113,6 +113,6 @@ void mainnet_daemon_mine(struct mainnet_daemon *daemon)
 {
     struct mainnet_state *state = &daemon->state;
     mainnet_chain_mine(&state->chain, now_of(daemon));
-    mainnet_mempool_renew(&state->mempool, &state->chain, state->is_full);
+    mainnet_mempool_renew(&state->mempool, &state->chain, state->block_size);
     answer_held(daemon);
 }

@@ -79,9 +79,10 @@ WORLD_TEST(cash_pool_mines_the_last_slow_block_and_fast_ones)
     const struct mainnet net = begin_15_may(world, true, PEER_WITH_HEADERS);
     struct rig *own = add_rig(net.node), *empty = add_rig(net.peer);
     assert_int_equal(mainnet_find_pool_block(&net, empty).coinbase.value, SUBSIDY_OF_2027);
+    net.daemon->state.block_size = 4000000; // as in the manual; the daemon now fills a tenth
     for (int i = 0; i < 6; i++) {
         assert_int_equal(mainnet_find_pool_block(&net, empty).coinbase.value, SUBSIDY_OF_2027 / 10);
-        assert_true(mainnet_find_pool_block(&net, own).txs > 0);
+        assert_in_range(mainnet_find_pool_block(&net, own).weight / 4, 390000, 400000);
     }
     net.daemon->state.holds_templates = true;
     mainnet_mine(&net);

@@ -6,6 +6,7 @@
 #include "tests/world/scenes/mainnet/mainnet.h"
 
 #define EACH_PROTOCOL "it names the protocol of each miner"
+#define MEGABYTE      UINT64_C(1000000)
 
 static const enum rig_protocol protocols[] = {RIG_V1, RIG_V2_STANDARD, RIG_V2_EXTENDED};
 
@@ -87,50 +88,87 @@ static void credit_members(const struct mainnet *net, size_t count)
     }
 }
 
-static void assert_full(const struct mainnet_daemon *daemon, size_t payouts)
-{
-    const struct mainnet_judged *block = &daemon->state.last;
-    assert_int_equal(block->coinbase.payouts, payouts);
-    size_t longest_output = mainnet_has_segwit(&daemon->state.chain) ? 43 : 34;
-    assert_true(block->coinbase.outputs.size >= payouts * longest_output);
-    assert_true(block->weight > 3850000); // Dogecoin's loses most, to the sigops of its payouts
-    assert_int_equal(block->txs_dropped == 0, daemon->state.chain.coin->kind == MAINNET_CASH);
-}
-
-// Miners of each protocol find one block, and then a miner of the borrower does.
-static void mine_full_blocks(struct world *world, enum mainnet_kind kind, size_t payouts,
-                             size_t aux_payouts)
+// A node that lends its work, and a borrower. The pool has more members than a block pays.
+static struct mainnet begin_crowded_pool(struct world *world, enum mainnet_kind kind,
+                                         size_t payouts)
 {
     struct mainnet net = prepare(world, kind);
     mainnet_start(&net);
     mainnet_join(&net, PEER_WITH_LENDER);
-    credit_members(&net, payouts + aux_payouts + 20);
-    net.daemon->state.is_full = true;
-    if (net.aux_daemon != NULL)
-        net.aux_daemon->state.is_full = true;
-    mainnet_mine(&net);
+    credit_members(&net, payouts + 20);
+    return net;
+}
+
+static void fill_templates(const struct mainnet *net, uint64_t block_size)
+{
+    net->daemon->state.block_size = block_size;
+    if (net->aux_daemon != NULL)
+        net->aux_daemon->state.block_size = block_size;
+    mainnet_mine(net);
+}
+
+static void assert_largest_coinbase(const struct mainnet_daemon *daemon, size_t payouts)
+{
+    const struct mainnet_tx *coinbase = &daemon->state.last.coinbase;
+    size_t longest_output = mainnet_has_segwit(&daemon->state.chain) ? 43 : 34;
+    assert_int_equal(coinbase->payouts, payouts);
+    assert_true(coinbase->outputs.size >= payouts * longest_output);
+}
+
+static void assert_full(const struct mainnet_daemon *daemon, size_t payouts)
+{
+    const struct mainnet_judged *block = &daemon->state.last;
+    assert_largest_coinbase(daemon, payouts);
+    // Dogecoin's block loses most, to the sigops of its payouts.
+    assert_true(block->weight > 4 * daemon->state.block_size - 150000);
+    assert_int_equal(block->txs_dropped == 0, daemon->state.chain.coin->kind == MAINNET_CASH);
+}
+
+// Miners of each protocol find one block, and then a miner of the borrower does.
+static void mine_full_blocks(const struct mainnet *net, uint64_t block_size, size_t payouts,
+                             size_t aux_payouts)
+{
+    fill_templates(net, block_size);
     for (size_t i = 0; i < 4; i++) {
         mainnet_find_pool_block(
-            &net, add_member(&net, i < 3 ? net.node : net.peer, 1000 + i, protocols[i % 3]));
-        assert_full(net.daemon, payouts);
-        if (net.aux_daemon != NULL)
-            assert_full(net.aux_daemon, aux_payouts);
+            net, add_member(net, i < 3 ? net->node : net->peer, 1000 + i, protocols[i % 3]));
+        assert_full(net->daemon, payouts);
+        if (net->aux_daemon != NULL)
+            assert_full(net->aux_daemon, aux_payouts);
     }
 }
 
 WORLD_TEST_V1(full_bitcoin_blocks_have_room_for_the_largest_coinbase, EACH_PROTOCOL)
 {
-    mine_full_blocks(world, MAINNET_BITCOIN, 48, 0);
+    const struct mainnet net = begin_crowded_pool(world, MAINNET_BITCOIN, 48);
+    mine_full_blocks(&net, MEGABYTE, 48, 0);
 }
 
-WORLD_TEST_V1(large_cash_blocks_keep_all_transactions_beside_the_largest_coinbase, EACH_PROTOCOL)
+// The manual sets blockmaxsize to 4 MB, and promises 8 MB. The daemon's default is 16 MB.
+WORLD_TEST_V1(full_cash_blocks_keep_all_transactions_up_to_8_megabytes, EACH_PROTOCOL)
 {
-    mine_full_blocks(world, MAINNET_CASH, 60, 0);
+    const struct mainnet net = begin_crowded_pool(world, MAINNET_CASH, 60);
+    mine_full_blocks(&net, 4 * MEGABYTE, 60, 0);
+
+    struct rig *own = add_member(&net, net.node, 2000, RIG_V1);
+    struct rig *borrowing = add_member(&net, net.peer, 2001, RIG_V1);
+    fill_templates(&net, 8 * MEGABYTE);
+    net.daemon->state.block_size = 16 * MEGABYTE;
+    const struct mainnet_judged largest = mainnet_find_pool_block(&net, borrowing);
+    assert_true(largest.txs_dropped == 0 && largest.weight > 4 * 8 * MEGABYTE);
+    assert_largest_coinbase(net.daemon, 60);
+
+    assert_true(mainnet_reports(net.node, "alerts.0.code", "template_size"));
+    net.daemon->state.block_size = 0;
+    assert_int_equal(mainnet_find_pool_block(&net, own).txs, 0);
+    assert_largest_coinbase(net.daemon, 60);
+    assert_true(mainnet_find_pool_block(&net, own).txs > 0);
 }
 
 WORLD_TEST_V1(full_merged_blocks_have_room_for_the_largest_coinbases, EACH_PROTOCOL)
 {
-    mine_full_blocks(world, MAINNET_LITECOIN, 48, 400);
+    const struct mainnet net = begin_crowded_pool(world, MAINNET_LITECOIN, 48 + 400);
+    mine_full_blocks(&net, MEGABYTE, 48, 400);
 }
 
 WORLD_TEST(share_between_the_two_targets_is_only_a_dogecoin_block)

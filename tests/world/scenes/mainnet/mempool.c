@@ -3,10 +3,10 @@
 #include <stdlib.h>
 #include "node/base/memory.h"
 
-#define FULL_WEIGHT   (4000000 - 4000)
-#define USUAL_WEIGHT  10000
-#define TX_WEIGHT_MAX 1200
-#define INPUT_SATS    1000000
+#define RESERVED_WEIGHT 4000
+#define USUAL_WEIGHT    10000
+#define TX_WEIGHT_MAX   1200
+#define INPUT_SATS      1000000
 // The first transactions have all sigops, so that dropping the last ones frees only weight.
 #define TXS_WITH_SIGOPS ((MAINNET_SIGOPS_MAX - 400) / 80)
 
@@ -27,7 +27,7 @@ static uint64_t add_tx(struct mainnet_mempool *mempool, const struct mainnet_cha
     write_bytes(out, padding, sizeof(padding));
     write_u32(out, UINT32_MAX);
     write_varint(out, 1);
-    write_u64(out, INPUT_SATS - 5000 + number);
+    write_u64(out, INPUT_SATS - 5000 + number % 4000);
     bool has_sigops = number < TXS_WITH_SIGOPS;
     write_text(out, has_sigops ? "\x01\xae" : "\x01\x51"); // OP_CHECKMULTISIG or OP_TRUE
     if (flags == MAINNET_FLAG_WITNESS)
@@ -47,11 +47,13 @@ static int compare_txids(const void *a, const void *b)
 }
 
 void mainnet_mempool_renew(struct mainnet_mempool *mempool, const struct mainnet_chain *chain,
-                           bool is_full)
+                           uint64_t block_size)
 {
     mainnet_mempool_clear(mempool);
     buffer_init(&mempool->bytes, SIZE_MAX);
-    for (uint64_t left = is_full ? FULL_WEIGHT : USUAL_WEIGHT; left / 2 > TX_WEIGHT_MAX;)
+    uint64_t left =
+        block_size > 0 ? 4 * block_size / mainnet_speed(chain) - RESERVED_WEIGHT : USUAL_WEIGHT;
+    while (left / 2 > TX_WEIGHT_MAX)
         left -= add_tx(mempool, chain, mainnet_has_segwit(chain) ? MAINNET_FLAG_WITNESS : 0);
     add_tx(mempool, chain, chain->coin->kind == MAINNET_LITECOIN ? MAINNET_FLAG_MWEB : 0);
     struct reader reader = reader_init(mempool->bytes.data, mempool->bytes.size);

@@ -15,10 +15,10 @@ struct mainnet_mempool {
     size_t count;
 };
 
-// Replaces the content of a mempool, which may be zeroed. A full one leaves only the weight and the
-// sigops that daemons reserve for a coinbase; that of Bitcoin Cash has a megabyte.
+// Replaces the content of a mempool, which may be zeroed. It fills a block of this many virtual
+// bytes, but for the room that daemons reserve for a coinbase. With 0, it has a few transactions.
 void mainnet_mempool_renew(struct mainnet_mempool *mempool, const struct mainnet_chain *chain,
-                           bool is_full);
+                           uint64_t block_size);
 void mainnet_mempool_clear(struct mainnet_mempool *mempool);
 uint64_t mainnet_fee(const struct mainnet_tx *tx);
 

@@ -147,7 +147,7 @@ static int receive_block(struct mainnet_state *state, struct json_value call, in
         assert_true(state->last.has_work);
         mainnet_chain_append(&state->chain, header)->bytes = bytes;
         bytes = (struct buffer){0};
-        mainnet_mempool_renew(&state->mempool, &state->chain, state->is_full);
+        mainnet_mempool_renew(&state->mempool, &state->chain, state->block_size);
     }
     buffer_clear(&bytes);
     json_write_text(out, "result", reason);

@@ -8,7 +8,7 @@
 struct mainnet_state {
     struct mainnet_chain chain;
     struct mainnet_mempool mempool;
-    bool is_full;               // the mempool, from the next block on
+    uint64_t block_size;        // that the mempool fills, from the next block on
     bool holds_templates;       // requests for them stay unanswered
     struct mainnet_judged last; // the last submitted block
 };
