@@ -183,13 +183,13 @@ static enum block_place place_by_lender(const struct loss_pass *pass,
 }
 
 // True if the best headers lead the daemon's last tip by LEAD_LEVELS. After a restart that tip is
-// unknown, but it was at least as high as this block, which the daemon had in its chain.
+// unknown, but it was at least as high as this block, which the daemon had in its chain. Called
+// only with WITNESS_HEADERS.
 static bool is_answer_outdated(const struct loss_pass *pass, const struct ledger_block *block)
 {
     int64_t height =
         pass->book->tip.height > block->height ? pass->book->tip.height : block->height;
-    return block_is_paying(block) && pass->best != NULL &&
-           ledger_find_header(pass->ledger, pass->best, block->height) != NULL &&
+    return block_is_paying(block) &&
            pass->best->height >=
                ledger_height_above(pass->ledger, block->coin, height, LEAD_LEVELS);
 }
@@ -324,8 +324,8 @@ static unsigned observe_replacement(const struct loss_pass *pass, const struct l
 // True for an auxiliary find that only a lender's word supports.
 static bool relies_on_lender(const struct ledger_block *block)
 {
-    return block->coin == COIN_AUX && block_is_found_here(block) && !block->find.is_kept &&
-           block->state == BLOCK_PENDING && block_is_taken(block);
+    return block->coin == COIN_AUX && !block->find.is_kept && block->state == BLOCK_PENDING &&
+           block_is_taken(block);
 }
 
 // True if a lender has accepted this find, but its tips do not confirm that. Called only with
@@ -337,8 +337,9 @@ static bool is_doubted(const struct loss_pass *pass, const struct ledger_block *
     if (pass->tracker->witness == WITNESS_DAEMON || !relies_on_lender(block) ||
         has_sign(block, SIGN_REPLACED))
         return false;
+    // With a tip at the block's height, the place is open only if the lender looks cut off.
     if (has_sign(block, SIGN_WAS_IN_CHAIN))
-        return tip != NULL && tip->height == block->height && looks_cut_off(pass, tip);
+        return tip != NULL && tip->height == block->height;
     return !block->find.is_carried && has_waited(pass, block, RESULT_MS) &&
            pass->tracker->began_at.ms - block->loss.seen_at.ms < DOUBT_MS;
 }
