@@ -106,7 +106,7 @@ bool data_store_make_folder(const char *folder, struct error *error)
 {
     struct stat status;
     int reason = mkdir(folder, 0700) == 0 ? 0 : errno;
-    if (reason == 0 || (stat(folder, &status) == 0 && S_ISDIR(status.st_mode)))
+    if (stat(folder, &status) == 0 && S_ISDIR(status.st_mode))
         return may_use(folder, error);
     if (reason == EROFS)
         return fail_read_only(folder, error);
