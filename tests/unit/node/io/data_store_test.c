@@ -1,0 +1,103 @@
+// When a start may change the pool of a data directory, and when it notes a loss of records.
+// tests/world/scenes/sharechain/pool_change_test.c has whole nodes.
+#include "node/io/data_store.h"
+#include <fcntl.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <unistd.h>
+#include "node/config/table.h"
+#include "node/io/pool/earlier.h"
+#include "sharechain/history/stored_pool.h"
+#include "sharechain/pool/built_in.h"
+#include "tests/support/test_folder.h"
+#include "tests/support/unit.h"
+
+struct test {
+    struct test_folder folder;
+    struct config config;
+    struct net_loop *loop;
+    struct log *log;
+    bool fails_later; // a start fails after it has opened the store
+    enum found loss;  // whether the last start has found the record of a loss
+};
+
+static int set_up(void **state)
+{
+    struct test *test = *state = calloc(1, sizeof(*test));
+    test->folder = test_folder_new_in_memory();
+    test->loop = net_loop_new();
+    test->log = log_new_silent();
+    snprintf(test->config.data, sizeof(test->config.data), "%s", test->folder.path);
+    test->config.given[config_row_index(config_row_find("pool"))] = CONFIG_LAYER_FLAG;
+    return 0;
+}
+
+static int tear_down(void **state)
+{
+    struct test *test = *state;
+    net_loop_free(test->loop);
+    log_free(test->log);
+    test_folder_remove(&test->folder);
+    free(test);
+    return 0;
+}
+
+static void ignore_commit(void *context)
+{
+    (void)context;
+}
+
+// Starts and stops a node. Pools have numbers from 1; `left` is that of leave-pool, or 0.
+static bool start(struct test *test, uint8_t number, uint8_t left)
+{
+    struct data_store data = {.store = NULL};
+    struct pool pool;
+    struct error error;
+    assert_true(pool_built_in_find(pool_built_in_name(0), &pool));
+    pool.id = (struct hash256){{number}};
+    pool_earlier_id(&(struct hash256){{left}}, test->config.leave_pool);
+    const struct data_store_options options = {test->loop, test->log, &test->config, &pool,
+                                               .woken = ignore_commit};
+    bool is_open = data_store_open(&data, &options, &error);
+    if (is_open) {
+        stored_pool_save(data.store, &pool.id);
+        test->loss = record_any(data.store, RECORD_FORGOTTEN, RECORD_NO_KEY);
+    }
+    if (is_open && !test->fails_later)
+        data_store_end_start(&data);
+    data_store_close(&data);
+    return is_open;
+}
+
+UNIT_TEST(change_of_pool_needs_a_confirmation_and_so_does_the_return, set_up, tear_down)
+{
+    struct test *test = *state;
+    assert_true(start(test, 1, 0));
+    assert_false(start(test, 2, 0));
+    assert_true(start(test, 2, 1));
+    assert_false(start(test, 1, 0));
+    assert_true(start(test, 1, 2));
+}
+
+UNIT_TEST(failed_change_allows_only_a_return_without_a_confirmation, set_up, tear_down)
+{
+    struct test *test = *state;
+    assert_true(start(test, 1, 0));
+    test->fails_later = true;
+    assert_true(start(test, 2, 1));
+    assert_false(start(test, 3, 0));
+    assert_true(start(test, 1, 0));
+}
+
+UNIT_TEST(only_a_marker_file_makes_a_start_note_a_loss, set_up, tear_down)
+{
+    struct test *test = *state;
+    char path[TEST_PATH_SIZE];
+    assert_true(start(test, 1, 0));
+    assert_int_equal(test->loss, FOUND_NO);
+    test_folder_file(&test->folder, DATA_STORE_UNSAVED_FILE, path);
+    close(open(path, O_WRONLY | O_CREAT | O_CLOEXEC, 0600));
+    assert_true(start(test, 1, 0));
+    assert_int_equal(test->loss, FOUND_YES);
+    assert_int_equal(access(path, F_OK), -1);
+}
