@@ -90,6 +90,7 @@ target_sources(config_values_invitation_text_test PRIVATE ${CMAKE_SOURCE_DIR}/te
 target_link_libraries(coin_aux_check_test PRIVATE devchain_fixture)
 target_sources(chain_port_hostile_peer_test PRIVATE ${support}/heap.c)
 target_link_libraries(chain_port_hostile_peer_test PRIVATE network_toynet)
+target_link_options(payments_aux_book_test PRIVATE -Wl,--wrap=sharechain_window,--wrap=memory_grow)
 target_link_options(payments_ledger_shares_test PRIVATE
   -Wl,--wrap=sharechain_share_outputs,--wrap=header_chain_is_on_branch
   -Wl,--wrap=header_chain_find,--wrap=sharechain_share,--wrap=sharechain_link

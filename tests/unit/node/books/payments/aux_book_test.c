@@ -3,11 +3,42 @@
 #include <math.h>
 #include <stdlib.h>
 #include <string.h>
+#include "node/base/memory.h"
 #include "node/coin/block_template.h"
 #include "sharechain/state.h"
 #include "tests/support/unit.h"
 #include "tests/unit/node/books/payments/late_read.h"
 #include "tests/unit/node/mining/chain_port/fixture.h"
+
+// The work of the book. The linker leads its calls to the functions below.
+struct calls {
+    unsigned windows; // that were looked up
+    unsigned entries; // that were added to an array
+};
+
+static struct calls *calls(void)
+{
+    static struct calls calls;
+    return &calls;
+}
+
+// NOLINTBEGIN(bugprone-reserved-identifier, readability-identifier-naming): the linker's names
+__typeof__(sharechain_window) __real_sharechain_window, __wrap_sharechain_window;
+__typeof__(memory_grow) __real_memory_grow, __wrap_memory_grow;
+
+bool __wrap_sharechain_window(const struct sharechain *chain, const struct hash256 *id,
+                              struct window_view *view)
+{
+    calls()->windows++;
+    return __real_sharechain_window(chain, id, view);
+}
+
+void *__wrap_memory_grow(void *items, size_t count, size_t *capacity, size_t size)
+{
+    calls()->entries++;
+    return __real_memory_grow(items, count, capacity, size);
+}
+// NOLINTEND(bugprone-reserved-identifier, readability-identifier-naming)
 
 struct test {
     struct pool pool;
@@ -294,4 +325,31 @@ UNIT_TEST(link_whose_credits_are_unknown_is_left_out, set_up, tear_down)
     test->node.chain->trust.whole_from = 1; // as at the beginning of a sync
     follow(test, 0);
     assert_true(aux_book_is_current(test->book) && count(test->book) == 0);
+}
+
+UNIT_TEST(unchanged_tip_costs_no_search_for_the_window, set_up, tear_down)
+{
+    struct test *test = *state;
+    mine(test, 1, 1, 1);
+    *calls() = (struct calls){0};
+    aux_book_follow(test->book, NULL);
+    aux_book_follow(test->book, NULL);
+    assert_int_equal(calls()->windows, 1);
+}
+
+UNIT_TEST(shares_of_one_link_with_the_same_pair_and_tip_take_one_entry, set_up, tear_down)
+{
+    struct test *test = *state;
+    port_node_grow(&test->node, &(struct port_growth){12, .seconds = 1, .scripts = 1},
+                   &test->clock_s);
+    follow(test, 0);
+    uint64_t before = count(test->book);
+    test->want = MAKER_GRAIN;
+    mine(test, 3, 101, 1);
+    test->want = MAKER_LINK;
+    mine(test, 1, 101, 1);
+    *calls() = (struct calls){0};
+    follow(test, 0);
+    assert_int_equal(count(test->book), before + 1004);
+    assert_int_equal(calls()->entries, 1);
 }

@@ -203,3 +203,44 @@ UNIT_TEST(unknown_txids_are_found_newest_first_in_bounded_steps, set_up, tear_do
     assert_true(coinbases_next_unknown(store, &last) == FOUND_YES && last.height == 5);
     assert_int_equal(coinbases_next_unknown(store, &last), FOUND_NO);
 }
+
+// Counts the records that the walks of a store deliver.
+struct counting_store {
+    struct store_kind kind; // must be first
+    const struct store_kind *real;
+    const struct store_range *range;
+    size_t records;
+};
+
+static bool count_record(void *context, const void *key, size_t key_size, const void *value,
+                         size_t value_size)
+{
+    struct counting_store *counting = context;
+    counting->records++;
+    return counting->range->visitor(counting->range->context, key, key_size, value, value_size);
+}
+
+static enum found count_walk(struct store *store, const struct store_range *range)
+{
+    struct counting_store *counting = (struct counting_store *)(uintptr_t)store->kind;
+    struct store_range counted = *range;
+    counted.visitor = count_record;
+    counted.context = counting;
+    counting->range = range;
+    return counting->real->each(store, &counted);
+}
+
+UNIT_TEST(walk_ends_with_the_first_record_below_the_oldest_payment, set_up, tear_down)
+{
+    struct store *store = *state;
+    struct counting_store counting = {.kind = *store->kind, .real = store->kind};
+    struct payment payment = {.id = {{1}}, .height = 10};
+    for (int64_t height = 1; height <= 10; height++)
+        put(store, height, 1, 9, 1);
+    counting.kind.each = count_walk;
+    store->kind = &counting.kind;
+    enum found found = coinbases_complete(store, COIN_OWN, &payment, 1);
+    store->kind = counting.real;
+    assert_int_equal(found, FOUND_YES);
+    assert_int_equal(counting.records, 2);
+}

@@ -47,3 +47,12 @@ UNIT_TEST(credit_after_midnight_belongs_to_the_day_before)
     coverage_add(&coverage, day(60, 10));
     assert_false(coverage.lacks_work || coverage_needs_day_before(&coverage));
 }
+
+UNIT_TEST(day_before_is_not_needed_once_work_is_known_to_lack)
+{
+    struct coverage coverage = {.lacks_work = false};
+    coverage_add(&coverage, day(0, 50));
+    coverage_add(&coverage, day(0, 50));
+    assert_true(coverage.lacks_work);
+    assert_false(coverage_needs_day_before(&coverage));
+}

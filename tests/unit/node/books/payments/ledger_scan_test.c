@@ -830,3 +830,21 @@ UNIT_TEST(scan_stores_no_second_record_of_a_solo_find, set_up, tear_down)
     supply_all(test);
     assert_int_equal(record_any(test->node.store, RECORD_AUX_BLOCK, RECORD_NO_KEY), FOUND_NO);
 }
+
+UNIT_TEST(gap_of_an_earlier_pool_waits_until_the_scan_has_caught_up, set_up, tear_down)
+{
+    struct test *test = *state;
+    const struct gap gap = {GAP_DAMAGED, time_at(test, 0) - 600, time_at(test, 1005)};
+    restart(test, 1000);
+    supply_all(test);
+    set_tip(test, 1010);
+    struct coin_book *book = &test->ledger->books[COIN_AUX];
+    ledger_add_gap(test->ledger, COIN_AUX, &gap);
+    ledger_scan_reopen(test->ledger, book);
+    assert_int_equal(book->unread.count, 0);
+    for (int64_t height = 1001; height <= 1010; height++)
+        assert_int_equal(supply(test), height);
+    ledger_scan_reopen(test->ledger, book);
+    assert_int_equal(book->gaps.count, 0);
+    assert_int_equal(book->unread.count, 1);
+}

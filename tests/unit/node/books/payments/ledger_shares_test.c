@@ -14,6 +14,7 @@
 struct faults {
     unsigned calls_until_late; // of outputs and of the best headers; 0: none is late
     bool lacks_headers, lacks_shares, lacks_links;
+    bool are_headers_late;
     bool is_share_late; // only at the next read
     struct hash256 pruned_link;
 };
@@ -51,7 +52,9 @@ enum found __wrap_header_chain_is_on_branch(const struct header_chain *chain,
                                             const struct header_node *tip, int64_t height,
                                             const struct hash256 *id)
 {
-    return is_late() ? FOUND_LATER : __real_header_chain_is_on_branch(chain, tip, height, id);
+    return is_late() || faults()->are_headers_late
+               ? FOUND_LATER
+               : __real_header_chain_is_on_branch(chain, tip, height, id);
 }
 
 const struct header_node *__wrap_header_chain_find(const struct header_chain *chain,
@@ -500,4 +503,66 @@ UNIT_TEST(false_auxiliary_bits_count_only_if_they_hide_a_block, set_up, tear_dow
         ledger_follow_suspects(test->ledger);
         assert_int_equal(count_blocks(test, COIN_AUX), rows[i].is_hidden);
     }
+}
+
+UNIT_TEST(block_of_late_headers_is_stored_even_if_the_daemon_has_another, set_up, tear_down)
+{
+    struct test *test = *state;
+    const struct mined mined = mine_block(test, 0, true);
+    faults()->are_headers_late = true;
+    follow(test);
+    answer_with(test, (struct hash256){{1}}, test->pool.anchor_height + 1);
+    faults()->are_headers_late = false;
+    follow(test);
+    reopen(test);
+    assert_non_null(find(test, &mined));
+}
+
+UNIT_TEST(recent_block_is_compared_again_after_a_reorganisation, set_up, tear_down)
+{
+    struct test *test = *state;
+    struct sharechain *chain = test->node.chain;
+    const struct header_node *parent = header_chain_best(sharechain_headers(chain));
+    const struct mined mined = mine_block(test, 0, true);
+    follow(test);
+    assert_int_equal(ledger_header_evidence(test->ledger, find(test, &mined)), HEADERS_HAVE_IT);
+    for (int i = 0; i < 2; i++) {
+        uint8_t header[HEADER_SIZE];
+        struct hash256 id;
+        maker_header(chain, parent, test->link_s, 1, header);
+        assert_int_equal(sharechain_add_header(chain, header), VERDICT_VALID);
+        header_id(header, &id);
+        parent = header_chain_find(sharechain_headers(chain), &id);
+    }
+    follow(test);
+    assert_int_equal(ledger_header_evidence(test->ledger, find(test, &mined)), HEADERS_HAVE_OTHER);
+}
+
+UNIT_TEST(headers_do_not_decide_a_block_below_the_anchor, set_up, tear_down)
+{
+    const struct test *test = *state;
+    const struct ledger_block *block = ledger_add(
+        test->ledger,
+        &(struct ledger_block){.id = {{1}}, .height = (int64_t)test->pool.anchor_height - 1});
+    follow(test);
+    assert_int_equal(ledger_header_evidence(test->ledger, block), HEADERS_UNKNOWN);
+}
+
+// The node makes these calls all the time, and a ledger can have tens of thousands of blocks.
+UNIT_TEST(turn_without_news_reads_no_block, set_up, tear_down)
+{
+    struct test *test = *state;
+    struct block_array *blocks = &test->ledger->books[COIN_OWN].blocks;
+    struct chain_query_question question;
+    const struct mined mined = mine_block(test, 0, true);
+    follow(test);
+    answer_with(test, mined.id, find(test, &mined)->height);
+    follow(test);
+    ledger_review_disputes(test->ledger, COIN_OWN, false);
+    struct ledger_block *block = blocks->items[0];
+    blocks->items[0] = NULL; // any pass over the blocks would crash
+    assert_false(ledger_follow(test->ledger));
+    assert_int_equal(ledger_questions(test->ledger, COIN_OWN, &question, 1), 0);
+    ledger_review_disputes(test->ledger, COIN_OWN, false);
+    blocks->items[0] = block;
 }

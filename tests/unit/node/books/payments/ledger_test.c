@@ -366,3 +366,41 @@ UNIT_TEST(each_coin_has_its_own_maturity, set_up, tear_down)
     assert_int_equal(ledger_maturity(test->ledger, COIN_AUX, 1), 240);
     assert_int_equal(ledger_maturity(test->ledger, COIN_OWN, 1), test->pool.chain->maturity);
 }
+
+UNIT_TEST(maturity_counts_fast_blocks_if_the_daemon_has_switched_early, set_up, tear_down)
+{
+    const struct test *test = *state;
+    const int64_t levels = test->pool.chain->maturity;
+    assert_int_equal(ledger_maturity(test->ledger, COIN_OWN, 1000), levels);
+    ledger_set_tip(test->ledger, COIN_OWN,
+                   &(struct chain_query_tip){.pace = CHAIN_QUERY_PACE_ALREADY_FAST});
+    assert_int_equal(ledger_maturity(test->ledger, COIN_OWN, 1000), levels * 10);
+}
+
+// Each put and removal takes one sequence number, and so does this call.
+static uint64_t next_sequence(const struct test *test)
+{
+    return record_put(test->node.store, RECORD_RESTORED, RECORD_NO_KEY, RECORD_NO_KEY);
+}
+
+// Each pass over the blocks makes this call for all that need no record.
+UNIT_TEST(record_of_a_loss_is_removed_only_once, set_up, tear_down)
+{
+    struct test *test = *state;
+    struct ledger_block *block = add_share_without_outputs(test, 1);
+    ledger_store_loss(test->ledger, block);
+    uint64_t before = next_sequence(test);
+    ledger_unstore_loss(test->ledger, block);
+    ledger_unstore_loss(test->ledger, block);
+    assert_int_equal(next_sequence(test), before + 2);
+}
+
+UNIT_TEST(only_a_miner_with_an_auxiliary_address_restarts_the_check_of_pairs, set_up, tear_down)
+{
+    struct test *test = *state;
+    test->ledger->are_pairs_checked = true;
+    ledger_add_pair(test->ledger, &(struct payee){maker_script(1), {.size = 0}});
+    assert_true(test->ledger->are_pairs_checked);
+    ledger_add_pair(test->ledger, &(struct payee){maker_script(1), maker_aux_script(1)});
+    assert_false(test->ledger->are_pairs_checked);
+}

@@ -197,3 +197,14 @@ UNIT_TEST(mark_of_missing_pairs_goes_only_when_each_payee_has_one, set_up, tear_
     assert_int_equal(payments_check_pair(store, &paired), FOUND_NO);
     assert_true(payments_read_unpaired(store, &until_s) == FOUND_NO && until_s == 0);
 }
+
+UNIT_TEST(only_the_key_of_output_0_is_the_first_of_its_block)
+{
+    uint8_t bytes[100];
+    const struct bytes_view key = first_key(bytes, 0);
+    struct hash256 id;
+    int64_t height;
+    assert_true(payments_is_first(key, &height, &id));
+    bytes[key.size - sizeof(id.bytes) - 1] = 1;
+    assert_false(payments_is_first(key, &height, &id));
+}
