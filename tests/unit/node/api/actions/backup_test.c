@@ -7,7 +7,9 @@
 #include <string.h>
 #include <sys/mman.h>
 #include <unistd.h>
+#include "node/api/actions/backup_files.h"
 #include "node/config/table.h"
+#include "node/io/data_store.h"
 #include "sharechain/store/copy.h"
 #include "sharechain/store/record.h"
 #include "tests/support/raw_store.h"
@@ -235,4 +237,22 @@ UNIT_TEST(backup_ends_with_its_client, set_up, tear_down)
     backup_end(&node->actions, 1);
     assert_null(node->actions.copy); // else it would keep all later commits in memory
     assert_false(is_refused(test, "backup/begin", 2));
+}
+
+UNIT_TEST(marker_of_one_data_directory_is_not_listed)
+{
+    static const char *const names[] = {DATA_STORE_RESTORED_FILE, BACKUP_ACCOUNTS};
+    const struct test_folder data = test_folder_new();
+    struct backup_files files = {.count = 0};
+    char path[TEST_PATH_SIZE];
+    for (size_t i = 0; i < 2; i++)
+        close(open(test_folder_file(&data, names[i], path), O_WRONLY | O_CREAT | O_CLOEXEC, 0600));
+    DIR *folder = opendir(data.path);
+    assert_non_null(folder);
+    assert_true(backup_files_list(folder, &files));
+    closedir(folder);
+    assert_int_equal(files.count, 1);
+    assert_non_null(backup_files_find(&files, BACKUP_ACCOUNTS));
+    backup_files_clear(&files);
+    test_folder_remove(&data);
 }

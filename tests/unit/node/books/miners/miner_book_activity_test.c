@@ -54,6 +54,31 @@ UNIT_TEST(idle_backup_has_not_stopped_unlike_a_miner_with_only_bad_shares, set_u
     expect(fixture, WORKER_SILENT, ACTIVITY_STOPPED);
 }
 
+static const char *condition(struct fixture *fixture)
+{
+    struct worker_view view;
+    assert_true(find_worker(fixture, 1, "rig", &view));
+    assert_int_equal(view.state, WORKER_MINING);
+    return view.condition;
+}
+
+UNIT_TEST(condition_shows_what_the_state_mining_hides, set_up, tear_down)
+{
+    struct fixture *fixture = *state;
+    struct worker_view view;
+    connect_as(fixture, 1, 1, "rig");
+    assert_string_equal(condition(fixture), "waiting");
+    for (int i = 0; i < 3; i++)
+        judge(fixture, 1, STRATUM_LOW_DIFFICULTY, 1);
+    assert_string_equal(condition(fixture), "rejected");
+    mine(fixture, 4);
+    assert_string_equal(condition(fixture), "mining");
+    // A real trend needs thousands of shares.
+    assert_true(find_worker(fixture, 1, "rig", &view));
+    ((struct worker_pace *)(uintptr_t)view.pace)->trend.is_slow = true;
+    assert_string_equal(condition(fixture), "slow");
+}
+
 UNIT_TEST(very_slow_miner_gets_its_time_after_a_reconnect_and_an_outage, set_up, tear_down)
 {
     struct fixture *fixture = *state;

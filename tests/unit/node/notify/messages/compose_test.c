@@ -68,6 +68,15 @@ UNIT_TEST(solo_block_belongs_to_its_miner_alone)
            "blocks follow.");
 }
 
+UNIT_TEST(blocks_come_with_the_first_known_reason_for_solo_mining)
+{
+    struct notify_message message;
+    struct notify_fact facts[] = {worker_fact("rig1", 1), worker_fact("rig2", 1)};
+    facts[1].solo_text = "REASON";
+    assert_true(make("block", facts, 2, NULL, &message));
+    assert_non_null(strstr(message.text, facts[1].solo_text));
+}
+
 UNIT_TEST(many_workers_are_one_message_with_the_first_names)
 {
     struct notify_message message;
