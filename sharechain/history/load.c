@@ -29,7 +29,8 @@ struct chain_load {
     bool is_at_end;
 };
 
-// Reads a key. Returns false for a record of another chain.
+// Reads a key. Returns false for a record of another chain. The walks skip keys of another size:
+// their first bytes may be the number of an intact record, which must not be removed as lost.
 static bool read_record(struct chain_load *load, struct bytes_view key, uint64_t *record)
 {
     struct sharechain *chain = load->chain;
@@ -40,13 +41,15 @@ static bool read_record(struct chain_load *load, struct bytes_view key, uint64_t
     if (generation > chain->home->generation_last)
         chain->home->generation_last = generation;
     load->is_at_end = *record >= load->end;
-    return reader_is_done(&reader) && generation == load->generation;
+    return generation == load->generation;
 }
 
 static bool load_body(void *context, struct bytes_view key, struct bytes_view value)
 {
     struct chain_load *load = context;
     uint64_t record;
+    if (key.size != RECORD_KEY_SIZE)
+        return true;
     if (read_record(load, key, &record))
         sharechain_add_body(load->chain, value.data, value.size, SHARECHAIN_OWN);
     if (load->is_at_end || record < load->first_share)
@@ -175,6 +178,8 @@ static bool load_share(void *context, struct bytes_view key, struct bytes_view v
 {
     struct chain_load *load = context;
     uint64_t record;
+    if (key.size != RECORD_KEY_SIZE)
+        return true;
     bool is_own = read_record(load, key, &record);
     if (load->is_at_end)
         return false;

@@ -119,6 +119,38 @@ VERSION_TEST(share_whose_key_is_too_long_is_not_loaded, 3)
     pair_close(&pair);
 }
 
+VERSION_TEST(key_that_is_too_long_does_not_remove_the_share_whose_number_it_begins_with, 3)
+{
+    struct pair pair;
+    uint8_t bytes[RECORD_KEY_SIZE + 1] = {0};
+    const struct bytes_view longer = {bytes, sizeof bytes};
+    pair_open(&pair, state, 1);
+    const struct hash256 tip = tip_of(&pair.a);
+    key_of(bytes, 0, pair.a.chain->best->entry->record);
+    record_put(pair.a.store, RECORD_SHARE, longer, longer);
+    record_put(pair.a.store, RECORD_BODY, longer, longer);
+    for (size_t i = 0; i < 2; i++) {
+        port_node_restart(&pair.a);
+        assert_tip(&pair.a, &tip);
+        port_node_tidy(&pair.a, pair.clock_s);
+    }
+    pair_close(&pair);
+}
+
+VERSION_TEST(key_that_is_too_short_names_no_generation, 3)
+{
+    static const enum record_kind kinds[] = {RECORD_SHARE, RECORD_BODY};
+    const struct bytes_view key = {(const uint8_t[]){0xff, 0xff, 0xff, 0xff}, 4};
+    struct pair pair;
+    pair_open(&pair, state, 1);
+    for (size_t i = 0; i < 2; i++) {
+        record_put(pair.a.store, kinds[i], key, key);
+        port_node_restart(&pair.a);
+        assert_int_equal(pair.a.chain->home->generation_last, 0);
+    }
+    pair_close(&pair);
+}
+
 UNIT_TEST(invalid_share_with_the_right_subsidy_is_damage_on_slow_and_fast_blocks)
 {
     for (int is_fast = 0; is_fast < 2; is_fast++) {
