@@ -222,8 +222,6 @@ static bool links_complete(struct sharechain *chain)
         uint8_t bytes[SKELETON_SIZE_MAX];
         struct buffer skeleton;
         const struct entry *entry = chain->links[i]->entry;
-        if (chain->links[i] == chain->root)
-            continue;
         buffer_init_fixed(&skeleton, bytes, sizeof(bytes));
         // Both store a skeleton that they have to build.
         enum found found = link_is_ancestor(entry->link, chain->best)

@@ -34,16 +34,13 @@ static struct link *oldest_epoch(struct sharechain *chain)
 static uint32_t highest_root(struct sharechain *chain)
 {
     struct link *epoch = link_epoch(chain->best, chain->best->tip);
-    if (epoch->parent == NULL || !link_window_is_whole(chain, epoch))
-        return 0;
     uint32_t low = link_window_low(chain, epoch);
-    if (low <= chain->root->height + 1)
-        return 0;
     struct link *before = link_ancestor(epoch, low - 1);
-    if (before->parent == NULL || !link_window_is_whole(chain, before))
+    // If this window is whole, so is that of the epoch, which follows it.
+    if (!link_window_is_whole(chain, before))
         return 0;
     struct link *oldest = oldest_epoch(chain);
-    if (oldest == NULL || oldest->parent == NULL || !link_window_is_whole(chain, oldest))
+    if (oldest == NULL || !link_window_is_whole(chain, oldest))
         return 0;
     int64_t second = link_window_low(chain, before);
     int64_t window = low - second;
@@ -51,6 +48,7 @@ static uint32_t highest_root(struct sharechain *chain)
     if (wanted > link_window_low(chain, oldest) - window)
         wanted = link_window_low(chain, oldest) - window;
     wanted -= history_margin(chain->pool) + LUCK_LINKS + 1;
+    // Not positive if one of the windows reaches link 0.
     return wanted > 0 ? (uint32_t)wanted : 0;
 }
 
@@ -88,8 +86,6 @@ static int64_t wanted_root(struct sharechain *chain)
     if (chain->pool->version >= 3)
         return base;
     int64_t by_work = windows_behind(chain);
-    if (by_work <= base || by_work == chain->root->height)
-        return base;
     int64_t highest = highest_root(chain);
     by_work = by_work < highest ? by_work : highest;
     return by_work > base ? by_work : base;
