@@ -143,3 +143,70 @@ UNIT_TEST(plan_is_drawn_once_for_each_epoch_and_prev)
     assert_ptr_not_equal(window_plans(tree.chain, tree.links[1], &prev), first);
     tree_close(&tree);
 }
+
+struct calls {
+    size_t plain_bits;    // one for each search for the low end of a window
+    size_t weights_count; // of the last plan
+};
+
+static struct calls *calls(void)
+{
+    static struct calls counted;
+    return &counted;
+}
+
+// NOLINTBEGIN(bugprone-reserved-identifier, readability-identifier-naming): the linker's names
+__typeof__(header_chain_plain_bits) __real_header_chain_plain_bits, __wrap_header_chain_plain_bits;
+__typeof__(payout_plan_new) __real_payout_plan_new, __wrap_payout_plan_new;
+
+uint32_t __wrap_header_chain_plain_bits(const struct header_chain *chain,
+                                        const struct header_node *tip)
+{
+    calls()->plain_bits++;
+    return __real_header_chain_plain_bits(chain, tip);
+}
+
+struct payout_plan *__wrap_payout_plan_new(const struct payout_spec *spec,
+                                           const struct payout_weight *weights, size_t count)
+{
+    calls()->weights_count = count;
+    return __real_payout_plan_new(spec, weights, count);
+}
+// NOLINTEND(bugprone-reserved-identifier, readability-identifier-naming)
+
+static uint32_t add_script(struct tree *tree, uint32_t number)
+{
+    const struct script script = maker_script(number);
+    return script_index(tree->chain, &script, false);
+}
+
+// A query for the weight of each miner moves the window to the same epoch.
+UNIT_TEST(window_that_stays_at_its_epoch_is_neither_searched_nor_resized)
+{
+    struct tree tree;
+    tree_open(&tree, 1);
+    add_script(&tree, 1);
+    window_move(tree.chain, tree.links[1]);
+    const size_t capacity = tree.chain->window.capacity, searches = calls()->plain_bits;
+    assert_true(searches > 0);
+    add_script(&tree, 2);
+    window_move(tree.chain, tree.links[1]);
+    assert_int_equal(calls()->plain_bits, searches);
+    assert_int_equal(tree.chain->window.capacity, capacity);
+    tree_close(&tree);
+}
+
+// The chain has the scripts of several windows.
+UNIT_TEST(plan_is_drawn_only_from_the_scripts_of_its_window)
+{
+    struct tree tree;
+    tree_open(&tree, 1);
+    add_script(&tree, 1);
+    struct credit credit = {.script = add_script(&tree, 2), .weight = u256_from_u64(1)};
+    tree.links[1]->credits = &credit;
+    tree.links[1]->credits_count = 1;
+    assert_non_null(window_plans(tree.chain, tree.links[1],
+                                 header_chain_anchor(sharechain_headers(tree.chain))));
+    assert_int_equal(calls()->weights_count, 1);
+    tree_close(&tree);
+}

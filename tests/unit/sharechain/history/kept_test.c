@@ -53,6 +53,21 @@ UNIT_TEST(window_of_the_link_below_the_root_is_not_whole)
     pair_close(&pair);
 }
 
+UNIT_TEST(inclusions_of_trusted_links_are_freed_when_the_root_reaches_the_last_one)
+{
+    struct pair pair;
+    pair_open_long(&pair);
+    assert_int_equal(sharechain_prune(pair.a.chain, 2), 2);
+    port_node_restart(&pair.a);
+    struct sharechain *chain = pair.a.chain;
+    chain->trust.whole_from = 4; // as if pruning had come close to it since
+    assert_int_equal(sharechain_prune(chain, 1), 1);
+    assert_non_null(chain->trust.early);
+    assert_int_equal(sharechain_prune(chain, 1), 1);
+    assert_null(chain->trust.early);
+    pair_close(&pair);
+}
+
 static void add_headers(struct sharechain *chain, size_t count)
 {
     for (size_t i = 0; i < count; i++) {

@@ -175,6 +175,38 @@ UNIT_TEST(invalid_share_with_the_right_subsidy_is_damage_on_slow_and_fast_blocks
     }
 }
 
+// The damaged copy looks like a share of the rules from before fast blocks.
+UNIT_TEST(valid_share_stays_stored_if_a_second_record_of_its_anchor_looks_outdated)
+{
+    struct pair pair;
+    struct pool pool;
+    struct share share;
+    struct buffer altered;
+    uint8_t bytes[RECORD_KEY_SIZE];
+    port_pool_version(&pool, 3);
+    struct chain_params params = *pool.chain;
+    params.fast_time = 1;
+    pool.chain = &params;
+    pair_open_with(&pair, &pool, 1);
+    struct buffer value =
+        value_of(&pair.a, RECORD_SHARE, key_of(bytes, 0, pair.a.chain->best->entry->record));
+    assert_true(share_decode(&pair.pool, value.data + 32, value.size - 32, &share));
+    share.coinbase_value = UINT64_MAX;
+    buffer_init_fixed(&altered, value.data + 32, value.size - 32);
+    share_encode(&share, &altered);
+    record_put(pair.a.store, RECORD_SHARE, key_of(bytes, 0, ++pair.a.chain->last_record),
+               first_bytes(&value, value.size));
+    buffer_clear(&value);
+    port_node_grow(&pair.a, &(struct port_growth){.links = 1, .scripts = 1}, &pair.clock_s);
+    const struct hash256 tip = tip_of(&pair.a);
+    for (size_t i = 0; i < 2; i++) {
+        port_node_restart(&pair.a);
+        assert_tip(&pair.a, &tip);
+        port_node_tidy(&pair.a, pair.clock_s);
+    }
+    pair_close(&pair);
+}
+
 VERSION_TEST(share_on_an_invalid_header_is_damage_if_the_coin_has_no_fast_blocks, 3)
 {
     struct pair pair;
@@ -230,6 +262,28 @@ TWO_VERSIONS_TEST(failed_read_of_either_chain_refuses_the_load, 1, 3)
     }
     port_node_restart(&pair.b);
     assert_int_equal(sharechain_tip_height(sharechain_other(pair.b.chain)), 6);
+    pair_close(&pair);
+}
+
+VERSION_TEST(load_takes_no_record_of_one_chain_for_a_lost_one_of_the_other, 3)
+{
+    struct pair pair;
+    open_with_other_chain(&pair, state);
+    port_node_restart(&pair.b);
+    assert_int_equal(port_node_height(&pair.b), 1);
+    assert_int_equal(sharechain_tip_height(sharechain_other(pair.b.chain)), 6);
+    assert_false(tidy_has_records(&pair.b.chain->home->tidy));
+    pair_close(&pair);
+}
+
+VERSION_TEST(load_of_newer_records_keeps_the_other_chain_that_it_has, 3)
+{
+    struct pair pair;
+    open_with_other_chain(&pair, state);
+    const struct sharechain *other = sharechain_other(pair.b.chain);
+    assert_true(sharechain_load_newer(pair.b.chain));
+    assert_ptr_equal(sharechain_other(pair.b.chain), other);
+    assert_false(tidy_has_records(&pair.b.chain->home->tidy));
     pair_close(&pair);
 }
 
@@ -509,6 +563,35 @@ UNIT_TEST(root_with_a_wrong_skeleton_is_not_used)
     assert_int_equal(root_with(node, RECORD_OLD_LINK, key, first_bytes(&own, own.size)), 0);
     buffer_clear(&later);
     buffer_clear(&own);
+}
+
+UNIT_TEST(more_shares_without_their_anchor_than_a_body_holds_are_reported)
+{
+    struct pair *pair = *state;
+    struct port_node *node = &pair->a;
+    uint8_t bytes[RECORD_KEY_SIZE];
+    struct share share;
+    struct buffer altered;
+    const uint64_t last = node->chain->last_record, most = pair->pool.body_grains_max;
+    struct buffer value =
+        value_of(node, RECORD_SHARE, key_of(bytes, 0, node->chain->best->entry->record));
+    assert_true(share_decode(&pair->pool, value.data + 32, value.size - 32, &share));
+    share.info.anchor.bytes[0] ^= 1;
+    buffer_init_fixed(&altered, value.data + 32, value.size - 32);
+    share_encode(&share, &altered);
+    for (uint64_t i = 1; i <= most + 1; i++) {
+        record_put(node->store, RECORD_SHARE, key_of(bytes, 0, last + i),
+                   first_bytes(&value, value.size));
+        if (i < most)
+            continue;
+        struct sharechain *chain = sharechain_new(&node->env, node->pool, node->store, NULL);
+        assert_true(sharechain_load(chain, &(struct error){0}));
+        assert_int_equal(sharechain_load_found_damage(chain), i > most);
+        sharechain_free(chain);
+    }
+    for (uint64_t i = 1; i <= most + 1; i++)
+        record_remove(node->store, RECORD_SHARE, key_of(bytes, 0, last + i));
+    buffer_clear(&value);
 }
 
 // A few shares without their anchor are normal after pruning. An invalid one is not.

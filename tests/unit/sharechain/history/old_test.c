@@ -33,6 +33,20 @@ VERSION_TEST(unfinished_proof_is_removed_without_an_id_that_resembles_its_keys, 
     pair_close(&pair);
 }
 
+VERSION_TEST(chain_that_begins_at_link_0_finds_no_old_link_without_a_read, 1)
+{
+    struct pair pair;
+    struct hanging_store hanging;
+    struct hash256 id = {{1}};
+    pair_open(&pair, state, 1);
+    hanging_store_hang(&hanging, pair.a.store);
+    assert_int_equal(sharechain_is_old_link(pair.a.chain, &id), FOUND_NO);
+    assert_int_equal(old_id(pair.a.chain, 0, &id), FOUND_NO);
+    hanging_store_respond(&hanging, pair.a.store);
+    assert_int_equal(hanging.reads, 0);
+    pair_close(&pair);
+}
+
 static int open_pruned_version_1(void **state)
 {
     struct pair *pair = test_malloc(sizeof *pair);

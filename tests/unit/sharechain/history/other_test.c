@@ -53,6 +53,77 @@ VERSION_TEST(other_chain_needs_a_link_after_its_root_and_continues_no_damaged_on
     pair_close(&pair);
 }
 
+VERSION_TEST(other_chain_continues_the_own_one_only_if_another_segment_fits, 1)
+{
+    struct pair pair;
+    pair_open(&pair, state, 1);
+    struct sharechain *chain = pair.a.chain;
+    const struct sharechain_start start = {.from = tip_of(&pair.a)};
+    chain->old_segments_count = OLD_SEGMENTS_MAX;
+    assert_false(sharechain_can_continue(chain));
+    chain->old_segments_count--;
+    assert_int_equal(sharechain_other_begin(chain, &start), FOUND_YES);
+    assert_int_equal(sharechain_other(chain)->old_segments_count, OLD_SEGMENTS_MAX);
+    pair_close(&pair);
+}
+
+static void assert_own_chain_stays(struct port_node *node)
+{
+    const struct hash256 tip = tip_of(node);
+    assert_false(sharechain_replace(node->chain));
+    assert_false(sharechain_drop_own(node->chain));
+    assert_tip(node, &tip);
+}
+
+VERSION_TEST(own_chain_stays_until_its_skeletons_are_handed_over_and_while_its_root_is_kept, 1)
+{
+    struct pair pair;
+    pair_open(&pair, state, 1);
+    struct sharechain *chain = pair.a.chain;
+    const struct sharechain_start start = {.from = tip_of(&pair.a)};
+    assert_int_equal(sharechain_other_begin(chain, &start), FOUND_YES);
+    assert_own_chain_stays(&pair.a);
+    beside_hand_over(chain);
+    sharechain_keep_root(chain, true);
+    assert_own_chain_stays(&pair.a);
+    sharechain_keep_root(chain, false);
+    assert_true(sharechain_replace(chain));
+    pair_close(&pair);
+}
+
+static bool is_always_full(const struct store *store)
+{
+    (void)store;
+    return true;
+}
+
+VERSION_TEST(own_chain_makes_room_only_for_known_credits_that_begin_after_its_tip, 3)
+{
+    struct pair pair;
+    open_with_other_chain(&pair, state);
+    struct sharechain *chain = pair.b.chain;
+    pair_grow(&pair, &pair.a, 4);
+    pair.sync.links_max = 8;
+    assert_true(port_sync_run(&pair.sync));
+    struct sharechain *other = sharechain_other(chain);
+    struct store_kind kind = *pair.b.store->kind;
+    kind.is_nearly_full = is_always_full;
+    pair.b.store->kind = &kind;
+    other->trust.whole_from = 1;
+    assert_false(sharechain_is_in_the_way(chain));
+    other->trust.whole_from = other->best->height;
+    assert_false(sharechain_is_in_the_way(chain));
+    other->trust.whole_from--;
+    assert_true(sharechain_is_in_the_way(chain));
+
+    assert_true(sharechain_drop_own(chain));
+    assert_false(sharechain_is_in_the_way(chain));
+    assert_true(sharechain_frees_room(chain));
+    port_node_tidy(&pair.b, pair.clock_s);
+    assert_false(sharechain_frees_room(chain));
+    pair_close(&pair);
+}
+
 // `b` stores the first skeleton of `a` as a proven one, without its last `cut` bytes.
 static struct skeleton put_proven(struct pair *pair, size_t cut)
 {
@@ -107,6 +178,43 @@ VERSION_TEST(only_a_link_of_a_peer_waits_for_its_proven_skeleton, 3)
     pair_close(&pair);
 }
 
+static bool has_first_skeleton(const struct sharechain *chain, uint32_t serial)
+{
+    uint8_t bytes[SKELETON_SIZE_MAX];
+    struct buffer buffer;
+    buffer_init_fixed(&buffer, bytes, sizeof bytes);
+    return sharechain_proof_get(chain, serial, 1, &buffer) == FOUND_YES;
+}
+
+// The skeletons of a node's first chain have the serial number 0.
+VERSION_TEST(skeletons_of_the_first_chain_are_removed_after_its_replacement, 1)
+{
+    struct pair pair;
+    open_with_other_chain(&pair, state);
+    put_proven(&pair, 0);
+    assert_true(has_first_skeleton(pair.b.chain, 0));
+    assert_true(sharechain_replace(pair.b.chain));
+    port_node_tidy(&pair.b, pair.clock_s);
+    assert_false(has_first_skeleton(pair.b.chain, 0));
+    pair_close(&pair);
+}
+
+VERSION_TEST(ended_proof_is_removed_while_the_other_chain_uses_another_one, 3)
+{
+    static const uint8_t skeleton[SKELETON_SIZE_MAX];
+    struct pair pair;
+    open_with_other_chain(&pair, state);
+    struct sharechain *chain = pair.b.chain;
+    uint32_t serial = sharechain_proof_begin(chain);
+    sharechain_proof_put(chain, serial, 1, &(struct bytes_view){skeleton, sizeof skeleton});
+    assert_true(has_first_skeleton(chain, serial));
+    sharechain_proof_end(chain, serial);
+    port_node_tidy(&pair.b, pair.clock_s);
+    assert_non_null(sharechain_other(chain));
+    assert_false(has_first_skeleton(chain, serial));
+    pair_close(&pair);
+}
+
 static void assert_needs_tidying(struct pair *pair)
 {
     assert_false(sharechain_is_tidy(pair->b.chain));
@@ -129,5 +237,17 @@ VERSION_TEST(each_kind_of_pending_work_keeps_a_chain_untidy, 3)
     for (uint64_t i = 1; i <= 3000; i++) // more than one step removes
         tidy_add_lost(tidy, pair.b.chain->last_record + i);
     assert_needs_tidying(&pair);
+    pair_close(&pair);
+}
+
+// The choice compares all links, and only version 3 makes it depend on the level.
+TWO_VERSIONS_TEST(new_level_asks_for_a_new_choice_of_the_best_link_only_in_version_3, 1, 3)
+{
+    struct pair pair;
+    pair_open(&pair, state, 1);
+    struct sharechain *chain = pair.a.chain;
+    port_node_tidy(&pair.a, pair.clock_s);
+    chain->home->tidy.level = level_add(sharechain_coin_level(chain), -1);
+    assert_int_equal(sharechain_is_tidy(chain), pair.pool.version < 3);
     pair_close(&pair);
 }

@@ -58,6 +58,22 @@ UNIT_TEST(root_has_no_weight_just_as_it_has_no_credits)
     assert_false(u256_is_zero(&of_next));
 }
 
+// Version 3 has no index of old links.
+UNIT_TEST(share_of_the_root_and_old_links_are_known_to_be_absent_without_a_read)
+{
+    const struct scene *scene = *state;
+    struct hanging_store hanging;
+    struct share share;
+    struct hash256 pow;
+    hanging_store_hang(&hanging, scene->pair.a.store);
+    enum found stored = sharechain_share_stored(scene->chain, &scene->root.id, &share, &pow);
+    enum found old = sharechain_is_old_link(scene->chain, &(struct hash256){{1}});
+    hanging_store_respond(&hanging, scene->pair.a.store);
+    assert_int_equal(stored, FOUND_NO);
+    assert_int_equal(old, FOUND_NO);
+    assert_int_equal(hanging.reads, 0);
+}
+
 UNIT_TEST(window_of_the_root_is_empty)
 {
     const struct scene *scene = *state;
