@@ -69,8 +69,6 @@ static void update(struct sync *sync, struct lack_set *set, const struct listing
 {
     struct lack_list *list = &set->lists[listing->kind];
     struct lack_list fresh;
-    if (listing->count == 0 && list->count == 0)
-        return;
     // Headers usually come from our own daemon, so give it time.
     struct mono_time first_at =
         mono_after(now.mono, listing->kind == MISSING_HEADER ? SYNC_LACK_RETRY_MS : 0);
@@ -238,8 +236,6 @@ static void request_set(struct sync *sync, struct lack_set *set, struct now now)
 {
     struct order order;
     struct sync_peer *peers[LACKS_MAX] = {NULL};
-    if (!is_any_due(set, now))
-        return;
     order_make(sync, &order, now);
     assert(order.count > 0); // this step runs only while there are peers
     for (enum missing_kind kind = 0; kind < MISSING_KINDS; kind++) {

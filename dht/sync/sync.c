@@ -340,14 +340,6 @@ void sync_peer_closed(struct sync *sync, uint32_t number, struct now now)
     step(sync, now);
 }
 
-// Shares that become valid during the fetch of a chain that is far ahead are not relayed, because
-// the peers have them. This includes the ancestors that a new share from gossip makes the node
-// request.
-static bool fetches_far_ahead(const struct sync *sync)
-{
-    return sync->fetching.is_far_ahead;
-}
-
 void sync_receive(struct sync *sync, uint32_t number, const struct peer_message *message,
                   struct now now)
 {
@@ -364,7 +356,7 @@ void sync_receive(struct sync *sync, uint32_t number, const struct peer_message 
                message->type == PEER_BODIES || message->type == PEER_SHARES ||
                message->type == PEER_LOOSE) {
         struct sync_request request;
-        sync->is_catching_up = fetches_far_ahead(sync);
+        sync->is_catching_up = sync->fetching.is_far_ahead;
         if (sync_request_answered(sync, peer, message, now, &request))
             end_request(sync, peer, &request, message, now);
         sync->is_catching_up = false;
@@ -388,7 +380,7 @@ void sync_tick(struct sync *sync, struct now now)
         return;
     // Shares are added only on a tick, not with each answer. One turn of the event loop may bring
     // many answers, and adding after each of them would keep miners waiting.
-    sync->is_catching_up = fetches_far_ahead(sync);
+    sync->is_catching_up = sync->fetching.is_far_ahead;
     sync_add_step(sync, now);
     sync->is_catching_up = false;
     step(sync, now);
@@ -399,6 +391,9 @@ struct mono_time sync_next_deadline(const struct sync *sync)
     return sync->deadline;
 }
 
+// Shares that become valid during the fetch of a chain that is far ahead are not relayed, because
+// the peers have them. This includes the ancestors that a new share from gossip makes the node
+// request.
 bool sync_is_catching_up(const struct sync *sync)
 {
     return sync->is_catching_up;

@@ -76,6 +76,7 @@ void sync_receive(struct sync *sync, uint32_t number, const struct peer_message 
                   struct now now);
 // Our tip changed, or new objects are waiting: looks for work at the next tick.
 void sync_poke(struct sync *sync, struct now now);
+// Does nothing before sync_next_deadline.
 void sync_tick(struct sync *sync, struct now now);
 struct mono_time sync_next_deadline(const struct sync *sync);
 
