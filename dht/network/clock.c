@@ -95,8 +95,6 @@ void network_receive_clock(struct stream *stream, uint32_t seconds, struct now n
 
 void network_clock_was_set(struct network *network, struct now now)
 {
-    if (network->is_stopped)
-        return;
     dht_clock_was_set(network->dht, now);
     network->wake_at = now.mono;
     network->is_deadline_old = true;
