@@ -218,6 +218,28 @@ UNIT_TEST(restored_address_is_dropped_if_the_only_peer_cannot_confirm_it)
     network_toynet_free(node->toynet);
 }
 
+UNIT_TEST(restored_address_is_kept_while_the_node_has_no_peer)
+{
+    struct net_node *node = net_add(network_toynet_new(8));
+    net_start(node);
+    network_restore_addresses(node->network, (struct ip[2]){elsewhere.address}, net_now(node));
+    net_run(node->toynet, 10 * MINUTE_MS);
+    assert_true(publishes(node, &elsewhere));
+    assert_int_equal(network_reach(node->network), NETWORK_UNCONFIRMED);
+    network_toynet_free(node->toynet);
+}
+
+// A caller or a new mapping ends a check while its request for a dial-back is open.
+UNIT_TEST(answer_about_a_dial_back_is_ignored_without_a_check)
+{
+    struct network_toynet *toynet = lonely_toynet(11);
+    struct net_node *node = &toynet->nodes[0];
+    assert_null(node->network->check.own);
+    network_dialled_back(node->network, &node->endpoint.address, false, net_now(node));
+    assert_int_equal(node->network->check.refused, 0);
+    network_toynet_free(toynet);
+}
+
 UNIT_TEST(port_of_a_mapping_is_not_tried_at_another_address)
 {
     struct net_node *node = newcomer();

@@ -1,3 +1,4 @@
+#include "dht/network/state.h"
 #include "tests/support/unit.h"
 #include "tests/unit/dht/network/fixture.h"
 
@@ -107,5 +108,32 @@ UNIT_TEST(peer_that_reports_no_time_has_no_vote)
     net_attacker_say(net_attack(node, NULL, NULL), &hello);
     assert_int_equal(node->peers, 1);
     assert_int_equal(network_clock_hint_ms(node->network, net_now(node)), 0);
+    network_toynet_free(toynet);
+}
+
+// The HELLO of a peer arrives before the node knows whether it has a slot for it.
+UNIT_TEST(peer_has_no_vote_before_it_is_accepted)
+{
+    const struct now now = {.mono = {1000}, .wall = {1000000}};
+    struct stream stream = {.phase = STREAM_GREETING};
+    network_receive_clock(&stream, 1000, now);
+    assert_false(network_is_clock_witness(&stream, now));
+    stream.phase = STREAM_OPEN;
+    assert_true(network_is_clock_witness(&stream, now));
+}
+
+UNIT_TEST(alarm_ends_when_fewer_than_three_votes_are_left)
+{
+    struct network_toynet *toynet = lonely_toynet(36);
+    struct net_node *node = &toynet->nodes[0];
+    struct peer_message hello = {.type = PEER_HELLO, .version = PEER_VERSION};
+    hello.time = (uint32_t)wall_seconds(toynet->now.wall) + WRONG / 1000;
+    for (unsigned i = 0; i < 3; i++)
+        net_attacker_say(net_attack(node, NULL, NULL), &hello);
+    const struct now now = net_now(node);
+    int64_t of_three_ms = network_clock_ahead_ms(node->network, now);
+    node->network->summaries[0].stream->has_clock = false;
+    assert_int_equal(network_clock_ahead_ms(node->network, now), 0);
+    assert_true(of_three_ms < 0);
     network_toynet_free(toynet);
 }

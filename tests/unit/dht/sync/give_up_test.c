@@ -414,3 +414,15 @@ UNIT_TEST(only_links_of_a_chain_that_is_far_ahead_prolong_a_stop_of_minting, scr
         assert_int_equal(script->sync->lead.progress_at.ms == script->now.mono.ms, i == 1);
     }
 }
+
+UNIT_TEST(no_batch_is_made_beyond_the_proven_tip, script_set_up, script_tear_down)
+{
+    struct script *script = *state;
+    script_fetch(script);
+    script_batch(script, SCRIPT_HEIGHT, 1);
+    script_claim(script, script->b, 2 * SCRIPT_HEIGHT);
+    script_claim(script, script->c, 2 * SCRIPT_HEIGHT);
+    uint64_t batches = script->sync->last_batch;
+    assert_true(goes_on_after(script, 0));
+    assert_int_equal(script->sync->last_batch, batches);
+}

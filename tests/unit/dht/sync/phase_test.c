@@ -505,3 +505,30 @@ UNIT_TEST(years_of_headers_pause_a_proof_without_a_fault, script_set_up, script_
     assert_true(is_delayed(script));
     assert_int_equal(script->faults, 0);
 }
+
+// The network compares all connections with each other to list the voters.
+UNIT_TEST(voters_are_listed_only_if_a_peer_claims_far_more, script_set_up, script_tear_down)
+{
+    struct script *script = *state;
+    for (size_t i = 0; i < SCRIPT_PEERS; i++)
+        script_claim(script, &script->sync->peers[i], 1);
+    script->voters_listed = 0;
+    sync_lead_step(script->sync, script->now);
+    assert_int_equal(script->voters_listed, 0);
+    script_claim(script, script->a, SCRIPT_HEIGHT);
+    sync_lead_step(script->sync, script->now);
+    assert_int_equal(script->voters_listed, 1);
+}
+
+UNIT_TEST(tick_adds_no_share_before_its_deadline, script_set_up, script_tear_down)
+{
+    struct script *script = *state;
+    script_fetch(script);
+    script_received(script, 1, 1, 1);
+    script->sync->deadline = script_in(script, 1);
+    sync_tick(script->sync, script->now);
+    assert_int_equal(script->shares_added, 0);
+    script->now.mono.ms++;
+    sync_tick(script->sync, script->now);
+    assert_int_not_equal(script->shares_added, 0);
+}

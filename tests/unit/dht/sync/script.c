@@ -213,8 +213,9 @@ static void on_phase(void *context, enum sync_phase phase, struct now now)
 
 static size_t list_voters(void *context, uint32_t peers[SYNC_PEERS_MAX], struct now now)
 {
-    const struct script *script = context;
+    struct script *script = context;
     (void)now;
+    script->voters_listed++;
     memcpy(peers, script->voters, sizeof script->voters);
     return script->voters_count;
 }

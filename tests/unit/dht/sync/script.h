@@ -43,6 +43,7 @@ struct script {
 
     // The calls that the engine has made.
     unsigned shares_added, bodies_added, headers_added, forgotten, hashed, stuck, queries;
+    unsigned voters_listed;
     unsigned sent, sent_to[SCRIPT_PEERS + 1], faults;
     uint32_t last_peer;
     size_t last_ids_count;
