@@ -113,6 +113,7 @@ target_compile_definitions(notify_receivers_program_test PRIVATE
 target_link_options(view_money_aux_news_test PRIVATE
   -Wl,--wrap=ledger_checked_height,--wrap=stratum_next_lines)
 target_link_options(view_problems_daemon_problems_test PRIVATE -Wl,--wrap=backend_get_view)
+target_link_options(view_problems_daemon_problems_test PRIVATE -Wl,--wrap=feeds_view)
 target_link_options(view_miners_devices_test PRIVATE
   -Wl,--wrap=devices_find,--wrap=stratum_next_lines,--wrap=stratum_line_device)
 target_link_libraries(view_states_test PRIVATE history_fixture)

@@ -80,3 +80,14 @@ UNIT_TEST(only_an_unreachable_address_is_a_warning_and_cannot_flood_the_log)
     assert_in_range(test_log_count(&lines, ""), 1, LOG_BUDGET_BURST);
     log_free(core.log);
 }
+
+UNIT_TEST(only_an_ipv4_address_beyond_loopback_can_get_a_mapping)
+{
+    static struct config config = {
+        .peer_listen = {2, {"127.0.0.1:8400", "[::]:8400", "0.0.0.0:8400"}}};
+    const struct node_core core = {.config = &config};
+    const struct swarm swarm = {.core = &core};
+    assert_false(swarm_listens_outside(&swarm));
+    config.peer_listen.count++;
+    assert_true(swarm_listens_outside(&swarm));
+}

@@ -6,6 +6,7 @@
 #include "node/mining/work/jobs.h"
 #include "node/mining/swarm/state.h"
 #include "tests/support/share_maker.h"
+#include "tests/support/test_log.h"
 #include "tests/support/unit.h"
 #include "tests/unit/node/node_fixture.h"
 #include "tests/unit/node/stratum_era.h"
@@ -485,4 +486,40 @@ UNIT_TEST(best_header_replaces_the_daemons_tip_while_the_node_seeks_peers, set_u
     sources_template_expired(&node->mining.coins[COIN_OWN].sources, "no answer");
     work_follow_sources(&node->mining.work);
     assert_int_equal(sharechain_coin_height(node->sharechain), best_header(node)->height);
+}
+
+UNIT_TEST(failed_daemon_is_not_asked_for_its_header_during_a_loan, set_up, node_fixture_tear_down)
+{
+    struct node_fixture *fixture = *state;
+    struct node_work *work = &fixture->node.mining.work;
+    struct coin_sources *sources = &work->coins[COIN_OWN].sources;
+    const struct header_node *best = best_header(&fixture->node);
+    struct block_template *lent =
+        node_fixture_template(fixture->pool.chain, &best->id, best->height + 1, 5000000000);
+    lent->lender.bytes[0] = 7;
+    fixture->config.borrow_templates = true;
+    bring_template_on(fixture, &(struct hash256){{1}}, best->bits);
+    sources->has_failed_since = true;
+    assert_true(sources_continue(sources, lent));
+    work_follow_sources(work);
+    work_make(work);
+    assert_ptr_equal(work->block_template, lent);
+    assert_false(work->is_fetching_headers);
+    block_template_release(lent);
+}
+
+UNIT_TEST(solo_jobs_in_a_doubt_cause_no_warning, set_up, node_fixture_tear_down)
+{
+    static struct test_log lines;
+    struct node_fixture *fixture = *state;
+    struct idle_node *node = &fixture->node;
+    bring_template(fixture, best_header(node)->bits);
+    work_set_doubts(&node->mining.work, true, false);
+    node->core.log = test_log_new(&lines, LOG_WARN);
+    work_make(&node->mining.work);
+    log_free(node->core.log);
+    node->core.log = node->env.log;
+    assert_int_equal(node->mining.work.plan.reason, REASON_IN_DOUBT);
+    assert_true(is_served(node));
+    assert_int_equal(lines.size, 0);
 }

@@ -2,7 +2,9 @@
 #include "node/view/problems/problems.h"
 #include <stdlib.h>
 #include <string.h>
+#include "node/mining/upstream/feeds.h"
 #include "node/view/problems/alerts.h"
+#include "node/view/work/choice.h"
 #include "node/view/work/daemons.h"
 #include "tests/support/unit.h"
 #include "tests/unit/node/node_fixture.h"
@@ -14,6 +16,12 @@ static struct backend_view *daemons(void)
     return views;
 }
 
+static struct feeds_view *fall_back(void)
+{
+    static struct feeds_view view;
+    return &view;
+}
+
 // NOLINTBEGIN(bugprone-reserved-identifier, readability-identifier-naming): the linker's names
 __typeof__(backend_get_view) __wrap_backend_get_view;
 
@@ -21,6 +29,13 @@ __typeof__(backend_get_view) __wrap_backend_get_view;
 void __wrap_backend_get_view(struct backend *backend, struct backend_view *view)
 {
     *view = daemons()[backend == NULL ? COIN_AUX : COIN_OWN];
+}
+
+__typeof__(feeds_view) __wrap_feeds_view;
+void __wrap_feeds_view(const struct feeds *feeds, struct feeds_view *view)
+{
+    (void)feeds;
+    *view = *fall_back();
 }
 // NOLINTEND(bugprone-reserved-identifier, readability-identifier-naming)
 
@@ -50,9 +65,11 @@ static struct seen find(const struct node_fixture *fixture, enum problem_kind ki
     return seen;
 }
 
-// Both coins have one daemon that works. Returns those of this coin.
+// Both coins have one daemon that works, and no fall-back pool is in use. Returns the daemons of
+// this coin.
 static struct backend_view *reset(enum coin coin)
 {
+    *fall_back() = (struct feeds_view){.pool = ""};
     for (size_t i = 0; i < COINS_COUNT; i++)
         daemons()[i] = (struct backend_view){.daemons_count = 1, .has_work = true};
     return &daemons()[coin];
@@ -74,6 +91,36 @@ UNIT_TEST(advice_is_the_error_of_a_daemon_only_if_there_is_no_other, node_fixtur
         struct seen seen = find(*state, PROBLEM_NO_DAEMON, COIN_OWN);
         assert_int_equal(seen.level, ERROR);
         assert_int_equal(seen.has_cause, cases[i].has_cause);
+    }
+}
+
+UNIT_TEST(borrower_misses_its_daemon_only_if_that_has_worked_and_is_not_given_up,
+          node_fixture_set_up, node_fixture_tear_down)
+{
+    static const struct {
+        bool has_worked, has_vanished;
+        enum work_source source;
+        bool is_problem;
+    } cases[] = {
+        {false, false, WORK_SOURCE_PEERS, false},
+        {true, false, WORK_SOURCE_PEERS, true},
+        {true, true, WORK_SOURCE_PEERS, false},
+        {true, true, WORK_SOURCE_DAEMON, true},
+    };
+    struct node_fixture *fixture = *state;
+    struct mining *mining = &fixture->node.mining;
+    fixture->config.borrow_templates = true;
+    mining->coins[COIN_OWN].borrowing.state = BORROW_SEEKING;
+    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+        size_t count = cases[i].has_vanished ? 0 : 1;
+        struct backend_view *own = reset(COIN_OWN);
+        *own = (struct backend_view){.daemons_count = count, .is_failing = true};
+        own->daemons[0].state = DAEMON_SYNCING;
+        fixture->config.daemon.urls.count = count;
+        mining->firsts = (struct firsts){true, cases[i].has_worked ? FIRST_DAEMON : 0};
+        mining->work.plan.coins[COIN_OWN].source = cases[i].source;
+        assert_int_equal(find(fixture, PROBLEM_NO_DAEMON, COIN_OWN).level != NONE,
+                         cases[i].is_problem);
     }
 }
 
@@ -150,6 +197,35 @@ UNIT_TEST(solo_problem_needs_jobs_and_yields_to_a_fault_of_the_daemon, node_fixt
     assert_false(view_is_mining_solo(fixture->node.view));
 }
 
+UNIT_TEST(solo_problem_ends_when_a_fall_back_pool_serves_the_miners, node_fixture_set_up,
+          node_fixture_tear_down)
+{
+    struct node_fixture *fixture = *state;
+    struct node_work *work = &fixture->node.mining.work;
+    reset(COIN_OWN);
+    node_fixture_grow(fixture, 3, 3);
+    node_fixture_mint(fixture);
+    work->mint->is_alone = work->facts.is_resting = true;
+    assert_true(view_is_mining_solo(fixture->node.view));
+    *fall_back() = (struct feeds_view){.miners = 1, .pool = "stratum+tcp://pool.example:3333"};
+    assert_false(view_is_mining_solo(fixture->node.view));
+}
+
+UNIT_TEST(choice_tells_solo_jobs_from_jobs_of_the_pool, node_fixture_set_up, node_fixture_tear_down)
+{
+    struct node_fixture *fixture = *state;
+    struct work_plan *plan = &fixture->node.mining.work.plan;
+    reset(COIN_OWN);
+    plan->supply[STRATUM_ONE_COIN] = SUPPLY_OWN;
+    plan->reason = REASON_FORKED_OR_STILL;
+    plan->text = "the cause";
+    plan->jobs = WORK_JOBS_POOL;
+    const struct view_choice pool = view_choice(fixture->node.view);
+    plan->jobs = WORK_JOBS_SOLO;
+    const struct view_choice solo = view_choice(fixture->node.view);
+    assert_string_not_equal(solo.reason.text, pool.reason.text);
+}
+
 static void begin_long_doubt(struct idle_node *node)
 {
     reset(COIN_OWN);
@@ -167,6 +243,19 @@ UNIT_TEST(long_doubt_yields_to_a_fault_of_the_daemon, node_fixture_set_up, node_
     assert_int_equal(find(fixture, PROBLEM_CUT_OFF, COIN_OWN).level, NONE);
 }
 
+UNIT_TEST(short_doubt_is_no_problem, node_fixture_set_up, node_fixture_tear_down)
+{
+    struct node_fixture *fixture = *state;
+    struct mining *mining = &fixture->node.mining;
+    node_fixture_grow(fixture, 3, 3);
+    node_fixture_mint(fixture);
+    mining->work.mint->is_alone = true;
+    begin_long_doubt(&fixture->node);
+    mining->doubt.since = net_loop_now(fixture->node.loop).mono;
+    assert_int_equal(find(fixture, PROBLEM_CUT_OFF, COIN_OWN).level, NONE);
+    assert_false(view_is_mining_solo(fixture->node.view));
+}
+
 static void count_pauses(void *count, const struct view_alert *alert)
 {
     *(size_t *)count += strcmp(alert->code, view_problem_code(PROBLEM_PAUSED, COIN_OWN)) == 0;
@@ -175,7 +264,8 @@ static void count_pauses(void *count, const struct view_alert *alert)
 UNIT_TEST(pause_for_lack_of_peers_is_part_of_their_alert, node_fixture_set_up,
           node_fixture_tear_down)
 {
-    static const enum work_reason reasons[] = {REASON_NOT_SYNCED, REASON_IN_DOUBT, REASON_NO_JOBS};
+    static const enum work_reason reasons[] = {REASON_NOT_SYNCED, REASON_ALONE, REASON_IN_DOUBT,
+                                               REASON_NO_JOBS};
     struct node_fixture *fixture = *state;
     begin_long_doubt(&fixture->node);
     for (size_t i = 0; i < sizeof(reasons) / sizeof(reasons[0]); i++) {
