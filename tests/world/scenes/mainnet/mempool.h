@@ -15,8 +15,9 @@ struct mainnet_mempool {
     size_t count;
 };
 
-// Replaces the content of a mempool, which may be zeroed. It fills a block of this many virtual
-// bytes, but for the room that daemons reserve for a coinbase. With 0, it has a few transactions.
+// Replaces the content of a mempool, which may be zeroed. Its transactions fill a block of this
+// many virtual bytes, or a tenth of that with fast blocks. They leave the room that daemons reserve
+// for a coinbase. With size 0, the mempool has a few transactions.
 void mainnet_mempool_renew(struct mainnet_mempool *mempool, const struct mainnet_chain *chain,
                            uint64_t block_size);
 void mainnet_mempool_clear(struct mainnet_mempool *mempool);

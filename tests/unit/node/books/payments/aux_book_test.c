@@ -10,7 +10,7 @@
 #include "tests/unit/node/books/payments/late_read.h"
 #include "tests/unit/node/mining/chain_port/fixture.h"
 
-// The work of the book. The linker leads its calls to the functions below.
+// Counts the work of the book. The linker redirects its calls to the functions below.
 struct calls {
     unsigned windows; // that were looked up
     unsigned entries; // that were added to an array
