@@ -335,7 +335,11 @@ void ledger_follow_headers(struct ledger *ledger)
         // Old headers are only on the disk, and no reorganisation reaches them.
         bool is_decided =
             block->upkeep.headers != HEADERS_UNKNOWN && !ledger_is_recent(best, block->height);
-        if (block->state == BLOCK_PENDING && !is_decided && !compare_with_headers(ledger, block))
+        // The daemon that has orphaned a block may itself be on a dead fork. Own finds are left
+        // out: each has a record already, and an old one has no outputs left to store.
+        bool is_open = block->state == BLOCK_PENDING ||
+                       (block->state == BLOCK_ORPHANED && !block_is_found_here(block));
+        if (is_open && !is_decided && !compare_with_headers(ledger, block))
             return;
     }
     book->header = best->id;

@@ -228,8 +228,8 @@ bool ledger_follow_shares(struct ledger *ledger, struct coin_book *book);
 // Checks the shares that ledger_note_share has queued for false auxiliary bits, and adds a block if
 // one meets the true bits. True if the next call should follow soon.
 bool ledger_follow_suspects(struct ledger *ledger);
-// Compares the pending blocks of the pool's own coin with the best headers. This is needed with a
-// daemon too, which may stay behind until the share of a block is pruned.
+// Compares the pending and orphaned blocks of the pool's own coin with the best headers. This is
+// needed with a daemon too, which may stay behind until the share of a block is pruned.
 void ledger_follow_headers(struct ledger *ledger);
 
 // ledger_scan.c

@@ -518,6 +518,19 @@ UNIT_TEST(block_of_late_headers_is_stored_even_if_the_daemon_has_another, set_up
     assert_non_null(find(test, &mined));
 }
 
+UNIT_TEST(block_that_a_daemon_on_a_fork_has_orphaned_is_stored_with_its_header, set_up, tear_down)
+{
+    struct test *test = *state;
+    const struct mined mined = mine_block(test, 0, false);
+    follow(test);
+    answer_with(test, (struct hash256){{1}}, test->pool.anchor_height + 1);
+    assert_int_equal(find(test, &mined)->state, BLOCK_ORPHANED);
+    assert_int_equal(sharechain_add_header(test->node.chain, mined.header), VERDICT_VALID);
+    follow(test);
+    reopen(test);
+    assert_non_null(find(test, &mined));
+}
+
 UNIT_TEST(recent_block_is_compared_again_after_a_reorganisation, set_up, tear_down)
 {
     struct test *test = *state;
