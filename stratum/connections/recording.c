@@ -7,6 +7,7 @@
 #include "node/base/addresses/url.h"
 #include "stratum/login/login.h"
 #include "stratum/login/option_text.h"
+#include "stratum/shares/submit.h"
 #include "stratum/v1/v1.h"
 #include "stratum/v2/message.h"
 
@@ -53,22 +54,29 @@ static void keep(struct stratum *stratum, struct transcript_entry entry, struct 
         append(list, entry, text);
 }
 
-static void add(struct session *session, enum recorded kind, struct text_span text)
+static void add(struct session *session, struct transcript_entry entry, struct text_span text)
 {
     struct recorded_session *own = session->recorded;
     if (own == NULL || !is_running(session->engine))
         return;
-    struct transcript_entry entry = {session->engine->now.mono, own->connection, kind, NULL};
+    entry.at = session->engine->now.mono;
+    entry.connection = own->connection;
     if (own->connection != 0)
         keep(session->engine, entry, text);
     else if (own->early.count < EARLY_ENTRIES_MAX && own->early.size + text.size <= EARLY_SIZE_MAX)
         append(&own->early, entry, text);
 }
 
-static void add_and_clear(struct session *session, enum recorded kind, struct buffer *text)
+static void add_message(struct session *session, enum recorded kind, bool is_share,
+                        struct buffer *text)
 {
+    // The engine counts a message after it is recorded.
+    const struct transcript_entry entry = {
+        .kind = kind,
+        .is_private = is_share,
+        .share = {is_share ? session->engine->totals.lines + 1 : 0, STRATUM_VERDICTS_COUNT}};
     if (text->size > 0)
-        add(session, kind, (struct text_span){(const char *)text->data, text->size});
+        add(session, entry, (struct text_span){(const char *)text->data, text->size});
     buffer_clear(text);
 }
 
@@ -124,7 +132,7 @@ void recording_note_connection(struct stratum *stratum, const struct stratum_pee
     if (session != NULL) {
         session->recorded = memory_new(1, sizeof(*session->recorded));
         session->recorded->connection = is_wanted ? ++stratum->recording->connections : 0;
-        add(session, RECORDED_EVENT, text_span_of(text));
+        add(session, (struct transcript_entry){.kind = RECORDED_EVENT}, text_span_of(text));
     } else if (is_wanted) {
         keep(stratum, (struct transcript_entry){stratum->now.mono, .kind = RECORDED_EVENT},
              text_span_of(text));
@@ -233,14 +241,54 @@ void recording_note_line(struct session *session, const char *text, size_t size)
                      (int)(open != NULL ? open - line.method.text : line.method.size),
                      line.method.text);
     }
-    add_and_clear(session, is_request ? RECORDED_RECEIVED : RECORDED_UNREADABLE, &out);
+    add_message(session, is_request ? RECORDED_RECEIVED : RECORDED_UNREADABLE,
+                is_request && v1_is_submit(&line.method), &out);
 }
 
 void recording_note_output(struct session *session, const struct buffer *lines)
 {
-    struct text_span remainder = {(const char *)lines->data, lines->size};
+    size_t done = session->engine->out_recorded;
+    struct text_span remainder = {(const char *)lines->data + done, lines->size - done};
     while (session->recorded != NULL && session->protocol == SESSION_V1 && remainder.size > 0)
-        add(session, RECORDED_SENT, plain_text_line(&remainder));
+        add(session, (struct transcript_entry){.kind = RECORDED_SENT}, plain_text_line(&remainder));
+}
+
+// The list with the entries of a recorded session.
+static struct transcript *list_of(struct session *session)
+{
+    return session->recorded->connection != 0 ? &session->engine->recording->transcript
+                                              : &session->recorded->early;
+}
+
+void recording_note_verdict(struct session *session, const struct submit *submit,
+                            enum stratum_verdict verdict)
+{
+    struct transcript *list = list_of(session);
+    for (size_t i = list->count; i-- > 0;) {
+        struct transcript_entry *entry = &list->entries[i];
+        if (entry->share.line != submit->line)
+            continue;
+        entry->is_private = verdict == STRATUM_ACCEPTED || submit_may_be_public(submit);
+        entry->share = (struct recorded_share){submit->line, verdict, submit->solution.nonce,
+                                               submit->solution.time, submit->sent.time};
+        return;
+    }
+}
+
+void recording_hide_answer(struct session *session)
+{
+    struct stratum *stratum = session->engine;
+    if (session->recorded == NULL)
+        return;
+    if (session->protocol == SESSION_V1) { // its lines are otherwise recorded when they are sent
+        if (stratum->out_session != session)
+            return;
+        recording_note_output(session, &stratum->out);
+        stratum->out_recorded = stratum->out.size;
+    }
+    struct transcript *list = list_of(session);
+    if (is_running(stratum) && list->count > 0)
+        list->entries[list->count - 1].is_private = true;
 }
 
 void recording_note_frame(struct session *session, const struct v2_frame *frame, enum recorded kind)
@@ -264,7 +312,9 @@ void recording_note_frame(struct session *session, const struct v2_frame *frame,
     else
         write_format(&out, "extension %u, type 0x%02x, %u bytes", frame->extension, frame->type,
                      frame->size);
-    add_and_clear(session, is_read ? kind : RECORDED_UNREADABLE, &out);
+    add_message(session, is_read ? kind : RECORDED_UNREADABLE,
+                is_read && (frame->type == V2_SUBMIT_STANDARD || frame->type == V2_SUBMIT_EXTENDED),
+                &out);
 }
 
 void recording_note_close(struct session *session)
@@ -274,6 +324,6 @@ void recording_note_close(struct session *session)
         return;
     snprintf(text, sizeof(text), "closed: %s%s", stratum_close_text(session->close_reason),
              session->partial_size > 0 ? "; its last line has no end" : "");
-    add(session, RECORDED_EVENT, text_span_of(text));
+    add(session, (struct transcript_entry){.kind = RECORDED_EVENT}, text_span_of(text));
     release(session);
 }

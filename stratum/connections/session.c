@@ -211,9 +211,11 @@ static void send_out(struct stratum *stratum)
     stratum->out_session = NULL;
     stratum->out = stratum->out_spare;
     buffer_init(&stratum->out_spare, sending.size_max);
-    if (session->state != SESSION_CLOSED && !sending.failed && sending.size > 0) {
-        if (stratum->recording != NULL)
-            recording_note_output(session, &sending);
+    bool is_sent = session->state != SESSION_CLOSED && !sending.failed && sending.size > 0;
+    if (is_sent && stratum->recording != NULL)
+        recording_note_output(session, &sending);
+    stratum->out_recorded = 0;
+    if (is_sent) {
         size_t queued =
             stratum->events.send(stratum->events.context, session->id, sending.data, sending.size);
         if (queued > 0 && session->queued == 0)

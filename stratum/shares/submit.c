@@ -220,18 +220,22 @@ static void count(struct stratum *stratum, struct channel *channel, const struct
         share_counts_add(&channel->shares, checked->verdict);
         channel->grains += checked->is_grain ? 1 : 0;
         channel->blocks += checked->is_block ? 1 : 0;
+        if (channel->session->recorded != NULL)
+            recording_note_verdict(channel->session, submit, checked->verdict);
     }
     stratum->judged = channel;
     stratum->events.share_checked(stratum->events.context, checked);
     stratum->judged = NULL;
 }
 
-static void answer_rejected(struct channel *channel, const struct answer *answer,
+static void answer_rejected(struct channel *channel, const struct submit *submit,
                             enum stratum_verdict verdict, bool is_excused)
 {
     const struct verdict_row *row = &rows[verdict];
-    channel->session->dialect->rejected(channel, &answer->id, verdict);
-    report_answered(channel->session, answer->mark);
+    channel->session->dialect->rejected(channel, &submit->answer.id, verdict);
+    if (submit_may_be_public(submit) && submit->answer.id.size > 0)
+        recording_hide_answer(channel->session);
+    report_answered(channel->session, submit->answer.mark);
     if (row->is_offence && channel->work_accepted <= 0)
         turned_away_add(channel, REBUFF_INVALID_SHARE);
     if (row->is_offence && !is_excused)
@@ -249,7 +253,7 @@ static void reject_repeat(struct stratum *stratum, struct channel *channel,
     count(stratum, channel, submit, &checked);
     bool is_excused = meets_target && submit->verdict == STRATUM_DUPLICATE && checked.is_nearby;
     if (channel != NULL)
-        answer_rejected(channel, &submit->answer, submit->verdict, is_excused);
+        answer_rejected(channel, submit, submit->verdict, is_excused);
 }
 
 void submit_reject(struct channel *channel, const struct submit *submit,
@@ -260,7 +264,7 @@ void submit_reject(struct channel *channel, const struct submit *submit,
     if (channel->is_closed)
         return;
     count(channel->session->engine, channel, submit, &checked);
-    answer_rejected(channel, &submit->answer, verdict, false);
+    answer_rejected(channel, submit, verdict, false);
 }
 
 // A device that truncates the coinbase hashes another header, so that none of its shares comes
@@ -424,8 +428,9 @@ static void finish(struct stratum *stratum, struct channel *channel, struct subm
         .is_grain = target_is_met(hash, &job->commitment.grain_target),
         .verdict = submit->verdict,
     };
-    bool is_new_block = (share.is_block || share.is_aux_block) &&
-                        can_tell_if_new(stratum, submit) && note_block(stratum, hash);
+    submit->is_block = share.is_block || share.is_aux_block;
+    bool is_new_block =
+        submit->is_block && can_tell_if_new(stratum, submit) && note_block(stratum, hash);
     struct u256 value = target_of_hash(hash);
     double reached = target_to_difficulty(&value, stratum->algorithm);
     double difficulty = difficulty_met(stratum, channel, &submit->sent, hash, reached);
@@ -442,7 +447,7 @@ static void finish(struct stratum *stratum, struct channel *channel, struct subm
     bool is_forbidden = difficulty > 0 && has_forbidden_bits(channel, submit);
     const struct stratum_feed_events *events = &job->work->feed->events;
     describe_share(channel, submit, hash, &share);
-    if (share.is_block || share.is_aux_block || (share.is_grain && is_good) || is_forbidden)
+    if (submit->is_block || (share.is_grain && is_good) || is_forbidden)
         sequence = events->share_found(events->context, &share);
     bool is_kept = sequence != STRATUM_NOT_KEPT;
     struct stratum_checked_share checked = {
@@ -463,7 +468,7 @@ static void finish(struct stratum *stratum, struct channel *channel, struct subm
         submit->answer.difficulty = difficulty;
         answer_accepted(channel, submit, is_kept ? sequence : 0);
     } else if (channel != NULL) {
-        answer_rejected(channel, &submit->answer, share.verdict,
+        answer_rejected(channel, submit, share.verdict,
                         is_forbidden ||
                             (seen == SCREENING_SPOILED && screening_excuses(channel, job)));
         if (share.verdict == STRATUM_BUSY)

@@ -18,8 +18,16 @@ struct submit {
     const struct user_name *user; // user name of the share; NULL if the channel does not accept it
     enum stratum_verdict verdict; // result of the checks that need no hash
     bool is_repeated;             // an earlier share had the same print
+    bool is_block;                // of either chain; known with the hash
+    uint64_t line;                // stratum_totals.lines after its arrival
     struct answer answer;
 };
+
+// True if a public chain can have the values of this share, even if it is rejected.
+static inline bool submit_may_be_public(const struct submit *submit)
+{
+    return submit->is_repeated || submit->is_block;
+}
 
 // Checks a share whose job and solution are known, and answers it when its hash is known.
 void submit_share(struct channel *channel, struct submit *submit);

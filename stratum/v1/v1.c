@@ -182,6 +182,7 @@ static void method_submit(struct session *session, const struct line *line)
 {
     const struct stratum_events *events = &session->engine->events;
     struct submit submit = {
+        .line = session->engine->totals.lines,
         .answer = {.id = line->id, .mark = events->submit_arrived(events->context)}};
     struct user_name other;
     enum stratum_verdict verdict = submit_parse(&session->channel, line, &submit, &other);
@@ -230,6 +231,8 @@ static void write_accepted(struct channel *channel, const struct request_id *id,
 {
     (void)difficulty;
     reply_result(session_out(channel->session), id, "true");
+    if (id->size > 0)
+        recording_hide_answer(channel->session);
 }
 
 static const struct {
@@ -595,6 +598,11 @@ static method_handler *method_find(const struct line_value *name)
             return methods[i].handler;
     }
     return NULL;
+}
+
+bool v1_is_submit(const struct line_value *method)
+{
+    return method_find(method) == method_submit;
 }
 
 bool v1_may_have_password(const struct line_value *method)

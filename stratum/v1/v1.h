@@ -6,6 +6,7 @@
 
 extern const struct dialect dialect_v1;
 void v1_receive(struct session *session, const struct line *line);
+bool v1_is_submit(const struct line_value *method);
 // Returns true for a login, and for an unknown method.
 bool v1_may_have_password(const struct line_value *method);
 

@@ -379,6 +379,7 @@ void v2_share_submit(struct session *session, const struct v2_message *message)
     }
     engine_prefetch_channel(channel);
     struct submit submit = {.user = find_user(channel, message, &other),
+                            .line = session->engine->totals.lines,
                             .answer = {.id = v2_request_id(share->sequence_number),
                                        .mark = events->submit_arrived(events->context)}};
     enum stratum_verdict verdict = read_share(channel, message, &submit);
@@ -417,8 +418,10 @@ void v2_share_acknowledge(struct stratum *stratum)
         stratum->acknowledged = v2->next_acknowledged;
         v2->shares = 0;
         v2->difficulty -= whole;
-        if (!channel->is_closed)
-            v2_session_write(channel->session, &success);
+        if (channel->is_closed)
+            continue;
+        v2_session_write(channel->session, &success);
+        recording_hide_answer(channel->session);
     }
 }
 

@@ -1,15 +1,18 @@
 #include "node/api/fault_report/conversation.h"
 
+#include <byteswap.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <time.h>
 #include "node/base/text/text.h"
 #include "stratum/v1/line.h"
 
 #define LINE_SIZE_MAX 1000  // bytes of one message in the report
 #define SIZE_MAX_ALL  40000 // bytes of all messages in the report
+#define OFFSET_MAX_S  86400 // the job's time could be computed from a larger offset
 
 // The values that a report may show, by their names. For any other value it shows only the length:
-// a share's nonce, time or rolled version would identify its owner in the public share-chain.
+// the nonce, time or rolled version of a share in the public share-chain would identify its owner.
 static const char numbers[] =
     " difficulty mask version-rolling.mask version-rolling.min-bit-count minimum-difficulty.value "
     "version nbits flags protocol min_version max_version used_version target max_target "
@@ -32,14 +35,14 @@ static const struct {
     {"mining.set_version_mask", {"mask"}},
     {"mining.set_extranonce", {[1] = "extranonce_size"}},
     {"mining.notify", {"job_id", [5] = "version", "nbits"}},
-    {"mining.submit", {"user", "job_id"}},
+    {"mining.submit", {"user", "job_id", [5] = "version"}},
     {"client.show_message", {"text"}},
 };
 
 struct message {
     struct labels *labels;
     struct line line;
-    bool is_sent;
+    bool is_sent, shows_version;
     size_t end; // size of the output buffer at which the message is cut off
 };
 
@@ -54,7 +57,7 @@ static void write_scalar(const struct message *message, const char *name,
     bool is_hex = *quote != '\0' && text[strspn(text, "0123456789abcdefABCDEF")] == '\0';
     bool is_shown = labels_is_listed(numbers, text_span_of(name)) &&
                     (is_hex || line_to_double(value, &(double){0})) &&
-                    (message->is_sent || strcmp(name, "version") != 0);
+                    (message->shows_version || strcmp(name, "version") != 0);
     write_text(out, quote);
     if (value->kind < LINE_NUMBER || is_shown || strcmp(text, "***") == 0 ||
         (message->is_sent && strcmp(name, "result") == 0 && !is_hex))
@@ -104,9 +107,11 @@ static void write_value(const struct message *message, const char *name,
     write_text(out, out->size >= message->end ? "..." : cursor.is_object ? "}" : "]");
 }
 
-static void write_public(const struct transcript_entry *entry, struct labels *labels)
+static void write_public(const struct transcript_entry *entry, bool is_explained,
+                         struct labels *labels)
 {
     struct message message = {labels, .is_sent = entry->kind == RECORDED_SENT,
+                              .shows_version = entry->kind == RECORDED_SENT || is_explained,
                               .end = labels->out->size + LINE_SIZE_MAX};
     struct text_span text = plain_text_trim(text_span_of(entry->text));
     if (entry->kind == RECORDED_UNREADABLE)
@@ -118,34 +123,58 @@ static void write_public(const struct transcript_entry *entry, struct labels *la
         labels_write_text(labels, entry->text);
 }
 
-// If entry i is a share that was not rejected, marks it and its answer in is_hidden, and returns
-// true. A reader could match the intervals between jobs to the public share-chain, where the time
-// of an accepted share would identify its owner.
-static bool hide_share(const struct transcript *list, size_t i, bool is_hidden[])
+// True if the share's version and time help to explain its rejection, and no public chain has them.
+static bool is_explained(const struct transcript *list, const struct transcript_entry *entry)
 {
-    static const char v2_submit[] = "{\"message\":\"SubmitShares";
-    const struct transcript_entry *entry = &list->entries[i];
-    const char *job = strstr(entry->text, "\"job_id\""), *channel = strchr(entry->text, ',');
-    char answer[160];
-    struct line line;
-    is_hidden[i] |= strstr(entry->text, "SubmitShares.Success") != NULL;
-    if (entry->kind != RECORDED_RECEIVED || !line_parse(entry->text, strlen(entry->text), &line))
+    enum stratum_verdict verdict = entry->share.verdict;
+    if (verdict != STRATUM_VERSION_INVALID && verdict != STRATUM_TIME_INVALID &&
+        verdict != STRATUM_LOW_DIFFICULTY)
         return false;
-    if (line_text_is(&line.method, "mining.submit"))
-        snprintf(answer, sizeof(answer), "{\"id\":%.*s,\"result\"", line.id.size, line.id.text);
-    else if (strncmp(entry->text, v2_submit, strlen(v2_submit)) == 0 && job != NULL &&
-             channel != NULL)
-        snprintf(answer, sizeof(answer), "%s.Error\"%.*s", v2_submit, (int)(job - channel),
-                 channel);
-    else
-        return false;
-    for (size_t k = i + 1; k < list->count; k++) {
-        const struct transcript_entry *later = &list->entries[k];
-        if (!is_hidden[k] && later->connection == entry->connection &&
-            strncmp(later->text, answer, strlen(answer)) == 0)
-            return is_hidden[i] = is_hidden[k] = strstr(later->text, "\"result\":true") != NULL;
+    // This finds the share itself, too. A device may repeat an accepted share with another job.
+    for (size_t i = 0; i < list->count; i++) {
+        const struct transcript_entry *other = &list->entries[i];
+        if (other->is_private && other->share.job_time != 0 &&
+            other->share.nonce == entry->share.nonce)
+            return false;
     }
-    return is_hidden[i] = true;
+    return true;
+}
+
+static void write_offset(const struct recorded_share *share, struct buffer *out)
+{
+    int64_t offset = (int64_t)share->time - share->job_time;
+    int64_t reversed = (int64_t)bswap_32(share->time) - share->job_time;
+    if (llabs(offset) <= OFFSET_MAX_S)
+        write_format(out, " (time: that of the job %+lld s)", (long long)offset);
+    else if (llabs(reversed) <= OFFSET_MAX_S)
+        write_format(out, " (time, in reversed byte order: that of the job %+lld s)",
+                     (long long)reversed);
+    else
+        write_format(out, " (time: days %s that of the job)", offset < 0 ? "before" : "after");
+}
+
+// Private shares appear without their times. A reader could match the intervals between jobs to the
+// public share-chain, where the time of a share would identify its owner.
+static void write_private_shares(const struct transcript *list, struct labels *labels)
+{
+    for (enum stratum_verdict verdict = 0; verdict <= STRATUM_VERDICTS_COUNT; verdict++) {
+        const struct transcript_entry *first = NULL;
+        size_t count = 0;
+        for (size_t i = list->count; i-- > 0;) {
+            const struct transcript_entry *entry = &list->entries[i];
+            if (entry->is_private && entry->share.line != 0 && entry->share.verdict == verdict) {
+                first = entry;
+                count++;
+            }
+        }
+        if (first == NULL)
+            continue;
+        write_format(labels->out, "Shares whose times are private, %s: %zu. The first:\n",
+                     verdict < STRATUM_VERDICTS_COUNT ? stratum_verdict_text(verdict) : "unchecked",
+                     count);
+        write_public(first, false, labels);
+        write_u8(labels->out, '\n');
+    }
 }
 
 void conversation_write(const struct recording *recording, struct now now, struct labels *labels,
@@ -157,8 +186,7 @@ void conversation_write(const struct recording *recording, struct now now, struc
         return;
     }
     const struct transcript *list = &recording->transcript;
-    size_t begin = out->size, i = 0, shares = 0, first_share = 0;
-    bool is_hidden[RECORDING_ENTRIES_MAX] = {0};
+    size_t begin = out->size, i = 0;
     char date[32];
     // The time of day would identify a share, too.
     strftime(date, sizeof(date), ", from %Y-%m-%d %H:%M:%S UTC",
@@ -173,26 +201,22 @@ void conversation_write(const struct recording *recording, struct now now, struc
                  list->count == 0 ? "No such device has connected." : "  seconds  connection");
     for (; i < list->count && (labels == NULL || out->size - begin < SIZE_MAX_ALL); i++) {
         const struct transcript_entry *entry = &list->entries[i];
-        if (labels != NULL && hide_share(list, i, is_hidden) && shares++ == 0)
-            first_share = i;
-        if (is_hidden[i])
+        if (labels != NULL && entry->is_private)
             continue;
+        bool has_details = is_explained(list, entry);
         write_format(out, "%9.3f  #%u %s ",
                      (double)(entry->at.ms - recording->begun.mono.ms) / 1000, entry->connection,
                      kinds[entry->kind]);
         if (labels != NULL)
-            write_public(entry, labels);
+            write_public(entry, has_details, labels);
         else
             text_write_safe(out, entry->text);
+        if (has_details)
+            write_offset(&entry->share, out);
         write_u8(out, '\n');
     }
     if (i < list->count)
         write_format(out, "(%zu more lines)\n", list->count - i);
-    if (shares > 0) {
-        write_format(out,
-                     "Shares that were not rejected: %zu. Their times are private. The first:\n",
-                     shares);
-        write_public(&list->entries[first_share], labels);
-        write_u8(out, '\n');
-    }
+    if (labels != NULL)
+        write_private_shares(list, labels);
 }

@@ -94,12 +94,31 @@ static struct json_value find_member(struct json_value value, const char *path, 
     return value;
 }
 
+// Members that count from an event: the start of the node, or a fault that interrupts its shares.
+// With the heights, which date the report, they would lead to its peer address and payout address.
+static bool write_age(const char *name, struct json_value value, struct buffer *out)
+{
+    struct text_span key = text_span_of(name);
+    uint64_t age;
+    if (!json_to_u64(value, &age))
+        return false;
+    if (labels_is_listed(" answered_ms_ago confirmed_ms_ago template_age_ms ", key))
+        write_text(out, age < 60000 ? "under a minute" : labels_coarsen((double)age / 1000));
+    else if (labels_is_listed(" uptime_s minutes_ago ", key))
+        write_text(out, labels_coarsen((double)age * (name[0] == 'm' ? 60 : 1)));
+    else
+        return false;
+    return true;
+}
+
 static void write_value(struct labels *labels, const char *name, struct json_value value)
 {
     char text[2 * ERROR_TEXT_SIZE];
     struct text_span raw;
     uint64_t count;
     size_t begin = labels->out->size;
+    if (write_age(name, value, labels->out))
+        return;
     json_raw(value, &raw.at, &raw.size);
     if (json_is_number(value) || json_to_bool(value, &(bool){0}) || strcmp(name, "code") == 0)
         write_bytes(labels->out, raw.at, raw.size);
@@ -198,8 +217,9 @@ static void write_head(struct labels *labels, const struct config *config)
     (void)uname(&system);
     write_format(
         labels->out,
-        "# shoal fault report\nThis file is safe to publish. Labels such as <name-0> "
-        "replace names, addresses and unknown words.\n\nshoal %s, commit %s\n%s %.*s on %s, "
+        "# shoal fault report\nThis file has no secrets. Labels such as <name-0> replace names, "
+        "addresses and unknown words.\nIts counters can still identify a node that has just "
+        "started, or one in a small pool.\n\nshoal %s, commit %s\n%s %.*s on %s, "
         "%ld processors, %ld MB of memory\n\n## Settings that differ from the defaults\n",
         SHOAL_VERSION, commit_id, system.sysname, (int)strspn(system.release, "0123456789."),
         system.release, system.machine, sysconf(_SC_NPROCESSORS_ONLN),

@@ -14,12 +14,16 @@
 #define PUNCTUATION "-.:!?%" // at the ends of a word
 #define SCHEMES     " http https socks5 socks5h stratum+tcp stratum+ssl stratum+tls "
 #define DIGITS      "0123456789"
+#define LETTERS     "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ"
 #define DIGITS_MAX  7 // a longer number can be an account, a time or a nonce
 #define KNOWN_MIN   4 // a shorter value would hide unrelated numbers
 #define WORD_SIZE   256
 // After these words, shoal quotes a daemon's warning, consensus rule or chain, which is not
 // private.
 #define PUBLIC_QUOTES " reports rule chain "
+// The names of mining products end like this, and those of people do not.
+#define PRODUCT_ENDS    " miner axe asic proxy avalon nano "
+#define METHOD_SIZE_MAX 40
 
 struct label {
     struct label *next; // in its bucket
@@ -237,6 +241,33 @@ static size_t measure_word(const struct labels *labels, const char *at, bool is_
     return size;
 }
 
+const char *labels_coarsen(double seconds)
+{
+    return seconds < 3600 ? "under an hour" : seconds < 86400 ? "hours" : "days";
+}
+
+// Returns the length of a duration such as "75 s" or "3 h 12 min" at the start of the text, or 0.
+static size_t measure_duration(const char *text, double *seconds)
+{
+    static const struct {
+        const char *names;
+        double seconds;
+    } units[] = {{" s ", 1}, {" min ", 60}, {" h hours ", 3600}, {" d ", 86400}};
+    size_t digits = strspn(text, DIGITS);
+    if (digits == 0 || text[digits] != ' ')
+        return 0;
+    const struct text_span unit = {text + digits + 1, strspn(text + digits + 1, LETTERS)};
+    for (size_t i = 0; i < sizeof(units) / sizeof(units[0]); i++) {
+        if (!labels_is_listed(units[i].names, unit))
+            continue;
+        *seconds += strtod(text, NULL) * units[i].seconds;
+        const char *end = unit.at + unit.size;
+        size_t more = *end == ' ' ? measure_duration(end + 1, seconds) : 0;
+        return (size_t)(end - text) + (more > 0 ? 1 + more : 0);
+    }
+    return 0;
+}
+
 void labels_write_text(struct labels *labels, const char *text)
 {
     struct text_span before = text_span_of("");
@@ -251,7 +282,14 @@ void labels_write_text(struct labels *labels, const char *text)
             text++;
             continue;
         }
-        if (may_stay(labels, word, before, sign))
+        // "For 75 s" would date an event, while "every 600 s" only explains a fault.
+        double seconds = 0;
+        size_t size =
+            labels_is_listed(" for another last ", before) ? measure_duration(text, &seconds) : 0;
+        if (size > 0) {
+            word.size = size;
+            write_format(labels->out, "<%s>", labels_coarsen(seconds));
+        } else if (may_stay(labels, word, before, sign))
             write_bytes(labels->out, word.at, word.size);
         else
             labels_write_value(labels, word);
@@ -260,25 +298,74 @@ void labels_write_text(struct labels *labels, const char *text)
     }
 }
 
-// Besides allowed words, a user agent keeps models and versions: "S19j", "BM1370", "v2.14.0b1".
-// In their shapes, "a" is a letter and "9" up to four digits: too few for a serial number.
+// True if the word has one of the listed shapes, in which "a" is a letter and "9" up to four
+// digits: too few for a serial number.
+static bool has_shape(const char *shapes, const char *word)
+{
+    char shape[WORD_SIZE] = "";
+    for (size_t n = 0, digits; *word != '\0'; word += digits > 0 && digits <= 4 ? digits : 1) {
+        digits = strspn(word, DIGITS);
+        shape[n++] = (char)(digits > 0 ? '9' : isalpha((unsigned char)*word) ? 'a' : *word);
+    }
+    return labels_is_listed(shapes, text_span_of(shape));
+}
+
+// True for "xminer", "NMAxe" and "Nano3s", unless the owner uses the word as a name.
+static bool is_product(const struct labels *labels, char *word)
+{
+    size_t size = strspn(word, LETTERS);
+    if (find(labels, text_span_of(word)) != NULL ||
+        (word[size] != '\0' && !has_shape(" 9 9a ", word + size)))
+        return false;
+    for (size_t end = 1; end <= size; end++) {
+        if (labels_is_listed(PRODUCT_ENDS, (struct text_span){word + size - end, end}))
+            return true;
+    }
+    return false;
+}
+
+// Writes a word of a user agent, such as "S19j", "xminer-1.2.6" or "v2.14.0b1-anna", part by part.
+static void write_product_word(struct labels *labels, char *word)
+{
+    static const char models[] = " 9 a9 a9a aa9 aa9a ";
+    // The last shape is that of LuxOS, which appends the time of its build: 2025.7.10.152155.
+    static const char versions[] =
+        " 9.9 9.9.9 9.9.9.9 9.9.9a9 a9.9 a9.9.9 a9.9.9.9 a9.9.9a9 9.9.9.999 ";
+    size_t parts = 1;
+    for (const char *at = word; *at != '\0'; at++)
+        parts += *at == '-' || *at == '_';
+    for (char sign = '-'; sign != '\0'; word += strlen(word) + 1) {
+        char *end = word + (is_allowed(word) ? strlen(word) : strcspn(word, "-_"));
+        sign = *end;
+        *end = '\0';
+        // The many short parts of a MAC address or a UUID would each look like a model.
+        bool is_model = parts <= 3 && has_shape(models, word);
+        bool is_version = has_shape(versions, word) && !ip_parse(word, &(struct ip){0});
+        if (is_allowed(word) || is_model || is_version || is_product(labels, word))
+            write_text(labels->out, word);
+        else
+            write_part(labels, text_span_of(word));
+        write_format(labels->out, "%.1s", &sign);
+    }
+}
+
 static void write_product(struct labels *labels, const char *text)
 {
-    static const char shapes[] = " 9 a9 a9a aa9 9.9 9.9.9 a9.9 a9.9.9 a9.9.9a9 ";
     for (size_t size; *text != '\0'; text += size + (text[size] != '\0')) {
-        char word[WORD_SIZE], shape[WORD_SIZE] = "";
-        size = strcspn(text, " /|()+");
+        char word[WORD_SIZE];
+        size = strcspn(text, " /|()+;,");
         snprintf(word, sizeof(word), "%.*s", (int)size, text);
-        size_t kept = strcspn(word, strchr(word, '.') != NULL ? "-" : ""); // a suffix may be a name
-        for (size_t i = 0, n = 0, digits; i < kept; i += digits > 0 && digits <= 4 ? digits : 1) {
-            digits = strspn(word + i, DIGITS);
-            shape[n++] = (char)(digits > 0 ? '9' : isalpha((unsigned char)word[i]) ? 'a' : word[i]);
-        }
-        kept = is_allowed(word) ? size : labels_is_listed(shapes, text_span_of(shape)) ? kept : 0;
-        write_bytes(labels->out, text, kept);
-        write_part(labels, (struct text_span){text + kept, size - kept});
+        write_product_word(labels, word);
         write_format(labels->out, "%.1s", text + size);
     }
+}
+
+// True for the name of a method that shoal does not know, such as "mining.capabilities".
+static bool is_method(const char *text)
+{
+    size_t family = strcspn(text, "._");
+    return labels_is_listed(" mining client eth ", (struct text_span){text, family}) &&
+           text[strspn(text, LETTERS "._-")] == '\0' && strlen(text) <= METHOD_SIZE_MAX;
 }
 
 // Replaces each part of a user name by a label. Options such as d=512 are treated as ordinary text.
@@ -302,6 +389,8 @@ void labels_write_member(struct labels *labels, const char *name, const char *te
     struct text_span key = text_span_of(name);
     if (labels_is_listed(" user_agent vendor hardware_version firmware ", key))
         write_product(labels, text);
+    else if (strcmp(name, "method") == 0 && is_method(text))
+        write_text(labels->out, text);
     else if (labels_is_listed(" user user_identity ", key))
         write_user(labels, text);
     else if (labels_is_listed(" name address aux_address peer url daemon lender ", key))

@@ -1,4 +1,5 @@
 // Recordings of the real Stratum engine, as the private file and the report show them.
+#include <byteswap.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include "node/api/fault_report/conversation.h"
@@ -115,7 +116,7 @@ static void assert_only_private(struct rig *rig, uint32_t value)
     assert_count(rig, PUBLIC, hex, 0);
 }
 
-UNIT_TEST(report_has_only_the_lengths_of_a_share)
+UNIT_TEST(report_has_only_the_lengths_of_a_malformed_share)
 {
     struct rig *rig = begin("rig");
     struct rig_miner miner = rig_miner_open(rig, "test/1");
@@ -134,6 +135,7 @@ UNIT_TEST(report_has_only_the_lengths_of_a_share)
     struct rig_v2_channel channel =
         rig_v2_channel(v2, V2_OPEN_EXTENDED_CHANNEL, RIG_ADDRESS ".rig");
     struct v2_message share = rig_v2_mine(&channel, 1e-7);
+    share.submit.extranonce.size--;
     share.submit.nonce = 0x00005678;
     share.submit.version = 0x20468000;
     rig_v2_send(v2, &share);
@@ -166,6 +168,166 @@ UNIT_TEST(report_has_no_time_of_an_accepted_share)
     assert_count(rig, WHOLE, "UTC", 1);
     assert_count(rig, PUBLIC, "UTC", 0);
     rig_v2_free(v2);
+    rig_free(rig);
+}
+
+static struct rig_miner open_rolling(struct rig *rig)
+{
+    struct rig_miner miner = {.rig = rig, .session = rig_connect(rig, "192.0.2.7")};
+    rig_send(rig, miner.session,
+             "{\"id\":0,\"method\":\"mining.configure\",\"params\":[[\"version-rolling\"],"
+             "{\"version-rolling.mask\":\"1fffe000\"}]}");
+    rig_take(rig, miner.session);
+    rig_miner_begin(&miner, "test/1", RIG_ADDRESS ".rig", NULL);
+    return miner;
+}
+
+UNIT_TEST(report_has_the_version_bits_and_time_offset_that_explain_a_rejection)
+{
+    struct rig *rig = begin("rig");
+    struct rig_miner miner = open_rolling(rig);
+    const uint32_t time = miner.job.time;
+    const struct {
+        uint32_t time, bits;
+        const char *error, *shown;
+    } faults[] = {
+        {time, 0x00e0ff00, RIG_BAD_VERSION, "\"00e0ff00\"]} (time: that of the job +0 s)\n"},
+        {time + 9000, 0x2000, RIG_BAD_TIME, "\"00002000\"]} (time: that of the job +9000 s)\n"},
+        {bswap_32(time + 3), 0x4000, RIG_BAD_TIME,
+         "\"00004000\"]} (time, in reversed byte order: that of the job +3 s)\n"},
+        {0, 0x6000, RIG_BAD_TIME, "\"00006000\"]} (time: days before that of the job)\n"},
+        {time + 1, 0x8000, RIG_LOW, "\"00008000\"]} (time: that of the job +1 s)\n"}};
+    for (uint32_t i = 0; i < COUNT(faults); i++) {
+        const struct rig_solution solution = {.time = faults[i].time,
+                                              .nonce = 0x7e570000 + i,
+                                              .version_bits = faults[i].bits,
+                                              .has_version_bits = true};
+        rig_miner_expect(&miner, &solution, faults[i].error);
+        assert_count(rig, PUBLIC, faults[i].shown, 1);
+        assert_count(rig, WHOLE, faults[i].shown, 1);
+        assert_only_private(rig, solution.nonce);
+    }
+    assert_only_private(rig, time);
+
+    struct rig_v2 *v2 = rig_v2_open(rig, "test", 0);
+    struct rig_v2_channel channel =
+        rig_v2_channel(v2, V2_OPEN_STANDARD_CHANNEL, RIG_ADDRESS ".rig");
+    struct v2_message share = rig_v2_mine(&channel, 1e-7);
+    share.submit.version = 0x20000fff;
+    share.submit.ntime += 7;
+    rig_v2_send(v2, &share);
+    assert_count(rig, PUBLIC, "version:\"20000fff\"} (time: that of the job +7 s)\n", 1);
+    rig_v2_free(v2);
+    rig_free(rig);
+}
+
+// Sends a share that the node accepts, and returns it.
+static struct rig_solution submit_accepted(struct rig_miner *miner, uint32_t bits)
+{
+    struct rig_miner rolled = *miner;
+    rolled.job.version |= bits;
+    struct rig_solution solution = rig_miner_mine(&rolled, 1e-6);
+    solution.version_bits = bits;
+    solution.has_version_bits = true;
+    rig_miner_expect(miner, &solution, "null");
+    return solution;
+}
+
+UNIT_TEST(repeated_share_shows_neither_its_values_nor_its_time)
+{
+    struct rig *rig = begin("rig");
+    struct rig_miner miner = open_rolling(rig);
+    struct rig_solution solution = submit_accepted(&miner, 0x00246000);
+    rig_pass_ms(rig, 1234);
+    rig_miner_expect(&miner, &solution, RIG_DUPLICATE);
+    rig_miner_expect(&miner, &solution, RIG_DUPLICATE);
+    assert_count(rig, WHOLE, "1.234", 4);
+    assert_count(rig, PUBLIC, "1.234", 0);
+    assert_count(rig, PUBLIC, "accepted: 1.", 1);
+    assert_count(rig, PUBLIC, "duplicate: 2.", 1);
+
+    solution.extranonce2[0]++; // the node no longer recognises it
+    rig_miner_expect(&miner, &solution, RIG_LOW);
+    assert_count(rig, PUBLIC, RIG_LOW, 1);
+    assert_count(rig, PUBLIC, "(time", 0);
+    assert_only_private(rig, solution.version_bits);
+    rig_free(rig);
+}
+
+UNIT_TEST(repeat_of_a_share_from_before_the_recording_is_private_with_any_verdict)
+{
+    struct rig *rig = begin("other");
+    struct rig_miner miner = open_rolling(rig);
+    const struct rig_solution solution = submit_accepted(&miner, 0x00246000);
+    stratum_record(rig->stratum, "rig", rig->now);
+    rig_send(rig, miner.session, LOGIN("[\"" RIG_ADDRESS ".rig\"]"));
+    rig_send(rig, miner.session,
+             "{\"id\":3,\"method\":\"mining.configure\",\"params\":[[\"version-rolling\"],"
+             "{\"version-rolling.mask\":\"00006000\"}]}");
+    rig_miner_submit(&miner, &solution);
+    assert_count(rig, WHOLE, "\"result\":false", 1);
+    assert_count(rig, PUBLIC, "result:false", 0);
+    assert_only_private(rig, solution.version_bits);
+    rig_free(rig);
+}
+
+UNIT_TEST(rejected_block_is_private)
+{
+    struct rig *rig = rig_calm();
+    rig->network_target = rig_target(rig, 1e-6);
+    rig_work(rig, 1, true);
+    stratum_record(rig->stratum, "rig", rig->now);
+    struct rig_miner miner = open_rolling(rig), rolled = miner;
+    rolled.job.version |= 0x1000;
+    struct rig_solution solution = rig_miner_mine(&rolled, 1e-6);
+    solution.version_bits = 0x1000;
+    solution.has_version_bits = true;
+    rig_miner_expect(&miner, &solution, RIG_BAD_VERSION);
+    assert_int_equal(rig_totals(rig).blocks, 1);
+    assert_count(rig, PUBLIC, RIG_BAD_VERSION, 0);
+    assert_only_private(rig, solution.version_bits);
+    rig_free(rig);
+}
+
+// The answer to a recorded share waits for the disk, so the rejection of a later one overtakes it.
+UNIT_TEST(shares_with_the_same_id_keep_their_own_verdicts)
+{
+    struct rig *rig = begin("rig");
+    struct rig_miner miner = open_rolling(rig);
+    const struct rig_solution good = rig_miner_mine(&miner, 1e-6);
+    rig->next_sequence = 1;
+    rig_pass_ms(rig, 1234);
+    rig_miner_submit(&miner, &good);
+    rig_pass_ms(rig, 111);
+    miner.next_id--;
+    rig_miner_expect(&miner, &(struct rig_solution){.time = good.time + 9000, .nonce = ~good.nonce},
+                     RIG_BAD_TIME);
+    rig_pass_ms(rig, 1000);
+    assert_count(rig, WHOLE, "2.345", 1);
+    assert_count(rig, PUBLIC, "1.234", 0);
+    assert_count(rig, PUBLIC, "1.345", 2);
+    assert_count(rig, PUBLIC, "2.345", 0);
+    rig_free(rig);
+}
+
+UNIT_TEST(share_is_private_while_its_hash_is_pending_and_gets_its_verdict_later)
+{
+    struct rig *rig = rig_new("litecoin-regtest");
+    rig_start(rig);
+    rig_work(rig, 1, true);
+    stratum_record(rig->stratum, "192.0.2.7", rig->now);
+    struct rig_miner miner = {.rig = rig, .session = rig_connect(rig, "192.0.2.7")};
+    rig_miner_begin(&miner, "test/1", RIG_OTHER_ADDRESS, NULL);
+    for (uint32_t i = 1; i <= 2; i++) {
+        rig_miner_submit(&miner,
+                         &(struct rig_solution){.time = miner.job.time + 9000 * i, .nonce = i});
+    }
+    assert_count(rig, PUBLIC, "unchecked: 2.", 1);
+    struct hash256 poor;
+    memset(&poor, 0xff, sizeof(poor));
+    stratum_hashed(rig->stratum, rig->hash_tokens[0], &poor, rig->now);
+    assert_count(rig, PUBLIC, "unchecked: 1.", 1);
+    assert_count(rig, PUBLIC, "+9000 s)", 1);
     rig_free(rig);
 }
 

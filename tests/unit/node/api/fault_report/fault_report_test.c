@@ -31,6 +31,24 @@ UNIT_TEST(unlisted_members_and_names_of_later_sections_are_hidden)
     assert_null(strstr(text, "77700"));
 }
 
+UNIT_TEST(times_since_the_start_and_since_faults_are_coarse)
+{
+    struct buffer facts;
+    buffer_init(&facts, SIZE_MAX);
+    write_text(&facts, "{\"status\":{\"uptime_s\":17,\"daemons\":{\"template_age_ms\":59999,"
+                       "\"confirmed_ms_ago\":60000}},\"daemons\":{\"daemons\":[{"
+                       "\"answered_ms_ago\":3600000},{\"answered_ms_ago\":-1}]},"
+                       "\"warnings\":[{\"minutes_ago\":1440},{\"minutes_ago\":60}]}");
+    static const char *const lines[] = {
+        "- uptime_s: under an hour\n",
+        "- template_age_ms: under a minute | confirmed_ms_ago: under an hour\n",
+        "- answered_ms_ago: hours\n- answered_ms_ago: -1\n",
+        "- minutes_ago: days\n- minutes_ago: hours\n"};
+    const char *text = report_of(&facts);
+    for (size_t i = 0; i < sizeof(lines) / sizeof(lines[0]); i++)
+        assert_non_null(strstr(text, lines[i]));
+}
+
 UNIT_TEST(long_list_is_cut_and_leaves_room_for_the_warnings)
 {
     struct buffer facts;

@@ -84,12 +84,49 @@ UNIT_TEST(height_of_a_block_and_long_numbers_are_hidden)
     check_text("at 12:30:01\n\x1b", "at <name-1>:<number-2> <name-3>");
 }
 
-UNIT_TEST(user_agent_keeps_only_product_model_and_version)
+UNIT_TEST(time_since_an_event_is_coarse_in_a_sentence)
 {
-    static const char *const whole[] = {"bitaxe/BM1370/v2.14.0b1", "NerdQAxe++/BM1370/v1.0.36",
-                                        "Antminer S19j Pro", "cgminer/4.11.1", "whatsminer/v1.0"};
+    check_text("no template for 75 s: down", "no template for <under an hour>: down");
+    check_text("barred for another 3 h 12 min.", "barred for another <hours>.");
+    check_text("for 1 d 2 h, in the last 5 hours", "for <days>, in the last <hours>");
+    check_text("a block every 600 s, for 3 miners", "a block every 600 s, for 3 miners");
+    check_text("the clock is about 20 min behind", "the clock is about 20 min behind");
+}
+
+UNIT_TEST(user_agent_keeps_its_product_model_and_version)
+{
+    static const char *const whole[] = {"bitaxe/BM1370/v2.14.0b1",
+                                        "NerdQAxe++/BM1370/v1.0.35.1",
+                                        "NerdOCTAXE/BM1370/v1.0.36-rc2",
+                                        "NMAxe/v2.9.31",
+                                        "Antminer S19j Pro",
+                                        "Antminer S19 XP|LUXminer 2025.7.10.152155",
+                                        "whatsminer/v1.0 (M30S++)",
+                                        "Avalon Nano3s/4.11.1",
+                                        "IceRiverMiner-v1.1 KS5L",
+                                        "LuckyMiner/BM1366/1.2.0",
+                                        "xminer-1.2.6",
+                                        "xminer_2.4.0",
+                                        "HAN_SOLOminer/V1.8.3",
+                                        "bosminer-plus-tuner 0.9.0"};
     for (size_t i = 0; i < sizeof(whole) / sizeof(whole[0]); i++)
         check("user_agent", "", whole[i], whole[i]);
+}
+
+UNIT_TEST(user_agent_loses_names_addresses_and_serial_numbers)
+{
     check("user_agent", "", "bitaxe/v2.14.0-anna/SN123456/10.0.0.7/a4:cf:12:00:11:22",
-          "bitaxe/v2.14.0<name-1>/<name-2>/<private-ipv4-3>/<name-4>");
+          "bitaxe/v2.14.0-<name-1>/<name-2>/<private-ipv4-3>/<name-4>");
+    check("user_agent", "", "a4-c1-12-07 ip-8.8.4.4 anna1985 axel-miner.example.org",
+          "<name-1>-<name-2>-<number-3>-<number-4> ip-<public-ipv4-5> <name-6> <name-7>-<name-8>");
+    check("user_agent", "annasminer", "AnnasMiner/1.0", "<name-1>/1.0");
+}
+
+UNIT_TEST(unknown_method_stays_if_it_looks_like_one)
+{
+    check("method", "", "mining.capabilities", "mining.capabilities");
+    check("method", "", "eth_submitLogin", "eth_submitLogin");
+    check("method", "", "mining.pin4711", "<name-1>");
+    check("method", "", "anna.example", "<name-1>");
+    check("text", "", "mining.anna", "<name-1>");
 }
