@@ -115,6 +115,7 @@ void session_close(struct session *session, enum stratum_close reason)
     if (stratum->out_session == session && reason == STRATUM_CLOSE_DISCONNECTED) {
         buffer_reset(&stratum->out); // the session has closed
         stratum->out_session = NULL;
+        stratum->out_recorded = 0;
     } else if (stratum->out_session == session) {
         session_flush(stratum);
         if (session->state == SESSION_CLOSED)

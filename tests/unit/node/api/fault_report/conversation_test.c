@@ -3,6 +3,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include "node/api/fault_report/conversation.h"
+#include "stratum/shares/gather.h"
 #include "tests/support/unit.h"
 #include "tests/unit/stratum/rig_v2.h"
 
@@ -328,6 +329,23 @@ UNIT_TEST(share_is_private_while_its_hash_is_pending_and_gets_its_verdict_later)
     stratum_hashed(rig->stratum, rig->hash_tokens[0], &poor, rig->now);
     assert_count(rig, PUBLIC, "unchecked: 1.", 1);
     assert_count(rig, PUBLIC, "+9000 s)", 1);
+    rig_free(rig);
+}
+
+// The share is checked while its session closes, so that its answer is recorded but never sent.
+UNIT_TEST(miner_that_leaves_with_its_share_does_not_cut_the_next_output)
+{
+    struct rig *rig = begin("rig");
+    struct rig_miner leaving = open_rolling(rig), staying = open_rolling(rig);
+    const struct rig_solution solution = rig_miner_mine(&leaving, 1e-6);
+    leaving.next_id = 1000000; // the answer is longer than that to the ping
+    gather_begin(rig->stratum);
+    rig_miner_submit(&leaving, &solution);
+    stratum_disconnected(rig->stratum, leaving.session, rig->now);
+    gather_end(rig->stratum, rig->now);
+    rig_send(rig, staying.session, PING);
+    assert_count(rig, WHOLE, "#2 node:   {\"id\":9,", 1);
+    assert_count(rig, PUBLIC, "accepted: 1.", 1);
     rig_free(rig);
 }
 
