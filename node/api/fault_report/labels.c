@@ -21,8 +21,8 @@
 // After these words, shoal quotes a daemon's warning, consensus rule or chain, which is not
 // private.
 #define PUBLIC_QUOTES " reports rule chain "
-// The names of mining products end like this, and those of people do not.
-#define PRODUCT_ENDS    " miner axe asic proxy avalon nano "
+// The names of mining products end like this. "asic" is left out, because many surnames end in it.
+#define PRODUCT_ENDS    " miner axe proxy avalon nano "
 #define METHOD_SIZE_MAX 40
 
 struct label {
@@ -329,19 +329,20 @@ static void write_product_word(struct labels *labels, char *word)
 {
     static const char models[] = " 9 a9 a9a aa9 aa9a ";
     // The last shape is that of LuxOS, which appends the time of its build: 2025.7.10.152155.
-    static const char versions[] =
-        " 9.9 9.9.9 9.9.9.9 9.9.9a9 a9.9 a9.9.9 a9.9.9.9 a9.9.9a9 9.9.9.999 ";
+    // Four plain numbers could be an IP address.
+    static const char versions[] = " 9.9 9.9.9 9.9.9a9 a9.9 a9.9.9 a9.9.9.9 a9.9.9a9 9.9.9.999 ";
     size_t parts = 1;
     for (const char *at = word; *at != '\0'; at++)
         parts += *at == '-' || *at == '_';
+    bool may_have_model = parts <= 3;
     for (char sign = '-'; sign != '\0'; word += strlen(word) + 1) {
         char *end = word + (is_allowed(word) ? strlen(word) : strcspn(word, "-_"));
         sign = *end;
         *end = '\0';
-        // The many short parts of a MAC address or a UUID would each look like a model.
-        bool is_model = parts <= 3 && has_shape(models, word);
-        bool is_version = has_shape(versions, word) && !ip_parse(word, &(struct ip){0});
-        if (is_allowed(word) || is_model || is_version || is_product(labels, word))
+        // The short parts of a serial number or a MAC address would each look like a model.
+        bool is_model = may_have_model && has_shape(models, word);
+        may_have_model &= !is_model;
+        if (is_allowed(word) || is_model || has_shape(versions, word) || is_product(labels, word))
             write_text(labels->out, word);
         else
             write_part(labels, text_span_of(word));
