@@ -141,7 +141,6 @@ struct stratum {
     struct buffer out;
     struct buffer out_spare;
     struct session *out_session;
-    size_t out_recorded;          // The recording already has this many bytes of `out`.
     struct buffer payload;        // This is the body of the V2 frame being written.
     struct channel *acknowledged; // These channels have shares to acknowledge.
     struct buffer nowhere;        // Messages to a session that is not open are discarded here.

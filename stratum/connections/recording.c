@@ -70,11 +70,10 @@ static void add(struct session *session, struct transcript_entry entry, struct t
 static void add_message(struct session *session, enum recorded kind, bool is_share,
                         struct buffer *text)
 {
-    // The engine counts a message after it is recorded.
-    const struct transcript_entry entry = {
-        .kind = kind,
-        .is_private = is_share,
-        .share = {is_share ? session->engine->totals.lines + 1 : 0, STRATUM_VERDICTS_COUNT}};
+    struct transcript_entry entry = {.kind = kind};
+    if (is_share) // the engine counts a message after it is recorded
+        entry.share = (struct recorded_share){session->engine->totals.lines + 1,
+                                              STRATUM_VERDICTS_COUNT, .is_private = true};
     if (text->size > 0)
         add(session, entry, (struct text_span){(const char *)text->data, text->size});
     buffer_clear(text);
@@ -247,48 +246,29 @@ void recording_note_line(struct session *session, const char *text, size_t size)
 
 void recording_note_output(struct session *session, const struct buffer *lines)
 {
-    size_t done = session->engine->out_recorded;
-    struct text_span remainder = {(const char *)lines->data + done, lines->size - done};
+    struct text_span remainder = {(const char *)lines->data, lines->size};
     while (session->recorded != NULL && session->protocol == SESSION_V1 && remainder.size > 0)
         add(session, (struct transcript_entry){.kind = RECORDED_SENT}, plain_text_line(&remainder));
-}
-
-// The list with the entries of a recorded session.
-static struct transcript *list_of(struct session *session)
-{
-    return session->recorded->connection != 0 ? &session->engine->recording->transcript
-                                              : &session->recorded->early;
 }
 
 void recording_note_verdict(struct session *session, const struct submit *submit,
                             enum stratum_verdict verdict)
 {
-    struct transcript *list = list_of(session);
+    struct recorded_session *own = session->recorded;
+    struct transcript *list =
+        own->connection != 0 ? &session->engine->recording->transcript : &own->early;
     for (size_t i = list->count; i-- > 0;) {
-        struct transcript_entry *entry = &list->entries[i];
-        if (entry->share.line != submit->line)
+        if (list->entries[i].share.line != submit->line)
             continue;
-        entry->is_private = verdict == STRATUM_ACCEPTED || submit_may_be_public(submit);
-        entry->share = (struct recorded_share){submit->line, verdict, submit->solution.nonce,
-                                               submit->solution.time, submit->sent.time};
+        list->entries[i].share = (struct recorded_share){
+            .line = submit->line,
+            .verdict = verdict,
+            .is_private = verdict == STRATUM_ACCEPTED || submit->is_repeated || submit->is_block,
+            .nonce = submit->solution.nonce,
+            .time = submit->solution.time,
+            .job_time = submit->sent.time};
         return;
     }
-}
-
-void recording_hide_answer(struct session *session)
-{
-    struct stratum *stratum = session->engine;
-    if (session->recorded == NULL)
-        return;
-    if (session->protocol == SESSION_V1) { // its lines are otherwise recorded when they are sent
-        if (stratum->out_session != session)
-            return;
-        recording_note_output(session, &stratum->out);
-        stratum->out_recorded = stratum->out.size;
-    }
-    struct transcript *list = list_of(session);
-    if (is_running(stratum) && list->count > 0)
-        list->entries[list->count - 1].is_private = true;
 }
 
 void recording_note_frame(struct session *session, const struct v2_frame *frame, enum recorded kind)

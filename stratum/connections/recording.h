@@ -16,8 +16,11 @@ enum recorded { RECORDED_RECEIVED, RECORDED_SENT, RECORDED_UNREADABLE, RECORDED_
 
 // What the engine has found out about a received share.
 struct recorded_share {
-    uint64_t line;                // stratum_totals.lines after its arrival; 0: it is no share
+    uint64_t line;                // stratum_totals.lines after its arrival
     enum stratum_verdict verdict; // STRATUM_VERDICTS_COUNT: none yet
+    // A public chain may have its values. That holds for each share until it is rejected, and
+    // afterwards for a repeated one and for a block.
+    bool is_private;
     uint32_t nonce, time, job_time;
 };
 
@@ -26,10 +29,7 @@ struct transcript {
         struct mono_time at;
         uint32_t connection; // numbers the recorded connections from 1; 0: a refused one
         enum recorded kind;
-        // It is a share that may be in a public chain, or the answer to one. That holds for each
-        // share until it is rejected, and afterwards for a repeated one and for a block.
-        bool is_private;
-        struct recorded_share share;
+        struct recorded_share share; // zero for any other message
         char *text;
     } *entries;
     size_t count, capacity, size;
@@ -59,8 +59,6 @@ void recording_note_line(struct session *session, const char *text, size_t size)
 void recording_note_output(struct session *session, const struct buffer *lines);
 void recording_note_verdict(struct session *session, const struct submit *submit,
                             enum stratum_verdict verdict);
-// Marks the message that has just been written as the answer to a private share.
-void recording_hide_answer(struct session *session);
 void recording_note_frame(struct session *session, const struct v2_frame *frame,
                           enum recorded kind);
 void recording_note_close(struct session *session);

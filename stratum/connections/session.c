@@ -115,7 +115,6 @@ void session_close(struct session *session, enum stratum_close reason)
     if (stratum->out_session == session && reason == STRATUM_CLOSE_DISCONNECTED) {
         buffer_reset(&stratum->out); // the session has closed
         stratum->out_session = NULL;
-        stratum->out_recorded = 0;
     } else if (stratum->out_session == session) {
         session_flush(stratum);
         if (session->state == SESSION_CLOSED)
@@ -212,11 +211,9 @@ static void send_out(struct stratum *stratum)
     stratum->out_session = NULL;
     stratum->out = stratum->out_spare;
     buffer_init(&stratum->out_spare, sending.size_max);
-    bool is_sent = session->state != SESSION_CLOSED && !sending.failed && sending.size > 0;
-    if (is_sent && stratum->recording != NULL)
-        recording_note_output(session, &sending);
-    stratum->out_recorded = 0;
-    if (is_sent) {
+    if (session->state != SESSION_CLOSED && !sending.failed && sending.size > 0) {
+        if (stratum->recording != NULL)
+            recording_note_output(session, &sending);
         size_t queued =
             stratum->events.send(stratum->events.context, session->id, sending.data, sending.size);
         if (queued > 0 && session->queued == 0)

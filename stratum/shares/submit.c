@@ -228,14 +228,12 @@ static void count(struct stratum *stratum, struct channel *channel, const struct
     stratum->judged = NULL;
 }
 
-static void answer_rejected(struct channel *channel, const struct submit *submit,
+static void answer_rejected(struct channel *channel, const struct answer *answer,
                             enum stratum_verdict verdict, bool is_excused)
 {
     const struct verdict_row *row = &rows[verdict];
-    channel->session->dialect->rejected(channel, &submit->answer.id, verdict);
-    if (submit_may_be_public(submit) && submit->answer.id.size > 0)
-        recording_hide_answer(channel->session);
-    report_answered(channel->session, submit->answer.mark);
+    channel->session->dialect->rejected(channel, &answer->id, verdict);
+    report_answered(channel->session, answer->mark);
     if (row->is_offence && channel->work_accepted <= 0)
         turned_away_add(channel, REBUFF_INVALID_SHARE);
     if (row->is_offence && !is_excused)
@@ -253,7 +251,7 @@ static void reject_repeat(struct stratum *stratum, struct channel *channel,
     count(stratum, channel, submit, &checked);
     bool is_excused = meets_target && submit->verdict == STRATUM_DUPLICATE && checked.is_nearby;
     if (channel != NULL)
-        answer_rejected(channel, submit, submit->verdict, is_excused);
+        answer_rejected(channel, &submit->answer, submit->verdict, is_excused);
 }
 
 void submit_reject(struct channel *channel, const struct submit *submit,
@@ -264,7 +262,7 @@ void submit_reject(struct channel *channel, const struct submit *submit,
     if (channel->is_closed)
         return;
     count(channel->session->engine, channel, submit, &checked);
-    answer_rejected(channel, submit, verdict, false);
+    answer_rejected(channel, &submit->answer, verdict, false);
 }
 
 // A device that truncates the coinbase hashes another header, so that none of its shares comes
@@ -468,7 +466,7 @@ static void finish(struct stratum *stratum, struct channel *channel, struct subm
         submit->answer.difficulty = difficulty;
         answer_accepted(channel, submit, is_kept ? sequence : 0);
     } else if (channel != NULL) {
-        answer_rejected(channel, submit, share.verdict,
+        answer_rejected(channel, &submit->answer, share.verdict,
                         is_forbidden ||
                             (seen == SCREENING_SPOILED && screening_excuses(channel, job)));
         if (share.verdict == STRATUM_BUSY)

@@ -23,12 +23,6 @@ struct submit {
     struct answer answer;
 };
 
-// True if a public chain can have the values of this share, even if it is rejected.
-static inline bool submit_may_be_public(const struct submit *submit)
-{
-    return submit->is_repeated || submit->is_block;
-}
-
 // Checks a share whose job and solution are known, and answers it when its hash is known.
 void submit_share(struct channel *channel, struct submit *submit);
 // Keeps a copy of the share for submit_hashed. False if the engine does not gather shares now.

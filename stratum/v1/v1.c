@@ -231,8 +231,6 @@ static void write_accepted(struct channel *channel, const struct request_id *id,
 {
     (void)difficulty;
     reply_result(session_out(channel->session), id, "true");
-    if (id->size > 0)
-        recording_hide_answer(channel->session);
 }
 
 static const struct {

@@ -418,10 +418,8 @@ void v2_share_acknowledge(struct stratum *stratum)
         stratum->acknowledged = v2->next_acknowledged;
         v2->shares = 0;
         v2->difficulty -= whole;
-        if (channel->is_closed)
-            continue;
-        v2_session_write(channel->session, &success);
-        recording_hide_answer(channel->session);
+        if (!channel->is_closed)
+            v2_session_write(channel->session, &success);
     }
 }
 

@@ -108,7 +108,7 @@ const struct document fault_document = {
     .route = {.name = "report",
               .path = "report",
               .role = API_ADMIN,
-              .summary = "A fault report that is safe to publish.",
+              .summary = "A fault report without secrets, names and addresses.",
               .schema = &file_schema},
     .put = put_report,
 };
@@ -119,9 +119,8 @@ static void put_recording(const struct document_sources *sources, struct documen
     struct buffer text;
     (void)call;
     buffer_init(&text, DOCUMENT_SIZE_MAX);
-    write_text(&text,
-               "PRIVATE: do not publish this file. It links your payout address and shares "
-               "to your devices.\nThe fault report has a version that is safe to publish.\n\n");
+    write_text(&text, "PRIVATE: do not publish this file. It links your payout address and shares "
+                      "to your devices.\nThe fault report has a version without these.\n\n");
     conversation_write(view_recording(sources->view), view_now(sources->view), NULL, &text);
     put_and_clear(sink, &text);
 }

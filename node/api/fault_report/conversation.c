@@ -132,9 +132,8 @@ static bool is_explained(const struct transcript *list, const struct transcript_
         return false;
     // This finds the share itself, too. A device may repeat an accepted share with another job.
     for (size_t i = 0; i < list->count; i++) {
-        const struct transcript_entry *other = &list->entries[i];
-        if (other->is_private && other->share.job_time != 0 &&
-            other->share.nonce == entry->share.nonce)
+        const struct recorded_share *other = &list->entries[i].share;
+        if (other->is_private && other->nonce == entry->share.nonce)
             return false;
     }
     return true;
@@ -153,34 +152,31 @@ static void write_offset(const struct recorded_share *share, struct buffer *out)
         write_format(out, " (time: days %s that of the job)", offset < 0 ? "before" : "after");
 }
 
-// Private shares appear without their times. A reader could match the intervals between jobs to the
-// public share-chain, where the time of a share would identify its owner.
+// Counts the private shares, and shows the form of the first one.
 static void write_private_shares(const struct transcript *list, struct labels *labels)
 {
-    for (enum stratum_verdict verdict = 0; verdict <= STRATUM_VERDICTS_COUNT; verdict++) {
-        const struct transcript_entry *first = NULL;
-        size_t count = 0;
-        for (size_t i = list->count; i-- > 0;) {
-            const struct transcript_entry *entry = &list->entries[i];
-            if (entry->is_private && entry->share.line != 0 && entry->share.verdict == verdict) {
-                first = entry;
-                count++;
-            }
-        }
-        if (first == NULL)
-            continue;
-        write_format(labels->out, "Shares whose times are private, %s: %zu. The first:\n",
-                     verdict < STRATUM_VERDICTS_COUNT ? stratum_verdict_text(verdict) : "unchecked",
-                     count);
-        write_public(first, false, labels);
-        write_u8(labels->out, '\n');
+    const struct transcript_entry *first = NULL;
+    size_t count = 0, accepted = 0;
+    for (size_t i = 0; i < list->count; i++) {
+        const struct recorded_share *share = &list->entries[i].share;
+        if (share->is_private && count++ == 0)
+            first = &list->entries[i];
+        accepted += share->is_private && share->verdict == STRATUM_ACCEPTED;
     }
+    if (first == NULL)
+        return;
+    write_format(labels->out,
+                 "Shares that are left out, because a public chain may have them: %zu accepted, "
+                 "%zu others. The first:\n",
+                 accepted, count - accepted);
+    write_public(first, false, labels);
+    write_u8(labels->out, '\n');
 }
 
 void conversation_write(const struct recording *recording, struct now now, struct labels *labels,
                         struct buffer *out)
 {
-    static const char *const kinds[] = {"device:", "node:  ", "device, masked:", "--"};
+    static const char *const kinds[] = {"device:", "node:  ", "device, invalid (masked):", "--"};
     if (recording == NULL) {
         write_text(out, "There is no recording.\n");
         return;
@@ -201,12 +197,16 @@ void conversation_write(const struct recording *recording, struct now now, struc
                  list->count == 0 ? "No such device has connected." : "  seconds  connection");
     for (; i < list->count && (labels == NULL || out->size - begin < SIZE_MAX_ALL); i++) {
         const struct transcript_entry *entry = &list->entries[i];
-        if (labels != NULL && entry->is_private)
+        if (labels != NULL && entry->share.is_private)
             continue;
         bool has_details = is_explained(list, entry);
-        write_format(out, "%9.3f  #%u %s ",
-                     (double)(entry->at.ms - recording->begun.mono.ms) / 1000, entry->connection,
-                     kinds[entry->kind]);
+        // The times of answers and new difficulties are those of private shares, and the intervals
+        // between jobs would date the recording in the public share-chain.
+        if (labels != NULL && entry->kind == RECORDED_SENT)
+            write_format(out, "%9s", "");
+        else
+            write_format(out, "%9.3f", (double)(entry->at.ms - recording->begun.mono.ms) / 1000);
+        write_format(out, "  #%u %s ", entry->connection, kinds[entry->kind]);
         if (labels != NULL)
             write_public(entry, has_details, labels);
         else

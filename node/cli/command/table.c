@@ -324,7 +324,7 @@ const struct command command_table[] = {
      .examples = "# Remove a miner that you have sold\n"
                  "shoal forget old-rig\n",
      .keys = COMMAND_KEYS_DATA, .run = command_operate},
-    {"report", COMMAND_GROUP_OPERATE, "", "print a fault report that is safe to publish",
+    {"report", COMMAND_GROUP_OPERATE, "", "print a fault report without secrets or addresses",
      .description =
          "Has no secrets, and labels in place of names and addresses. Includes the latest "
          "recording, or the reason why the node does not start. Nothing is sent.",

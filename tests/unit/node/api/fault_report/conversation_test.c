@@ -3,7 +3,6 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include "node/api/fault_report/conversation.h"
-#include "stratum/shares/gather.h"
 #include "tests/support/unit.h"
 #include "tests/unit/stratum/rig_v2.h"
 
@@ -244,8 +243,8 @@ UNIT_TEST(repeated_share_shows_neither_its_values_nor_its_time)
     rig_miner_expect(&miner, &solution, RIG_DUPLICATE);
     assert_count(rig, WHOLE, "1.234", 4);
     assert_count(rig, PUBLIC, "1.234", 0);
-    assert_count(rig, PUBLIC, "accepted: 1.", 1);
-    assert_count(rig, PUBLIC, "duplicate: 2.", 1);
+    assert_count(rig, PUBLIC, "1 accepted, 2 others", 1);
+    assert_count(rig, PUBLIC, RIG_DUPLICATE, 2);
 
     solution.extranonce2[0]++; // the node no longer recognises it
     rig_miner_expect(&miner, &solution, RIG_LOW);
@@ -267,7 +266,7 @@ UNIT_TEST(repeat_of_a_share_from_before_the_recording_is_private_with_any_verdic
              "{\"version-rolling.mask\":\"00006000\"}]}");
     rig_miner_submit(&miner, &solution);
     assert_count(rig, WHOLE, "\"result\":false", 1);
-    assert_count(rig, PUBLIC, "result:false", 0);
+    assert_count(rig, PUBLIC, "0 accepted, 1 others", 1);
     assert_only_private(rig, solution.version_bits);
     rig_free(rig);
 }
@@ -285,7 +284,7 @@ UNIT_TEST(rejected_block_is_private)
     solution.has_version_bits = true;
     rig_miner_expect(&miner, &solution, RIG_BAD_VERSION);
     assert_int_equal(rig_totals(rig).blocks, 1);
-    assert_count(rig, PUBLIC, RIG_BAD_VERSION, 0);
+    assert_count(rig, PUBLIC, "0 accepted, 1 others", 1);
     assert_only_private(rig, solution.version_bits);
     rig_free(rig);
 }
@@ -306,7 +305,7 @@ UNIT_TEST(shares_with_the_same_id_keep_their_own_verdicts)
     rig_pass_ms(rig, 1000);
     assert_count(rig, WHOLE, "2.345", 1);
     assert_count(rig, PUBLIC, "1.234", 0);
-    assert_count(rig, PUBLIC, "1.345", 2);
+    assert_count(rig, PUBLIC, "1.345", 1);
     assert_count(rig, PUBLIC, "2.345", 0);
     rig_free(rig);
 }
@@ -323,29 +322,24 @@ UNIT_TEST(share_is_private_while_its_hash_is_pending_and_gets_its_verdict_later)
         rig_miner_submit(&miner,
                          &(struct rig_solution){.time = miner.job.time + 9000 * i, .nonce = i});
     }
-    assert_count(rig, PUBLIC, "unchecked: 2.", 1);
+    assert_count(rig, PUBLIC, "2 others", 1);
     struct hash256 poor;
     memset(&poor, 0xff, sizeof(poor));
     stratum_hashed(rig->stratum, rig->hash_tokens[0], &poor, rig->now);
-    assert_count(rig, PUBLIC, "unchecked: 1.", 1);
+    assert_count(rig, PUBLIC, "1 others", 1);
     assert_count(rig, PUBLIC, "+9000 s)", 1);
     rig_free(rig);
 }
 
-// The share is checked while its session closes, so that its answer is recorded but never sent.
-UNIT_TEST(miner_that_leaves_with_its_share_does_not_cut_the_next_output)
+UNIT_TEST(report_has_no_time_of_a_job)
 {
     struct rig *rig = begin("rig");
-    struct rig_miner leaving = open_rolling(rig), staying = open_rolling(rig);
-    const struct rig_solution solution = rig_miner_mine(&leaving, 1e-6);
-    leaving.next_id = 1000000; // the answer is longer than that to the ping
-    gather_begin(rig->stratum);
-    rig_miner_submit(&leaving, &solution);
-    stratum_disconnected(rig->stratum, leaving.session, rig->now);
-    gather_end(rig->stratum, rig->now);
-    rig_send(rig, staying.session, PING);
-    assert_count(rig, WHOLE, "#2 node:   {\"id\":9,", 1);
-    assert_count(rig, PUBLIC, "accepted: 1.", 1);
+    open_rolling(rig);
+    rig_pass_ms(rig, 1234);
+    rig_work(rig, 2, true);
+    assert_count(rig, WHOLE, "1.234  #1 node:", 1);
+    assert_count(rig, PUBLIC, "1.234", 0);
+    assert_count(rig, PUBLIC, "method:\"mining.notify\"", 2);
     rig_free(rig);
 }
 
