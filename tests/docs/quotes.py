@@ -22,6 +22,8 @@ TREE_PATH = re.compile(r"(?<![\w/.-])((?:docs|node|testnet|tests)/(?!packaging/p
 ROW = re.compile(r"^\| (`shoal [^|]*)\|", re.MULTILINE)
 SETTING = re.compile(r"`([a-z][a-z-]+ = [^`\n]+)`")
 REQUEST = re.compile(r"(?:(GET|POST|PUT|PATCH|DELETE) |:8080)/api/v1(/[\w./%-]+)")
+RESOURCE = re.compile(r"resource: \S+/api/v1(/\S+)")
+MEMBER = re.compile(r"value_json\.([\w.]+)")
 NAME = re.compile(r"`(?:--([a-z][a-z\d-]*)(?:[ =][^`\n]*)?|([a-z][a-z\d]*(?:-[a-z\d]+)+))`")
 # Words of this form that belong to other programs, or are examples.
 FOREIGN_NAMES = {"fonts-lato", "hall1-07", "hall1-08", "health-cmd", "mypool-0", "mypool-miners",
@@ -149,3 +151,27 @@ def unknown_requests(description: pathlib.Path, text: str) -> list[str]:
         if not any(method.lower() in operations or not method for operations in known):
             unknown.append(f"no request {method} {path}".replace("  ", " "))
     return unknown
+
+
+def unknown_members(description: pathlib.Path, text: str) -> list[str]:
+    """Members that a sensor of Home Assistant reads, but that its document may lack or leave null.
+    A block of YAML has at most one resource."""
+    api = json.loads(description.read_text(encoding="utf-8"))
+
+    def has(path: str, member: str) -> bool:
+        try:
+            answer = api["paths"][path]["get"]["responses"]["200"]
+            schema = answer["content"]["application/json"]["schema"]
+            for name in member.split("."):
+                if "$ref" in schema:
+                    schema = api["components"]["schemas"][schema["$ref"].rpartition("/")[2]]
+                if schema["type"] != "object" or name not in schema["required"]:
+                    return False
+                schema = schema["properties"][name]
+            return schema["type"] in ("string", "number", "integer", "boolean")
+        except KeyError:
+            return False
+
+    return [f"{path} does not always have {member}" for block in blocks(text, "yaml")
+            for path in RESOURCE.findall(block) for member in MEMBER.findall(block)
+            if not has(path, member)]
