@@ -2,6 +2,24 @@
 // (docs/development/testing.md). The form of a file's name selects its check. Exit status 1 if a
 // check failed, or if the folder has no known file.
 //
+//   CHAIN-HEIGHT.block              A raw block; CHAIN may end in -testnet. The node must build the
+//                                   same bytes.
+//   CHAIN-headers-FIRST-LAST.bin    Headers of 80 bytes. All must be valid, from the first start of
+//                                   a period.
+//   bitcoin-cash/mainnet-FIRST.txt  Lines: height, header in hex. All must be valid, and the
+//                                   built-in anchor must be right.
+//   anchor-headers.txt              Lines: chain, height, header in hex. The built-in anchors and
+//                                   the retargets must be right.
+//   litecoin-retargets.txt          A line per period: last height, its time, next bits. Each
+//                                   retarget must give these bits.
+//   testnet4-times-0-LAST.txt.gz    The time of each block. The work at block 39,550 must be that
+//                                   in Bitcoin Core 28.
+//
+// Any one file is enough for a run. Your own full node can supply headers, and any block that it
+// has not pruned:
+//
+//   bitcoin-cli getblock "$(bitcoin-cli getblockhash 702861)" 0 | xxd -r -p > bitcoin-702861.block
+//
 // The node does not read the MWEB part of a block, so a changed byte there goes unnoticed. Litecoin
 // halves its target in a retarget to avoid an overflow, which no real period has caused, so only
 // chain_params_test shows that rule. The node writes an AuxPoW for one chain only, so the test
@@ -155,7 +173,7 @@ static struct totals check_folder(const struct env *env, const char *folder)
     check_files(env, folder, "", &totals);
     if (totals.passed + totals.failed > 0)
         return totals;
-    printf("FAILED %s: the folder has no known file; docs/development/testing.md lists the names\n",
+    printf("FAILED %s: the folder has no known file; tests/chain_data/main.c lists the names\n",
            folder);
     return (struct totals){.failed = 1};
 }
@@ -163,7 +181,7 @@ static struct totals check_folder(const struct env *env, const char *folder)
 int main(int argc, char **argv)
 {
     if (argc != 2) {
-        fputs("usage: chain_data FOLDER\ndocs/development/testing.md describes the files in it.\n",
+        fputs("usage: chain_data FOLDER\ntests/chain_data/main.c describes the files in it.\n",
               stderr);
         return 2;
     }

@@ -2,6 +2,15 @@
 //
 // All pass the answers to the host's own packets. So does the firewall of a host, which drops the
 // rest silently. The models lack rejection by ICMP, and clashes in a router's table of flows.
+//
+// `sim --scenario routers` prints when each pair of homes connects, and world_reach checks what
+// their nodes report. The end-to-end script slow/router_pairs does both with real processes, Linux
+// routers and miniupnpd, and slow/resets tries twenty pairs of routers that reset. Both need
+// /dev/net/tun.
+//
+// Both searches draw these habits, and fail if a node wrongly calls itself reachable. Their pools
+// always have a reachable node, so they do not test punching. In the simulator's search,
+// `--except habits` leaves only open and silent routers.
 #ifndef SHOAL_TESTS_SIM_ROUTER_HABIT_H
 #define SHOAL_TESTS_SIM_ROUTER_HABIT_H
 

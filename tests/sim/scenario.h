@@ -1,5 +1,15 @@
 // The scenarios. Each builds a simulation from a seed, lets events happen and measures. They run in
 // the order of this list.
+//
+// To add one:
+//
+//   1. Write a function in a scenario_*.c and add a row to scenario.c, with the number of nodes for
+//      --all and for --selection.
+//   2. Use mesh.h for thousands of nodes with a toy chain, or full_node.h for whole nodes in a pool
+//      with the parameters of `pool new`. Their miners follow hashrate and targets (miner.h).
+//   3. Make weeks of history with full_net_skip, which mines without the network.
+//      full_net_new_long makes that history cheaper in --selection.
+//   4. Report each requirement with a bar (report.h), and check that it fails without the feature.
 #ifndef SHOAL_TESTS_SIM_SCENARIO_H
 #define SHOAL_TESTS_SIM_SCENARIO_H
 

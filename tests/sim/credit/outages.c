@@ -2,6 +2,11 @@
 // that the others lose in an outage, and the work that goes solo without any outage.
 //
 // The daemon gives templates throughout an outage, as one with a peer on its LAN does.
+//
+// In `outage`, a member with 10 or 30 times the others' hashrate is cut off for four hours, and
+// must erase none of their credit. `outage-200` reports the loss at 200 times, where the rule is
+// not enough. In `homes`, no warning or rest may have more than a fifth of its true loss from the
+// time of outages.
 #include <math.h>
 #include "tests/sim/credit/homes.h"
 

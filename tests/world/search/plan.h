@@ -1,6 +1,15 @@
 // A plan is drawn from a seed: a pool, its sites, and their events. A site is a node with
 // its daemons, its devices and its owner's receiver of notifications. A plan is plain data, and
 // does not depend on the node's code.
+//
+// In a third of the stories, one home loses its internet line. Its node keeps its miners, and its
+// full nodes go on giving templates on their old tips. That node must stop minting links, and the
+// other members must keep their credit.
+//
+// A new kind of event needs a name here, and a row in events.c and in effects.c. A new rule needs a
+// file and an entry in judge.c. A change of the draws gives all seeds other stories: choose the
+// kept seeds again, each with its fix removed. A draw at the end of plan_draw avoids that, if
+// `--cuts` leaves it out of the kept seeds.
 #ifndef SHOAL_TESTS_WORLD_SEARCH_PLAN_H
 #define SHOAL_TESTS_WORLD_SEARCH_PLAN_H
 

@@ -1,4 +1,12 @@
 // Nodes in the built-in pool of a main network, with real difficulties and default settings.
+//
+// An invalid block or proposal fails the test in judge.c, and so does an unclaimed fee. The full
+// nodes of this folder have no branches, run no scripts, and make up Dogecoin's bits and Litecoin's
+// extension block.
+//
+// Each node needs about two seconds for 100,000 headers. Most tests therefore leave a gap in the
+// history, Litecoin's halving has a recent anchor, and no test reaches the next halving of Bitcoin
+// Cash.
 #ifndef SHOAL_TESTS_WORLD_SCENES_MAINNET_MAINNET_H
 #define SHOAL_TESTS_WORLD_SCENES_MAINNET_MAINNET_H
 
