@@ -2,7 +2,21 @@
 // that one release wrote, and the names it made public; a node of this build opens that data whole,
 // and none of the names is gone.
 //
-// E2E_RECORD=FOLDER writes the names of this build to FOLDER/names.json: done once for a release.
+// To record a release, fill its FOLDER with the checkout and the programs of that release:
+//
+// 1. data/: the pool file, and the data directories of a node and its full nodes after some mining.
+//    The node needs the account olga, a token grafana, and a ban of 192.0.2.7. Leave out
+//    setup.conf, which has the paths and ports of your machine. Add the flags of the full nodes to
+//    DAEMONS below. `git add -f` the audit log.
+// 2. expected.json: the links and found blocks that the release reports. openapi.json: that of its
+//    build.
+// 3. names.json: run this script with E2E_RECORD=FOLDER.
+// 4. hand-over/: run `tests/support/record_hand_over.py build/bin FOLDER/hand-over`, and add the
+//    release to upgrade_hand_over_test.
+// 5. manual.txt: save the output of `python3 tests/docs/manual.py`, which lists the addresses of
+//    the built-in manual.
+// 6. site/: schema.sql and load.sh of docs/site, if they have changed. Add the release to
+//    tests/e2e/databases.mjs, which migrates their database.
 import { readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { createServer as createSocketServer } from 'node:net';

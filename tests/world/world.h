@@ -5,6 +5,10 @@
 // The world implements the headers of node/io that do I/O (loop.h, tcp.h, udp.h, resolve.h,
 // http/client.h, http/server.h, ...). An actor uses them like the product does, on a loop of its
 // own from host_loop. Functions that cannot do what they are asked fail the test.
+//
+// WORLD_STRATUM=standard or extended sets the protocol of each miner for which the test names none;
+// guests always use V1. A test that suits only V1 is a WORLD_TEST_V1(name, "reason"). Only
+// `tests/run --all` has every run with V2.
 #ifndef SHOAL_TESTS_WORLD_WORLD_H
 #define SHOAL_TESTS_WORLD_WORLD_H
 

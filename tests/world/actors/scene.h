@@ -5,6 +5,14 @@
 //     assert_int_equal(coin_daemon_height(scene.daemon), HISTORY + 1);
 //
 // To configure the node first: scene_prepare, shoal_configure(scene.node, ...), scene_start.
+//
+// Only the targets differ from a real pool: a link takes 256 hashes and a block 16,384 (scrypt: 32
+// and 256). Links that come faster than every 30 seconds get harder, so advance the time between
+// them if a test needs more than a hundred.
+//
+// The coin is 2,100 blocks past the pool's anchor (HISTORY), so shares up to link 1 are detached.
+// coin_daemon_set_history changes the number of these blocks. Use it only if the test is about a
+// young chain, or needs a subsidy that regtest has halved away.
 #ifndef SHOAL_TESTS_WORLD_ACTORS_SCENE_H
 #define SHOAL_TESTS_WORLD_ACTORS_SCENE_H
 
