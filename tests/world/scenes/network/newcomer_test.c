@@ -1,5 +1,64 @@
 // A newcomer has only its pool and a bootstrap host of the DHT. It obtains its identity, its peers,
 // the coin's headers and its work by itself.
+//
+// Most tests give a node more than a newcomer has. This list has each shortcut, the levels of tests
+// that take it, and the tests that do without it. Those in slow/ are scripts of tests/e2e.
+//
+// - a seed with address and key (all levels):
+//     world_newcomer, `sim --scenario strangers`, slow/strangers
+// - `first-node`, which mines without a sync (all levels):
+//     world_newcomer, world_built_in, slow/first_hour
+// - a daemon that supplies the headers (all levels):
+//     world_newcomer, `sim --scenario strangers`, slow/club
+// - a daemon that is synced (all levels):
+//     world_newcomer, slow/first_hour
+// - one daemon for all nodes (world, e2e):
+//     world_search
+// - the daemon's URL, with no login or a given one (world, e2e):
+//     world_local_daemon, one_word
+// - a chain of a few blocks (e2e):
+//     slow/homes, slow/first_hour, slow/club
+// - the rules and easy targets of a test chain (world, e2e):
+//     world_mainnet, world_mainnet_changes
+// - shares and blocks without true proof of work (world_mainnet, world_mainnet_changes):
+//     the other scenes, slow/club
+// - block 0 as the anchor (world, e2e):
+//     world_mainnet, world_newcomer, the simulator
+// - headers without a retarget; on Bitcoin's and Bitcoin Cash's main chains, none (world, e2e):
+//     world_mainnet_changes, `sim --scenario strangers`, tests/chain_data
+// - old headers without true proof of work (world, simulator):
+//     slow/club, tests/chain_data
+// - a ready identity, or the easy puzzle of a test chain (all levels):
+//     world_settings solves the real puzzle, beginning near a known solution; world_newcomer joins
+//     after a slow one
+// - SHA-256 in place of scrypt (world scenes):
+//     the scripts litecoin and merged, tests/vectors, tests/chain_data
+// - the pool file and the secret (all levels):
+//     world_invitation, first_start
+// - the keys of lenders (world, e2e):
+//     world_newcomer, world_borrowing_strangers, world_invitation
+// - its own public address (simulator):
+//     `sim --scenario nat`, `sim --scenario strangers`
+// - an open port, with `upnp = 0` (all levels):
+//     world_routers, world_reach, world_healing, slow/homes
+// - addresses that never change (all levels):
+//     world_healing, world_search, slow/homes
+// - `rendezvous-node` instead of the bootstrap hosts (world, e2e):
+//     world_rendezvous, whose own hosts have these names
+// - a mainline DHT without dead nodes or liars (world, e2e):
+//     `sim --scenario strangers`
+// - a test chain's peers at private addresses, without limits for each network (world, e2e):
+//     `sim --scenario strangers`, `sim --scenario eclipse`
+// - lines without loss or a limit of speed (world, e2e):
+//     the simulator
+// - `stratum-difficulty-min` (world, e2e):
+//     world_firmware, world_newcomer
+// - a correct clock (world, e2e):
+//     world_joining, world_wrong_clock, world_search
+// - an account and a configuration file (world, e2e):
+//     first_start, slow/club
+// - shares without the network, in `full_net_skip` (simulator):
+//     the newcomers of `sim --scenario search`
 #include <string.h>
 #include "sharechain/pool/built_in.h"
 #include "tests/world/actors/mainline_dht.h"
