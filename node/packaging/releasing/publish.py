@@ -67,7 +67,8 @@ def release_page() -> str:
     if repository := os.environ.get("GITHUB_REPOSITORY"):  # only the workflow attests its files
         text += ("To check that GitHub has built the file from this repository, run "
                  f"`gh attestation verify FILE --repo {repository}`.\n")
-    text += f"\n## If you already run shoal\n\n{read_notes()}"
+    text += ("\n## If you already run shoal\n\nIf you skip a release, also take its steps, which "
+             f"`{NOTES}` lists.\n\n{read_notes()}")
     return re.sub(r"(?<=\S)\n *(?=[^-\s])", " ", text)
 
 
