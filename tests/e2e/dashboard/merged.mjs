@@ -85,7 +85,7 @@ async function judgeSelfCheck(watched) {
         { own: { state: 'valid', payouts: 48 }, aux: { state: 'unsupported', reason },
           words: ['valid, 48\u00a0payouts', 'not checked', `no proposal mode (${reason})`] },
         { own: { state: 'not_yet', reason: null }, aux: { state: 'not_yet', reason },
-          words: ['after the first share', `had no result (${reason})`] },
+          words: ['within a minute', `had no result (${reason})`] },
         { own: { state: 'refused', user: 'ana', reason }, aux: { state: 'stopped', reason },
           words: ['a block of a miner', 'refused, work stopped'], problems },
     ];
