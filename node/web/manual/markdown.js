@@ -1,6 +1,7 @@
 // Turns a page of the manual into elements. It knows the Markdown that docs/ uses: headings,
 // paragraphs, lists of one level, tables, code, emphasis, links and pictures. HTML stays text.
 import { make } from '../widgets/dom.js';
+import { anchorOf } from './pages.js';
 
 /** @typedef {(target: string) => string | null} Resolve - The address of a link; null: no link. */
 
@@ -68,7 +69,7 @@ function makeText(lines, resolve) {
 }
 
 /**
- * A heading has its anchor, as GitHub forms it, in `data-anchor`.
+ * A heading has its anchor in `data-anchor`.
  * @param {string} text
  * @param {Resolve} resolve
  * @returns {HTMLElement[]}
@@ -79,7 +80,7 @@ export function makeMarkdown(text, resolve) {
             return make('pre', { tabindex: '0' }, code);
         if (level === undefined)
             return makeText(lines, resolve);
-        const anchor = title.toLowerCase().replace(/[^\w\- ]/g, '').trim().replaceAll(' ', '-');
-        return make(level.length > 2 ? 'h3' : 'h2', { 'data-anchor': anchor }, ...inline(title, resolve));
+        return make(level.length > 2 ? 'h3' : 'h2', { 'data-anchor': anchorOf(title) },
+                    ...inline(title, resolve));
     });
 }

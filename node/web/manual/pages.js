@@ -1,10 +1,17 @@
 // The texts of the built-in manual, and the addresses of their links. docs/README.md is the index.
 
 /** @typedef {{ path: string, text: string }} Source - The path is that in the source tree. */
+/**
+ * A heading with the Markdown up to the next one. page: the title of its page. summary: for the
+ * first heading of a page, what the index says about that page.
+ * @typedef {{ path: string, href: string, page: string, heading: string, summary: string,
+ *     text: string }} Section
+ */
 
 export const INDEX = 'docs';
 const MOVES = 'moves.txt';
 const AGAIN_MS = 1000;
+const CODE_OR_HEADING = /^ *```[^]*?^ *```$|^#+ (.+)$/gm;
 
 /** @type {Map<string, Source>} By name. */
 const pages = new Map();
@@ -87,4 +94,23 @@ export function groupsOfIndex() {
             return href === null ? [] : [{ words, href }];
         }),
     })).filter(({ links }) => links.length > 0);
+}
+
+/** The anchor of a heading, as GitHub forms it. @param {string} heading */
+export function anchorOf(heading) {
+    return heading.toLowerCase().replace(/[^\w\- ]/g, '').trim().replaceAll(' ', '-');
+}
+
+/** @returns {Section[]} Of all pages but the index. */
+export function allSections() {
+    const contents = sourceOf(INDEX);
+    const summaries = new Map([...contents.text.matchAll(/^- \[.+?\]\((.+?)\)(.*)/gm)]
+        .map(([, target, summary]) => [hrefOf(target, contents), summary]));
+    return [...pages].filter(([name]) => name !== INDEX).flatMap(([name, { path, text }]) => {
+        const headings = [...text.matchAll(CODE_OR_HEADING)].filter(([, heading]) => heading);
+        return headings.map(({ 0: line, 1: heading, index = 0 }, i) => ({
+            path, href: routeOf(`${name}#${anchorOf(heading)}`), page: headings[0][1], heading,
+            summary: i === 0 ? summaries.get(routeOf(name)) ?? '' : '',
+            text: text.slice(index + line.length, headings[i + 1]?.index) }));
+    });
 }
