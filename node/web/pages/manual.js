@@ -1,8 +1,10 @@
 // The operator's manual, which is part of the program: it fits the running release, and needs
-// neither the internet nor a terminal. "#/manual/NAME?at=ANCHOR" shows a heading of a page.
+// neither the internet nor a terminal. "#/manual/NAME?at=ANCHOR" shows a heading of a page, and
+// "#/manual/NAME?search=WORDS" the results of a search in its place.
 import { make } from '../widgets/dom.js';
 import { INDEX, groupsOfIndex, hasPage, hrefOf, loadPages, movedHref, sourceOf } from '../manual/pages.js';
 import { makeMarkdown } from '../manual/markdown.js';
+import { makeSearch } from '../manual/search.js';
 
 const SIDEBAR_FROM_PX = 860; // as in style.css
 
@@ -37,6 +39,9 @@ async function showHeading(article, name, anchor) {
     // A picture that arrives later would push the heading down.
     await Promise.allSettled([...article.querySelectorAll('img')].map((each) => each.decode()));
     heading?.scrollIntoView();
+    // The keyboard and screen readers continue at the heading.
+    heading?.setAttribute('tabindex', '-1');
+    /** @type {HTMLElement | null} */ (heading)?.focus({ preventScroll: true });
 }
 
 /** @type {Page} */
@@ -49,13 +54,16 @@ export const manual = {
     make(root, context) {
         const name = context.parameter || INDEX;
         const article = make('article', { class: 'card manual' });
-        /** @type {string | null} */
-        let shownAnchor = null;
-        const showAnchor = () => {
-            const anchor = context.places.get('at');
-            if (article.offsetParent === null || anchor === shownAnchor)
+        const frame = make('div', { class: 'manual-frame' });
+        const search = makeSearch(frame);
+        /** @type {URLSearchParams | null} app.js replaces it only if the address changes. */
+        let shownPlaces = null;
+        const showPlace = () => {
+            if (search.form.offsetParent === null || context.places === shownPlaces)
                 return;
-            shownAnchor = anchor;
+            shownPlaces = context.places;
+            search.show(shownPlaces.get('search') ?? '');
+            const anchor = shownPlaces.get('at');
             if (anchor !== null)
                 showHeading(article, name, anchor);
         };
@@ -65,10 +73,11 @@ export const manual = {
             const source = sourceOf(name);
             const isSidebar = (root.parentElement?.clientWidth ?? 0) >= SIDEBAR_FROM_PX;
             article.append(...makeMarkdown(source.text, (target) => hrefOf(target, source)));
-            root.append(make('div', { class: 'manual-frame' }, makeContents(name, isSidebar), article));
-            requestAnimationFrame(showAnchor);
+            frame.append(makeContents(name, isSidebar), article);
+            root.append(search.form, search.results, frame);
+            requestAnimationFrame(showPlace);
         });
         // The page is visible only after the frame has filled it.
-        return () => queueMicrotask(showAnchor);
+        return () => queueMicrotask(showPlace);
     },
 };

@@ -1,4 +1,5 @@
-// The built-in manual: its pages against their sources, its contents, and released links.
+// The built-in manual: its pages against their sources, its contents, released links, and the
+// search field. manual_search.mjs checks the order of the results.
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { check, checkEqual } from '../lib/checks.mjs';
@@ -58,6 +59,42 @@ async function judgeReleasedLinks(watched) {
     }
 }
 
+async function judgeSearch(watched) {
+    const { page } = watched;
+    const field = page.getByRole('searchbox', { name: 'Search the manual' });
+    const first = page.locator('.manual-results a').first();
+    const question = 'Forgot my password?';
+    // A result leads to another page, and then to the page that is open.
+    for (const name of ['faq', 'troubleshooting']) {
+        await watched.goTo(`manual/${name}`);
+        await page.locator(`nav a[href="#/manual/${name}"][aria-current]`)
+            .waitFor({ state: 'attached' });
+        await field.fill(question);
+        await first.waitFor();
+        const heading = await first.innerText();
+        await field.press('Enter');
+        await page.keyboard.press('Enter');
+        await watched.checkReached(`from ${name}, the keyboard reaches a result's heading`, () =>
+            page.evaluate((words) => document.querySelector('.manual :focus')?.innerText === words,
+                          heading));
+        await page.goBack();
+        await first.waitFor();
+        checkEqual('Back returns to the results', await field.inputValue(), question);
+    }
+    await watched.judgeAccess('the results of a search');
+    const markup = '<qzx>(.*[\\';
+    await field.fill(markup);
+    await watched.waitForText('.manual-search', 'Nothing found');
+    await page.locator('#foot').evaluate((foot) => { foot.textContent = ''; });
+    await watched.waitForText('#foot', 'shoal'); // each update writes it
+    check('an update keeps the text and the focus', await field.evaluate((input, text) =>
+        input.value === text && input === document.activeElement, markup));
+    await field.fill('');
+    await watched.checkReached('an empty field shows the page without a message', async () =>
+        await watched.text('.manual-search [role="status"]') === '' &&
+        page.locator('.manual').isVisible());
+}
+
 export async function judgeManual(watched) {
     const { page } = watched;
     await page.locator('.foot').getByRole('link', { name: 'Manual' }).click();
@@ -66,6 +103,7 @@ export async function judgeManual(watched) {
           await page.locator('.manual span', { hasText: 'Wire format' }).isVisible());
     await judgePages(watched);
     await judgeReleasedLinks(watched);
+    await judgeSearch(watched);
     const picture = await fetch(new URL('dashboard.png', page.url()));
     checkEqual('a screenshot is sent as it is', (await picture.arrayBuffer()).byteLength,
                Number(picture.headers.get('content-length')));
