@@ -182,7 +182,7 @@ static const struct show_cell workers_layout[] = {
     {.member = "hashrate_24h", .fit = "~"},
     {.member = "shares", .fit = "~>", .head = "accepted", .add = show_add_accepted},
     {.member = "shares", .fit = ">", .head = "rejected", .add = add_rejected},
-    {.member = "best_difficulty", .fit = "~"},
+    {.member = "best_difficulty"},
     {.member = "last_share_at"},
     {.member = "device", .fit = "~"},
     {.member = "team", .fit = "~", .head = "team"},

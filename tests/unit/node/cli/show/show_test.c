@@ -439,6 +439,17 @@ UNIT_TEST(workers_with_a_problem_stand_out)
     assert_null(strstr(shown.text, "away"));
 }
 
+UNIT_TEST(workers_keep_their_best_share_on_a_narrow_terminal)
+{
+    static const char workers[] =
+        "{\"now\":50000,\"workers\":[{\"name\":\"bitaxe-in-the-garage\",\"state\":\"mining\","
+        "\"state_since\":5000,\"is_online\":true,\"hashrate_10m\":1.2e12,\"hashrate_24h\":1.2e12,"
+        "\"shares\":{\"accepted\":12345},\"best_difficulty\":4.56e9,\"last_share_at\":49990}]}";
+    struct shown shown;
+    assert_true(show("workers", workers, 80, false, &shown));
+    assert_non_null(strstr(shown.text, "4.56"));
+}
+
 // The end of the sentence says what to do.
 UNIT_TEST(reasons_are_never_cut)
 {
