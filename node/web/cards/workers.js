@@ -138,13 +138,15 @@ export function removalDeed(onDone) {
 }
 
 /** @param {Record<string, string>} line */
-function* lineOf({ name, state, tone, since, device, rate, age, exact, rejected, ignored, namesakes }) {
+function* lineOf({ name, state, tone, since, device, rate, best, age, exact, rejected, ignored,
+                   namesakes }) {
     yield make('span', { class: 'worker-name' }, name || 'unnamed');
     yield make('span', { class: 'worker-state', 'data-tone': tone }, state,
                make('span', { class: 'worker-since' }, since));
     yield make('span', { class: 'worker-device' }, device);
     yield make('span', { class: 'worker-rate' }, rate);
     yield make('span', { class: 'worker-age', title: exact }, age);
+    yield make('span', { class: 'worker-best' }, best);
     if (rejected !== '')
         yield make('span', { class: 'worker-rejected' }, rejected);
     for (const hint of [ignored, namesakes].filter(Boolean))
@@ -179,6 +181,7 @@ function fillLine(line, worker, { now, mayAct }) {
         name, state, tone, since: isTroubled(worker) ? ` ${shortAge(worker.state_since, now)}` : '',
         device: [worker.device, modeWords(worker)].filter(Boolean).join(', '),
         rate: hashrate(hashrateNow(worker)), age: shortAge(last, now),
+        best: worker.best_difficulty === null ? 'none' : difficulty(worker.best_difficulty),
         exact: last === null ? '' : exactTime(last), ignored: ignoredWords(worker),
         rejected: rejectedWords(worker), namesakes: namesakeWords(worker) }, lineOf);
     if (details.open)
@@ -194,7 +197,8 @@ export function makeWorkers(parent, label) {
     const head = make('p', { class: 'worker-head', 'aria-hidden': 'true' },
         ...['Worker', 'State'].map((text) => make('span', {}, text)),
         make('span', { class: 'worker-device' }, 'Device'),
-        ...['Hashrate', 'Last share'].map((text) => make('span', {}, text)));
+        ...['Hashrate', 'Last share'].map((text) => make('span', {}, text)),
+        make('span', { class: 'worker-best' }, 'Best share'));
     const list = make('ul', { class: 'workers', 'aria-label': label });
     const after = make('p', { class: 'after' });
     const place = { head, list, after, refill: () => {} };

@@ -211,6 +211,8 @@ export async function judgeFarm(scene, watched) {
     const seen = lines.filter(({ text, bottom }) => /broken\d+\s+away/.test(text) &&
                                                     bottom <= PHONE.height);
     checkEqual('500 workers: those away are on the first screen of a phone', seen.length, BROKEN);
+    const best = await watched.page.locator('#workers summary .worker-best').first().innerText();
+    check('a row has the best share of its worker', /\d/.test(best), best);
     await watched.page.getByRole('searchbox').fill('L1-BROKEN');
     await watched.until('the workers found', async () =>
         (await firstLines(watched)).length === BROKEN);
