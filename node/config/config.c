@@ -414,6 +414,13 @@ static bool check_public(struct config_reader *reader)
                                       "other nodes use");
 }
 
+static bool check_temperature(struct config_reader *reader)
+{
+    return reader->config->temperature_limit_c == 0 || reader->config->devices ||
+           config_reader_fail(reader, "temperature-limit: needs the readings of the miners; set "
+                                      "devices = 1, or remove the limit");
+}
+
 static bool has_unknown_placeholder(const char *pattern, bool is_password)
 {
     static const char *const names[] = {UPSTREAM_ADDRESS, UPSTREAM_WORKER, UPSTREAM_AUX_ADDRESS,
@@ -532,7 +539,7 @@ bool config_read_with_setup(int argc, const char *const *argv, const char *path,
     return read_layers(&reader, argc, argv) && check_required(&reader) &&
            config_apply_proxy(&reader) && check_http(&reader) && check_public(&reader) &&
            check_upstream(&reader) && check_numbers(&reader) && check_receivers(&reader) &&
-           check_program(&reader) && check_currencies(&reader);
+           check_temperature(&reader) && check_program(&reader) && check_currencies(&reader);
 }
 
 bool config_read(int argc, const char *const *argv, struct config *config, struct error *error)

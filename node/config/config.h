@@ -123,9 +123,10 @@ struct config {
     struct config_list http_host;       // host names of the dashboard
     struct config_list http_origin;     // websites that may embed it: "https://host:port"
     char http_tls_cert[CONFIG_TEXT_SIZE], http_tls_key[CONFIG_TEXT_SIZE]; // PEM files; "" for none
-    bool http_plain;  // no TLS, also for clients with public addresses
-    bool http_public; // public pages need no account
-    bool devices;     // read power and temperature of miners
+    bool http_plain;            // no TLS, also for clients with public addresses
+    bool http_public;           // public pages need no account
+    bool devices;               // read power and temperature of miners
+    double temperature_limit_c; // of a device; 0: none
     double power_price, coin_price, aux_coin_price; // 0: unknown
     char currency[16];
     struct config_receivers notify; // receivers of notifications (receiver.h)

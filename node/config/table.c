@@ -304,6 +304,12 @@ static const struct config_row rows[] = {
      .help = "Read power and temperature of connected miners in the home network once a minute, "
              "from AxeOS (Bitaxe), Avalon, Whatsminer, Braiins OS and Antminer",
      .reload = CONFIG_AT_ONCE},
+    {"temperature-limit", "", CONFIG_NUMBER, FIELD(temperature_limit_c), "0", .min = 30, .max = 120,
+     .zero_means = "no limit", .is_celsius = true, .value_name = "CELSIUS",
+     .range = "30 to 120 degrees Celsius, or 0",
+     .help =
+         "Raise an alert and send a notification when a miner is hotter than this. Needs devices",
+     .reload = CONFIG_AT_ONCE},
     {"power-price", "", CONFIG_NUMBER, FIELD(power_price), "0", .min = 1e-6, .max = 1e9,
      .zero_means = "unknown", .is_price = true, .value_name = "PRICE",
      .range = "a price such as 0.32, from 0.000001 to 1e9, or 0",
@@ -521,10 +527,22 @@ static bool set_count(const struct config_row *row, const char *value, uint32_t 
     return true;
 }
 
+static struct text_span without_celsius(struct text_span text)
+{
+    static const char *const endings[] = {"Celsius", "C", "℃", " ", "°", "º", "degrees"};
+    for (size_t i = 0; i < sizeof(endings) / sizeof(endings[0]); i++) {
+        size_t size = strlen(endings[i]);
+        if (text.size > size && strncasecmp(text.at + text.size - size, endings[i], size) == 0)
+            text.size -= size;
+    }
+    return text;
+}
+
 static enum typed_number read_number(const struct config_row *row, const char *value,
                                      char digits[TYPED_NUMBER_SIZE])
 {
-    struct text_span text = text_span_of(value);
+    struct text_span text =
+        row->is_celsius ? without_celsius(text_span_of(value)) : text_span_of(value);
     enum typed_number result =
         row->is_price ? typed_price_read(text, digits) : typed_number_read(text, digits);
     bool has_one_reading =
@@ -543,6 +561,8 @@ static bool set_number(const struct config_row *row, const char *value, double *
 {
     char digits[TYPED_NUMBER_SIZE];
     enum typed_number result = read_number(row, value, digits);
+    if (result == TYPED_NUMBER_INVALID && row->is_celsius)
+        return error_set(wrong, "is not a temperature in degrees Celsius, such as 75");
     if (result == TYPED_NUMBER_INVALID)
         return error_set(wrong, value[0] == '-' ? "is negative" : "is not a number");
     if (typed_number_is_unclear(result))

@@ -50,6 +50,7 @@ struct config_row {
     double min, max;          // range for CONFIG_COUNT and CONFIG_NUMBER
     const char *zero_means;   // CONFIG_NUMBER: the meaning of 0; NULL if 0 is not allowed
     bool is_price;            // CONFIG_NUMBER: the value may have a currency
+    bool is_celsius;          // CONFIG_NUMBER: the value may end with that unit
     bool is_percent;          // CONFIG_COUNT: the value may end with a percent sign
     bool is_required;
     bool is_program;        // a path that the node runs: only the configuration file may set it

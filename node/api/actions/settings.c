@@ -288,6 +288,7 @@ static const struct api_parameter prices_parameters[] = {
     TEXT("coin_price", "Value of coin-price."),
     TEXT("aux_coin_price", "Value of aux-coin-price."),
     TEXT("devices", "Value of devices."),
+    TEXT("temperature_limit", "Value of temperature-limit."),
     TEXT("currency", "Value of currency.")};
 static const struct api_parameter hosts_parameters[] = {
     MODE, TEXT("http_hosts", "Values of http-host. The host of this request must stay valid."),

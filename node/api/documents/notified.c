@@ -3,6 +3,7 @@
 #include "node/api/documents/parts.h"
 #include "node/notify/messages/history.h"
 #include "node/notify/notify.h"
+#include "node/view/problems/kinds.h"
 
 struct notified_row {
     struct history_entry entry;
@@ -39,10 +40,18 @@ struct notified_walk {
     uint64_t count;
 };
 
+static bool is_private(const struct history_entry *entry)
+{
+    enum coin coin;
+    enum problem_kind kind = view_problem_of_code(entry->code, &coin);
+    return kind < PROBLEM_KINDS_COUNT && view_problem_row(kind)->is_private;
+}
+
 static bool put_entry(void *visitor, const struct history_entry *entry)
 {
     struct notified_walk *walk = visitor;
-    if (entry->kind->is_about_power && !walk->page->shows_power)
+    if ((entry->kind->is_about_power && !walk->page->shows_power) ||
+        (!walk->page->is_private && is_private(entry)))
         return true;
     if (walk->count++ == walk->page->limit) {
         walk->page->next->from = entry->number;
@@ -100,7 +109,8 @@ const struct document notified_document = {
               .summary = "History of notifications, the newest first.",
               .doc = "Also filled on a node without receivers. The node keeps its last 1000 "
                      "entries, and 10000 for all addresses together. On a node with an admin "
-                     "account, the public gets no entries about the cost of power.",
+                     "account, the public gets no entries about the cost of power. It never gets "
+                     "those about hot devices.",
               API_PARAMETERS(notified_parameters),
               .schema = &notified_schema},
     .life_ms = 1000,

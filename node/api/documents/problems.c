@@ -207,12 +207,11 @@ static const struct column verdict_columns[] = {
 const struct schema document_verdict_schema = SCHEMA(
     view_verdict, verdict_columns, .name = "Verdict", .doc = "Whether the owner's work earns.");
 
-void document_put_verdict(struct sink *sink, const void *parent)
+void document_put_verdict_for(struct sink *sink, enum api_role role)
 {
     const struct document_sources *sources = sink->context;
     struct view_verdict verdict;
-    (void)parent;
-    view_verdict(sources->view, &verdict);
+    view_verdict(sources->view, role >= API_VIEWER, &verdict);
     SINK_PUT(sink, &verdict);
 }
 

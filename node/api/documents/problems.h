@@ -6,7 +6,8 @@
 #include "node/view/problems/alerts.h"
 #include "node/view/problems/problems.h"
 
-// Visits all problems, the most important first, with texts that visitors may see.
+// Visits all problems, the most important first. Visitors may see the texts of all but private
+// kinds.
 void document_each_problem(const struct document_sources *sources, view_problem_visit *visit,
                            void *context);
 // Visits all alerts, the most severe first, with the names that this role may see.
@@ -22,7 +23,7 @@ column_source document_put_banner, document_put_block_problems, document_put_dev
 
 extern const struct schema document_alert_schema, document_verdict_schema, document_step_schema;
 void document_put_alerts_for(struct sink *sink, enum api_role role);
-column_source document_put_verdict;
+void document_put_verdict_for(struct sink *sink, enum api_role role);
 void document_put_checklist_for(struct sink *sink, enum api_role role);
 
 #endif

@@ -286,6 +286,11 @@ struct status_page {
     enum api_role role; // of the caller
 };
 
+static void put_verdict(struct sink *sink, const void *parent)
+{
+    document_put_verdict_for(sink, ((const struct status_page *)parent)->role);
+}
+
 static void put_banner(struct sink *sink, const void *parent)
 {
     document_put_banner_for(sink, ((const struct status_page *)parent)->role);
@@ -315,7 +320,7 @@ static const struct column status_columns[] = {
     COLUMN("started_at", status_page, node.started_at, TIME,
            "When the node was started. A live upgrade does not change it."),
     COLUMN("uptime_s", status_page, node.uptime_s, COUNT, NULL),
-    NESTED_BY("verdict", document_put_verdict, document_verdict_schema, NULL),
+    NESTED_BY("verdict", put_verdict, document_verdict_schema, NULL),
     NESTED_BY("banner", put_banner, document_banner_schema,
               "The most important problem; null: none. Some kinds are only in `alerts`.",
               .null = IF_UNSET),

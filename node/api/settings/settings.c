@@ -54,6 +54,7 @@ static const struct {
     {"aux-coin-price", {NULL}},
     {"currency", {NULL}},
     {"devices", {NULL}},
+    {"temperature-limit", {NULL}},
     {"http-host", {NULL}},
     {"stratum-address", {NULL}},
 };

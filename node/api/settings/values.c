@@ -128,7 +128,8 @@ static bool edit_prices(struct settings_change *change)
            edit_price(change, "power_price", "power-price") &&
            edit_price(change, "coin_price", "coin-price") &&
            edit_price(change, "aux_coin_price", "aux-coin-price") &&
-           settings_set_member(change, "devices", "devices");
+           settings_set_member(change, "devices", "devices") &&
+           settings_set_member(change, "temperature_limit", "temperature-limit");
 }
 
 static bool read_host(char *text)

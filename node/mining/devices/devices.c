@@ -16,6 +16,8 @@
 #define TIMEOUT_MS       2000
 #define REPLY_SIZE_MAX   65536
 #define GOOD_MS          600000 // figures stay valid for this long
+#define RESTART_MS       300000 // a hot device may restart, and return within this time
+#define RETURN_MS        900000 // after a restart of the node, its devices return within this time
 #define REQUESTS_AT_ONCE 32
 #define HTTP_PORT        80
 #define CGMINER_PORT     4028
@@ -40,6 +42,12 @@ struct device_round {
     struct device_figures figures;
 };
 
+struct device_heat {
+    struct hot_device facts;
+    double exceeded_c; // the limit by which it is hot; 0: it is not
+    bool is_news;      // it was not hot at the start of the node
+};
+
 struct device {
     struct devices *devices;
     struct hash256 key; // of its worker
@@ -49,7 +57,8 @@ struct device {
     unsigned useful_ways; // bit set of enum way: requests that returned a figure
     bool has_figures;
     struct device_figures figures;
-    struct mono_time read_at, next_at;
+    struct device_heat heat;
+    struct mono_time read_at, next_at, seen_at;
     int64_t wait_ms;
     uint64_t look;                  // the last devices.look that found its connection
     struct http_exchange *exchange; // the pending request is either this or `call`
@@ -69,6 +78,7 @@ struct cgminer_call {
 struct device_candidate {
     struct net_address address;
     struct hash256 key;
+    char name[LIMIT_WORKER_NAME + 1];
 };
 
 struct device_candidates {
@@ -87,6 +97,8 @@ struct devices {
     uint64_t look;
     struct device_candidates candidates;
     size_t asked; // devices with a pending request
+    struct devices_heat heat;
+    struct mono_time returned_at; // RETURN_MS after the first device was found; 0: none yet
 };
 
 static struct now now_of(const struct devices *devices)
@@ -250,7 +262,8 @@ static void request_cgminer(struct device *device)
 static void request_next(struct device *device, enum way first)
 {
     struct device_round *round = &device->round;
-    for (round->way = first; round->way < WAYS_COUNT; round->way++) {
+    bool is_connected = device->look == device->devices->look;
+    for (round->way = first; round->way < WAYS_COUNT && is_connected; round->way++) {
         if (!round->is_search && (device->useful_ways & 1u << round->way) == 0)
             continue;
         if (round->way == AXEOS)
@@ -306,8 +319,10 @@ static void see(void *visitor, const struct device_session *session)
         !devices_may_request(&candidates->devices->options, session) ||
         is_own(candidates, &session->address->ip))
         return;
-    candidates->items[candidates->count++] = (struct device_candidate){
-        .address = *session->address, .key = worker_key(session->payout, session->worker)};
+    struct device_candidate *added = &candidates->items[candidates->count++];
+    added->address = *session->address;
+    added->key = worker_key(session->payout, session->worker);
+    (void)strncpy(added->name, session->worker, LIMIT_WORKER_NAME);
 }
 
 static int compare_addresses(const void *a, const void *b)
@@ -345,17 +360,28 @@ static void take_up(struct devices *devices, const struct device_candidate *cand
 {
     struct device *device = map_find(devices->all, &candidate->key);
     bool is_same = device != NULL && ip_equal(&device->address.ip, &candidate->address.ip);
+    struct now now = now_of(devices);
+    if (devices->returned_at.ms == 0)
+        devices->returned_at = mono_after(now.mono, RETURN_MS);
     if (!is_same) {
+        struct device_heat heat =
+            device != NULL
+                ? device->heat
+                : (struct device_heat){.is_news = mono_is_due(devices->returned_at, now)};
+        memcpy(heat.facts.name, candidate->name, sizeof(heat.facts.name));
+        heat.facts.address = candidate->address.ip;
         if (device != NULL)
             free_device(map_remove(devices->all, &candidate->key));
         device = memory_new(1, sizeof(*device));
         *device = (struct device){.devices = devices,
                                   .key = candidate->key,
                                   .address = candidate->address,
+                                  .heat = heat,
                                   .wait_ms = devices->options.interval_ms};
         map_set(devices->all, &device->key, device);
     }
     device->look = devices->look;
+    device->seen_at = now.mono;
 }
 
 static void clear_candidates(struct device_candidates *candidates)
@@ -385,6 +411,51 @@ static bool look_further(struct devices *devices)
     return true;
 }
 
+static bool has_figures(const struct device *device, struct now now)
+{
+    return device->has_figures && now.mono.ms - device->read_at.ms <= GOOD_MS;
+}
+
+static void list_hot(struct devices_heat *all, struct hot_device device)
+{
+    size_t i = all->count < DEVICES_HOT_LISTED ? all->count : DEVICES_HOT_LISTED;
+    for (; i > 0 && all->newest[i - 1].since.ms < device.since.ms; i--) {
+        if (i < DEVICES_HOT_LISTED)
+            all->newest[i] = all->newest[i - 1];
+    }
+    if (i < DEVICES_HOT_LISTED)
+        all->newest[i] = device;
+    all->count++;
+}
+
+// A hot device is judged by its last reading, however old. A new limit applies without the margin
+// for cooling.
+static void judge_heat(struct device *device, double limit_c, struct now now)
+{
+    struct devices *devices = device->devices;
+    struct device_heat *heat = &device->heat;
+    bool was_hot = heat->exceeded_c > 0;
+    if (has_figures(device, now) && !isnan(device->figures.temperature_c)) {
+        heat->facts.temperature_c = device->figures.temperature_c;
+    } else if (!was_hot) {
+        devices->heat.has_unread |= heat->facts.temperature_c == 0;
+        return;
+    }
+    bool is_cool = heat->facts.temperature_c <= limit_c - DEVICES_COOLING_C;
+    if (is_cool || (heat->facts.temperature_c <= limit_c && heat->exceeded_c != limit_c)) {
+        heat->exceeded_c = 0;
+        heat->is_news |= is_cool || mono_is_due(devices->returned_at, now);
+        return;
+    }
+    if (!was_hot) {
+        heat->facts.since = now.mono;
+        devices->heat.heated_at = now.wall;
+        devices->heat.has_news |= heat->is_news;
+    }
+    heat->exceeded_c = limit_c;
+    list_hot(&devices->heat, heat->facts);
+}
+
 static void on_timer(void *context, struct now now)
 {
     struct devices *devices = context;
@@ -395,15 +466,25 @@ static void on_timer(void *context, struct now now)
         net_timer_start(devices->timer, now.mono);
         return;
     }
+    double limit_c = devices->options.limit_c != NULL ? *devices->options.limit_c : 0;
+    devices->heat.count = 0;
+    devices->heat.has_unread = false;
     while (map_next(devices->all, &cursor, &key, &value)) {
         struct device *device = value;
         bool is_pending = device->exchange != NULL || device->call != NULL;
-        if (device->look != devices->look) {
+        bool is_connected = device->look == devices->look;
+        if (!is_connected &&
+            (device->heat.exceeded_c == 0 || now.mono.ms - device->seen_at.ms > RESTART_MS)) {
             free_device(map_remove(devices->all, &key));
-        } else if (!is_pending && devices->asked < REQUESTS_AT_ONCE &&
-                   mono_is_due(device->next_at, now)) {
-            begin_round(device);
+            continue;
         }
+        if (limit_c > 0)
+            judge_heat(device, limit_c, now);
+        else
+            device->heat.exceeded_c = 0;
+        if (is_connected && !is_pending && devices->asked < REQUESTS_AT_ONCE &&
+            mono_is_due(device->next_at, now))
+            begin_round(device);
     }
     net_timer_start(devices->timer, mono_after(now.mono, devices->options.interval_ms / LOOK_PART));
 }
@@ -451,17 +532,23 @@ static const struct device *find(const struct devices *devices, const struct scr
     if (devices == NULL || map_count(devices->all) == 0)
         return NULL;
     struct hash256 key = worker_key(payout, worker);
-    return map_find(devices->all, &key);
+    const struct device *device = map_find(devices->all, &key);
+    return device != NULL && device->look == devices->look ? device : NULL;
 }
 
 bool devices_find(const struct devices *devices, const struct script *payout, const char *worker,
                   struct now now, struct device_figures *figures)
 {
     const struct device *device = find(devices, payout, worker);
-    if (device == NULL || !device->has_figures || now.mono.ms - device->read_at.ms > GOOD_MS)
+    if (device == NULL || !has_figures(device, now))
         return false;
     *figures = device->figures;
     return true;
+}
+
+const struct devices_heat *devices_heat(const struct devices *devices)
+{
+    return &devices->heat;
 }
 
 struct ip devices_address(const struct devices *devices, const struct script *payout,

@@ -147,7 +147,8 @@ void miners_configure_devices(struct node_miners *miners)
     struct devices_options options = {.loop = miners->core->loop,
                                       .env = miners->core->env,
                                       .next_sessions = next_sessions,
-                                      .context = miners};
+                                      .context = miners,
+                                      .limit_c = &miners->core->config->temperature_limit_c};
     if (miners->core->config->devices == (miners->devices != NULL))
         return;
     devices_free(miners->devices);

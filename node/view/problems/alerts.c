@@ -24,6 +24,7 @@ struct alert {
 
 struct alerts {
     const struct view *view;
+    bool is_private;
     bool is_starting; // the node is starting, so the usual problems of a start are left out
     size_t count;
     struct alert items[ALERTS_MAX];
@@ -208,6 +209,8 @@ static void see(void *context, const struct view_problem *found)
     const struct view *view = alerts->view;
     struct view_problem problem = *found;
     bool had_daemon = view_has_had_daemon(view, problem.coin);
+    if (view_problem_row(problem.kind)->is_private && !alerts->is_private)
+        return;
     // The checklist explains a loan of the pool's own coin.
     if (problem.is_step ||
         (problem.kind == PROBLEM_BORROWING && problem.coin == COIN_OWN && !had_daemon))
@@ -290,6 +293,7 @@ void view_each_alert(const struct view *view, bool is_private, view_alert_visit 
                              : "The node connects to its peers, and waits for a block template.",
         .advice = "This takes some seconds."};
     struct alerts alerts = {.view = view,
+                            .is_private = is_private,
                             .is_starting = view->mining->work.plan.reason == REASON_STARTING};
     view_each_problem(view, is_private, see, &alerts);
     for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++)

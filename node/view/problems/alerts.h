@@ -20,7 +20,8 @@ struct view_alert {
 };
 typedef void view_alert_visit(void *context, const struct view_alert *alert);
 
-// The most severe first. is_private: the reader may see the addresses of seeds that fail.
+// The most severe first. is_private: the reader may see private kinds of problems, and the
+// addresses of seeds that fail.
 void view_each_alert(const struct view *view, bool is_private, view_alert_visit *visit,
                      void *context);
 

@@ -52,6 +52,7 @@
     X(TEMPLATE_SIZE, template_size)                                                                \
     X(DAEMON_WARNING, daemon_warning)                                                              \
     X(BLOCKS_ONLY, blocks_only)                                                                    \
+    X(DEVICE_HOT, device_hot)                                                                      \
     X(MINERS_REFUSED, miners_refused)                                                              \
     X(BOOK_FULL, workers)                                                                          \
     X(MINER_UNSERVED, miner_unserved)                                                              \
@@ -120,6 +121,9 @@ struct problem_kind_row {
     // The problem appears neither in the banner nor in /healthz. Set this for each new kind,
     // because scripts rely on the meaning of those two.
     bool is_alert_only;
+    // Visitors see neither its alert nor its notifications. It needs is_alert_only, and its
+    // problems need is_urgent, so that they share no message with others.
+    bool is_private;
 };
 
 const struct problem_kind_row *view_problem_row(enum problem_kind kind);

@@ -29,7 +29,8 @@ struct view_problem {
     // The time of the newest incident, or of the last step of a problem that gets worse in steps.
     // Each new time is notified. It is 0 for a problem that is a steady state.
     struct wall_time happened_at;
-    size_t affected; // devices; each new maximum is notified. 0: not counted
+    bool may_be_known; // that incident may only be the rediscovery of one from before a restart
+    size_t affected;   // devices; each new maximum is notified. 0: not counted
 };
 // The texts are valid during the call.
 typedef void view_problem_visit(void *context, const struct view_problem *problem);
@@ -38,7 +39,8 @@ struct findings {
     enum finding of[PROBLEM_KINDS_COUNT][COINS_COUNT];
 };
 
-// Visits all problems, the most important first. Only private texts name the owner's payee.
+// Visits all problems, the most important first, also those of private kinds. Only private texts
+// name the owner's payee.
 struct findings view_each_problem(const struct view *view, bool is_private,
                                   view_problem_visit *visit, void *context);
 // Visits only the problems about a block of this node.

@@ -119,14 +119,14 @@ static void judge_miners(const struct view *view, struct view_verdict *verdict)
     }
 }
 
-void view_verdict(const struct view *view, struct view_verdict *verdict)
+void view_verdict(const struct view *view, bool is_private, struct view_verdict *verdict)
 {
     struct judging judging = {.verdict = verdict};
     struct stratum_totals totals = view_stratum_totals(view);
     bool has_work =
         view->mining->work.plan.jobs != WORK_JOBS_NONE || totals.sessions_authorized > 0;
     *verdict = (struct view_verdict){0};
-    view_each_alert(view, false, see_alert, &judging);
+    view_each_alert(view, is_private, see_alert, &judging);
     if (verdict->is_alert) {
         explain_alert(view, verdict);
     } else if (judging.is_starting && (totals.is_paused || !has_work)) {

@@ -18,7 +18,7 @@ struct view_verdict {
     bool has_failed_daemon; // in any alert, not only the worst
 };
 
-// Its texts may be shown to visitors.
-void view_verdict(const struct view *view, struct view_verdict *verdict);
+// is_private: as for view_each_alert.
+void view_verdict(const struct view *view, bool is_private, struct view_verdict *verdict);
 
 #endif

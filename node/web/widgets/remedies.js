@@ -37,6 +37,7 @@ const REMEDIES = [
     ['another port (http-listen)', 'another port', '#/settings/http-listen'],
     ['connect the load balancer to an address of stratum-listen-proxied',
      'turn off the PROXY protocol in the load balancer'],
+    ['set devices = 1', 'turn on “Read power and temperature of miners”', '#/settings/devices'],
     ['"shoal miners"', 'the Workers page', '#/miners'],
     ['"shoal workers"', 'the Workers page', '#/miners'],
     ['upstream-url', 'the fall-back pools', '#/settings/upstream-url'],

@@ -192,15 +192,18 @@ const prices = {
              { key: 'aux-coin-price', name: 'aux_coin_price', label: 'Price of the second coin' },
              { key: 'currency', name: 'currency', label: 'Currency, such as EUR' },
              { key: 'devices', name: 'devices', type: 'switch',
-               label: 'Read power and temperature of miners' }],
+               label: 'Read power and temperature of miners' },
+             { key: 'temperature-limit', name: 'temperature_limit', label: 'Temperature limit in °C' }],
     state({ config, settings: { daemons: [own, aux] } }) {
-        const price = (/** @type {string} */ key) => valueOf(config, key).replace(/^0$/, '');
+        const number = (/** @type {string} */ key) => valueOf(config, key).replace(/^0$/, '');
         return {
-            title: 'Prices and power', note: price('coin-price') === '' ? 'no prices' : '',
+            title: 'Prices and power', note: number('coin-price') === '' ? 'no prices' : '',
             lead: 'With prices, all in one currency, the pages show amounts in money and the margin.',
-            values: { power_price: price('power-price'), coin_price: price('coin-price'),
-                      ...(aux === undefined ? {} : { aux_coin_price: price('aux-coin-price') }),
-                      currency: valueOf(config, 'currency'), devices: valueOf(config, 'devices') },
+            values: { power_price: number('power-price'), coin_price: number('coin-price'),
+                      ...(aux === undefined ? {} : { aux_coin_price: number('aux-coin-price') }),
+                      currency: valueOf(config, 'currency'), devices: valueOf(config, 'devices'),
+                      temperature_limit: number('temperature-limit') },
+            hints: { temperature_limit: 'A hotter miner causes an alert and a notification. Empty: no limit.' },
             labels: { coin_price: `Price of one ${own.coin}`,
                       aux_coin_price: `Price of one ${aux?.coin}` } };
     },

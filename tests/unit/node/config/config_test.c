@@ -33,6 +33,27 @@ UNIT_TEST(defaults_hold_where_nothing_is_said, set_up, tear_down)
     assert_int_equal(config->warnings.count, 0);
 }
 
+UNIT_TEST(temperature_limit_is_in_degrees_celsius_and_needs_devices, set_up, tear_down)
+{
+    static const char *const accepted[] = {"75,5",    "75.5 C", "75.5c",  "75.5°C",
+                                           "75,5 °C", "75.5°",  "75.5 ℃", "75.5 degrees Celsius"};
+    static const char *const refused[] = {"167", "110 F", "110°F", "29", "-75", "C", "hot"};
+    struct fixture *fixture = *state;
+    assert_true(READ(fixture, REQUIRED, "--devices"));
+    assert_true(fixture->config.temperature_limit_c == 0);
+    for (size_t i = 0; i < sizeof(accepted) / sizeof(accepted[0]); i++) {
+        assert_true(READ(fixture, REQUIRED, "--devices", "--temperature-limit", accepted[i]));
+        assert_true(fixture->config.temperature_limit_c == 75.5);
+    }
+    for (size_t i = 0; i < sizeof(refused) / sizeof(refused[0]); i++) {
+        assert_false(READ(fixture, REQUIRED, "--devices", "--temperature-limit", refused[i]));
+        assert_non_null(strstr(fixture->error.text, "Celsius"));
+    }
+    assert_false(READ(fixture, REQUIRED, "--temperature-limit", "75"));
+    assert_non_null(strstr(fixture->error.text, "devices"));
+    assert_true(READ(fixture, REQUIRED, "--temperature-limit", "0"));
+}
+
 UNIT_TEST(file_gives_way_to_environment_and_that_to_flags, set_up, tear_down)
 {
     struct fixture *fixture = *state;
@@ -160,6 +181,7 @@ static const char *const other_values[][2] = {
     {"http-plain", "1"},
     {"http-public", "0"},
     {"devices", "1"},
+    {"temperature-limit", "75"},
     {"power-price", "0.3"},
     {"coin-price", "61000"},
     {"aux-coin-price", "0.2"},

@@ -35,6 +35,7 @@ struct farm {
     struct net_address addresses[4];
     size_t sessions_count;
     struct script payout;
+    double limit_c;
 };
 
 static void on_received(void *context, struct net_connection *connection, const uint8_t *data,
@@ -144,6 +145,7 @@ static void begin(struct farm *farm)
         .env = &farm->env,
         .next_sessions = next_sessions,
         .context = farm,
+        .limit_c = &farm->limit_c,
         .http_port = net_listener_port(farm->axeos.listener),
         .cgminer_port = net_listener_port(farm->cgminer.listener),
         .interval_ms = INTERVAL_MS,
@@ -203,6 +205,25 @@ UNIT_TEST(cgminer_api_is_asked_without_axeos, set_up, tear_down)
     assert_true(fabs(figures.watts - 3420) < 1e-9 && fabs(figures.temperature_c - 71) < 1e-9);
     assert_string_equal(farm->cgminer.asked, "{\"command\":\"summary\"}");
     assert_int_equal(farm->axeos.count, 1); // the redirect was not followed
+}
+
+UNIT_TEST(device_above_the_limit_is_listed_as_hot, set_up, tear_down)
+{
+    struct farm *farm = *state;
+    answer(&farm->cgminer, "{\"SUMMARY\":[{\"Power\":3420,\"Temperature\":81.0}]}");
+    add_session(farm, "m50");
+    begin(farm);
+    wait_for_figures(farm, "m50");
+    const struct devices_heat *heat = devices_heat(farm->devices);
+    assert_int_equal(heat->count, 0);
+    farm->limit_c = 80;
+    while (heat->count == 0)
+        turn(farm);
+    assert_string_equal(heat->newest[0].name, "m50");
+    assert_true(heat->newest[0].temperature_c == 81);
+    farm->limit_c = 82;
+    while (heat->count > 0)
+        turn(farm);
 }
 
 UNIT_TEST(axeos_is_asked_beside_a_proxy, set_up_with_proxy, tear_down)

@@ -1,0 +1,379 @@
+// A device above temperature-limit is a problem that only the owner sees.
+#include <stdlib.h>
+#include <string.h>
+#include "node/base/memory.h"
+#include "tests/world/actors/scene.h"
+#include "tests/world/client.h"
+#include "tests/world/scenes/notifications/lasting.h"
+
+#define ONLY_V1 "one protocol is enough"
+#define CODE    "device_hot"
+#define LIMIT   "devices = 1\ntemperature-limit = 75\n"
+
+// Answers like AxeOS.
+struct device {
+    struct http_server *server;
+    struct rig *rig;
+    double temperature_c;
+    bool is_mute, is_off;
+    size_t requests;
+};
+
+struct shed {
+    struct scene scene;
+    struct inbox *hook;
+    struct device *devices[5];
+    size_t count;
+};
+
+static void on_request(void *context, const struct http_request *request, struct http_reply *reply)
+{
+    struct device *device = context;
+    (void)request;
+    device->requests++;
+    reply->status = device->is_mute ? 500 : 200;
+    write_format(reply->text, "{\"power\":17.5,\"temp\":%g}", device->temperature_c);
+}
+
+static void free_device(void *context)
+{
+    struct device *device = context;
+    http_server_close(device->server);
+    free(device);
+}
+
+static struct shed begin(struct world *world, const char *settings)
+{
+    struct shed shed = {.hook = inbox_new(world, "hook"), .scene = scene_prepare(world)};
+    shoal_configure(shed.scene.node, "notify = http://hook/\n%s", settings);
+    scene_start(&shed.scene);
+    return shed;
+}
+
+static struct device *add_at_port(struct shed *shed, const char *name, double temperature_c,
+                                  uint16_t port)
+{
+    struct error error;
+    struct world *world = shoal_world(shed->scene.node);
+    struct device *device = shed->devices[shed->count++] = memory_new(1, sizeof(*device));
+    const struct http_server_options options = {.address = "0.0.0.0:80",
+                                                .reply_size_max = 1000,
+                                                .handler = on_request,
+                                                .context = device,
+                                                .log = world_env(world)->log};
+    device->server = http_server_open(host_loop(world_home_host(world, name)), &options, &error);
+    device->temperature_c = temperature_c;
+    world_at_end(world, free_device, device);
+    const struct rig_options miner = {
+        .name = world_text(world, "ana.%s", name), .agent = "bitaxe/1", .host = name, .port = port};
+    device->rig = rig_new(shed->scene.node, &miner);
+    assert_true(rig_connect(device->rig));
+    return device;
+}
+
+static struct device *add(struct shed *shed, const char *name, double temperature_c)
+{
+    return add_at_port(shed, name, temperature_c, 0);
+}
+
+static void redial(void *context)
+{
+    struct shed *shed = context;
+    for (size_t i = 0; i < shed->count; i++) {
+        if (!shed->devices[i]->is_off && !rig_is_connected(shed->devices[i]->rig))
+            rig_dial(shed->devices[i]->rig);
+    }
+}
+
+static void pass(struct shed *shed, int minutes)
+{
+    for (int i = 0; i < 2 * minutes; i++) {
+        redial(shed);
+        world_advance(shoal_world(shed->scene.node), 30 * SECOND);
+    }
+}
+
+static void switch_off(struct device *device)
+{
+    device->is_off = true;
+    rig_disconnect(device->rig);
+}
+
+static void restart(struct shed *shed)
+{
+    shoal_stop(shed->scene.node);
+    shoal_start(shed->scene.node);
+}
+
+static void reconfigure(struct shed *shed, const char *settings)
+{
+    shoal_configure(shed->scene.node, "%s", settings);
+    shoal_reload(shed->scene.node);
+    pass(shed, 3);
+}
+
+static bool has_alert(struct shed *shed)
+{
+    struct json_value alert = json_first(value_at(shoal_ask(shed->scene.node, "status"), "alerts"));
+    while (json_exists(alert) && !json_text_equals(value_at(alert, "code"), CODE))
+        alert = json_next(alert);
+    return json_exists(alert);
+}
+
+// One letter for each message so far: p for a problem, s for an all-clear.
+static const char *told(struct shed *shed)
+{
+    const char *letters = "";
+    for (struct json_value each = json_first(inbox_messages(shed->hook, CODE)); json_exists(each);
+         each = json_next(each))
+        letters = world_text(shoal_world(shed->scene.node), "%s%c", letters,
+                             text_at(each, "body.event")[0]);
+    return letters;
+}
+
+static const char *message(struct shed *shed, size_t i)
+{
+    return text_at(inbox_messages(shed->hook, CODE),
+                   world_text(shoal_world(shed->scene.node), "%zu.body.message", i));
+}
+
+WORLD_TEST_V1(heat_lasts_until_the_device_has_cooled, ONLY_V1)
+{
+    struct shed shed = begin(world, LIMIT);
+    struct device *garage = add(&shed, "garage", 60);
+    add(&shed, "cellar", 74);
+    add(&shed, "attic", 0)->is_mute = true;
+    pass(&shed, 3);
+    assert_false(has_alert(&shed));
+    garage->temperature_c = 81.5;
+    const struct lasting lasting = {.node = shed.scene.node,
+                                    .hook = shed.hook,
+                                    .step = redial,
+                                    .context = &shed,
+                                    .step_ms = 30 * SECOND,
+                                    .span_ms = 17 * MINUTE};
+    lasting_keep("device_hot", &lasting);
+    assert_string_equal(told(&shed), "p");
+    assert_contains(message(&shed, 0), "garage");
+    assert_contains(message(&shed, 0), "81.5");
+    assert_contains(message(&shed, 0), "75");
+    garage->temperature_c = 60;
+    lasting_end("device_hot", &lasting);
+    assert_string_equal(told(&shed), "ps");
+}
+
+WORLD_TEST_V1(device_that_hovers_at_the_limit_causes_one_message, ONLY_V1)
+{
+    struct shed shed = begin(world, LIMIT);
+    struct device *garage = add(&shed, "garage", 75);
+    pass(&shed, 3);
+    assert_string_equal(told(&shed), "");
+    for (int i = 0; i < 6; i++) {
+        garage->temperature_c = i % 2 == 0 ? 76 : 73;
+        pass(&shed, 4);
+        assert_true(has_alert(&shed));
+    }
+    restart(&shed);
+    pass(&shed, 5);
+    garage->temperature_c = 76;
+    pass(&shed, 3);
+    assert_string_equal(told(&shed), "p");
+    garage->temperature_c = 72;
+    pass(&shed, 3);
+    assert_string_equal(told(&shed), "ps");
+}
+
+WORLD_TEST_V1(each_further_hot_device_is_news_and_the_last_one_ends_the_problem, ONLY_V1)
+{
+    struct shed shed = begin(world, LIMIT);
+    struct device *garage = add(&shed, "garage", 80);
+    struct device *cellar = add(&shed, "cellar", 60), *attic = add(&shed, "attic", 60);
+    pass(&shed, 3);
+    cellar->temperature_c = 77;
+    pass(&shed, 3);
+    assert_string_equal(told(&shed), "pp");
+    assert_contains(message(&shed, 1), "garage");
+    assert_contains(text_at(inbox_messages(shed.hook, CODE), "1.body.title"), "cellar");
+    cellar->temperature_c = 60;
+    pass(&shed, 3);
+    assert_string_equal(told(&shed), "pp");
+    attic->temperature_c = 90;
+    pass(&shed, 3);
+    assert_string_equal(told(&shed), "ppp");
+
+    restart(&shed); // the devices return one by one
+    attic->is_off = true;
+    pass(&shed, 5);
+    attic->is_off = false;
+    pass(&shed, 15);
+    assert_string_equal(told(&shed), "ppp");
+    garage->temperature_c = attic->temperature_c = 60;
+    pass(&shed, 3);
+    assert_string_equal(told(&shed), "ppps");
+}
+
+WORLD_TEST_V1(device_that_connects_hot_is_news_unless_it_may_be_known, ONLY_V1)
+{
+    struct shed shed = begin(world, LIMIT);
+    add(&shed, "garage", 80);
+    pass(&shed, 3);
+    add(&shed, "cellar", 80);
+    struct device *attic = add(&shed, "attic", 60);
+    pass(&shed, 3);
+    assert_string_equal(told(&shed), "pp");
+    restart(&shed);
+    pass(&shed, 3);
+    assert_string_equal(told(&shed), "pp");
+    attic->temperature_c = 80;
+    pass(&shed, 3);
+    assert_string_equal(told(&shed), "ppp");
+}
+
+WORLD_TEST_V1(message_names_three_devices_and_counts_the_others, ONLY_V1)
+{
+    static const char *const names[] = {"rig-a", "rig-b", "rig-c", "rig-d", "rig-e"};
+    struct shed shed = begin(world, LIMIT);
+    pass(&shed, 1);
+    for (size_t i = 0; i < 5; i++)
+        add(&shed, names[i], 60);
+    for (size_t i = 0; i < 5; i++) {
+        pass(&shed, 2);
+        shed.devices[i]->temperature_c = 80;
+    }
+    pass(&shed, 3);
+    const char *last = message(&shed, strlen(told(&shed)) - 1);
+    for (size_t i = 0; i < 5; i++)
+        assert_int_equal(strstr(last, names[i]) != NULL, i >= 2);
+    assert_contains(last, " 2 ");
+}
+
+WORLD_TEST_V1(missing_reading_is_no_all_clear, ONLY_V1)
+{
+    struct shed shed = begin(world, LIMIT);
+    struct device *garage = add(&shed, "garage", 80);
+    pass(&shed, 2);
+    garage->temperature_c = -1;
+    pass(&shed, 3);
+    garage->is_mute = true;
+    pass(&shed, 20);
+    assert_true(has_alert(&shed));
+    restart(&shed);
+    pass(&shed, 20);
+    assert_string_equal(told(&shed), "p");
+    switch_off(garage);
+    pass(&shed, 3);
+    assert_string_equal(told(&shed), "ps");
+}
+
+WORLD_TEST_V1(worker_that_has_left_ends_the_problem_but_one_that_restarts_does_not, ONLY_V1)
+{
+    struct shed shed = begin(world, LIMIT);
+    struct device *garage = add(&shed, "garage", 60);
+    pass(&shed, 1);
+    garage->temperature_c = 80;
+    pass(&shed, 2);
+    switch_off(garage);
+    size_t requests = garage->requests;
+    pass(&shed, 3);
+    assert_int_equal(garage->requests, requests);
+    garage->is_off = false;
+    pass(&shed, 3);
+    assert_string_equal(told(&shed), "p");
+    switch_off(garage);
+    pass(&shed, 8);
+    assert_false(has_alert(&shed));
+    assert_string_equal(told(&shed), "ps");
+}
+
+WORLD_TEST_V1(limit_is_off_until_it_is_set_and_follows_a_reload, ONLY_V1)
+{
+    struct shed shed = begin(world, "devices = 1");
+    add(&shed, "garage", 110);
+    pass(&shed, 3);
+    assert_string_equal(told(&shed), "");
+    reconfigure(&shed, "temperature-limit = 100");
+    assert_string_equal(told(&shed), "p");
+    reconfigure(&shed, "temperature-limit = 111");
+    assert_string_equal(told(&shed), "ps");
+    reconfigure(&shed, "temperature-limit = 100");
+    reconfigure(&shed, "temperature-limit = 0");
+    assert_string_equal(told(&shed), "psps");
+}
+
+WORLD_TEST_V1(limit_can_be_set_in_the_browser_together_with_devices, ONLY_V1)
+{
+    struct shed shed = begin(world, "");
+    struct client *admin = client_with_role(shed.scene.node, "admin");
+    add(&shed, "garage", 80);
+    assert_int_equal(client_post(admin, "settings/prices", "{'temperature_limit':'75'}").status,
+                     400);
+    assert_int_equal(
+        client_post(admin, "settings/prices", "{'temperature_limit':'75,5 °C','devices':'1'}")
+            .status,
+        200);
+    pass(&shed, 2);
+    assert_contains(message(&shed, 0), "75.5");
+    assert_int_equal(
+        client_post(admin, "settings/prices", "{'temperature_limit':'','devices':'0'}").status,
+        200);
+    pass(&shed, 3);
+    assert_string_equal(told(&shed), "ps");
+}
+
+WORLD_TEST_V1(absurd_readings_and_devices_of_guests_raise_no_alarm, ONLY_V1)
+{
+    struct shed shed = begin(world, LIMIT "stratum-public = 1");
+    add(&shed, "garage", 255);
+    add(&shed, "cellar", -1);
+    add(&shed, "attic", 0);
+    add_at_port(&shed, "porch", 90, SHOAL_PEER_PORT);
+    pass(&shed, 3);
+    assert_false(has_alert(&shed));
+    assert_string_equal(told(&shed), "");
+}
+
+static void assert_hidden(struct client *visitor)
+{
+    static const char *const paths[] = {"status", "notified", "/healthz", "/metrics"};
+    for (size_t i = 0; i < sizeof(paths) / sizeof(paths[0]); i++) {
+        struct answer answer = client_get(visitor, paths[i]);
+        assert_int_equal(answer.status, 200);
+        assert_null(strstr(answer.text, CODE));
+        assert_null(strstr(answer.text, "°C"));
+    }
+}
+
+WORLD_TEST_V1(only_the_owner_sees_the_problem, ONLY_V1)
+{
+    struct shed shed = begin(world, LIMIT);
+    struct shoal *node = shed.scene.node;
+    struct inbox *of_address = inbox_new(world, "miner");
+    struct client *visitor = client_new(node, "visitor"),
+                  *viewer = client_with_role(node, "viewer");
+    struct stream *events = client_stream(visitor, "events");
+    struct device *garage = add(&shed, "garage", 60);
+    reconfigure(&shed, world_text(world, "notify = http://hook/, %s http://miner/",
+                                  rig_address(garage->rig)));
+    const char *verdict = text_at(client_read(visitor, "status"), "verdict.code");
+    garage->temperature_c = 80;
+    world_until(world, inbox_count(shed.hook, CODE) == 1, 2 * MINUTE);
+    assert_string_equal(text_at(client_read(viewer, "status"), "verdict.code"), CODE);
+    assert_string_equal(text_at(client_read(viewer, "status"), "alerts.0.code"), CODE);
+    assert_string_equal(text_at(client_read(viewer, "notified"), "entries.0.code"), CODE);
+    assert_string_equal(text_at(client_read(visitor, "status"), "verdict.code"), verdict);
+    assert_hidden(visitor);
+    const char *report = text_at(shoal_ask(node, "report"), "text");
+    assert_contains(report, CODE);
+    assert_null(strstr(report, "garage"));
+
+    garage->temperature_c = 60;
+    pass(&shed, 3);
+    assert_string_equal(told(&shed), "ps");
+    assert_hidden(visitor);
+    assert_null(strstr(stream_text(events), CODE));
+    assert_null(strstr(
+        client_get(visitor, world_text(world, "notified?address=%s", rig_address(garage->rig)))
+            .text,
+        CODE));
+    assert_int_equal(inbox_count(of_address, CODE), 0);
+}
