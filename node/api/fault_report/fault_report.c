@@ -22,7 +22,7 @@ static const char plain_settings[] =
     "lend-templates peer-entry peer-proof peer-inbound peer-outbound stratum-connections "
     "stratum-connections-per-address stratum-difficulty stratum-difficulty-min stratum-public "
     "stratum-shares-per-minute stratum-version-mask upstream-share upstream-after upstream-back "
-    "http-plain http-public devices notify-away log-level log-format ";
+    "http-plain http-public devices temperature-limit notify-away log-level log-format ";
 static const char labelled_settings[] =
     " data seed proxy daemon daemon-cookie aux-daemon aux-daemon-cookie lender peer-listen "
     "peer-public stratum-listen stratum-listen-proxied stratum-address upstream-url http-listen ";
