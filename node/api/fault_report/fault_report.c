@@ -94,21 +94,18 @@ static struct json_value find_member(struct json_value value, const char *path, 
     return value;
 }
 
-// Members that count from an event: the start of the node, or a fault that interrupts its shares.
-// With the heights, which date the report, they would lead to its peer address and payout address.
-static bool write_age(const char *name, struct json_value value, struct buffer *out)
+// The time since the node's start or a fault would lead to its peer address and its payout address,
+// because the heights date the report. Returns a coarse form, or NULL for any other member.
+static const char *coarse_age(const char *name, uint64_t age)
 {
-    struct text_span key = text_span_of(name);
-    uint64_t age;
-    if (!json_to_u64(value, &age))
-        return false;
-    if (labels_is_listed(" answered_ms_ago confirmed_ms_ago template_age_ms ", key))
-        write_text(out, age < 60000 ? "under a minute" : labels_coarsen((double)age / 1000));
-    else if (labels_is_listed(" uptime_s minutes_ago ", key))
-        write_text(out, labels_coarsen((double)age * (name[0] == 'm' ? 60 : 1)));
-    else
-        return false;
-    return true;
+    bool is_ms =
+        labels_is_listed(" answered_ms_ago confirmed_ms_ago template_age_ms ", text_span_of(name));
+    if (!is_ms && !labels_is_listed(" uptime_s minutes_ago ", text_span_of(name)))
+        return NULL;
+    uint64_t minutes = age / (is_ms ? 60000 : strcmp(name, "uptime_s") == 0 ? 60 : 1);
+    if (is_ms && minutes == 0) // the usual state of a healthy full node
+        return "under a minute";
+    return minutes < 60 ? "under an hour" : minutes < 1440 ? "hours" : "days";
 }
 
 static void write_value(struct labels *labels, const char *name, struct json_value value)
@@ -117,10 +114,11 @@ static void write_value(struct labels *labels, const char *name, struct json_val
     struct text_span raw;
     uint64_t count;
     size_t begin = labels->out->size;
-    if (write_age(name, value, labels->out))
-        return;
     json_raw(value, &raw.at, &raw.size);
-    if (json_is_number(value) || json_to_bool(value, &(bool){0}) || strcmp(name, "code") == 0)
+    const char *age = json_to_u64(value, &count) ? coarse_age(name, count) : NULL;
+    if (age != NULL)
+        write_text(labels->out, age);
+    else if (json_is_number(value) || json_to_bool(value, &(bool){0}) || strcmp(name, "code") == 0)
         write_bytes(labels->out, raw.at, raw.size);
     else if (json_to_text(value, text, sizeof(text)))
         labels_write_member(labels, name, text);

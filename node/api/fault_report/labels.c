@@ -205,9 +205,15 @@ static bool may_stay(const struct labels *labels, struct text_span word, struct 
     bool is_name = labels_is_listed(" worker user username account password pool ", before);
     bool is_quoted = (sign == '"' && !labels_is_listed(PUBLIC_QUOTES, before)) ||
                      (sign == '\'' && word.at[word.size] == '\'');
+    // "For 75 s" would date an event, while "every 600 s" only explains a fault.
+    const char *next = word.at + word.size + (word.at[word.size] == ' ');
+    bool is_age =
+        labels_is_listed(" for another last d h ", before) &&
+        labels_is_listed(" s min h hours d ", (struct text_span){next, strspn(next, LETTERS)});
     // The height of a block that a miner has found identifies its share.
     if (is_short_number(text))
-        return !is_name && !is_quoted && !labels_is_listed(" team block height link ", before) &&
+        return !is_name && !is_quoted && !is_age &&
+               !labels_is_listed(" team block height link ", before) &&
                (!is_known || word.size < KNOWN_MIN || is_allowed(text));
     // Quoted text is private, unless it is a shoal command, or a key or code such as
     // "bad-cb-amount".
@@ -241,33 +247,6 @@ static size_t measure_word(const struct labels *labels, const char *at, bool is_
     return size;
 }
 
-const char *labels_coarsen(double seconds)
-{
-    return seconds < 3600 ? "under an hour" : seconds < 86400 ? "hours" : "days";
-}
-
-// Returns the length of a duration such as "75 s" or "3 h 12 min" at the start of the text, or 0.
-static size_t measure_duration(const char *text, double *seconds)
-{
-    static const struct {
-        const char *names;
-        double seconds;
-    } units[] = {{" s ", 1}, {" min ", 60}, {" h hours ", 3600}, {" d ", 86400}};
-    size_t digits = strspn(text, DIGITS);
-    if (digits == 0 || text[digits] != ' ')
-        return 0;
-    const struct text_span unit = {text + digits + 1, strspn(text + digits + 1, LETTERS)};
-    for (size_t i = 0; i < sizeof(units) / sizeof(units[0]); i++) {
-        if (!labels_is_listed(units[i].names, unit))
-            continue;
-        *seconds += strtod(text, NULL) * units[i].seconds;
-        const char *end = unit.at + unit.size;
-        size_t more = *end == ' ' ? measure_duration(end + 1, seconds) : 0;
-        return (size_t)(end - text) + (more > 0 ? 1 + more : 0);
-    }
-    return 0;
-}
-
 void labels_write_text(struct labels *labels, const char *text)
 {
     struct text_span before = text_span_of("");
@@ -282,14 +261,7 @@ void labels_write_text(struct labels *labels, const char *text)
             text++;
             continue;
         }
-        // "For 75 s" would date an event, while "every 600 s" only explains a fault.
-        double seconds = 0;
-        size_t size =
-            labels_is_listed(" for another last ", before) ? measure_duration(text, &seconds) : 0;
-        if (size > 0) {
-            word.size = size;
-            write_format(labels->out, "<%s>", labels_coarsen(seconds));
-        } else if (may_stay(labels, word, before, sign))
+        if (may_stay(labels, word, before, sign))
             write_bytes(labels->out, word.at, word.size);
         else
             labels_write_value(labels, word);

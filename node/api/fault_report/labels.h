@@ -30,8 +30,6 @@ void labels_write_text(struct labels *labels, const char *text);
 void labels_write_value(struct labels *labels, struct text_span value);
 // Writes a member of a document in the way that suits its name.
 void labels_write_member(struct labels *labels, const char *name, const char *text);
-// The time since an event, too coarse to find that event in the share-chain or in a list of peers.
-const char *labels_coarsen(double seconds);
 // True if the name is in the list, which has a space before and after each word: " a b c ".
 bool labels_is_listed(const char *list, struct text_span name);
 

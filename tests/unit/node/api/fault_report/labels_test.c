@@ -84,11 +84,12 @@ UNIT_TEST(height_of_a_block_and_long_numbers_are_hidden)
     check_text("at 12:30:01\n\x1b", "at <name-1>:<number-2> <name-3>");
 }
 
-UNIT_TEST(time_since_an_event_is_coarse_in_a_sentence)
+UNIT_TEST(time_since_an_event_is_hidden_in_a_sentence)
 {
-    check_text("no template for 75 s: down", "no template for <under an hour>: down");
-    check_text("barred for another 3 h 12 min.", "barred for another <hours>.");
-    check_text("for 1 d 2 h, in the last 5 hours", "for <days>, in the last <hours>");
+    check_text("no template for 75 s: down", "no template for <number-1> s: down");
+    check_text("barred for another 3 h 12 min.", "barred for another <number-1> h <number-2> min.");
+    check_text("for 1 d 2 h, in the last 5 hours",
+               "for <number-1> d <number-2> h, in the last <number-3> hours");
     check_text("a block every 600 s, for 3 miners", "a block every 600 s, for 3 miners");
     check_text("the clock is about 20 min behind", "the clock is about 20 min behind");
 }
