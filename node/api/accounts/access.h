@@ -112,7 +112,7 @@ bool access_change_plan(struct access_change *change, struct access_book *book, 
 struct access_login {
     struct password_job job;
     char name[ACCESS_NAME_SIZE];
-    char code[TOTP_CODE_SIZE]; // "" for none
+    char code[TOTP_TYPED_SIZE]; // "" for none
     char address[64];
     bool has_account;
 };

@@ -33,8 +33,10 @@ int64_t totp_check(const uint8_t secret[TOTP_SECRET_SIZE], const char *code, str
 {
     int64_t current = wall_seconds(now) / TOTP_STEP_S, found = -1;
     char given[TOTP_CODE_SIZE] = "", right[TOTP_CODE_SIZE];
-    if (strlen(code) == TOTP_CODE_SIZE - 1)
-        memcpy(given, code, TOTP_CODE_SIZE);
+    // A seventh digit takes the place of the final zero, and so matches no code.
+    for (size_t len = 0; *code != '\0' && len < sizeof(given); code++)
+        if (*code != ' ')
+            given[len++] = *code;
     for (int64_t step = current - WINDOW; step <= current + WINDOW; step++) {
         totp_code(secret, step, right);
         if (sodium_memcmp(given, right, TOTP_CODE_SIZE) == 0 && step > last_step)

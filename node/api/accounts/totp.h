@@ -10,13 +10,15 @@
 #define TOTP_SECRET_SIZE 20
 #define TOTP_TEXT_SIZE   33 // base32 text with the final zero
 #define TOTP_CODE_SIZE   7  // six digits and the final zero
+#define TOTP_TYPED_SIZE  16 // a code with spaces, and the final zero
 #define TOTP_URI_SIZE    256
 #define TOTP_STEP_S      30
 
 // The code of one step, six digits.
 void totp_code(const uint8_t secret[TOTP_SECRET_SIZE], int64_t step, char code[TOTP_CODE_SIZE]);
 // Returns the step of the code: that of `now`, the one before or the one after, if it is later than
-// last_step; otherwise -1. Wrong and right codes take the same time.
+// last_step; otherwise -1. Spaces are ignored, because apps show "395 023". Wrong and right codes
+// take the same time.
 int64_t totp_check(const uint8_t secret[TOTP_SECRET_SIZE], const char *code, struct wall_time now,
                    int64_t last_step);
 

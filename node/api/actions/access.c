@@ -60,7 +60,7 @@ static bool set_password(struct access_call *call, struct sink *answer)
 
 static const struct api_parameter totp_parameters[] = {
     {PARAMETER_ACCOUNT},
-    {"code", API_NAME, .min = 6, .max = 6,
+    {"code", API_NAME, .min = 6, .max = TOTP_TYPED_SIZE - 1,
      .meaning = "One-time code of the new secret, which activates it."},
 };
 

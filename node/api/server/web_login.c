@@ -202,7 +202,8 @@ static void answer_who(void *context, const struct api_call *call, struct http_r
 static const struct api_parameter enter_parameters[] = {
     {PARAMETER_ACCOUNT},
     {PARAMETER_PASSWORD("Password of the account.")},
-    {"code", API_NAME, .min = 6, .max = 6, .meaning = "One-time code, if the account uses them."},
+    {"code", API_NAME, .min = 6, .max = TOTP_TYPED_SIZE - 1,
+     .meaning = "One-time code, if the account uses them."},
 };
 
 static bool check_enter(struct access_task *task)

@@ -49,9 +49,15 @@ UNIT_TEST(code_of_a_step_that_was_used_is_none)
 
 UNIT_TEST(text_that_is_no_code_is_refused)
 {
-    static const char *const texts[] = {"", "08180", "0818040", "081805", " 81804", "081804 "};
+    static const char *const texts[] = {"", "08180", "0818040", "081805", " 81804", "081 804 0"};
     for (size_t i = 0; i < sizeof(texts) / sizeof(texts[0]); i++)
         assert_int_equal(totp_check(secret, texts[i], at(1111111109), -1), -1);
+}
+
+UNIT_TEST(spaces_in_a_code_are_ignored)
+{
+    assert_int_equal(totp_check(secret, "081 804", at(1111111109), -1), 37037036);
+    assert_int_equal(totp_check(secret, " 08 18 04 ", at(1111111109), -1), 37037036);
 }
 
 UNIT_TEST(secret_is_base32_for_apps)
