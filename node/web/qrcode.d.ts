@@ -1,6 +1,6 @@
 // The part of qrcode-generator that the dashboard uses. The build makes qrcode.js from it.
 interface QrCode {
-    addData(text: string, mode: 'Alphanumeric'): void;
+    addData(text: string, mode: 'Alphanumeric' | 'Byte'): void;
     make(): void;
     getModuleCount(): number;
     isDark(row: number, column: number): boolean;

@@ -5,38 +5,10 @@ import { send } from '../data/documents.js';
 import { make, rebuild, setText, setTone } from '../widgets/dom.js';
 import { makeField, makeOutcome } from '../widgets/forms.js';
 import { makeCard } from '../widgets/parts.js';
+import { makeQrCode } from '../widgets/qr_code.js';
 import { setMessage } from '../widgets/remedies.js';
 import { hasRole } from '../data/roles.js';
 import { sentence } from '../figures/units.js';
-
-const SVG = 'http://www.w3.org/2000/svg';
-const QUIET_ZONE = 4; // light modules around a QR code, which readers need
-
-/**
- * @param {string} text - Capitals make the code smaller.
- * @returns {Promise<SVGElement | null>} Null in a build without qrcode-generator.
- */
-async function makeQrCode(text) {
-    const { default: qrcode } = await import('../qrcode.js');
-    if (qrcode === null)
-        return null;
-    const code = qrcode(0, 'M');
-    code.addData(text.toUpperCase(), 'Alphanumeric');
-    code.make();
-    const size = code.getModuleCount();
-    let modules = '';
-    for (let row = 0; row < size; row++)
-        for (let column = 0; column < size; column++)
-            modules += code.isDark(row, column) ? `M${column} ${row}h1v1h-1z` : '';
-    const picture = document.createElementNS(SVG, 'svg');
-    const side = size + 2 * QUIET_ZONE;
-    picture.setAttribute('class', 'qr-code');
-    picture.setAttribute('role', 'img');
-    picture.setAttribute('aria-label', 'The invitation as a QR code');
-    picture.setAttribute('viewBox', `${-QUIET_ZONE} ${-QUIET_ZONE} ${side} ${side}`);
-    picture.appendChild(document.createElementNS(SVG, 'path')).setAttribute('d', modules);
-    return picture;
-}
 
 /** @param {Api['Invitation']} invitation @returns {Generator<string>} */
 function* notesOf({ seed, is_seed_local: isLocal, has_secret: hasSecret, has_rendezvous: searches }) {
@@ -61,7 +33,8 @@ async function makeShown(invitation, value) {
         setTone(outcome, isCopied ? 'ok' : 'bad');
         setText(outcome, isCopied ? 'Copied.' : 'The browser refused. Copy the selected text.');
     });
-    return make('div', { class: 'invitation' }, await makeQrCode(value) ?? '',
+    const picture = await makeQrCode(value.toUpperCase(), 'Alphanumeric', 'The invitation as a QR code');
+    return make('div', { class: 'invitation' }, picture ?? '',
         make('div', {}, text, make('div', { class: 'form' }, button, outcome),
              make('p', { class: 'after' }, [...notesOf(invitation)].join(' '))));
 }

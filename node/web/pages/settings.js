@@ -1,11 +1,12 @@
 // Settings: notifications, the configuration, backup, node control, signing in, tokens, accounts
 // and audit log. The page shows what the role of the account permits; the node enforces it.
 import { isReadable } from '../connect/card.js';
-import { make, partOf, rebuild, setText } from '../widgets/dom.js';
+import { make, partOf, rebuild } from '../widgets/dom.js';
 import { makeDeed, makeForm, save } from '../widgets/forms.js';
 import { makeInvitation } from '../cards/invitation.js';
 import { pathAt } from '../widgets/pager.js';
 import { makeCard, makeFold } from '../widgets/parts.js';
+import { makeQrCode } from '../widgets/qr_code.js';
 import { announceRestore, makeRestore } from '../settings/restore.js';
 import { hasRole } from '../data/roles.js';
 import { SettingsCard } from '../settings/card.js';
@@ -63,20 +64,22 @@ function makePassword(context, name) {
  */
 function makeSecondFactor(context, name, isOn) {
     const path = `accounts/${encodeURIComponent(name)}/totp`;
-    const secret = make('p', { class: 'whole-id' });
+    const shown = make('div', {});
     const confirm = makeForm({
         label: 'Turn on', path: () => path, csrf: context.csrf,
         fields: [{ ...CODE, label: 'Code from your authenticator app', optional: false }],
         done: 'Turned on. Signing in now requires a code.',
         onDone: () => context.renew('session', 'accounts', 'audit'),
     });
-    secret.hidden = confirm.hidden = true;
+    confirm.hidden = true;
     const create = makeDeed({
         label: 'Create a secret', path, body: {}, csrf: context.csrf,
         done: 'Add this secret to your authenticator app, then enter a code. It is shown only once:',
-        onDone: ({ uri }) => {
-            setText(secret, uri);
-            secret.hidden = confirm.hidden = false;
+        onDone: async ({ secret, uri }) => {
+            shown.replaceChildren(await makeQrCode(uri, 'Byte', 'The secret as a QR code') ?? '',
+                make('p', { class: 'invitation-text' }, secret),
+                make('a', { href: uri }, 'Add it to an app on this device'));
+            confirm.hidden = false;
         } });
     const remove = makeDeed({
         label: 'Turn off', method: 'DELETE', path, csrf: context.csrf,
@@ -85,7 +88,7 @@ function makeSecondFactor(context, name, isOn) {
         done: 'Turned off.', onDone: () => context.renew('session', 'accounts', 'audit') });
     return [make('p', { class: 'lead' }, isOn ? 'Turned on. Signing in requires a code.' :
         'Turned off. Your password is enough to sign in.'),
-            ...(isOn ? [remove] : [create, secret, confirm])];
+            ...(isOn ? [remove] : [create, shown, confirm])];
 }
 
 /** @param {Context} context @param {{ role: string, name: string }} session */
@@ -233,7 +236,7 @@ function reveal(parameter, changing, cards) {
         card.open = true;
     const own = changing.find(({ kind }) => kind.name === name);
     const first = [...card.querySelectorAll('a.button, select, input')].find((each) =>
-        each.checkVisibility());
+        each.getClientRects().length > 0 && each.closest('details:not([open])') === null);
     if (own !== undefined)
         own.open(field);
     else if (first instanceof HTMLElement)

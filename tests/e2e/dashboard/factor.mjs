@@ -1,14 +1,22 @@
 // Two-factor authentication in the browser: creates a secret, turns it on with a code, signs in
 // with a new code each time, and turns it off.
+import { execFileSync } from 'node:child_process';
+import { join } from 'node:path';
 import { shoalWithInput, totpCode } from '../lib/api_client.mjs';
 import { WatchedPage } from '../lib/browser.mjs';
-import { check } from '../lib/checks.mjs';
+import { check, checkEqual } from '../lib/checks.mjs';
+import { folder } from '../lib/processes.mjs';
 
 const PASSWORD = 'a long enough password';
 const STEP_S = 30;
 
 function seconds() {
     return Date.now() / 1000;
+}
+
+// As authenticator apps show it.
+function spaced(code) {
+    return `${code.slice(0, 3)} ${code.slice(3)}`;
 }
 
 async function press(watched, name) {
@@ -46,14 +54,19 @@ async function enrol(watched) {
     check('“Turn off” is absent while it is off',
           await page.getByRole('button', { name: 'Turn off' }).count() === 0);
     await press(watched, 'Create a secret');
-    await watched.waitForText('#session', 'otpauth://');
-    const [, secret] = /secret=([A-Z2-7]+)/.exec(await watched.text('#session .whole-id'));
+    const picture = join(folder('pictures'), 'factor.png');
+    await page.locator('#factor .qr-code').screenshot({ path: picture });
+    const [secret] = /[A-Z2-7]{32}/.exec(await watched.text('#factor'));
+    const uri = `otpauth://totp/shoal:ada?secret=${secret}&issuer=shoal`;
+    const scanned = execFileSync('zbarimg', ['--quiet', '--raw', '--nodbus', picture]);
+    checkEqual('the QR code has the secret for an app', scanned.toString().trim(), uri);
+    checkEqual('and so has the link', await page.getAttribute('#factor a', 'href'), uri);
     const code = page.locator('#session [name="code"]');
     await code.fill('000000');
     await press(watched, 'Turn on');
     await watched.waitForText('#session', 'not the current code');
     const first = totpCode(secret, seconds());
-    await code.fill(first);
+    await code.fill(spaced(first));
     await press(watched, 'Turn on');
     await watched.waitForText('#session', 'Turned on');
     check('a secret comes in force with a code of it, and with no other', true);
@@ -70,7 +83,7 @@ async function turnOn(watched) {
     await judgeRefused(watched, 'a wrong code', '000000');
     await judgeRefused(watched, 'the code that put it in force', first);
     const next = totpCode(secret, seconds() + STEP_S);
-    await signIn(watched, next);
+    await signIn(watched, spaced(next));
     await openAccount(watched);
     check('a new code does', true);
     return next;
