@@ -1,8 +1,8 @@
-// Keeps the documents of the open page current. The node's events mark documents as stale, which
-// are then fetched again. Without events the documents are polled. Each is read whole once;
-// after that, one request fetches the changes of all that are due.
+// Keeps the documents of the open page current. They are polled, and the node's events make them
+// due earlier. Each is read whole once; after that, one request fetches the changes of all that are
+// due. A hidden tab requests nothing.
 import { BASE_HEADER } from '../widgets/dom.js';
-import { followEvents } from './feed.js';
+import { makeFeed } from './feed.js';
 import { patched } from './patch.js';
 import { refuseZone } from './zone.js';
 
@@ -13,8 +13,7 @@ const TICK_MS = 200;
 const PAUSE_MS = 900;       // between two requests for one document
 const PAUSE_FACTOR = 5;     // times the duration of the last request, if that is longer
 const PAUSE_MAX_MS = 5000;  // the longest pause, so that a returning node is noticed
-const POLL_MS = 1000;      // without events
-const RENEW_MS = 5000;     // with events, since confirmations, ages and counters cause no event
+const RENEW_MS = 5000;     // confirmations, ages and counters cause no event
 // Replaces RENEW_MS for the LIVELY documents. It selects the tick nearest to two seconds.
 const LIVELY_MS = 2000 - TICK_MS / 2;
 const MISSING_MS = 15000;  // after a problem
@@ -136,10 +135,8 @@ export class Documents {
         this.entries = new Map();
         this.isLost = false;
         this.lostAt = -Infinity;
-        this.isLive = false; // events arrive
         this.sessionMark = '';
-        this.feed = followEvents({ onEvent: (event) => this.receive(event),
-                                   onState: (isLive) => { this.isLive = isLive; } });
+        this.followFocus = makeFeed((event) => this.receive(event));
         document.addEventListener('visibilitychange', () => this.tick());
         setInterval(() => this.tick(), TICK_MS);
     }
@@ -212,9 +209,9 @@ export class Documents {
 
     /** @param {Entry} entry @returns {number} The longest time between two requests. */
     intervalOf(entry) {
-        if (this.isLive && LIVELY.includes(nameOf(entry)) && entry.problem?.status !== 400)
+        if (LIVELY.includes(nameOf(entry)) && entry.problem?.status !== 400)
             return LIVELY_MS;
-        return entry.problem !== null ? MISSING_MS : this.isLive ? RENEW_MS : POLL_MS;
+        return entry.problem !== null ? MISSING_MS : RENEW_MS;
     }
 
     /** @param {Entry} entry @param {number} now @param {number} earlyMs - Shortens its interval. */
@@ -227,6 +224,7 @@ export class Documents {
     }
 
     tick() {
+        this.followFocus();
         if (document.hidden || sessionChanges > 0)
             return;
         const now = performance.now();
