@@ -1,11 +1,22 @@
 // Every page from phones to wide windows: nothing overflows, and axe reports no problem in the
 // light and the dark theme.
 import { PAGES } from '../lib/browser.mjs';
+import { checkEqual } from '../lib/checks.mjs';
 
 const WIDTHS = [320, 360, 768, 1280];
 const THEMES = { 360: 'dark', 1280: 'light' }; // for axe, by width
 
+async function judgeGlossary(watched) {
+    await watched.resize(360);
+    await watched.goTo('manual/glossary');
+    const first = watched.page.locator('.manual [data-label="word"]').first();
+    const labels = await first.evaluate((word) =>
+        [word, word.nextSibling].map((cell) => getComputedStyle(cell, '::before').content));
+    checkEqual('on a phone, the glossary repeats no labels', labels.join(), 'none,none');
+}
+
 export async function judgeLooks(scene, watched) {
+    await judgeGlossary(watched);
     const { blocks } = await scene.node.ask('blocks');
     const { links } = await scene.node.ask('links');
     const owner = `miner/${scene.address('p2wpkh')}`;

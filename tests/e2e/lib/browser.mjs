@@ -269,7 +269,7 @@ export class WatchedPage {
         }));
     }
 
-    // Checks that nothing overflows, and that no word or number is broken.
+    // Checks that nothing overflows, that no word or number is broken, and the size of fields.
     async judgeLayout(what) {
         const wide = await this.tooWide();
         check(`${what}: nothing sticks out`, wide.length === 0, wide.slice(0, 5).join(' '));
@@ -279,6 +279,14 @@ export class WatchedPage {
         const split = await this.splitNumbers();
         check(`${what}: every number is in one line`, split.length === 0,
               split.slice(0, 5).join(' '));
+        const small = await this.smallFields();
+        check(`${what}: no field makes an iPhone zoom`, small.length === 0, small.join(' '));
+    }
+
+    smallFields() {
+        return this.page.evaluate(() => [...document.querySelectorAll('input, select, textarea')]
+            .filter((one) => parseFloat(getComputedStyle(one).fontSize) < 16)
+            .map((one) => one.name || one.id));
     }
 
     // Elements that are wider than the window.
