@@ -1,6 +1,6 @@
-"""Linters and type checkers of JavaScript, shell, Python and workflows.
+"""Linters and type checkers of JavaScript, styles, shell, Python and workflows.
 
-Each one also gets a sample with a fault that it must find. A linter that passed is skipped until a
+Each one also gets a sample with faults that it must find. A linter that passed is skipped until a
 file changes that it reads; build/lint/ has the marks.
 """
 
@@ -24,6 +24,8 @@ API = "build/openapi.json"
 WORKFLOWS = ".github/workflows/"
 NPM_INSTALL = ["tests/support/npm_install", "tests/lint"]
 SETTINGS = [
+    "docs/reference/platforms.md",
+    "tests/lint/browsers.mjs",
     "tests/lint/linters.py",
     "tests/lint/eslint.config.mjs",
     "tests/lint/package-lock.json",
@@ -33,9 +35,12 @@ SETTINGS = [
     "node/web/types.d.ts",
 ]
 SHEBANG = re.compile(r"#!.*\b(sh|bash|python3)\n")
-LANGUAGES = {"js": "js", "mjs": "js", "sh": "sh", "bash": "sh", "python3": "py", "py": "py"}
+LANGUAGES = {"js": "js", "mjs": "js", "sh": "sh", "bash": "sh", "python3": "py", "py": "py",
+             "css": "css"}
 SAMPLES = {
-    "js": "/** @param {Api['Status']} status */\nexport const a = (status) => status.b + c;\n",
+    "js": "/** @param {Api['Status']} status */\nexport const a = (status) => status.b + c;\n"
+          "document.body.checkVisibility();\nPromise.withResolvers();\n",
+    "css": 'a { --b: light-dark(red, red); content: "c" / ""; d { field-sizing: content; } }\n',
     "sh": "#!/bin/sh\necho $1\n",
     "py": "import os\n\n\ndef a(b: int) -> str:\n    return b\n",
     "yml": "on: push\njobs:\n  a:\n    steps:\n      - run: echo\n",
@@ -54,8 +59,9 @@ Commands = Iterator[tuple[list[str], str]]  # with their working folders
 
 
 def eslint(paths: list[str]) -> Commands:
+    language = paths[-1].rpartition(".")[2]  # two runs at once must not share a cache
     config = ["--config", "tests/lint/eslint.config.mjs", "--format", "json"]
-    cache = ["--cache", "--cache-strategy", "content", "--cache-location", f"{CACHE}/eslint"]
+    cache = ["--cache", "--cache-strategy", "content", "--cache-location", f"{CACHE}/{language}"]
     yield NPM_INSTALL, "."
     yield [f"{MODULES}/eslint", *config, *cache, *paths], "."
 
@@ -96,17 +102,18 @@ def actionlint(paths: list[str]) -> Commands:
 
 class Linter(NamedTuple):
     language: str
-    text: str  # part of the finding in the sample
+    texts: list[str]  # parts of the findings in the sample
     commands: Callable[[list[str]], Commands]
 
 
 LINTERS = {  # by the name of the program
-    "eslint": Linter("js", "'c' is not defined", eslint),
-    "typescript": Linter("js", "Property 'b' does not exist", typescript),
-    "shellcheck": Linter("sh", "SC2086", shellcheck),
-    "pyflakes3": Linter("py", "'os' imported but unused", pyflakes),
-    "mypy": Linter("py", "Incompatible return value type", mypy),
-    "actionlint": Linter("yml", '"runs-on" section is missing', actionlint),
+    "eslint": Linter("js", ["'c' is not defined", "checkVisibility", "withResolvers"], eslint),
+    "eslint-css": Linter("css", ["light-dark", "alternative", "nested", "field-sizing"], eslint),
+    "typescript": Linter("js", ["Property 'b' does not exist"], typescript),
+    "shellcheck": Linter("sh", ["SC2086"], shellcheck),
+    "pyflakes3": Linter("py", ["'os' imported but unused"], pyflakes),
+    "mypy": Linter("py", ["Incompatible return value type"], mypy),
+    "actionlint": Linter("yml", ['"runs-on" section is missing'], actionlint),
 }
 
 
@@ -131,7 +138,7 @@ def sample_of(language: str) -> str:
 
 def run(linter: Linter, paths: list[str]) -> Iterator[str]:
     sample = sample_of(linter.language)
-    has_found_sample = False
+    in_sample = ""
     for command, folder in linter.commands([*paths, sample]):
         if "/" not in command[0] and not shutil.which(command[0]):
             yield f"{command[0]} is missing: run `node/packaging/install-packages lint`"
@@ -140,12 +147,12 @@ def run(linter: Linter, paths: list[str]) -> Iterator[str]:
             command, cwd=ROOT / folder, capture_output=True, text=True, check=False
         )
         found = list(findings(done.stdout, folder))
-        has_found_sample |= any(linter.text in one for one in found if one.startswith(sample))
+        in_sample += "".join(one for one in found if one.startswith(sample))
         yield from (one for one in found if not one.startswith(sample))
         if done.returncode != 0 and not found:
             yield f"{command[0]}: {done.stdout}{done.stderr}"
             return
-    if not has_found_sample:
+    if not all(text in in_sample for text in linter.texts):
         yield f"accepts a sample that it must refuse: {sample}"
 
 
