@@ -174,7 +174,7 @@ INSTALLED = [
          [["env", f"SHOAL_RELEASED={BUILD}/previous/shoal", E2E, "--build", "build",
            *UPGRADE_SCRIPTS]], packages=[*E2E_PACKAGES, "ansible"], npm=["tests/e2e"]),
     Step("e2e-slow", ["tools-build"], [[E2E, "--build", "build", *SLOW_SCRIPTS]],
-         packages=[*E2E_PACKAGES, "proxy", "tor", "site"], npm=["tests/e2e"]),
+         packages=[*E2E_PACKAGES, "firefox", "proxy", "tor", "site"], npm=["tests/e2e"]),
 ]
 SEARCHES = [
     scenarios("sim-slow", SLOW_SCENARIOS.split(","), "--small"),
