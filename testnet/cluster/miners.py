@@ -104,8 +104,8 @@ def mine_link(node: Node, owner: Owner) -> None:
     await_agreement(cluster, group)
 
 
-def mine_block(node: Node, owner: Owner | None = None) -> None:
-    """By default, the owners take turns. Returns when the node's group builds on the block."""
+def mine_block(node: Node) -> None:
+    """The owners take turns. Returns when the node's group builds on the block."""
     cluster = node.cluster
     check_processor(cluster)
     daemon, group = daemons_of(cluster)[0], [node, *peers_of(node)]
@@ -121,6 +121,6 @@ def mine_block(node: Node, owner: Owner | None = None) -> None:
     cluster.wait_for("the clock", check_clock)
     await_agreement(cluster, group, allows_tie=True)
     height = daemon.height()
-    mine_one(node, owner or OWNERS[height % len(OWNERS)], "block")
+    mine_one(node, OWNERS[height % len(OWNERS)], "block")
     cluster.wait_for("a block", check_accepted)
     await_agreement(cluster, group)

@@ -18,7 +18,6 @@ TURN_S = 0.25
 ANSWER_S = 5  # a daemon may hang on purpose
 COLUMNS = 80
 INDENT = len("12:00:00  ")
-BLOCK_EVENTS = ("block found", "block of the auxiliary chain found", "result of a found block")
 
 
 def worker_of(event: Any) -> str:
@@ -51,22 +50,31 @@ class Story:
         if state.warms_up:
             parts = ", ".join(f"{owner.name} {100 * owner.part:.0f} %" for owner in miners.OWNERS)
             print(f"Three miners share {state.hashrate:,} hashes a second: {parts}.")
-        print(f"Work is counted in shares, which vary with luck, and paid {delay} blocks later.")
+        print(f"Each block pays for recent shares. A new share counts after {delay} blocks.")
         if cluster.coin.is_merged:
             print('The same work also finds "aux blocks", which pay in a second coin.')
         print("Large pools draw the small payouts by lot, with the same pay on average.")
         print("Ctrl-C ends the demo, and compares what was due with what was paid.")
         if not state.warms_up:
             return
-        is_cold = not warm_up.is_warm(cluster)
-        if is_cold:
-            self.say(f"warm-up: all three mine shares, then {delay} blocks pass outside the pool")
-            warm_up.run(cluster)
-        self.catch_up(())
-        if is_cold:  # at their usual speed, the miners may need half a minute for a block
-            miners.mine_block(nodes_of(cluster)[0], miners.OWNERS[0])
-            self.catch_up(BLOCK_EVENTS)
+        if not warm_up.is_warm(cluster):
+            self.stage_shares()
+        self.catch_up()
         miners.start(cluster)
+
+    def stage_shares(self) -> None:
+        turns = ", ".join(f"{owner.name} {warm_up.links_of(owner)}" for owner in miners.OWNERS)
+        self.say(
+            "warm-up: a new pool pays only the finder of a block. The demo therefore stages "
+            f"{warm_up.LINKS} equal shares ({turns}), {warm_up.delay_blocks(self.cluster)} blocks "
+            "outside the pool, and one share without credit."
+        )
+        warm_up.run(self.cluster)
+        self.say(
+            "warm-up done: the next blocks pay only the staged shares, so their parts are exact. "
+            "From now on the miners find shares by chance. Once these count, the parts vary "
+            "around those of the hashrate."
+        )
 
     def new_events(self, node: Node) -> Iterator[Any]:
         with node.process.log.open("rb") as log:
@@ -76,11 +84,11 @@ class Story:
                 with suppress(ValueError):
                     yield json.loads(line)
 
-    def catch_up(self, wanted: tuple[str, ...]) -> None:
-        """Of the events up to now, shows only these, and problems."""
+    def catch_up(self) -> None:
+        """Of the events up to now, shows only problems."""
         for node in nodes_of(self.cluster):
             for event in self.new_events(node):
-                if event["event"] in wanted or event["level"] in ("warn", "error"):
+                if event["level"] in ("warn", "error"):
                     self.tell(node, event)
             self.has_served.add(node.number)
 

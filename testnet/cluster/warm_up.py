@@ -1,16 +1,17 @@
 """Gives the pool of the demo a past, so that its next block pays all built-in miners.
 
 A block pays only work that is six levels old (docs/protocol/protocol.md, section 8). The owners
-therefore mine some links, and blocks from outside the pool make these old enough. Each step waits
-for all nodes, so neither luck nor a busy machine changes the result.
+therefore mine links in the ratio of their hashrates, and blocks from outside the pool make these
+old enough. Each step waits for all nodes, so neither luck nor a busy machine changes the parts.
+Any further staged credit would distort the blocks that pay it, long after the warm-up.
 """
 
+import random
 import time
 
 from . import miners
 from .daemons import daemons_of
 from .errors import NotYet
-from .network import await_agreement
 from .nodes import nodes_of
 from .state import Cluster
 
@@ -18,6 +19,10 @@ LINKS = 6  # the owners' parts are sixths
 DELAY_LEVELS = 6
 # From then on, a level of Bitcoin Cash has ten blocks.
 FAST_BLOCKS_TIME = 1810382400
+
+
+def links_of(owner: miners.Owner) -> int:
+    return round(LINKS * owner.part)
 
 
 def delay_blocks(cluster: Cluster) -> int:
@@ -42,20 +47,21 @@ def is_warm(cluster: Cluster) -> bool:
 def run(cluster: Cluster) -> None:
     nodes, daemon = nodes_of(cluster), daemons_of(cluster)[0]
 
-    def pass_half_the_delay() -> None:
-        for _ in range(delay_blocks(cluster) // 2):
-            daemon.generate()
-        await_agreement(cluster, nodes)
+    def mine_link(owner: miners.Owner) -> None:
+        miners.mine_link(nodes[miners.OWNERS.index(owner) % len(nodes)], owner)
 
     def check_warm() -> None:
         if not is_warm(cluster):
             raise NotYet("the next block would not pay all built-in miners")
 
-    for i, owner in enumerate(miners.OWNERS):
-        for _ in range(round(LINKS * owner.part)):
-            miners.mine_link(nodes[i % len(nodes)], owner)
-    pass_half_the_delay()
-    # After six levels without a link, a block would pay only its finder.
-    miners.mine_link(nodes[1 % len(nodes)], miners.OWNERS[1])
-    pass_half_the_delay()
+    turns = [owner for owner in miners.OWNERS for _ in range(links_of(owner))]
+    # The links leave the window one by one, so any fixed order would favour its last owner.
+    random.shuffle(turns)
+    for owner in turns:
+        mine_link(owner)
+    for _ in range(delay_blocks(cluster)):
+        daemon.generate()
+    # After six levels without a link, a block would pay only its finder. The link that ends this
+    # state is detached (protocol, section 5), so it earns no credit and the parts stay exact.
+    mine_link(random.choice(turns))
     cluster.wait_for("the warm-up", check_warm)

@@ -1,6 +1,6 @@
-// The first command of the README, testnet/run: the first block pays all miners for their work, a
-// killed node restarts on request, and Ctrl-C compares due and paid, and leaves no process. With
-// --merged, blocks of a second coin are paid, too. With --cash, blocks pay CashAddr addresses. With
+// The first command of the README, testnet/run: the warm-up favours no miner, a killed node
+// restarts on request, and Ctrl-C compares due and paid, and leaves no process. With --merged,
+// blocks of a second coin are paid, too. With --cash, blocks pay CashAddr addresses. With
 // --strangers, nodes without seeds find each other.
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -9,15 +9,18 @@ import { CASH_ACTIVATION_S, USUAL_DAY_S, setClock } from '../lib/clock.mjs';
 import { folder, isAlive, Process, runCommand, TOP } from '../lib/processes.mjs';
 import { shoal } from '../lib/shoal.mjs';
 
-const WAIT_S = 60;
+const WAIT_S = 120; // a block takes longer than this less than once in a billion times
 const RUN = join(TOP, 'testnet/run');
 
 const WARM_PARTS = 'ana 50.0 50.0, ben 33.3 33.3, cho 16.7 16.7'; // of the work and of the coins
+const DELAY_BLOCKS = 6;
 
 // The name and the numbers in each row. Only a payout to the miner's own address has its name.
 const rowsOf = (table) => table.trim().split('\n').map((row) => row.match(/ana|ben|cho|[\d.]+/g));
-const blockPattern = (kind) =>
-    new RegExp(`^[\\d:]+  ${kind} (\\d+),.*\n((?: .*\n){3}|(?=[^ ]))`, 'm');
+const partsOf = (table) => rowsOf(table).map((row) => row?.slice(0, 3).join(' ')).join(', ');
+// Skips a block that has lost a race.
+const blockPattern = (kind, height = '\\d+') => new RegExp(
+    `^[\\d:]+  ${kind} (${height}),(?!.*(?:lost|not accepted)).*\n((?: .*\n){3}|(?=[^ ]))`, 'm');
 
 async function call(daemon, method, ...params) {
     const body = JSON.stringify({ id: 1, method, params });
@@ -52,14 +55,32 @@ class Demo {
         await this.says(`the first ${kind} is shown`, blockPattern(kind));
         const [, height, table] = blockPattern(kind).exec(this.process.log());
         const rows = rowsOf(table);
-        checkEqual('it pays each miner its part of the work',
-                   rows.map((row) => row?.slice(0, 3).join(' ')).join(', '), WARM_PARTS);
+        checkEqual('it pays each miner its part of the work', partsOf(table), WARM_PARTS);
         const listed = JSON.parse(await this.command('status', '--json'));
         const daemon = kind === 'block' ? listed.daemon : listed.aux_daemon;
         const hash = await call(daemon, 'getblockhash', Number(height));
         const { vout } = (await call(daemon, 'getblock', hash, 2)).tx[0];
         checkEqual('the amounts are those of the daemon', rows.map((row) => Number(row[3])).join(),
                    vout.map(({ value }) => value).filter((value) => value > 0).join());
+    }
+
+    // Shares that are found by chance count only in later blocks, so luck plays no part here.
+    async checkWarmUp() {
+        await this.checkFirstBlock();
+        const first = blockPattern('block').exec(this.process.log());
+        const before = this.process.log().slice(0, first.index).replace(/\s+/g, ' ');
+        check('the text names the staged shares', before.includes('(ana 3, ben 2, cho 1)'));
+        const finder = /found by (\w+)/.exec(first[0])[1];
+        check('a regular miner has found the first block', before.includes(`${finder} connected`));
+        await this.command('pause');
+        await this.command('mine', String(DELAY_BLOCKS - 1));
+        for (let i = 1; i < DELAY_BLOCKS; i++) {
+            const pattern = blockPattern('block', String(Number(first[1]) + i));
+            await this.says(`block ${i + 1} of the demo is shown`, pattern);
+            checkEqual('it pays only the staged shares',
+                       partsOf(pattern.exec(this.process.log())[2]), WARM_PARTS);
+        }
+        await this.command('resume');
     }
 
     async stop(coins = 1) {
@@ -89,7 +110,7 @@ async function tryOneCoin() {
     checkEqual('each page is there', pages.join(' '), '200 200 200 200');
     check('it prints the URLs', nodes.flatMap((node) => [node.http_url, node.stratum_url])
         .every((url) => demo.process.log().includes(url)));
-    await demo.checkFirstBlock();
+    await demo.checkWarmUp();
     await checkReached('the nodes meet, and each owner mines at one of them', WAIT_S, async () =>
         (await demo.nodes()).map(({ peers, miners }) => `${peers} ${miners}`).join() ===
             '3 1,3 1,3 1,3 0');
@@ -148,7 +169,7 @@ async function tryDetached() {
 async function tryTwoCoins() {
     const demo = new Demo('demo-merged', ['--merged', '--nodes', '2', '--verbose']);
     await demo.says('--verbose shows links', /^[\d:]+ +link/m);
-    await demo.checkFirstBlock();
+    await demo.checkWarmUp();
     await demo.checkFirstBlock('aux block');
     await demo.stop(2);
 }
@@ -156,10 +177,11 @@ async function tryTwoCoins() {
 async function tryCash(name, clock, delay, coins) {
     setClock(clock);
     const demo = new Demo(`demo-${name}`, ['--cash', '--nodes', '2']);
-    await demo.says(`${name}: work is paid after ${delay} blocks`, new RegExp(` ${delay} blocks`));
+    await demo.says(`${name}: a share counts after ${delay} blocks`,
+                    new RegExp(`counts after ${delay} blocks`));
     await demo.says(`${name}: a block is worth ${coins} coins`,
                     new RegExp(`pays ${coins}\\.\\d+ coins`));
-    await demo.checkFirstBlock();
+    await demo.checkWarmUp();
     await demo.stop();
 }
 
