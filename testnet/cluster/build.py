@@ -48,7 +48,7 @@ def run_step(what: str, command: Command, log: TextIO) -> None:
 
 def build(log: TextIO) -> None:
     path = os.path.relpath(LOG)
-    print(f"Preparing the programs, about a minute the first time (log: {path})", file=sys.stderr)
+    print(f"Preparing the programs, a few minutes the first time (log: {path})", file=sys.stderr)
     log.truncate(0)
     # CMake refuses the preset in a tree that a plain `cmake -B build` has made for make.
     if not (BUILD / "build.ninja").exists():
