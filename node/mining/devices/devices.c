@@ -323,6 +323,10 @@ static void see(void *visitor, const struct device_session *session)
     added->address = *session->address;
     added->key = worker_key(session->payout, session->worker);
     (void)strncpy(added->name, session->worker, LIMIT_WORKER_NAME);
+    // A hot device has not left, even if keep_single drops its connection.
+    struct device *known = map_find(candidates->devices->all, &added->key);
+    if (known != NULL && ip_equal(&known->address.ip, &added->address.ip))
+        known->seen_at = now_of(candidates->devices).mono;
 }
 
 static int compare_addresses(const void *a, const void *b)

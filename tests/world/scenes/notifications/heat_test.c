@@ -285,6 +285,28 @@ WORLD_TEST_V1(worker_that_has_left_ends_the_problem_but_one_that_restarts_does_n
     assert_string_equal(told(&shed), "ps");
 }
 
+// The node does not ask a device that shares its worker name or its address with another miner.
+WORLD_TEST_V1(second_miner_with_the_same_name_or_address_is_no_all_clear, ONLY_V1)
+{
+    const struct rig_options twins[] = {{.name = "ana.garage", .host = "cellar"},
+                                        {.name = "ana.other", .host = "garage"}};
+    struct shed shed = begin(world, LIMIT);
+    struct device *garage = add(&shed, "garage", 80);
+    world_home_host(world, "cellar");
+    pass(&shed, 2);
+    for (size_t i = 0; i < 2; i++) {
+        struct rig *twin = rig_new(shed.scene.node, &twins[i]);
+        assert_true(rig_connect(twin));
+        pass(&shed, 8);
+        assert_true(has_alert(&shed));
+        rig_disconnect(twin);
+    }
+    assert_string_equal(told(&shed), "p");
+    garage->temperature_c = 60;
+    pass(&shed, 3);
+    assert_string_equal(told(&shed), "ps");
+}
+
 WORLD_TEST_V1(limit_is_off_until_it_is_set_and_follows_a_reload, ONLY_V1)
 {
     struct shed shed = begin(world, "devices = 1");
