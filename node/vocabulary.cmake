@@ -19,7 +19,7 @@ set(words 0.0.0.0 18332 18443 19332 19443 22555 3333 443 44555 48332 80 8080 833
   resolve resource rewinding route satoshi shibetoshi ssl stale-prevblk suspended symbolic
   temporarily temporary testblockvalidity th/s time-too-new time-too-old timeout unable
   unexpected-witness unknown-work unreachable username verifying version_rolling_allowed
-  versionbit)
+  versionbit °c)
 
 file(GLOB_RECURSE files RELATIVE ${TOP}
   ${TOP}/node/*.[ch] ${TOP}/dht/*.[ch] ${TOP}/sharechain/*.[ch] ${TOP}/stratum/*.[ch])

@@ -15,9 +15,10 @@
 #define LOOK_PART        12 // the connections are listed this many times per interval
 #define TIMEOUT_MS       2000
 #define REPLY_SIZE_MAX   65536
-#define GOOD_MS          600000 // figures stay valid for this long
-#define RESTART_MS       300000 // a hot device may restart, and return within this time
-#define RETURN_MS        900000 // after a restart of the node, its devices return within this time
+#define GOOD_MS          600000  // figures stay valid for this long
+#define RESTART_MS       300000  // a hot device may restart, and return within this time
+#define RETURN_MS        900000  // after a restart of the node, its devices return within this time
+#define RELAPSE_MS       3600000 // a device that heats up again within this time is no new incident
 #define REQUESTS_AT_ONCE 32
 #define HTTP_PORT        80
 #define CGMINER_PORT     4028
@@ -451,7 +452,8 @@ static void judge_heat(struct device *device, double limit_c, struct now now)
         heat->is_news |= is_cool || mono_is_due(devices->returned_at, now);
         return;
     }
-    if (!was_hot) {
+    if (!was_hot &&
+        (heat->facts.since.ms == 0 || now.mono.ms - heat->facts.since.ms > RELAPSE_MS)) {
         heat->facts.since = now.mono;
         devices->heat.heated_at = now.wall;
         devices->heat.has_news |= heat->is_news;

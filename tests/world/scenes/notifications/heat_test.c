@@ -212,6 +212,23 @@ WORLD_TEST_V1(each_further_hot_device_is_news_and_the_last_one_ends_the_problem,
     assert_string_equal(told(&shed), "ppps");
 }
 
+WORLD_TEST_V1(device_that_swings_beside_a_hot_one_is_news_once_an_hour, ONLY_V1)
+{
+    struct shed shed = begin(world, LIMIT);
+    struct device *garage = add(&shed, "garage", 80), *cellar = add(&shed, "cellar", 60);
+    pass(&shed, 3);
+    for (int i = 0; i < 20; i++) {
+        cellar->temperature_c = i % 2 == 0 ? 76 : 70;
+        pass(&shed, 4);
+    }
+    assert_string_equal(told(&shed), "ppp");
+    garage->temperature_c = 60;
+    pass(&shed, 3);
+    cellar->temperature_c = 76; // after an all-clear, it is news at once
+    pass(&shed, 3);
+    assert_string_equal(told(&shed), "pppsp");
+}
+
 WORLD_TEST_V1(device_that_connects_hot_is_news_unless_it_may_be_known, ONLY_V1)
 {
     struct shed shed = begin(world, LIMIT);
@@ -386,6 +403,7 @@ WORLD_TEST_V1(only_the_owner_sees_the_problem, ONLY_V1)
     assert_hidden(visitor);
     const char *report = text_at(shoal_ask(node, "report"), "text");
     assert_contains(report, CODE);
+    assert_contains(report, "80 °C");
     assert_null(strstr(report, "garage"));
 
     garage->temperature_c = 60;
