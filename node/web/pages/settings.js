@@ -189,8 +189,8 @@ function makeBackup(context) {
 
 /** @param {Context} context */
 function makeReport({ csrf }) {
-    const { card, body } = makeFold('report', 'Report a fault', 'One text file that is safe to ' +
-        'publish, without secrets, names or addresses. Nothing is sent.');
+    const { card, body } = makeFold('report', 'Report a fault', 'One text file without secrets, ' +
+        'names or addresses. Nothing is sent. In a small pool, a reader may still recognise you.');
     /** @param {string} label @param {string} path @param {string} file */
     const download = (label, path, file) => makeDeed({
         label, method: 'GET', path, csrf, done: `Saved as ${file}.`,
