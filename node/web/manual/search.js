@@ -3,7 +3,7 @@ import { make, setText } from '../widgets/dom.js';
 import { allSections } from './pages.js';
 import { QUESTION_MAX, findSections, makeIndex } from './ranking.js';
 
-const TYPING_MS = 200;
+const TYPING_MS = 350; // Safari refuses more than 100 calls of replaceState in 30 seconds
 const NOTHING = 'Nothing found. Try other words, or choose a page from the contents.';
 
 /** @type {import('./ranking.js').Index | undefined} Built at the first search. */
