@@ -1,4 +1,4 @@
-// Makes text safe to publish. Sentences of the node can quote anything: settings, names, and the
+// Redacts text for the report. Sentences of the node can quote anything: settings, names, and the
 // errors of daemons and pools. So only short numbers and the words of shoal's own messages stay.
 // Everything else becomes a label such as <name-3>, <private-ipv4-4> or <bitcoin-p2tr-address-5>.
 // Equal texts get equal labels, which are numbered in sequence and thus reveal nothing about the
