@@ -65,9 +65,10 @@ class Story:
     def stage_shares(self) -> None:
         turns = ", ".join(f"{owner.name} {warm_up.links_of(owner)}" for owner in miners.OWNERS)
         self.say(
-            "warm-up: a new pool pays only the finder of a block. The demo therefore stages "
-            f"{warm_up.LINKS} equal shares ({turns}), {warm_up.delay_blocks(self.cluster)} blocks "
-            "outside the pool, and one share without credit."
+            "warm-up: at first, a pool pays only the finder of a block. The demo therefore stages "
+            f"{warm_up.LINKS} equal shares ({turns}), and {warm_up.delay_blocks(self.cluster)} "
+            "blocks of other miners, after which these shares count. One more share, which earns "
+            "nothing, shows that the pool is active."
         )
         warm_up.run(self.cluster)
         self.say(
