@@ -87,6 +87,7 @@ const WRONG_VALUES = [
     ['http-plain', ['yes'], /0 or 1/],
     ['http-public', ['no'], /0 or 1/],
     ['devices', ['yes'], /0 or 1/],
+    ['temperature-limit', ['29', '167', '110 F'], /30 to 120/],
     ['power-price', ['-1', 'cheap', '1e10'], /0\.000001 to 1e9, or 0/],
     ['currency', ['c'.repeat(16)], /15 characters/],
     ['coin-price', ['-1', 'much', '1e13'], /0\.000001 to 1e12, or 0/],
