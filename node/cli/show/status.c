@@ -283,9 +283,7 @@ static void show_self_check(struct json_value document, const char *name, const 
     if (json_text_equals(state, "not_yet") && json_is_text(json_get(check, "reason")))
         show_line(out, label, "not yet: the last try had no result (%s)", reason.value);
     else if (json_text_equals(state, "not_yet"))
-        show_line(out, label,
-                  "not yet: %s checks a block of this node within a minute of its first work",
-                  program.value);
+        show_line(out, label, "not yet: %s checks the first work within a minute", program.value);
     else if (json_text_equals(state, "unsupported"))
         show_line(out, label, "not checked: this %s has no proposal mode (%s)", program.value,
                   reason.value);

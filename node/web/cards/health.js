@@ -119,7 +119,7 @@ function selfCheckRows(check, chain, now) {
     if (state === 'not_yet')
         return [{ label, tone: 'idle', words: 'not yet',
                   note: reason === null ?
-                      `${product} checks a block of this node within a minute of its first work` :
+                      `${product} checks the first work within a minute` :
                       `the last try had no result (${reason})` }];
     if (state === 'unsupported')
         return [{ label, tone: 'idle', words: 'not checked',

@@ -105,7 +105,7 @@ UNIT_TEST(each_state_of_the_self_check_has_its_line, node_fixture_set_up, node_f
 {
     struct node_fixture *fixture = *state;
     struct self_check_result *check = &fixture->node.mining.coins[COIN_OWN].self_check;
-    assert_shown(fixture, "checks a block of this node within a minute");
+    assert_shown(fixture, "checks the first work within a minute");
     *check = (struct self_check_result){.state = SELF_CHECK_VALID,
                                         .checked_at = {(now_s(fixture) - 12 * 60) * 1000},
                                         .payouts_count = 48};
