@@ -326,7 +326,7 @@ static void write_product(struct labels *labels, const char *text)
 {
     for (size_t size; *text != '\0'; text += size + (text[size] != '\0')) {
         char word[WORD_SIZE];
-        size = strcspn(text, " /|()+;,");
+        size = strcspn(text, " /|()+;");
         snprintf(word, sizeof(word), "%.*s", (int)size, text);
         write_product_word(labels, word);
         write_format(labels->out, "%.1s", text + size);

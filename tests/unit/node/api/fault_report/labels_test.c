@@ -122,6 +122,7 @@ UNIT_TEST(user_agent_loses_names_addresses_and_serial_numbers)
           "<name-1>-<name-2>-<number-3>-<number-4> ip-<public-ipv4-5> <name-6> <name-7>-<name-8>");
     check("user_agent", "", "AB12-CD34-EF56 555-123-4567",
           "AB12-<name-1>-<name-2> 555-<number-3>-<number-4>");
+    check("user_agent", "", "a4,c1,12,07,b3,11", "<name-1>");
     check("user_agent", "", "Tomasic/192.168.001.010", "<name-1>/<name-2>");
     check("user_agent", "annasminer", "AnnasMiner/1.0", "<name-1>/1.0");
 }
