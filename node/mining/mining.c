@@ -329,6 +329,7 @@ static void follow_plan(struct mining *mining, struct now now)
     if (has_books) {
         firsts_follow(&mining->firsts, work);
         home_address_follow(&mining->miners.home, mining->core, now);
+        heat_follow(&mining->miners.heat, mining->core->config->temperature_limit_c, now);
     }
 }
 

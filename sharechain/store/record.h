@@ -54,6 +54,7 @@ enum record_kind {
     RECORD_BARRED,          // mining/loans/borrower_bars.c
     RECORD_FIRSTS,          // mining/firsts.c
     RECORD_HOME_ADDRESS,    // mining/miners/home_address.c
+    RECORD_HOT_DEVICE,      // mining/devices/heat.c
     RECORD_RULES,           // io/pool/kept.c
     RECORD_RULES_SPARE,     // io/pool/kept.c
     RECORD_TAKEN,           // books/intake.c

@@ -15,10 +15,7 @@
 #define LOOK_PART        12 // the connections are listed this many times per interval
 #define TIMEOUT_MS       2000
 #define REPLY_SIZE_MAX   65536
-#define GOOD_MS          600000  // figures stay valid for this long
-#define RESTART_MS       300000  // a hot device may restart, and return within this time
-#define RETURN_MS        900000  // after a restart of the node, its devices return within this time
-#define RELAPSE_MS       3600000 // a device that heats up again within this time is no new incident
+#define GOOD_MS          600000 // figures stay valid for this long
 #define REQUESTS_AT_ONCE 32
 #define HTTP_PORT        80
 #define CGMINER_PORT     4028
@@ -43,12 +40,6 @@ struct device_round {
     struct device_figures figures;
 };
 
-struct device_heat {
-    struct hot_device facts;
-    double exceeded_c; // the limit by which it is hot; 0: it is not
-    bool is_news;      // it was not hot at the start of the node
-};
-
 struct device {
     struct devices *devices;
     struct hash256 key; // of its worker
@@ -58,8 +49,7 @@ struct device {
     unsigned useful_ways; // bit set of enum way: requests that returned a figure
     bool has_figures;
     struct device_figures figures;
-    struct device_heat heat;
-    struct mono_time read_at, next_at, seen_at;
+    struct mono_time read_at, next_at;
     int64_t wait_ms;
     uint64_t look;                  // the last devices.look that found its connection
     struct http_exchange *exchange; // the pending request is either this or `call`
@@ -78,8 +68,7 @@ struct cgminer_call {
 // The connections that may be asked, with the keys of their workers.
 struct device_candidate {
     struct net_address address;
-    struct hash256 key;
-    char name[LIMIT_WORKER_NAME + 1];
+    struct heat_reading worker;
 };
 
 struct device_candidates {
@@ -98,8 +87,6 @@ struct devices {
     uint64_t look;
     struct device_candidates candidates;
     size_t asked; // devices with a pending request
-    struct devices_heat heat;
-    struct mono_time returned_at; // RETURN_MS after the first device was found; 0: none yet
 };
 
 static struct now now_of(const struct devices *devices)
@@ -322,12 +309,12 @@ static void see(void *visitor, const struct device_session *session)
         return;
     struct device_candidate *added = &candidates->items[candidates->count++];
     added->address = *session->address;
-    added->key = worker_key(session->payout, session->worker);
-    (void)strncpy(added->name, session->worker, LIMIT_WORKER_NAME);
+    added->worker = (struct heat_reading){.key = worker_key(session->payout, session->worker),
+                                          .address = session->address->ip,
+                                          .temperature_c = NAN};
+    (void)strncpy(added->worker.name, session->worker, LIMIT_WORKER_NAME);
     // A hot device has not left, even if keep_single drops its connection.
-    struct device *known = map_find(candidates->devices->all, &added->key);
-    if (known != NULL && ip_equal(&known->address.ip, &added->address.ip))
-        known->seen_at = now_of(candidates->devices).mono;
+    heat_see(candidates->devices->options.heat, &added->worker, now_of(candidates->devices));
 }
 
 static int compare_addresses(const void *a, const void *b)
@@ -339,7 +326,7 @@ static int compare_addresses(const void *a, const void *b)
 static int compare_keys(const void *a, const void *b)
 {
     const struct device_candidate *left = a, *right = b;
-    return memcmp(&left->key, &right->key, sizeof(left->key));
+    return memcmp(&left->worker.key, &right->worker.key, sizeof(left->worker.key));
 }
 
 // Keeps only the candidates that are unique by `compare`. Several miners with one address are
@@ -361,32 +348,29 @@ static void keep_single(struct device_candidates *candidates,
     candidates->count = kept;
 }
 
-static void take_up(struct devices *devices, const struct device_candidate *candidate)
+static bool has_figures(const struct device *device, struct now now)
 {
-    struct device *device = map_find(devices->all, &candidate->key);
-    bool is_same = device != NULL && ip_equal(&device->address.ip, &candidate->address.ip);
-    struct now now = now_of(devices);
-    if (devices->returned_at.ms == 0)
-        devices->returned_at = mono_after(now.mono, RETURN_MS);
-    if (!is_same) {
-        struct device_heat heat =
-            device != NULL
-                ? device->heat
-                : (struct device_heat){.is_news = mono_is_due(devices->returned_at, now)};
-        memcpy(heat.facts.name, candidate->name, sizeof(heat.facts.name));
-        heat.facts.address = candidate->address.ip;
+    return device->has_figures && now.mono.ms - device->read_at.ms <= GOOD_MS;
+}
+
+static void take_up(struct devices *devices, struct device_candidate *candidate)
+{
+    const struct hash256 *key = &candidate->worker.key;
+    struct device *device = map_find(devices->all, key);
+    if (device == NULL || !ip_equal(&device->address.ip, &candidate->address.ip)) {
         if (device != NULL)
-            free_device(map_remove(devices->all, &candidate->key));
+            free_device(map_remove(devices->all, key));
         device = memory_new(1, sizeof(*device));
         *device = (struct device){.devices = devices,
-                                  .key = candidate->key,
+                                  .key = *key,
                                   .address = candidate->address,
-                                  .heat = heat,
                                   .wait_ms = devices->options.interval_ms};
         map_set(devices->all, &device->key, device);
     }
     device->look = devices->look;
-    device->seen_at = now.mono;
+    if (has_figures(device, now_of(devices)))
+        candidate->worker.temperature_c = device->figures.temperature_c;
+    heat_read(devices->options.heat, candidate->worker, now_of(devices));
 }
 
 static void clear_candidates(struct device_candidates *candidates)
@@ -416,52 +400,6 @@ static bool look_further(struct devices *devices)
     return true;
 }
 
-static bool has_figures(const struct device *device, struct now now)
-{
-    return device->has_figures && now.mono.ms - device->read_at.ms <= GOOD_MS;
-}
-
-static void list_hot(struct devices_heat *all, struct hot_device device)
-{
-    size_t i = all->count < DEVICES_HOT_LISTED ? all->count : DEVICES_HOT_LISTED;
-    for (; i > 0 && all->newest[i - 1].since.ms < device.since.ms; i--) {
-        if (i < DEVICES_HOT_LISTED)
-            all->newest[i] = all->newest[i - 1];
-    }
-    if (i < DEVICES_HOT_LISTED)
-        all->newest[i] = device;
-    all->count++;
-}
-
-// A hot device is judged by its last reading, however old. A new limit applies without the margin
-// for cooling.
-static void judge_heat(struct device *device, double limit_c, struct now now)
-{
-    struct devices *devices = device->devices;
-    struct device_heat *heat = &device->heat;
-    bool was_hot = heat->exceeded_c > 0;
-    if (has_figures(device, now) && !isnan(device->figures.temperature_c)) {
-        heat->facts.temperature_c = device->figures.temperature_c;
-    } else if (!was_hot) {
-        devices->heat.has_unread |= heat->facts.temperature_c == 0;
-        return;
-    }
-    bool is_cool = heat->facts.temperature_c <= limit_c - DEVICES_COOLING_C;
-    if (is_cool || (heat->facts.temperature_c <= limit_c && heat->exceeded_c != limit_c)) {
-        heat->exceeded_c = 0;
-        heat->is_news |= is_cool || mono_is_due(devices->returned_at, now);
-        return;
-    }
-    if (!was_hot &&
-        (heat->facts.since.ms == 0 || now.mono.ms - heat->facts.since.ms > RELAPSE_MS)) {
-        heat->facts.since = now.mono;
-        devices->heat.heated_at = now.wall;
-        devices->heat.has_news |= heat->is_news;
-    }
-    heat->exceeded_c = limit_c;
-    list_hot(&devices->heat, heat->facts);
-}
-
 static void on_timer(void *context, struct now now)
 {
     struct devices *devices = context;
@@ -472,24 +410,13 @@ static void on_timer(void *context, struct now now)
         net_timer_start(devices->timer, now.mono);
         return;
     }
-    double limit_c = devices->options.limit_c != NULL ? *devices->options.limit_c : 0;
-    devices->heat.count = 0;
-    devices->heat.has_unread = false;
     while (map_next(devices->all, &cursor, &key, &value)) {
         struct device *device = value;
         bool is_pending = device->exchange != NULL || device->call != NULL;
-        bool is_connected = device->look == devices->look;
-        if (!is_connected &&
-            (device->heat.exceeded_c == 0 || now.mono.ms - device->seen_at.ms > RESTART_MS)) {
+        if (device->look != devices->look)
             free_device(map_remove(devices->all, &key));
-            continue;
-        }
-        if (limit_c > 0)
-            judge_heat(device, limit_c, now);
-        else
-            device->heat.exceeded_c = 0;
-        if (is_connected && !is_pending && devices->asked < REQUESTS_AT_ONCE &&
-            mono_is_due(device->next_at, now))
+        else if (!is_pending && devices->asked < REQUESTS_AT_ONCE &&
+                 mono_is_due(device->next_at, now))
             begin_round(device);
     }
     net_timer_start(devices->timer, mono_after(now.mono, devices->options.interval_ms / LOOK_PART));
@@ -550,11 +477,6 @@ bool devices_find(const struct devices *devices, const struct script *payout, co
         return false;
     *figures = device->figures;
     return true;
-}
-
-const struct devices_heat *devices_heat(const struct devices *devices)
-{
-    return &devices->heat;
 }
 
 struct ip devices_address(const struct devices *devices, const struct script *payout,

@@ -10,16 +10,14 @@
 #define SHOAL_NODE_MINING_DEVICES_DEVICES_H
 
 #include "node/base/env.h"
-#include "node/base/limits.h"
 #include "node/coin/script.h"
 #include "node/mining/devices/device_reply.h"
+#include "node/mining/devices/heat.h"
 #include "node/io/net/loop.h"
 #include "node/io/net/tcp.h"
 #include "stratum/stratum.h"
 
-#define DEVICES_MAX        2048
-#define DEVICES_COOLING_C  3 // a hot device must fall this far below the limit
-#define DEVICES_HOT_LISTED 3
+#define DEVICES_MAX 2048
 
 // An authorized connection of a miner.
 struct device_session {
@@ -37,26 +35,11 @@ struct devices_options {
     bool (*next_sessions)(void *context, struct stratum_walk *walk, device_session_seen *seen,
                           void *visitor);
     void *context;
-    const double *limit_c; // read at each look at the connections; NULL or 0: none
+    struct heat *heat; // is told of each device at each look at the connections
     // For tests: devices on loopback at other ports, asked more often. 0: the real values.
     uint16_t http_port, cgminer_port;
     int64_t interval_ms;
     bool has_loopback;
-};
-
-// The devices that have exceeded the limit. One stays hot until a reading shows that it has cooled,
-// or its worker has been away for some minutes.
-struct devices_heat {
-    size_t count;
-    struct hot_device {
-        char name[LIMIT_WORKER_NAME + 1]; // of its worker; "" for none
-        struct ip address;
-        double temperature_c; // the last reading; 0: none
-        struct mono_time since;
-    } newest[DEVICES_HOT_LISTED]; // the newest first
-    struct wall_time heated_at;   // when a device last became hot; 0: none has
-    bool has_news;                // one has become hot that was not hot at the start of the node
-    bool has_unread;              // a device has never reported its temperature
 };
 
 struct devices;
@@ -71,8 +54,6 @@ bool devices_may_request(const struct devices_options *options,
 // devices share the worker's name, or if devices is NULL.
 bool devices_find(const struct devices *devices, const struct script *payout, const char *worker,
                   struct now now, struct device_figures *figures);
-// As of the last look at the connections, which is some seconds old at most.
-const struct devices_heat *devices_heat(const struct devices *devices);
 // The address at which that device is asked; IP_NONE if it is not.
 struct ip devices_address(const struct devices *devices, const struct script *payout,
                           const char *worker);

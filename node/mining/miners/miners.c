@@ -545,6 +545,7 @@ static bool open_handshakes(struct node_miners *miners, struct error *error)
 
 void miners_init(struct node_miners *miners)
 {
+    miners->heat = (struct heat){miners->core->store, .devices = map_new(miners->core->env)};
     struct stratum_config stratum = stratum_config_default(miners->core->pool->chain);
     stratum.pool_name = miners->core->pool->name;
     stratum.pool_version = miners->core->pool->version;
@@ -621,5 +622,6 @@ void miners_close(struct node_miners *miners)
     free(miners->addresses.items);
     net_timer_free(miners->timer);
     devices_free(miners->devices);
+    map_free_with_values(miners->heat.devices);
     tls_identity_unref(miners->certificate);
 }

@@ -7,6 +7,7 @@
 #include "node/books/miners/mined_scripts.h"
 #include "node/io/net/interfaces.h"
 #include "node/io/net/tcp.h"
+#include "node/mining/devices/heat.h"
 #include "node/mining/miners/home_address.h"
 #include "node/mining/core.h"
 #include "stratum/stratum.h"
@@ -44,6 +45,7 @@ struct node_miners {
     struct feeds *feeds; // gives miners the work of other pools
     // State
     struct devices *devices; // NULL unless configured
+    struct heat heat;
     struct net_listener *listeners[2 * CONFIG_LIST_MAX];
     size_t listeners_count;
     struct mined_scripts mined_scripts; // only on a chain with an old form of addresses

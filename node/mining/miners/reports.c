@@ -148,7 +148,7 @@ void miners_configure_devices(struct node_miners *miners)
                                       .env = miners->core->env,
                                       .next_sessions = next_sessions,
                                       .context = miners,
-                                      .limit_c = &miners->core->config->temperature_limit_c};
+                                      .heat = &miners->heat};
     if (miners->core->config->devices == (miners->devices != NULL))
         return;
     devices_free(miners->devices);

@@ -220,18 +220,15 @@ static void see_problem(void *context, const struct view_problem *problem)
     if (problem->is_intended || problem->is_step ||
         (problem->kind == PROBLEM_PAUSED && check->is_work_refused))
         return;
-    const char *code = view_problem_code(problem->kind, problem->coin);
-    const struct watched_problem *watched = find(check->detector, code);
-    bool is_known = problem->may_be_known && watched != NULL && watched->is_loaded;
     // A refused or lost block is no short interruption that might end by itself.
     const struct detector_problem seen = {
-        .code = code,
+        .code = view_problem_code(problem->kind, problem->coin),
         .text = problem->text,
         .advice = problem->advice,
         .payee = problem->payee,
         .effect = problem->names_upstream ? view_problem_code(PROBLEM_UPSTREAM, COIN_OWN) : NULL,
         .is_urgent = view_problem_row(problem->kind)->is_about_block || problem->is_urgent,
-        .happened_at = is_known ? (struct wall_time){0} : problem->happened_at,
+        .happened_at = problem->happened_at,
         .affected = problem->affected};
     detector_node_see(check->detector, &seen, check->look);
 }
@@ -304,11 +301,8 @@ void detector_node_save(struct detector_node *detector, struct codec *codec)
 
 void detector_node_load(struct detector_node *detector, struct codec *codec, struct now now)
 {
-    struct watched_problem problem = {.is_there = true,
-                                      .is_loaded = true,
-                                      .since = now.mono,
-                                      .is_loss_told = true,
-                                      .loss_changed = now.mono};
+    struct watched_problem problem = {
+        .is_there = true, .since = now.mono, .is_loss_told = true, .loss_changed = now.mono};
     while (problem_fields(codec, &problem) && detector->count < DETECTOR_PROBLEMS_MAX)
         detector->problems[detector->count++] = problem;
 }

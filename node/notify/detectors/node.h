@@ -39,7 +39,6 @@ struct watched_problem {
     struct mono_time since; // is_there last changed, or the problem recurred, at this time.
     bool is_there, is_notified;
     bool is_urgent;
-    bool is_loaded; // It was reported before a restart.
     const char *effect;
     size_t affected; // Only a higher number is reported again. 0 means unknown.
     bool is_seen;    // The current look has found the problem.

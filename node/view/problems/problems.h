@@ -29,8 +29,7 @@ struct view_problem {
     // The time of the newest incident, or of the last step of a problem that gets worse in steps.
     // Each new time is notified. It is 0 for a problem that is a steady state.
     struct wall_time happened_at;
-    bool may_be_known; // that incident may only be the rediscovery of one from before a restart
-    size_t affected;   // devices; each new maximum is notified. 0: not counted
+    size_t affected; // devices; each new maximum is notified. 0: not counted
 };
 // The texts are valid during the call.
 typedef void view_problem_visit(void *context, const struct view_problem *problem);

@@ -229,13 +229,13 @@ WORLD_TEST_V1(device_that_swings_beside_a_hot_one_is_news_once_an_hour, ONLY_V1)
     assert_string_equal(told(&shed), "pppsp");
 }
 
-WORLD_TEST_V1(device_that_connects_hot_is_news_unless_it_may_be_known, ONLY_V1)
+WORLD_TEST_V1(device_that_connects_hot_is_news_unless_it_was_hot_before_a_restart, ONLY_V1)
 {
     struct shed shed = begin(world, LIMIT);
     add(&shed, "garage", 80);
     pass(&shed, 3);
     add(&shed, "cellar", 80);
-    struct device *attic = add(&shed, "attic", 60);
+    struct device *attic = add(&shed, "attic", 60), *porch = add(&shed, "porch", 60);
     pass(&shed, 3);
     assert_string_equal(told(&shed), "pp");
     restart(&shed);
@@ -244,6 +244,11 @@ WORLD_TEST_V1(device_that_connects_hot_is_news_unless_it_may_be_known, ONLY_V1)
     attic->temperature_c = 80;
     pass(&shed, 3);
     assert_string_equal(told(&shed), "ppp");
+    shoal_stop(shed.scene.node);
+    porch->temperature_c = 80;
+    shoal_start(shed.scene.node);
+    pass(&shed, 3);
+    assert_string_equal(told(&shed), "pppp");
 }
 
 WORLD_TEST_V1(message_names_three_devices_and_counts_the_others, ONLY_V1)
@@ -276,8 +281,67 @@ WORLD_TEST_V1(missing_reading_is_no_all_clear, ONLY_V1)
     assert_true(has_alert(&shed));
     restart(&shed);
     pass(&shed, 20);
+    assert_true(has_alert(&shed));
     assert_string_equal(told(&shed), "p");
     switch_off(garage);
+    pass(&shed, 8);
+    assert_string_equal(told(&shed), "ps");
+}
+
+WORLD_TEST_V1(mute_device_stays_hot_when_another_cools_after_a_restart, ONLY_V1)
+{
+    struct shed shed = begin(world, LIMIT);
+    struct device *garage = add(&shed, "garage", 80), *cellar = add(&shed, "cellar", 80);
+    pass(&shed, 3);
+    garage->is_mute = true;
+    restart(&shed);
+    pass(&shed, 3);
+    cellar->temperature_c = 60;
+    pass(&shed, 20);
+    assert_true(has_alert(&shed));
+    assert_null(strchr(told(&shed), 's'));
+}
+
+WORLD_TEST_V1(device_that_cools_during_a_restart_gives_an_all_clear_beside_a_mute_one, ONLY_V1)
+{
+    struct shed shed = begin(world, LIMIT);
+    struct device *garage = add(&shed, "garage", 80);
+    add(&shed, "cellar", 0)->is_mute = true;
+    pass(&shed, 3);
+    shoal_stop(shed.scene.node);
+    garage->temperature_c = 60;
+    shoal_start(shed.scene.node);
+    pass(&shed, 3);
+    assert_string_equal(told(&shed), "ps");
+    garage->is_mute = true;
+    restart(&shed); // the store no longer has it
+    pass(&shed, 3);
+    assert_false(has_alert(&shed));
+}
+
+WORLD_TEST_V1(device_that_does_not_return_after_a_restart_ends_the_problem, ONLY_V1)
+{
+    struct shed shed = begin(world, LIMIT);
+    struct device *garage = add(&shed, "garage", 80);
+    pass(&shed, 3);
+    garage->is_off = true;
+    restart(&shed);
+    pass(&shed, 12);
+    assert_string_equal(told(&shed), "p");
+    pass(&shed, 6);
+    assert_string_equal(told(&shed), "ps");
+}
+
+WORLD_TEST_V1(heat_is_forgotten_while_devices_are_not_read, ONLY_V1)
+{
+    struct shed shed = begin(world, LIMIT);
+    struct device *garage = add(&shed, "garage", 80);
+    pass(&shed, 3);
+    garage->is_mute = true;
+    reconfigure(&shed, "devices = 0\ntemperature-limit = 0");
+    shoal_stop(shed.scene.node);
+    shoal_configure(shed.scene.node, LIMIT);
+    shoal_start(shed.scene.node);
     pass(&shed, 3);
     assert_string_equal(told(&shed), "ps");
 }

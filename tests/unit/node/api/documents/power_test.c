@@ -124,6 +124,7 @@ UNIT_TEST(margin_follows_from_power_hashrate_and_prices, node_fixture_set_up,
                                       .env = &node->env,
                                       .next_sessions = next_sessions,
                                       .context = &payout,
+                                      .heat = &node->mining.miners.heat,
                                       .http_port = fake_http_port(device),
                                       .interval_ms = 24,
                                       .has_loopback = true};

@@ -35,7 +35,7 @@ struct farm {
     struct net_address addresses[4];
     size_t sessions_count;
     struct script payout;
-    double limit_c;
+    struct heat heat;
 };
 
 static void on_received(void *context, struct net_connection *connection, const uint8_t *data,
@@ -130,6 +130,7 @@ static int tear_down(void **state)
 {
     struct farm *farm = *state;
     devices_free(farm->devices);
+    map_free_with_values(farm->heat.devices);
     net_listener_close(farm->axeos.listener);
     net_listener_close(farm->cgminer.listener);
     test_loop_free(farm->loop);
@@ -145,12 +146,13 @@ static void begin(struct farm *farm)
         .env = &farm->env,
         .next_sessions = next_sessions,
         .context = farm,
-        .limit_c = &farm->limit_c,
+        .heat = &farm->heat,
         .http_port = net_listener_port(farm->axeos.listener),
         .cgminer_port = net_listener_port(farm->cgminer.listener),
         .interval_ms = INTERVAL_MS,
         .has_loopback = true,
     };
+    farm->heat.devices = map_new(&farm->env);
     farm->devices = devices_new(&options);
     assert_non_null(farm->devices);
 }
@@ -207,23 +209,19 @@ UNIT_TEST(cgminer_api_is_asked_without_axeos, set_up, tear_down)
     assert_int_equal(farm->axeos.count, 1); // the redirect was not followed
 }
 
-UNIT_TEST(device_above_the_limit_is_listed_as_hot, set_up, tear_down)
+UNIT_TEST(temperature_of_the_cgminer_api_is_watched, set_up, tear_down)
 {
     struct farm *farm = *state;
+    const struct hash256 key = worker_key(&farm->payout, "m50");
     answer(&farm->cgminer, "{\"SUMMARY\":[{\"Power\":3420,\"Temperature\":81.0}]}");
     add_session(farm, "m50");
+    farm->heat.limit_c = 80;
     begin(farm);
-    wait_for_figures(farm, "m50");
-    const struct devices_heat *heat = devices_heat(farm->devices);
-    assert_int_equal(heat->count, 0);
-    farm->limit_c = 80;
-    while (heat->count == 0)
+    while (map_count(farm->heat.devices) == 0)
         turn(farm);
-    assert_string_equal(heat->newest[0].name, "m50");
-    assert_true(heat->newest[0].temperature_c == 81);
-    farm->limit_c = 82;
-    while (heat->count > 0)
-        turn(farm);
+    const struct hot_device *device = map_find(farm->heat.devices, &key);
+    assert_string_equal(device->last.name, "m50");
+    assert_true(device->last.temperature_c == 81);
 }
 
 UNIT_TEST(axeos_is_asked_beside_a_proxy, set_up_with_proxy, tear_down)
