@@ -1,20 +1,21 @@
 //   RECORD_HOT_DEVICE   key of a worker -> device_fields
+//                       no key -> heated_at
 #include "node/mining/devices/heat.h"
 #include <math.h>
 #include <stdlib.h>
+#include <string.h>
 #include "node/base/encoding/codec.h"
 #include "node/base/memory.h"
 #include "sharechain/store/record.h"
 
 #define LOOK_MS    1000
 #define RESTART_MS 300000  // a hot device may restart, and return within this time
-#define RETURN_MS  900000  // after a restart of the node, its devices return within this time
+#define RETURN_MS  900000  // devices return within this time once the node admits miners again
 #define RELAPSE_MS 3600000 // a device that heats up again within this time is no new incident
 
 static void device_fields(struct codec *codec, struct hot_device *device)
 {
     struct ip *address = &device->last.address;
-    codec_hash(codec, "key", &device->last.key);
     codec_text(codec, "name", device->last.name, sizeof(device->last.name));
     address->family = codec_enum(codec, "family", address->family, IP_V6 + 1);
     codec_bytes(codec, "address", address->bytes, sizeof(address->bytes));
@@ -23,30 +24,34 @@ static void device_fields(struct codec *codec, struct hot_device *device)
     codec_wall(codec, "since", &device->since);
 }
 
-static bool load_device(void *context, struct bytes_view key, struct bytes_view value)
+static bool load_record(void *context, struct bytes_view key, struct bytes_view value)
 {
     struct heat *heat = context;
-    struct hot_device *device = memory_new(1, sizeof(*device));
+    struct hot_device device = {.exceeded_c = 0};
     struct codec codec = codec_reader(CODEC_PACKED, value.data, value.size);
-    (void)key;
-    device_fields(&codec, device);
-    device->gone_at = mono_after(heat->look_at, RETURN_MS);
-    free(codec_is_ok(&codec) ? map_set(heat->devices, &device->last.key, device) : device);
+    if (key.size == 0)
+        codec_wall(&codec, "heated_at", &heat->heated_at);
+    else
+        device_fields(&codec, &device);
+    if (key.size == sizeof(device.last.key) && codec_is_ok(&codec)) {
+        memcpy(&device.last.key, key.data, key.size);
+        // An earlier walk may have loaded the device before its read was late.
+        free(map_set(heat->devices, &device.last.key, memory_copy(&device, sizeof(device))));
+    }
     return true;
 }
 
-static void save(struct heat *heat, struct hot_device *device)
+// device: NULL for the record of heated_at.
+static void save(struct heat *heat, struct bytes_view key, struct hot_device *device)
 {
-    const struct bytes_view key = {device->last.key.bytes, sizeof(device->last.key.bytes)};
     struct buffer value;
     buffer_init(&value, SIZE_MAX);
     struct codec codec = codec_writer(CODEC_PACKED, &value);
-    device_fields(&codec, device);
-    if (device->exceeded_c > 0)
-        record_put(heat->store, RECORD_HOT_DEVICE, key,
-                   (struct bytes_view){value.data, value.size});
+    if (device == NULL)
+        codec_wall(&codec, "heated_at", &heat->heated_at);
     else
-        record_remove(heat->store, RECORD_HOT_DEVICE, key);
+        device_fields(&codec, device);
+    record_put(heat->store, RECORD_HOT_DEVICE, key, (struct bytes_view){value.data, value.size});
     buffer_clear(&value);
 }
 
@@ -66,7 +71,8 @@ void heat_read(struct heat *heat, struct heat_reading reading, struct now now)
         return;
     if (isnan(reading.temperature_c))
         reading.temperature_c = device->last.temperature_c;
-    device->is_changed |= reading.temperature_c != device->last.temperature_c;
+    device->is_changed |= reading.temperature_c != device->last.temperature_c ||
+                          !ip_equal(&reading.address, &device->last.address);
     device->last = reading;
     device->gone_at = mono_after(now.mono, RESTART_MS);
 }
@@ -87,18 +93,24 @@ static void list_hot(struct heat *heat, const struct hot_device *device)
 // cooling. Returns false if the device can be forgotten.
 static bool judge(struct heat *heat, struct hot_device *device, struct now now)
 {
+    const struct bytes_view key = {device->last.key.bytes, sizeof(device->last.key)};
     double margin_c = device->exceeded_c == heat->limit_c ? HEAT_COOLING_C : 0;
     bool is_watched = heat->limit_c > 0 && !mono_is_due(device->gone_at, now);
     bool is_hot = is_watched && device->last.temperature_c > heat->limit_c - margin_c;
+    if (device->since.ms > now.wall.ms) // the clock was set back
+        device->since = now.wall;
     bool is_recent = now.wall.ms - device->since.ms <= RELAPSE_MS;
-    if (is_hot && device->exceeded_c == 0 && !is_recent)
+    if (is_hot && device->exceeded_c == 0 && !is_recent) {
         device->since = heat->heated_at = now.wall;
-    double exceeded_c = is_hot ? heat->limit_c : 0;
-    if (exceeded_c != device->exceeded_c || (is_hot && device->is_changed)) {
-        device->exceeded_c = exceeded_c;
-        device->is_changed = false;
-        save(heat, device);
+        save(heat, RECORD_NO_KEY, NULL);
     }
+    if (!is_hot && device->exceeded_c > 0)
+        record_remove(heat->store, RECORD_HOT_DEVICE, key);
+    device->is_changed |= device->exceeded_c != heat->limit_c;
+    device->exceeded_c = is_hot ? heat->limit_c : 0;
+    if (is_hot && device->is_changed)
+        save(heat, key, device);
+    device->is_changed = false;
     if (is_hot)
         list_hot(heat, device);
     return is_hot || (is_watched && is_recent);
@@ -106,9 +118,10 @@ static bool judge(struct heat *heat, struct hot_device *device, struct now now)
 
 void heat_follow(struct heat *heat, double limit_c, struct now now)
 {
-    const struct record_walk walk = {RECORD_HOT_DEVICE, .visitor = load_device, .context = heat};
+    const struct record_walk walk = {RECORD_HOT_DEVICE, .visitor = load_record, .context = heat};
+    struct stratum_totals totals;
     struct hash256 key;
-    void *device;
+    void *value;
     if (!mono_is_due(heat->look_at, now))
         return;
     heat->look_at = mono_after(now.mono, LOOK_MS);
@@ -117,7 +130,11 @@ void heat_follow(struct heat *heat, double limit_c, struct now now)
         return;
     heat->limit_c = limit_c;
     heat->count = 0;
-    for (size_t cursor = 0; map_next(heat->devices, &cursor, &key, &device);) {
+    stratum_totals(heat->stratum, now, &totals);
+    for (size_t cursor = 0; map_next(heat->devices, &cursor, &key, &value);) {
+        struct hot_device *device = value;
+        if (totals.admitting_ms == 0 || device->gone_at.ms == 0)
+            device->gone_at = mono_after(now.mono, RETURN_MS);
         if (!judge(heat, device, now))
             free(map_remove(heat->devices, &key));
     }

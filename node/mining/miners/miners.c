@@ -545,7 +545,6 @@ static bool open_handshakes(struct node_miners *miners, struct error *error)
 
 void miners_init(struct node_miners *miners)
 {
-    miners->heat = (struct heat){miners->core->store, .devices = map_new(miners->core->env)};
     struct stratum_config stratum = stratum_config_default(miners->core->pool->chain);
     stratum.pool_name = miners->core->pool->name;
     stratum.pool_version = miners->core->pool->version;
@@ -559,6 +558,8 @@ void miners_init(struct node_miners *miners)
         hasher_new(miners->core->loop, miners->core->pool->chain->pow, miners_hashed, miners);
     miners->sockets = map_new_of_numbered(miners->core->env);
     miners->feeds = make_feeds(miners);
+    miners->heat =
+        (struct heat){miners->core->store, miners->stratum, .devices = map_new(miners->core->env)};
 }
 
 void miners_set_certificate(struct node_miners *miners, struct tls_identity *certificate)

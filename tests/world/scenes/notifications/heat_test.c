@@ -332,6 +332,114 @@ WORLD_TEST_V1(device_that_does_not_return_after_a_restart_ends_the_problem, ONLY
     assert_string_equal(told(&shed), "ps");
 }
 
+WORLD_TEST_V1(device_that_the_node_turns_away_has_not_left, ONLY_V1)
+{
+    struct shed shed = begin(world, LIMIT);
+    add(&shed, "garage", 80);
+    for (int has_rebooted = 0; has_rebooted < 2; has_rebooted++) {
+        pass(&shed, 3);
+        coin_daemon_stop(shed.scene.daemon);
+        if (has_rebooted)
+            restart(&shed);
+        pass(&shed, 25);
+        coin_daemon_start(shed.scene.daemon);
+        pass(&shed, 5);
+        assert_string_equal(told(&shed), "p");
+    }
+}
+
+WORLD_TEST_V1(news_that_a_restart_has_interrupted_is_told_afterwards, ONLY_V1)
+{
+    struct shed shed = begin(world, LIMIT);
+    add(&shed, "garage", 80);
+    world_until(world, inbox_count(shed.hook, CODE) == 1, 2 * MINUTE);
+    add(&shed, "cellar", 90);
+    world_advance(world, 20 * SECOND);
+    assert_string_equal(told(&shed), "p");
+    restart(&shed);
+    pass(&shed, 5);
+    assert_string_equal(told(&shed), "pp");
+}
+
+WORLD_TEST_V1(mute_devices_stay_hot_through_a_live_upgrade_and_late_reads, ONLY_V1)
+{
+    struct shed shed = begin(world, LIMIT);
+    struct device *garage = add(&shed, "garage", 80), *cellar = add(&shed, "cellar", 80);
+    pass(&shed, 3);
+    garage->is_mute = cellar->is_mute = true;
+    assert_true(shoal_upgrade(shed.scene.node));
+    pass(&shed, 3);
+    assert_true(has_alert(&shed));
+    shoal_delay_reads(shed.scene.node, SHOAL_ALL_LATE);
+    restart(&shed);
+    pass(&shed, 3);
+    assert_true(has_alert(&shed));
+    assert_null(strchr(told(&shed), 's'));
+}
+
+WORLD_TEST_V1(newest_device_is_named_first_after_the_clock_was_set_back, ONLY_V1)
+{
+    struct shed shed = begin(world, LIMIT);
+    host_set_clock(shoal_host(shed.scene.node), 10 * MINUTE);
+    add(&shed, "garage", 80);
+    struct device *cellar = add(&shed, "cellar", 60);
+    pass(&shed, 3);
+    host_set_clock(shoal_host(shed.scene.node), 0);
+    pass(&shed, 1);
+    cellar->temperature_c = 90;
+    pass(&shed, 3);
+    assert_contains(text_at(inbox_messages(shed.hook, CODE), "1.body.title"), "cellar");
+}
+
+WORLD_TEST_V1(hot_device_is_known_by_its_new_address_after_a_restart, ONLY_V1)
+{
+    struct shed shed = begin(world, LIMIT);
+    struct device *garage = add(&shed, "garage", 80);
+    pass(&shed, 3);
+    switch_off(garage);
+    world_home_host(world, "moved");
+    struct rig *moved =
+        rig_new(shed.scene.node, &(struct rig_options){.name = "ana.garage", .host = "moved"});
+    struct rig *twin =
+        rig_new(shed.scene.node, &(struct rig_options){.name = "ana.other", .host = "moved"});
+    assert_true(rig_connect(moved));
+    pass(&shed, 2);
+    restart(&shed);
+    scene_await_work(shed.scene.node);
+    assert_true(rig_connect(moved) && rig_connect(twin));
+    pass(&shed, 20);
+    assert_string_equal(told(&shed), "p");
+}
+
+WORLD_TEST_V1(mute_device_stays_hot_in_another_pool, ONLY_V1)
+{
+    struct shed shed = {.hook = inbox_new(world, "hook"), .scene = scene_prepare(world)};
+    scene_use_setup(&shed.scene);
+    shoal_configure(shed.scene.node, "notify = http://hook/\n%s", LIMIT);
+    scene_start(&shed.scene);
+    struct device *garage = add(&shed, "garage", 80);
+    pass(&shed, 3);
+    garage->is_mute = true;
+    struct shoal *other = scene_add_stranger(&shed.scene);
+    shoal_start(other);
+    scene_await_work(other);
+    const char *invitation =
+        text_at(shoal_ask(other, "{\"command\":\"invitation\",\"address\":\"%s\"}",
+                          host_ip(shoal_host(other))),
+                "invitation");
+    const char *change = world_text(world, "{'pool':'%s','url':'%s'}", invitation,
+                                    coin_daemon_url(shed.scene.daemon));
+    assert_int_equal(
+        client_post(client_with_role(shed.scene.node, "admin"), "settings/pool", change).status,
+        200);
+    pass(&shed, 10);
+    assert_true(has_alert(&shed));
+    garage->is_mute = false;
+    garage->temperature_c = 60;
+    pass(&shed, 15);
+    assert_string_equal(told(&shed), "pps");
+}
+
 WORLD_TEST_V1(heat_is_forgotten_while_devices_are_not_read, ONLY_V1)
 {
     struct shed shed = begin(world, LIMIT);
