@@ -120,6 +120,7 @@ void net_loop_free(struct net_loop *loop)
     // Kept until here because timers were still freed and started
     uv_close((uv_handle_t *)&loop->next_turn, NULL);
     net_turn_close(loop);
+    net_writers_free(loop->writers);
     uv_run(&loop->uv, UV_RUN_DEFAULT);
     int result = uv_loop_close(&loop->uv);
     assert(result == 0 && "an object on the loop was not freed before it");

@@ -47,6 +47,7 @@ static void on_handle_closed(uv_handle_t *handle)
 // Every end of a connection passes through here, once.
 static void end_connection(struct net_connection *connection, const char *reason, bool is_reset)
 {
+    net_writers_complete(connection);
     if (connection->state == CONNECTION_GONE)
         return;
     if (connection->reason == NULL)
@@ -272,9 +273,10 @@ void net_connection_regroup(struct net_connection *connection)
     start_reading(connection);
 }
 
-int net_connection_descriptor(const struct net_connection *connection)
+int net_connection_descriptor(struct net_connection *connection)
 {
     uv_os_fd_t descriptor = -1;
+    net_writers_complete(connection);
     bool is_idle = connection->state == CONNECTION_OPEN && !connection->has_peer_ended &&
                    net_connection_queued(connection) == 0;
     return is_idle && uv_fileno(&connection->uv.handle, &descriptor) == 0 ? descriptor : -1;
@@ -308,6 +310,7 @@ static void on_written(uv_write_t *request, int status)
         net_connection_queued(connection) > 0)
         return;
     connection->is_behind = false;
+    connection->unreported = 0;
     if (connection->events->drained != NULL)
         connection->events->drained(connection->context, connection);
 }
@@ -330,31 +333,40 @@ static size_t queue_write(struct net_connection *connection, const uint8_t *data
         return 0;
     }
     connection->is_behind = true;
-    return net_connection_queued(connection);
+    // The owner could not hold back its bytes for a queue that it did not know of.
+    queued = net_connection_queued(connection);
+    return queued > connection->unreported ? queued - connection->unreported : queued;
+}
+
+size_t net_connection_tried(struct net_connection *connection, const uint8_t *data, size_t size,
+                            int result)
+{
+    // Bytes that the peer sent before it disconnected can still be read, followed by the end.
+    if (result == UV_EPIPE || result == UV_ECONNRESET)
+        return 0;
+    if (result < 0 && result != UV_EAGAIN) {
+        end_connection(connection, uv_strerror(result), false);
+        return 0;
+    }
+    size_t sent = result > 0 ? (size_t)result : 0;
+    return sent == size ? 0 : queue_write(connection, data + sent, size - sent);
 }
 
 size_t net_connection_write(struct net_connection *connection, const void *data, size_t size)
 {
     assert(connection->state != CONNECTION_DIALING && connection->events != NULL);
+    net_writers_complete(connection);
     if (connection->state != CONNECTION_OPEN)
         return 0;
-    size_t sent = 0;
-    if (size > 0 && net_connection_queued(connection) == 0) {
-        size_t at_once = size < INT32_MAX ? size : INT32_MAX;
-        uv_buf_t buffer = net_borrow(data, at_once);
-        int result = uv_try_write(&connection->uv.stream, &buffer, 1);
-        // Bytes that the peer sent before it disconnected can still be read, followed by the end.
-        if (result == UV_EPIPE || result == UV_ECONNRESET)
-            return 0;
-        if (result < 0 && result != UV_EAGAIN) {
-            end_connection(connection, uv_strerror(result), false);
-            return 0;
-        }
-        sent = result > 0 ? (size_t)result : 0;
-    }
-    if (sent == size)
+    if (size == 0)
         return net_connection_queued(connection);
-    return queue_write(connection, (const uint8_t *)data + sent, size - sent);
+    if (net_connection_queued(connection) > 0)
+        return queue_write(connection, data, size);
+    if (net_writers_defer(connection, data, size))
+        return 0;
+    uv_buf_t buffer = net_borrow(data, size < INT32_MAX ? size : INT32_MAX);
+    return net_connection_tried(connection, data, size,
+                                uv_try_write(&connection->uv.stream, &buffer, 1));
 }
 
 size_t net_connection_queued(const struct net_connection *connection)
@@ -374,6 +386,7 @@ bool net_connection_was_closed_here(const struct net_connection *connection)
 
 void net_connection_close(struct net_connection *connection)
 {
+    net_writers_complete(connection);
     connection->was_closed_here |= !net_connection_is_ending(connection);
     if (connection->state == CONNECTION_DIALING || connection->events == NULL)
         end_connection(connection, "closed by this node", false);

@@ -86,7 +86,7 @@ struct net_connection *net_listener_adopt(struct net_listener *listener, int des
 const struct net_listener *net_connection_listener(const struct net_connection *connection);
 // The socket, to pass it to another process. -1 if the connection is closing, or
 // has bytes that were not sent or not passed to its owner.
-int net_connection_descriptor(const struct net_connection *connection);
+int net_connection_descriptor(struct net_connection *connection);
 
 // Starts an accepted connection: its events go to `events` (borrowed, usually a constant table)
 // with `context`.
@@ -129,7 +129,7 @@ struct net_connection *net_connect(struct net_loop *loop, const struct net_conne
 // still queued, including earlier writes. 0 means that the kernel has all of them, or that the peer
 // has disconnected and `closed` follows after its last data. NET_WRITE_OVERFLOW: the queue would
 // exceed send_bytes_max; the connection is reset and `closed` follows. Writing after close or reset
-// does nothing and returns 0.
+// does nothing and returns 0. The count leaves out the bytes of a deferred write (writers.h).
 size_t net_connection_write(struct net_connection *connection, const void *data, size_t size);
 size_t net_connection_queued(const struct net_connection *connection);
 // Sends queued bytes, then closes the connection so that the peer can read all of them (at most 3

@@ -56,6 +56,11 @@ struct net_loop {
     uv_idle_t next_turn;                     // active while timers wait for the next turn
     LIST_HEAD(, net_connection) connections; // all; closed by net_loop_free
     struct net_turn turn;
+    // For writers.c
+    struct net_writers *writers; // NULL until they are needed
+    size_t writers_count;        // that may run at once
+    struct mono_time cores_until;
+    bool is_in_slice;
     struct net_proxy proxy;
     uint8_t read_buffer[NET_READ_SIZE];
 };
@@ -96,6 +101,9 @@ struct net_connection {
     bool is_preferred; // see net_connection_prefer
     int descriptor;
     struct net_readers *readers; // its epoll set; NULL: none
+    // For writers.c
+    uint64_t deferred;   // the number of its deferred write, counted from 1; 0: none
+    uint32_t unreported; // bytes of that write that were queued; 0 again after `drained`
 };
 
 // loop.c. For uv_close: frees the struct that handle->data points to.
@@ -114,6 +122,13 @@ bool net_turn_may_accept(struct net_loop *loop);
 // error of libuv.
 int net_turn_join(struct net_connection *connection);
 void net_turn_leave(struct net_connection *connection); // does nothing unless it has joined
+
+// writers.c. Copies the bytes for an idle connection. False if the caller must write them itself.
+bool net_writers_defer(struct net_connection *connection, const void *data, size_t size);
+// Completes the connection's deferred write, if it has one. That may end the connection. No other
+// thread uses its descriptor afterwards.
+void net_writers_complete(struct net_connection *connection);
+void net_writers_free(struct net_writers *writers); // NULL is allowed
 
 // tcp.c, for listener.c and dial.c. Creates a connection that is linked into the loop, with its
 // handle not initialised.
@@ -137,6 +152,10 @@ void net_connection_regroup(struct net_connection *connection);
 void net_connection_settle(const struct net_connection *connection);
 // Processes what was read: bytes, or the end of the connection if size is negative.
 void net_connection_deliver(struct net_connection *connection, const uint8_t *data, ssize_t size);
+// Acts on the result of uv_try_write for these bytes: queues the rest, or ends the connection.
+// Returns what net_connection_write does.
+size_t net_connection_tried(struct net_connection *connection, const uint8_t *data, size_t size,
+                            int result);
 // Closes the handle at once. `closed` follows with this reason, unless an earlier one is set.
 void net_connection_fail(struct net_connection *connection, const char *reason);
 // listener.c: called when one of its connections is freed.

@@ -13,6 +13,7 @@
 #include "node/mining/miners/tls.h"
 #include "node/io/net/tls_stream.h"
 #include "node/io/net/turn.h"
+#include "node/io/net/writers.h"
 #include "node/mining/miners/own_shares.h"
 #include "node/mining/stopwatch.h"
 #include "node/mining/swarm/bans.h"
@@ -238,7 +239,7 @@ void miners_adopt(struct node_miners *miners, struct net_connection *connection,
 }
 
 // Room for two notifies, whatever the number of outputs. Each byte of a coinbase is two characters
-// of hex.
+// of hex. Half of the fixed part is the reserve for a deferred write (writers.h).
 static size_t send_bytes_max(const struct pool *pool)
 {
     return 2 * (LIMIT_SESSION_SEND_BYTES + 2 * coinbase_prefix_size_max(pool->outputs));
@@ -503,7 +504,9 @@ void miners_set_limits(struct node_miners *miners)
 static void on_timer(void *context, struct now now)
 {
     struct node_miners *miners = context;
+    net_writers_begin(miners->core->loop);
     stratum_tick(miners->stratum, now);
+    net_writers_end(miners->core->loop);
 }
 
 static bool find_other_node(void *context, char *host, uint16_t *port)

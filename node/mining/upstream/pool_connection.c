@@ -28,6 +28,7 @@
 #include "node/base/memory.h"
 #include "node/books/efficiency.h"
 #include "node/coin/address.h"
+#include "node/io/net/writers.h"
 #include "node/mining/upstream/foreign_work.h"
 #include "node/mining/upstream/pool_logins_state.h"
 
@@ -311,8 +312,10 @@ static void on_job(void *context, const struct upstream_job *job)
     if (is_first)
         begin_work(connection, job);
     pool_logins_store_room(logins, job->extranonce2_size);
+    net_writers_begin(logins->options->loop);
     foreign_work_set(logins->options->stratum, connection->feed, &passed,
                      logins->options->chain->pow, pool_logins_now(logins));
+    net_writers_end(logins->options->loop);
     pool_logins_schedule(logins);
 }
 

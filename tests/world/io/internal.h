@@ -79,6 +79,7 @@ struct net_loop {
     bool is_starting;             // it has no turns yet
     bool is_blocked;              // one of its tasks runs a loop of its own
     bool is_stopped;
+    bool is_in_slice; // writers.h
     // The process has ended. Its parts are being freed, and can no longer send anything.
     bool is_dead;
     bool are_tasks_held, is_disk_held, has_disk_chore;

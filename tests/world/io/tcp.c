@@ -5,6 +5,7 @@
 #include <string.h>
 #include "node/base/memory.h"
 #include "node/io/net/turn.h"
+#include "node/io/net/writers.h"
 #include "tests/world/io/internal.h"
 
 #define KERNEL_BYTES       (256u << 10) // unread bytes beyond these count as queued by the sender
@@ -56,6 +57,7 @@ struct net_connection {
     uint16_t own_port; // as the peer sees it, if it dials from a listener; else 0
     const char *reason;
     size_t send_bytes_max;
+    size_t unreported; // queued bytes of a deferred write
     int64_t dialed_ms;
     int64_t give_up_ms; // while dialing, or while the route is cut; otherwise 0
     bool is_paused, is_behind, was_closed_here;
@@ -229,6 +231,7 @@ static void serve(struct net_connection *connection)
     connection->give_up_ms = 0;
     if (connection->is_behind && net_connection_queued(connection) == 0) {
         connection->is_behind = false;
+        connection->unreported = 0;
         if (connection->events->drained != NULL)
             connection->events->drained(connection->context, connection);
     }
@@ -471,7 +474,7 @@ const struct net_listener *net_connection_listener(const struct net_connection *
     return connection->listener;
 }
 
-int net_connection_descriptor(const struct net_connection *connection)
+int net_connection_descriptor(struct net_connection *connection)
 {
     bool is_idle = connection->state == OPEN && net_connection_queued(connection) == 0;
     return is_idle ? connection->socket->descriptor : -1;
@@ -514,11 +517,26 @@ void net_connection_hand_over(struct net_connection *connection,
     connection->context = context;
 }
 
+// A deferred write goes out at once, but does not report its queue. Every node counts as a large
+// farm, so that the scenes meet this.
+void net_writers_begin(struct net_loop *loop)
+{
+    loop->is_in_slice = !the_world->has_one_core;
+}
+
+void net_writers_end(struct net_loop *loop)
+{
+    loop->is_in_slice = false;
+}
+
 size_t net_connection_write(struct net_connection *connection, const void *data, size_t size)
 {
     assert(connection->state != DIALING && connection->events != NULL);
     if (connection->state != OPEN || connection->loop->is_dead)
         return 0;
+    bool is_deferred = connection->loop->is_in_slice && connection->listener != NULL &&
+                       connection->listener->options.is_patient && size <= NET_WRITERS_SIZE_MAX &&
+                       net_connection_queued(connection) == 0;
     if (size > 0)
         send_segment(connection->socket, data, size, NULL);
     size_t queued = net_connection_queued(connection);
@@ -527,7 +545,11 @@ size_t net_connection_write(struct net_connection *connection, const void *data,
         return NET_WRITE_OVERFLOW;
     }
     connection->is_behind = connection->is_behind || queued > 0;
-    return queued;
+    if (is_deferred) {
+        connection->unreported = queued;
+        return 0;
+    }
+    return queued > connection->unreported ? queued - connection->unreported : queued;
 }
 
 size_t net_connection_queued(const struct net_connection *connection)

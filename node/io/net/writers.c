@@ -1,0 +1,171 @@
+// The loop adds writes to a ring, and any thread takes the next one by raising `taken`. A writer
+// touches only the write that it has taken, and nothing is assigned to it in advance. So the loop
+// never waits for a writer that has not woken up, only for one that is in the middle of a write.
+#include "node/io/net/writers.h"
+#include <errno.h>
+#include <semaphore.h>
+#include <stdatomic.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/socket.h>
+#include "node/base/memory.h"
+#include "node/io/net/cores.h"
+#include "node/io/net/lane.h"
+#include "node/io/net/uv_state.h"
+
+#define WRITES_MAX  256
+#define BYTES_MAX   (1u << 20)
+#define WAKE_WRITES 2     // a writer is woken for each so many writes that wait
+#define SPIN_NS     50000 // most writes end sooner than a sleeping loop would wake up
+#define ROUND_MS    1000  // the cores are counted again after this time
+
+struct deferred_write {
+    struct net_connection *connection; // only for the loop; NULL once the write is complete
+    int descriptor;
+    const uint8_t *data;
+    size_t size;
+    int result; // as of uv_try_write
+    sem_t is_written;
+};
+
+struct net_writers {
+    struct deferred_write ring[WRITES_MAX];
+    // These count writes, and never decrease: completed <= taken <= added.
+    _Atomic uint64_t added, taken;
+    atomic_size_t awake; // tasks in the lane
+    // Only for the loop
+    uint64_t completed;
+    struct net_lane *lane;
+    size_t used; // of `bytes`
+    uint8_t bytes[BYTES_MAX];
+};
+
+// Takes the next write and sends it. False if all writes below `end` are taken.
+static bool send_next(struct net_writers *writers, uint64_t end)
+{
+    uint64_t next = writers->taken;
+    do {
+        if (next >= end)
+            return false;
+    } while (!atomic_compare_exchange_weak(&writers->taken, &next, next + 1));
+    struct deferred_write *write = &writers->ring[next % WRITES_MAX];
+    ssize_t sent = send(write->descriptor, write->data, write->size, MSG_DONTWAIT | MSG_NOSIGNAL);
+    bool is_full = sent < 0 && (errno == EAGAIN || errno == ENOBUFS || errno == EINTR);
+    write->result = sent >= 0 ? (int)sent : is_full ? 0 : uv_translate_sys_error(errno);
+    sem_post(&write->is_written);
+    return true;
+}
+
+static void run_writer(void *data, struct net_call *call)
+{
+    struct net_writers *writers = data;
+    (void)call;
+    while (send_next(writers, writers->added))
+        continue;
+    writers->awake--;
+}
+
+void net_writers_complete(struct net_connection *connection)
+{
+    struct net_writers *writers = connection->loop->writers;
+    if (connection->deferred == 0)
+        return;
+    struct deferred_write *write = &writers->ring[(connection->deferred - 1) % WRITES_MAX];
+    while (send_next(writers, connection->deferred))
+        continue;
+    // If the writer was interrupted, a sleeping loop leaves its core to it.
+    for (uint64_t until = 0; sem_trywait(&write->is_written) != 0;) {
+        until = until != 0 ? until : net_clock_ns() + SPIN_NS;
+        if (net_clock_ns() > until && sem_wait(&write->is_written) == 0)
+            break;
+    }
+    write->connection = NULL;
+    connection->deferred = 0;
+    net_connection_tried(connection, write->data, write->size, write->result);
+    connection->unreported = (uint32_t)net_connection_queued(connection);
+}
+
+static void complete_all(struct net_writers *writers)
+{
+    while (send_next(writers, writers->added))
+        continue;
+    while (writers->completed < writers->added) {
+        struct net_connection *connection =
+            writers->ring[writers->completed++ % WRITES_MAX].connection;
+        if (connection != NULL)
+            net_writers_complete(connection);
+    }
+    writers->used = 0;
+}
+
+static void wake_writer(struct net_loop *loop)
+{
+    struct net_writers *writers = loop->writers;
+    size_t awake = writers->awake;
+    if (awake >= loop->writers_count || writers->added - writers->taken < WAKE_WRITES * (awake + 1))
+        return;
+    writers->awake++;
+    if (net_lane_submit(writers->lane, &(struct net_task){.run = run_writer, .data = writers}))
+        return;
+    writers->awake--;
+    loop->writers_count = 0; // the system provides no thread
+}
+
+bool net_writers_defer(struct net_connection *connection, const void *data, size_t size)
+{
+    struct net_loop *loop = connection->loop;
+    struct net_writers *writers = loop->writers;
+    uv_os_fd_t descriptor;
+    if (!loop->is_in_slice || !connection->is_patient || size > NET_WRITERS_SIZE_MAX ||
+        uv_fileno(&connection->uv.handle, &descriptor) != 0)
+        return false;
+    if (writers->added - writers->completed == WRITES_MAX || size > BYTES_MAX - writers->used)
+        complete_all(writers);
+    struct deferred_write *write = &writers->ring[writers->added % WRITES_MAX];
+    write->connection = connection;
+    write->descriptor = descriptor;
+    write->data = memcpy(writers->bytes + writers->used, data, size);
+    write->size = size;
+    writers->used += size;
+    connection->deferred = ++writers->added;
+    wake_writer(loop);
+    return true;
+}
+
+static struct net_writers *writers_new(void)
+{
+    struct net_writers *writers = memory_new(1, sizeof(*writers));
+    for (size_t i = 0; i < WRITES_MAX; i++)
+        sem_init(&writers->ring[i].is_written, 0, 0);
+    writers->lane = net_lane_new(
+        &(struct net_lane_options){.load_max = SIZE_MAX, .threads_max = NET_WRITERS_MAX});
+    return writers;
+}
+
+void net_writers_begin(struct net_loop *loop)
+{
+    struct now now = net_loop_now(loop);
+    if (loop->turn.preferred.count + loop->turn.others.count < NET_WRITERS_CONNECTIONS)
+        return;
+    if (mono_is_due(loop->cores_until, now)) {
+        size_t others = net_cores_granted("") - 1;
+        loop->writers_count = others < NET_WRITERS_MAX ? others : NET_WRITERS_MAX;
+        loop->cores_until = mono_after(now.mono, ROUND_MS);
+    }
+    loop->is_in_slice = loop->writers_count > 0;
+    if (loop->is_in_slice && loop->writers == NULL)
+        loop->writers = writers_new();
+}
+
+void net_writers_end(struct net_loop *loop)
+{
+    loop->is_in_slice = false;
+    if (loop->writers != NULL)
+        complete_all(loop->writers);
+}
+
+void net_writers_free(struct net_writers *writers)
+{
+    if (writers != NULL && net_lane_free(writers->lane, NET_LANE_FOREVER))
+        free(writers);
+}
