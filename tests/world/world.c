@@ -159,6 +159,11 @@ void world_use_one_core(struct world *world)
     world->has_one_core = true;
 }
 
+size_t world_deferred_writes(const struct world *world)
+{
+    return world->deferred_writes;
+}
+
 int64_t world_start(const struct world *world)
 {
     return world->start_s;

@@ -67,6 +67,8 @@ void world_set_start(struct world *world, int64_t seconds);
 int64_t world_start(const struct world *world);
 // From now on, each machine has one processor core instead of two.
 void world_use_one_core(struct world *world);
+// The writes so far that a large farm would have left to other cores (node/io/net/writers.h).
+size_t world_deferred_writes(const struct world *world);
 
 // The world's folder is the home directory until the test ends.
 void world_use_own_home(struct world *world);

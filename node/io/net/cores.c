@@ -39,8 +39,8 @@ static size_t limit_by_group(size_t cores, const char *folder)
                                                                        : cores;
 }
 
-// The quota of each ancestor applies, too. A container may be told the path that its group has on
-// the host, while that group is mounted at the top.
+// The quota of each ancestor applies, too. A container may see the path that its group has on the
+// host, while that group is mounted at the top.
 static size_t limit_by_line(size_t cores, const char *root, const char *line)
 {
     char folder[PATH_MAX];
@@ -62,7 +62,7 @@ size_t net_cores_granted(const char *root)
 {
     char line[PATH_MAX];
     size_t cores = net_lane_cores();
-    FILE *groups = open_file(root, "proc/self/cgroup");
+    FILE *groups = cores > 1 ? open_file(root, "proc/self/cgroup") : NULL;
     if (groups == NULL)
         return cores;
     while (fgets(line, sizeof(line), groups) != NULL)

@@ -315,6 +315,13 @@ static void on_written(uv_write_t *request, int status)
         connection->events->drained(connection->context, connection);
 }
 
+// Leaves out a deferred write: it was reported as sent, so the owner could not hold back more.
+static size_t reported_queue(const struct net_connection *connection)
+{
+    size_t queued = net_connection_queued(connection);
+    return queued > connection->unreported ? queued - connection->unreported : queued;
+}
+
 static size_t queue_write(struct net_connection *connection, const uint8_t *data, size_t size)
 {
     size_t queued = net_connection_queued(connection);
@@ -333,13 +340,11 @@ static size_t queue_write(struct net_connection *connection, const uint8_t *data
         return 0;
     }
     connection->is_behind = true;
-    // The owner could not hold back its bytes for a queue that it did not know of.
-    queued = net_connection_queued(connection);
-    return queued > connection->unreported ? queued - connection->unreported : queued;
+    return reported_queue(connection);
 }
 
-size_t net_connection_tried(struct net_connection *connection, const uint8_t *data, size_t size,
-                            int result)
+size_t net_connection_finish_write(struct net_connection *connection, const uint8_t *data,
+                                   size_t size, int result)
 {
     // Bytes that the peer sent before it disconnected can still be read, followed by the end.
     if (result == UV_EPIPE || result == UV_ECONNRESET)
@@ -359,14 +364,14 @@ size_t net_connection_write(struct net_connection *connection, const void *data,
     if (connection->state != CONNECTION_OPEN)
         return 0;
     if (size == 0)
-        return net_connection_queued(connection);
+        return reported_queue(connection);
     if (net_connection_queued(connection) > 0)
         return queue_write(connection, data, size);
     if (net_writers_defer(connection, data, size))
         return 0;
     uv_buf_t buffer = net_borrow(data, size < INT32_MAX ? size : INT32_MAX);
-    return net_connection_tried(connection, data, size,
-                                uv_try_write(&connection->uv.stream, &buffer, 1));
+    return net_connection_finish_write(connection, data, size,
+                                       uv_try_write(&connection->uv.stream, &buffer, 1));
 }
 
 size_t net_connection_queued(const struct net_connection *connection)

@@ -129,7 +129,7 @@ struct net_connection *net_connect(struct net_loop *loop, const struct net_conne
 // still queued, including earlier writes. 0 means that the kernel has all of them, or that the peer
 // has disconnected and `closed` follows after its last data. NET_WRITE_OVERFLOW: the queue would
 // exceed send_bytes_max; the connection is reset and `closed` follows. Writing after close or reset
-// does nothing and returns 0. The count leaves out the bytes of a deferred write (writers.h).
+// does nothing and returns 0. The count may leave out a deferred write (writers.h).
 size_t net_connection_write(struct net_connection *connection, const void *data, size_t size);
 size_t net_connection_queued(const struct net_connection *connection);
 // Sends queued bytes, then closes the connection so that the peer can read all of them (at most 3

@@ -6,6 +6,7 @@
 #include "node/base/bytes.h"
 #include "node/io/net/uv_state.h"
 #include "node/io/net/lane.h"
+#include "node/io/net/writers.h"
 #include "node/base/memory.h"
 
 #define HANDSHAKES_AT_ONCE 2
@@ -336,7 +337,9 @@ size_t tls_stream_write(struct net_connection *connection, const void *data, siz
             return NET_WRITE_OVERFLOW;
         }
         sent += (size_t)result;
-        queued = flush(stream);
+        // The records of a job stay together, so that their write can be deferred.
+        if (sent == size || stream->out.size > NET_WRITERS_SIZE_MAX - RECORD_SIZE_MAX)
+            queued = flush(stream);
         if (queued == NET_WRITE_OVERFLOW)
             return queued;
     }

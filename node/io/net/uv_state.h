@@ -58,9 +58,9 @@ struct net_loop {
     struct net_turn turn;
     // For writers.c
     struct net_writers *writers; // NULL until they are needed
-    size_t writers_count;        // that may run at once
+    size_t writers_max;          // that may run at once
     struct mono_time cores_until;
-    bool is_in_slice;
+    bool is_deferring;
     struct net_proxy proxy;
     uint8_t read_buffer[NET_READ_SIZE];
 };
@@ -154,8 +154,8 @@ void net_connection_settle(const struct net_connection *connection);
 void net_connection_deliver(struct net_connection *connection, const uint8_t *data, ssize_t size);
 // Acts on the result of uv_try_write for these bytes: queues the rest, or ends the connection.
 // Returns what net_connection_write does.
-size_t net_connection_tried(struct net_connection *connection, const uint8_t *data, size_t size,
-                            int result);
+size_t net_connection_finish_write(struct net_connection *connection, const uint8_t *data,
+                                   size_t size, int result);
 // Closes the handle at once. `closed` follows with this reason, unless an earlier one is set.
 void net_connection_fail(struct net_connection *connection, const char *reason);
 // listener.c: called when one of its connections is freed.

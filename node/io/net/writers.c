@@ -1,6 +1,9 @@
 // The loop adds writes to a ring, and any thread takes the next one by raising `taken`. A writer
 // touches only the write that it has taken, and nothing is assigned to it in advance. So the loop
 // never waits for a writer that has not woken up, only for one that is in the middle of a write.
+//
+// The writers are no lane, because a lane's mutex and condition variable can make the loop wait for
+// an idle thread that the system does not schedule. sem_post never waits.
 #include "node/io/net/writers.h"
 #include <errno.h>
 #include <semaphore.h>
@@ -9,15 +12,15 @@
 #include <string.h>
 #include <sys/socket.h>
 #include "node/base/memory.h"
+#include "node/base/thread.h"
 #include "node/io/net/cores.h"
-#include "node/io/net/lane.h"
 #include "node/io/net/uv_state.h"
 
 #define WRITES_MAX  256
 #define BYTES_MAX   (1u << 20)
 #define WAKE_WRITES 2     // a writer is woken for each so many writes that wait
 #define SPIN_NS     50000 // most writes end sooner than a sleeping loop would wake up
-#define ROUND_MS    1000  // the cores are counted again after this time
+#define RECOUNT_MS  1000  // the cores are counted again after this time
 
 struct deferred_write {
     struct net_connection *connection; // only for the loop; NULL once the write is complete
@@ -32,10 +35,13 @@ struct net_writers {
     struct deferred_write ring[WRITES_MAX];
     // These count writes, and never decrease: completed <= taken <= added.
     _Atomic uint64_t added, taken;
-    atomic_size_t awake; // tasks in the lane
+    sem_t wake;
+    atomic_size_t awake; // writers that run, or for which `wake` was posted
+    atomic_bool is_closed;
     // Only for the loop
     uint64_t completed;
-    struct net_lane *lane;
+    pthread_t threads[NET_WRITERS_MAX];
+    size_t threads_count;
     size_t used; // of `bytes`
     uint8_t bytes[BYTES_MAX];
 };
@@ -56,13 +62,17 @@ static bool send_next(struct net_writers *writers, uint64_t end)
     return true;
 }
 
-static void run_writer(void *data, struct net_call *call)
+static void *run_writer(void *context)
 {
-    struct net_writers *writers = data;
-    (void)call;
-    while (send_next(writers, writers->added))
-        continue;
-    writers->awake--;
+    struct net_writers *writers = context;
+    while (!writers->is_closed) {
+        if (sem_wait(&writers->wake) != 0)
+            continue;
+        while (send_next(writers, writers->added))
+            continue;
+        writers->awake--;
+    }
+    return NULL;
 }
 
 void net_writers_complete(struct net_connection *connection)
@@ -81,7 +91,7 @@ void net_writers_complete(struct net_connection *connection)
     }
     write->connection = NULL;
     connection->deferred = 0;
-    net_connection_tried(connection, write->data, write->size, write->result);
+    net_connection_finish_write(connection, write->data, write->size, write->result);
     connection->unreported = (uint32_t)net_connection_queued(connection);
 }
 
@@ -102,13 +112,17 @@ static void wake_writer(struct net_loop *loop)
 {
     struct net_writers *writers = loop->writers;
     size_t awake = writers->awake;
-    if (awake >= loop->writers_count || writers->added - writers->taken < WAKE_WRITES * (awake + 1))
+    if (awake >= loop->writers_max || writers->added - writers->taken < WAKE_WRITES * (awake + 1))
         return;
+    if (awake == writers->threads_count) {
+        if (!thread_start(&writers->threads[awake], run_writer, writers)) {
+            loop->writers_max = awake;
+            return;
+        }
+        writers->threads_count++;
+    }
     writers->awake++;
-    if (net_lane_submit(writers->lane, &(struct net_task){.run = run_writer, .data = writers}))
-        return;
-    writers->awake--;
-    loop->writers_count = 0; // the system provides no thread
+    sem_post(&writers->wake);
 }
 
 bool net_writers_defer(struct net_connection *connection, const void *data, size_t size)
@@ -116,7 +130,7 @@ bool net_writers_defer(struct net_connection *connection, const void *data, size
     struct net_loop *loop = connection->loop;
     struct net_writers *writers = loop->writers;
     uv_os_fd_t descriptor;
-    if (!loop->is_in_slice || !connection->is_patient || size > NET_WRITERS_SIZE_MAX ||
+    if (!loop->is_deferring || !connection->is_patient || size > NET_WRITERS_SIZE_MAX ||
         uv_fileno(&connection->uv.handle, &descriptor) != 0)
         return false;
     if (writers->added - writers->completed == WRITES_MAX || size > BYTES_MAX - writers->used)
@@ -137,8 +151,7 @@ static struct net_writers *writers_new(void)
     struct net_writers *writers = memory_new(1, sizeof(*writers));
     for (size_t i = 0; i < WRITES_MAX; i++)
         sem_init(&writers->ring[i].is_written, 0, 0);
-    writers->lane = net_lane_new(
-        &(struct net_lane_options){.load_max = SIZE_MAX, .threads_max = NET_WRITERS_MAX});
+    sem_init(&writers->wake, 0, 0);
     return writers;
 }
 
@@ -149,23 +162,29 @@ void net_writers_begin(struct net_loop *loop)
         return;
     if (mono_is_due(loop->cores_until, now)) {
         size_t others = net_cores_granted("") - 1;
-        loop->writers_count = others < NET_WRITERS_MAX ? others : NET_WRITERS_MAX;
-        loop->cores_until = mono_after(now.mono, ROUND_MS);
+        loop->writers_max = others < NET_WRITERS_MAX ? others : NET_WRITERS_MAX;
+        loop->cores_until = mono_after(now.mono, RECOUNT_MS);
     }
-    loop->is_in_slice = loop->writers_count > 0;
-    if (loop->is_in_slice && loop->writers == NULL)
+    loop->is_deferring = loop->writers_max > 0;
+    if (loop->is_deferring && loop->writers == NULL)
         loop->writers = writers_new();
 }
 
 void net_writers_end(struct net_loop *loop)
 {
-    loop->is_in_slice = false;
+    loop->is_deferring = false;
     if (loop->writers != NULL)
         complete_all(loop->writers);
 }
 
 void net_writers_free(struct net_writers *writers)
 {
-    if (writers != NULL && net_lane_free(writers->lane, NET_LANE_FOREVER))
-        free(writers);
+    if (writers == NULL)
+        return;
+    writers->is_closed = true;
+    for (size_t i = 0; i < writers->threads_count; i++)
+        sem_post(&writers->wake);
+    for (size_t i = 0; i < writers->threads_count; i++)
+        pthread_join(writers->threads[i], NULL);
+    free(writers);
 }

@@ -5,12 +5,15 @@
 // an idle connection of a patient listener (tcp.h), and then reports nothing queued. Whatever else
 // is done with that connection first completes the write. With few connections or a single core,
 // nothing is deferred and no thread starts.
+//
+// The owner learns of a full socket only with its next write, so a miner that has stopped reading
+// gets one more job.
 #ifndef SHOAL_NODE_IO_NET_WRITERS_H
 #define SHOAL_NODE_IO_NET_WRITERS_H
 
 #include "node/io/net/loop.h"
 
-#define NET_WRITERS_CONNECTIONS 1000 // with fewer, the loop alone is done within 30 ms
+#define NET_WRITERS_CONNECTIONS 1000 // fewer need too few writes to be worth a thread
 #define NET_WRITERS_MAX         3    // the loop cannot build jobs for more
 #define NET_WRITERS_SIZE_MAX    65536 // of a deferred write; send_bytes_max needs this much in reserve
 

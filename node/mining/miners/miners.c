@@ -239,9 +239,10 @@ void miners_adopt(struct node_miners *miners, struct net_connection *connection,
 }
 
 // Room for two notifies, whatever the number of outputs. Each byte of a coinbase is two characters
-// of hex. Half of the fixed part is the reserve for a deferred write (writers.h).
+// of hex.
 static size_t send_bytes_max(const struct pool *pool)
 {
+    static_assert(NET_WRITERS_SIZE_MAX <= LIMIT_SESSION_SEND_BYTES, "the engine does not count it");
     return 2 * (LIMIT_SESSION_SEND_BYTES + 2 * coinbase_prefix_size_max(pool->outputs));
 }
 
@@ -301,7 +302,7 @@ static size_t on_send(void *context, uint64_t session, const void *bytes, size_t
     if (socket == NULL)
         return 0;
     size_t queued = tls_stream_write(socket->connection, bytes, size);
-    stopwatch_sent(miners->stopwatch);
+    stopwatch_sent(miners->stopwatch); // a deferred write follows before the tick ends
     return queued;
 }
 

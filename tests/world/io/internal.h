@@ -79,7 +79,7 @@ struct net_loop {
     bool is_starting;             // it has no turns yet
     bool is_blocked;              // one of its tasks runs a loop of its own
     bool is_stopped;
-    bool is_in_slice; // writers.h
+    bool is_deferring; // writers.h
     // The process has ended. Its parts are being freed, and can no longer send anything.
     bool is_dead;
     bool are_tasks_held, is_disk_held, has_disk_chore;
@@ -108,6 +108,7 @@ struct world {
     uint64_t host_states[WORLD_HOSTS_MAX];
     bool is_reseeded;
     bool has_one_core;
+    size_t deferred_writes;
     bool is_scaled;            // see scale.h
     uint32_t retarget_bits;    // see actors/coin_retarget.h; 0: none
     uint64_t last_start;       // number of the latest start of a timer

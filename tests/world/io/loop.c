@@ -103,6 +103,7 @@ static void run_turn(struct world *world, struct net_loop *loop)
     while (!loop->is_dead && (timer = TAILQ_FIRST(&loop->running)) != NULL &&
            timer->start <= last_start && timer->deadline_ms <= net_loop_now(loop).mono.ms)
         fire(timer);
+    assert(!loop->is_deferring && "the jobs of a slice must be out before the loop goes on");
     if (loop->turn_ended != NULL && !loop->is_dead)
         loop->turn_ended(loop->turn_context, net_loop_now(loop));
     world->turning = NULL;

@@ -521,12 +521,12 @@ void net_connection_hand_over(struct net_connection *connection,
 // farm, so that the scenes meet this.
 void net_writers_begin(struct net_loop *loop)
 {
-    loop->is_in_slice = !the_world->has_one_core;
+    loop->is_deferring = !the_world->has_one_core;
 }
 
 void net_writers_end(struct net_loop *loop)
 {
-    loop->is_in_slice = false;
+    loop->is_deferring = false;
 }
 
 size_t net_connection_write(struct net_connection *connection, const void *data, size_t size)
@@ -534,7 +534,7 @@ size_t net_connection_write(struct net_connection *connection, const void *data,
     assert(connection->state != DIALING && connection->events != NULL);
     if (connection->state != OPEN || connection->loop->is_dead)
         return 0;
-    bool is_deferred = connection->loop->is_in_slice && connection->listener != NULL &&
+    bool is_deferred = connection->loop->is_deferring && connection->listener != NULL &&
                        connection->listener->options.is_patient && size <= NET_WRITERS_SIZE_MAX &&
                        net_connection_queued(connection) == 0;
     if (size > 0)
@@ -546,6 +546,7 @@ size_t net_connection_write(struct net_connection *connection, const void *data,
     }
     connection->is_behind = connection->is_behind || queued > 0;
     if (is_deferred) {
+        the_world->deferred_writes++;
         connection->unreported = queued;
         return 0;
     }

@@ -1,4 +1,5 @@
 // When miners of a node without own work go to a fall-back pool, and when they return.
+#include "stratum/stratum.h"
 #include "tests/world/actors/foreign_pool.h"
 #include "tests/world/actors/scene.h"
 #include "tests/world/command.h"
@@ -59,6 +60,29 @@ WORLD_TEST(miners_of_each_protocol_leave_and_return_on_their_connections)
         assert_mines_for_its_node(&scene, rigs[i]);
     assert_int_equal(integer_at(shoal_ask(scene.node, "status"), "stratum.connections"), 3);
     assert_int_equal(shoal_logged(scene.node, "miners return from the fall-back pool"), 1);
+}
+
+WORLD_TEST(other_cores_may_write_the_jobs_of_the_node_and_of_a_fall_back_pool)
+{
+    enum { FARM = 40 };
+    struct scene scene = scene_prepare(world);
+    struct foreign_pool *other = add_fall_back(&scene);
+    scene_start(&scene);
+    for (size_t i = 1; i < FARM; i++)
+        rig_start(scene.node, world_text(world, "ana.rig%zu", i));
+    size_t before = world_deferred_writes(world);
+    coin_daemon_mine(scene.daemon, 1);
+    world_advance(world, SECOND);
+    // The first jobs of the node's own work are written at once.
+    assert_true(world_deferred_writes(world) - before >= FARM - STRATUM_JOBS_PER_TURN);
+
+    coin_daemon_stop(scene.daemon);
+    assert_mines_for(world, scene.rig, other);
+    world_advance(world, 5 * SECOND);
+    before = world_deferred_writes(world);
+    foreign_pool_send_job(other, true);
+    world_advance(world, SECOND);
+    assert_true(world_deferred_writes(world) - before >= FARM);
 }
 
 WORLD_TEST(miners_leave_and_return_at_the_configured_times)

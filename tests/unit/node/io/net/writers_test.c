@@ -10,9 +10,9 @@
 #include <sys/socket.h>
 #include <unistd.h>
 #include "node/base/memory.h"
+#include "node/base/thread.h"
 #include "node/io/net/cores.h"
-#include "node/io/net/lane.h"
-#include "node/io/net/tcp.h"
+#include "node/io/net/uv_state.h"
 #include "tests/support/seeded.h"
 #include "tests/support/test_loop.h"
 #include "tests/support/unit.h"
@@ -40,14 +40,17 @@ struct farm {
     struct miner miners[MINERS];
     uint64_t joined_count;
     pthread_t loop_thread;
-    size_t cores, wakes;
+    size_t cores;
     int64_t skipped_ms;
     enum scheduling scheduling;
-    atomic_int send_error; // of the next deferred write; 0: none
-    atomic_bool interrupts_writer;
-    bool is_writer_interrupted;
-    sem_t interrupted, resumed;
-    atomic_size_t sends_of_loop;
+    size_t starts; // of threads, also those that fail
+    void *(*run_writer)(void *context);
+    sem_t test_ended;
+    atomic_int send_error;    // of the next deferred write; 0: none
+    atomic_int to_interrupt;  // so many of the next writes of writers
+    size_t interrupted_count; // writers that go on when the loop waits
+    sem_t interrupted, resumed, asleep;
+    size_t sends_of_loop;
 };
 
 static struct farm *the_farm(void)
@@ -72,22 +75,34 @@ struct now __wrap_net_loop_now(struct net_loop *loop)
     return now;
 }
 
-__typeof__(net_lane_submit) __real_net_lane_submit, __wrap_net_lane_submit;
-bool __wrap_net_lane_submit(struct net_lane *lane, const struct net_task *task)
+static void *run_after_test(void *context)
+{
+    while (sem_wait(&the_farm()->test_ended) != 0)
+        continue;
+    return the_farm()->run_writer(context);
+}
+
+__typeof__(thread_start) __real_thread_start, __wrap_thread_start;
+bool __wrap_thread_start(pthread_t *thread, void *(*run)(void *), void *context)
 {
     struct farm *farm = the_farm();
-    farm->wakes++;
-    return farm->scheduling == WRITERS_RUN ? __real_net_lane_submit(lane, task)
-                                           : farm->scheduling == WRITERS_NEVER_RUN;
+    farm->starts++;
+    farm->run_writer = run;
+    return farm->scheduling != WRITERS_FAIL_TO_START &&
+           __real_thread_start(thread, farm->scheduling == WRITERS_RUN ? run : run_after_test,
+                               context);
 }
 
 __typeof__(sem_wait) __real_sem_wait, __wrap_sem_wait;
 int __wrap_sem_wait(sem_t *semaphore)
 {
     struct farm *farm = the_farm();
-    if (farm->is_writer_interrupted)
-        sem_post(&farm->resumed);
-    farm->is_writer_interrupted = false;
+    if (!pthread_equal(pthread_self(), farm->loop_thread)) {
+        sem_post(&farm->asleep);
+    } else {
+        for (; farm->interrupted_count > 0; farm->interrupted_count--)
+            sem_post(&farm->resumed);
+    }
     return __real_sem_wait(semaphore);
 }
 
@@ -97,20 +112,22 @@ ssize_t __wrap_send(int descriptor, const void *data, size_t size, int flags)
     struct farm *farm = the_farm();
     if (pthread_equal(pthread_self(), farm->loop_thread)) {
         farm->sends_of_loop++;
-    } else if (atomic_exchange(&farm->interrupts_writer, false)) {
+    } else if (atomic_fetch_sub(&farm->to_interrupt, 1) > 0) {
         sem_post(&farm->interrupted);
         __real_sem_wait(&farm->resumed);
     }
     errno = atomic_exchange(&farm->send_error, 0);
     return errno != 0 ? -1 : __real_send(descriptor, data, size, flags);
 }
-
-static void await_interruption(struct farm *farm)
-{
-    assert_int_equal(__real_sem_wait(&farm->interrupted), 0);
-    farm->is_writer_interrupted = true;
-}
 // NOLINTEND(bugprone-reserved-identifier, readability-identifier-naming)
+
+static void await(sem_t *semaphore)
+{
+    struct timespec limit;
+    clock_gettime(CLOCK_REALTIME, &limit);
+    limit.tv_sec += LIMIT_MS / 1000;
+    assert_int_equal(sem_timedwait(semaphore, &limit), 0);
+}
 
 static void on_received(void *context, struct net_connection *connection, const uint8_t *data,
                         size_t size)
@@ -160,6 +177,8 @@ static int set_up(void **state)
                           .scheduling = WRITERS_NEVER_RUN};
     sem_init(&farm->interrupted, 0, 0);
     sem_init(&farm->resumed, 0, 0);
+    sem_init(&farm->asleep, 0, 0);
+    sem_init(&farm->test_ended, 0, 0);
     assert_true(net_open_files_max() > 2 * MINERS + 100);
     const struct net_listen_options options = {
         .address = "127.0.0.1:0", .is_patient = true, .send_bytes_max = 1 << 20, .log = farm->log};
@@ -173,7 +192,10 @@ static int set_up(void **state)
 static int tear_down(void **state)
 {
     struct farm *farm = *state;
-    sem_post(&farm->resumed);
+    for (size_t i = 0; i < NET_WRITERS_MAX; i++) {
+        sem_post(&farm->resumed);
+        sem_post(&farm->test_ended);
+    }
     for (size_t i = 0; i < MINERS; i++)
         close(farm->miners[i].socket);
     net_listener_close(farm->listener);
@@ -189,7 +211,7 @@ static uint8_t byte_at(const struct miner *miner, size_t position)
 
 static size_t send_job(struct miner *miner, size_t size)
 {
-    uint8_t *job = memory_new(size, 1);
+    uint8_t *job = memory_new(size + 1, 1);
     for (size_t i = 0; i < size; i++)
         job[i] = byte_at(miner, miner->written++);
     size_t queued = net_connection_write(miner->connection, job, size);
@@ -238,7 +260,7 @@ UNIT_TEST(loop_writes_what_a_writer_that_never_runs_has_left, set_up, tear_down)
     struct farm *farm = *state;
     assert_true(defers(farm));
     assert_true(defers(farm));
-    assert_int_equal(farm->wakes, 1);
+    assert_int_equal(farm->starts, 1);
     send_job(&farm->miners[0], 100); // outside a slice
     assert_int_equal(receive(&farm->miners[0]), 300);
 }
@@ -248,18 +270,22 @@ UNIT_TEST(few_miners_need_no_writer, set_up, tear_down)
     struct farm *farm = *state;
     net_connection_reset(farm->miners[MINERS - 1].connection);
     assert_false(defers(farm));
-    assert_int_equal(farm->wakes, 0);
+    assert_int_equal(farm->starts, 0);
+    close(farm->miners[MINERS - 1].socket);
+    join(farm, &farm->miners[MINERS - 1]);
+    net_connection_demote(farm->miners[MINERS - 1].connection); // like one without a share
+    assert_true(defers(farm));
 }
 
 UNIT_TEST(each_round_has_as_many_writers_as_other_cores_up_to_a_limit, set_up, tear_down)
 {
-    static const size_t cores[] = {1, 2, 3, 64, 1}, wakes[] = {0, 1, 2, NET_WRITERS_MAX};
+    static const size_t cores[] = {1, 2, 3, 64, 1}, starts[] = {0, 1, 2, NET_WRITERS_MAX};
     struct farm *farm = *state;
     for (size_t i = 0; i < 5; i++) {
         farm->cores = cores[i];
         farm->skipped_ms += 1000;
         assert_int_equal(defers(farm), cores[i] > 1);
-        assert_int_equal(farm->wakes, wakes[i < 3 ? i : 3]);
+        assert_int_equal(farm->starts, starts[i < 3 ? i : 3]);
     }
 }
 
@@ -269,10 +295,10 @@ UNIT_TEST(loop_writes_alone_while_the_system_provides_no_thread, set_up, tear_do
     farm->scheduling = WRITERS_FAIL_TO_START;
     assert_true(defers(farm));
     assert_false(defers(farm));
-    assert_int_equal(farm->wakes, 1);
+    assert_int_equal(farm->starts, 1);
     farm->skipped_ms += 1000;
     assert_true(defers(farm));
-    assert_int_equal(farm->wakes, 2);
+    assert_int_equal(farm->starts, 2);
 }
 
 UNIT_TEST(slice_may_have_any_number_of_writes_and_bytes, set_up, tear_down)
@@ -289,12 +315,16 @@ UNIT_TEST(slice_may_have_any_number_of_writes_and_bytes, set_up, tear_down)
 UNIT_TEST(only_a_small_write_to_an_idle_miner_is_deferred, set_up, tear_down)
 {
     struct farm *farm = *state;
-    struct miner *behind = &farm->miners[0], *proxy = &farm->miners[1];
+    struct miner *behind = &farm->miners[0], *proxy = &farm->miners[1], *peer = &farm->miners[2];
     size_t queued = send_job(behind, LARGE);
     assert_true(queued > 0);
     net_writers_begin(farm->loop);
     assert_int_equal(send_job(behind, 100), queued + 100);
+    assert_int_equal(send_job(behind, 0), queued + 100);
     assert_true(send_job(proxy, LARGE + 1) > 0);
+    peer->connection->is_patient = false;
+    send_job(peer, 100);
+    assert_int_equal(receive(peer), 100);
     net_writers_end(farm->loop);
     receive_all(farm, behind);
     receive_all(farm, proxy);
@@ -310,6 +340,9 @@ UNIT_TEST(rest_of_a_short_write_is_queued_but_not_counted, set_up, tear_down)
     assert_int_equal(send_job(miner, 100), 100);
     net_writers_end(farm->loop);
     assert_int_equal(net_connection_descriptor(miner->connection), -1);
+    receive(miner);
+    test_loop_run_for(farm->loop, 0); // sends a part of the rest
+    assert_true(send_job(miner, 100) > 0);
     receive_all(farm, miner);
     test_loop_run_for(farm->loop, 0);
     assert_int_equal(miner->drained_count, 1);
@@ -344,16 +377,47 @@ UNIT_TEST(second_write_ends_where_the_first_has_failed, set_up, tear_down)
     assert_true(farm->miners[0].has_ended);
 }
 
-// Begins a slice of ten jobs, the first of which a writer has taken but not sent.
-static struct miner *interrupt_writer(struct farm *farm)
+// Begins a slice of ten jobs for each writer. The first ones have been taken but not sent.
+static void interrupt_writers(struct farm *farm, size_t count)
 {
     farm->scheduling = WRITERS_RUN;
-    farm->interrupts_writer = true;
+    farm->to_interrupt = (int)count;
     net_writers_begin(farm->loop);
-    for (size_t i = 0; i < 10; i++)
+    for (size_t i = 0; i < 10 * count; i++)
         send_job(&farm->miners[i], 100);
-    await_interruption(farm);
+    for (; farm->interrupted_count < count; farm->interrupted_count++)
+        await(&farm->interrupted);
+}
+
+static struct miner *interrupt_writer(struct farm *farm)
+{
+    interrupt_writers(farm, 1);
     return &farm->miners[0];
+}
+
+UNIT_TEST(several_writers_work_at_once, set_up, tear_down)
+{
+    struct farm *farm = *state;
+    farm->cores = 1 + NET_WRITERS_MAX;
+    interrupt_writers(farm, NET_WRITERS_MAX);
+    net_writers_end(farm->loop);
+    assert_int_equal(farm->sends_of_loop, 9 * NET_WRITERS_MAX);
+}
+
+UNIT_TEST(writer_sends_all_that_waits_and_returns_for_later_slices, set_up, tear_down)
+{
+    struct farm *farm = *state;
+    for (size_t slice = 0; slice < 2; slice++) {
+        interrupt_writer(farm);
+        if (slice == 0)
+            await(&farm->asleep); // its wait for the first wake-up
+        farm->interrupted_count = 0;
+        sem_post(&farm->resumed);
+        await(&farm->asleep);
+        net_writers_end(farm->loop);
+        assert_int_equal(farm->sends_of_loop, 0);
+    }
+    assert_int_equal(farm->starts, 1);
 }
 
 UNIT_TEST(interrupted_writer_holds_only_its_own_write, set_up, tear_down)
@@ -371,9 +435,9 @@ UNIT_TEST(second_write_waits_for_the_first, set_up, tear_down)
     struct farm *farm = *state;
     struct miner *miner = interrupt_writer(farm);
     send_job(&farm->miners[5], 100);
-    assert_true(farm->is_writer_interrupted); // that of another miner does not
+    assert_int_equal(farm->interrupted_count, 1); // that of another miner does not
     send_job(miner, 100);
-    assert_false(farm->is_writer_interrupted);
+    assert_int_equal(farm->interrupted_count, 0);
     net_writers_end(farm->loop);
     assert_int_equal(receive(miner), 200);
 }
