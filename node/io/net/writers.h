@@ -15,7 +15,7 @@
 
 #define NET_WRITERS_CONNECTIONS 1000 // fewer need too few writes to be worth a thread
 #define NET_WRITERS_MAX         3    // the loop cannot build jobs for more
-#define NET_WRITERS_SIZE_MAX    65536 // of a deferred write; send_bytes_max needs this much in reserve
+#define NET_WRITERS_SIZE_MAX    65536 // of a deferred write; send_bytes_max must have it in reserve
 
 void net_writers_begin(struct net_loop *loop);
 // Joins in the writing, and returns when all deferred writes are complete.
