@@ -8,13 +8,17 @@
 // node/io/net that only answers lines (node_bench_echo.h) runs under the same load, in turns. Each
 // connection waits for its answer, as miners do: pipelined submits would share one read.
 //
-// Both servers run on one processor, and the load on another. The daemon may use any. In the last
-// measure the node may use any too, so that it parses the template while it sends empty jobs.
+// Both servers run on one processor, and the load on another. The daemon may use any. From the
+// measure "cores" on, the node may use any too, so that it parses the template while it sends empty
+// jobs, and other threads write them. The node then competes with the load, while real miners are
+// on other machines. So the load decrypts the jobs of TLS and Stratum V2 only after the round. The
+// fall-back pool is a second node of the same program, and its time is part of the result.
 //
 // Thousands of grains in a second are a surge, so the node drops most of them. Blocks are found
 // without transactions, so that the daemon accepts them at once and has 4,000 for the next.
 //
 // The variable NODE_BENCH_ONLY selects measures by their names, for example "own,submit".
+// The measures after "cores" run only if they are named, or in a brief run.
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -37,6 +41,8 @@
 #define SHARERS      25                   // of one address
 #define SETTLE_MS    BENCH_SIZE(500, 100) // until a server has finished what follows its turn
 #define REFILL_MS    9000                 // after that the node takes as many new connections again
+
+#define ACCOUNT "bcrt1qwjrgsg0ha6qrwqvxyaannl7ls7wwrlpvwdk7k7" // at the fall-back pool
 
 #define START_BAR_MS     2000
 #define MEMORY_BAR_BYTES 8192
@@ -76,7 +82,9 @@ static void prepare_pool(struct scene *scene)
         scene->node.never_sleeps = scene->echo.never_sleeps = true;
         scene_fill_window(scene);
     }
+    scene_stop_relay(scene);
     scene->node.users_per_address = 1;
+    scene->node.kind = LOAD_PLAIN;
     load_close(&scene->node, 1);
     load_close(&scene->echo, 0);
     load_idle(&scene->node, SETTLE_MS);
@@ -149,19 +157,22 @@ static void time_broadcast(struct scene *scene, struct sample *samples)
 
 static void time_block(struct scene *scene, struct sample *samples)
 {
-    struct load *node = &scene->node;
+    struct scene *farm = scene->relay != NULL ? scene->relay : scene;
+    struct load *node = &farm->node;
     struct work_lines block = {.count = 0};
     load_idle(node, SETTLE_MS);
     scene_search_empty_block(scene, &block);
     load_mark(node);
-    double cpu = process_cpu_ns(scene->node_pid), begin = bench_now_ns();
-    load_send(node, 0, block.text, block.ends[0]);
+    double cpu = process_cpu_ns(farm->node_pid), begin = bench_now_ns();
+    load_send(&scene->node, 0, block.text, block.ends[0]);
     while (node->full_count < node->count && bench_now_ns() < begin + TURN_MS * 1e6)
         load_poll(node, 1);
+    if (farm != scene)
+        load_idle(&scene->node, SETTLE_MS);
     if (node->full_count < node->count || !scene_has_full_job(scene))
         process_fail("%zu of %zu miners have a job with transactions, or it has too few",
                      node->full_count, node->count);
-    samples[BLOCK_CPU].node = (process_cpu_ns(scene->node_pid) - cpu) / 1e6;
+    samples[BLOCK_CPU].node = (process_cpu_ns(farm->node_pid) - cpu) / 1e6;
     const struct daemon_times daemon = scene_daemon_times(scene);
     samples[ANY_JOB].node = (node->told_last_ns - daemon.block_ns) / 1e6;
     samples[FULL_JOB].node = (node->full_last_ns - daemon.template_ns) / 1e6;
@@ -169,20 +180,26 @@ static void time_block(struct scene *scene, struct sample *samples)
     work_lines_clear(&block);
     scene_check_job(scene);
     load_idle(node, SETTLE_MS);
-    time_broadcast(scene, samples);
+    if (scene->echo.count > 0)
+        time_broadcast(scene, samples);
 }
 
 // Each job of a farm that has run for a while replaces an old one.
+static void fill_jobs(struct scene *scene, struct load *farm)
+{
+    for (size_t i = 1; i < LIMIT_SESSION_JOBS; i++) {
+        load_idle(farm, SETTLE_MS);
+        scene_find_empty_block(scene);
+    }
+}
+
 static void prepare_farm(struct scene *scene, size_t users_per_address)
 {
     prepare_template(scene);
     scene->node.users_per_address = users_per_address;
     load_open(&scene->node, FARM, false, TURN_MS);
     load_open(&scene->echo, FARM, false, TURN_MS);
-    for (size_t i = 1; i < LIMIT_SESSION_JOBS; i++) {
-        load_idle(&scene->node, SETTLE_MS);
-        scene_find_empty_block(scene);
-    }
+    fill_jobs(scene, &scene->node);
 }
 
 static void prepare_own_addresses(struct scene *scene)
@@ -199,6 +216,58 @@ static void prepare_all_cores(struct scene *scene)
 {
     prepare_own_addresses(scene);
     process_unpin(scene->node_pid);
+}
+
+static void prepare_unpinned(struct scene *scene)
+{
+    prepare_template(scene);
+    process_unpin(scene->node_pid);
+}
+
+// The echo server takes no part, because it has no encryption.
+static void prepare_kind(struct scene *scene, enum load_kind kind)
+{
+    prepare_unpinned(scene);
+    scene->node.kind = kind;
+    load_open(&scene->node, FARM, false, TURN_MS);
+    fill_jobs(scene, &scene->node);
+}
+
+static void prepare_tls(struct scene *scene)
+{
+    prepare_kind(scene, LOAD_TLS);
+}
+
+static void prepare_v2(struct scene *scene)
+{
+    prepare_kind(scene, LOAD_V2_STANDARD);
+}
+
+static void prepare_v2_extended(struct scene *scene)
+{
+    prepare_kind(scene, LOAD_V2_EXTENDED);
+}
+
+static void prepare_relay(struct scene *scene, const char *user)
+{
+    prepare_unpinned(scene);
+    scene_start_relay(scene, user);
+    scene->relay->node.users_per_address = SHARERS;
+    load_open(&scene->relay->node, 1, false, TURN_MS);
+    // All at once, because the node moves new miners to the pool in timed batches.
+    load_return(&scene->relay->node, FARM, 3 * TURN_MS);
+    fill_jobs(scene, &scene->relay->node);
+}
+
+static void prepare_fallback(struct scene *scene)
+{
+    prepare_relay(scene, ACCOUNT);
+}
+
+// The default user name needs hundreds of connections to the pool, each with few miners.
+static void prepare_fallback_shared(struct scene *scene)
+{
+    prepare_relay(scene, "{address}.{worker}");
 }
 
 static void time_return(struct scene *scene, struct sample *samples)
@@ -270,6 +339,12 @@ static void prepare_submits(struct scene *scene)
     time_shares(scene, &scene->statistics_band, SUBMITS_EACH);
 }
 
+static void prepare_unpinned_submits(struct scene *scene)
+{
+    prepare_submits(scene);
+    process_unpin(scene->node_pid);
+}
+
 static void prepare_grains(struct scene *scene)
 {
     open_submitters(scene);
@@ -301,8 +376,56 @@ static const struct measure measures[] = {
      .figures = {{"CPU of a submit that is a grain, in a surge", "us", 0, 0}}},
     {"cores", .prepare = prepare_all_cores, .round = time_block,
      .figures = {{"node on all cores: last job for a new block", "ms", 0, 0},
-                 {"node on all cores: last job with transactions", "ms", 0, 0}}},
+                 {"node on all cores: last job with transactions", "ms", 0, 0},
+                 {"node on all cores: CPU of a block", "ms", 0, 0},
+                 {"node on all cores: first job with transactions", "ms", 0, 0}}},
+    {"cores-reconnect", RETURNS, prepare_unpinned, .rest_ms = REFILL_MS, .round = time_return,
+     .is_optional = true,
+     .figures = {{"node on all cores: 9000 miners reconnect", "s", 0, 0},
+                 {"node on all cores: CPU of a login", "us", 0, 0}}},
+    {"cores-submit", SUBMIT_TURNS, prepare_unpinned_submits, .round = time_submits,
+     .is_optional = true, .figures = {{"node on all cores: CPU of a submit", "us", 0, 0}}},
+    {"busy", .prepare = prepare_all_cores, .round = time_block, .is_optional = true,
+     .is_busy = true,
+     .figures = {{"one core busy: last job for a new block", "ms", 0, 0},
+                 {"one core busy: last job with transactions", "ms", 0, 0},
+                 {"one core busy: CPU of a block", "ms", 0, 0},
+                 {"one core busy: first job with transactions", "ms", 0, 0}}},
+    {"busy-reconnect", RETURNS, prepare_unpinned, .rest_ms = REFILL_MS, .round = time_return,
+     .is_optional = true, .is_busy = true,
+     .figures = {{"one core busy: 9000 miners reconnect", "s", 0, 0},
+                 {"one core busy: CPU of a login", "us", 0, 0}}},
+    {"busy-submit", SUBMIT_TURNS, prepare_unpinned_submits, .round = time_submits,
+     .is_optional = true, .is_busy = true,
+     .figures = {{"one core busy: CPU of a submit", "us", 0, 0}}},
+    {"tls", .prepare = prepare_tls, .round = time_block, .is_optional = true,
+     .figures = {{"TLS: last job for a new block", "ms", 0, 0},
+                 {"TLS: last job with transactions", "ms", 0, 0}}},
+    {"v2", .prepare = prepare_v2, .round = time_block, .is_optional = true,
+     .figures = {{"V2, standard: last job for a new block", "ms", 0, 0},
+                 {"V2, standard: last job with transactions", "ms", 0, 0}}},
+    {"v2-extended", .prepare = prepare_v2_extended, .round = time_block, .is_optional = true,
+     .figures = {{"V2, extended: last job for a new block", "ms", 0, 0},
+                 {"V2, extended: last job with transactions", "ms", 0, 0}}},
+    {"fallback", .prepare = prepare_fallback, .round = time_block, .is_optional = true,
+     .figures = {{"fall-back, one account: last job for a new block", "ms", 0, 0},
+                 {"fall-back, one account: last job with transactions", "ms", 0, 0}}},
+    {"fallback-shared", .prepare = prepare_fallback_shared, .round = time_block,
+     .is_optional = true,
+     .figures = {{"fall-back, 360 addresses: last job for a new block", "ms", 0, 0},
+                 {"fall-back, 360 addresses: last job with transactions", "ms", 0, 0}}},
 };
+
+// `only` is a list of names with commas, or NULL.
+static bool is_selected(const struct measure *measure, const char *only)
+{
+    char list[256], name[32];
+    if (only == NULL)
+        return !measure->is_optional || bench_is_brief();
+    snprintf(list, sizeof list, ",%s,", only);
+    snprintf(name, sizeof name, ",%s,", measure->name);
+    return strstr(list, name) != NULL;
+}
 
 static int measure_all(struct bench *bench, const char *folder)
 {
@@ -310,7 +433,7 @@ static int measure_all(struct bench *bench, const char *folder)
     struct rounds *rounds = rounds_open(bench, folder);
     size_t count = 0;
     for (size_t i = 0; i < sizeof measures / sizeof measures[0]; i++) {
-        if (only != NULL && strstr(only, measures[i].name) == NULL)
+        if (!is_selected(&measures[i], only))
             continue;
         rounds_run(rounds, &measures[i]);
         count++;

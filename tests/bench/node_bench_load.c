@@ -4,6 +4,7 @@
 #include <errno.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
+#include <openssl/ssl.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -13,6 +14,8 @@
 #include "node/base/json/json.h"
 #include "node/coin/address.h"
 #include "node/base/memory.h"
+#include "node/io/net/loop.h"
+#include "stratum/v2/message.h"
 #include "tests/bench/bench.h"
 #include "tests/bench/node_bench_process.h"
 
@@ -24,11 +27,23 @@
 #define JOB_END_SIZE    48 // of a job's line, from the end of its merkle branch on
 #define RETRY_MS        2
 #define CHAIN           "devchain"
+#define RECORDED_MAX    (1u << 30)
+#define QUIET_MS        200 // longer than any pause between the jobs of one block
+#define STANDARD_JOBS   1   // flag of SetupConnection
+
+struct arrival {
+    struct load_connection *connection;
+    size_t size;
+    double ns;
+};
+
+static void replay(struct load *load);
 
 void load_init(struct load *load, uint16_t port, bool is_echo)
 {
     *load = (struct load){.port = port, .is_echo = is_echo, .epoll = epoll_create1(EPOLL_CLOEXEC)};
     load->users_per_address = 1;
+    buffer_init(&load->recorded, RECORDED_MAX);
     load->connections = memory_new(CONNECTIONS_MAX, sizeof *load->connections);
     if (load->epoll < 0)
         process_fail("epoll: %s", strerror(errno));
@@ -37,6 +52,10 @@ void load_init(struct load *load, uint16_t port, bool is_echo)
 static void drop(struct load_connection *connection)
 {
     close(connection->fd);
+    SSL_free(connection->tls);
+    if (connection->v2 != NULL)
+        v2_frame_reader_clear(connection->v2);
+    free(connection->v2);
     free(connection->partial);
     device_job_clear(&connection->job);
     device_job_clear(&connection->first_job);
@@ -45,6 +64,7 @@ static void drop(struct load_connection *connection)
 
 void load_close(struct load *load, size_t count)
 {
+    replay(load);
     while (load->count > count)
         drop(&load->connections[--load->count]);
 }
@@ -54,10 +74,12 @@ void load_clear(struct load *load)
     load_close(load, 0);
     close(load->epoll);
     free(load->connections);
+    buffer_clear(&load->recorded);
 }
 
 void load_mark(struct load *load)
 {
+    replay(load);
     load->answers = 0;
     load->bytes_received = 0;
     load->told_count = 0;
@@ -118,27 +140,38 @@ static void read_document(struct load_connection *connection, const char *line, 
     json_free(json);
 }
 
+static double arrival_ns(const struct load *load)
+{
+    return load->replayed_ns > 0 ? load->replayed_ns : bench_now_ns();
+}
+
+static void count_job(struct load *load, struct load_connection *connection, bool is_clean,
+                      bool has_transactions)
+{
+    connection->jobs++;
+    connection->clean_jobs += is_clean ? 1 : 0;
+    if (is_clean && !connection->is_told) {
+        connection->is_told = true;
+        load->told_last_ns = arrival_ns(load);
+        if (load->told_count++ == 0)
+            load->told_first_ns = load->told_last_ns;
+    }
+    if (connection->is_told && !connection->is_full && has_transactions) {
+        connection->is_full = true;
+        load->full_last_ns = arrival_ns(load);
+        if (load->full_count++ == 0)
+            load->full_first_ns = load->full_last_ns;
+    }
+}
+
 static void take_job(struct load *load, struct load_connection *connection, const char *line,
                      size_t size)
 {
     size_t end_size = size < JOB_END_SIZE ? size : JOB_END_SIZE;
     const char *end = line + size - end_size;
-    bool is_clean = contains(end, end_size, ",true]}");
-    connection->jobs++;
-    connection->clean_jobs += is_clean ? 1 : 0;
     load->job_line_size = size + 1;
-    if (is_clean && !connection->is_told) {
-        connection->is_told = true;
-        load->told_last_ns = bench_now_ns();
-        if (load->told_count++ == 0)
-            load->told_first_ns = load->told_last_ns;
-    }
-    if (connection->is_told && !connection->is_full && !contains(end, end_size, ",[],")) {
-        connection->is_full = true;
-        load->full_last_ns = bench_now_ns();
-        if (load->full_count++ == 0)
-            load->full_first_ns = load->full_last_ns;
-    }
+    count_job(load, connection, contains(end, end_size, ",true]}"),
+              !contains(end, end_size, ",[],"));
 }
 
 static void send_next(struct load_connection *connection)
@@ -214,13 +247,72 @@ static void take_bytes(struct load *load, struct load_connection *connection, co
     }
 }
 
+static void take_records(struct load *load, struct load_connection *connection, const void *data,
+                         size_t size)
+{
+    char text[READ_SIZE];
+    int length;
+    BIO_write(SSL_get_rbio(connection->tls), data, (int)size);
+    while ((length = SSL_read(connection->tls, text, sizeof text)) > 0)
+        take_bytes(load, connection, text, (size_t)length);
+    if (SSL_get_error(connection->tls, length) != SSL_ERROR_WANT_READ)
+        process_fail("the server ended TLS, or sent a damaged record");
+}
+
+static void take_frames(struct load *load, struct load_connection *connection, const void *data,
+                        size_t size)
+{
+    struct reader input = reader_init(data, size);
+    struct v2_frame frame;
+    struct v2_message message;
+    enum v2_frame_result result;
+    while ((result = v2_frame_read(connection->v2, &input, &frame)) != V2_FRAME_INCOMPLETE) {
+        if (result != V2_FRAME_COMPLETE || v2_message_decode(&frame, &message) != V2_MESSAGE_OK)
+            process_fail("the server sent a damaged frame");
+        if (message.type == V2_SET_NEW_PREV_HASH) {
+            count_job(load, connection, true, connection->has_transactions);
+        } else if (message.type == V2_NEW_EXTENDED_JOB) {
+            connection->has_transactions = message.new_extended_job.merkle_path.size > 0;
+            if (message.new_extended_job.min_ntime.is_set)
+                count_job(load, connection, false, connection->has_transactions);
+        } else if (message.type == V2_NEW_JOB) {
+            // A merkle root does not show transactions, so the last job before the pause counts.
+            connection->has_transactions = true;
+            load->full_last_ns = arrival_ns(load);
+        }
+    }
+}
+
+static void replay(struct load *load)
+{
+    struct reader input = reader_init(load->recorded.data, load->recorded.size);
+    if (load->recorded.failed)
+        process_fail("the server sends jobs without a pause");
+    for (size_t at = 0; at < load->recorded.size;) {
+        struct arrival arrival;
+        memcpy(&arrival, read_view(&input, sizeof arrival), sizeof arrival);
+        load->replayed_ns = arrival.ns;
+        (arrival.connection->tls != NULL ? take_records : take_frames)(
+            load, arrival.connection, read_view(&input, arrival.size), arrival.size);
+        at += sizeof arrival + arrival.size;
+    }
+    load->replayed_ns = 0;
+    load->recorded.size = 0; // keeps the memory, so that the next round causes no page faults
+}
+
 // False if the connection is at its end.
 static bool read_some(struct load *load, struct load_connection *connection)
 {
     char buffer[READ_SIZE];
     ssize_t size = recv(connection->fd, buffer, sizeof buffer, MSG_DONTWAIT);
-    if (size > 0)
+    if (size > 0 && connection->tls == NULL && connection->v2 == NULL) {
         take_bytes(load, connection, buffer, (size_t)size);
+    } else if (size > 0) {
+        load->recorded_ns = bench_now_ns();
+        const struct arrival arrival = {connection, (size_t)size, load->recorded_ns};
+        write_bytes(&load->recorded, &arrival, sizeof arrival);
+        write_bytes(&load->recorded, buffer, arrival.size);
+    }
     return size > 0 || (size < 0 && (errno == EAGAIN || errno == EINTR));
 }
 
@@ -237,6 +329,8 @@ bool load_poll(struct load *load, int ms)
         else if (!read_some(load, connection))
             process_fail("the server closed connection %u of %zu", events[i].data.u32, load->count);
     }
+    if (load->recorded.size > 0 && bench_now_ns() > load->recorded_ns + QUIET_MS * 1e6)
+        replay(load);
     return count > 0;
 }
 
@@ -278,7 +372,75 @@ static bool send_login(const struct load_connection *connection)
                         "{\"id\":2,\"method\":\"mining.authorize\",\"params\":[\"%s\","
                         "\"d=1e-9\"]}\n",
                         connection->user);
+    if (connection->tls != NULL)
+        return SSL_write(connection->tls, hello, size) == size;
     return send(connection->fd, hello, (size_t)size, MSG_NOSIGNAL) == (ssize_t)size;
+}
+
+static bool begin_tls(struct load_connection *connection)
+{
+    static SSL_CTX *context;
+    if (context == NULL)
+        context = SSL_CTX_new(TLS_client_method());
+    connection->tls = SSL_new(context);
+    if (connection->tls == NULL || SSL_set_fd(connection->tls, connection->fd) != 1 ||
+        SSL_connect(connection->tls) != 1)
+        return false;
+    SSL_set_mode(connection->tls, SSL_MODE_RELEASE_BUFFERS);
+    SSL_set0_rbio(connection->tls, BIO_new(BIO_s_mem()));
+    return true;
+}
+
+static bool send_message(int fd, struct v2_frame_cipher *cipher, const struct v2_message *message)
+{
+    uint8_t plain[V2_FRAME_MINER_PAYLOAD_MAX], sealed[V2_FRAME_MINER_PAYLOAD_MAX];
+    struct buffer payload, out;
+    struct v2_frame frame;
+    buffer_init_fixed(&payload, plain, sizeof plain);
+    buffer_init_fixed(&out, sealed, sizeof sealed);
+    return v2_message_encode(message, &payload, &frame) && v2_frame_seal(cipher, &frame, &out) &&
+           send(fd, out.data, out.size, MSG_NOSIGNAL) == (ssize_t)out.size;
+}
+
+static bool open_channel(struct load_connection *connection, bool is_extended)
+{
+    uint8_t answer[V2_NOISE_ANSWER_SIZE];
+    struct env env;
+    struct v2_key key;
+    struct v2_certificate certificate;
+    struct curve_x server_key;
+    struct v2_noise_keys keys;
+    struct v2_frame_cipher cipher;
+    if (!net_env_init(&env, NULL))
+        return false;
+    v2_key_init(&key, &env);
+    if (send(connection->fd, key.encoded.bytes, V2_NOISE_HELLO_SIZE, MSG_NOSIGNAL) < 0 ||
+        recv(connection->fd, answer, sizeof answer, MSG_WAITALL) != sizeof answer ||
+        !v2_noise_finish(&key, answer, &certificate, &server_key, &keys))
+        return false;
+    v2_frame_cipher_init(&cipher, keys.to_server);
+    connection->v2 = memory_new(1, sizeof *connection->v2);
+    v2_frame_reader_init(connection->v2, keys.to_client, READ_SIZE);
+    const struct v2_message setup = {.type = V2_SETUP_CONNECTION,
+                                     .setup_connection = {.min_version = 2,
+                                                          .max_version = 2,
+                                                          .flags = is_extended ? 0 : STANDARD_JOBS,
+                                                          .vendor = v2_text("bench")}};
+    const struct v2_message open = {
+        .type = is_extended ? V2_OPEN_EXTENDED_CHANNEL : V2_OPEN_STANDARD_CHANNEL,
+        .open_channel = {.user_identity = v2_text(connection->user),
+                         .nominal_hash_rate = 1, // gets the lowest difficulty
+                         .max_target = u256_max(),
+                         .min_extranonce_size = 2}};
+    return send_message(connection->fd, &cipher, &setup) &&
+           send_message(connection->fd, &cipher, &open);
+}
+
+static bool greet(enum load_kind kind, struct load_connection *connection)
+{
+    if (kind == LOAD_V2_STANDARD || kind == LOAD_V2_EXTENDED)
+        return open_channel(connection, kind == LOAD_V2_EXTENDED);
+    return (kind == LOAD_PLAIN || begin_tls(connection)) && send_login(connection);
 }
 
 static void watch(const struct load *load, size_t i, int operation, uint32_t events)
@@ -299,14 +461,17 @@ static bool log_in(struct load *load, size_t i)
 {
     struct load_connection *connection = &load->connections[i];
     uint64_t before = load->answers;
-    if (!dial(load, connection, 0) || !send_login(connection))
+    if (!dial(load, connection, 0))
         return false;
     struct timeval patience = {.tv_sec = 5};
     setsockopt(connection->fd, SOL_SOCKET, SO_RCVTIMEO, &patience, sizeof patience);
+    if (!greet(load->kind, connection))
+        return false;
     while (!is_welcome(load, connection, before)) {
         char first;
         if (recv(connection->fd, &first, 1, MSG_PEEK) <= 0 || !read_some(load, connection))
             return false;
+        replay(load);
     }
     watch(load, i, EPOLL_CTL_ADD, EPOLLIN);
     return true;

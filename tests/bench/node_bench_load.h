@@ -2,18 +2,28 @@
 // the newest job of those connections that are to mine, sends prepared lines one at a time, each
 // after the answer to the one before, and counts what comes back. Every wait is bounded; a server
 // that does not do its part ends the program.
+//
+// Real miners decrypt on their own processors. So the load only records the bytes of encrypted
+// connections with their time of arrival, and decrypts and counts them once the server is quiet.
 #ifndef SHOAL_TESTS_BENCH_NODE_BENCH_LOAD_H
 #define SHOAL_TESTS_BENCH_NODE_BENCH_LOAD_H
 
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
+#include "node/base/bytes.h"
 #include "tests/bench/node_bench_work.h"
 
 #define LOAD_USER_SIZE 112
 
+// Only plain connections can submit shares.
+enum load_kind { LOAD_PLAIN, LOAD_TLS, LOAD_V2_STANDARD, LOAD_V2_EXTENDED };
+
 struct load_connection {
     int fd;
+    struct ssl_st *tls;         // NULL without TLS
+    struct v2_frame_reader *v2; // NULL for Stratum V1
+    bool has_transactions;      // the newest job of Stratum V2
     char user[LOAD_USER_SIZE];
     bool keeps_jobs;
     bool is_dialing;
@@ -41,6 +51,10 @@ struct load {
     size_t count;
     size_t users_named;
     size_t users_per_address; // of new connections; 1 at first
+    enum load_kind kind;      // of connections from load_open
+    struct buffer recorded;   // a struct arrival before the bytes of each read
+    double recorded_ns;       // of the last read
+    double replayed_ns;       // of the read that is being counted; 0: none
     uint64_t answers;         // since load_mark: "true" to a submit
     uint64_t bytes_received;
     size_t told_count; // since load_mark: connections with a job for a new block

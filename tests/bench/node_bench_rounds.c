@@ -25,6 +25,15 @@ struct result {
     struct sample samples[ROUNDS_FIGURES_MAX];
 };
 
+static void run_round(const struct measure *measure, struct scene *scene, struct sample *samples)
+{
+    static const char *const spin[] = {"/bin/sh", "-c", "while :; do :; done", NULL};
+    pid_t busy = measure->is_busy ? process_start(spin, "/dev/null") : 0;
+    measure->round(scene, samples);
+    if (busy != 0)
+        process_stop(busy);
+}
+
 _Noreturn static void serve_orders(int socket, const char *folder)
 {
     struct scene scene;
@@ -35,7 +44,7 @@ _Noreturn static void serve_orders(int socket, const char *folder)
         if (order.measure == NULL)
             scene_close(&scene);
         else if (order.is_round)
-            order.measure->round(&scene, result.samples);
+            run_round(order.measure, &scene, result.samples);
         else if (order.measure->prepare != NULL)
             order.measure->prepare(&scene);
         fflush(stdout);

@@ -36,6 +36,8 @@ struct measure {
     int rest_ms;                                                // before each round
     void (*round)(struct scene *scene, struct sample *samples); // one for each figure
     struct figure figures[ROUNDS_FIGURES_MAX];
+    bool is_optional; // runs only if it is named, or in a brief run
+    bool is_busy;     // another process keeps the load's processor busy during each round
 };
 
 struct rounds;

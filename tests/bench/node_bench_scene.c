@@ -98,6 +98,7 @@ void scene_open(struct scene *scene, const char *folder)
 
 void scene_close(struct scene *scene)
 {
+    scene_stop_relay(scene);
     scene_stop_node(scene);
     load_clear(&scene->echo);
     scanner_free(scene->scanner);
@@ -167,6 +168,37 @@ void scene_stop_node(struct scene *scene)
     load_clear(&scene->node);
     process_stop(scene->node_pid);
     scene->node_pid = 0;
+}
+
+void scene_start_relay(struct scene *scene, const char *user)
+{
+    char url[64];
+    snprintf(url, sizeof url, "stratum+tcp://127.0.0.1:%u", scene->node.port);
+    const char *const flags[] = {"--upstream-url",
+                                 url,
+                                 "--upstream-user",
+                                 user,
+                                 "--upstream-after",
+                                 "1",
+                                 "--stratum-shares-per-minute",
+                                 "1",
+                                 NULL};
+    struct scene *relay = scene->relay = memory_new(1, sizeof *relay);
+    *relay = (struct scene){.folder = scene->folder,
+                            .daemon_port = process_free_port(),
+                            .flags = flags,
+                            .nodes_started = scene->nodes_started++};
+    scene_start_node(relay);
+    relay->flags = NULL;
+    process_unpin(relay->node_pid);
+}
+
+void scene_stop_relay(struct scene *scene)
+{
+    if (scene->relay != NULL)
+        scene_stop_node(scene->relay);
+    free(scene->relay);
+    scene->relay = NULL;
 }
 
 static struct work_search search_of(const struct scene *scene, size_t i,

@@ -27,6 +27,7 @@ struct scene {
     char data[PROCESS_PATH_SIZE]; // of the node
     struct load node;
     struct load echo;
+    struct scene *relay; // see scene_start_relay; NULL: none
     struct scanner *scanner;
     uint64_t nonce;                   // where the next search begins: no share is found twice
     struct work_band statistics_band; // shares that are no grains
@@ -46,6 +47,10 @@ void scene_close(struct scene *scene);
 // A new node without a past; connections are opened by the caller.
 void scene_start_node(struct scene *scene);
 void scene_stop_node(struct scene *scene);
+// A second node on all processors. It has no daemon, and the first node is its fall-back pool, with
+// `user` as upstream-user. Only the node of `scene->relay` and its load may be used.
+void scene_start_relay(struct scene *scene, const char *user);
+void scene_stop_relay(struct scene *scene);
 
 // Finds one share, or `count` of them, on the newest job of a connection.
 void scene_search(struct scene *scene, size_t connection, const struct work_band *band,
