@@ -136,10 +136,13 @@ static void *run_thread(void *context)
     return NULL;
 }
 
-// The loop goes on running while it awaits a task.
+// The loop goes on running while it awaits a task, and its writers leave a core to a computation.
 static void count_awaited(struct net_lane *lane, bool is_added)
 {
-    lane->awaited_count = is_added ? lane->awaited_count + 1 : lane->awaited_count - 1;
+    struct net_loop *loop = lane->options.loop;
+    size_t others = is_added ? lane->awaited_count++ : --lane->awaited_count;
+    if (loop != NULL && lane->options.is_low_priority && others < lane->options.threads_max)
+        loop->computing_count = is_added ? loop->computing_count + 1 : loop->computing_count - 1;
     if (lane->wake != NULL)
         net_wake_keep_loop(lane->wake, lane->awaited_count > 0);
 }

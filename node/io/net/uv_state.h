@@ -58,7 +58,8 @@ struct net_loop {
     struct net_turn turn;
     // For writers.c
     struct net_writers *writers; // NULL until they are needed
-    size_t writers_max;          // that may run at once
+    size_t computing_count;      // threads of low-priority lanes that have a task
+    size_t cores;                // granted to the process
     struct mono_time cores_until;
     bool is_deferring;
     struct net_proxy proxy;

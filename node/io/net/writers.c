@@ -6,6 +6,7 @@
 // an idle thread that the system does not schedule. sem_post never waits.
 #include "node/io/net/writers.h"
 #include <errno.h>
+#include <sched.h>
 #include <semaphore.h>
 #include <stdatomic.h>
 #include <stdlib.h>
@@ -65,6 +66,8 @@ static bool send_next(struct net_writers *writers, uint64_t end)
 static void *run_writer(void *context)
 {
     struct net_writers *writers = context;
+    // A writer that wakes up does not interrupt another thread, so it gains only from a free core.
+    pthread_setschedparam(pthread_self(), SCHED_BATCH, &(struct sched_param){0});
     while (!writers->is_closed) {
         if (sem_wait(&writers->wake) != 0)
             continue;
@@ -108,15 +111,24 @@ static void complete_all(struct net_writers *writers)
     writers->used = 0;
 }
 
+// The cores that neither the loop nor a lane needs. A writer must not delay the parser of a
+// template, which has a lower priority.
+static size_t count_spare_cores(const struct net_loop *loop)
+{
+    size_t used = 1 + loop->computing_count;
+    return loop->cores > used ? loop->cores - used : 0;
+}
+
 static void wake_writer(struct net_loop *loop)
 {
     struct net_writers *writers = loop->writers;
     size_t awake = writers->awake;
-    if (awake >= loop->writers_max || writers->added - writers->taken < WAKE_WRITES * (awake + 1))
+    if (awake == NET_WRITERS_MAX || awake >= count_spare_cores(loop) ||
+        writers->added - writers->taken < WAKE_WRITES * (awake + 1))
         return;
     if (awake == writers->threads_count) {
         if (!thread_start(&writers->threads[awake], run_writer, writers)) {
-            loop->writers_max = awake;
+            loop->cores = 1 + awake; // until they are counted again
             return;
         }
         writers->threads_count++;
@@ -161,11 +173,10 @@ void net_writers_begin(struct net_loop *loop)
     if (loop->turn.preferred.count + loop->turn.others.count < NET_WRITERS_CONNECTIONS)
         return;
     if (mono_is_due(loop->cores_until, now)) {
-        size_t others = net_cores_granted("") - 1;
-        loop->writers_max = others < NET_WRITERS_MAX ? others : NET_WRITERS_MAX;
+        loop->cores = net_cores_granted("");
         loop->cores_until = mono_after(now.mono, RECOUNT_MS);
     }
-    loop->is_deferring = loop->writers_max > 0;
+    loop->is_deferring = count_spare_cores(loop) > 0;
     if (loop->is_deferring && loop->writers == NULL)
         loop->writers = writers_new();
 }

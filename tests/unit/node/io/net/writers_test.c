@@ -12,6 +12,7 @@
 #include "node/base/memory.h"
 #include "node/base/thread.h"
 #include "node/io/net/cores.h"
+#include "node/io/net/lane.h"
 #include "node/io/net/uv_state.h"
 #include "tests/support/seeded.h"
 #include "tests/support/test_loop.h"
@@ -87,7 +88,8 @@ bool __wrap_thread_start(pthread_t *thread, void *(*run)(void *), void *context)
 {
     struct farm *farm = the_farm();
     farm->starts++;
-    farm->run_writer = run;
+    if (farm->scheduling == WRITERS_NEVER_RUN && farm->run_writer == NULL)
+        farm->run_writer = run;
     return farm->scheduling != WRITERS_FAIL_TO_START &&
            __real_thread_start(thread, farm->scheduling == WRITERS_RUN ? run : run_after_test,
                                context);
@@ -287,6 +289,40 @@ UNIT_TEST(each_round_has_as_many_writers_as_other_cores_up_to_a_limit, set_up, t
         assert_int_equal(defers(farm), cores[i] > 1);
         assert_int_equal(farm->starts, starts[i < 3 ? i : 3]);
     }
+}
+
+static void compute(void *data, struct net_call *call)
+{
+    (void)data;
+    (void)call;
+}
+
+static void on_computed(void *context, void *data)
+{
+    (void)context;
+    (void)data;
+}
+
+UNIT_TEST(each_thread_of_a_computing_lane_keeps_its_core, set_up, tear_down)
+{
+    struct farm *farm = *state;
+    const struct net_task task = {.run = compute, .done = on_computed, .data = farm};
+    struct net_lane *lane = net_lane_new(&(struct net_lane_options){
+        .loop = farm->loop, .load_max = 3, .threads_max = 2, .is_low_priority = true});
+    farm->scheduling = WRITERS_RUN;
+    for (size_t i = 0; i < 3; i++)
+        assert_true(net_lane_submit(lane, &task));
+    farm->scheduling = WRITERS_NEVER_RUN;
+    for (farm->cores = 2; farm->cores <= 4; farm->cores++) {
+        farm->skipped_ms += 1000;
+        assert_int_equal(defers(farm), farm->cores == 4);
+    }
+    assert_true(net_lane_wait(lane, NET_LANE_FOREVER));
+    net_lane_settle(lane);
+    farm->cores = 2;
+    farm->skipped_ms += 1000;
+    assert_true(defers(farm));
+    net_lane_free(lane, NET_LANE_FOREVER);
 }
 
 UNIT_TEST(loop_writes_alone_while_the_system_provides_no_thread, set_up, tear_down)
