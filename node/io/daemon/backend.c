@@ -260,8 +260,11 @@ static bool make_parts(struct backend *backend, struct error *error)
     error_set(error, "the system lacks resources for the HTTP client");
     backend->http = http_client_new(backend->loop);
     // With two threads, the answer to a long-poll need not wait while another template is parsed.
-    backend->parser = net_lane_new(&(struct net_lane_options){
-        .loop = backend->loop, .load_max = JOBS_MAX, .threads_max = 2, .is_low_priority = true});
+    backend->parser = net_lane_new(&(struct net_lane_options){.loop = backend->loop,
+                                                              .load_max = JOBS_MAX,
+                                                              .threads_max = 2,
+                                                              .is_low_priority = true,
+                                                              .reserves_cores = true});
     backend->timer = net_timer_new(backend->loop, backend_tick, backend);
     if (backend->http == NULL)
         return false;

@@ -136,13 +136,13 @@ static void *run_thread(void *context)
     return NULL;
 }
 
-// The loop goes on running while it awaits a task, and its writers leave a core to a computation.
+// The loop goes on running while it awaits a task.
 static void count_awaited(struct net_lane *lane, bool is_added)
 {
     struct net_loop *loop = lane->options.loop;
     size_t others = is_added ? lane->awaited_count++ : --lane->awaited_count;
-    if (loop != NULL && lane->options.is_low_priority && others < lane->options.threads_max)
-        loop->computing_count = is_added ? loop->computing_count + 1 : loop->computing_count - 1;
+    if (loop != NULL && lane->options.reserves_cores && others < lane->options.threads_max)
+        loop->cores_reserved = is_added ? loop->cores_reserved + 1 : loop->cores_reserved - 1;
     if (lane->wake != NULL)
         net_wake_keep_loop(lane->wake, lane->awaited_count > 0);
 }

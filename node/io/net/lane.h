@@ -40,6 +40,7 @@ struct net_lane_options {
     size_t load_max;      // total for tasks that wait, run (even if given up) or await their `done`
     size_t threads_max;   // 0 counts as 1. Tasks start in the order of their submission
     bool is_low_priority; // for computations: the loop gets the processor first
+    bool reserves_cores;  // miners wait for its tasks, so the writers of jobs leave them a core
     bool is_batched;      // for many tiny tasks: a new one does not interrupt a running thread
 };
 

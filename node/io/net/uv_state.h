@@ -58,7 +58,7 @@ struct net_loop {
     struct net_turn turn;
     // For writers.c
     struct net_writers *writers; // NULL until they are needed
-    size_t computing_count;      // threads of low-priority lanes that have a task
+    size_t cores_reserved;       // by awaited tasks of lanes with reserves_cores
     size_t cores;                // granted to the process
     struct mono_time cores_until;
     bool is_deferring;

@@ -2,8 +2,8 @@
 // touches only the write that it has taken, and nothing is assigned to it in advance. So the loop
 // never waits for a writer that has not woken up, only for one that is in the middle of a write.
 //
-// The writers are no lane, because a lane's mutex and condition variable can make the loop wait for
-// an idle thread that the system does not schedule. sem_post never waits.
+// The writers do not use a lane, whose mutex and condition variable can make the loop wait for an
+// idle thread that the system does not schedule. sem_post never waits.
 #include "node/io/net/writers.h"
 #include <errno.h>
 #include <sched.h>
@@ -19,7 +19,7 @@
 
 #define WRITES_MAX  256
 #define BYTES_MAX   (1u << 20)
-#define WAKE_WRITES 2     // a writer is woken for each so many writes that wait
+#define WAKE_WRITES 2     // waiting writes for each writer that is woken
 #define SPIN_NS     50000 // most writes end sooner than a sleeping loop would wake up
 #define RECOUNT_MS  1000  // the cores are counted again after this time
 
@@ -28,8 +28,8 @@ struct deferred_write {
     int descriptor;
     const uint8_t *data;
     size_t size;
-    int result; // as of uv_try_write
-    sem_t is_written;
+    int result; // bytes sent, or an error of libuv
+    sem_t written;
 };
 
 struct net_writers {
@@ -59,14 +59,14 @@ static bool send_next(struct net_writers *writers, uint64_t end)
     ssize_t sent = send(write->descriptor, write->data, write->size, MSG_DONTWAIT | MSG_NOSIGNAL);
     bool is_full = sent < 0 && (errno == EAGAIN || errno == ENOBUFS || errno == EINTR);
     write->result = sent >= 0 ? (int)sent : is_full ? 0 : uv_translate_sys_error(errno);
-    sem_post(&write->is_written);
+    sem_post(&write->written);
     return true;
 }
 
 static void *run_writer(void *context)
 {
     struct net_writers *writers = context;
-    // A writer that wakes up does not interrupt another thread, so it gains only from a free core.
+    // With this policy, a writer that wakes up does not preempt the loop or another program.
     pthread_setschedparam(pthread_self(), SCHED_BATCH, &(struct sched_param){0});
     while (!writers->is_closed) {
         if (sem_wait(&writers->wake) != 0)
@@ -87,9 +87,9 @@ void net_writers_complete(struct net_connection *connection)
     while (send_next(writers, connection->deferred))
         continue;
     // If the writer was interrupted, a sleeping loop leaves its core to it.
-    for (uint64_t until = 0; sem_trywait(&write->is_written) != 0;) {
+    for (uint64_t until = 0; sem_trywait(&write->written) != 0;) {
         until = until != 0 ? until : net_clock_ns() + SPIN_NS;
-        if (net_clock_ns() > until && sem_wait(&write->is_written) == 0)
+        if (net_clock_ns() > until && sem_wait(&write->written) == 0)
             break;
     }
     write->connection = NULL;
@@ -115,7 +115,7 @@ static void complete_all(struct net_writers *writers)
 // template, which has a lower priority.
 static size_t count_spare_cores(const struct net_loop *loop)
 {
-    size_t used = 1 + loop->computing_count;
+    size_t used = 1 + loop->cores_reserved;
     return loop->cores > used ? loop->cores - used : 0;
 }
 
@@ -162,7 +162,7 @@ static struct net_writers *writers_new(void)
 {
     struct net_writers *writers = memory_new(1, sizeof(*writers));
     for (size_t i = 0; i < WRITES_MAX; i++)
-        sem_init(&writers->ring[i].is_written, 0, 0);
+        sem_init(&writers->ring[i].written, 0, 0);
     sem_init(&writers->wake, 0, 0);
     return writers;
 }

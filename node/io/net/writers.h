@@ -2,8 +2,8 @@
 // needs more time to send a job than the node needs to build it.
 //
 // Between the two calls, which enclose a *slice* of jobs, net_connection_write may defer a write to
-// an idle connection of a patient listener (tcp.h), and then reports nothing queued. Whatever else
-// is done with that connection first completes the write. With few connections or no spare core,
+// an idle connection of a patient listener (tcp.h), and then reports nothing queued. A second
+// write, a close or a hand-over first completes that write. With few connections or no spare core,
 // nothing is deferred and no thread starts.
 //
 // The owner learns of a full socket only with its next write, so a miner that has stopped reading
@@ -13,7 +13,7 @@
 
 #include "node/io/net/loop.h"
 
-#define NET_WRITERS_CONNECTIONS 1000  // fewer need too few writes to be worth a thread
+#define NET_WRITERS_CONNECTIONS 1000  // with fewer, the loop writes alone
 #define NET_WRITERS_MAX         3     // the loop cannot build jobs for more
 #define NET_WRITERS_SIZE_MAX    65536 // of a deferred write; send_bytes_max must have it in reserve
 

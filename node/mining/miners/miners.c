@@ -242,7 +242,7 @@ void miners_adopt(struct node_miners *miners, struct net_connection *connection,
 // of hex.
 static size_t send_bytes_max(const struct pool *pool)
 {
-    static_assert(NET_WRITERS_SIZE_MAX <= LIMIT_SESSION_SEND_BYTES, "the engine does not count it");
+    static_assert(NET_WRITERS_SIZE_MAX <= LIMIT_SESSION_SEND_BYTES, "room for a deferred write");
     return 2 * (LIMIT_SESSION_SEND_BYTES + 2 * coinbase_prefix_size_max(pool->outputs));
 }
 

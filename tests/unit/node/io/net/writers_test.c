@@ -18,7 +18,7 @@
 #include "tests/support/test_loop.h"
 #include "tests/support/unit.h"
 
-#define MINERS   NET_WRITERS_CONNECTIONS
+#define MINERS   300 // the rest of the farm is only counted, so that 1024 open files are enough
 #define LIMIT_MS 60000
 #define LARGE    NET_WRITERS_SIZE_MAX // more than a socket of this test takes
 
@@ -181,7 +181,7 @@ static int set_up(void **state)
     sem_init(&farm->resumed, 0, 0);
     sem_init(&farm->asleep, 0, 0);
     sem_init(&farm->test_ended, 0, 0);
-    assert_true(net_open_files_max() > 2 * MINERS + 100);
+    farm->loop->turn.others.count = NET_WRITERS_CONNECTIONS - MINERS;
     const struct net_listen_options options = {
         .address = "127.0.0.1:0", .is_patient = true, .send_bytes_max = 1 << 20, .log = farm->log};
     farm->listener = net_listener_open(farm->loop, &options, &error);
@@ -303,12 +303,12 @@ static void on_computed(void *context, void *data)
     (void)data;
 }
 
-UNIT_TEST(each_thread_of_a_computing_lane_keeps_its_core, set_up, tear_down)
+UNIT_TEST(writers_leave_a_core_to_each_thread_of_a_lane_that_reserves_it, set_up, tear_down)
 {
     struct farm *farm = *state;
     const struct net_task task = {.run = compute, .done = on_computed, .data = farm};
     struct net_lane *lane = net_lane_new(&(struct net_lane_options){
-        .loop = farm->loop, .load_max = 3, .threads_max = 2, .is_low_priority = true});
+        .loop = farm->loop, .load_max = 3, .threads_max = 2, .reserves_cores = true});
     farm->scheduling = WRITERS_RUN;
     for (size_t i = 0; i < 3; i++)
         assert_true(net_lane_submit(lane, &task));
@@ -342,7 +342,7 @@ UNIT_TEST(slice_may_have_any_number_of_writes_and_bytes, set_up, tear_down)
     struct farm *farm = *state;
     net_writers_begin(farm->loop);
     for (size_t i = 0; i < MINERS; i++)
-        assert_int_equal(send_job(&farm->miners[i], i < 40 ? LARGE : 10), 0);
+        assert_int_equal(send_job(&farm->miners[i], i < 20 ? LARGE : 10), 0);
     net_writers_end(farm->loop);
     for (size_t i = 0; i < MINERS; i++)
         receive_all(farm, &farm->miners[i]);
