@@ -12,7 +12,8 @@
 // measure "cores" on, the node may use any too, so that it parses the template while it sends empty
 // jobs, and other threads write them. The node then competes with the load, while real miners are
 // on other machines. So the load decrypts the jobs of TLS and Stratum V2 only after the round. The
-// fall-back pool is a second node of the same program, and its time is part of the result.
+// fall-back pool is a second node of the same program, and its time is part of the result. In
+// the measures "busy", a spinning process shares the core of the load, which then reads later.
 //
 // Thousands of grains in a second are a surge, so the node drops most of them. Blocks are found
 // without transactions, so that the daemon accepts them at once and has 4,000 for the next.
@@ -167,6 +168,8 @@ static void time_block(struct scene *scene, struct sample *samples)
     load_send(&scene->node, 0, block.text, block.ends[0]);
     while (node->full_count < node->count && bench_now_ns() < begin + TURN_MS * 1e6)
         load_poll(node, 1);
+    if (node->kind == LOAD_V2_STANDARD) // its jobs do not show which one is the last
+        load_idle(node, SETTLE_MS);
     if (farm != scene)
         load_idle(&scene->node, SETTLE_MS);
     if (node->full_count < node->count || !scene_has_full_job(scene))

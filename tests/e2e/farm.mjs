@@ -32,7 +32,7 @@ const POOL_SCRIPT = addressOf('devchain', 'p2wpkh', 'fall-back').script;
 const miners = new Set();
 const faults = [];
 const jobIds = new Set(); // of all miners, because the node has one counter
-let scene, minersCount = 0, isUpgrading = false, onNewTip = () => {};
+let scene, minersCount = 0, isUpgrading = false, mayClose = false, onNewTip = () => {};
 
 const reading = (kind) => [...miners].filter((miner) => miner.kind === kind && !miner.isStalled);
 
@@ -41,7 +41,7 @@ class Miner {
         this.name = `m${minersCount++}`;
         const { address, script: paid } = addressOf('devchain', 'p2wpkh', this.name);
         Object.assign(this, { user: `${address}.${this.name}`, paid, lastId: null,
-                              isStalled: false, mayClose: false });
+                              isStalled: false });
     }
 
     fault(text) {
@@ -61,7 +61,7 @@ class Miner {
     enter() {
         miners.add(this);
         this.connection.socket.on('close', () => {
-            if (miners.delete(this) && !this.mayClose)
+            if (miners.delete(this) && !mayClose)
                 this.fault(`the connection has ended${this.connection.fault ?? ''}`);
         });
     }
@@ -226,45 +226,43 @@ async function judgeStalls(what, begin) {
     check(`${what}: sockets fill in ${rounds} rounds, and their streams stay whole`, true);
 }
 
-// How often each thread of the node has gone to sleep.
-function sleepsOfThreads() {
+// Threads have no names, but a writer has the policy SCHED_BATCH, which is field 41 of its `stat`.
+function batchThreads() {
     const tasks = `/proc/${scene.node.process.child.pid}/task`;
-    return new Map(readdirSync(tasks).map((id) => [id, Number(
-        /^voluntary_ctxt_switches:\s+(\d+)/m.exec(readFileSync(`${tasks}/${id}/status`))[1])]));
+    return readdirSync(tasks).filter((id) =>
+        readFileSync(`${tasks}/${id}/stat`, 'utf8').split(') ')[1].split(' ')[41 - 3] === '3');
 }
 
-// Threads have no names. A writer is one that a small farm did not need, although that farm had all
-// kinds of miners and jobs, and that the rounds of the large farm wake up.
 async function judgeGrowth() {
     await LineMiner.add(SECURE, 'tls');
     for (let i = 0; i < SECURE; i++)
         await new FrameMiner().join();
     for (let i = 0; i < ROUNDS; i++)
         await waitForJobs(await newBlock());
-    const small = sleepsOfThreads();
+    const small = batchThreads(); // such as that of the log
     for (const proxy of reading('v2')) {
         await LineMiner.add(PLAIN / SECURE, 'plain');
         await proxy.addChannel('standard');
     }
-    await checkReached('a new thread takes part in rounds of the large farm', WAIT_S, async () => {
+    await checkReached('a writer starts once the farm is large', WAIT_S, async () => {
         await round();
-        return [...sleepsOfThreads()].some(([id, sleeps]) => !small.has(id) && sleeps >= ROUNDS);
+        return batchThreads().some((id) => !small.includes(id));
     });
 }
 
 // One more miner stalls in each round, so the hand-over finds sockets at each level. The node
-// passes on neither a connection with queued bytes nor one with TLS.
+// passes on neither a connection with queued bytes nor one with TLS. Even a miner that reads can
+// have a queue at that moment, so only the number of losses is checked.
 async function judgeUpgrade() {
     const { node } = scene;
     stall(SECURE / 4);
     let ended = null;
-    isUpgrading = true;
+    isUpgrading = mayClose = true;
     for (let i = 0; ended === null; i++) {
         if (i < 4 * ROUNDS)
             stall(1, ['plain']);
         if (i === 3 * ROUNDS)
             shoal('upgrade', '--data', node.data).then((result) => { ended = result; });
-        miners.forEach((miner) => { miner.mayClose = miner.isStalled || miner.kind === 'tls'; });
         await round();
     }
     check('the live upgrade succeeds during rounds', ended.code === 0, ended.error);
@@ -274,7 +272,7 @@ async function judgeUpgrade() {
     isUpgrading = false;
     await readAgain(miners, await round());
     check(`${miners.size} connections continue with whole streams`, miners.size > LARGE);
-    miners.forEach((miner) => { miner.mayClose = false; });
+    mayClose = false;
     await LineMiner.add(SECURE, 'tls');
     return pid;
 }
@@ -289,15 +287,32 @@ async function judgeFallBack(pool) {
     await judgeStalls('fall-back pool', newJob);
 }
 
+// The cores that the CPU quotas of this process and its ancestors grant, in both kinds of cgroups.
 function countCores() {
-    const path = '/sys/fs/cgroup/cpu.max'; // of a container
-    const [quota, period] = existsSync(path) ? readFileSync(path, 'utf8').split(' ') : [];
-    return Math.min(availableParallelism(), quota / period || Infinity);
+    const read = (path) => (existsSync(path) ? readFileSync(path, 'utf8').trim() : '');
+    let cores = availableParallelism();
+    for (const line of read('/proc/self/cgroup').split('\n')) {
+        const names = (line.split(':')[2] ?? '').split('/');
+        for (const group of names.map((_, i) => names.slice(0, i + 1).join('/'))) {
+            const v1 = (name) => read(`/sys/fs/cgroup/cpu${group}/cpu.cfs_${name}_us`);
+            const text = read(`/sys/fs/cgroup${group}/cpu.max`) || `${v1('quota')} ${v1('period')}`;
+            const [quota, period] = text.split(' ').map(Number);
+            cores = quota > 0 ? Math.min(cores, quota / period) : cores;
+        }
+    }
+    return cores;
+}
+
+function findObstacle() {
+    const [, files] = /^Max open files +\S+ +(\S+)/m.exec(readFileSync('/proc/self/limits', 'utf8'));
+    if (Number(files) < 2 * LARGE)
+        return `a process may open only ${files} files`;
+    return countCores() < 2 ? 'this machine grants less than two cores' : reason;
 }
 
 await script('farm', async () => {
-    if (reason !== '' || countCores() < 2) {
-        skip('a farm with writer threads', reason || 'this machine has one core');
+    if (findObstacle() !== '') {
+        skip('a farm with writer threads', findObstacle());
         return;
     }
     execFileSync('ip', ['link', 'set', 'lo', 'up']);
