@@ -304,7 +304,8 @@ function countCores() {
 }
 
 function findObstacle() {
-    const [, files] = /^Max open files +\S+ +(\S+)/m.exec(readFileSync('/proc/self/limits', 'utf8'));
+    const limits = readFileSync('/proc/self/limits', 'utf8');
+    const [, files] = /^Max open files +\S+ +(\S+)/m.exec(limits);
     if (Number(files) < 2 * LARGE)
         return `a process may open only ${files} files`;
     return countCores() < 2 ? 'this machine grants less than two cores' : reason;

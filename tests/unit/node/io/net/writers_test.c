@@ -121,15 +121,14 @@ ssize_t __wrap_send(int descriptor, const void *data, size_t size, int flags)
     errno = atomic_exchange(&farm->send_error, 0);
     return errno != 0 ? -1 : __real_send(descriptor, data, size, flags);
 }
-// NOLINTEND(bugprone-reserved-identifier, readability-identifier-naming)
 
 static void await(sem_t *semaphore)
 {
-    struct timespec limit;
-    clock_gettime(CLOCK_REALTIME, &limit);
-    limit.tv_sec += LIMIT_MS / 1000;
-    assert_int_equal(sem_timedwait(semaphore, &limit), 0);
+    alarm(LIMIT_MS / 1000); // ends a test that hangs
+    assert_int_equal(__real_sem_wait(semaphore), 0);
+    alarm(0);
 }
+// NOLINTEND(bugprone-reserved-identifier, readability-identifier-naming)
 
 static void on_received(void *context, struct net_connection *connection, const uint8_t *data,
                         size_t size)
