@@ -9,7 +9,8 @@
 #include "stratum/connections/connections.h"
 #include "stratum/feeds/feeds.h"
 #include "stratum/jobs/jobs.h"
-#include "stratum/shares/submit.h"
+#include "stratum/shares/answers.h"
+#include "stratum/shares/hashing.h"
 #include "stratum/v2/session.h"
 
 #define OUT_SIZE_MAX          (4u << 20)

@@ -6,7 +6,7 @@
 #include "node/base/telemetry/log.h"
 #include "node/base/memory.h"
 #include "stratum/connections/connections.h"
-#include "stratum/shares/submit.h"
+#include "stratum/shares/hashing.h"
 #include "stratum/v1/v1.h"
 #include "stratum/v2/session.h"
 

@@ -6,6 +6,7 @@
 #include "stratum/admission/admission.h"
 #include "stratum/connections/connections.h"
 #include "stratum/jobs/jobs.h"
+#include "stratum/shares/hashing.h"
 #include "stratum/shares/submit.h"
 #include "stratum/v1/v1.h"
 #include "stratum/v2/session.h"

@@ -1,8 +1,6 @@
 #include "stratum/shares/submit.h"
 
-#include <stdlib.h>
 #include <string.h>
-#include "node/base/memory.h"
 #include "node/coin/coinbase.h"
 #include "node/coin/pow/sha256.h"
 #include "node/coin/pow/target.h"
@@ -11,6 +9,7 @@
 #include "stratum/feeds/feeds.h"
 #include "stratum/jobs/ntime.h"
 #include "stratum/jobs/jobs.h"
+#include "stratum/shares/hashing.h"
 
 #define TIME_AHEAD_MAX       7200 // seconds; the consensus limit
 #define SPOILED_SHIFT        16   // a hash that misses by this many bits is that of another header
@@ -18,8 +17,6 @@
 #define REJECTS_RESEND_MS    60000
 #define REJECTS_RECONNECT_MS 120000
 #define REJECTS_DROP_MS      180000
-#define ANSWERS_KEPT         64 // an empty queue with more room frees its memory
-#define ANSWERS_MAX          65536
 
 // The effect of refused shares on the ban score.
 static const struct verdict_row {
@@ -32,101 +29,6 @@ static const struct verdict_row {
     [STRATUM_DUPLICATE] = {BAN_SHARE_INVALID, true},
     [STRATUM_LOW_DIFFICULTY] = {BAN_SHARE_INVALID, true},
 };
-
-// Answers wait until their share is on disk, for one second at most: a full disk must not stop the
-// miners. Except on a slower disk, a miner that received `true` keeps its credit after a crash.
-// Sequence numbers never decrease and all answers have the same time limit, so one queue serves all
-// sessions.
-struct held_answer {
-    struct channel_id channel;
-    uint64_t sequence; // 0: it only waits for the answers before it
-    struct mono_time due;
-    struct answer answer;
-};
-
-static const struct held_answer *oldest(const struct answer_queue *answers)
-{
-    return &answers->items[answers->order.first];
-}
-
-static bool grow(struct answer_queue *answers)
-{
-    if (answers->capacity >= ANSWERS_MAX)
-        return false;
-    answers->items =
-        ring_grow(&answers->order, answers->items, &answers->capacity, sizeof(*answers->items));
-    return true;
-}
-
-// Reports by event that an answer was written, unless the session has closed.
-static void report_answered(const struct session *session, uint64_t mark)
-{
-    const struct stratum_events *events = &session->engine->events;
-    if (session->state == SESSION_OPEN)
-        events->submit_answered(events->context, mark);
-}
-
-static void give_answer(struct channel *channel, const struct answer *answer)
-{
-    channel->session->dialect->accepted(channel, &answer->id, answer->difficulty);
-    report_answered(channel->session, answer->mark);
-}
-
-static void answer_first(struct stratum *stratum, bool is_saved)
-{
-    struct answer_queue *answers = &stratum->answers;
-    struct held_answer held = answers->items[ring_pop(&answers->order, answers->capacity)];
-    struct channel *channel = engine_channel(stratum, held.channel);
-    if (channel == NULL)
-        return;
-    channel->answers_held--;
-    stratum->totals.answers_unsaved += is_saved ? 0 : 1;
-    give_answer(channel, &held.answer);
-}
-
-static void hold_answer(struct channel *channel, const struct answer *answer, uint64_t sequence)
-{
-    struct stratum *stratum = channel->session->engine;
-    struct answer_queue *answers = &stratum->answers;
-    if (answer->id.size == 0 || channel->is_closed)
-        return;
-    // The queue is full: send this answer early rather than another miner's.
-    bool has_room = channel->answers_held < LIMIT_SESSION_ANSWERS_HELD &&
-                    answers->order.count < guests_part(&channel->session->peer, ANSWERS_MAX) &&
-                    (answers->order.count < answers->capacity || grow(answers));
-    if (!has_room) {
-        stratum->totals.answers_unsaved++;
-        give_answer(channel, answer);
-        return;
-    }
-    answers->items[ring_push(&answers->order, answers->capacity)] =
-        (struct held_answer){.channel = channel->id,
-                             .sequence = sequence,
-                             .due = mono_after(stratum->now.mono, stratum->config.answer_hold_ms),
-                             .answer = *answer};
-    channel->answers_held++;
-}
-
-void answers_release(struct stratum *stratum, uint64_t sequence)
-{
-    struct answer_queue *answers = &stratum->answers;
-    while (answers->order.count > 0) {
-        const struct held_answer *first = oldest(answers);
-        bool is_saved = first->sequence <= sequence;
-        if (!is_saved && first->due.ms > stratum->now.mono.ms)
-            break;
-        answer_first(stratum, is_saved);
-    }
-    if (answers->order.count == 0 && answers->capacity > ANSWERS_KEPT) {
-        free(answers->items);
-        *answers = (struct answer_queue){.items = NULL};
-    }
-}
-
-struct mono_time answers_deadline(const struct stratum *stratum)
-{
-    return stratum->answers.order.count > 0 ? oldest(&stratum->answers)->due : MONO_NEVER;
-}
 
 static bool is_time_valid(const struct stratum *stratum, const struct sent_job *sent, uint32_t time)
 {
@@ -232,8 +134,7 @@ static void answer_rejected(struct channel *channel, const struct answer *answer
                             enum stratum_verdict verdict, bool is_excused)
 {
     const struct verdict_row *row = &rows[verdict];
-    channel->session->dialect->rejected(channel, &answer->id, verdict);
-    report_answered(channel->session, answer->mark);
+    answers_reject(channel, answer, verdict);
     if (row->is_offence && channel->work_accepted <= 0)
         turned_away_add(channel, REBUFF_INVALID_SHARE);
     if (row->is_offence && !is_excused)
@@ -362,11 +263,7 @@ static void replace_full_job(struct channel *channel, uint32_t id)
 
 static void answer_accepted(struct channel *channel, const struct submit *submit, uint64_t sequence)
 {
-    bool is_behind = channel->answers_held > 0 && channel->session->dialect->accepts_earlier;
-    if (sequence > 0 || is_behind)
-        hold_answer(channel, &submit->answer, sequence);
-    else
-        give_answer(channel, &submit->answer);
+    answers_accept(channel, &submit->answer, sequence);
     if (submit->sent.prints_count >= DUPLICATES_MAX / 4 * 3)
         replace_full_job(channel, submit->sent.id); // before it is full
     assign_adjust(channel);
@@ -402,20 +299,16 @@ static bool note_block(struct stratum *stratum, const struct hash256 *hash)
     return true;
 }
 
-static bool is_header_pending(const struct hashing *hashing, const uint8_t header[HEADER_SIZE]);
-
 // True if the list of recent blocks can show whether this share is a new block. For a repeated
 // share it cannot if the work is older than the list, or if a thread is still hashing the first
 // copy.
 static bool can_tell_if_new(const struct stratum *stratum, const struct submit *submit)
 {
     return !submit->is_repeated || (submit->sent.job->work->made.ms >= stratum->blocks_since.ms &&
-                                    !is_header_pending(&stratum->hashing, submit->header));
+                                    !hashing_has_header(&stratum->hashing, submit->header));
 }
 
-// Finishes a submit when its hash is known: reports a block or grain, then answers. channel is NULL
-// if it has closed meanwhile.
-static void finish(struct stratum *stratum, struct channel *channel, struct submit *submit,
+void submit_finish(struct stratum *stratum, struct channel *channel, struct submit *submit,
                    const struct hash256 *hash)
 {
     const struct job *job = submit->sent.job;
@@ -476,8 +369,6 @@ static void finish(struct stratum *stratum, struct channel *channel, struct subm
         screening_note_share(channel, &submit->sent, seen);
 }
 
-static bool request_hash(struct channel *channel, const struct submit *submit);
-
 // Sets the verdict as far as it needs no hash, and keeps the share's print with its job.
 static void note_share(struct channel *channel, struct sent_job *kept, struct submit *submit)
 {
@@ -503,7 +394,7 @@ void submit_hashed(struct channel *channel, struct submit *submit, const struct 
         !is_aux_block(kept->job, hash))
         return;
     note_share(channel, kept, submit);
-    finish(channel->session->engine, channel->is_closed ? NULL : channel, submit, hash);
+    submit_finish(channel->session->engine, channel->is_closed ? NULL : channel, submit, hash);
 }
 
 // Each share is hashed, because a refused one may be a block. That includes a duplicate: its print
@@ -522,174 +413,11 @@ void submit_share(struct channel *channel, struct submit *submit)
     if (!stratum->algorithm->is_slow) {
         struct hash256 hash;
         sha256d_80(submit->header, &hash);
-        finish(stratum, channel, submit, &hash);
-    } else if (request_hash(channel, submit)) {
+        submit_finish(stratum, channel, submit, &hash);
+    } else if (hashing_request(channel, submit)) {
         return;
     } else {
         submit_reject(channel, submit, STRATUM_BUSY);
     }
     engine_release_job(stratum, job);
-}
-
-// Pending hashes.
-//
-// Submits that wait for a worker thread to compute a slow hash. Each holds its job, so a share is
-// checked and credited even if the miner has disconnected. Any share can be a block, so none is
-// refused because of a high rate. Instead, reading from a miner pauses while it has its maximum of
-// pending hashes.
-
-#define SESSION_PENDING_MAX 32
-
-struct pending {
-    bool is_used;
-    uint32_t serial; // a late result must not match another submit in the same slot
-    uint32_t next_free;
-    uint64_t session;
-    struct channel_id channel;
-    struct submit submit;
-    struct user_name user; // a copy, because the session can close
-    bool is_user_known;
-};
-
-static bool is_header_pending(const struct hashing *hashing, const uint8_t header[HEADER_SIZE])
-{
-    for (uint32_t i = 0; i < hashing->capacity; i++) {
-        const struct pending *pending = &hashing->pending[i];
-        if (pending->is_used && memcmp(pending->submit.header, header, HEADER_SIZE) == 0)
-            return true;
-    }
-    return false;
-}
-
-void hashing_free(struct stratum *stratum)
-{
-    const struct hashing *hashing = &stratum->hashing;
-    for (uint32_t i = 0; i < hashing->capacity; i++) {
-        if (hashing->pending[i].is_used)
-            engine_release_job(stratum, hashing->pending[i].submit.sent.job);
-    }
-    free(hashing->pending);
-}
-
-static bool grow_pending(struct hashing *hashing, uint32_t capacity_max)
-{
-    uint32_t capacity = hashing->capacity == 0 ? 16 : hashing->capacity * 2;
-    capacity = capacity < capacity_max ? capacity : capacity_max;
-    if (capacity <= hashing->capacity)
-        return false;
-    struct pending *pending = memory_resize(hashing->pending, capacity, sizeof(*pending));
-    memset(pending + hashing->capacity, 0, (capacity - hashing->capacity) * sizeof(*pending));
-    for (uint32_t i = hashing->capacity; i < capacity; i++) {
-        pending[i].next_free = hashing->first_free;
-        hashing->first_free = i + 1;
-    }
-    hashing->pending = pending;
-    hashing->capacity = capacity;
-    return true;
-}
-
-// The limit per session falls as the queue fills, so that heavy users leave room for others. It is
-// at least one while the queue has room.
-bool hashing_has_room(const struct session *session)
-{
-    const struct stratum *stratum = session->engine;
-    uint64_t most = guests_part(&session->peer, stratum->config.hashes_pending_max);
-    uint64_t count = stratum->hashing.count;
-    // Submits without a job need no hash.
-    if (!stratum->algorithm->is_slow || !session_has_miner(session))
-        return true;
-    return count < most &&
-           session->hashes_pending < (SESSION_PENDING_MAX * (most - count) + most - 1) / most;
-}
-
-// Takes ownership of the submit's job. Returns false if too many hashes are pending.
-static bool request_hash(struct channel *channel, const struct submit *submit)
-{
-    struct stratum *stratum = channel->session->engine;
-    struct hashing *hashing = &stratum->hashing;
-    if (hashing->first_free == 0 && !grow_pending(hashing, stratum->config.hashes_pending_max))
-        return false;
-    uint32_t index = hashing->first_free - 1;
-    struct pending *pending = &hashing->pending[index];
-    hashing->first_free = pending->next_free;
-    hashing->count++;
-    channel->session->hashes_pending++;
-    submit->sent.job->work->feed->hashes_pending++;
-    pending->is_used = true;
-    pending->serial++;
-    pending->session = channel->session->id;
-    pending->channel = channel->id;
-    pending->submit = *submit;
-    pending->is_user_known = submit->user != NULL;
-    if (submit->user != NULL)
-        pending->user = *submit->user;
-    uint64_t token = (uint64_t)pending->serial << 32 | (index + 1);
-    stratum->events.hash_wanted(stratum->events.context, token, submit->header);
-    return true;
-}
-
-void hashing_update_waiting(struct session *session)
-{
-    struct waiting_list *list = &session->engine->hashing.waiting[session->peer.is_guest];
-    struct unread_bytes *unread = session->unread;
-    if (unread == NULL)
-        return;
-    if (unread->is_waiting)
-        TAILQ_REMOVE(list, unread, waiting);
-    unread->is_waiting = session->state != SESSION_CLOSED && unread->at < unread->size &&
-                         session->hashes_pending == 0;
-    if (unread->is_waiting)
-        TAILQ_INSERT_TAIL(list, unread, waiting);
-}
-
-// The next session that waits because the queue was full. NULL if none has room.
-static struct session *next_waiting(const struct stratum *stratum)
-{
-    const struct unread_bytes *first = TAILQ_FIRST(&stratum->hashing.waiting[false]);
-    if (first == NULL)
-        first = TAILQ_FIRST(&stratum->hashing.waiting[true]);
-    return first != NULL && hashing_has_room(first->session) ? first->session : NULL;
-}
-
-// The queue has room again. Sessions without a pending hash come first, in turn, then the session
-// whose hash has arrived.
-static void let_in(struct stratum *stratum, struct session *session, uint32_t count_before)
-{
-    const struct hashing *hashing = &stratum->hashing;
-    uint32_t most = stratum->config.hashes_pending_max;
-    uint32_t guests_most = guests_part(&(struct stratum_peer){.is_guest = true}, most);
-    bool was_full =
-        count_before == most || (count_before == guests_most && stratum->guests.count > 0);
-    while (was_full && hashing->count < count_before) {
-        struct session *next = next_waiting(stratum);
-        if (next == NULL)
-            break;
-        receive_unread(next);
-    }
-    if (session != NULL && session->unread != NULL && session->state != SESSION_CLOSED)
-        receive_unread(session);
-}
-
-void hashing_answer(struct stratum *stratum, uint64_t token, const struct hash256 *hash)
-{
-    struct hashing *hashing = &stratum->hashing;
-    uint32_t count_before = hashing->count;
-    uint32_t index = (uint32_t)token - 1;
-    if (index >= hashing->capacity || !hashing->pending[index].is_used ||
-        hashing->pending[index].serial != token >> 32)
-        return;
-    struct pending pending = hashing->pending[index];
-    hashing->pending[index].is_used = false;
-    hashing->pending[index].next_free = hashing->first_free;
-    hashing->first_free = index + 1;
-    hashing->count--;
-    struct channel *channel = engine_channel(stratum, pending.channel);
-    struct session *session = engine_session(stratum, pending.session);
-    if (session != NULL)
-        session->hashes_pending--;
-    pending.submit.sent.job->work->feed->hashes_pending--;
-    pending.submit.user = pending.is_user_known ? &pending.user : NULL;
-    finish(stratum, channel, &pending.submit, hash);
-    engine_release_job(stratum, pending.submit.sent.job);
-    let_in(stratum, session, count_before);
 }

@@ -4,12 +4,7 @@
 #define SHOAL_STRATUM_SHARES_SUBMIT_H
 
 #include "stratum/engine.h"
-
-struct answer {
-    struct request_id id;
-    uint64_t mark;     // The event submit_arrived returned this value.
-    double difficulty; // The share is credited with this difficulty.
-};
+#include "stratum/shares/answers.h"
 
 struct submit {
     struct sent_job sent; // a copy; its job is NULL if unknown, and held from submit_share on
@@ -32,20 +27,12 @@ bool gather_add(struct channel *channel, const struct submit *submit);
 void gather_check(struct stratum *stratum);
 // Checks and answers a share whose header and hash are known. The caller holds its job.
 void submit_hashed(struct channel *channel, struct submit *submit, const struct hash256 *hash);
+// The last step, when the hash is known: reports a block or grain, then answers. channel is NULL if
+// it has closed meanwhile.
+void submit_finish(struct stratum *stratum, struct channel *channel, struct submit *submit,
+                   const struct hash256 *hash);
 // Answers a submit that cannot be a share.
 void submit_reject(struct channel *channel, const struct submit *submit,
                    enum stratum_verdict verdict);
-
-// The functions below manage the submits whose hash a worker thread is computing.
-void hashing_free(struct stratum *stratum);
-// True if the session may have one more pending hash. Its next line is not read before that.
-bool hashing_has_room(const struct session *session);
-void hashing_answer(struct stratum *stratum, uint64_t token, const struct hash256 *hash);
-// Call it after reading has paused or continued, and when the session closes.
-void hashing_update_waiting(struct session *session);
-
-// Sends all answers up to this sequence number and those that have waited for the maximum time.
-void answers_release(struct stratum *stratum, uint64_t sequence);
-struct mono_time answers_deadline(const struct stratum *stratum);
 
 #endif

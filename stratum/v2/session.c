@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include "node/base/telemetry/log.h"
 #include "node/base/memory.h"
+#include "stratum/shares/hashing.h"
 #include "stratum/shares/submit.h"
 
 #define VERSION           2
