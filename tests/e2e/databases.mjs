@@ -1,12 +1,13 @@
 // The commands of docs/farms/databases.md and of the books in docs/site, taken from these pages,
 // with PostgreSQL, Redis and a node that mines two coins.
-import { readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { WAIT_S, check, checkEqual, part, script, waitFor } from './lib/checks.mjs';
 import { USUAL_DAY_S, setClock } from './lib/clock.mjs';
 import { Postgres, Redis } from './lib/databases.mjs';
 import { MergedScene } from './lib/devchain_scene.mjs';
 import { BIN, Process, TOP, folder, quoted } from './lib/processes.mjs';
+import { RELEASES } from './lib/released.mjs';
 import { Rig } from './lib/rig.mjs';
 
 function commandsOf(page, heading) {
@@ -18,7 +19,6 @@ function commandsOf(page, heading) {
 const [CREATE, LOAD, QUERIES, IMPORT, FEED, READ, ...untested] =
     [...commandsOf('site/README.md', 'Books'), ...commandsOf('farms/databases.md', 'Events')];
 const RELEASED = join(TOP, 'tests/released/6cc9c0f1/database.sh');
-const RELEASES_WITH_SITE = ['818c7855', '5206a2ce'];
 const MONTH = "'2027-01-01', '2027-01-31'";
 // Worker names as miners send them, and as the node lists them.
 const NAMES = new Map([['', ''], ['=1-2', '=1-2'], ['007', '007'], ['\\.', '-.'],
@@ -310,13 +310,18 @@ async function judgeStream(site) {
     check('the page reads it', (await site.run(READ)).out.includes('{"event":'));
 }
 
+// Releases with the same files are tried once.
 async function judgeMigration(site) {
-    for (const release of RELEASES_WITH_SITE)
+    const filesOf = (release) => ['schema.sql', 'load.sh'].map((name) =>
+        readFileSync(join(RELEASES, release, 'site', name), 'utf8')).join();
+    const releases = readdirSync(RELEASES)
+        .filter((name) => existsSync(join(RELEASES, name, 'site')));
+    for (const release of new Map(releases.map((name) => [filesOf(name), name])).values())
         await judgeMigrationFrom(site, release);
 }
 
 async function judgeMigrationFrom(site, release) {
-    const files = join(TOP, 'tests/released', release, 'site');
+    const files = join(RELEASES, release, 'site');
     await site.sql('DROP SCHEMA public CASCADE; CREATE SCHEMA public');
     const released = (commands) => site.run(`cd ${quoted(files)}; ${commands}`);
     checkEqual(`${release} fills a database`, (await released(CREATE + LOAD)).code, 0);

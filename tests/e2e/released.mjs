@@ -2,69 +2,32 @@
 // that one release wrote, and the names it made public; a node of this build opens that data whole,
 // and none of the names is gone.
 //
-// To record a release, fill its FOLDER with the checkout and the programs of that release:
-//
-// 1. data/: the pool file, and the data directories of a node and its full nodes after some mining.
-//    The node needs the account olga, a token grafana, and a ban of 192.0.2.7. Leave out
-//    setup.conf, which has the paths and ports of your machine. Add the flags of the full nodes to
-//    DAEMONS below. `git add -f` the audit log.
-// 2. expected.json: the links and found blocks that the release reports. openapi.json: that of its
-//    build.
-// 3. names.json: run this script with E2E_RECORD=FOLDER.
-// 4. hand-over/: run `tests/support/record_hand_over.py build/bin FOLDER/hand-over`, and add the
-//    release to upgrade_hand_over_test.
-// 5. manual.txt: save the output of `python3 tests/docs/manual.py`, which lists the addresses of
-//    the built-in manual.
-// 6. site/: schema.sql and load.sh of docs/site, if they have changed. Add the release to
-//    tests/e2e/databases.mjs, which migrates their database.
-import { readFileSync, readdirSync, writeFileSync } from 'node:fs';
-import { createServer } from 'node:http';
-import { createServer as createSocketServer } from 'node:net';
+// tests/support/record_release writes such a folder. E2E_RECORDS=FOLDER replaces tests/released.
+import { readFileSync, readdirSync } from 'node:fs';
+import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { Devchain } from './lib/daemons.mjs';
 import { httpAnswer } from './lib/http.mjs';
-import { BIN, TOP, folder, freePort } from './lib/processes.mjs';
-import { copyOfData, lostMembers, lostNames, publicNames } from './lib/released.mjs';
+import { BIN, folder, freePort } from './lib/processes.mjs';
+import { DAEMONS, RELEASES, copyOfData, lostMembers, lostNames, openReceiver,
+         publicNames } from './lib/released.mjs';
 import { Node, shoal } from './lib/shoal.mjs';
-import { check, checkReached, part, script, waitFor } from './lib/checks.mjs';
+import { check, checkReached, part, script } from './lib/checks.mjs';
 
-const RELEASES = join(TOP, 'tests/released');
 const OPENAPI = join(BIN, '../openapi.json');
-// The daemons that have written the folders data/coin and data/merged of each release.
-const SCRYPT = { coin: ['--scrypt', '--bits', '1f3fffff'],
-                 merged: ['--aux', '--bits', '1f7fffff'] };
-/** @type {Record<string, {coin: string[], merged?: string[]}>} */
-const DAEMONS = {
-    '7ad9790': { coin: ['--hashrate', '3M', '--spacing', '5'] },
-    '7abf79fc': SCRYPT,
-    b0f5d6d9: SCRYPT,
-    '6cc9c0f1': SCRYPT,
-    '818c7855': SCRYPT,
-    '5206a2ce': SCRYPT,
-};
-// The stored receivers of notifications have this port of the loopback address.
-const RECEIVERS_PORT = 42999;
+// This release had no merged mining.
+const OTHER_DAEMONS = { '7ad9790': { coin: ['--hashrate', '3M', '--spacing', '5'] } };
 
 /** @param {string} path @returns {any} */
 function readJson(path) {
     return JSON.parse(readFileSync(path, 'utf8'));
 }
 
-/** @returns {Promise<import('node:http').Server>} a receiver that accepts every notification */
-function openReceiver() {
-    return waitFor(`port ${RECEIVERS_PORT} to be free`, 60, () => new Promise((resolve) => {
-        const server = createServer((request, answer) =>
-            request.resume().on('end', () => answer.end()));
-        server.on('error', () => resolve(null));
-        server.listen(RECEIVERS_PORT, '127.0.0.1', () => resolve(server));
-    }));
-}
-
 /** @param {string} release @returns {Promise<Node>} a node on a copy of that release's data */
 async function startOn(release) {
     const copy = copyOfData(release);
-    const daemons = Object.entries(DAEMONS[release]);
+    const daemons = Object.entries(OTHER_DAEMONS[release] ?? DAEMONS);
     const [coin, aux] = await Promise.all(daemons.map(async ([name, flags]) => {
         const daemon = await Devchain.make(`released-${release}-${name}`,
                                            [...flags, '--data', join(copy, name)]);
@@ -158,10 +121,6 @@ async function judgeRelease(release) {
     const [, port] = node.flags['http-listen'].split(':');
     const metrics = (await httpAnswer(port, '/metrics')).body;
     const current = await publicNames(metrics);
-    if (process.env.E2E_RECORD !== undefined) {
-        writeFileSync(join(process.env.E2E_RECORD, 'names.json'),
-                      `${JSON.stringify(current, null, 1)}\n`);
-    }
     const expected = readJson(join(RELEASES, release, 'expected.json'));
     await judgeVersion(node, metrics);
     await judgeData(node, expected);
@@ -185,7 +144,7 @@ async function judgeRunningRelease() {
     const data = folder('still-running');
     const status = { pool: { chain: 'litecoin' } };
     const unknown = { error: 'unknown command; valid ones: status, miners, addresses' };
-    const server = createSocketServer((socket) => socket.on('error', () => {}).on('data', (line) =>
+    const server = createServer((socket) => socket.on('error', () => {}).on('data', (line) =>
         socket.write(`${JSON.stringify(line.includes('"status"') ? status : unknown)}\n`)));
     await new Promise((done) => server.listen(join(data, 'control.sock'), () => done(null)));
     const { code, out, error } = await shoal('payouts', '--csv', '--data', data);

@@ -1,9 +1,18 @@
 // Compatibility with earlier releases: compares their public names with those of the build under
 // test.
 import { cpSync, chmodSync, readFileSync, readdirSync, statSync } from 'node:fs';
+import { createServer } from 'node:http';
 import { join } from 'node:path';
+import { waitFor } from './checks.mjs';
 import { TOP, folder } from './processes.mjs';
 import { shoal } from './shoal.mjs';
+
+export const RELEASES = process.env.E2E_RECORDS ?? join(TOP, 'tests/released');
+// The flags of the daemons that have written the folders data/coin and data/merged of a record.
+export const DAEMONS = { coin: ['--scrypt', '--bits', '1f3fffff'],
+                         merged: ['--aux', '--bits', '1f7fffff'] };
+// The stored receivers of notifications have this port of the loopback address.
+export const RECEIVERS_PORT = 42999;
 
 const SOURCES = ['node', 'dht', 'sharechain', 'stratum'];
 const LOG_CALL = /\blog_event\([^]*?"(\w+)",([^]*?)\);/g;
@@ -24,35 +33,19 @@ function matches(text, pattern) {
     return [...new Set([...text.matchAll(pattern)].map(([, name]) => name))].sort();
 }
 
-/** @returns {string[]} "part field" of every event that the sources can log */
-function logFields() {
+/** @param {string} top @returns {string[]} "part field" of each event that its sources can log */
+function logFields(top) {
     const found = new Set();
     for (const source of SOURCES) {
-        for (const path of readdirSync(join(TOP, source), { recursive: true })) {
+        for (const path of readdirSync(join(top, source), { recursive: true })) {
             if (!path.endsWith('.c'))
                 continue;
-            const text = readFileSync(join(TOP, source, path), 'utf8');
+            const text = readFileSync(join(top, source, path), 'utf8');
             for (const [, part, rest] of text.matchAll(LOG_CALL))
                 matches(rest, LOG_FIELD).forEach((field) => found.add(`${part} ${field}`));
         }
     }
     return [...found].sort();
-}
-
-/**
- * The names that the build under test makes public.
- * @param {string} metrics the text of /metrics
- * @returns {Promise<Names>}
- */
-export async function publicNames(metrics) {
-    const help = await shoal('help');
-    const config = await shoal('help', 'config');
-    return {
-        flags: matches(config.out, /^ {2}--([a-z0-9-]+)/gm),
-        commands: matches(help.out, /^ {2}([a-z-]+) {2}/gm),
-        metrics: matches(metrics, /^# TYPE (\w+)/gm),
-        log_fields: logFields(),
-    };
 }
 
 const answers = new Map(); // by command line
@@ -63,6 +56,33 @@ function shoalOnce(...args) {
     if (!answers.has(line))
         answers.set(line, shoal(...args));
     return answers.get(line);
+}
+
+/** @returns {Promise<string[]>} all commands, and their verbs, as in "pool new" */
+async function commands() {
+    const [list] = (await shoalOnce('help', '--all')).out.split('\nTopics');
+    const names = matches(list, /^ {2}([a-z-]+) +\S/gm);
+    for (const name of [...names]) {
+        const [usage] = (await shoalOnce('help', name)).out.split('\nExamples:');
+        names.push(...matches(usage, /^ {2}shoal ([a-z-]+ [a-z]+)\b/gm));
+    }
+    return names.sort();
+}
+
+/**
+ * The names that the build under test makes public.
+ * @param {string} metrics the text of /metrics
+ * @param {string} top the folder of its sources
+ * @returns {Promise<Names>}
+ */
+export async function publicNames(metrics, top = TOP) {
+    const config = await shoalOnce('help', 'config');
+    return {
+        flags: matches(config.out, /^ {2}--([a-z0-9-]+)/gm),
+        commands: await commands(),
+        metrics: matches(metrics, /^# TYPE (\w+)/gm),
+        log_fields: logFields(top),
+    };
 }
 
 /** @param {string} flag @returns {Promise<string>} the answer to this flag with a wrong value */
@@ -84,7 +104,9 @@ export async function lostNames(released, current) {
             lost.push(`flag --${flag}`);
     }
     for (const command of released.commands) {
-        if ((await shoalOnce('help', command)).code !== 0)
+        const isKept = command.includes(' ') ? current.commands.includes(command)
+                                             : (await shoalOnce('help', command)).code === 0;
+        if (!isKept)
             lost.push(`command ${command}`);
     }
     for (const kind of ['metrics', 'log_fields'])
@@ -119,10 +141,20 @@ export function lostMembers(released, current, at = '') {
 /** @param {string} release @returns {string} a copy of its data, with the modes that nodes give */
 export function copyOfData(release) {
     const copy = folder(`released-${release}`);
-    cpSync(join(TOP, 'tests/released', release, 'data'), copy, { recursive: true });
+    cpSync(join(RELEASES, release, 'data'), copy, { recursive: true });
     for (const name of readdirSync(copy, { recursive: true })) {
         const path = join(copy, name);
         chmodSync(path, statSync(path).isDirectory() ? 0o700 : 0o600);
     }
     return copy;
+}
+
+/** @returns {Promise<import('node:http').Server>} a receiver that accepts every notification */
+export function openReceiver() {
+    return waitFor(`port ${RECEIVERS_PORT} to be free`, 60, () => new Promise((resolve) => {
+        const server = createServer((request, answer) =>
+            request.resume().on('end', () => answer.end()));
+        server.on('error', () => resolve(null));
+        server.listen(RECEIVERS_PORT, '127.0.0.1', () => resolve(server));
+    }));
 }

@@ -1,7 +1,9 @@
 // Hand-overs that a release has written (tests/support/record_hand_over.py). Each is restored and
 // saved again: every field must return under its name and with its value.
+#include <dirent.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <unistd.h>
 #include "node/base/memory.h"
 #include "node/mining/upgrade/state.h"
 #include "stratum/engine.h"
@@ -10,7 +12,7 @@
 #include "tests/support/share_maker.h"
 #include "tests/support/unit.h"
 
-#define FOLDER     SHOAL_SOURCE_DIR "/tests/released/%s/hand-over/%s"
+#define RELEASES   SHOAL_SOURCE_DIR "/tests/released"
 #define FIELDS_MAX 256
 #define SEEN_SIZE  20 // a share in the field "seen"
 #define PATH_SIZE  512
@@ -31,7 +33,7 @@ struct successor {
 static void read_file(const char *release, const char *name, struct buffer *out)
 {
     char path[PATH_SIZE];
-    snprintf(path, sizeof(path), FOLDER, release, name);
+    snprintf(path, sizeof(path), "%s/%s/hand-over/%s", RELEASES, release, name);
     FILE *file = fopen(path, "rb");
     assert_non_null(file);
     buffer_init(out, SIZE_MAX);
@@ -390,11 +392,22 @@ UNIT_TEST(drained_node_is_taken_over_whole)
     successor_free(successor);
 }
 
+static int has_hand_over(const struct dirent *release)
+{
+    char path[PATH_SIZE];
+    snprintf(path, sizeof(path), "%s/%s/hand-over", RELEASES, release->d_name);
+    return access(path, F_OK) == 0;
+}
+
 int main(void)
 {
-    char releases[][9] = {"7abf79fc", "b0f5d6d9", "6cc9c0f1", "818c7855", "5206a2ce"};
-    int failed = 0;
-    for (size_t i = 0; i < sizeof(releases) / sizeof(releases[0]); i++)
-        failed |= unit_run(releases[i], releases[i]);
+    struct dirent **releases = NULL;
+    int count = scandir(RELEASES, &releases, has_hand_over, alphasort);
+    int failed = count <= 0;
+    for (int i = 0; i < count; i++) {
+        failed |= unit_run(releases[i]->d_name, releases[i]->d_name);
+        free(releases[i]);
+    }
+    free(releases);
     return failed;
 }
