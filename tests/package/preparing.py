@@ -3,12 +3,14 @@
 import json
 import os
 import pathlib
+import re
 import shutil
 import subprocess
 import sys
 
 from checks import ROOT, Checks, run
 
+NOTES = "docs/reference/upgrade-notes.md"
 ADDRESS = "https://github.com/ada/shoal"
 MAINTAINER = "Ada Lovelace <ada@example.org>"
 ADDRESSES = ["git@github.com:ada/shoal.git", f"{ADDRESS}.git/", f' "{ADDRESS}/" ',
@@ -44,8 +46,9 @@ class Copy:
         shutil.copytree(ROOT / "node/packaging", top / "node/packaging")
         for page in [*ROOT.glob("*.md"), *ROOT.glob(".github/*.md"), *ROOT.glob("docs/**/*.md")]:
             self.write(str(page.relative_to(ROOT)), page.read_text(encoding="utf-8"))
-        self.write("CMakeLists.txt", "project(shoal VERSION 1.2.3 LANGUAGES C)\n")
-        self.write("docs/reference/upgrade-notes.md", "# Notes\n\n## 1.2.3\n\nNew.\n")
+        shutil.copy(ROOT / "CMakeLists.txt", top)
+        (self.version,) = re.findall(r"project\(shoal VERSION (\S+)", self.read("CMakeLists.txt"))
+        self.write(NOTES, f"# Notes\n\n## {self.version}\n\nNew.\n")
         if "shoal.example" not in self.read(self.stores[0]):
             self.restore_placeholders()
         self.git("init")
@@ -72,14 +75,20 @@ class Copy:
     def changes(self) -> str:
         return self.git("status", "--porcelain")
 
-    def prepare(self, address: str, maintainer: str) -> subprocess.CompletedProcess[str]:
-        return run(self.top / "node/packaging/publish", "prepare", address, maintainer)
+    def publish(self, *words: str) -> subprocess.CompletedProcess[str]:
+        return run(self.top / "node/packaging/publish", *words)
 
-    def commit_and_check(self) -> subprocess.CompletedProcess[str]:
+    def prepare(self, address: str, maintainer: str) -> subprocess.CompletedProcess[str]:
+        return self.publish("prepare", address, maintainer)
+
+    def commit(self) -> None:
         self.git("add", ".")
         self.git("commit", "-m", "change")
-        self.git("tag", "-f", "v1.2.3")
-        return run(self.top / "node/packaging/publish", "check", "v1.2.3")
+
+    def commit_and_check(self) -> subprocess.CompletedProcess[str]:
+        self.commit()
+        self.git("tag", "-f", f"v{self.version}")
+        return self.publish("check", f"v{self.version}")
 
 
 def check_refusals(checks: Checks, copy: Copy) -> None:
@@ -117,8 +126,7 @@ def check_repeats(checks: Checks, copy: Copy) -> None:
     checks.check("a correction leaves no trace", not copy.changes(), copy.changes())
 
 
-def check_prepare(checks: Checks, top: pathlib.Path) -> None:
-    copy = Copy(top)
+def check_prepare(checks: Checks, copy: Copy) -> None:
     listed = copy.commit_and_check().stdout
     places = [*(f"{path}: {' '.join(old.split()[:3])}" for path, old, _ in copy.passages),
               *copy.stores, copy.contact]
@@ -133,5 +141,5 @@ def check_prepare(checks: Checks, top: pathlib.Path) -> None:
     for path in ["README.md", "docs/start/install.md"]:
         text = copy.read(path)
         checks.check(f"{path} installs a download", "build-package" not in text and
-                     "apt install ./shoal_1.2.3_amd64.deb\n" in text, text)
+                     "apt install ./shoal_*_amd64.deb\n" in text, text)
     check_repeats(checks, copy)

@@ -7,7 +7,7 @@ import sys
 import unicodedata
 from typing import NamedTuple, NoReturn
 
-from program import TOP, find
+from program import TOP
 
 CONTACT_FILE = "node/packaging/CMakeLists.txt"
 CONTACT = r'(?<=^set\(SHOAL_CONTACT ").*(?="\)$)'
@@ -44,7 +44,7 @@ PASSAGES = [
         "On 64-bit Debian 12 or 13, download the package from the\n"
         "[latest release]({address}/releases/latest).\n"
         "For a Raspberry Pi, take `arm64` instead of `amd64`. Then run:\n\n"
-        "    sudo apt install ./shoal_{version}_amd64.deb"),
+        "    sudo apt install ./shoal_*_amd64.deb"),
     Passage(
         "docs/start/install.md",
         """There are no downloads yet, so you build shoal from your copy of its source code. Work in
@@ -58,7 +58,7 @@ PASSAGES = [
     Passage(
         "docs/start/install.md",
         "node/packaging/build-package sudo apt install ./build/package/shoal.deb",
-        "sudo apt install ./shoal_{version}_amd64.deb"),
+        "sudo apt install ./shoal_*_amd64.deb"),
     Passage(
         "docs/reference/platforms.md",
         "Releases are not published anywhere yet.",
@@ -144,14 +144,13 @@ def read_maintainer(text: str) -> str:
 
 def fill_in(texts: dict[str, str], address: str, maintainer: str) -> dict[str, str]:
     """After the first run, the pages may be reworded, and only the two values are replaced."""
-    version = find(r"^project\(shoal VERSION (\S+)", TOP / "CMakeLists.txt")
     earlier = re.search(r"^repo: (https://github\.com/\S+)$", texts[STORE_FILES[0]], re.MULTILINE)
     texts = dict(texts)
     if earlier:
         pattern = rf"{re.escape(earlier[1])}(?!\.?[\w-])"
         texts = {path: re.sub(pattern, address, text) for path, text in texts.items()}
     for passage in PASSAGES:
-        new = passage.new.format(address=address, version=version)
+        new = passage.new.format(address=address)
         texts[passage.path], count = re.subn(passage.pattern(), new, texts[passage.path])
         if count == 0 and not earlier:
             fail(f'{passage.path} lacks the passage "{" ".join(passage.old.split()[:8])} ...": '

@@ -28,6 +28,11 @@ def find(pattern: str, path: pathlib.Path) -> str:
     return found[1]
 
 
+def version_in(cmake_lists: str) -> str:
+    (version,) = re.findall(r"^project\(shoal VERSION (\S+)", cmake_lists, re.MULTILINE)
+    return str(version)
+
+
 def needed_by(binary: pathlib.Path) -> list[str]:
     """The file names of the shared libraries that a program or library loads itself."""
     return re.findall(r"\(NEEDED\).*\[(.*)\]", output("readelf", "--dynamic", binary))
@@ -36,7 +41,7 @@ def needed_by(binary: pathlib.Path) -> list[str]:
 class Program:
     def __init__(self, architecture: str) -> None:
         self.architecture = architecture
-        self.version = find(r"^project\(shoal VERSION (\S+)", TOP / "CMakeLists.txt")
+        self.version = version_in((TOP / "CMakeLists.txt").read_text())
         self.folder = TOP / "build/dist-work" / architecture
         self.tree = self.folder / "build"
         self.file = self.tree / "bin/shoal"

@@ -13,12 +13,11 @@ import subprocess
 import sys
 import tarfile
 
-from mirror import output
 from placeholders import fail, placeholders_in
-from program import PROCESSORS, TOP, find
+from program import PROCESSORS, TOP, version_in
+from versions import NEXT, NOTES, check_copies, check_predecessor, git, pages_and_packages, read
 
-VERSION = find(r"^project\(shoal VERSION (\S+)", TOP / "CMakeLists.txt")
-NOTES = "docs/reference/upgrade-notes.md"
+VERSION = version_in(read("CMakeLists.txt"))
 DIST = TOP / "build/dist"
 SUMS = DIST / "SHA256SUMS"
 PACKAGES = [DIST / f"shoal_{VERSION}_{name}.deb" for name in PROCESSORS]
@@ -29,14 +28,10 @@ FILES = [*PACKAGES, *ARCHIVES, *IMAGES, SOURCES]
 BUILD_AGAIN = 'run "tests/run --only release", then "node/packaging/publish sources"'
 
 
-def git(*arguments: str) -> str:
-    return output("git", "-C", TOP, *arguments).strip()
-
-
 def check_tag(tag: str) -> None:
     if tag != f"v{VERSION}":
         fail(f"the tag is {tag}, but CMakeLists.txt has version {VERSION}: "
-             f"use the tag v{VERSION}, or change the version")
+             f'use the tag v{VERSION}, or run "node/packaging/publish version {tag.lstrip("vV")}"')
     if tag not in git("tag", "--points-at", "HEAD").split():
         fail(f"this commit does not have the tag {tag}: create the tag, or check it out")
     if changes := git("status", "--porcelain"):
@@ -44,9 +39,8 @@ def check_tag(tag: str) -> None:
 
 
 def check_placeholders() -> None:
-    names = git("ls-files", "*.md", "node/packaging", ":!node/packaging/releasing").splitlines()
-    found = [f"{name}: {words}" for name in names
-             for words in placeholders_in(name, (TOP / name).read_text("utf-8", "replace"))]
+    found = [f"{name}: {words}" for name in pages_and_packages()
+             for words in placeholders_in(name, read(name))]
     if found:
         fail("\n    ".join(['placeholders are left: run "node/packaging/publish prepare", '
                             "and edit any that remain", *found]))
@@ -54,7 +48,9 @@ def check_placeholders() -> None:
 
 def read_notes() -> str:
     """The section of this version. Relative links would not work on the release page."""
-    text = (TOP / NOTES).read_text(encoding="utf-8")
+    text = read(NOTES)
+    if NEXT in text:
+        fail(f'{NOTES} still has "{NEXT.strip()}": its text belongs under "## {VERSION}"')
     section = text.partition(f"\n## {VERSION}\n")[2].partition("\n## ")[0].strip()
     if not section:
         fail(f'{NOTES} has no text under "## {VERSION}": write the release notes')
@@ -67,8 +63,8 @@ def release_page() -> str:
     if repository := os.environ.get("GITHUB_REPOSITORY"):  # only the workflow attests its files
         text += ("To check that GitHub has built the file from this repository, run "
                  f"`gh attestation verify FILE --repo {repository}`.\n")
-    text += ("\n## If you already run shoal\n\nIf you skip a release, also take its steps, which "
-             f"`{NOTES}` lists.\n\n{read_notes()}")
+    text += ("\n## If you already run shoal\n\n**Make a backup first:** you need it to go back. If "
+             f"you skip a release, also take its steps, which `{NOTES}` lists.\n\n{read_notes()}")
     return re.sub(r"(?<=\S)\n *(?=[^-\s])", " ", text)
 
 
@@ -105,6 +101,8 @@ def upload(tag: str, notes: str) -> None:
 def main(command: str, tag: str) -> None:
     check_tag(tag)
     check_placeholders()
+    check_predecessor(VERSION)
+    check_copies(VERSION)
     notes = release_page()
     if command == "upload":
         upload(tag, notes)
