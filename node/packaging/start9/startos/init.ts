@@ -4,8 +4,8 @@ import { sdk } from './sdk'
 import { createSetupCode, showSetupCode } from './setupCode'
 
 const current = VersionInfo.of({
-  version: '0.5.0:0',
-  releaseNotes: { en_US: 'First release' },
+  version: '0.6.0:0',
+  releaseNotes: { en_US: 'See the upgrade notes in the manual.' },
   migrations: { up: async () => {}, down: IMPOSSIBLE },
 })
 export const versionGraph = VersionGraph.of({ current, other: [] })
