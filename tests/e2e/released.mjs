@@ -2,7 +2,7 @@
 // that one release wrote, and the names it made public; a node of this build opens that data whole,
 // and none of the names is gone.
 //
-// tests/support/record_release writes such a folder. E2E_RECORDS=FOLDER replaces tests/released.
+// "node/packaging/publish record" writes such a folder. E2E_RECORDS=FOLDER replaces tests/released.
 import { readFileSync, readdirSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { join } from 'node:path';

@@ -15,7 +15,8 @@ import tarfile
 
 from placeholders import fail, placeholders_in
 from program import PROCESSORS, TOP, version_in
-from versions import NEXT, NOTES, check_copies, check_predecessor, git, pages_and_packages, read
+from versions import (NOTES, NUMBER, check_copies, check_heading, check_records,
+                      check_tags_are_fetched, git, pages_and_packages, read)
 
 VERSION = version_in(read("CMakeLists.txt"))
 DIST = TOP / "build/dist"
@@ -29,11 +30,14 @@ BUILD_AGAIN = 'run "tests/run --only release", then "node/packaging/publish sour
 
 
 def check_tag(tag: str) -> None:
+    if not re.fullmatch(f"v{NUMBER}", tag):
+        fail(f"{tag} is not the tag of a release: use v and three numbers, as in v{VERSION}")
     if tag != f"v{VERSION}":
         fail(f"the tag is {tag}, but CMakeLists.txt has version {VERSION}: "
-             f'use the tag v{VERSION}, or run "node/packaging/publish version {tag.lstrip("vV")}"')
-    if tag not in git("tag", "--points-at", "HEAD").split():
-        fail(f"this commit does not have the tag {tag}: create the tag, or check it out")
+             f'run "node/packaging/publish version {tag[1:]}", or correct the tag')
+    if tag not in git("tag", "--no-column", "--points-at", "HEAD").split():
+        fail(f'this commit does not have the tag {tag}: run "git tag -f -a -m {VERSION} {tag}", '
+             "or check the tag out")
     if changes := git("status", "--porcelain"):
         fail(f"the checkout has changes: commit or remove them\n{changes}")
 
@@ -49,8 +53,7 @@ def check_placeholders() -> None:
 def read_notes() -> str:
     """The section of this version. Relative links would not work on the release page."""
     text = read(NOTES)
-    if NEXT in text:
-        fail(f'{NOTES} still has "{NEXT.strip()}": its text belongs under "## {VERSION}"')
+    check_heading(text, VERSION)
     section = text.partition(f"\n## {VERSION}\n")[2].partition("\n## ")[0].strip()
     if not section:
         fail(f'{NOTES} has no text under "## {VERSION}": write the release notes')
@@ -101,7 +104,8 @@ def upload(tag: str, notes: str) -> None:
 def main(command: str, tag: str) -> None:
     check_tag(tag)
     check_placeholders()
-    check_predecessor(VERSION)
+    check_tags_are_fetched(VERSION)
+    check_records(VERSION)
     check_copies(VERSION)
     notes = release_page()
     if command == "upload":
@@ -113,3 +117,5 @@ if __name__ == "__main__":
         main(*sys.argv[1:])
     except subprocess.CalledProcessError as error:
         fail(f"failed: {' '.join(map(str, error.cmd))}")
+    except OSError as error:
+        fail(f"{error.filename}: {error.strerror}")

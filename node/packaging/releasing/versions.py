@@ -18,12 +18,12 @@ NUMBER = r"\d+\.\d+\.\d+"
 # Other programs read these files as they are, so they have copies of the version.
 MANIFESTS = [f"node/packaging/{name}" for name in ["helm", "kubernetes", "start9", "umbrel"]]
 # A digest is dropped with the version, because it would keep the previous image running.
-FIELD = (rf"""(\b(?:version|appVersion): ["']?|\b(?:image|dockerTag): \S+:|shoal VERSION )"""
-         rf"({NUMBER})(?:@sha256:\w+)?")
+FIELD = (r"""(\b(?:version|appVersion): ["']?|\b(?:image|dockerTag): \S*shoal[\w.-]*:v?"""
+         rf"|shoal VERSION )({NUMBER})(?:@sha256:\w+)?")
 
 
 def git(*arguments: str) -> str:
-    return output("git", "-C", TOP, *arguments).strip()
+    return output("git", "-C", TOP, *arguments).rstrip()
 
 
 def read(path: str) -> str:
@@ -34,13 +34,16 @@ def numbers(version: str) -> list[int]:
     return [int(part) for part in version.split(".")]
 
 
+def files(*patterns: str) -> list[str]:
+    return git("ls-files", "-z", *patterns).split("\0")[:-1]
+
+
 def pages_and_packages() -> list[str]:
-    return git("ls-files", "*.md", "node/packaging", ":!node/packaging/releasing").splitlines()
+    return files("*.md", "node/packaging", ":!node/packaging/releasing")
 
 
 def manifests() -> list[str]:
-    return [name for name in git("ls-files", *MANIFESTS).splitlines()
-            if name.endswith((".yaml", ".yml", ".ts"))]
+    return [name for name in files(*MANIFESTS) if name.endswith((".yaml", ".yml", ".ts"))]
 
 
 def history() -> list[str]:
@@ -49,19 +52,24 @@ def history() -> list[str]:
     return git("rev-list", "HEAD").split()
 
 
-def recorded_commits() -> list[str]:
-    """The gate finds a record's commit only in the history of HEAD."""
-    names = tuple(path.name for path in RECORDS.glob("*/"))
-    return [commit for commit in history() if commit.startswith(names)]
+def version_at(revision: str) -> str:
+    return version_in(git("show", f"{revision}:CMakeLists.txt"))
+
+
+def records() -> dict[str, str]:
+    """The version of each recorded commit. The gate finds only those in the history of HEAD."""
+    names = tuple(path.parent.name for path in RECORDS.glob("*/expected.json"))
+    return {commit: version_at(commit) for commit in history() if commit.startswith(names)}
 
 
 def tagged_versions() -> list[str]:
-    return re.findall(rf"^v({NUMBER})$", git("tag"), re.MULTILINE)
+    """A tag on a commit with another version has failed `check`, so it is no release."""
+    tagged = re.findall(rf"^v({NUMBER})$", git("tag", "--no-column"), re.MULTILINE)
+    return [version for version in tagged if version_at(f"refs/tags/v{version}") == version]
 
 
 def released_versions() -> list[str]:
-    return [*tagged_versions(), *(version_in(git("show", f"{commit}:CMakeLists.txt"))
-                                  for commit in recorded_commits())]
+    return [*tagged_versions(), *records().values()]
 
 
 def newest_before(version: str, others: list[str]) -> str | None:
@@ -71,18 +79,40 @@ def newest_before(version: str, others: list[str]) -> str | None:
 
 def record_of(revision: str) -> str | None:
     """A release may have been recorded before `prepare`, which changes nothing of the program."""
-    return next((commit for commit in recorded_commits()
-                 if not git("diff", "--name-only", commit, revision, "--", ":!*.md",
+    return next((commit for commit in records()
+                 if not git("diff", "--no-renames", "--name-only", commit, revision, "--", ":!*.md",
                             ":!node/packaging")), None)
 
 
-def check_predecessor(version: str) -> None:
-    """Without its record, the gate would try the upgrade from an older release. A version that was
-    never tagged is no predecessor."""
+def check_records(version: str) -> None:
+    """The gate upgrades from the newest record, which must be that of the previous release."""
     previous = newest_before(version, tagged_versions())
     if previous is not None and record_of(f"refs/tags/v{previous}") is None:
         fail(f'the previous release is not recorded: run "node/packaging/publish record '
-             f'v{previous}", and commit its folder')
+             f'v{previous}", and commit its folder\n'
+             f'If it was never published, run "git tag -d v{previous}" instead.')
+    for commit, recorded in records().items():
+        if numbers(recorded) >= numbers(version):
+            fail(f"{recorded} is recorded as a release already: use a higher version\n"
+                 f'If it was withdrawn, run "git rm -r tests/released/{commit[:8]}" instead.')
+
+
+def check_tags_are_fetched(version: str) -> None:
+    """Without the previous tag, this would pass for a first release."""
+    previous = newest_before(version, re.findall(rf"^## ({NUMBER})$", read(NOTES), re.MULTILINE))
+    if previous is not None and previous not in released_versions():
+        fail(f'{NOTES} names {previous}, which has no tag: run "git fetch --tags"\n'
+             f'If it was never published, join its section to "## {version}" instead.')
+
+
+def check_heading(notes: str, version: str) -> None:
+    """The release page has only the section of its version."""
+    first = re.findall(r"^## (.*)", notes, re.MULTILINE)[:1]
+    if f"\n## {version}\n" not in notes:
+        fail(f'{NOTES} has no section "## {version}": write the release notes under '
+             f'"{NEXT.strip()}", and run "node/packaging/publish version {version}"')
+    if first != [version]:
+        fail(f'{NOTES} has "## {first[0]}" above "## {version}": join the two sections')
 
 
 def with_version(name: str, version: str) -> str:
@@ -93,17 +123,18 @@ def with_version(name: str, version: str) -> str:
 
 
 def check_copies(version: str) -> None:
-    stale = [name for name in manifests() if with_version(name, version) != read(name)]
+    if stale := [name for name in manifests() if with_version(name, version) != read(name)]:
+        fail("\n    ".join(["these manifests have another version: run "
+                            f'"node/packaging/publish version {version}"', *stale]))
     previous = newest_before(version, released_versions())
-    if previous is not None:
-        pattern = re.compile(rf"(?<![\d.]){re.escape(previous)}(?!\.?\d)")
-        stale += [f"{name}:{number}: {line.strip()}"
-                  for name in pages_and_packages() if name not in [NOTES, *stale]
-                  for number, line in enumerate(read(name).splitlines(), 1) if pattern.search(line)]
-    if stale:
-        fail("\n    ".join(["these files name another version: run "
-                            f'"node/packaging/publish version {version}", and edit any that remain',
-                            *stale]))
+    if previous is None:
+        return
+    pattern = re.compile(rf"(?<![\d.]){re.escape(previous)}(?!\.?\d)")
+    if lines := [f"{name}:{number}: {line.strip()}"
+                 for name in pages_and_packages() if name != NOTES
+                 for number, line in enumerate(read(name).splitlines(), 1) if pattern.search(line)]:
+        fail("\n    ".join([f"these lines still name {previous}: write VERSION or * instead, or "
+                            "move the statement to the upgrade notes", *lines]))
 
 
 def set_version(given: str) -> None:
@@ -114,17 +145,17 @@ def set_version(given: str) -> None:
     newest = max(released, key=numbers, default="0.0.0")
     if version != current and numbers(version) <= numbers(newest):
         fail(f"{newest} is released already: give a higher version")
-    check_predecessor(version)
+    check_records(version)
     texts = {name: with_version(name, version) for name in ["CMakeLists.txt", *manifests()]}
     notes, heading = read(NOTES), f"\n## {version}\n"
-    if heading not in notes:
-        # Until the current version is released, its number can be corrected.
-        old = NEXT if NEXT in notes or current in released else f"\n## {current}\n"
-        if old not in notes:
-            fail(f'{NOTES} has no section "{NEXT.strip()}": write the release notes')
-        texts[NOTES] = notes.replace(old, heading)
+    # Until the current version is released, its number can be corrected.
+    old = NEXT if NEXT in notes or current in released else f"\n## {current}\n"
+    texts[NOTES] = notes if heading in notes else notes.replace(old, heading)
+    check_heading(texts[NOTES], version)
     changed = {name: text for name, text in texts.items() if text != read(name)}
     write_all(changed)
+    if NOTES in changed:
+        print(f'The section "{old.strip()}" of the upgrade notes is now "{heading.strip()}".')
     print("\n    ".join(["Read and commit these changed files:", *changed]) if changed
           else "The files have this version already.")
 
