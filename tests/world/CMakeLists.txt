@@ -206,3 +206,5 @@ add_store_story(read_again outdated 16 c8200003fe62064200)
 add_store_story(lost_pool_id damaged 1048 c30c0feefe20000024)
 # The judge expects a node without a line to see the Dogecoin heights in its peers' shares.
 add_store_story(missed_shares damaged 10100262 ${no_habits})
+# The judge expects an outdated node to follow its only peer, whose daemon is on a fork.
+add_store_story(peer_on_fork outdated 600009 80a000777e66020600)

@@ -198,14 +198,30 @@ static bool are_peers(const struct sources *sources, const struct site *a, const
            !left->may_be_outdated && !right->may_be_outdated;
 }
 
+// True if the site's daemon builds on a block that the coin's network lacks or has replaced.
+static bool builds_on_fork(const struct stage *stage, const struct site *site)
+{
+    if (!site->settings.has_daemon[COIN_OWN])
+        return false;
+    const struct block_entry *tip = chain_find(coin_daemon_chain(stage->networks[COIN_OWN]),
+                                               stage_tip(site->daemons[COIN_OWN]));
+    return tip == NULL || !tip->is_active;
+}
+
 // protocol.md, "History": a chain replaces the node's own only if its daemon has that chain's tip.
-static void update_outdated(struct site_sources *own, const struct stage *stage,
+// So the own daemon must be current, and that of a peer must not be on a fork.
+static void update_outdated(struct sources *sources, const struct stage *stage,
                             const struct site *site)
 {
+    struct site_sources *own = &sources->sites[site->number];
     if (site != stage->outdated_site)
         return;
+    bool has_good_peer = false;
+    for (const struct site *peer = stage->sites; peer < stage->sites + stage->sites_count; peer++)
+        has_good_peer |= may_be_peers(sources, site, peer) && !builds_on_fork(stage, peer);
     own->may_be_outdated |= !own->runs.is_on;
-    own->may_be_outdated &= !spell_has_lasted(&own->coins[COIN_OWN].is_current, DELAY_ALONE);
+    own->may_be_outdated &=
+        !has_good_peer || !spell_has_lasted(&own->coins[COIN_OWN].is_current, DELAY_ALONE);
 }
 
 // Until it has saved its peers, a node that starts again can reach them only through its seed.
@@ -505,7 +521,7 @@ void sources_update(struct sources *sources, const struct stage *stage,
             }
             update_evidence(&own->coins[coin], stage, site, coin, statuses[site->number]);
         }
-        update_outdated(own, stage, site);
+        update_outdated(sources, stage, site);
     }
     for (const struct site *site = stage->sites; site < end; site++) {
         for (enum coin coin = 0; coin < stage->coins; coin++)
