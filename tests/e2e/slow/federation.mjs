@@ -209,9 +209,13 @@ async function foundFromFile(federation) {
     await founder.run(start);
     await invite(federation.all, ' 16 H/s');
     founder.configure(file.replace(/^(first-node|leave-pool).*\n/gm, ''));
-    const { own, is_private: isPrivate } = await founder.node.ask('dht');
-    check('the pool is private', isPrivate);
-    check('a local address is reachable, but not from the internet', own.is_reachable &&
+    check('the pool is private', (await founder.node.ask('dht')).is_private);
+    // If the founder has dialled both members first, only its check after a minute confirms it.
+    const own = await waitFor('a peer to reach the founder', 3 * WAIT_S, async () => {
+        const dht = await founder.node.ask('dht');
+        return dht.own.is_reachable && dht.own;
+    });
+    check('a local address is reachable, but not from the internet',
           !own.is_on_internet && !(await founder.run('shoal peers')).includes('internet'));
 }
 
