@@ -15,6 +15,8 @@ const BYTES_MAX = 500; // for a screen on which only the clock changes
 // A bidirectional override, a zero-width character, a control character and invalid UTF-8, as raw
 // bytes. text_test.c tests names that the node rejects.
 const HOSTILE = Buffer.from('\u202egnorw\u200b\u009b31m').toString('latin1') + '\xff';
+// A warning can push later details off a small screen.
+const DETAILS = /^miners +\d+ connected/;
 
 const sees = (look, pattern) => look.lines.some((line) => pattern.test(line));
 
@@ -45,15 +47,16 @@ async function judgeViews(top, user) {
     // With its last line, because a screen can arrive in pieces.
     const overview = await top.waitFor('the overview shows the miner', (look) =>
         sees(look, new RegExp(user.slice(0, 6))) && sees(look, /q quit/));
-    check('the overview has pool, share-chain, miners and daemons',
-          [/^pool +terminal-pool on devchain/, /^share-chain +link \d+/, /^miners +\d+ connected/,
-           /^full nodes +1 of 1 ready/].every((pattern) => sees(overview, pattern)),
-          overview.lines.join('\n'));
     check('it begins with the verdict', /^Working: /.test(overview.lines[2]), overview.lines[2]);
     check('it fills 24 lines of 80 columns', overview.lines.length === 24 &&
           overview.lines[0] !== '' && /q quit/.test(overview.lines[23]), overview.lines.join('\n'));
     check('the terminal is in its second screen, without a cursor',
           overview.isSecond && !overview.hasCursor && !overview.isAsBefore);
+    await top.order({ resize: [80, 40] });
+    await top.waitFor('with room, it has pool, share-chain, miners and daemons', (look) =>
+        [/^pool +terminal-pool on devchain/, /^share-chain +link \d+/, /^miners +\d+ connected/,
+         /^full nodes +1 of 1 ready/].every((pattern) => sees(look, pattern)));
+    await top.order({ resize: [80, 24] });
     await top.type('2');
     await top.shows('key 2: the miners', /^user .*accepted/);
     await top.type('p');
@@ -113,7 +116,7 @@ async function judgeLoss({ node }, top) {
     await top.shows('what it said last stays, as old', /\(old\)/);
     await node.start();
     await top.waitFor('it is found again by itself', (look) =>
-        !sees(look, /no node answers|gave no answer|\(old\)/) && sees(look, /^pool /));
+        !sees(look, /no node answers|gave no answer|\(old\)/) && sees(look, DETAILS));
 }
 
 async function judgePause(top) {
@@ -124,7 +127,7 @@ async function judgePause(top) {
           stopped.isAsBefore);
     await top.order({ signal: 'CONT' });
     await top.waitFor('fg brings it back', (look) =>
-        look.isSecond && !look.isAsBefore && sees(look, /^pool /) && look.bytes > before);
+        look.isSecond && !look.isAsBefore && sees(look, DETAILS) && look.bytes > before);
 }
 
 async function judgeEnds(node) {
@@ -132,7 +135,7 @@ async function judgeEnds(node) {
                   ['SIGTERM', { signal: 'TERM' }, 0], ['SIGHUP', { signal: 'HUP' }, 0]];
     for (const [name, order, status] of ends) {
         const top = new Top(node, 80, 24);
-        await top.shows(`before ${name}: it shows the pool`, /^pool /);
+        await top.shows(`before ${name}: it shows the node`, DETAILS);
         await top.order(order);
         const look = await top.waitFor(`${name} ends it`, ({ status: end }) => end !== null);
         judgeEnd(name, look, status);
