@@ -144,6 +144,7 @@ def check_third_release(owner: Owner) -> None:
     owner.checks.check("the notes have each release", headings == [THIRD, SECOND, copy.version],
                        headings)
     owner.succeeds("the third release passes", "check", owner.tag(THIRD))
+    owner.is_refused("a version below a local tag", f"git tag -d v{THIRD}", "version", "97.0.0")
     without_record = copy.top / "build/without-tags"
     copy.git("clone", "--no-tags", ".", str(without_record))
     for words in [["rm", "-r", f"tests/released/{released[:8]}"], ["commit", "-m", "forget"],

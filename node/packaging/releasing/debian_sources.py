@@ -14,8 +14,8 @@ import tempfile
 from collections.abc import Iterator
 from typing import IO
 
+from command import fail
 from mirror import Mirror, sources
-from placeholders import fail
 from program import SUITE, TOP
 from publish import ARCHIVES, BUILD_AGAIN, IMAGES, SOURCES, SUMS, sum_line
 

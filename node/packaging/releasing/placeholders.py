@@ -1,12 +1,12 @@
 """The places that say that shoal is unpublished, and the command `prepare` of
 node/packaging/publish, which fills in the project's address and its maintainer."""
 
-import os
 import re
 import sys
 import unicodedata
-from typing import NamedTuple, NoReturn
+from typing import NamedTuple
 
+from command import fail, run_command, write_all
 from program import TOP
 
 CONTACT_FILE = "node/packaging/CMakeLists.txt"
@@ -89,10 +89,6 @@ PASSAGES = [
 PATHS = list(dict.fromkeys([CONTACT_FILE, *STORE_FILES, *(each.path for each in PASSAGES)]))
 
 
-def fail(message: str) -> NoReturn:
-    sys.exit(f"publish: {message}")
-
-
 def placeholders_in(path: str, text: str) -> list[str]:
     """The first words of each."""
     patterns = [*(each.pattern() for each in PASSAGES if each.path == path), SIGNS]
@@ -165,20 +161,6 @@ def fill_in(texts: dict[str, str], address: str, maintainer: str) -> dict[str, s
     return texts
 
 
-def write_all(texts: dict[str, str]) -> None:
-    """Writes copies first, so that a full disk or a protected folder changes no file."""
-    copies = {TOP / path: TOP / f"{path}.new" for path in texts}
-    try:
-        for (file, copy), text in zip(copies.items(), texts.values()):
-            copy.write_text(text, encoding="utf-8")
-            copy.chmod(file.stat().st_mode)
-        for file, copy in copies.items():
-            os.replace(copy, file)
-    finally:
-        for copy in filter(os.path.isfile, copies.values()):
-            copy.unlink()
-
-
 def prepare(repository: str, contact: str) -> None:
     address, maintainer = read_address(repository), read_maintainer(contact)
     old = {path: (TOP / path).read_text(encoding="utf-8") for path in PATHS}
@@ -191,7 +173,4 @@ def prepare(repository: str, contact: str) -> None:
 
 
 if __name__ == "__main__":
-    try:
-        prepare(*sys.argv[1:])
-    except OSError as error:
-        fail(f"{error.filename or 'cannot write the files'}: {error.strerror}")
+    run_command(prepare, *sys.argv[1:])

@@ -13,10 +13,12 @@ import subprocess
 import sys
 import tarfile
 
-from placeholders import fail, placeholders_in
+from command import fail, run_command
+from placeholders import placeholders_in
 from program import PROCESSORS, TOP, version_in
-from versions import (NOTES, NUMBER, check_copies, check_heading, check_records,
-                      check_tags_are_fetched, git, pages_and_packages, read)
+from records import NUMBER, check_records, git
+from versions import (NOTES, check_copies, check_heading, check_tags_are_fetched,
+                      pages_and_packages, read)
 
 VERSION = version_in(read("CMakeLists.txt"))
 DIST = TOP / "build/dist"
@@ -35,9 +37,11 @@ def check_tag(tag: str) -> None:
     if tag != f"v{VERSION}":
         fail(f"the tag is {tag}, but CMakeLists.txt has version {VERSION}: "
              f'run "node/packaging/publish version {tag[1:]}", or correct the tag')
-    if tag not in git("tag", "--no-column", "--points-at", "HEAD").split():
-        fail(f'this commit does not have the tag {tag}: run "git tag -f -a -m {VERSION} {tag}", '
-             "or check the tag out")
+    if not git("tag", "--list", tag):
+        fail(f'git does not have the tag {tag}: run "git tag -a -m {VERSION} {tag}"')
+    if not git("tag", "--list", "--points-at", "HEAD", tag):
+        fail(f"{tag} is on another commit. If it is published, check it out, or use a higher "
+             f'version.\nOtherwise run "git tag -f -a -m {VERSION} {tag}".')
     if changes := git("status", "--porcelain"):
         fail(f"the checkout has changes: commit or remove them\n{changes}")
 
@@ -113,9 +117,4 @@ def main(command: str, tag: str) -> None:
 
 
 if __name__ == "__main__":
-    try:
-        main(*sys.argv[1:])
-    except subprocess.CalledProcessError as error:
-        fail(f"failed: {' '.join(map(str, error.cmd))}")
-    except OSError as error:
-        fail(f"{error.filename}: {error.strerror}")
+    run_command(main, *sys.argv[1:])
