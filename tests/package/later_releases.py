@@ -3,6 +3,7 @@ second release. They continue with the copy of preparing.py, whose first release
 
 import os
 import re
+import signal
 
 from checks import Checks, run
 from preparing import NOTES, Copy
@@ -19,6 +20,8 @@ STAND_INS = {
         if (existsSync(out) || 'SHOAL_DATA' in process.env)
             process.exit(1);
         cpSync(`${sources}/built`, `${out}/expected.json`);
+        if (existsSync('build/interrupt'))
+            process.kill(process.ppid, 'SIGINT');
         process.exit(existsSync('build/fails') ? 1 : 0);""",
 }
 
@@ -74,6 +77,9 @@ def check_recording(owner: Owner) -> None:
     copy.write("build/fails", "")
     owner.is_refused("a recording that fails", "failed", "record", first)
     (copy.top / "build/fails").unlink()
+    copy.write("build/interrupt", "")
+    owner.is_refused("to go on after Ctrl-C", "interrupted", "record", first)
+    (copy.top / "build/interrupt").unlink()
     (copy.top / "tests/released" / released).rmdir()
     for what in ["a release is recorded", "a second recording does nothing"]:
         owner.succeeds(what, "record", first)
@@ -137,14 +143,17 @@ def check_third_release(owner: Owner) -> None:
     owner.is_refused("a tag before its version", f"version {THIRD}", "check", owner.tag(THIRD))
     for given in ["", "1.2", "98.0.1-rc1", "98.01.0", "98.0.100"]:
         owner.is_refused(repr(given), "three numbers", "version", given)
-    owner.is_refused("a lower version", "higher", "version", "97.0.0")
     owner.succeeds("that record serves a tag with other pages", "version", "99.0.0")
+    copy.git("commit", "-a", "-m", "too high")
+    copy.git("tag", "v99.0.0")
+    owner.is_refused("a version below a record", f"{SECOND} is released", "version", "97.0.0")
+    owner.is_refused("a version below a tag", "git tag -d v99.0.0", "version", THIRD)
+    copy.git("tag", "-d", "v99.0.0")
     owner.succeeds("the version can be corrected, also after a refused tag", "version", THIRD)
     headings = re.findall(r"^## (.*)", copy.read(NOTES), re.MULTILINE)
     owner.checks.check("the notes have each release", headings == [THIRD, SECOND, copy.version],
                        headings)
     owner.succeeds("the third release passes", "check", owner.tag(THIRD))
-    owner.is_refused("a version below a local tag", f"git tag -d v{THIRD}", "version", "97.0.0")
     without_record = copy.top / "build/without-tags"
     copy.git("clone", "--no-tags", ".", str(without_record))
     for words in [["rm", "-r", f"tests/released/{released[:8]}"], ["commit", "-m", "forget"],
@@ -165,6 +174,7 @@ def check_later_releases(checks: Checks, copy: Copy) -> None:
         copy.write(name, text)
         (copy.top / name).chmod(0o755)
     os.environ["SHOAL_DATA"] = "the data of a real node"
+    signal.signal(signal.SIGINT, signal.default_int_handler)  # a background job inherits SIG_IGN
     owner = Owner(checks, copy)
     owner.tag(copy.version)
     check_recording(owner)

@@ -30,6 +30,8 @@ def write_all(texts: dict[str, str]) -> None:
 def run_command(command: Callable[..., None], *arguments: str) -> None:
     try:
         command(*arguments)
+    except KeyboardInterrupt:
+        fail("interrupted")
     except subprocess.CalledProcessError as error:
         fail(f"failed: {' '.join(map(str, error.cmd))}")
     except OSError as error:

@@ -38,7 +38,8 @@ def check_tag(tag: str) -> None:
         fail(f"the tag is {tag}, but CMakeLists.txt has version {VERSION}: "
              f'run "node/packaging/publish version {tag[1:]}", or correct the tag')
     if not git("tag", "--list", tag):
-        fail(f'git does not have the tag {tag}: run "git tag -a -m {VERSION} {tag}"')
+        fail(f'this clone has no tag {tag}. If it is published, run "git fetch --tags", and check '
+             f'it out.\nOtherwise run "git tag -a -m {VERSION} {tag}".')
     if not git("tag", "--list", "--points-at", "HEAD", tag):
         fail(f"{tag} is on another commit. If it is published, check it out, or use a higher "
              f'version.\nOtherwise run "git tag -f -a -m {VERSION} {tag}".')

@@ -3,10 +3,12 @@
 
 import re
 import sys
+from collections.abc import Iterable
 
 from command import fail, run_command, write_all
 from program import TOP, version_in
-from records import NUMBER, check_records, git, newest_before, numbers, records, released_versions
+from records import (NUMBER, check_records, git, newest_before, numbers, records,
+                     released_versions, tagged_versions)
 
 NOTES = "docs/reference/upgrade-notes.md"
 NEXT = "\n## Next release\n"
@@ -73,22 +75,29 @@ def check_copies(version: str) -> None:
                             "move the statement to the upgrade notes", *lines]))
 
 
+def check_is_highest(version: str) -> None:
+    def not_below(others: Iterable[str]) -> list[str]:
+        return sorted((one for one in others if numbers(one) >= numbers(version)), key=numbers)
+
+    if recorded := not_below(records().values()):
+        fail(f"{recorded[-1]} is released already: give a higher version")
+    if tagged := not_below(tagged_versions()):
+        fail(f"{tagged[-1]} has a tag already: give a higher version\n"
+             f'If it was never published, run "git tag -d v{tagged[-1]}" instead.')
+
+
 def set_version(given: str) -> None:
     version = given.strip().lower().removeprefix("v")
     if not re.fullmatch(r"(0|[1-9]\d?)(\.(0|[1-9]\d?)){2}", version, re.ASCII):
         fail(f"{given!r} is not a version: give three numbers below 100, such as 1.2.3")
-    current, released = version_in(read("CMakeLists.txt")), released_versions()
-    newest = max(released, key=numbers, default="0.0.0")
-    if version != current and numbers(version) <= numbers(newest):
-        if newest in records().values():
-            fail(f"{newest} is released already: give a higher version")
-        fail(f"{newest} has a tag already: give a higher version\n"
-             f'If it was never published, run "git tag -d v{newest}" instead.')
+    current = version_in(read("CMakeLists.txt"))
+    if version != current:
+        check_is_highest(version)
     check_records(version)
     texts = {name: with_version(name, version) for name in ["CMakeLists.txt", *manifests()]}
     notes, heading = read(NOTES), f"\n## {version}\n"
     # Until the current version is released, its number can be corrected.
-    old = NEXT if NEXT in notes or current in released else f"\n## {current}\n"
+    old = NEXT if NEXT in notes or current in released_versions() else f"\n## {current}\n"
     texts[NOTES] = notes if heading in notes else notes.replace(old, heading)
     check_heading(texts[NOTES], version)
     changed = {name: text for name, text in texts.items() if text != read(name)}
