@@ -52,8 +52,12 @@ add_custom_command(OUTPUT ${CMAKE_BINARY_DIR}/openapi.json
 add_custom_target(openapi ALL DEPENDS ${CMAKE_BINARY_DIR}/openapi.json)
 
 set_source_files_properties(coin/curve.c PROPERTIES COMPILE_OPTIONS "${KERNEL_OPTIONS}")
-# The date of the manual pages; SOURCE_DATE_EPOCH decides where it is set.
-string(TIMESTAMP manual_date "%Y-%m-%d" UTC)
+# The date of the manual pages; SOURCE_DATE_EPOCH decides where it is set. A developer's build keeps
+# its first date, because tests run again if their programs change.
+if(NOT manual_date OR CMAKE_BUILD_TYPE STREQUAL Release OR DEFINED ENV{SOURCE_DATE_EPOCH})
+  string(TIMESTAMP today "%Y-%m-%d" UTC)
+  set(manual_date ${today} CACHE INTERNAL "")
+endif()
 set_source_files_properties(cli/command/man.c
   PROPERTIES COMPILE_DEFINITIONS SHOAL_DATE="${manual_date}")
 

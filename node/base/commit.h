@@ -2,7 +2,8 @@
 #ifndef SHOAL_NODE_BASE_COMMIT_H
 #define SHOAL_NODE_BASE_COMMIT_H
 
-// 40 hex digits, followed by "-modified" if the tree had changes; or "unknown".
-extern const char commit_id[];
+// 40 hex digits, followed by "-modified" if the tree had changes; or "unknown". The size is
+// fixed, so that the rest of the program is the same for each commit, and tests keep their passes.
+extern const char commit_id[40 + sizeof("-modified")];
 
 #endif
