@@ -28,6 +28,21 @@ function(shoal_test_needs test)
   add_dependencies(ctest_programs ${ARGN})
 endfunction()
 
+# shoal_test_data(PROGRAM paths...): the files and folders of the tree that a test program reads.
+# The folder PROGRAM.data has links to just these, and tests/run repeats the tests if they change.
+# The program knows that folder as TEST_DATA, so a test fails if this list lacks one of its files.
+function(shoal_test_data program)
+  get_target_property(folder ${program} RUNTIME_OUTPUT_DIRECTORY)
+  set(data ${folder}/${program}.data)
+  file(REMOVE_RECURSE ${data})
+  foreach(path IN LISTS ARGN)
+    get_filename_component(parent ${data}/${path} DIRECTORY)
+    file(MAKE_DIRECTORY ${parent})
+    file(CREATE_LINK ${CMAKE_SOURCE_DIR}/${path} ${data}/${path} SYMBOLIC)
+  endforeach()
+  target_compile_definitions(${program} PRIVATE TEST_DATA="${data}")
+endfunction()
+
 # shoal_skipped_test(NAME): a line in ctest's summary for tests that this system cannot run.
 function(shoal_skipped_test name)
   add_test(NAME ${name} COMMAND ${CMAKE_COMMAND} -E false)

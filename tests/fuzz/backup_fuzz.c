@@ -24,7 +24,7 @@
 #include "sharechain/store/copy.h"
 #include "tests/fuzz/scratch.h"
 
-#define RELEASE     SHOAL_SOURCE_DIR "/tests/released/7abf79fc/data/"
+#define RELEASE     TEST_DATA "/tests/released/7abf79fc/data/"
 #define DATA        "data" // the directory that a restore writes
 #define CHANGE_SIZE 4
 #define CHANGES_MAX 8

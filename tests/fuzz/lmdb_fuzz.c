@@ -11,7 +11,7 @@
 #include "tests/fuzz/scratch.h"
 
 #define FILE_NAME   "store.mdb"
-#define OLD_FILE    SHOAL_SOURCE_DIR "/tests/released/7abf79fc/data/node/chain/" FILE_NAME
+#define OLD_FILE    TEST_DATA "/tests/released/7abf79fc/data/node/chain/" FILE_NAME
 #define PAGE        4096u
 #define RECORDS     160
 #define VALUE_MAX   5000

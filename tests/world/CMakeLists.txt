@@ -1,7 +1,7 @@
 # One program, world_test, with all scenes. Each NAME_test.c in scenes/ is the test world_NAME.
 # The program world_search draws its stories from seeds.
 file(GLOB sources CONFIGURE_DEPENDS *.c io/*.c actors/*.c)
-list(REMOVE_ITEM sources ${CMAKE_CURRENT_SOURCE_DIR}/main.c)
+list(FILTER sources EXCLUDE REGEX "/(main|machine_room)[.]c$") # only world_test has these
 file(GLOB search_sources CONFIGURE_DEPENDS search/*.c)
 file(GLOB_RECURSE scenes CONFIGURE_DEPENDS scenes/*_test.c)
 file(GLOB_RECURSE scene_sources CONFIGURE_DEPENDS scenes/*.c)
@@ -17,7 +17,7 @@ target_link_options(world INTERFACE -Wl,--wrap=store_lmdb_open
   -Wl,--wrap=pow_algorithm -Wl,--wrap=pow_memory_new
   -Wl,--wrap=header_chain_new -Wl,--wrap=chain_retarget_bits
   -Wl,--wrap=miner_kind_find -Wl,--wrap=miner_kind_find_extended)
-add_executable(world_test main.c ${scene_sources})
+add_executable(world_test main.c actors/machine_room.c ${scene_sources})
 target_link_libraries(world_test PRIVATE world)
 target_link_options(world_test PRIVATE
   -Wl,--wrap=scrypt_1024 -Wl,--wrap=scrypt_1024_many
@@ -65,8 +65,8 @@ add_test(NAME world_repeats COMMAND sh -c [[
     test "$first" != "$(export WORLD_SEED=0; run "$@")"
   ]] sh ${CMAKE_CROSSCOMPILING_EMULATOR} $<TARGET_FILE:world_test>)
 shoal_label_test(world_repeats world_test)
-set_source_files_properties(scenes/sharechain/pool_change_test.c actors/machine_room.c
-  PROPERTIES COMPILE_DEFINITIONS SHOAL_SOURCE_DIR="${CMAKE_SOURCE_DIR}")
+shoal_test_data(world_test docs/farms/pausing.md docs/reference/platforms.md docs/site/README.md
+  node/packaging/compose.yaml tests/released tests/world/actors/firmware.py)
 
 # After a change of the judge or the draws, put each of these faults into the node. The named test
 # world_search_* must then fail.

@@ -87,7 +87,7 @@ target_link_options(http_client_test PRIVATE -Wl,--wrap=curl_easy_setopt)
 target_link_options(io_disk_faults_test PRIVATE -Wl,--wrap=write,--wrap=fsync,--wrap=mkdir)
 target_link_options(actions_action_test PRIVATE -Wl,--wrap=free)
 target_link_options(backup_replacement_test PRIVATE -Wl,--wrap=rename,--wrap=unlink,--wrap=fsync)
-target_compile_definitions(backup_check_test PRIVATE SHOAL_SOURCE_DIR="${CMAKE_SOURCE_DIR}")
+shoal_test_data(backup_check_test tests/released)
 target_link_options(backup_check_test PRIVATE -Wl,--wrap=sharechain_new)
 target_sources(config_values_invitation_text_test PRIVATE ${CMAKE_SOURCE_DIR}/tests/sim/random.c)
 target_link_libraries(coin_aux_check_test PRIVATE devchain_fixture)
@@ -105,14 +105,12 @@ target_link_options(chain_port_limits_test PRIVATE
   -Wl,--wrap=header_chain_recall,--wrap=header_chain_read)
 target_link_libraries(chain_port_proof_test PRIVATE history_fixture)
 target_link_libraries(chain_port_share_test PRIVATE history_fixture)
-target_compile_definitions(books_intake_test PRIVATE SHOAL_SOURCE_DIR="${CMAKE_SOURCE_DIR}")
-target_compile_definitions(notify_messages_kinds_test PRIVATE
-  SHOAL_SOURCE_DIR="${CMAKE_SOURCE_DIR}")
+shoal_test_data(books_intake_test tests/released)
+shoal_test_data(notify_messages_kinds_test docs/reference/events.md)
 # The rows of problems bring their finders, and so the view that farm_view.c replaces.
 target_link_options(notify_fixture INTERFACE -Wl,--allow-multiple-definition)
 target_link_libraries(notify_receivers_program_test PRIVATE test_loop)
-target_compile_definitions(notify_receivers_program_test PRIVATE
-  SHOAL_SOURCE_DIR="${CMAKE_SOURCE_DIR}")
+shoal_test_data(notify_receivers_program_test docs/farms/pausing.md)
 target_link_options(view_money_aux_news_test PRIVATE
   -Wl,--wrap=ledger_checked_height,--wrap=stratum_next_lines)
 target_link_options(view_problems_daemon_problems_test PRIVATE -Wl,--wrap=backend_get_view)
@@ -124,9 +122,8 @@ target_link_options(upstream_upstreams_test PRIVATE -Wl,--wrap=client_stream_ope
 target_link_libraries(upgrade_test PRIVATE node_fixture)
 target_link_options(upgrade_test PRIVATE -Wl,--wrap=net_successor_start,--wrap=store_lmdb_lock)
 target_sources(upgrade_hand_over_test PRIVATE ${support}/deaf_stratum.c)
-target_compile_definitions(upgrade_hand_over_test PRIVATE SHOAL_SOURCE_DIR="${CMAKE_SOURCE_DIR}")
-target_compile_definitions(miners_miner_book_store_test
-  PRIVATE SHOAL_SOURCE_DIR="${CMAKE_SOURCE_DIR}")
+shoal_test_data(upgrade_hand_over_test tests/released)
+shoal_test_data(miners_miner_book_store_test tests/released)
 if(CMAKE_CROSSCOMPILING_EMULATOR)
   target_compile_definitions(net_successor_test PRIVATE SHOAL_EMULATED)
   target_compile_definitions(notify_receivers_program_test PRIVATE SHOAL_EMULATED)

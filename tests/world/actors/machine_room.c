@@ -125,8 +125,8 @@ static int run_script(void *context, struct bytes_view input, char answer[PROGRA
 
 static void start_python(struct machine_room *room)
 {
-    char name[] = "python3", file[] = SHOAL_SOURCE_DIR "/tests/world/actors/firmware.py";
-    char page[] = SHOAL_SOURCE_DIR "/docs/farms/pausing.md", home[LINE_SIZE];
+    char name[] = "python3", file[] = TEST_DATA "/tests/world/actors/firmware.py";
+    char page[] = TEST_DATA "/docs/farms/pausing.md", home[LINE_SIZE];
     char *arguments[] = {name, file, page, home, NULL};
     posix_spawn_file_actions_t actions;
     int ends[2];

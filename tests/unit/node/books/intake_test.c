@@ -16,7 +16,7 @@
 #include "tests/support/test_log.h"
 #include "tests/support/unit.h"
 
-#define RELEASED   SHOAL_SOURCE_DIR "/tests/released/b0f5d6d9/data"
+#define RELEASED   TEST_DATA "/tests/released/b0f5d6d9/data"
 #define KEPT_ID    "ffdb137dee476669"
 #define NOW_S      1800000000
 #define PUTS_MAX   256

@@ -13,7 +13,7 @@
 #include "tests/world/scenes/loans/loans.h"
 
 // A store that the release b0f5d6d9 has put aside, of a pool on devchain-scrypt.
-#define KEPT_FOLDER  SHOAL_SOURCE_DIR "/tests/released/b0f5d6d9/data/node"
+#define KEPT_FOLDER  TEST_DATA "/tests/released/b0f5d6d9/data/node"
 #define KEPT_ID      "ffdb137dee476669"
 #define KEPT_ADDRESS "rltc1qw508d6qejxtdg4y5r3zarvary0c5xw7k693xs3"
 #define KEPT_COUNT   2
@@ -657,7 +657,7 @@ WORLD_TEST(command_of_each_guide_for_containers_removes_the_saved_keys)
         edit_saved(node, "$a seed = \"192.0.2.1\"\\npool = \"regtest\"");
         assert_false(shoal_try_start(node));
         run_shell(world_text(world,
-                             "grep -o ' -i[.].*setup.conf$' '" SHOAL_SOURCE_DIR "/%s' | "
+                             "grep -o ' -i[.].*setup.conf$' '" TEST_DATA "/%s' | "
                              "sed 's|^|sed|; s|/var/lib/shoal|%s|' | sh",
                              guides[i], shoal_data(node)));
         shoal_start(node);

@@ -11,7 +11,7 @@
 #include "tests/support/test_folder.h"
 #include "tests/support/unit.h"
 
-#define RELEASE SHOAL_SOURCE_DIR "/tests/released/7abf79fc/data"
+#define RELEASE TEST_DATA "/tests/released/7abf79fc/data"
 
 struct sharechain *real_new(
     const struct env *env, const struct pool *pool, struct store *store,

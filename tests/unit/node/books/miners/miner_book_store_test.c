@@ -166,7 +166,7 @@ static struct store *released_records(const char *release)
     char file[TEST_PATH_SIZE];
     struct error error;
     char from[4096];
-    snprintf(from, sizeof(from), "%s/tests/released/%s/data/node/chain/store.mdb", SHOAL_SOURCE_DIR,
+    snprintf(from, sizeof(from), "%s/tests/released/%s/data/node/chain/store.mdb", TEST_DATA,
              release);
     copy_file(from, test_folder_file(&folder, "store.mdb", file));
     struct store_lmdb_options options = {.path = folder.path, .wake = ignore_wake};

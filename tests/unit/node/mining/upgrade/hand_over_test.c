@@ -12,7 +12,7 @@
 #include "tests/support/share_maker.h"
 #include "tests/support/unit.h"
 
-#define RELEASES   SHOAL_SOURCE_DIR "/tests/released"
+#define RELEASES   TEST_DATA "/tests/released"
 #define FIELDS_MAX 256
 #define SEEN_SIZE  20 // a share in the field "seen"
 #define PATH_SIZE  512

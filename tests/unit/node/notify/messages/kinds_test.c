@@ -17,7 +17,7 @@ UNIT_TEST(names_are_unique_and_ends_are_kinds)
 UNIT_TEST(manual_lists_every_kind)
 {
     static char manual[65536];
-    FILE *file = fopen(SHOAL_SOURCE_DIR "/docs/reference/events.md", "r");
+    FILE *file = fopen(TEST_DATA "/docs/reference/events.md", "r");
     assert_non_null(file);
     assert_in_range(fread(manual, 1, sizeof(manual), file), 1, sizeof(manual) - 1);
     fclose(file);

@@ -205,7 +205,7 @@ static void *serve(void *context)
 static void install_example(const struct fixture *fixture)
 {
     static char manual[65536];
-    FILE *file = fopen(SHOAL_SOURCE_DIR "/docs/farms/pausing.md", "r");
+    FILE *file = fopen(TEST_DATA "/docs/farms/pausing.md", "r");
     assert_non_null(file);
     assert_in_range(fread(manual, 1, sizeof(manual), file), 1, sizeof(manual) - 1);
     fclose(file);
