@@ -1,32 +1,35 @@
-# Each unit and world test has one of three labels. It decides in which tier of tests/run the test
+# Each unit and world test has one of four labels. It decides in which tier of tests/run the test
 # first runs with each build:
 #
-#   label   optimised   with sanitizers
-#   short   default     --full
-#   long    --all       --full
-#   slow    --full      --all
+#   label        optimised   with sanitizers
+#   short        default     --full
+#   long         --all       --full
+#   long_world   --full      --release
+#   slow         --full      --all
 #
 # A test is short unless it is listed here. List it if it takes more than about a second of a recent
 # processor, so that the default tier keeps its five minutes.
-set(LONG_TESTS chain_port_headers_test dht_network_test dht_sync_hostile_test
-  documents_workers_test miners_worker_pace_test mining_plan_test payments_ledger_scan_test
-  server_control_test sharechain_validation_cheap_test sharechain_headers_store_test
-  sharechain_history_late_test
-  sharechain_chain_levels_test sharechain_validation_own_share_test sharechain_history_proof_test
-  store_damage_test
-  world_access world_borrowing_losses world_borrowing_strangers world_borrowing_trust
-  miners_work_log_test stratum_walk_test world_pausing world_cash_work world_checklist
-  world_chain_payments world_choice world_daemon_progress world_delivery world_fallback world_gaps
-  world_guests_news world_late world_lending world_lending_bad_lender world_lost_blocks
-  world_no_daemon world_partition world_pool_change world_public
-  world_rule_change world_search_154 world_search_292 world_search_635 world_seeds world_self_check
-  world_search_57351 world_search_57374 world_search_160 world_search_outage
-  world_settings world_split world_surge world_tcp_join world_upstream_login world_paid_once
-  payments_ledger_repair_test world_activity world_borrowing world_built_in world_credit
-  world_daemon_reports world_efficiency world_healing world_merged world_needs world_newcomer
-  world_miner_problems world_repair world_upgrade world_search_30 world_search_long_absence
-  world_search_old_backup
-  notify_detectors_slow_worker_test world_miner_facts world_notify world_scope world_screening)
+#
+# A world test belongs in the first list if it gives a node malformed or hostile input.
+set(LONG_TESTS chain_port_headers_test dht_network_test dht_sync_hostile_test documents_workers_test
+  miners_work_log_test miners_worker_pace_test mining_plan_test notify_detectors_slow_worker_test
+  payments_ledger_repair_test payments_ledger_scan_test server_control_test
+  sharechain_chain_levels_test sharechain_headers_store_test sharechain_history_late_test
+  sharechain_history_proof_test sharechain_validation_cheap_test
+  sharechain_validation_own_share_test store_damage_test stratum_walk_test world_access
+  world_borrowing_strangers world_daemon_reports world_delivery world_efficiency
+  world_lending_bad_lender world_repair world_seeds world_settings world_upstream_login)
+
+# Sanitizers make whole nodes four times slower.
+set(LONG_WORLD_TESTS world_activity world_borrowing world_borrowing_losses world_borrowing_trust
+  world_built_in world_cash_work world_chain_payments world_checklist world_choice world_credit
+  world_daemon_progress world_fallback world_gaps world_guests_news world_healing world_late
+  world_lending world_lost_blocks world_merged world_miner_facts world_miner_problems world_needs
+  world_newcomer world_no_daemon world_notify world_paid_once world_partition world_pausing
+  world_pool_change world_public world_rule_change world_scope world_screening world_search_154
+  world_search_160 world_search_292 world_search_30 world_search_57351 world_search_57374
+  world_search_635 world_search_long_absence world_search_old_backup world_search_outage
+  world_self_check world_split world_surge world_tcp_join world_upgrade)
 
 # These need the most time under the sanitizers. Tests of foreign input do not belong here.
 set(SLOW_TESTS dht_test dht_mend_test dht_network_mend_test dht_gossip_mesh_test dht_sync_test
@@ -50,7 +53,7 @@ set(tsan_core_PATTERN "^(store|net|http)_")
 set(arm64_core_PATTERN "^(base|coin|pow|store)_|^world_cluster$")
 
 add_custom_target(unit_tests)
-foreach(label short long slow tsan_core arm64_core)
+foreach(label short long long_world slow tsan_core arm64_core)
   add_custom_target(${label}_tests)
   add_dependencies(unit_tests ${label}_tests)
 endforeach()
@@ -61,6 +64,8 @@ function(shoal_label_test test program)
   set(speed short)
   if(test IN_LIST LONG_TESTS)
     set(speed long)
+  elseif(test IN_LIST LONG_WORLD_TESTS)
+    set(speed long_world)
   elseif(test IN_LIST SLOW_TESTS)
     set(speed slow)
   endif()

@@ -12,8 +12,8 @@ import threading
 import time
 from typing import IO
 
-from passed_steps import PassedSteps
-from step_results import DETAILS_MAX, Result, causes, total_passed
+from passes import Passes, Trees, command_for
+from step_results import DETAILS_MAX, Result, causes, count_tests, joined, total_passed
 from steps import (ALL, DEFAULT, FIRST, FULL, LOGS, QUICK, RELEASE, ROOT, STEPS, TIERS, Command,
                    Step, variables_of)
 
@@ -23,6 +23,9 @@ SECONDS_MAX = 3600
 SECONDS_MAX_LONG = 8 * 3600  # for the steps of --release and --all
 CLEAN_UP_SECONDS = 20
 APT_LOG = str(LOGS.relative_to(ROOT) / "apt.log")
+# Small fake stacks and short traces of allocations save a twelfth of the time. Traces must not be
+# empty: with malloc_context_size=0, LeakSanitizer reports no leak.
+ASAN_OPTIONS = "detect_stack_use_after_return=1:max_uar_stack_size_log=16:malloc_context_size=2"
 
 
 def end_group(process: subprocess.Popen[bytes]) -> None:
@@ -39,29 +42,19 @@ class Run:
     """Runs the steps in two lanes, patient steps and others, each in order."""
 
     def __init__(self, steps: list[Step], logs: pathlib.Path, top: pathlib.Path = ROOT,
-                 resumes: bool = False) -> None:
+                 trees: Trees = "no") -> None:
         self.steps = steps
         self.logs = logs
-        self.passed = PassedSteps(top, logs, steps)
-        self.proves_tree = resumes and self.passed.tree is not None
-        self.earlier = self.find_earlier() if resumes else {}
+        self.passes = Passes(top, logs, steps)
+        self.trees = trees
+        self.proves_tree = trees != "no" and self.passes.tree is not None
+        self.fresh: list[Result] = []  # without the kept passes
         self.results: dict[str, Result] = {}  # name -> Result; a missing step counts as failed
         self.changed = threading.Condition()
         self.processes: set[subprocess.Popen[bytes]] = set()
         self.is_ending = False
         self.cpu_seconds: dict[str, float] = {}  # by step
         self.count_cpu("installation")
-
-    def find_earlier(self) -> dict[str, Result]:
-        """A build that a remaining step needs runs again: its folder may have changed since."""
-        earlier: dict[str, Result] = {}
-        needed: set[str] = set()
-        for step in reversed(self.steps):
-            if step.name not in needed and (result := self.passed.find(step)):
-                earlier[step.name] = result
-            else:
-                needed.update(step.needs)
-        return earlier
 
     def run(self) -> tuple[int, int]:
         """Returns the numbers of passed and failed tests."""
@@ -75,7 +68,7 @@ class Run:
             raise
         results = list(self.results.values())
         failed = sum(result.failed for result in results) + len(self.steps) - len(results)
-        if self.proves_tree and self.passed.tree is None:
+        if self.proves_tree and self.passes.tree is None:
             print("FAILED: files have changed during the run; see git status, and run it again")
             failed += 1
         return total_passed(results), failed
@@ -98,25 +91,42 @@ class Run:
             raise
 
     def take(self, step: Step) -> None:
-        result = self.earlier.get(step.name) or self.attempt(step)
+        missing = [name for name in step.needs if self.wait(name).failed]
+        start = time.monotonic()
+        if missing:
+            self.remove_logs(step)
+            result, kept = Result(0, 1, [f"not run because {' '.join(missing)} failed"]), 0
+        else:
+            result, kept = self.attempt(step)
         with self.changed:
             if not self.is_ending:
-                if not result.failed:
-                    self.passed.add(step, result)
-                report(step, result, step.name in self.earlier)
+                report(step, result, kept, time.monotonic() - start,
+                       self.cpu_seconds.get(step.name, 0))
             self.results[step.name] = result
             self.changed.notify_all()
 
-    def attempt(self, step: Step) -> Result:
-        self.passed.remove(step)
+    def attempt(self, step: Step) -> tuple[Result, int]:
+        """Runs the tests without a kept pass. Also returns the number of kept passes."""
+        # A build always runs: its folder may have changed, and the keys depend on its programs.
+        is_build = any(step.name in other.needs for other in self.steps)
+        keys = {} if is_build else self.passes.keys(step)
+        kept = self.passes.take(step, keys, self.trees)
+        due = [name for name in keys if name not in kept]
+        result, results = Result(0, 0), {}
+        if due or not kept:
+            commands = [command_for(step, list(keys), due)] if kept else step.commands
+            result = self.run_step(step._replace(commands=commands))
+            results = count_tests(self.logs / f"{step.name}.log", step.tests) or {step.name: result}
+            if not result.failed and (absent := [name for name in due if name not in results]):
+                result = result._replace(failed=1, details=[f"no result of {' '.join(absent)}"])
+        self.passes.add(step, keys, {} if self.is_ending else results)
+        self.fresh.append(result)
+        whole = joined([result, *kept.values()])
+        return whole, whole.passed - result.passed
+
+    def remove_logs(self, step: Step) -> None:
         for suffix in ("log", "xml"):
             (self.logs / f"{step.name}.{suffix}").unlink(missing_ok=True)
-        if missing := [name for name in step.needs if self.wait(name).failed]:
-            return Result(0, 1, [f"not run because {' '.join(missing)} failed"])
-        start = time.monotonic()
-        result = self.run_step(step)
-        return result._replace(seconds=time.monotonic() - start,
-                               cpu_seconds=self.cpu_seconds[step.name])
 
     def wait(self, name: str) -> Result:
         """Waits for the result of a step in any lane."""
@@ -125,6 +135,7 @@ class Run:
             return self.results.get(name, Result(0, 1))
 
     def run_step(self, step: Step) -> Result:
+        self.remove_logs(step)
         path = self.logs / f"{step.name}.log"
         end = time.monotonic() + (SECONDS_MAX_LONG if step in RELEASE + ALL else SECONDS_MAX)
         # With a lower priority than this, the step would starve beside other programs.
@@ -168,7 +179,7 @@ class Run:
         environment = {
             **{k: v for k, v in os.environ.items() if not k.startswith("SHOAL_")},
             **variables_of(command),
-            "ASAN_OPTIONS": "detect_stack_use_after_return=1",
+            "ASAN_OPTIONS": ASAN_OPTIONS,
             "UBSAN_OPTIONS": "print_stacktrace=1",
         }
         with self.changed:
@@ -187,13 +198,13 @@ class Run:
         return process
 
 
-def report(step: Step, result: Result, is_earlier: bool) -> None:
+def report(step: Step, result: Result, kept: int, seconds: float, cpu_seconds: float) -> None:
     parts = [f"{result.passed} passed"]
     parts += [f"{result.failed} failed"] if result.failed else []
     parts += [f"{len(result.skips)} skipped"] if result.skips else []
-    parts += ["in an earlier run"] if is_earlier else []
+    parts += [f"{kept} kept"] if kept else []
     verdict = "FAILED" if result.failed else "ok" if result.passed else "skipped"
-    times = f"{result.seconds:6.1f} s {result.cpu_seconds:5.0f} s CPU"
+    times = f"{seconds:6.1f} s {cpu_seconds:5.0f} s CPU"
     print(f"{step.name:<13} {verdict:<8}{times}  {', '.join(parts)}")
     for line in [*result.details, *(f"skipped: {skip}" for skip in result.skips)]:
         print(f"    {line.strip()}")
@@ -254,9 +265,13 @@ def read_arguments(words: list[str]) -> argparse.Namespace:
     return parser.parse_args(words)
 
 
-def is_resumed(arguments: argparse.Namespace) -> bool:
-    is_long = arguments.full or arguments.half or arguments.release or arguments.all
-    return bool(is_long) and not arguments.only
+def trusted_trees(arguments: argparse.Namespace) -> Trees:
+    """A release must not rely on complete lists of the files that tests read."""
+    if arguments.only:
+        return "no"
+    if arguments.release or arguments.all:
+        return "this"
+    return "any" if arguments.full or arguments.half else "no"
 
 
 def main() -> int:
@@ -278,12 +293,12 @@ def main() -> int:
         signal.signal(number, lambda *_: sys.exit(1))
     print("running; a line follows for each step:", *(step.name for step in steps), flush=True)
     start = time.monotonic()
-    is_long = is_resumed(arguments)
-    run = Run(steps, LOGS, resumes=is_long)
+    run = Run(steps, LOGS, trees=trusted_trees(arguments))
     passed, failed = run.run()
-    if is_long:
+    if run.trees != "no":
         report_gaps(run.results)
-        if run.passed.tree is None:
+        print(f"{passed - total_passed(run.fresh)} passes were kept from earlier runs")
+        if run.passes.tree is None:
             print("This run cannot be resumed: the tree has changed, or is no checkout of git.")
     print(f"{(time.monotonic() - start) / 60:.1f} minutes; logs are in {LOGS.relative_to(ROOT)}/")
     print(f"{passed} passed, {failed} failed")

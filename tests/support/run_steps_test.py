@@ -5,6 +5,7 @@ import contextlib
 import io
 import os
 import pathlib
+import re
 import select
 import shutil
 import subprocess
@@ -12,11 +13,10 @@ import sys
 import tempfile
 import time
 import unittest
-import unittest.mock
 
 sys.dont_write_bytecode = True
 
-from run_steps import Run, choose, end_group, installations, is_resumed, read_arguments, report_gaps
+from run_steps import ASAN_OPTIONS, Run, choose, end_group, installations, read_arguments
 from step_results import count_again, count_ctest, count_each
 from steps import E2E, PREVIOUS, ROOT, STEPS, VERSION, Step, seeds_of, version_number
 
@@ -60,10 +60,18 @@ class Tiers(unittest.TestCase):
         self.assertCountEqual(chosen("--half", "plain") + chosen("--half", "sanitized"),
                               chosen("--full"))
 
-    def test_only_long_tiers_resume(self) -> None:
-        options = ["--full", "--release", "--all", "", "--quick", "--full --only lint"]
-        self.assertEqual([each for each in options if is_resumed(read_arguments(each.split()))],
-                         options[:3])
+    def test_each_label_runs_in_the_builds_and_tiers_of_speeds_cmake(self) -> None:
+        def builds(label: str, *tier: str) -> set[str]:
+            calls = [step.commands[0] for step in chosen(*tier) if "-L" in step.commands[0]]
+            return {pathlib.Path(words[2]).name for words in calls
+                    if re.search(words[words.index("-L") + 1], label)}
+
+        both = {"build", "asan"}
+        labels = ["short", "long", "long_world", "slow"]
+        self.assertEqual([builds(label, "--full") for label in labels],
+                         [both, {"asan"}, {"build"}, {"build"}])
+        self.assertEqual(builds("long_world", "--release"), both)
+        self.assertEqual([builds(label, "--all") for label in labels], [both] * 4)
 
     def test_release_begins_with_what_users_install(self) -> None:
         names = [step.name for step in chosen("--release")]
@@ -91,99 +99,29 @@ class Tiers(unittest.TestCase):
         self.assertTrue(any("--rest" in words for words in searches))
 
 
-class Resumes(unittest.TestCase):
-    def setUp(self) -> None:
-        self.top = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
-        self.output = self.enterContext(contextlib.redirect_stdout(io.StringIO()))
-        self.enterContext(unittest.mock.patch.dict(
-            os.environ, clear=True, PATH=os.environ["PATH"], TOP=str(self.top)))
-        self.change("git init; git config user.name Ada; git config user.email ada@example.org;"
-                    "mkdir logs; echo logs >.gitignore; : >code; git add .; git commit -m one")
+FAULTS = """#include <stdlib.h>
+char *kept;
+void keep_local(void) { char local[8]; kept = local; }
+int main(int argc, char **argv)
+{
+    for (int i = 0; i < 10; i++) kept = malloc(8);
+    if (*argv[1] == 's') keep_local();
+    if (*argv[1] == 'h') free(kept);
+    return *kept = 0;
+}
+"""
 
-    def change(self, script: str) -> None:
-        subprocess.run(["sh", "-ec", script], cwd=self.top, check=True, capture_output=True)
 
-    def step(self, name: str, script: str = "", *needs: str) -> Step:
-        start = f'cd "$TOP"; printf {name} >>logs/ran; echo 2 passed, 0 failed'
-        return shell(name, f"{start}; {script}", *needs)
-
-    def ran(self, *steps: Step, resumes: bool = True) -> str:
-        """The names of the steps whose commands were started."""
-        (self.top / "logs/ran").write_text("")
-        self.last = Run(list(steps), self.top / "logs", self.top, resumes)
-        self.totals = self.last.run()
-        return (self.top / "logs/ran").read_text()
-
-    def test_counts_times_and_skips_are_kept(self) -> None:
-        step = self.step("a", "echo skipped: no helm")
-        self.assertEqual(self.ran(step), "a")
-        seconds = self.last.results["a"].seconds
-        self.assertEqual(self.ran(step), "")
-        self.assertEqual((self.totals, self.last.results["a"].seconds), ((2, 0), seconds))
-        report_gaps(self.last.results)
-        self.assertIn("a: no helm", self.output.getvalue())
-
-    def test_failed_step_runs_again_with_its_builds(self) -> None:
-        steps = [self.step("a"), self.step("b", "", "a"), self.step("c", "", "a"),
-                 self.step("d", "false", "b")]
-        self.assertEqual([self.ran(*steps), self.ran(*steps)], ["abcd", "abd"])
-
-    def test_interrupted_step_runs_again(self) -> None:
-        steps = [self.step(name) for name in "abc"]
-        interrupted = steps[1]._replace(count_results=lambda *_: sys.exit(1))  # as on a signal
-        self.assertRaises(SystemExit, self.ran, steps[0], interrupted, steps[2])
-        self.assertEqual((self.ran(*steps), self.totals), ("bc", (6, 0)))
-
-    def test_any_change_of_the_tree_repeats_a_step(self) -> None:
-        for script in (":", "echo 1 >code", "echo 2 >code", "git commit -am two", "echo 1 >new",
-                       "echo 2 >new", "chmod +x code", "rm code", ": >logs/a.passed"):
-            self.change(script)
-            self.assertEqual([self.ran(self.step("a")) for _ in range(2)], ["a", ""], script)
-        self.change("touch -d 2020-01-01 .gitignore; git commit --amend -m reworded")
-        self.assertEqual(self.ran(self.step("a")), "")
-
-    def test_change_during_the_run_proves_nothing(self) -> None:
-        steps = [self.step("a", "echo 1 >code"), self.step("b", ": >code")]
-        self.assertEqual([self.ran(*steps), self.ran(*steps)], ["ab", "ab"])
-
-    def test_change_during_the_gate_fails_it(self) -> None:
-        for resumes in (False, True):
-            self.ran(self.step("a", "echo 1 >>code"), resumes=resumes)
-            self.assertEqual(self.totals, (2, int(resumes)))
-
-    def test_new_programs_repeat_a_step_that_may_have_skipped_them(self) -> None:
-        self.ran(self.step("a"))
-        os.environ["PATH"] += ":/opt/helm"
-        self.assertEqual(self.ran(self.step("a")), "a")
-
-    def test_another_date_seed_or_browser_repeats_a_step(self) -> None:
-        self.ran(self.step("a"))
-        for name, ran in (("CLOCK_SHIFT_S", "a"), ("WORLD_SEED", "a"), ("CHROMIUM", "a"),
-                          ("SSH_TTY", "")):
-            os.environ[name] = "7"
-            self.assertEqual(self.ran(self.step("a")), ran)
-
-    def test_new_variable_repeats_the_step_that_reads_it(self) -> None:
-        steps = [self.step("a"), self.step("b")]
-        steps[1].commands[0].append(E2E)
-        self.ran(*steps)
-        os.environ["SHOAL_BITCOIND"] = "bitcoind"
-        self.assertEqual(self.ran(*steps), "b")
-
-    def test_new_variable_of_a_build_repeats_the_steps_that_need_it(self) -> None:
-        steps = [self.step("a"), self.step("b", "", "a"), self.step("c")]
-        steps[0].commands[0].append(PREVIOUS)
-        with unittest.mock.patch.dict(os.environ, SHOAL_RELEASED="another"):
-            self.ran(*steps)
-        self.assertEqual(self.ran(*steps), "ab")
-
-    def test_failure_in_another_tier_cancels_a_pass(self) -> None:
-        step = self.step("a", "mkdir logs/once")
-        self.assertEqual([self.ran(step), self.ran(step, resumes=False), self.ran(step)], ["a"] * 3)
-
-    def test_tree_without_git_never_resumes(self) -> None:
-        shutil.rmtree(self.top / ".git")
-        self.assertEqual([self.ran(self.step("a")) for _ in range(2)], ["a", "a"])
+class Sanitizer(unittest.TestCase):
+    def test_options_hide_no_kind_of_fault(self) -> None:
+        program = self.enterContext(tempfile.TemporaryDirectory()) + "/faults"
+        subprocess.run(["gcc", "-w", "-fsanitize=address", "-static-libasan", "-no-pie", "-xc", "-",
+                        "-o", program], input=FAULTS.encode(), check=True)
+        for kind in ("LeakSanitizer", "stack-use-after-return", "heap-use-after-free"):
+            done = subprocess.run([program, kind], env={"ASAN_OPTIONS": ASAN_OPTIONS},
+                                  capture_output=True, text=True, check=False)
+            self.assertIn(kind, done.stderr)
+            self.assertNotEqual(done.returncode, 0)
 
 
 class Ends(unittest.TestCase):
@@ -335,7 +273,8 @@ class OtherDate(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    outcome = unittest.main(exit=False).result
+    names = sys.argv[1:] or ["run_steps_test", "passes_test"]
+    outcome = unittest.main(None, argv=[sys.argv[0], *names], exit=False).result
     failures = len(outcome.failures) + len(outcome.errors)
     print(f"{outcome.testsRun - failures} passed, {failures} failed")
     sys.exit(1 if failures else 0)

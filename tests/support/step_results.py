@@ -3,7 +3,7 @@
 import pathlib
 import re
 import xml.etree.ElementTree
-from collections.abc import Sequence
+from collections.abc import Collection, Iterable, Sequence
 from typing import NamedTuple
 
 DETAILS_MAX = 12  # lines printed for a failure; the log has all of them
@@ -26,15 +26,20 @@ class Result(NamedTuple):
     failed: int
     details: Sequence[str] = ()  # lines that help to find the cause of a failure
     skips: Sequence[str] = ()
-    names: frozenset[str] = frozenset()  # of passed tests that another build can run too
-    seconds: float = 0
-    cpu_seconds: float = 0
+    names: Collection[str] = ()  # of passed tests that another build can run too
 
 
 def total_passed(results: Sequence[Result]) -> int:
     """A test that has passed in several builds counts once."""
     names = {name for result in results for name in result.names}
     return len(names) + sum(result.passed - len(result.names) for result in results)
+
+
+def joined(results: Sequence[Result]) -> Result:
+    return Result(total_passed(results), sum(result.failed for result in results),
+                  [line for result in results for line in result.details],
+                  [line for result in results for line in result.skips],
+                  {name for result in results for name in result.names})
 
 
 def read(log: pathlib.Path) -> str:
@@ -99,13 +104,23 @@ def count_program(case: xml.etree.ElementTree.Element) -> Result:
     return Result(len(passed), len(failed), failed, skips, names)
 
 
+def count_tests(log: pathlib.Path, scripts: Iterable[str] = ()) -> dict[str, Result]:
+    """The result of each test in the JUnit report beside the log, or of these scripts in the log.
+    The lines of a script have its name without the folder."""
+    if (report := log.with_suffix(".xml")).exists():
+        cases = xml.etree.ElementTree.parse(report).iter("testcase")
+        return {case.get("name", ""): count_program(case) for case in cases}
+    text, results = read(log), {}
+    for script in scripts:
+        start = script.rpartition("/")[2] + ": "
+        if totals := re.search(rf"^{start}(\d+) passed, (\d+) failed", text, re.MULTILINE):
+            failed = max(int(totals[2]), text.count(f"FAILED  {start}"))
+            skips = [line for line in SKIPPED_LINE.findall(text) if line.startswith(start)]
+            results[script] = Result(int(totals[1]), failed, skips=skips)
+    return results
+
+
 def count_ctest(log: pathlib.Path, is_good: bool) -> Result:
-    """Reads the JUnit report beside the log."""
-    report = log.with_suffix(".xml")
-    cases = xml.etree.ElementTree.parse(report).iter("testcase") if report.exists() else []
-    programs = [count_program(case) for case in cases]
-    names = frozenset(name for program in programs for name in program.names)
-    failures = [line for program in programs for line in program.details]
-    skips = [line for program in programs for line in program.skips]
-    failed = max(len(failures), int(not is_good or not programs))
-    return Result(len(names), failed, failures, skips, names)
+    programs = list(count_tests(log).values())
+    result = joined(programs)
+    return result._replace(failed=max(result.failed, int(not is_good or not programs)))

@@ -3,7 +3,7 @@
 import os
 import pathlib
 import re
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from typing import NamedTuple
 
 from step_results import Result, count_again, count_ctest, count_each, count_one, count_totals
@@ -24,6 +24,11 @@ class Step(NamedTuple):
     is_patient: bool = False
     packages: Sequence[str] = ()  # lists of node/packaging/install-packages
     npm: Sequence[str] = ()  # folders with a package-lock.json
+    # A pass holds until one of these changes: paths in build/, or pathspecs of git. When in doubt,
+    # keep the whole tree. The tests of ctest have their programs and shoal_test_data instead.
+    reads: Sequence[str] = (".",)
+    # Arguments of the command that are tests with passes of their own, and what each of them reads.
+    tests: Mapping[str, Sequence[str]] = {}
 
 
 def folder_of(preset: str) -> pathlib.Path:
@@ -54,11 +59,12 @@ def ctest(name: str, needed: str, preset: str, *chosen: str) -> Step:
 
 def sim(*options: str) -> list[Command]:
     # Thousands of nodes touch memory at random, and huge pages save a tenth of the time.
-    return [["env", "GLIBC_TUNABLES=glibc.malloc.hugetlb=1", "build/tests/sim", *options]]
+    return [["env", "GLIBC_TUNABLES=glibc.malloc.hugetlb=1", SIM, *options]]
 
 
-def vectors(preset: str) -> list[Command]:
-    return [[str(folder_of(preset) / "tests/vectors"), CASES]]
+def vectors(name: str, needed: str, preset: str) -> Step:
+    program = str(folder_of(preset) / "tests/vectors")
+    return Step(name, [needed], [[program, CASES]], is_patient=True, reads=[program, CASES])
 
 
 def variables_of(command: Command) -> dict[str, str]:
@@ -93,9 +99,23 @@ def scripts(folder: str, containing: bytes = b"") -> list[str]:
     return [folder + path.stem for path in paths if containing in path.read_bytes()]
 
 
+def script_reads(name: str) -> list[str]:
+    """Scripts read pages, sources and the files of other tests, so this names the exceptions."""
+    built = ["bin", "tests/bad_peer", "tests/main_pool", "openapi.json", "node/web/manual.md"]
+    unread = ["bench", "docs", "e2e/slow", "lint", "sim", "unit", "world",
+              *(f"e2e/{other}.mjs" for other in scripts("") if other != name)]
+    return [".", ":!docs/development", *(f":!tests/{path}" for path in unread),
+            *(f"build/asan/{path}" for path in built)]
+
+
+def fuzzer_reads(name: str) -> list[str]:
+    program = f"build/asan/tests/fuzz/{name}"
+    return [FUZZ, program, f"{program}.data", f"{ROOT}/tests/fuzz/corpus/{name}"]
+
+
 VERSION = version_number((ROOT / "CMakeLists.txt").read_text(encoding="utf-8"))
 PROGRAMS = ["all", "testnet/all"]
-# tests/speeds.cmake explains the labels short, long, slow, tsan_core and arm64_core.
+# tests/speeds.cmake explains the labels short, long, long_world, slow, tsan_core and arm64_core.
 WORLD = "^world_"
 WITHOUT_THREADS = "^(dht|sharechain|standings|stratum)_"
 # --release has this part of a long run, and --all has the rest.
@@ -109,6 +129,8 @@ CREDIT_SEEDS = {"majority": 3, "mishaps": 100, "minority": 100, "search-credit":
 CASES = "tests/vectors/cases"
 SECOND = "tests/vectors/second/run"
 FUZZ = "tests/fuzz/run"
+FUZZERS = sorted(path.stem for path in ROOT.glob("tests/fuzz/*_fuzz.c"))
+SIM = "build/tests/sim"
 TIDY = "tests/lint/tidy"
 SEARCH = "build/tests/unit/world_search"
 E2E = "tests/e2e/run"
@@ -119,6 +141,7 @@ VARIABLES = {
     E2E: ["SHOAL_BITCOINCASHD", "SHOAL_BITCOIND", "SHOAL_DOGECOIND"],
     PREVIOUS: ["SHOAL_RELEASED"],
 }
+PACKAGING = ["node/packaging", "tests/package"]
 E2E_PACKAGES = ["web", "e2e", "browser"]
 UPGRADE_SCRIPTS = [name for folder in ("slow/", "")
                    for name in scripts(folder, b"env.SHOAL_RELEASED")]
@@ -130,9 +153,9 @@ SLOW_SCRIPTS = [name for name in [*scripts("slow/"), "bitcoin_cash"] if name not
 DEFAULT = [
     Step("build", [], build("dev", *PROGRAMS, "vectors", "sim", "device_table"), count_one,
          packages=["build", "test"]),
-    Step("vectors", ["build"], vectors("dev"), is_patient=True),
-    Step("sim-search", ["build"], sim("--scenario", "search-short"), is_patient=True),
-    Step("smoke", ["build"], [["tests/smoke/run"]]),
+    vectors("vectors", "build", "dev"),
+    Step("sim-search", ["build"], sim("--scenario", "search-short"), is_patient=True, reads=[SIM]),
+    Step("smoke", ["build"], [["tests/smoke/run"]], reads=["build/bin", "testnet", "tests/smoke"]),
     Step("unit-build", ["build"], build_more("dev", "short_tests"), count_one),
     ctest("unit", "unit-build", "dev", "-L", "short", "-E", WORLD),
     ctest("world", "unit-build", "dev", "-L", "short", "-R", WORLD),
@@ -143,26 +166,33 @@ FULL = [
     Step("symbols", ["build"], [["tests/lint/symbols"]], is_patient=True),
     Step("docs", ["build"], [["tests/docs/run"]], is_patient=True, packages=["lint"]),
     Step("runner", [], [["tests/support/run_steps_test.py"]], is_patient=True,
-         packages=["build", "lint"]),
-    Step("scripts", [], [["tests/package/scripts"]], is_patient=True, packages=["build", "lint"]),
-    Step("publish", [], [["tests/package/publish"]], is_patient=True, packages=["lint"]),
-    Step("chart", [], [["tests/package/chart"]]),
+         packages=["build", "lint"], reads=[".", ":!docs", ":!tests/unit", ":!tests/world"]),
+    Step("scripts", [], [["tests/package/scripts"]], is_patient=True, packages=["build", "lint"],
+         reads=[*PACKAGING, "CMake*", "node/*.cmake", "testnet", "tests/run"]),
+    Step("publish", [], [["tests/package/publish"]], is_patient=True, packages=["lint"],
+         reads=[".", ":!*.[ch]"]),
+    Step("chart", [], [["tests/package/chart"]], reads=PACKAGING),
     Step("tools-build", ["build"], build_more("dev", "tests/all", "unit_tests"), count_one),
     ctest("unit-slow", "tools-build", "dev", "-L", "slow"),
-    Step("second", [], [[SECOND, CASES]], count_again, is_patient=True),
-    Step("wire", ["tools-build"], [["tests/wire/run"]], is_patient=True),
-    Step("chain-data", ["tools-build"], [["tests/chain_data/run"]], is_patient=True),
+    Step("second", [], [[SECOND, CASES]], count_again, is_patient=True, reads=["tests/vectors"]),
+    Step("wire", ["tools-build"], [["tests/wire/run"]], is_patient=True,
+         reads=["build/tests/record", "tests/wire"]),
+    Step("chain-data", ["tools-build"], [["tests/chain_data/run"]], is_patient=True,
+         reads=["build/tests/chain_data", "tests/chain_data"]),
     Step("sim", ["build"], sim("--selection", "--except", f"{SLOW_SCENARIOS},search-short"),
-         is_patient=True),
+         is_patient=True, reads=[SIM]),
     ctest("files", "tools-build", "dev", "-L", "files"),
     Step("asan-build", [],
          build("asan", *PROGRAMS, "unit_tests", "vectors", "fuzzers", "bad_peer", "main_pool"),
          count_one, packages=["build", "test", "web"]),
-    Step("e2e", ["asan-build"], [[E2E]], packages=E2E_PACKAGES, npm=["tests/e2e"]),
-    Step("asan-vectors", ["asan-build"], vectors("asan"), count_again, is_patient=True),
-    Step("fuzz", ["asan-build"], [[FUZZ]], is_patient=True),
+    Step("e2e", ["asan-build"], [[E2E, *scripts("")]], packages=E2E_PACKAGES, npm=["tests/e2e"],
+         tests={name: script_reads(name) for name in scripts("")}),
+    vectors("asan-vectors", "asan-build", "asan")._replace(count_results=count_again),
+    Step("fuzz", ["asan-build"], [[FUZZ, *FUZZERS]], is_patient=True,
+         tests={name: fuzzer_reads(name) for name in FUZZERS}),
     Step("tidy", ["build"], [[TIDY, "--recent"]], is_patient=True, packages=["lint"]),
-    ctest("asan", "asan-build", "asan", "-L", "short|long"),
+    ctest("world-long", "tools-build", "dev", "-L", "long_world"),
+    ctest("asan", "asan-build", "asan", "-L", "short|long$"),
 ]
 INSTALLED = [
     Step("release", ["build"], [["node/packaging/release"], ["tests/package/release"]],
@@ -174,7 +204,8 @@ INSTALLED = [
          [["env", f"SHOAL_RELEASED={BUILD}/previous/shoal", E2E, "--build", "build",
            *UPGRADE_SCRIPTS]], packages=[*E2E_PACKAGES, "ansible"], npm=["tests/e2e"]),
     Step("e2e-slow", ["tools-build"], [[E2E, "--build", "build", *SLOW_SCRIPTS]],
-         packages=[*E2E_PACKAGES, "firefox", "proxy", "tor", "site"], npm=["tests/e2e"]),
+         packages=[*E2E_PACKAGES, "firefox", "proxy", "tor", "site"], npm=["tests/e2e"],
+         tests=dict.fromkeys(SLOW_SCRIPTS, ["."])),
 ]
 SEARCHES = [
     scenarios("sim-slow", SLOW_SCENARIOS.split(","), "--small"),
@@ -198,6 +229,7 @@ RELEASE = [
     *INSTALLED,
     *SEARCHES,
     ctest("world-v2-core", "tools-build", "dev", "-C", "all", "-L", "v2", "-R", V2_CORE),
+    ctest("asan-world", "asan-build", "asan", "-L", "long_world"),
     Step("tsan-build", [], build("tsan", *PROGRAMS, "tsan_core_tests", "bad_peer"), count_one,
          packages=["build", "test", "web"]),
     ctest("tsan-core", "tsan-build", "tsan", "-L", "tsan_core"),
@@ -235,7 +267,7 @@ ALL = [
     Step("benches", ["tools-build"], [*build_more("dev", "benches"), ["tests/bench/brief"]],
          packages=E2E_PACKAGES, npm=["tests/e2e"]),
     Step("tidy-all", ["build"], [[TIDY]], is_patient=True, packages=["lint"]),
-    ctest("unit-long", "tools-build", "dev", "-L", "long"),
+    ctest("unit-long", "tools-build", "dev", "-L", "long$"),
     ctest("world-v2", "tools-build", "dev", "-C", "all", "-L", "v2", "-E", V2_CORE),
     ctest("asan-slow", "asan-build", "asan", "-L", "slow"),
     Step("fuzz-guided", [], [*build("fuzz", "fuzzers"), [FUZZ, "--guided", "6"]],
