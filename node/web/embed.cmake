@@ -22,9 +22,10 @@ function(content_type file out)
 endfunction()
 
 # Appends the file to `arrays`. The assembler reads it; as a list of numbers in C, the files would
-# take seconds to write and compile.
+# take seconds to write and compile. The hash shows a change to a compiler cache.
 function(add_array file name)
-  string(APPEND arrays "extern const uint8_t ${name}[];\n"
+  file(SHA1 "${file}" hash)
+  string(APPEND arrays "extern const uint8_t ${name}[]; // ${hash}\n"
     "__asm__(\".pushsection .rodata; ${name}: .incbin \\\"${file}\\\"; .popsection\");\n")
   set(arrays "${arrays}" PARENT_SCOPE)
 endfunction()
