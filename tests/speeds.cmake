@@ -10,26 +10,26 @@
 # A test is short unless it is listed here. List it if it takes more than about a second of a recent
 # processor, so that the default tier keeps its five minutes.
 #
-# A world test belongs in the first list if it gives a node malformed or hostile input.
+# A world test belongs in the first list if its subject is malformed or hostile input.
 set(LONG_TESTS chain_port_headers_test dht_network_test dht_sync_hostile_test documents_workers_test
   miners_work_log_test miners_worker_pace_test mining_plan_test notify_detectors_slow_worker_test
   payments_ledger_repair_test payments_ledger_scan_test server_control_test
   sharechain_chain_levels_test sharechain_headers_store_test sharechain_history_late_test
   sharechain_history_proof_test sharechain_validation_cheap_test
   sharechain_validation_own_share_test store_damage_test stratum_walk_test world_access
-  world_borrowing_strangers world_daemon_reports world_delivery world_efficiency
-  world_lending_bad_lender world_repair world_seeds world_settings world_upstream_login)
+  world_borrowing_strangers world_borrowing_trust world_daemon_reports world_delivery
+  world_efficiency world_gaps world_lending_bad_lender world_lost_blocks world_repair world_seeds
+  world_self_check world_settings world_upstream_login)
 
 # Sanitizers make whole nodes four times slower.
-set(LONG_WORLD_TESTS world_activity world_borrowing world_borrowing_losses world_borrowing_trust
-  world_built_in world_cash_work world_chain_payments world_checklist world_choice world_credit
-  world_daemon_progress world_fallback world_gaps world_guests_news world_healing world_late
-  world_lending world_lost_blocks world_merged world_miner_facts world_miner_problems world_needs
-  world_newcomer world_no_daemon world_notify world_paid_once world_partition world_pausing
-  world_pool_change world_public world_rule_change world_scope world_screening world_search_154
-  world_search_160 world_search_292 world_search_30 world_search_57351 world_search_57374
-  world_search_635 world_search_long_absence world_search_old_backup world_search_outage
-  world_self_check world_split world_surge world_tcp_join world_upgrade)
+set(LONG_WORLD_TESTS world_activity world_borrowing world_borrowing_losses world_built_in
+  world_cash_work world_chain_payments world_checklist world_choice world_credit
+  world_daemon_progress world_fallback world_guests_news world_healing world_late world_lending
+  world_merged world_miner_facts world_miner_problems world_needs world_newcomer world_no_daemon
+  world_notify world_paid_once world_partition world_pausing world_pool_change world_public
+  world_rule_change world_scope world_screening world_search_154 world_search_160 world_search_292
+  world_search_30 world_search_57351 world_search_57374 world_search_635 world_search_long_absence
+  world_search_old_backup world_search_outage world_split world_surge world_tcp_join world_upgrade)
 
 # These need the most time under the sanitizers. Tests of foreign input do not belong here.
 set(SLOW_TESTS dht_test dht_mend_test dht_network_mend_test dht_gossip_mesh_test dht_sync_test
