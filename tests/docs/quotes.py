@@ -125,8 +125,8 @@ def missing_in_tree(root: pathlib.Path, text: str) -> list[str]:
 
 @functools.cache
 def words_in(root: pathlib.Path, *paths: str) -> set[str]:
-    text = subprocess.run(["git", "grep", "-Ih", "", "--", *paths, ":!*.md", ":!*manual*.txt"],
-                          cwd=root, capture_output=True, check=True).stdout.decode(errors="replace")
+    command = ["git", "grep", "--untracked", "-Ih", "", "--", *paths, ":!*.md", ":!*manual*.txt"]
+    text = subprocess.check_output(command, cwd=root).decode(errors="replace")
     return set(re.findall(r"[a-z][a-z\d-]*", re.sub(r"(?m)^ *// .*", "", text)))
 
 

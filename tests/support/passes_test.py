@@ -11,7 +11,7 @@ import tempfile
 import unittest
 import unittest.mock
 
-from passes import Trees
+from passes import VERSIONS_MAX, Trees
 from run_steps import Run, read_arguments, report_gaps, trusted_trees
 from run_steps_test import shell
 from step_results import count_ctest, total_passed
@@ -49,6 +49,7 @@ class Resumes(Checkout):
         self.assertEqual(self.ran(step), "a")
         self.assertEqual(self.ran(step), "")
         self.assertEqual((self.totals, total_passed(self.last.fresh)), ((2, 0), 0))
+        self.assertIn("2 kept", self.output.getvalue())
         report_gaps(self.last.results)
         self.assertIn("a: no helm", self.output.getvalue())
 
@@ -146,13 +147,34 @@ class Changes(Checkout):
         self.assertEqual([self.ran(step), self.ran(step, trees="this")], ["a", ""])
         self.change(": >page")
         self.assertEqual([self.ran(step), self.ran(step, trees="this")], ["", "a"])
+        self.change("git add .; git commit -m two")  # the files of a release name their commit
+        self.assertEqual([self.ran(step), self.ran(step, trees="this")], ["", "a"])
 
-    def test_program_in_path_or_in_a_variable_repeats_a_step(self) -> None:
+    def test_change_that_is_undone_during_a_step_leaves_no_pass(self) -> None:
+        step = self.step("a", "echo 1 >code; : >code")
+        self.assertEqual([self.ran(step), self.ran(step)], ["a", "a"])
+
+    def test_checkout_inside_this_one_is_no_part_of_the_tree(self) -> None:
+        self.change("git worktree add inner")
+        step = self.step("a", "echo 1 >>inner/code")
+        self.assertEqual([self.ran(step), self.totals, self.ran(step)], ["a", (2, 0), ""])
+
+    def test_oldest_passes_are_forgotten(self) -> None:
+        steps = [self.step("a", f": {i}") for i in range(VERSIONS_MAX + 2)]
+        self.assertEqual([self.ran(step) for step in [*steps, steps[-2], steps[0]]][-2:], ["", "a"])
+
+    def test_failure_of_no_single_test_leaves_no_pass(self) -> None:
+        step = self.step("a", "echo b: 2 passed, 0 failed; false")._replace(tests={"b": ["code"]})
+        self.assertEqual([self.ran(step), self.ran(step), self.totals], ["a", "a", (2, 1)])
+
+    def test_new_program_or_package_repeats_a_step(self) -> None:
         step = self.step("a")
         step.commands[0].append(E2E)
         os.environ["PATH"] += f":{self.top}/build"
         os.environ["SHOAL_BITCOIND"] = "logs/daemon"
-        for script in ("mkdir build; : >logs/daemon", ": >build/helm", "echo 2 >logs/daemon"):
+        self.enterContext(unittest.mock.patch("step_inputs.SYSTEM", [f"{self.top}/logs/packages"]))
+        for script in ("mkdir build; : >logs/daemon", ": >build/helm", "echo 2 >logs/daemon",
+                       ": >logs/packages"):
             self.change(script)
             self.assertEqual([self.ran(step), self.ran(step)], ["a", ""], script)
 

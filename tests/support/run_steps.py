@@ -117,9 +117,12 @@ class Run:
             commands = [command_for(step, list(keys), due)] if kept else step.commands
             result = self.run_step(step._replace(commands=commands))
             results = count_tests(self.logs / f"{step.name}.log", step.tests) or {step.name: result}
-            if not result.failed and (absent := [name for name in due if name not in results]):
+            absent = [name for name in due if name not in results]
+            if absent and not result.failed:
                 result = result._replace(failed=1, details=[f"no result of {' '.join(absent)}"])
-        self.passes.add(step, keys, {} if self.is_ending else results)
+            elif result.failed and not absent and not any(one.failed for one in results.values()):
+                results = {}  # any of the tests may be the cause
+        self.passes.add(step, keys, results)
         self.fresh.append(result)
         whole = joined([result, *kept.values()])
         return whole, whole.passed - result.passed
@@ -137,7 +140,8 @@ class Run:
     def run_step(self, step: Step) -> Result:
         self.remove_logs(step)
         path = self.logs / f"{step.name}.log"
-        end = time.monotonic() + (SECONDS_MAX_LONG if step in RELEASE + ALL else SECONDS_MAX)
+        is_long = any(step.name == other.name for other in RELEASE + ALL)
+        end = time.monotonic() + (SECONDS_MAX_LONG if is_long else SECONDS_MAX)
         # With a lower priority than this, the step would starve beside other programs.
         manners = ["nice", "-n", "5"] if step.is_patient else []
         with path.open("w", encoding="utf-8") as log:

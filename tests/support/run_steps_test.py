@@ -16,9 +16,9 @@ import unittest
 
 sys.dont_write_bytecode = True
 
-from run_steps import ASAN_OPTIONS, Run, choose, end_group, installations, read_arguments
-from step_results import count_again, count_ctest, count_each
-from steps import E2E, PREVIOUS, ROOT, STEPS, VERSION, Step, seeds_of, version_number
+from run_steps import Run, choose, end_group, installations, read_arguments
+from step_results import count_again, count_ctest, count_each, count_one
+from steps import E2E, FUZZ, PREVIOUS, ROOT, STEPS, VERSION, Step, seeds_of, version_number
 
 
 def shell(name: str, script: str, *needs: str) -> Step:
@@ -102,26 +102,14 @@ class Tiers(unittest.TestCase):
 FAULTS = """#include <stdlib.h>
 char *kept;
 void keep_local(void) { char local[8]; kept = local; }
-int main(int argc, char **argv)
+int main(void)
 {
     for (int i = 0; i < 10; i++) kept = malloc(8);
-    if (*argv[1] == 's') keep_local();
-    if (*argv[1] == 'h') free(kept);
+    if (*getenv("FAULT") == 's') keep_local();
+    if (*getenv("FAULT") == 'h') free(kept);
     return *kept = 0;
 }
 """
-
-
-class Sanitizer(unittest.TestCase):
-    def test_options_hide_no_kind_of_fault(self) -> None:
-        program = self.enterContext(tempfile.TemporaryDirectory()) + "/faults"
-        subprocess.run(["gcc", "-w", "-fsanitize=address", "-static-libasan", "-no-pie", "-xc", "-",
-                        "-o", program], input=FAULTS.encode(), check=True)
-        for kind in ("LeakSanitizer", "stack-use-after-return", "heap-use-after-free"):
-            done = subprocess.run([program, kind], env={"ASAN_OPTIONS": ASAN_OPTIONS},
-                                  capture_output=True, text=True, check=False)
-            self.assertIn(kind, done.stderr)
-            self.assertNotEqual(done.returncode, 0)
 
 
 class Ends(unittest.TestCase):
@@ -200,6 +188,20 @@ class Counts(unittest.TestCase):
         self.assertEqual(self.totals(self.script(body)), (0, 1))
         # The pipe becomes readable when its last writer has ended.
         self.assertEqual(select.select([reader], [], [], 10)[0], [reader])
+
+    def test_options_of_the_sanitizer_hide_no_kind_of_fault(self) -> None:
+        program = self.folder / "build/asan/tests/fuzz/a_fuzz"
+        program.parent.mkdir(parents=True)
+        subprocess.run(["gcc", "-w", "-fsanitize=address", "-static-libasan", "-no-pie", "-xc", "-",
+                        "-o", program], input=FAULTS.encode(), check=True)
+        (self.folder / "tests/fuzz/corpus/a_fuzz").mkdir(parents=True)
+        (self.folder / "tests/fuzz/a_fuzz.c").touch()
+        fuzz = shutil.copy(ROOT / FUZZ, self.folder / FUZZ)
+        for command, log in ((program, "a.log"), (fuzz, "build/logs/fuzz-a_fuzz.log")):
+            for kind in ("LeakSanitizer", "stack-use-after-return", "heap-use-after-free"):
+                step = Step("a", [], [["env", f"FAULT={kind}", str(command)]], count_one)
+                self.assertEqual(self.totals(step), (0, 1))
+                self.assertRegex((self.folder / log).read_text(), f"ERROR: .*{kind}")
 
     def test_totals_of_several_commands_add_up(self) -> None:
         commands = [["echo", "2 passed, 0 failed"]] * 2 + [["false"]]

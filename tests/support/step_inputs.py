@@ -11,7 +11,7 @@ from collections.abc import Sequence
 # The beginnings of the names of variables that can change the result of any step.
 SETTINGS = ("PATH", "CC", "CFLAGS", "LD", "CHROMIUM", "CLOCK_", "E2E_", "INVITATION_", "SEEDS",
             "STORE_", "TMPDIR", "UPDATE_DOCS", "WORLD_", "CMOCKA_", "FAULT_REPORTS", "LANG", "LC_",
-            "LSAN_", "NODE_", "OPENSSL_", "PYTHON", "TSAN_", "TZ")
+            "LSAN_", "MACHINES", "NODE_", "OPENSSL_", "PYTHON", "TSAN_", "TZ")
 SYSTEM = ["/var/lib/dpkg/status", "/etc/ld.so.cache"]
 # An ELF note with the linker's hash of the whole program, which includes the commit.
 BUILD_ID = re.compile(rb"\x04\0\0\0\x14\0\0\0\x03\0\0\0GNU\0.{20}", re.DOTALL)
@@ -31,6 +31,14 @@ class Inputs:
     def git(self, *words: str) -> bytes:
         return subprocess.check_output(["git", "--git-dir=.git", *words], cwd=self.top,
                                        stderr=subprocess.DEVNULL)
+
+    def listed(self, *pathspecs: str) -> list[str]:
+        """The files that git does not ignore. It lists a checkout inside this one as a folder."""
+        names = os.fsdecode(self.git("ls-files", "-coz", "--exclude-standard", "--", *pathspecs))
+        return [name for name in names.split("\0") if os.path.isfile(f"{self.top}/{name}")]
+
+    def times(self) -> dict[str, float]:
+        return {name: os.path.getmtime(f"{self.top}/{name}") for name in self.listed()}
 
     def content(self, path: pathlib.Path) -> bytes:
         content = path.read_bytes()
@@ -54,22 +62,23 @@ class Inputs:
         """Takes absolute paths, paths in build/, and pathspecs of git for the files of the tree."""
         names = [name for name in reads if name.startswith(("/", "build/"))]
         if pathspecs := [name for name in reads if name not in names]:
-            listed = self.git("ls-files", "-coz", "--exclude-standard", "--", *pathspecs)
-            names += os.fsdecode(listed).split("\0")[:-1]
+            names += self.listed(*pathspecs)
         return hash_of({name: self.path(name) for name in names})
 
     def machine(self) -> str:
         """The user, the variables and the installed programs also decide what a test skips."""
         settings = {name: value for name, value in os.environ.items() if name.startswith(SETTINGS)}
-        paths = [path for folder in os.get_exec_path() for path in pathlib.Path(folder).glob("*")]
+        folders = filter(os.path.isdir, os.get_exec_path())
+        paths = [path for folder in folders for path in pathlib.Path(folder).glob("*")]
         paths.append(pathlib.Path(settings.get("CHROMIUM", "")))
         programs = {str(path): os.path.getmtime(path) for path in paths if os.path.isfile(path)}
         return hash_of(os.geteuid(), os.uname().release, settings, programs, self.files(SYSTEM))
 
 
 def tree_state(top: pathlib.Path) -> str | None:
-    """A hash of all files that git does not ignore. None outside a checkout of git."""
+    """A hash of the committed and the present files. None outside a checkout of git."""
+    inputs = Inputs(top)
     try:
-        return Inputs(top).files(["."])
+        return hash_of(inputs.git("rev-parse", "HEAD^{tree}").decode(), inputs.files(["."]))
     except (OSError, subprocess.CalledProcessError):
         return None
