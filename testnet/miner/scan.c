@@ -29,8 +29,8 @@ static void choose_kernel(struct scanner *scanner, unsigned features)
         scanner->kernel = scan_kernel_sha_ni;
         scanner->lanes = SCAN_SHA_NI_LANES;
     } else if (features & CPU_AVX2) {
-        scanner->kernel = scan_kernel_avx2;
-        scanner->lanes = SCAN_AVX2_LANES;
+        scanner->kernel = features & CPU_AVX512VL ? scan_kernel_avx512 : scan_kernel_avx2;
+        scanner->lanes = SCAN_VECTOR_LANES;
     }
 #endif
     (void)scanner;

@@ -1,7 +1,7 @@
 // The miner's inner loop: searches nonces. One scanner per thread. SHA-256d starts from the
-// midstate of the header's first 64 bytes and computes nonces in parallel with SHA-NI or AVX2;
-// scrypt uses all lanes of node/coin/pow. Every result is verified by node/coin/pow before it is
-// reported.
+// midstate of the header's first 64 bytes and computes nonces in parallel with SHA-NI, AVX2 or
+// AVX-512; scrypt uses all lanes of node/coin/pow. Every result is verified by node/coin/pow before
+// it is reported.
 #ifndef SHOAL_TESTNET_MINER_SCAN_H
 #define SHOAL_TESTNET_MINER_SCAN_H
 

@@ -17,8 +17,9 @@ typedef uint64_t scan_kernel_function(const struct scan_kernel *kernel, uint32_t
                                       uint64_t count);
 
 // x86-64 only:
-enum { SCAN_SHA_NI_LANES = 2, SCAN_AVX2_LANES = 8 };
+enum { SCAN_SHA_NI_LANES = 2, SCAN_VECTOR_LANES = 8 };
 scan_kernel_function scan_kernel_sha_ni;
 scan_kernel_function scan_kernel_avx2;
+scan_kernel_function scan_kernel_avx512;
 
 #endif

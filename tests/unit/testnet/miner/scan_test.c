@@ -120,6 +120,7 @@ UNIT_TEST(hits_are_those_of_brute_force)
 {
     compare_with_brute_force(0);
     compare_with_brute_force(CPU_AVX2);
+    compare_with_brute_force(CPU_AVX2 | CPU_AVX512VL);
     compare_with_brute_force(CPU_SHA_NI);
 }
 
