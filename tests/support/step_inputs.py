@@ -54,7 +54,8 @@ class Inputs:
             if os.path.isdir(path):
                 state = [{each: self.path(f"{name}/{each}") for each in os.listdir(path)}]
             elif os.path.isfile(path):
-                state = [hashlib.sha256(self.content(path)).hexdigest(), path.stat().st_mode]
+                # The programs have 4 GB, and SHA-1 is twice as fast as SHA-256 on old processors.
+                state = [hashlib.sha1(self.content(path)).hexdigest(), path.stat().st_mode]
             self.hashes[name] = hash_of(state)
         return self.hashes[name]
 
