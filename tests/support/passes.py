@@ -11,7 +11,7 @@ from step_inputs import Inputs, hash_of, tree_state
 from step_results import Result
 from steps import Command, Step, variables_of
 
-# These files start and judge each test. steps.py reaches a key through the command.
+# These files start and judge each test. steps.py is left out, because each key has the command.
 RUNNER = ["tests/support/passes.py", "tests/support/run_steps.py", "tests/support/step_*.py"]
 VERSIONS_MAX = 4  # passes for each test, on average: an undone change finds the earlier ones
 
@@ -52,10 +52,10 @@ class Passes:
         self.logs = logs
         self.tree = tree_state(top)
         self.machine = Inputs(top).machine()
-        self.times: dict[str, dict[str, float]] = {}  # of all files, at the start of each step
+        self.times = self.tree and Inputs(top).times()
 
     def variables(self, step: Step) -> list[tuple[str, str]]:
-        """Each names a program or a folder. Those of a build decide what it makes."""
+        """The variables of the step and of its builds. Each names a program or a folder."""
         own = [pair for command in step.commands for pair in variables_of(command).items()]
         return own + [pair for name in step.needs for pair in self.variables(self.steps[name])]
 
@@ -63,7 +63,6 @@ class Passes:
         """The key of each test. Without keys, the whole step runs and nothing is recorded."""
         inputs = Inputs(self.top)
         try:
-            self.times[step.name] = inputs.times()
             named = [(name, path and inputs.path(path)) for name, path in self.variables(step)]
             common = [self.machine, inputs.files(RUNNER), named, step.count_results.__name__]
             return {name: hash_of(common, name, call, inputs.files(reads))
@@ -94,8 +93,8 @@ class Passes:
     def add(self, step: Step, keys: dict[str, str], results: dict[str, Result]) -> None:
         if self.tree != tree_state(self.top):
             self.tree = None  # from now on, the built programs may belong to either tree
-        # The times also show a change that was undone while the step ran.
-        if (tree := self.tree) and keys and self.times[step.name] == Inputs(self.top).times():
+        # The times also show a change that was undone during this step or one of its builds.
+        if (tree := self.tree) and keys and self.times == Inputs(self.top).times():
             passed = {keys[name]: (tree, result) for name, result in results.items()
                       if name in keys and not result.failed}
             self.save(step, self.load(step) | passed)

@@ -67,7 +67,7 @@ class Resumes(Checkout):
     def test_any_change_of_the_tree_repeats_a_step(self) -> None:
         for script in (":", "echo 1 >code", "echo 2 >code", "echo 3 >code; git commit -am two",
                        "echo 1 >new", "echo 2 >new", "chmod +x code", "rm code", ": >logs/a.passed",
-                       "echo [1, 2] >logs/a.passed"):
+                       "echo [1, 2] >logs/a.passed", "ln -s . link", "ln -sfn missing link"):
             self.change(script)
             self.assertEqual([self.ran(self.step("a")) for _ in range(2)], ["a", ""], script)
         self.change("touch -d 2020-01-01 .gitignore; git commit --amend -m reworded")
@@ -153,6 +153,10 @@ class Changes(Checkout):
     def test_change_that_is_undone_during_a_step_leaves_no_pass(self) -> None:
         step = self.step("a", "echo 1 >code; : >code")
         self.assertEqual([self.ran(step), self.ran(step)], ["a", "a"])
+
+    def test_change_that_is_undone_during_a_build_leaves_no_pass(self) -> None:
+        steps = [self.step("a", "echo 1 >code; : >code"), self.step("b", "", "a")]
+        self.assertEqual([self.ran(*steps), self.ran(*steps)], ["ab", "ab"])
 
     def test_checkout_inside_this_one_is_no_part_of_the_tree(self) -> None:
         self.change("git worktree add inner")

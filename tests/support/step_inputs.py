@@ -11,7 +11,7 @@ from collections.abc import Sequence
 # The beginnings of the names of variables that can change the result of any step.
 SETTINGS = ("PATH", "CC", "CFLAGS", "LD", "CHROMIUM", "CLOCK_", "E2E_", "INVITATION_", "SEEDS",
             "STORE_", "TMPDIR", "UPDATE_DOCS", "WORLD_", "CMOCKA_", "FAULT_REPORTS", "LANG", "LC_",
-            "LSAN_", "MACHINES", "NODE_", "OPENSSL_", "PYTHON", "TSAN_", "TZ")
+            "LSAN_", "MACHINES", "NODE_", "OPENSSL_", "PICTURES", "PYTHON", "TSAN_", "TZ")
 SYSTEM = ["/var/lib/dpkg/status", "/etc/ld.so.cache"]
 # An ELF note with the linker's hash of the whole program, which includes the commit.
 BUILD_ID = re.compile(rb"\x04\0\0\0\x14\0\0\0\x03\0\0\0GNU\0.{20}", re.DOTALL)
@@ -35,10 +35,11 @@ class Inputs:
     def listed(self, *pathspecs: str) -> list[str]:
         """The files that git does not ignore. It lists a checkout inside this one as a folder."""
         names = os.fsdecode(self.git("ls-files", "-coz", "--exclude-standard", "--", *pathspecs))
-        return [name for name in names.split("\0") if os.path.isfile(f"{self.top}/{name}")]
+        return [name for name in names.split("\0")
+                if os.path.isfile(path := f"{self.top}/{name}") or os.path.islink(path)]
 
     def times(self) -> dict[str, float]:
-        return {name: os.path.getmtime(f"{self.top}/{name}") for name in self.listed()}
+        return {name: os.lstat(f"{self.top}/{name}").st_mtime for name in self.listed()}
 
     def content(self, path: pathlib.Path) -> bytes:
         content = path.read_bytes()
@@ -54,7 +55,7 @@ class Inputs:
             if os.path.isdir(path):
                 state = [{each: self.path(f"{name}/{each}") for each in os.listdir(path)}]
             elif os.path.isfile(path):
-                # The programs have 4 GB, and SHA-1 is twice as fast as SHA-256 on old processors.
+                # The programs total 4 GB, and SHA-1 is twice as fast as SHA-256 on old processors.
                 state = [hashlib.sha1(self.content(path)).hexdigest(), path.stat().st_mode]
             self.hashes[name] = hash_of(state)
         return self.hashes[name]
@@ -62,9 +63,12 @@ class Inputs:
     def files(self, reads: Sequence[str]) -> str:
         """Takes absolute paths, paths in build/, and pathspecs of git for the files of the tree."""
         names = [name for name in reads if name.startswith(("/", "build/"))]
+        hashes = {name: self.path(name) for name in names}
         if pathspecs := [name for name in reads if name not in names]:
-            names += self.listed(*pathspecs)
-        return hash_of({name: self.path(name) for name in names})
+            for name in self.listed(*pathspecs):
+                path = f"{self.top}/{name}"  # a link to a folder may lead back into the tree
+                hashes[name] = self.path(name) if os.path.isfile(path) else os.readlink(path)
+        return hash_of(hashes)
 
     def machine(self) -> str:
         """The user, the variables and the installed programs also decide what a test skips."""
