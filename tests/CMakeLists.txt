@@ -30,7 +30,7 @@ endfunction()
 
 # shoal_test_data(PROGRAM paths...): the files and folders of the tree that a test program reads.
 # The folder PROGRAM.data has links to just these, and tests/run repeats the tests if they change.
-# The program knows that folder as TEST_DATA, so a test fails if this list lacks one of its files.
+# The macro TEST_DATA names that folder, so a test fails if this list lacks one of its files.
 function(shoal_test_data program)
   get_target_property(folder ${program} RUNTIME_OUTPUT_DIRECTORY)
   set(data ${folder}/${program}.data)

@@ -8,7 +8,7 @@
 #   slow         --full      --all
 #
 # A test is short unless it is listed here. List it if it takes more than about a second of a recent
-# processor, so that the default tier keeps its five minutes.
+# processor, so that the default tier stays short.
 #
 # A world test belongs in the first list if its subject is malformed or hostile input.
 set(LONG_TESTS chain_port_headers_test dht_network_test dht_sync_hostile_test documents_workers_test

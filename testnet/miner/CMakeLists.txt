@@ -1,8 +1,8 @@
 set(sources scan.c)
 if(CMAKE_SYSTEM_PROCESSOR MATCHES "^(x86_64|amd64|AMD64)$")
   list(APPEND sources scan_avx2.c scan_avx512.c scan_sha_ni.c)
-  # The miners of tests spend their time in this loop, and sanitizers make it four times slower. No
-  # address in it depends on the input, and node/coin/pow runs the same rounds with sanitizers.
+  # The miners of tests spend their time in scan_vector.h, which sanitizers make four times slower.
+  # No address in it depends on the input, and node/coin/pow runs the same rounds with sanitizers.
   set(vector_options -O3 -funroll-loops -fno-sanitize=all)
   set_source_files_properties(scan_avx2.c PROPERTIES COMPILE_OPTIONS "${vector_options};-mavx2")
   set_source_files_properties(scan_avx512.c
