@@ -41,6 +41,8 @@ add_custom_target(commit BYPRODUCTS ${commit}
   COMMAND ${CMAKE_COMMAND} -DTREE=${CMAKE_SOURCE_DIR} -DOUT=${commit}
     -P ${CMAKE_CURRENT_SOURCE_DIR}/commit.cmake
   COMMENT "Looking up the commit" VERBATIM)
+# Without paths, this object is the same if a compiler cache has it from another checkout.
+set_source_files_properties(${commit} PROPERTIES COMPILE_OPTIONS "-g0;-fno-sanitize=all")
 shoal_program(shoal SOURCES main.c ${commit} LINKS shoal_cli)
 
 # The description of the HTTP API. In a cross build, CMake runs the program by the emulator.
