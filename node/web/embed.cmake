@@ -30,6 +30,8 @@ function(add_array file name)
   set(arrays "${arrays}" PARENT_SCOPE)
 endfunction()
 
+# Without this variable, CMake writes the time into each gzip header, and no two builds are equal.
+set(ENV{SOURCE_DATE_EPOCH} 0)
 set(arrays "")
 set(rows "")
 set(count 0)
@@ -44,9 +46,8 @@ foreach(file IN LISTS FILES)
   set(gzip "NULL, 0")
   if(NOT name MATCHES "\\.png$")
     set(packed "${OUT}.${count}.gz")
-    # MTIME 0 makes builds reproducible.
     file(ARCHIVE_CREATE OUTPUT "${packed}" PATHS "${file}" FORMAT raw COMPRESSION GZip
-      COMPRESSION_LEVEL 9 MTIME 0)
+      COMPRESSION_LEVEL 9)
     add_array("${packed}" packed_${count})
     file(SIZE "${packed}" packed_size)
     set(gzip "packed_${count}, ${packed_size}")

@@ -195,6 +195,11 @@ class Changes(Checkout):
             programs.add((self.top / "build/bin/shoal").read_bytes())
         self.assertEqual(len(programs), 3)
 
+    def test_embedded_files_have_no_time_of_the_build(self) -> None:
+        os.environ["ROOT"] = str(ROOT)
+        self.change('echo a >a.md; cmake -DOUT=a.c -DFILES=a.md -P "$ROOT/node/web/embed.cmake"')
+        self.assertEqual((self.top / "a.c.0.gz").read_bytes()[4:8], bytes(4))  # MTIME of RFC 1952
+
     def test_each_test_of_ctest_has_its_own_pass(self) -> None:
         self.change(r"""mkdir build build/c.data; ln -s ../../code build/c.data; cd build
             for name in x a b y c; do
