@@ -11,7 +11,9 @@
 #include "stratum/jobs/jobs.h"
 #include "stratum/shares/hashing.h"
 
-#define TIME_AHEAD_MAX       7200 // seconds; the consensus limit
+// Full nodes refuse a block whose time is further ahead of their clocks.
+#define TIME_AHEAD_MAX 7200 // seconds
+
 #define SPOILED_SHIFT        16   // a hash that misses by this many bits is that of another header
 #define ROUNDING_MAX         1e-9 // relative error of a difficulty, with a wide margin
 #define REJECTS_RESEND_MS    60000
