@@ -17,19 +17,20 @@ set(LONG_TESTS chain_port_headers_test dht_network_test dht_sync_hostile_test do
   sharechain_chain_levels_test sharechain_headers_store_test sharechain_history_late_test
   sharechain_history_proof_test sharechain_validation_cheap_test
   sharechain_validation_own_share_test store_damage_test stratum_walk_test world_access
-  world_borrowing_strangers world_borrowing_trust world_daemon_reports world_delivery
-  world_efficiency world_gaps world_lending_bad_lender world_lost_blocks world_repair world_seeds
-  world_self_check world_settings world_upstream_login)
+  world_borrowing_losses world_borrowing_strangers world_borrowing_trust world_daemon_reports
+  world_delivery world_efficiency world_gaps world_lending_bad_lender world_lost_blocks
+  world_no_daemon world_pool_change world_repair world_seeds world_self_check world_settings
+  world_upstream_login)
 
 # Sanitizers make whole nodes four times slower.
-set(LONG_WORLD_TESTS world_activity world_borrowing world_borrowing_losses world_built_in
-  world_cash_work world_chain_payments world_checklist world_choice world_credit
-  world_daemon_progress world_fallback world_guests_news world_healing world_late world_lending
-  world_merged world_miner_facts world_miner_problems world_needs world_newcomer world_no_daemon
-  world_notify world_paid_once world_partition world_pausing world_pool_change world_public
-  world_rule_change world_scope world_screening world_search_154 world_search_160 world_search_292
-  world_search_30 world_search_57351 world_search_57374 world_search_635 world_search_long_absence
-  world_search_old_backup world_search_outage world_split world_surge world_tcp_join world_upgrade)
+set(LONG_WORLD_TESTS world_activity world_borrowing world_built_in world_cash_work
+  world_chain_payments world_checklist world_choice world_credit world_daemon_progress
+  world_fallback world_guests_news world_healing world_late world_lending world_merged
+  world_miner_facts world_miner_problems world_needs world_newcomer world_notify world_paid_once
+  world_partition world_pausing world_public world_rule_change world_scope world_screening
+  world_search_154 world_search_160 world_search_292 world_search_30 world_search_57351
+  world_search_57374 world_search_635 world_search_long_absence world_search_old_backup
+  world_search_outage world_split world_surge world_tcp_join world_upgrade)
 
 # These need the most time under the sanitizers. Tests of foreign input do not belong here.
 set(SLOW_TESTS dht_test dht_mend_test dht_network_mend_test dht_gossip_mesh_test dht_sync_test
