@@ -22,7 +22,7 @@ function(content_type file out)
 endfunction()
 
 # Appends the file to `arrays`. The assembler reads it; as a list of numbers in C, the files would
-# take seconds to write and compile. The hash shows a change to a compiler cache.
+# take seconds to write and compile. With the hash, a compiler cache cannot miss an edit.
 function(add_array file name)
   file(SHA1 "${file}" hash)
   string(APPEND arrays "extern const uint8_t ${name}[]; // ${hash}\n"

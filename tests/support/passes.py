@@ -31,7 +31,7 @@ def tests_of(step: Step) -> Iterator[tuple[str, object, Sequence[str]]]:
     elif step.tests:
         for name, reads in step.tests.items():
             yield name, [word for word in command if word not in step.tests], reads
-    else:
+    elif step.reads:
         yield step.name, step.commands, step.reads
 
 
@@ -94,7 +94,9 @@ class Passes:
         if self.tree != tree_state(self.top):
             self.tree = None  # from now on, the built programs may belong to either tree
         # The times also show a change that was undone during this step or one of its builds.
-        if (tree := self.tree) and keys and self.times == Inputs(self.top).times():
+        if self.times and self.times != Inputs(self.top).times():
+            self.times = None
+        if (tree := self.tree) and keys and self.times:
             passed = {keys[name]: (tree, result) for name, result in results.items()
                       if name in keys and not result.failed}
             self.save(step, self.load(step) | passed)

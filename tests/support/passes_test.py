@@ -147,8 +147,13 @@ class Changes(Checkout):
         self.assertEqual([self.ran(step), self.ran(step, trees="this")], ["a", ""])
         self.change(": >page")
         self.assertEqual([self.ran(step), self.ran(step, trees="this")], ["", "a"])
-        self.change("git add .; git commit -m two")  # the files of a release name their commit
-        self.assertEqual([self.ran(step), self.ran(step, trees="this")], ["", "a"])
+        for script in ("git add .; git commit -m two", "git commit --amend -m reworded"):
+            self.change(script)  # the files of a release name their commit
+            self.assertEqual([self.ran(step), self.ran(step, trees="this")], ["", "a"])
+
+    def test_step_without_a_list_of_files_always_runs(self) -> None:
+        step = self.step("a")._replace(reads=())
+        self.assertEqual([self.ran(step), self.ran(step)], ["a", "a"])
 
     def test_change_that_is_undone_during_a_step_leaves_no_pass(self) -> None:
         step = self.step("a", "echo 1 >code; : >code")

@@ -302,8 +302,8 @@ def main() -> int:
     if run.trees != "no":
         report_gaps(run.results)
         print(f"{passed - total_passed(run.fresh)} passes were kept from earlier runs")
-        if run.passes.tree is None:
-            print("This run cannot be resumed: the tree has changed, or is no checkout of git.")
+        if not (run.passes.tree and run.passes.times):
+            print("Not all passes are kept: a file was written during the run, or git is missing.")
     print(f"{(time.monotonic() - start) / 60:.1f} minutes; logs are in {LOGS.relative_to(ROOT)}/")
     print(f"{passed} passed, {failed} failed")
     return 1 if failed else 0

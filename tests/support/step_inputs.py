@@ -81,9 +81,9 @@ class Inputs:
 
 
 def tree_state(top: pathlib.Path) -> str | None:
-    """A hash of the committed and the present files. None outside a checkout of git."""
+    """A hash of the commit and the present files. None outside a checkout of git."""
     inputs = Inputs(top)
     try:
-        return hash_of(inputs.git("rev-parse", "HEAD^{tree}").decode(), inputs.files(["."]))
+        return hash_of(inputs.git("rev-parse", "HEAD").decode(), inputs.files(["."]))
     except (OSError, subprocess.CalledProcessError):
         return None

@@ -25,7 +25,8 @@ class Step(NamedTuple):
     packages: Sequence[str] = ()  # lists of node/packaging/install-packages
     npm: Sequence[str] = ()  # folders with a package-lock.json
     # A pass holds until one of these changes: paths in build/, or pathspecs of git. When in doubt,
-    # keep the whole tree. The tests of ctest have their programs and shoal_test_data instead.
+    # keep the whole tree; without any, no pass is kept. The tests of ctest have their programs and
+    # shoal_test_data instead.
     reads: Sequence[str] = (".",)
     # Arguments of the command that are tests with passes of their own, and what each of them reads.
     tests: Mapping[str, Sequence[str]] = {}
@@ -190,7 +191,8 @@ FULL = [
     vectors("asan-vectors", "asan-build", "asan")._replace(count_results=count_again),
     Step("fuzz", ["asan-build"], [[FUZZ, *FUZZERS]], is_patient=True,
          tests={name: fuzzer_reads(name) for name in FUZZERS}),
-    Step("tidy", ["build"], [[TIDY, "--recent"]], is_patient=True, packages=["lint"]),
+    # No pass is kept: the step chooses its files by the history, and has a cache of its own.
+    Step("tidy", ["build"], [[TIDY, "--recent"]], is_patient=True, packages=["lint"], reads=()),
     ctest("world-long", "tools-build", "dev", "-L", "long_world"),
     ctest("asan", "asan-build", "asan", "-L", "short|long$"),
 ]
