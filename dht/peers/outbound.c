@@ -17,6 +17,7 @@
 
 #define TRIED_AT_ONCE      4
 #define OTHER_FAMILY_MS    1000
+#define ALONE_RETRY_MAX_MS 60000
 #define FIXED_RETRY_MAX_MS 300000 // shorter for fixed peers, as the operator chose them
 
 #define CONNECTIONS_OURS (PEERS_OUTBOUND_LIMIT + PEERS_EXTRA + PEERS_FIXED_MAX)
@@ -515,7 +516,7 @@ static void fixed_failed(struct peers *peers, const struct transport_key *key, s
     if (fixed->failures < UINT8_MAX)
         fixed->failures++;
     int64_t wait_ms = backoff_after(fixed->failures, PEERS_RETRY_MIN_MS, FIXED_RETRY_MAX_MS);
-    fixed->next_dial = mono_after(now.mono, wait_ms);
+    fixed->next_dial = mono_after(now.mono, peers->connections_count > 0 ? wait_ms : PEERS_LOST_MS);
 }
 
 void peers_failed(struct peers *peers, const struct transport_key *key, struct now now)
@@ -567,6 +568,17 @@ void outbound_opened(struct peers *peers, const struct peers_connection *connect
     node->is_reached = true;
     node->confirmed |= book_address_of(node->record, &connection->endpoint.address);
     node->is_lost = false;
+}
+
+void outbound_alone(struct peers *peers, struct now now)
+{
+    const struct mono_time latest = mono_after(now.mono, ALONE_RETRY_MAX_MS);
+    for (size_t i = 0; i < peers->fixed_count; i++)
+        peers->fixed[i].next_dial = mono_min(peers->fixed[i].next_dial, latest);
+    for (size_t i = 0; i < peers->book_count; i++) {
+        if (peers->book[i].is_reached && !peers->book[i].is_lost)
+            peers->book[i].next_dial = mono_min(peers->book[i].next_dial, latest);
+    }
 }
 
 void peers_redial_soon(struct peers *peers, uint32_t peer)

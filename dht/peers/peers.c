@@ -256,6 +256,8 @@ void peers_closed(struct peers *peers, uint32_t peer, struct now now)
     if (connection->role != PEER_ROLE_NONE)
         outbound_lost(peers, connection, now.mono.ms - connection->since.ms, now);
     peers_remove_connection(peers, connection, now);
+    if (peers->connections_count == 0)
+        outbound_alone(peers, now);
 }
 
 bool peers_identify(struct peers *peers, uint32_t peer, const struct node_record *record)

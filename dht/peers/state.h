@@ -248,6 +248,8 @@ void outbound_opened(struct peers *peers, const struct peers_connection *connect
 // An outbound connection was closed or refused. lasted_ms is 0 if it was never established.
 void outbound_lost(struct peers *peers, const struct connected_peer *connection, int64_t lasted_ms,
                    struct now now);
+// The last connection has ended. Shortens the waits for peers that dial_lost does not cover.
+void outbound_alone(struct peers *peers, struct now now);
 // First round trip, or UNMEASURED_MS if the peer did not answer.
 void outbound_measured(struct peers *peers, struct connected_peer *connection, uint32_t ms);
 // Ends the dial to this key and returns it; its role is PEER_ROLE_NONE if there was none.

@@ -213,6 +213,28 @@ UNIT_TEST(who_throws_us_out_at_once_has_failed)
     pool_close(&pool);
 }
 
+UNIT_TEST(node_without_peers_waits_a_minute_at_most_after_a_short_connection)
+{
+    for (int is_seed = 0; is_seed < 2; is_seed++) {
+        const struct endpoint endpoint = host(10, 0, 0, 1);
+        const struct transport_key key = key_of(500);
+        struct pool pool;
+        struct peers_dial dial;
+        uint32_t peer = 0;
+        pool_open(&pool, NULL);
+        if (is_seed)
+            assert_true(peers_add_fixed(pool.peers, &endpoint, &key));
+        else
+            hear_many(&pool, 1, 1);
+        assert_true(dial_one(&pool, &dial, &peer));
+        for (int i = 0; i < 5; i++) {
+            peers_closed(pool.peers, peer, pool.now);
+            peer = dialled_after(&pool, i == 0 ? PEERS_RETRY_MIN_MS : 60000);
+        }
+        pool_close(&pool);
+    }
+}
+
 UNIT_TEST(failure_counts_for_the_node_that_was_dialled)
 {
     struct pool pool;
