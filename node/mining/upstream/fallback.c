@@ -2,18 +2,20 @@
 
 #define RELAPSE_MS   3600000 // A return that lasts less is a relapse.
 #define RELAPSES_MAX 4
+#define LONG_AGO_MS  (INT64_MIN / 2)
 #define BATCHES      8
 #define BATCH_LEAST  8
 
 void fallback_init(struct fallback *fallback, struct mono_time now)
 {
-    *fallback = (struct fallback){.since = now, .returned_at = {INT64_MIN / 2}};
+    *fallback = (struct fallback){.since = now, .returned_at = {LONG_AGO_MS}};
 }
 
 void fallback_set_work(struct fallback *fallback, bool has_work, struct mono_time now)
 {
     if (fallback->has_work == has_work)
         return;
+    fallback->has_lost_work |= !has_work;
     fallback->has_work = has_work;
     fallback->since = now;
 }
@@ -34,6 +36,7 @@ void fallback_count_lost_time(struct fallback *fallback, int64_t ms)
 void fallback_call_back(struct fallback *fallback)
 {
     fallback->is_away = false;
+    fallback->returned_at.ms = LONG_AGO_MS;
 }
 
 struct mono_time fallback_deadline(const struct fallback *fallback)
@@ -56,7 +59,8 @@ void fallback_decide(struct fallback *fallback, bool is_served_there, struct mon
             fallback->relapses++;
     } else if (fallback->is_away && fallback->has_work && (is_due || !is_served_there)) {
         fallback->is_away = false;
-        fallback->returned_at = now;
+        if (is_served_there && fallback->has_lost_work)
+            fallback->returned_at = now;
     }
 }
 

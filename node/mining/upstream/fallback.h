@@ -20,6 +20,7 @@ struct fallback {
     int64_t back_ms;        // time with own work before they return; doubles per relapse
     bool has_work;          // the node has work of its own
     bool is_away;           // miners work for another pool
+    bool has_lost_work;     // the wait for the first work after a start is no failure
     unsigned relapses;      // returns in a row that did not last
     struct mono_time since; // when has_work changed
     struct mono_time returned_at;
@@ -31,7 +32,7 @@ void fallback_set_work(struct fallback *fallback, bool has_work, struct mono_tim
 void fallback_expect_none(struct fallback *fallback, struct mono_time now);
 // Backdates the loss of the node's own work by `ms`.
 void fallback_count_lost_time(struct fallback *fallback, int64_t ms);
-// Ends the time away at once. This return does not count for the relapses.
+// Ends the time away at once. The next absence is no relapse.
 void fallback_call_back(struct fallback *fallback);
 // Updates is_away. Without work from another pool, there is no reason to stay there.
 void fallback_decide(struct fallback *fallback, bool is_served_there, struct mono_time now);

@@ -83,6 +83,8 @@ UNIT_TEST(each_relapse_doubles_the_wait)
 {
     struct scene scene = begin();
     int64_t wait = BACK;
+    work(&scene, true);
+    work(&scene, false);
     for (int i = 0; i < 6; i++) {
         assert_true(is_away_after(&scene, AFTER));
         work(&scene, true);
@@ -97,6 +99,26 @@ UNIT_TEST(each_relapse_doubles_the_wait)
     assert_true(is_away_after(&scene, AFTER));
     work(&scene, true);
     assert_false(is_away_after(&scene, BACK));
+}
+
+static void assert_shortest_stay(struct scene *scene)
+{
+    work(scene, false);
+    assert_true(is_away_after(scene, AFTER));
+    work(scene, true);
+    assert_false(is_away_after(scene, BACK));
+}
+
+UNIT_TEST(start_drain_and_outage_without_miners_cause_no_relapse)
+{
+    struct scene scene = begin();
+    assert_shortest_stay(&scene); // the start
+    assert_shortest_stay(&scene);
+    fallback_call_back(&scene.fallback);
+    scene.is_served_there = false;
+    assert_shortest_stay(&scene);
+    scene.is_served_there = true;
+    assert_shortest_stay(&scene);
 }
 
 UNIT_TEST(miners_return_at_once_if_the_other_pool_fails)
