@@ -58,6 +58,7 @@ enum successor_fault {
     SUCCESSOR_GETS_NO_SOCKETS,        // as if it had reached its limit of open files
     SUCCESSOR_ENDS_BEFORE_GO,
     SUCCESSOR_CANNOT_REREAD,     // it cannot read its store again
+    SUCCESSOR_REREADS_SLOWLY,    // that takes three seconds
     SUCCESSOR_CANNOT_LOAD_NEWER, // it cannot load the newer records of the share-chain
     SUCCESSOR_GETS_OTHER_TIP,    // the tip in the state differs from the tip in its store
     SUCCESSOR_GETS_OTHER_ROOT,

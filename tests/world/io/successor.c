@@ -265,6 +265,8 @@ __typeof__(sharechain_load_newer) __real_sharechain_load_newer, __wrap_sharechai
 
 bool __wrap_store_reread(struct store *store)
 {
+    if (upgrade.fault == SUCCESSOR_REREADS_SLOWLY)
+        host_skip_time(upgrade.new_loop->host, 3 * SECOND);
     return upgrade.fault != SUCCESSOR_CANNOT_REREAD && __real_store_reread(store);
 }
 

@@ -339,3 +339,38 @@ WORLD_TEST(upgrade_without_a_daemon_leads_to_the_fall_back_pool)
     foreign_pool_send_job(other, true);
     assert_mines_for(world, scene.rig, other);
 }
+
+// Seed 9530010 of the search.
+WORLD_TEST(start_and_drain_do_not_lengthen_the_stay)
+{
+    struct scene scene = scene_prepare(world);
+    struct foreign_pool *other = add_fall_back(&scene);
+    start_without_work(&scene);
+    for (int outage = 0; outage < 3; outage++) {
+        assert_mines_for(world, scene.rig, other);
+        if (outage == 2) {
+            shoal_ask(scene.node, "drain");
+            world_advance(world, 25 * SECOND);
+            shoal_ask(scene.node, "undrain");
+            assert_true(rig_connect(scene.rig));
+            assert_mines_for(world, scene.rig, other);
+        }
+        coin_daemon_start(scene.daemon);
+        world_advance(world, BACK_MS + 20 * SECOND);
+        assert_mines_for_its_node(&scene, scene.rig);
+        coin_daemon_stop(scene.daemon);
+    }
+}
+
+WORLD_TEST(slow_live_upgrade_does_not_count_as_time_without_work)
+{
+    struct scene scene = scene_prepare(world);
+    struct foreign_pool *other = add_fall_back(&scene);
+    shoal_configure(scene.node, "upstream-after = 1");
+    scene_start(&scene);
+    shoal_break_successor(SUCCESSOR_REREADS_SLOWLY);
+    assert_true(shoal_upgrade(scene.node));
+    world_advance(world, MINUTE);
+    assert_int_equal(foreign_pool_counts(other).connections, 0);
+    assert_int_equal(shoal_logged(scene.node, "upstream:"), 0);
+}
