@@ -624,3 +624,18 @@ UNIT_TEST(drain_outlasts_new_work)
     assert_true(totals.is_paused);
     rig_free(rig);
 }
+
+UNIT_TEST(first_job_after_a_login_without_work_is_clean)
+{
+    struct rig *rig = rig_with_fall_back();
+    rig_work(rig, 0x11, true);
+    stratum_hold(rig->stratum, "no daemon", rig->now);
+    struct rig_miner late = {.rig = rig, .session = rig_connect(rig, "192.0.2.8")};
+    rig_miner_begin(&late, "cgminer/4.12", RIG_ADDRESS ".late", NULL);
+    rig_work(rig, 0x11, false);
+    rig_run_ms(rig, 5000);
+    rig_miner_read(&late);
+    assert_int_equal(late.jobs_count, 1);
+    assert_true(late.job.is_clean);
+    rig_free(rig);
+}
