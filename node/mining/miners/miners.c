@@ -9,6 +9,7 @@
 #include "node/mining/miners/handshakes.h"
 #include "node/mining/hasher.h"
 #include "node/base/telemetry/log_limit.h"
+#include "node/mining/work/coin_mining.h"
 #include "node/mining/work/jobs.h"
 #include "node/mining/miners/tls.h"
 #include "node/io/net/tls_stream.h"
@@ -516,6 +517,20 @@ static bool find_other_node(void *context, char *host, uint16_t *port)
     return swarm_find_server(miners->swarm, host, port);
 }
 
+// Only the chain of a healthy full node counts: other headers may be of invalid blocks.
+static bool is_old_block(void *context, const struct hash256 *block)
+{
+    const struct node_work *work = ((const struct node_miners *)context)->work;
+    const struct block_template *own = work->coins[COIN_OWN].sources.own;
+    if (own == NULL || !work->plan.coins[COIN_OWN].may_lend)
+        return false;
+    const struct header_chain *headers = sharechain_headers(work->core->sharechain);
+    const struct header_node *tip = header_chain_find(headers, &own->prev);
+    int64_t height = header_chain_height_of(headers, block);
+    return tip != NULL && height >= 0 && height + 2 <= tip->height &&
+           header_chain_is_on_branch(headers, tip, height, block) == FOUND_YES;
+}
+
 static struct feeds *make_feeds(struct node_miners *miners)
 {
     const struct upstreams_options options = {.loop = miners->core->loop,
@@ -527,7 +542,8 @@ static struct feeds *make_feeds(struct node_miners *miners)
                                               .chain = miners->core->pool->chain,
                                               .aux_chain = miners->core->pool->aux_chain,
                                               .find_node = find_other_node,
-                                              .find_context = miners};
+                                              .is_old = is_old_block,
+                                              .context = miners};
     return feeds_new(&options);
 }
 

@@ -277,6 +277,8 @@ static void begin_work(struct pool_connection *connection, const struct upstream
     pool_logins_wake(logins);
 }
 
+static void fail(struct pool_connection *connection, enum upstream_end end, const char *reason);
+
 static void on_job(void *context, const struct upstream_job *job)
 {
     struct pool_connection *connection = context;
@@ -284,6 +286,12 @@ static void on_job(void *context, const struct upstream_job *job)
     struct pool_login *login = connection->login;
     if (connection->state == CONNECTION_RETIRED)
         return;
+    const struct upstreams_options *options = logins->options;
+    bool is_old = options->is_old != NULL && options->is_old(options->context, &job->prev);
+    if (pool_list_note_block(pool_of(connection), &job->prev, is_old, pool_logins_now(logins))) {
+        fail(connection, UPSTREAM_NO_JOB, "pool is stuck on an old block");
+        return;
+    }
     bool is_first = connection->state == CONNECTION_CONNECTING;
     pool_list_note_job(logins->pools, connection->pool, job, is_first, pool_logins_now(logins));
     if (login == NULL) { // A test has done its work.
@@ -540,7 +548,7 @@ struct pool_connection *pool_connection_open(struct pool_logins *logins,
     // For the own pool, this is another node each time. It never gets the configured password.
     bool has_url =
         url->host[0] != '\0' ||
-        (whole->find_node != NULL && whole->find_node(whole->find_context, url->host, &url->port));
+        (whole->find_node != NULL && whole->find_node(whole->context, url->host, &url->port));
     if (url->is_own_pool) {
         struct credentials_miner miner = names->profile.miner;
         // The other node would refuse the old form, because the address has not mined there.

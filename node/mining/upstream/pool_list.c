@@ -6,6 +6,7 @@
 
 #define NODES_TRIED   4 // The own pool has failed only when so many of its nodes have.
 #define FRUITLESS_MAX 2 // A pool has failed when so many connections got no answer to shares.
+#define STUCK_MS      120000
 // Without a new job, the terms of a pool count as unknown after these times, and it is tried again.
 #define ROOM_KNOWN_MS 120000
 #define MASK_KNOWN_MS 600000
@@ -86,6 +87,17 @@ void pool_list_note_job(struct pool_list *list, size_t pool, const struct upstre
     choice_worked(&list->choice, pool, now);
     error_clear(&state->warnings.failure);
     state->nodes_failed = 0;
+}
+
+bool pool_list_note_block(struct listed_pool *pool, const struct hash256 *block, bool is_old,
+                          struct now now)
+{
+    if (is_old && !hash_equal(block, &pool->old_block)) {
+        pool->old_block = *block;
+        pool->stuck_at = mono_after(now.mono, STUCK_MS);
+    }
+    return !hash_is_zero(block) && hash_equal(block, &pool->old_block) &&
+           mono_is_due(pool->stuck_at, now);
 }
 
 bool pool_list_note_failure(struct pool_list *list, const struct pool_failure *failure,

@@ -37,6 +37,8 @@ struct listed_pool {
     unsigned fruitless;    // connections with unanswered shares, since it accepted one
     struct mono_time mask_until, room_until;
     struct pool_answers answers;
+    struct hash256 old_block; // the last block of a job that had two more on top
+    struct mono_time stuck_at;
 };
 
 // The caller sets `warnings.log`; the other members start zeroed.
@@ -61,6 +63,10 @@ void pool_list_clear(struct pool_list *list);
 // Takes the pool's terms from a job. The first job of a connection proves that the pool works.
 void pool_list_note_job(struct pool_list *list, size_t pool, const struct upstream_job *job,
                         bool is_first, struct now now);
+// Takes the block that a job builds on. True if it has been old for longer than a race of blocks
+// explains. A block stays old after the full node that has shown this fails.
+bool pool_list_note_block(struct listed_pool *pool, const struct hash256 *block, bool is_old,
+                          struct now now);
 
 struct pool_failure {
     size_t pool;

@@ -33,7 +33,9 @@ struct upstreams_options {
     // Finds a node of the same pool that serves miners, for the URL "pool". `host` has room for 46
     // characters. False if there is none. NULL: not available.
     bool (*find_node)(void *context, char *host, uint16_t *port);
-    void *find_context;
+    // True if the node's own chain has two blocks on top of this one. May be NULL.
+    bool (*is_old)(void *context, const struct hash256 *block);
+    void *context;
 };
 
 // A login has gained or lost work or miners. Must call neither this part nor the engine.

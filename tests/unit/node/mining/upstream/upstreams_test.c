@@ -219,7 +219,7 @@ static int set_up_on(void **state, const char *chain)
                                               .store = site->store,
                                               .chain = site->rig->config.chain,
                                               .find_node = find_node,
-                                              .find_context = site};
+                                              .context = site};
     site->upstreams = upstreams_new(&options, on_changed, NULL);
     *state = site;
     return site->upstreams == NULL;
