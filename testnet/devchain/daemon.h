@@ -69,7 +69,7 @@ struct daemon {
     struct fault fault;
     // For tests that link the daemon: getblock refuses blocks below this height, and counts calls.
     int64_t pruned_below;
-    uint64_t getblock_count;
+    uint64_t getblock_count, getblockheader_count;
     // Also for tests: slow calls, and a header height ahead of the daemon's blocks.
     struct main_lock lock;
     int64_t headers_height;

@@ -225,6 +225,7 @@ static size_t header_size(const struct block *block)
 
 void rpc_getblockheader(struct rpc_call *call)
 {
+    call->daemon->getblockheader_count++;
     bool is_verbose = true;
     struct json_value verbose = rpc_param(call, 1, "verbose");
     if (json_is_present(verbose) && !json_to_bool(verbose, &is_verbose)) {

@@ -146,6 +146,8 @@ void backend_submit_again(struct backend *backend, const struct hash256 *hash, c
 void backend_fetch_headers(struct backend *backend, const struct hash256 *tip);
 // Ends the fetch without headers_finished; also from inside headers_arrived.
 void backend_cancel_headers(struct backend *backend);
+// The share-chain rejects this block's header. A daemon fails while its chain has the block.
+void backend_refuse_block(struct backend *backend, int64_t height, const struct hash256 *id);
 // Records whether the template's daemon has other rules for fast blocks than the pool. If so, other
 // daemons are preferred. Ignored unless the template is the current one.
 void backend_set_disagreement(struct backend *backend, const struct block_template *block_template,

@@ -7,7 +7,7 @@
 //   SYNCING      it lags behind its own headers or the pool's anchor, or refuses templates
 //                until it has synced
 //   DOWN         a call has failed, or it has no peers after its initial download
-//   WRONG_CHAIN  it reports another chain, or has blocks of another coin (lineage.h)
+//   WRONG_CHAIN  it reports another chain, or has a refused block or one of another coin
 //
 // Transitions:
 //   any -> DOWN, WRONG_CHAIN  at the answer that shows it. Its calls for templates are cancelled.

@@ -38,12 +38,16 @@ bool lineage_next(struct lineage *lineage, int64_t *height)
         *height = next_fork(lineage)->height;
         return true;
     }
-    *height = lineage->anchor_height;
-    bool needs_anchor = lineage->step != LINEAGE_DONE && !hash_is_zero(&lineage->anchor) &&
+    bool needs_anchor = lineage->step <= LINEAGE_ANCHOR && !hash_is_zero(&lineage->anchor) &&
                         lineage->anchor_height <= lineage->tip_height &&
                         lineage_other_coin(lineage) == NULL;
-    lineage->step = needs_anchor ? LINEAGE_ANCHOR : LINEAGE_DONE;
-    return needs_anchor;
+    *height = needs_anchor ? lineage->anchor_height : lineage->refused.height;
+    bool may_have_refused =
+        lineage->step != LINEAGE_DONE && *height > 0 && *height <= lineage->tip_height;
+    lineage->step = needs_anchor       ? LINEAGE_ANCHOR
+                    : may_have_refused ? LINEAGE_REFUSED
+                                       : LINEAGE_DONE;
+    return lineage->step != LINEAGE_DONE;
 }
 
 static void take_fork(struct lineage *lineage, const char *id)
@@ -75,6 +79,10 @@ void lineage_take(struct lineage *lineage, struct json_value result)
     case LINEAGE_ANCHOR:
         lineage->lacks_anchor = !hash_equal(&id, &lineage->anchor);
         lineage->instead = id;
+        lineage->step = LINEAGE_REFUSED;
+        break;
+    case LINEAGE_REFUSED:
+        lineage->has_refused = hash_equal(&id, &lineage->refused.id);
         lineage->step = LINEAGE_DONE;
         break;
     case LINEAGE_DONE:
@@ -107,7 +115,11 @@ bool lineage_is_right(const struct lineage *lineage, const char *url, struct err
             "of the full node's coin",
             url, other, chain_title(wanted), chain_title(wanted));
     if (!lineage->lacks_anchor)
-        return true;
+        return !lineage->has_refused ||
+               error_set(error,
+                         "block %lld of %s violates the pool's rules for this coin: check that the "
+                         "full node runs the pool's chain, and update shoal and the full node",
+                         (long long)lineage->refused.height, url);
     char found[65], anchor[65];
     hash_to_display(&lineage->instead, found);
     hash_to_display(&lineage->anchor, anchor);

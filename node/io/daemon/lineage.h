@@ -13,34 +13,45 @@
 #include "node/base/json/json.h"
 #include "node/coin/chain_params.h"
 
-enum lineage_step { LINEAGE_FIRST_BLOCK, LINEAGE_FORKS, LINEAGE_ANCHOR, LINEAGE_DONE };
+enum lineage_step {
+    LINEAGE_FIRST_BLOCK,
+    LINEAGE_FORKS,
+    LINEAGE_ANCHOR,
+    LINEAGE_REFUSED,
+    LINEAGE_DONE
+};
 
-// The caller sets the first four members and zeroes the others.
+// The caller sets the first five members and zeroes the others.
 struct lineage {
     const struct chain_params *wanted;
     int64_t tip_height; // the daemon's height; higher blocks are not compared
     int64_t anchor_height;
     struct hash256 anchor; // zero: not compared
+    struct lineage_block {
+        int64_t height; // 0: none
+        struct hash256 id;
+    } refused; // the share-chain has rejected its header
 
     enum lineage_step step;
     const struct chain_params *origin; // the first row with the daemon's first block
     size_t forks_shared;               // fork blocks that the daemon has
     bool has_left; // the daemon has another block in place of the next fork block
-    bool lacks_anchor;
+    bool lacks_anchor, has_refused;
     struct hash256 instead; // the daemon's block at anchor_height
 };
 
 // The height of the next block to compare. False if the check has ended.
 bool lineage_next(struct lineage *lineage, int64_t *height);
-// result: that of getblockhash; absent if the daemon has refused the call. Only the query for the
-// anchor must be answered, so an RPC proxy may deny the other queries.
+// result: that of getblockhash; absent if the daemon has refused the call. Only the queries from
+// LINEAGE_ANCHOR on must be answered, so an RPC proxy may deny the other ones.
 void lineage_take(struct lineage *lineage, struct json_value result);
 
 // The following need a check that has ended.
 
 // The title of the daemon's coin if its blocks show another one than the wanted chain's; else NULL.
 const char *lineage_other_coin(const struct lineage *lineage);
-// False with an error if the daemon follows another coin, or has another block than the anchor.
+// False with an error if the daemon follows another coin, lacks the anchor or has the refused
+// block.
 bool lineage_is_right(const struct lineage *lineage, const char *url, struct error *error);
 // True if the compared blocks do not identify the coin, because another chain has them too: the
 // daemon is on a test chain, or has not reached the fork yet.

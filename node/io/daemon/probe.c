@@ -157,7 +157,7 @@ static void on_block_id(void *context, const struct daemon_answer *answer)
     struct error error;
     struct rpc_reply reply = {.is_error = false};
     struct json *json = NULL;
-    bool is_needed = daemon->lineage.step == LINEAGE_ANCHOR;
+    bool is_needed = daemon->lineage.step >= LINEAGE_ANCHOR;
     if (coin_daemon_excuse(daemon, &daemon->probe, answer)) {
         daemon->probe_at = net_loop_now(daemon->backend->loop).mono;
         return;
@@ -193,7 +193,8 @@ static void check_coin(struct coin_daemon *daemon)
     daemon->checked_tip = daemon->tip;
     daemon->lineage = (struct lineage){.wanted = config->params,
                                        .tip_height = daemon->height,
-                                       .anchor_height = config->header_floor};
+                                       .anchor_height = config->header_floor,
+                                       .refused = daemon->lineage.refused};
     if (!config->is_anchor_of_file)
         daemon->lineage.anchor = config->anchor;
     continue_check(daemon);
@@ -262,6 +263,17 @@ void probe_doubt(struct coin_daemon *daemon)
     daemon->is_checked = false;
     daemon->probe_at = net_loop_now(daemon->backend->loop).mono;
     backend_wake(daemon->backend);
+}
+
+void backend_refuse_block(struct backend *backend, int64_t height, const struct hash256 *id)
+{
+    for (size_t i = 0; i < backend->config.daemons_count; i++) {
+        struct coin_daemon *daemon = &backend->daemons[i];
+        if (daemon->state == DAEMON_WRONG_CHAIN) // perhaps for another block
+            continue;
+        daemon->lineage.refused = (struct lineage_block){height, *id};
+        probe_doubt(daemon);
+    }
 }
 
 void probe_tick(struct coin_daemon *daemon, struct now now)

@@ -114,20 +114,28 @@ static bool is_on_other_chain(struct node_work *work)
     return sources->agreement.state != AGREEMENT_DIFFERS;
 }
 
+static void refuse_first_invalid(struct node_work *work, const uint8_t *headers, size_t count)
+{
+    const struct header_chain *chain = sharechain_headers(work->core->sharechain);
+    struct header header;
+    struct hash256 id;
+    do {
+        header_decode(headers, &header);
+        header_id(headers, &id);
+        headers += HEADER_SIZE;
+    } while (--count > 0 && header_chain_has(chain, &id));
+    backend_refuse_block(work->coins[COIN_OWN].daemons.backend,
+                         header_chain_height_of(chain, &header.prev) + 1, &id);
+}
+
 void work_headers_arrived(void *context, const uint8_t *headers, size_t count)
 {
     struct node_work *work = context;
-    enum verdict verdict = sharechain_add_daemon_headers(work->core->sharechain, headers, count);
-    if (verdict == VERDICT_INVALID && work->core->pool->chain->fast_time != 0)
-        refuse_tip(work);
-    if (verdict == VERDICT_INVALID && is_on_other_chain(work) &&
-        log_take_turn(&work->chain_log_again_at, net_loop_now(work->core->loop)))
-        log_event(work->core->log, LOG_ERROR, "work",
-                  "coin daemon is on a chain that violates the pool's rules",
-                  LOG_TEXT("chain", work->core->pool->chain->name),
-                  LOG_TEXT("what_to_do", "check that the daemon runs the chain named in the pool "
-                                         "file and that this chain contains the pool's anchor "
-                                         "header"));
+    if (sharechain_add_daemon_headers(work->core->sharechain, headers, count) != VERDICT_INVALID)
+        return;
+    refuse_tip(work);
+    if (is_on_other_chain(work))
+        refuse_first_invalid(work, headers, count);
 }
 
 // A header whose read is still pending counts as known. Otherwise the search for the last common

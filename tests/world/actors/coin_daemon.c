@@ -35,7 +35,7 @@ struct coin_daemon {
     struct http *server; // NULL while stopped
     struct coin_daemon *peers[PEERS_MAX];
     size_t peers_count;
-    bool is_isolated;
+    bool is_isolated, has_left_rules;
     int64_t delay_ms;
     struct late_tip *late_tips; // oldest first
     size_t late_count, late_capacity;
@@ -82,7 +82,7 @@ static void send_late(const struct block_entry *tip, struct coin_daemon *to)
 
 static bool is_reachable(const struct coin_daemon *daemon)
 {
-    return daemon->server != NULL && !daemon->is_isolated;
+    return daemon->server != NULL && !daemon->is_isolated && !daemon->has_left_rules;
 }
 
 static void refill_mempool(struct daemon *core)
@@ -99,7 +99,8 @@ static void relay(void *context) // NOLINT(misc-no-recursion): ends when all hav
         return;
     refill_mempool(daemon->core);
     http_wake(daemon->server);
-    for (size_t i = 0; i < daemon->peers_count && !daemon->is_isolated; i++) {
+    for (size_t i = 0; i < daemon->peers_count && !daemon->is_isolated && !daemon->has_left_rules;
+         i++) {
         struct coin_daemon *peer = daemon->peers[i];
         const struct block_entry *tip = chain_tip(daemon->core->chain);
         if (!is_reachable(peer))
@@ -468,6 +469,19 @@ void coin_daemon_isolate(struct coin_daemon *daemon, bool is_isolated)
     relay_both_ways(daemon);
 }
 
+void coin_daemon_leave_rules(struct coin_daemon *daemon, bool has_left)
+{
+    struct chain *chain = daemon->core->chain;
+    uint32_t bits = chain_bits(chain);
+    daemon->has_left_rules = has_left;
+    if (has_left) {
+        chain_set_bits(chain, bits - 1);
+        coin_daemon_mine(daemon, 1);
+        chain_set_bits(chain, bits);
+    }
+    relay_both_ways(daemon);
+}
+
 void coin_daemon_set_delay(struct coin_daemon *daemon, int64_t delay_ms)
 {
     daemon->delay_ms = delay_ms;
@@ -528,6 +542,11 @@ void coin_daemon_prune(struct coin_daemon *daemon, int64_t height)
 uint64_t coin_daemon_block_requests(const struct coin_daemon *daemon)
 {
     return daemon->core->getblock_count;
+}
+
+uint64_t coin_daemon_header_requests(const struct coin_daemon *daemon)
+{
+    return daemon->core->getblockheader_count;
 }
 
 void coin_daemon_script_proposals(struct coin_daemon *daemon, struct proposal_script script)

@@ -89,6 +89,8 @@ void coin_daemon_set_warning(struct coin_daemon *daemon, const char *text);
 void coin_daemon_connect(struct coin_daemon *a, struct coin_daemon *b);
 // An isolated daemon answers calls, but exchanges no blocks or headers. Afterwards it catches up.
 void coin_daemon_isolate(struct coin_daemon *daemon, bool is_isolated);
+// Adds a block with wrong bits, and isolates it until a call with false. Not with a retarget.
+void coin_daemon_leave_rules(struct coin_daemon *daemon, bool has_left);
 // From now on, each block of a connected daemon reaches it this much later, with its header. Its
 // own blocks leave at once. With 0 it catches up.
 void coin_daemon_set_delay(struct coin_daemon *daemon, int64_t delay_ms);
@@ -118,6 +120,7 @@ void coin_daemon_set_headers(struct coin_daemon *daemon, int64_t height);
 void coin_daemon_prune(struct coin_daemon *daemon, int64_t height);
 // The calls of getblock that it has answered or refused so far.
 uint64_t coin_daemon_block_requests(const struct coin_daemon *daemon);
+uint64_t coin_daemon_header_requests(const struct coin_daemon *daemon); // of getblockheader
 // Scripts the answers to block proposals. With a zeroed script, the daemon checks them as usual.
 void coin_daemon_script_proposals(struct coin_daemon *daemon, struct proposal_script script);
 // The proposals that it has answered so far.
