@@ -691,6 +691,12 @@ bool config_is_name_public(const struct config *config)
     return !config->stratum_public && config->proxy[0] == '\0' && config->http_host.count == 0;
 }
 
+bool config_is_site(const struct config *config)
+{
+    return config->node_name[0] != '\0' || config->stratum_listen_proxied.count > 0 ||
+           config->stratum_public;
+}
+
 bool config_has_trusted_lenders(const struct config *config)
 {
     return config->lender.count > 0 || config->secret[0] != '\0';

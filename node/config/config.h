@@ -155,6 +155,8 @@ bool config_is_complete(const struct config *config);
 // Whether visitors without a role, and owners of miners, may see the node's name. Operators often
 // choose a host name, so it is hidden if the node has guests or may hide its IP address.
 bool config_is_name_public(const struct config *config);
+// True for a node of a site. Its miners have other nodes to go to.
+bool config_is_site(const struct config *config);
 // True if the owner has named lenders, or the pool is private. The node then borrows from no
 // untrusted peer.
 bool config_has_trusted_lenders(const struct config *config);

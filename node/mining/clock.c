@@ -74,7 +74,7 @@ static bool is_kept_out(const struct clock_evidence *evidence, int64_t ahead_s)
     return evidence->is_held_back && (ahead_s > CHAIN_PORT_HOLD_S || ahead_s < -CHAIN_PORT_HOLD_S);
 }
 
-// Solo work depends on no peer, so their times never stop it.
+// The times of strangers must not stop solo work, which depends on no peer.
 static bool is_refused_by_peers(const struct clock_evidence *evidence, struct now now)
 {
     return !evidence->is_solo &&

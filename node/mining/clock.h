@@ -4,7 +4,8 @@
 // The blocks of the node's daemon prove that a clock is behind: the median time of the last eleven
 // is in the past, unless most of the coin's miners date their blocks ahead. No link credits shares
 // from such a clock, so the node does not serve miners. The peers' time is displayed and explains
-// why a node cannot join; it stops work only together with the blocks, and never solo work.
+// why a node cannot join; it stops work only together with the blocks, and never the solo work
+// of a public pool, whose peers are strangers.
 #ifndef SHOAL_NODE_MINING_CLOCK_H
 #define SHOAL_NODE_MINING_CLOCK_H
 
@@ -50,7 +51,7 @@ struct clock_evidence {
     int64_t ahead_of_peers_s;
     int64_t ahead_of_few_s; // as ahead_of_peers_s, but one or two peers suffice
     bool is_held_back;      // the node may not mint because of its peers: not joined, or behind
-    bool is_solo;           // it mines solo until it has joined (plan_is_alone)
+    bool is_solo;           // it mines solo until it has joined its public pool
 };
 
 void clock_check(struct node_clock *clock, const struct clock_evidence *evidence, struct now now,

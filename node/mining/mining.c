@@ -377,8 +377,6 @@ void mining_store_woken(struct mining *mining)
     stopwatch_store_woken(&mining->stopwatch, core->store);
     stratum_release(mining->miners.stratum, store_durable(core->store), net_loop_now(core->loop));
     swarm_store_woken(mining->swarm);
-    if (mining->work.facts.is_disk_full)
-        work_want(&mining->work);
 }
 
 void mining_stop(struct mining *mining)

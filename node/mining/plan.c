@@ -30,22 +30,19 @@
 //   drained                                 none          disconnected
 //   the clock is wrong                      none          leave
 //   the daemon refuses the node's blocks    none          leave
-//   not synced, in a pool of a pool file    none          leave
-//   resting, and no peer for solo blocks    none          leave
-//   not synced, and no peer for solo blocks none          leave
+//   a club's site or borrower is not synced none          leave
 //   no source                               none          leave
-//   too much data waits for the disk        none          leave
-//   old tips, and no peer for solo blocks   none          leave
-//   in doubt, and no peer for solo blocks   none          leave
+//   the disk is full, at a site             none          leave
+//   solo, and no peer for solo blocks       none          leave
 //   the template gives no jobs              none          leave
 //   the daemon disagrees about the upgrade  solo          prefer a fall-back pool
 //   the source is a daemon that is behind   solo          prefer a fall-back pool
 //   the source is a daemon on a fork        solo          prefer a fall-back pool
 //   old tips                                solo          prefer a fall-back pool
-//   resting, without a split                solo          prefer a fall-back pool
-//   resting, with a split                   solo          stay
-//   not synced, without a split             solo          prefer a fall-back pool
-//   not synced, with a split                solo          stay
+//   resting                                 solo          prefer one; with a split, stay
+//   the disk is full                        solo          prefer one; with a split, stay
+//   not synced                              solo          prefer one; with a split, stay
+//   the payout window is incomplete         solo          prefer one; with a split, stay
 //   in doubt about the internet line        solo          stay
 //   otherwise                               pool          stay
 //
@@ -76,6 +73,7 @@ static const struct {
     [REASON_NO_DAEMON] = {"no_daemon", "no working full node"},
     [REASON_NO_LENDER] = {"no_lender", "no working full node, and no peer lends a template"},
     [REASON_DISK] = {"disk", "the disk is full"},
+    [REASON_NO_WINDOW] = {"no_window", "the node lacks old shares that the payouts depend on"},
     [REASON_NO_JOBS] = {"no_jobs", NULL},
     [REASON_DISAGREES] = {"daemon_disagrees",
                           "the full node and this release disagree about the upgrade: update both"},
@@ -188,15 +186,18 @@ static enum work_reason find_stop(const struct work_facts *facts, const struct w
         return REASON_REFUSED;
     if (facts->is_resting && !plan->allows_solo)
         return REASON_NOT_CREDITED;
-    bool may_be_alone =
-        facts->coins[COIN_OWN].disagrees || (facts->is_built_in && plan->allows_solo);
+    // Without a working full node, the member of a club depends on the others anyway.
+    bool awaits_members = !facts->is_built_in && own->source != WORK_SOURCE_DAEMON &&
+                          own->seeks_peers && !is_working(&facts->coins[COIN_OWN]);
+    bool may_be_alone = facts->coins[COIN_OWN].disagrees ||
+                        (plan_is_alone(facts) && plan->allows_solo && !awaits_members);
     if (facts->not_synced != NULL && !may_be_alone)
         return REASON_NOT_SYNCED;
     if (!own->is_mined && own->seeks_peers)
         return REASON_NO_LENDER;
     if (!own->is_mined)
         return is_awaited(&facts->coins[COIN_OWN]) ? REASON_STARTING : REASON_NO_DAEMON;
-    if (facts->is_disk_full)
+    if (facts->is_disk_full && facts->is_site)
         return REASON_DISK;
     if (plan->solo_reason != REASONS_COUNT && !plan->allows_solo)
         return plan->solo_reason;
@@ -205,7 +206,7 @@ static enum work_reason find_stop(const struct work_facts *facts, const struct w
 
 bool plan_is_alone(const struct work_facts *facts)
 {
-    return facts->is_built_in && facts->not_synced != NULL;
+    return facts->not_synced != NULL && (facts->is_built_in || !facts->is_site);
 }
 
 static enum work_reason find_solo_reason(const struct work_facts *facts,
@@ -221,8 +222,12 @@ static enum work_reason find_solo_reason(const struct work_facts *facts,
         return REASON_OLD_TIPS;
     if (facts->is_resting)
         return REASON_NOT_CREDITED;
+    if (facts->is_disk_full)
+        return REASON_DISK;
     if (plan_is_alone(facts))
         return REASON_ALONE;
+    if (facts->lacks_window)
+        return REASON_NO_WINDOW;
     return facts->is_in_doubt ? REASON_IN_DOUBT : REASONS_COUNT;
 }
 

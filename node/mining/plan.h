@@ -59,7 +59,9 @@ struct work_facts {
     bool is_resting;   // the node rests from a pool that drops its shares (credit_watch.h)
     bool is_in_doubt;  // the node's internet line may be down (line_doubt.h)
     bool has_old_tips; // new blocks look old (tip_ages.h)
-    bool is_built_in;  // in a built-in pool, a node that is not synced may mine solo
+    bool lacks_window; // the payout window is incomplete; never set at a site
+    bool is_built_in;  // of the pool
+    bool is_site;      // as config_is_site
     bool is_sync_long; // the sync will outlast the wait for a fall-back pool
     // Each of these is the cause in words, or NULL if it does not apply.
     const char *wrong_clock;
@@ -90,6 +92,7 @@ enum work_reason {
     REASON_NO_DAEMON,
     REASON_NO_LENDER,
     REASON_DISK,
+    REASON_NO_WINDOW,
     REASON_NO_JOBS,
     REASON_DISAGREES,
     REASON_BEHIND,
@@ -127,7 +130,7 @@ struct work_plan {
 struct work_plan plan_choose(const struct work_facts *facts);
 // True if the node's jobs are solo, or would be if it made any.
 bool plan_is_solo(const struct work_facts *facts);
-// True if one reason for solo jobs is that the node has not joined its built-in pool.
+// True if one reason for solo jobs is that the node is not synced.
 bool plan_is_alone(const struct work_facts *facts);
 // True if the source of this coin is a daemon that is behind.
 bool plan_is_behind(const struct work_facts *facts, const struct work_plan *plan, enum coin coin);

@@ -52,6 +52,8 @@ class Node:
         status = self.ask("status")
         if status["job"] is None or status["stratum"]["is_paused"]:
             raise NotYet(f"{self.name} serves no miners: {status['stratum']['pause_reason']}")
+        if not status["network"]["may_mint"]:
+            raise NotYet(f"{self.name} has not joined the pool: {status['network']['problem']}")
         if self.cluster.coin.is_merged and not status["job"].get("aux"):
             raise NotYet(f"{self.name} has no work for the auxiliary chain")
         return status

@@ -22,6 +22,7 @@ target_link_libraries(world_test PRIVATE world)
 target_link_options(world_test PRIVATE
   -Wl,--wrap=scrypt_1024 -Wl,--wrap=scrypt_1024_many
   -Wl,--wrap=record_get -Wl,--wrap=record_each -Wl,--wrap=sharechain_link_shares
+  -Wl,--wrap=store_pending_bytes -Wl,--wrap=sharechain_mint
   -Wl,--wrap=stratum_next_lines -Wl,--wrap=json_patch_write
   -Wl,--wrap=detector_node_look -Wl,--wrap=detector_node_report -Wl,--wrap=miner_book_new)
 add_executable(world_search ${search_sources})

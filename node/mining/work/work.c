@@ -20,6 +20,7 @@
 // late.
 #define WORK_AGE_MAX_MS 35000
 #define WORK_RETRY_MS   1000
+#define WINDOW_RETRY_MS 5000 // so that a short gap moves no miner to a fall-back pool
 // Longest time that work on an old block is served.
 #define WORK_STALE_MAX_MS 60000
 // Longest wait for a new template when the template does not match its headers.
@@ -235,6 +236,8 @@ static void fetch_daemon_header(struct node_work *work, struct now now)
 static struct mint *make_mint(struct node_work *work, bool wants_aux)
 {
     const struct block_template *block_template = work->block_template;
+    bool lacked_window = work->facts.lacks_window;
+    work->facts.lacks_window = false; // only an attempt for the pool shows that
     struct mint_spec spec = {
         .prev = block_template->prev,
         .coinbase_value = block_template->coinbase_value,
@@ -251,6 +254,11 @@ static struct mint *make_mint(struct node_work *work, bool wants_aux)
     enum mint_result result = work_disagrees(work)
                                   ? daemon_mint(work->core->sharechain, spec, block_template, &mint)
                                   : sharechain_mint(work->core->sharechain, &spec, &mint);
+    bool lacks_window = result == MINT_WINDOW_INCOMPLETE || (lacked_window && result != MINT_OK);
+    if (lacks_window && !work->facts.is_site && work->plan.allows_solo) {
+        spec.is_alone = work->facts.lacks_window = true;
+        result = sharechain_mint(work->core->sharechain, &spec, &mint);
+    }
     log_mint_failure(work, result);
     if (result == MINT_PREV_UNKNOWN && !work->is_fetching_headers)
         work_fetch_headers(work, &block_template->prev);
@@ -393,10 +401,11 @@ static bool begins_with_nothing(const struct node_work *work)
 static void look_at_node(struct node_work *work)
 {
     struct work_facts *facts = &work->facts;
+    facts->is_site = config_is_site(work->core->config);
     size_t pending = store_pending_bytes(work->core->store);
     if (pending >= STORE_PENDING_MAX && !facts->is_disk_full)
         log_event(work->core->log, LOG_ERROR, "work",
-                  "too much data waits for the disk, no work for miners",
+                  "too much data waits for the disk, no work for the pool",
                   LOG_U64("pending_bytes", pending));
     facts->is_disk_full = pending >= STORE_PENDING_MAX;
     facts->is_built_in = work->core->is_built_in;
@@ -406,7 +415,7 @@ static void look_at_node(struct node_work *work)
     facts->is_sync_long =
         !is_synced && (swarm_lacks_many_links(work->swarm) || begins_with_nothing(work));
     facts->wrong_clock =
-        clock_refuses_work(work->clock, work->block_template, plan_is_alone(facts));
+        clock_refuses_work(work->clock, work->block_template, facts->is_built_in && !is_synced);
 }
 
 // Tries to make the workbase that the plan calls for, ignoring the last failure. NULL if there is
@@ -415,6 +424,7 @@ static struct node_workbase *try_plan(struct node_work *work)
 {
     struct work_facts hoped = work->facts;
     hoped.no_jobs = NULL;
+    hoped.lacks_window = false;
     const struct work_plan plan = plan_choose(&hoped);
     struct node_workbase *base = NULL;
     struct mint *mint = NULL;
@@ -459,7 +469,8 @@ static void log_plan(struct node_work *work)
                       ? "miners mine solo until the node has synced with a peer"
                       : "own work is solo until the node has synced with a peer",
                   LOG_TEXT("reason", plan->text));
-    bool is_dubious = plan->reason == REASON_FORKED_OR_STILL || plan->reason == REASON_OLD_TIPS;
+    bool is_dubious = plan->reason == REASON_FORKED_OR_STILL || plan->reason == REASON_OLD_TIPS ||
+                      plan->reason == REASON_NO_WINDOW;
     if (plan->jobs == WORK_JOBS_SOLO && (is_dubious || plan->reason == REASON_IN_DOUBT) && is_news)
         log_event(log, is_dubious ? LOG_WARN : LOG_INFO, "work", "own work is solo",
                   LOG_TEXT("reason", plan->text));
@@ -499,8 +510,8 @@ void work_make(struct node_work *work)
     if (base == NULL)
         return;
     serve(work, base);
-    work->renew_at =
-        mono_after(now.mono, surge_job_ms(&work->surge, work->mint, now, WORK_AGE_MAX_MS));
+    int64_t age_max_ms = work->facts.lacks_window ? WINDOW_RETRY_MS : WORK_AGE_MAX_MS;
+    work->renew_at = mono_after(now.mono, surge_job_ms(&work->surge, work->mint, now, age_max_ms));
     if (work->plan.solo_reason != REASON_ALONE)
         net_timer_start(work->timer, work->renew_at);
 }

@@ -153,7 +153,8 @@ static struct alert *find_cause(struct alerts *alerts, const struct view_problem
     // The plan's reason may be a daemon's fault, but that is not why miners mine solo.
     bool is_resting = alerts->view->mining->work.facts.is_resting;
     struct alert *apart = find(alerts, is_resting ? SUBJECT_CREDIT : SUBJECT_PEERS, COIN_OWN);
-    if (problem->kind == PROBLEM_SOLO && apart != NULL)
+    if (problem->kind == PROBLEM_SOLO && apart != NULL &&
+        !alerts->view->mining->work.facts.is_disk_full)
         return apart;
     if (subject == SUBJECT_EFFECT ||
         (needs_clock && alerts->view->mining->work.plan.reason == REASON_CLOCK))

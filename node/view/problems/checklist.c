@@ -10,6 +10,7 @@
 
 // A node behind a router lets another one in only after its next look-up in the DHT.
 #define MEETING_MS (17 * INT64_C(60000))
+#define JOINING_MS (20 * INT64_C(60000)) // also for the search before that
 
 static bool has_reached(const struct view *view, enum first first)
 {
@@ -74,7 +75,10 @@ bool view_checklist_explains(const struct view *view, const struct view_problem 
         return problem->coin == COIN_OWN && is_in_first_sync(view);
     if (kind == PROBLEM_NO_LENDER)
         return !expects_loan(view, problem->coin);
-    if (has_reached(view, FIRST_POOL))
+    // A club has a founder, so lasting solo work is no step of the setup there.
+    bool is_overdue = !view->core->is_built_in && work_is_alone(&view->mining->work) &&
+                      mono_is_due(mono_after(view->core->started.mono, JOINING_MS), view_now(view));
+    if (has_reached(view, FIRST_POOL) || is_overdue)
         return false;
     if (kind == PROBLEM_NETWORK)
         return !problem->is_about_seeds && search_of(view) != SEARCH_FAILS;

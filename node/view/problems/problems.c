@@ -5,15 +5,16 @@
 #include "node/view/miners/stratum.h"
 #include "node/view/work/upstream.h"
 
-// Solo jobs count only during a rest or for lack of a sync, and not while a fall-back pool serves
-// the miners. The problems of templates have their own texts, and a short doubt is no problem.
+// Solo jobs do not count while a fall-back pool serves the miners. The problems of templates have
+// their own texts, and a short doubt is no problem.
 bool view_is_mining_solo(const struct view *view)
 {
     const struct node_work *work = &view->mining->work;
     char host[VIEW_HOST_SIZE];
-    return work_is_alone(work) && (work->facts.is_resting || plan_is_alone(&work->facts)) &&
-           !work_disagrees(work) && work->plan.solo_reason != REASON_BEHIND &&
-           !view_upstream_host(view, host);
+    bool is_apart = work->facts.is_resting || work->facts.is_disk_full ||
+                    work->facts.lacks_window || plan_is_alone(&work->facts);
+    return work_is_alone(work) && is_apart && !work_disagrees(work) &&
+           work->plan.solo_reason != REASON_BEHIND && !view_upstream_host(view, host);
 }
 
 struct view_readiness view_readiness(const struct view *view)

@@ -92,6 +92,8 @@ const char *view_choice_waste(const struct view *view)
 const char *view_choice_solo_end(const struct view *view)
 {
     static const char *const ends[REASONS_COUNT + 1] = {
+        [REASON_DISK] = "the disk saves data again",
+        [REASON_NO_WINDOW] = "this node has the old shares that the payouts depend on",
         [REASON_DISAGREES] = "the full node and this release agree",
         [REASON_BEHIND] = "the full node has caught up",
         [REASON_FORKED_OR_STILL] = "the full node and the pool follow the same chain",

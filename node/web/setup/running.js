@@ -48,9 +48,11 @@ function stepsOf(status, isLate) {
         .map(({ title }) => ['idle', `Next, in the dashboard: ${title}`]);
     if (status.job?.is_alone && !status.credit?.is_resting && !status.network?.may_mint)
         next.push(['idle', 'They mine solo until the node has synced with another one']);
+    if (status.network?.may_mint && status.network.peers > 0)
+        next.unshift(['ok', 'The node has joined the pool']);
     /** @type {[Tone, string][]} */
     const awaited = status.checklist
-        .filter(({ code, state }) => status.stratum.is_paused && code === 'peers' && state === 'active')
+        .filter(({ code, state }) => code === 'peers' && state === 'active')
         .map(({ title, text }) => ['idle', `${title}. ${text}`]);
     return [['ok', 'The node runs'], ...awaited,
             status.stratum.is_paused ? ['idle', 'Miners cannot connect yet'] : ['ok', 'Miners can connect'],

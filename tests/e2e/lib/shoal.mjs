@@ -77,7 +77,10 @@ export class Node {
         await waitFor(`${this.name} to serve miners`, secondsMax, async () => {
             if (!this.process.isRunning())
                 throw new Error(`${this.name} has ended: ${this.process.log().slice(-800)}`);
-            return (await this.ask('status')).job !== null;
+            // With a pool file, a node mines solo only for the moment until it has synced.
+            const { job, choice } = await this.ask('status');
+            const isJoining = choice?.code === 'alone' && /\/|^shoal1/.test(this.flags.pool);
+            return job !== null && !isJoining;
         });
     }
 

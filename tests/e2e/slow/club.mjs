@@ -78,7 +78,7 @@ async function joinClub({ watched }, invitation) {
     await watched.waitForText('#steps', 'This takes up to');
     await judgeStep(watched, 'club-06-searching');
     await checkReached('the friend joins the private pool, and miners can connect', MEET_S,
-                       async () => (await watched.text('#steps')).includes('Miners can connect'));
+        async () => /can connect.*has joined/s.test(await watched.text('#steps')));
 }
 
 // On regtest, each share is a block.

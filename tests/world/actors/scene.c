@@ -2,6 +2,7 @@
 #include <string.h>
 #include <sys/stat.h>
 #include "node/io/private_file.h"
+#include "sharechain/pool/built_in.h"
 
 struct shoal *scene_add_node(const struct scene *scene, const char *name)
 {
@@ -65,7 +66,10 @@ void scene_use_setup(const struct scene *scene)
 static bool has_work(struct shoal *node)
 {
     struct json_value status = shoal_ask(node, "status");
-    return json_is_present(value_at(status, "job")) &&
+    struct pool pool;
+    bool awaits_club = !pool_built_in_find(text_at(status, "pool.name"), &pool) &&
+                       json_text_equals(value_at(status, "choice.code"), "alone");
+    return json_is_present(value_at(status, "job")) && !awaits_club &&
            !json_is_present(value_at(status, "stratum.pause_reason"));
 }
 

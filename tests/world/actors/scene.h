@@ -49,7 +49,7 @@ struct scene scene_begin(struct world *world);
 struct shoal *scene_add_node(const struct scene *scene, const char *name);
 // The first node of another pool on the same daemons, not started.
 struct shoal *scene_add_stranger(const struct scene *scene);
-// Advances until the node has work of its own for miners.
+// Advances until the node has work of its own for miners. With a pool file, it must be synced.
 void scene_await_work(struct shoal *node);
 // The rig finds link 1. Shares up to that one are detached and earn no credit, because link 0 has
 // the pool's anchor as its block (protocol section 5).

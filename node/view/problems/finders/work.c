@@ -25,7 +25,8 @@ static enum finding find_denied_solo(struct problem_search *search)
 {
     const struct node_work *work = &search->mining->work;
     if (!work->has_denied_solo)
-        return problem_absent_unless(!work->plan.allows_solo || work->plan.jobs == WORK_JOBS_NONE);
+        return problem_absent_unless(!work->plan.allows_solo || work->plan.jobs == WORK_JOBS_NONE ||
+                                     problem_is_early(search, NETWORK_ALONE_MS));
     write_text(&search->text,
                "Miners get no solo jobs, because no peer would accept a solo block of this node.");
     write_text(&search->advice,

@@ -641,3 +641,11 @@ UNIT_TEST(collector_url_is_shown_unless_it_may_have_a_secret, set_up, tear_down)
         assert_string_equal(whole, cases[i][0]);
     }
 }
+
+UNIT_TEST(port_for_load_balancers_makes_a_node_part_of_a_site)
+{
+    static struct config site;
+    assert_false(config_is_site(&site));
+    site.stratum_listen_proxied.count = 1;
+    assert_true(config_is_site(&site));
+}

@@ -4,7 +4,7 @@
 
 #define SIGNS      3 // none, a fork, or a daemon that stands still
 #define COIN_CASES ((DAEMON_OFFER_GOOD + 1) * (PEERS_OFFER_AHEAD + 1) * SIGNS * 16)
-#define STOPS      5 // any of these stops all jobs, so one at a time is enough
+#define STOPS      5 // any of these ends the jobs for the pool, so one at a time is enough
 #define NODE_CASES ((POOLS_OFFER_FAILED + 1) * STOPS * 128)
 #define STRIDE     7919 // a prime, so that it reaches all cases
 
@@ -39,7 +39,9 @@ static struct work_facts make_facts(unsigned n, unsigned own, unsigned aux)
                                n & 8,
                                doubts == 1 || doubts == 2,
                                doubts == 2 || doubts == 3,
+                               doubts == 4,
                                n & 16,
+                               (own + aux) % 11 < 4,
                                n & 32,
                                stop == 3 ? "clock" : NULL,
                                n & 64 ? "not synced" : NULL,
@@ -66,10 +68,17 @@ static void check_jobs(const struct work_facts *facts, const struct work_plan *p
     const struct coin_facts *own = &facts->coins[COIN_OWN];
     bool is_borrowed = plan->coins[COIN_OWN].source == WORK_SOURCE_PEERS;
     bool is_solo = facts->not_synced != NULL || facts->is_resting || own->disagrees ||
-                   facts->is_in_doubt || facts->has_old_tips ||
+                   facts->is_in_doubt || facts->has_old_tips || facts->is_disk_full ||
+                   facts->lacks_window ||
                    ((own->daemon == DAEMON_OFFER_BEHIND || own->is_forked) && !is_borrowed);
     if (plan->jobs != WORK_JOBS_NONE)
         assert_int_equal(plan->jobs, is_solo ? WORK_JOBS_SOLO : WORK_JOBS_POOL);
+    bool sends_away =
+        facts->is_site && (facts->is_disk_full ||
+                           (facts->not_synced != NULL && !facts->is_built_in && !own->disagrees));
+    bool must_stop = facts->is_drained || facts->wrong_clock != NULL || facts->no_jobs != NULL;
+    if (plan->coins[COIN_OWN].source == WORK_SOURCE_DAEMON && !own->is_refused)
+        assert_int_equal(plan->jobs == WORK_JOBS_NONE, must_stop || sends_away);
     if (facts->lacks_solo_peer && is_borrowed)
         assert_false(plan->allows_solo || plan->jobs == WORK_JOBS_SOLO);
 }

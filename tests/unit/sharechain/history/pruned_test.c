@@ -162,10 +162,13 @@ UNIT_TEST(no_work_is_minted_on_a_window_that_was_pruned)
     struct link_view low;
     struct mint *mint;
     assert_true(sharechain_link_at(scene->chain, sharechain_root_height(scene->chain) + 20, &low));
-    const struct mint_spec spec = {.prev = low.tip,
-                                   .coinbase_value = 50 * UINT64_C(100000000),
-                                   .now = {scene->pair.clock_s * 1000}};
+    struct mint_spec spec = {.prev = low.tip,
+                             .coinbase_value = 50 * UINT64_C(100000000),
+                             .now = {scene->pair.clock_s * 1000}};
     assert_int_equal(sharechain_mint(scene->chain, &spec, &mint), MINT_WINDOW_INCOMPLETE);
+    spec.is_alone = true;
+    assert_int_equal(sharechain_mint(scene->chain, &spec, &mint), MINT_OK);
+    mint_release(mint);
 }
 
 static void add_weight(void *context, const struct script *script, const struct u256 *weight)

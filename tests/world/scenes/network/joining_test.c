@@ -28,7 +28,8 @@ static const char *advice_of(struct shoal *node)
 
 static bool is_serving(struct shoal *node)
 {
-    return !truth_at(shoal_ask(node, "status"), "stratum.is_paused");
+    struct json_value status = shoal_ask(node, "status");
+    return !truth_at(status, "stratum.is_paused") && truth_at(status, "network.may_mint");
 }
 
 // A coin with a block every ten minutes up to now.
@@ -200,8 +201,8 @@ WORLD_TEST(first_node_that_returns_looks_for_its_peers_before_it_mines)
     shoal_stop(first);
     shoal_start(first);
     world_advance(world, SECOND);
-    assert_contains(text_at(shoal_ask(first, "status"), "stratum.pause_reason"),
-                    "peers that it knows");
+    assert_string_equal(text_at(shoal_ask(first, "status"), "choice.jobs"), "solo");
+    assert_contains(text_at(shoal_ask(first, "status"), "network.problem"), "peers that it knows");
     world_until(world, is_serving(first), MINUTE);
     assert_int_equal(node_peers(first), 0);
 }

@@ -91,7 +91,7 @@ WORLD_TEST(proxy_that_is_down_is_reported_everywhere)
     assert_contains(status.out, "The proxy is down");
     assert_contains(status.out, "Start Tor");
     assert_null(strstr(status.out, "seed"));
-    assert_null(strstr(shoal_log(node), "that the seeds run"));
+    assert_null(strstr(shoal_log(node), "Check the internet connection"));
     assert_true(client_metric(visitor, "shoal_proxy_up") == 0);
     struct answer shown = client_get(visitor, "status");
     assert_string_equal(text_at(shown.json, "network.problem"), "the proxy is down");
@@ -120,7 +120,7 @@ WORLD_TEST(only_a_handshake_solves_a_proxy_that_hangs)
     lasting_end("proxy", &lasting);
 }
 
-WORLD_TEST(wrong_proxy_is_the_reason_why_miners_wait)
+WORLD_TEST(wrong_proxy_is_the_reason_why_miners_mine_solo_or_wait)
 {
     struct hideout hideout = prepare(scene_begin(world));
     struct shoal *node = hideout.node;
@@ -128,6 +128,11 @@ WORLD_TEST(wrong_proxy_is_the_reason_why_miners_wait)
     shoal_configure(node, "seed = node\nproxy = %s", socks_proxy_url(hideout.tor));
     shoal_start(node);
     world_advance(world, 15 * SECOND);
+    assert_string_equal(text_at(shoal_ask(node, "status"), "banner.text"),
+                        "The proxy does not speak SOCKS5. Miners mine solo.");
+    shoal_configure(node, "node-name = one");
+    shoal_reload(node);
+    world_until(world, truth_at(shoal_ask(node, "status"), "stratum.is_paused"), MINUTE);
     struct json_value banner = value_at(shoal_ask(node, "status"), "banner");
     assert_string_equal(text_at(banner, "text"), "The proxy does not speak SOCKS5.");
     assert_true(truth_at(banner, "is_pause_cause"));

@@ -69,8 +69,8 @@ WORLD_TEST(strangers_meet_and_share_a_chain)
     mainline_dht_new(world);
     struct shoal *ann = stranger(&scene, "ann"), *ben = stranger(&scene, "ben");
     shoal_start(ann);
+    world_until(world, has_problem(ann, "the node searches for other nodes"), SECOND);
     await_problem(ann, "no other node found", "(rendezvous = 1), and have the same pool file");
-    assert_contains(shoal_log(ann), "the node searches for other nodes");
     assert_contains(shoal_run(ann, "status"), "(0 inbound); no other node found\n");
     world_advance(world, 3 * MINUTE); // its own announcement is no other node
     assert_true(has_problem(ann, "no other node found"));

@@ -388,7 +388,7 @@ WORLD_TEST(stopping_node_refuses_an_upgrade)
     assert_contains(text_at(shoal_ask(scene.node, "upgrade"), "error"), "stopping");
 }
 
-WORLD_TEST(node_that_has_not_found_its_pool_has_no_work_after_an_upgrade)
+WORLD_TEST(node_that_has_not_found_its_pool_mines_solo_after_an_upgrade)
 {
     struct scene scene = scene_prepare(world);
     shoal_configure(scene.node, "seed = %s:%d\nfirst-node = 0",
@@ -396,5 +396,5 @@ WORLD_TEST(node_that_has_not_found_its_pool_has_no_work_after_an_upgrade)
     shoal_start(scene.node);
     assert_true(shoal_upgrade(scene.node));
     world_advance(world, 5 * SECOND);
-    assert_true(json_is_present(value_at(shoal_ask(scene.node, "status"), "stratum.pause_reason")));
+    assert_string_equal(text_at(shoal_ask(scene.node, "status"), "choice.jobs"), "solo");
 }
