@@ -272,6 +272,11 @@ void network_free(struct network *network)
     free(network);
 }
 
+void network_end_first_node(struct network *network)
+{
+    network->config.is_first_node = false;
+}
+
 bool network_has_peer(const struct network *network)
 {
     return network->open_count > 0;

@@ -169,6 +169,7 @@ enum network_seed_state {
     NETWORK_SEED_SILENT,
     NETWORK_SEED_REFUSES, // its TCP port is open, but a knock got no answer there
     NETWORK_SEED_OTHER_KEY,
+    NETWORK_SEED_NO_TCP, // it answers datagrams, but dials to its address do not connect
     NETWORK_SEED_ANSWERS
 };
 enum network_seed_state network_seed_state(const struct network *network,
@@ -219,6 +220,7 @@ size_t network_ban(struct network *network, const struct ip *address, int64_t ms
 // Whether mining may start as far as peers are concerned (docs/protocol/protocol.md, section 9,
 // Synced).
 bool network_is_synced(const struct network *network);
+void network_end_first_node(struct network *network);
 // True if a peer has a public address that is none of this node's, and not in the IPv6 /56 of one.
 // `local` lists the addresses of the machine; the network adds those that it has learned.
 bool network_has_outside_peer(const struct network *network, const struct ip *local, size_t count);

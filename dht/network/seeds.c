@@ -13,13 +13,23 @@ void network_seed_key_reported(void *context, const struct endpoint *seed,
         if (endpoint_equal(&answer->endpoint, seed) || answer->until.ms < slot->until.ms)
             slot = answer;
     }
-    *slot = (struct seed_answer){*seed, *key, mono_after(now.mono, ANSWER_MS)};
+    bool is_closed = slot->has_failed_dial && network_seed_has_udp(network, seed, now);
+    *slot =
+        (struct seed_answer){*seed, *key, mono_after(now.mono, ANSWER_MS), is_closed, is_closed};
     for (size_t i = 0; i < network->doors_count; i++) {
         struct seed_door *door = &network->doors[i];
         if (!endpoint_equal(&door->seed.endpoint, seed))
             continue;
         door->is_tcp_only = false;
         door->state = NETWORK_SEED_SILENT; // reported only after this UDP answer has expired
+    }
+}
+
+void network_seed_dialled(struct network *network, const struct endpoint *to, bool has_failed)
+{
+    for (size_t i = 0; i < DHT_SEEDS_MAX; i++) {
+        if (endpoint_equal(&network->seed_answers[i].endpoint, to))
+            network->seed_answers[i].has_failed_dial = has_failed;
     }
 }
 
@@ -49,6 +59,8 @@ enum network_seed_state network_seed_state(const struct network *network,
     if (answer == NULL)
         return door < network->doors_count ? network->doors[door].state : NETWORK_SEED_SILENT;
     bool fits = dht_key_equal(&seed->key, &unknown) || dht_key_equal(&seed->key, &answer->key);
+    if (fits && answer->is_tcp_closed && answer->has_failed_dial)
+        return NETWORK_SEED_NO_TCP;
     return fits ? NETWORK_SEED_ANSWERS : NETWORK_SEED_OTHER_KEY;
 }
 

@@ -229,6 +229,8 @@ struct seed_answer {
     struct endpoint endpoint; // no family: free
     struct dht_key key;
     struct mono_time until; // when it no longer counts
+    // A seed that has just stopped fails dials, too. So only a later answer shows a closed port.
+    bool has_failed_dial, is_tcp_closed;
 };
 
 // A seed, and our knocks at its TCP port.
@@ -444,6 +446,7 @@ void network_seed_key_reported(void *context, const struct endpoint *seed,
 // True if the seed's address has answered a datagram lately, with any key.
 bool network_seed_has_udp(const struct network *network, const struct endpoint *seed,
                           struct now now);
+void network_seed_dialled(struct network *network, const struct endpoint *to, bool has_failed);
 
 // knock.c.
 void network_add_door(struct network *network, const struct network_seed *seed, struct now now);

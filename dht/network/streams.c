@@ -199,6 +199,7 @@ struct stream *network_accept(struct network *network, const struct endpoint *fr
 void network_stream_connected(struct stream *stream, struct now now)
 {
     network_touch(stream);
+    network_seed_dialled(stream->network, &stream->endpoint, false);
     if (stream->kind == STREAM_DIAL_BACK) {
         dht_dialled(stream->network->dht, stream->ticket, true, now);
         stream->ticket = 0;
@@ -371,6 +372,8 @@ static bool has_spoken(const struct stream *stream)
 static void end_dial(const struct stream *stream, struct now now)
 {
     struct peers *peers = stream->network->peers;
+    network_seed_dialled(stream->network, &stream->endpoint,
+                         stream->phase == STREAM_CONNECTING && !stream->end.is_replaced);
     if (stream->end.is_postponed)
         peers_postpone(peers, &stream->dial.key, now);
     else if (!stream->is_punch && !stream->end.is_replaced)

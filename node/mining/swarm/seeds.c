@@ -68,8 +68,8 @@ static enum seed_state state_of(const struct swarm_seed *seed)
     for (size_t i = 0; i < seed->endpoints_count && swarm->network != NULL; i++) {
         const struct network_seed address = address_at(seed, i);
         enum network_seed_state state = network_seed_state(swarm->network, &address, now);
-        if (state == NETWORK_SEED_ANSWERS)
-            return SEED_ANSWERS;
+        if (state == NETWORK_SEED_ANSWERS || state == NETWORK_SEED_NO_TCP)
+            return state == NETWORK_SEED_ANSWERS ? SEED_ANSWERS : SEED_NO_TCP;
         has_other_key = has_other_key || state == NETWORK_SEED_OTHER_KEY;
         is_awaited = is_awaited || state == NETWORK_SEED_UNKNOWN;
         refuses = refuses || state == NETWORK_SEED_REFUSES;
@@ -114,7 +114,7 @@ static void check(struct swarm_seed *seed)
     if (mono_is_due(seed->queried_until, now))
         seed->queried_since = now.mono;
     seed->queried_until = mono_after(now.mono, 3 * LOOK_UP_ALONE_MS);
-    if (state == SEED_ANSWERS || !seed->name.has_key || swarm_is_hidden(swarm))
+    if (state >= SEED_NO_TCP || !seed->name.has_key || swarm_is_hidden(swarm))
         return;
     for (size_t i = 0; i < seed->endpoints_count; i++)
         network_check_seed(swarm->network, &seed->endpoints[i], now);

@@ -1,5 +1,6 @@
 // Why the seeds bring no peer, and what to do about it.
 #include <stdio.h>
+#include "node/config/setup.h"
 #include "node/mining/swarm/state.h"
 
 #define UDP_ADVICE                                                                                 \
@@ -25,6 +26,10 @@ static const struct cause other_key = {
     "the seed has another key",
     "The seed was set up anew, or another node has its address. Ask its operator for a new "
     "invitation, or for the seed line on its Peers page (\"shoal dht\")."};
+static const struct cause no_tcp = {
+    "the seed answers over UDP, but not over TCP",
+    "Ask its operator to open that port for TCP in the router, firewall or container. Also check "
+    "the firewall of this machine."};
 static const struct cause own = {
     "the seed has the identity of this node",
     "If the seed is this node, add another seed. Otherwise one node is a copy of the "
@@ -64,11 +69,11 @@ static const struct cause *find_cause(const struct swarm *swarm, enum seed_state
                                       const struct swarm_seed *seed)
 {
     // Rendezvous needs no seeds, and has problems of its own.
-    if (swarm->has_rendezvous && state != SEED_OTHER_KEY)
+    if (swarm->has_rendezvous && state != SEED_OTHER_KEY && state != SEED_NO_TCP)
         return NULL;
     switch (state) {
     case SEED_OWN:
-        return swarm->core->config->is_first_node ? NULL : &own;
+        return config_setup_is_founder(swarm->core->config) ? NULL : &own;
     case SEED_UNRESOLVED:
         return !swarm->is_proxied && host_port_is_onion(seed->name.host) ? &onion : &unresolved;
     case SEED_SILENT:
@@ -81,6 +86,8 @@ static const struct cause *find_cause(const struct swarm *swarm, enum seed_state
         return swarm->membership.is_private ? &refuses_private : &refuses;
     case SEED_OTHER_KEY:
         return &other_key;
+    case SEED_NO_TCP:
+        return &no_tcp;
     case SEED_UNKNOWN:
     case SEED_ANSWERS:
         return NULL;

@@ -50,6 +50,7 @@ enum seed_state {
     SEED_REFUSES, // its TCP port is open
     SEED_UNKNOWN, // not queried for long enough
     SEED_OTHER_KEY,
+    SEED_NO_TCP,
     SEED_ANSWERS
 };
 
@@ -120,6 +121,8 @@ struct swarm {
     bool is_alone;
     struct net_addresses local; // of this machine, when a public address last connected
     bool has_had_peers;
+    bool first_node_holds; // as RECORD_FIRST_NODE
+    bool has_ended_first_node;
     struct mono_time joined; // when the first peer connected, after the start or after is_alone
     bool knew_peers;         // peers were known when the network was created
     struct mono_time begun;  // when the network was created

@@ -54,7 +54,10 @@ WORLD_TEST(seed_that_does_not_answer_is_named_to_operators_only)
     world_until(world, banner_says(member, "The seed does not answer: node:8400."), 30 * SECOND);
     assert_contains(advice_of(member), "for UDP as well as TCP");
     assert_contains(shoal_try(member, "status").out, "node:8400");
-    assert_true(truth_at(shoal_ask(member, "status"), "stratum.is_paused"));
+    assert_string_equal(text_at(shoal_ask(member, "status"), "choice.jobs"), "solo");
+    shoal_configure(member, "node-name = one");
+    shoal_reload(member);
+    world_until(world, truth_at(shoal_ask(member, "status"), "stratum.is_paused"), MINUTE);
     assert_null(strstr(shoal_try(member, "status").out, "not served:")); // the banner says why
     world_advance(world, MINUTE);
     assert_int_equal(shoal_logged(member, "seed=node:8400"), 1);
@@ -222,4 +225,25 @@ WORLD_TEST(restarts_and_upgrades_are_no_second_node)
     }
     for (size_t i = 0; i < cluster.count; i++)
         assert_int_equal(shoal_logged(cluster.nodes[i], "another node has the identity"), 0);
+}
+
+WORLD_TEST(seed_with_a_closed_tcp_port_is_named_but_not_one_that_has_stopped)
+{
+    static const char problem[] = "not over TCP: node:8400.";
+    struct scene scene = scene_begin(world);
+    struct shoal *member = add_member(&scene, "member");
+    host_block_tcp(shoal_host(scene.node), true);
+    shoal_start(member);
+    world_until(world, banner_says(member, problem), MINUTE);
+    for (int i = 0; i < 60; i++) {
+        world_advance(world, 7 * SECOND);
+        assert_true(banner_says(member, problem));
+    }
+    host_block_tcp(shoal_host(scene.node), false);
+    world_until(world, node_peers(member) == 1, MINUTE);
+    shoal_stop(scene.node);
+    for (int i = 0; i < 60; i++) {
+        world_advance(world, 5 * SECOND);
+        assert_false(banner_says(member, problem));
+    }
 }
