@@ -83,6 +83,7 @@ static void on_turn_ended(void *context, struct now now)
     struct node *node = context;
     data_store_follow_health(&node->data);
     mining_turn_ended(&node->mining, now);
+    action_end_first_node(&node->actions, now);
     dashboard_follow(&node->dashboard);
     if (!node->is_read_timed && store_reading(node->core.store) != STORE_IDLE) {
         node->is_read_timed = true;

@@ -40,7 +40,8 @@ struct node_actions {
     uint64_t copy_ticket;           // identifies the client that makes the backup
     uint64_t copy_damaged;          // records and pages that the last backup has found damaged
     struct net_lane *tests;         // runs the tests of settings; NULL before the first test
-    struct operation *changing;     // the operation that is changing settings, or NULL
+    struct access_task *changing;   // the task that is changing settings, or NULL
+    struct mono_time first_node_at; // the earliest next attempt of action_end_first_node
 };
 
 struct action {
@@ -87,6 +88,8 @@ void operation_run(struct operation *operation);
 bool action_answer(struct node_actions *actions, const char *line, size_t size,
                    const struct access_caller *caller);
 
+// Saves the end of first-node if that is due. Call it at the end of each turn of the loop.
+void action_end_first_node(struct node_actions *actions, struct now now);
 // Gives up a test of settings that is in progress. Call it before access_close.
 void action_end_tests(struct node_actions *actions);
 

@@ -107,7 +107,7 @@ static void begin(struct operation *operation)
     turn->actions = actions;
     operation->task.files = turn;
     operation->task.free_files = free_turn;
-    actions->changing = operation;
+    actions->changing = &operation->task;
 }
 
 void action_end_tests(struct node_actions *actions)

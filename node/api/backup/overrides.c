@@ -1,21 +1,17 @@
 #include "node/api/backup/overrides.h"
 #include <fcntl.h>
-#include <stdlib.h>
 #include <string.h>
 #include <strings.h>
 #include <unistd.h>
 #include "node/api/backup/folder.h"
-#include "node/base/limits.h"
-#include "node/base/memory.h"
-#include "node/base/secret.h"
-#include "node/config/setup.h"
+#include "node/api/settings/settings.h"
 #include "node/config/table.h"
 #include "node/config/values/invitation_text.h"
-#include "node/io/private_file.h"
 
 // Comma-separated names of settings, for the log. `struct error` serves only as a text buffer.
 struct sorted_keys {
     struct error kept, removed;
+    const struct config *config;
 };
 
 static bool is_due(const char *path)
@@ -73,9 +69,10 @@ static bool is_replaced(const struct config_row *row, const struct config *setup
                   row->size) == 0;
 }
 
-static void remove_overridden(struct config *setup, const struct config *config,
-                              struct sorted_keys *keys)
+static void remove_overridden(void *context, struct config *setup)
 {
+    struct sorted_keys *keys = context;
+    const struct config *config = keys->config;
     const struct config_row *row;
     enum config_layer restored[sizeof(setup->given) / sizeof(setup->given[0])];
     memcpy(restored, setup->given, sizeof(restored));
@@ -92,34 +89,15 @@ static void remove_overridden(struct config *setup, const struct config *config,
     }
 }
 
-static bool rewrite(const char *path, const struct config *config, struct sorted_keys *keys,
-                    struct error *error)
-{
-    struct config *setup = memory_new(1, sizeof(*setup));
-    struct buffer text;
-    buffer_init(&text, LIMIT_CONFIG_FILE_SIZE);
-    bool is_good = config_setup_read(path, setup, error);
-    if (is_good) {
-        remove_overridden(setup, config, keys);
-        config_setup_write(setup, config->data, &text);
-        is_good = text.failed ? error_set(error, "\"%.400s\" is too large", path)
-                              : private_file_write(path, text.data, text.size, error);
-    }
-    secret_clear(&text);
-    explicit_bzero(setup, sizeof(*setup));
-    free(setup);
-    return is_good;
-}
-
 void backup_overrides_remove(const struct config *config, struct log *log)
 {
     char path[BACKUP_PATH_SIZE];
-    struct sorted_keys keys = {0};
+    struct sorted_keys keys = {.config = config};
     struct error error;
     backup_path(config->data, CONFIG_SETUP_FILE, path);
     if (!is_due(path))
         return;
-    if (!rewrite(path, config, &keys, &error)) {
+    if (!settings_rewrite(config->data, remove_overridden, &keys, NULL, &error)) {
         log_event(log, LOG_WARN, "config", "overridden settings of the backup not removed",
                   LOG_TEXT("reason", error.text));
         return;

@@ -250,6 +250,27 @@ bool settings_write(struct settings_change *change, const char *path, const stru
             settings_refuse(change, 503, NULL, "Nothing was changed: %s", error.text));
 }
 
+bool settings_rewrite(const char *data, void (*edit)(void *context, struct config *setup),
+                      void *context, struct net_call *call, struct error *error)
+{
+    char path[CONFIG_PATH_SIZE];
+    struct config *setup = memory_new(1, sizeof(*setup));
+    struct buffer text;
+    buffer_init(&text, LIMIT_CONFIG_FILE_SIZE);
+    snprintf(path, sizeof(path), "%s/" CONFIG_SETUP_FILE, data);
+    bool is_good = config_setup_read(path, setup, error);
+    if (is_good) {
+        edit(context, setup);
+        config_setup_write(setup, data, &text);
+        is_good = text.failed ? error_set(error, "\"%.400s\" is too large", path)
+                              : private_file_prepare(path, text.data, text.size, error);
+    }
+    secret_clear(&text);
+    explicit_bzero(setup, sizeof(*setup));
+    free(setup);
+    return is_good && (call == NULL || net_call_commit(call)) && private_file_commit(path, error);
+}
+
 // Reads CONFIG_SETUP_FILE. If the file has lost its proxy, restores it from the saved copy, so that
 // an unrelated change does not drop the proxy.
 static bool read_setup(const struct settings_change *change, struct config *setup,

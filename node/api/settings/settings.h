@@ -14,6 +14,7 @@
 #include "node/config/setup.h"
 #include "node/io/certificate.h"
 #include "node/io/http/request.h"
+#include "node/io/net/lane.h"
 #include "node/mining/trial/daemon.h"
 #include "sharechain/pool/pool.h"
 
@@ -62,7 +63,7 @@ struct settings_change {
     struct config before;             // all layers, as the files are now
     struct config setup;              // CONFIG_SETUP_FILE alone, with the edits
     struct config fresh;              // all layers, with the edits
-    struct pool left;                 // the pool before settings_pool's edit
+    struct pool left;                 // the pool before that edit; first start: that of the store
     bool is_return;                   // the node returns to an earlier pool and its seeds
     bool has_invited_secret, has_invited_rendezvous; // an invitation supplied these
     bool has_invited_maker, trusts_maker;
@@ -89,9 +90,13 @@ void settings_change_run(struct settings_change *change);
 // Call it after the commit. Blocks on the disk only if the proxy has changed, which restarts the
 // node.
 void settings_change_finish(const struct settings_change *change);
+// Edits the CONFIG_SETUP_FILE of this data directory without any test. `call` is that of the
+// lane, or NULL.
+bool settings_rewrite(const char *data, void (*edit)(void *context, struct config *setup),
+                      void *context, struct net_call *call, struct error *error);
 
-// Whether the configuration says how the node joins its pool: by seeds, by rendezvous, or as the
-// first node. `pool` may be NULL.
+// Whether the configuration says how the node joins its pool: by seeds, by rendezvous, or as its
+// founder. `pool` may be NULL.
 bool settings_has_way_in(const struct config *config, const struct pool *pool);
 // True if a coin of the pool allows no empty blocks, so that borrowing needs a trusted lender.
 bool settings_needs_lender(const struct pool *pool);

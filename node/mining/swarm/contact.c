@@ -2,7 +2,9 @@
 // a peer. The hash shows that the secret has changed since, so that the node can keep mining while
 // the other members still have the old one. The level shows how long the node has had no peer.
 //
-//   RECORD_CONTACT   no key -> see `fields`; missing until the node has had a peer
+//   RECORD_CONTACT     no key -> see `fields`; missing until the node has had a peer
+//   RECORD_FIRST_NODE  no key, no value; a saved first-node holds. Missing before format 6, and
+//                      from a sync until first-node is off
 #include <sodium.h>
 #include "dht/transport/pool_hash.h"
 #include "node/base/encoding/codec.h"
@@ -48,8 +50,10 @@ bool swarm_contact_load(struct swarm *swarm)
     if (!contact->is_known)
         *contact = (struct swarm_contact){.is_known = false};
     contact->has_new_secret = contact->is_known && !hash_equal(&contact->membership, &current);
+    enum found holds = record_get(swarm->core->store, RECORD_FIRST_NODE, RECORD_NO_KEY, &value);
+    swarm->first_node_holds = holds == FOUND_YES;
     buffer_clear(&value);
-    return found != FOUND_LATER;
+    return found != FOUND_LATER && holds != FOUND_LATER;
 }
 
 static void put(struct swarm *swarm)
@@ -71,6 +75,28 @@ void swarm_contact_begin(struct swarm *swarm)
     swarm->contact = (struct swarm_contact){.is_known = false};
     swarm->has_saved = false; // those peers have the old secret
     record_remove(swarm->core->store, RECORD_CONTACT, RECORD_NO_KEY);
+}
+
+bool swarm_has_ended_first_node(const struct swarm *swarm)
+{
+    return swarm->has_ended_first_node;
+}
+
+void swarm_judge_first_node(struct swarm *swarm, bool is_member)
+{
+    const struct config *config = swarm->core->config;
+    // A sync also counts while a flag or a site overrides the saved setting, which may outlast
+    // both.
+    bool holds = !is_member || !config->is_first_node;
+    if (holds && !swarm->first_node_holds)
+        record_put(swarm->core->store, RECORD_FIRST_NODE, RECORD_NO_KEY, RECORD_NO_KEY);
+    if (!holds && swarm->first_node_holds)
+        record_remove(swarm->core->store, RECORD_FIRST_NODE, RECORD_NO_KEY);
+    swarm->first_node_holds = holds;
+    swarm->has_ended_first_node = !holds && !config_is_site(config) &&
+                                  config_layer_of(config, "first-node") == CONFIG_LAYER_SETUP;
+    if (swarm->has_ended_first_node)
+        network_end_first_node(swarm->network);
 }
 
 void swarm_contact_note(struct swarm *swarm)
@@ -107,8 +133,9 @@ bool swarm_contact_continues(const struct swarm *swarm)
 {
     const int64_t started_ms = swarm->core->process_started.wall.ms;
     const int64_t synced_ms = swarm->contact.synced_at.ms;
-    return swarm->contact.has_new_secret && synced_ms > started_ms - RESTART_MS &&
-           synced_ms < started_ms + RESTART_MS;
+    // A node without any secret has more likely lost it, and the members mine on.
+    return swarm->contact.has_new_secret && swarm->membership.is_private &&
+           synced_ms > started_ms - RESTART_MS && synced_ms < started_ms + RESTART_MS;
 }
 
 bool swarm_is_cut_off(const struct swarm *swarm)

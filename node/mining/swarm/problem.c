@@ -63,8 +63,8 @@ void swarm_problem_init(struct swarm *swarm)
 }
 
 static const char lost_advice[] =
-    "Check the internet connection of this machine, and that the seeds run. The Peers page "
-    "(\"shoal dht\") of another node shows its seed line.";
+    "Check the internet connection of this machine, and that another node runs. Its Peers page "
+    "(\"shoal dht\") shows its seed line.";
 
 struct swarm_progress swarm_progress_of(const struct sync_stats *sync)
 {
@@ -157,7 +157,7 @@ static struct swarm_problem find_alone(const struct swarm *swarm)
         return problem;
     return (struct swarm_problem){
         .text = "no peer has been connected for two minutes",
-        .advice = "Check the internet connection of this machine, and that the seeds run."};
+        .advice = "Check the internet connection of this machine, and that another node runs."};
 }
 
 bool swarm_has_had_peers(const struct swarm *swarm)
@@ -197,7 +197,7 @@ static struct swarm_problem find_no_address(const struct swarm *swarm)
 }
 
 // After a power cut, the first node that returns cannot tell whether the others are down or only
-// out of its reach. The operator can.
+// out of its reach. The operator can. Except at a site, the node mines solo, and can wait.
 static struct swarm_problem offer_start_alone(const struct swarm *swarm,
                                               struct swarm_problem problem)
 {
@@ -205,6 +205,7 @@ static struct swarm_problem offer_start_alone(const struct swarm *swarm,
     sharechain_tip(swarm->core->sharechain, &tip);
     problem.may_start_alone =
         tip.height > 0 && !swarm->core->is_built_in && !swarm->core->config->is_first_node;
+    problem.can_wait = !config_is_site(swarm->core->config);
     return problem;
 }
 
@@ -216,7 +217,8 @@ static struct swarm_problem suspect_secret(const struct swarm *swarm, struct swa
         return problem;
     if (swarm->contact.has_new_secret)
         problem.secret_advice = "The secret of this node has changed, and no member has connected "
-                                "since. Each one needs the new invitation. ";
+                                "since. Each one needs the new invitation. If you have not "
+                                "replaced the secret, ask a member for an invitation instead. ";
     else if (swarm->membership.is_private)
         problem.secret_advice = "The pool's secret may have changed: first ask a member for a new "
                                 "invitation. ";
@@ -237,6 +239,8 @@ const char *swarm_last_resort(const struct swarm_problem *problem)
                "an hour (15 minutes on Litecoin).";
     if (!problem->may_start_alone)
         return "";
+    if (problem->can_wait)
+        return " If all other members have left for good, turn on \"First node\".";
     return " If all other nodes of the pool are down, turn on \"First node\" (set first-node = 1) "
            "and restart this node: it "
            "then continues its stored share-chain. If another node still mines, the pool splits, "
@@ -259,7 +263,7 @@ struct swarm_problem swarm_problem(const struct swarm *swarm)
         return (struct swarm_problem){
             .text = "the node connects to the peers that it knows",
             .advice =
-                "Mining starts when it has synced with one, or after ten seconds without any."};
+                "Mining for the pool starts after a sync, or after ten seconds without a peer."};
     // A first node compares tips with its first peer, which is no problem.
     if (network_is_synced(swarm->network) && stats.sync.is_behind &&
         stats.sync.phase != SYNC_COMPARING)

@@ -4,6 +4,7 @@
 #include <string.h>
 #include "node/base/collections/map.h"
 #include "node/base/memory.h"
+#include "node/config/setup.h"
 #include "node/io/net/proxy.h"
 #include "node/mining/swarm/state.h"
 
@@ -173,6 +174,8 @@ static void on_sync_changed(void *context, enum sync_phase phase, struct now now
     if (may_log(swarm, &swarm->sync_lines, "sync"))
         log_event(swarm->core->log, LOG_INFO, "network", "sync",
                   LOG_TEXT("phase", sync_phase_text(phase)));
+    if (phase == SYNC_DONE)
+        swarm_judge_first_node(swarm, true);
     swarm->events.changed(swarm->events.context);
 }
 
@@ -291,6 +294,8 @@ static void begin(struct swarm *swarm)
     network_stats(swarm->network, &stats);
     swarm->begun = now.mono;
     swarm->knew_peers = stats.book > 0;
+    if (!swarm->first_node_holds)
+        swarm_judge_first_node(swarm, swarm->contact.is_known || swarm->knew_peers);
     bans_apply_to_nodes(&swarm->bans, swarm->network, now);
     ban_list_clear(&swarm->bans);
     network_set_mapping(swarm->network, &swarm->mapped, now);
@@ -301,7 +306,8 @@ static void begin(struct swarm *swarm)
 
 static bool needs_seed(const struct swarm *swarm)
 {
-    return !swarm->has_saved && !swarm->has_rendezvous && !swarm->core->config->is_first_node;
+    return !swarm->has_saved && !swarm->has_rendezvous &&
+           !config_setup_is_founder(swarm->core->config);
 }
 
 bool swarm_is_newcomer(const struct swarm *swarm)

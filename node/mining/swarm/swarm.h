@@ -113,6 +113,7 @@ struct swarm_problem {
     // miners get the texts.
     const char *seeds;
     bool may_start_alone; // setting first-node would solve the problem
+    bool can_wait;        // but the node mines solo meanwhile
     bool mines_apart;
     const char *secret_advice; // NULL: the secret is unlikely to be the cause
     // Set with a NULL text if the node cannot rule the problem out.
@@ -131,6 +132,10 @@ struct swarm_problem swarm_rules_problem(const struct swarm *swarm);
 // Whether the node may mine for the pool as far as peers are concerned. While it may not,
 // swarm_problem has a text.
 bool swarm_is_synced(const struct swarm *swarm);
+// Ends the saved first-node of a member, which would mint on an outdated chain after a restart.
+void swarm_judge_first_node(struct swarm *swarm, bool is_member);
+// If so, the caller turns the setting off, and then has it judged again.
+bool swarm_has_ended_first_node(const struct swarm *swarm);
 // True while a sync lacks so many links that mining starts later than after an ordinary outage.
 bool swarm_lacks_many_links(const struct swarm *swarm);
 // True if the node joins the pool, and knows no peers from an earlier run.

@@ -231,6 +231,7 @@ export const seeds = {
                         'An invitation can turn on the two options below.'}`,
                 secret: isPrivate ? 'Empty keeps the stored one.' : 'Empty: the node creates one.',
                 new_secret: 'Removes a member: only nodes with your new invitation can connect.',
-                first_node: 'The node mines without other nodes. Turn this off once the pool has more.' } };
+                first_node: 'The node mines for the pool without other nodes. If you set this here, it ends ' +
+                    'at the next sync with one, unless the node has a name, guests or a load balancer.' } };
     },
 };

@@ -144,6 +144,18 @@ WORLD_TEST(founder_loses_no_credit_to_a_stronger_member_that_it_removes)
     follow_after_four_blocks(world, REMOVED);
 }
 
+WORLD_TEST(member_that_has_lost_its_secret_does_not_mint_apart)
+{
+    struct shoal *member = begin(world, "upnp = 0").nodes[REMOVED];
+    world_advance(world, 10 * MINUTE);
+    shoal_stop(member);
+    shoal_configure(member, "pool = %s.pool\nseed = node", shoal_data(member));
+    shoal_start(member);
+    world_advance(world, MINUTE);
+    assert_false(truth_at(shoal_ask(member, "dht"), "is_private"));
+    assert_string_equal(text_at(shoal_ask(member, "status"), "choice.jobs"), "solo");
+}
+
 WORLD_TEST(founder_mines_without_peers_only_until_a_member_has_followed)
 {
     struct cluster club = begin(world, "upnp = 0");
