@@ -16,16 +16,18 @@ struct setup_notice {
     char path[PATH_MAX];
 };
 
-static bool write_lines(int file, const char *url, const char *code)
+static bool write_lines(int file, const char *url, const char *code, const char *warning)
 {
     const char *remark = !url_part_is(url_split(url).host, "127.0.0.1")
                              ? ""
                              : "On another device, replace 127.0.0.1 by this machine's address.\n";
     return ftruncate(file, 0) == 0 &&
-           dprintf(file, "Waiting for setup at %s\nCode: %s\n%s", url, code, remark) > 0;
+           dprintf(file, "Waiting for setup at %s\nCode: %s\n%s%s%s", url, code, remark, warning,
+                   warning[0] == '\0' ? "" : "\n") > 0;
 }
 
-struct setup_notice *setup_notice_open(const char *data, const char *url, const char *code)
+struct setup_notice *setup_notice_open(const char *data, const char *url, const char *code,
+                                       const char *warning)
 {
     struct setup_notice *notice = memory_new(1, sizeof(*notice));
     struct flock lock = {.l_type = F_WRLCK};
@@ -33,7 +35,7 @@ struct setup_notice *setup_notice_open(const char *data, const char *url, const 
     (void)mkdir(data, 0700);
     notice->file = open(notice->path, O_WRONLY | O_CREAT | O_NOFOLLOW | O_CLOEXEC, 0600);
     if (notice->file >= 0 && fcntl(notice->file, F_OFD_SETLK, &lock) == 0 &&
-        write_lines(notice->file, url, code))
+        write_lines(notice->file, url, code, warning))
         return notice;
     if (notice->file >= 0)
         close(notice->file);

@@ -5,13 +5,14 @@
 
 #include <stdbool.h>
 
-#define SETUP_NOTICE_SIZE 1280
+#define SETUP_NOTICE_SIZE 2048
 
 struct setup_notice;
 
 // Creates the data directory if it is missing. NULL on failure; the operator then still finds the
 // URL and the code in the log.
-struct setup_notice *setup_notice_open(const char *data, const char *url, const char *code);
+struct setup_notice *setup_notice_open(const char *data, const char *url, const char *code,
+                                       const char *warning);
 void setup_notice_close(struct setup_notice *notice); // accepts NULL
 
 // The lines for the operator. False if no node waits, or this user may not read its data directory.

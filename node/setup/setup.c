@@ -8,6 +8,7 @@
 #include "node/api/routing/rate.h"
 #include "node/api/settings/ports.h"
 #include "node/base/memory.h"
+#include "node/io/pool/kept.h"
 #include "node/io/pool/value.h"
 #include "node/config/table.h"
 #include "node/io/certificate.h"
@@ -345,7 +346,7 @@ static bool listen_at(struct setup *setup, const char *code)
         LOG_TEXT("url", url), LOG_TEXT("code", code),
         LOG_TEXT("from_other_devices", "use the address of this machine, if it is another one"));
     open_restore(setup, address);
-    setup->notice = setup_notice_open(config->data, url, code);
+    setup->notice = setup_notice_open(config->data, url, code, setup->start.warning.text);
     return true;
 }
 
@@ -370,17 +371,30 @@ static bool open_all(struct setup *setup)
     return true;
 }
 
-// An invalid pool in the configuration stops the start. The page could not fix it, because the
-// configuration overrides the page's choice.
+// An invalid pool in the configuration stops the start, and so does one that the store refuses. The
+// page could not fix that, because the configuration overrides the page's choice.
 static bool check_pool(struct setup *setup)
 {
-    struct pool pool;
+    struct pool pool, *stored = &setup->start.stored;
     struct error error;
     const struct config *config = setup->config;
-    if (config->given[config_row_index(config_row_find("pool"))] <= CONFIG_LAYER_SETUP ||
-        (pool_value_read(config->pool, &pool, &error) && pool_anchor_check(&pool, &error)))
+    pool_kept_read_active(config->data, stored);
+    if (pool_value_read(config->pool, &pool, &error) && pool_anchor_check(&pool, &error))
+        return hash_is_zero(&stored->id) || hash_equal(&stored->id, &pool.id) ||
+               pool_earlier_check_change(config, stored, &pool, &setup->failure);
+    if (config_layer_of(config, "pool") > CONFIG_LAYER_SETUP)
+        return error_set(&setup->failure, "pool: %s", error.text);
+    if (hash_is_zero(&stored->id))
         return true;
-    return error_set(&setup->failure, "pool: %s", error.text);
+    error_set(
+        &setup->start.warning,
+        "This node's data belongs to a pool (%s), but the setting \"pool\" is missing. To "
+        "continue there, use an invitation to that pool, or restore \"pool\" and, in a private "
+        "pool, \"secret\". If you choose another pool, the node keeps this one's data.",
+        stored->chain != NULL ? stored->name : "name unknown");
+    log_event(setup->log, LOG_WARN, "setup", "pool setting lost",
+              LOG_TEXT("what_to_do", setup->start.warning.text));
+    return true;
 }
 
 // A second process would take the next free port, and both pages would write the same settings.
@@ -398,7 +412,7 @@ bool setup_run(const struct config *config, int argc, const char *const *argv,
                struct error *failure)
 {
     struct setup setup = {.config = config, .served = memory_copy(config, sizeof(*config))};
-    setup.start = (struct setup_start){setup.served, argc, argv};
+    setup.start = (struct setup_start){.config = setup.served, .argc = argc, .argv = argv};
     // The code must be in the log, whatever its level.
     enum log_level level = config->log_level < LOG_INFO ? LOG_INFO : config->log_level;
     setup.output = log_output_new(STDERR_FILENO, level, config->log_form);

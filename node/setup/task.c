@@ -34,6 +34,7 @@ static const struct settings_card *const pool_cards[] = {&settings_pool};
 struct setup_task {
     enum setup_task_kind kind;
     struct wall_time asked_at;
+    struct error warning;
     struct buffer body_text;
     struct json *body;
     struct settings_change *change; // has the problems of every kind of task
@@ -82,6 +83,8 @@ struct setup_task *setup_task_new(enum setup_task_kind kind, const struct setup_
     task->change = make_change(task, (struct text_span){(const char *)cards.data, cards.size});
     task->change->is_first_start = true;
     task->change->running = *start->config;
+    task->change->left = start->stored;
+    task->warning = start->warning;
     task->change->argc = start->argc;
     task->change->argv = start->argv;
     secret_clear(&cards);
@@ -193,6 +196,7 @@ void setup_task_run(struct setup_task *task)
     json_begin_object(&writer, NULL);
     switch (task->kind) {
     case SETUP_FIND:
+        json_write_text(&writer, "warning", task->warning.text);
         find(task->change, task->asked_at, &writer);
         break;
     case SETUP_ACCOUNT:

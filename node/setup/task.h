@@ -21,6 +21,8 @@ struct setup_start {
     const struct config *config; // http_listen is the address of the page
     int argc;
     const char *const *argv;
+    struct pool stored;   // as pool_kept_read_active
+    struct error warning; // if the settings have lost that pool
 };
 
 struct setup_task;

@@ -197,6 +197,7 @@ static bool leave_pool(struct settings_change *change, struct pool_wish *wish)
     for (size_t i = 0; (key = pool_earlier_key(i, wish->pool.chain != change->left.chain)) != NULL;
          i++)
         config_copy_key(&change->setup, &wish->earlier, key);
+    config_setup_remove(&change->setup, "leave-pool"); // from follow_store
     change->needs_restart = true;
     return set_pool(change, wish) && set_daemons(change, wish);
 }
@@ -218,6 +219,12 @@ static bool had_way_in(const struct settings_change *change, const struct pool *
     return settings_has_way_in(&change->before, settings_proxy_is_set(change) ? NULL : pool);
 }
 
+// A former founder has no seed to enter, and its store may be outdated. So it waits for a member.
+static bool resumes_store(const struct settings_change *change)
+{
+    return hash_equal(&change->left.id, &change->pool.id) && !config_is_site(&change->before);
+}
+
 // Handles a first start whose pool is already configured. If the node has no way to find other
 // nodes, it becomes the pool's first node.
 static bool complete_pool(struct settings_change *change, struct pool_wish *wish)
@@ -236,7 +243,23 @@ static bool complete_pool(struct settings_change *change, struct pool_wish *wish
     bool would_search = pool_is_built_in(&change->pool) || change->before.rendezvous == CONFIG_ON;
     if (would_search && settings_proxy_is_set(change))
         return settings_seeds_fail_behind_proxy(change);
-    return settings_set(change, "seeds", "first-node", "1");
+    return settings_set(change, "seeds", "first-node", resumes_store(change) ? "0" : "1");
+}
+
+static bool leaves_store(const struct settings_change *change)
+{
+    return !hash_is_zero(&change->left.id) && !hash_equal(&change->left.id, &change->pool.id);
+}
+
+// A node that has lost its `pool` setting has a store, and the page has warned of that.
+static bool follow_store(struct settings_change *change)
+{
+    char id[POOL_EARLIER_ID_SIZE];
+    struct error ignored;
+    pool_earlier_id(&change->left.id, id);
+    if (resumes_store(change) && !settings_has_way_in(&change->setup, &change->pool))
+        return settings_set(change, "pool", "first-node", "0");
+    return !leaves_store(change) || config_setup_set(&change->setup, "leave-pool", id, &ignored);
 }
 
 // Keys that were saved before stay, unless they contradict the choice: a node that joins is not the
@@ -263,12 +286,13 @@ static bool enter_pool(struct settings_change *change, struct pool_wish *wish)
         config_setup_remove(&change->setup, "secret");
     if (wish->is_new)
         config_setup_remove(&change->setup, "seed");
-    return set_pool(change, wish);
+    return set_pool(change, wish) && follow_store(change);
 }
 
 static bool edit_pool(struct settings_change *change, struct pool_wish *wish)
 {
-    change->left = change->pool;
+    if (!change->is_first_start)
+        change->left = change->pool;
     if (change->is_first_start && change->pool.chain != NULL)
         return complete_pool(change, wish);
     bool has_pool = read_pool(change, wish), has_seeds = read_seeds(change, wish);
@@ -311,8 +335,10 @@ static bool keep_left(struct settings_change *change)
                    settings_refuse(change, 409, NULL, "%s", error.text);
     write_value(&change->left, value);
     (void)config_setup_set(left, "pool", value, &error);
-    (void)pool_earlier_path(change->running.data, &change->left.id, path);
-    bool is_kept = is_read && settings_write(change, path, left);
+    // After a loss of the settings, an earlier copy may be the last one with the secret.
+    bool has_copy = pool_earlier_path(change->running.data, &change->left.id, path);
+    bool is_kept =
+        is_read && ((has_copy && change->is_first_start) || settings_write(change, path, left));
     explicit_bzero(left, sizeof(*left));
     free(left);
     return is_kept;
@@ -323,6 +349,10 @@ static bool keep_left(struct settings_change *change)
 static bool test_first(struct settings_change *change)
 {
     const struct config *fresh = &change->fresh;
+    struct error error;
+    if (leaves_store(change) &&
+        !pool_earlier_check_change(fresh, &change->left, &change->pool, &error))
+        return settings_fail(change, NULL, error.text);
     if (!test_keys(change) || !settings_daemon_test(change))
         return false;
     if (fresh->is_first_node && fresh->borrow_templates && fresh->daemon.urls.count == 0)
@@ -344,7 +374,8 @@ static bool test(struct settings_change *change)
     char daemon[SETTINGS_RESULT_SIZE];
     const struct pool *pool = &change->pool;
     if (change->is_first_start)
-        return test_first(change);
+        return test_first(change) &&
+               (!leaves_store(change) || change->left.chain == NULL || keep_left(change));
     bool may_search = swarm_wants_rendezvous(&change->fresh, pool);
     if (hash_equal(&pool->id, &change->left.id))
         return settings_has_changes(change) ? settings_seeds_test(change, !may_search)

@@ -13,6 +13,7 @@
 #include "node/base/encoding/hex.h"
 #include "node/base/limits.h"
 #include "node/base/memory.h"
+#include "sharechain/history/stored_pool.h"
 #include "sharechain/pool/built_in.h"
 #include "sharechain/store/record.h"
 
@@ -184,6 +185,17 @@ void pool_kept_identify(struct store *store, const char *data, const struct hash
 {
     if (read_rules(store, pool) != FOUND_YES && !find_known(data, id, pool))
         *pool = (struct pool){.id = *id};
+}
+
+void pool_kept_read_active(const char *data, struct pool *pool)
+{
+    struct pool_kept kept = {.name = "store.mdb"};
+    struct hash256 id;
+    *pool = (struct pool){.chain = NULL};
+    open_store(&kept, data);
+    if (kept.store != NULL && stored_pool_read(kept.store, &id) == FOUND_YES)
+        pool_kept_identify(kept.store, data, &id, pool);
+    (void)store_close(kept.store);
 }
 
 static bool save_copy(struct store *store, enum record_kind kind, const struct pool *pool)

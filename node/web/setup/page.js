@@ -40,6 +40,8 @@ function draw() {
         step.draw(state.steps[name], inputs.survey?.locked ?? []);
     becomesPublic.hidden = state.becomesPublic === '';
     setText(becomesPublic, state.becomesPublic && `What becomes public: ${state.becomesPublic}`);
+    byId('lost-pool').hidden = !inputs.survey?.warning;
+    setText(byId('lost-pool'), inputs.survey?.warning ?? '');
     showOdds(odds, state.odds);
     if (currentScreen() !== 'code')
         keep({ code: codeField.value, screen: currentScreen(), answers: withoutSecrets(inputs.answers,

@@ -47,6 +47,7 @@ import { auxCoinOf, chainOf, chosenDaemon, describeDaemon, offeredAuxDaemons, of
  * The answer of setup/find.
  * @typedef {object} Survey
  * @property {boolean} has_account
+ * @property {string} warning - That the node has lost its pool setting; else ''.
  * @property {Pool} [pool] - The configured one.
  * @property {{ chains: string[], aux: Record<string, AuxCoin | null>, needs_lender: string[],
  *     coins: Record<string, Coin>, becomes_public: string }} public - The built-in pools.

@@ -1,9 +1,11 @@
 // The page of the first start, as an owner uses it. lib/connect.mjs continues from there.
 import { join } from 'node:path';
 import { WAIT_S, check, waitFor } from './checks.mjs';
+import { freePort } from './processes.mjs';
 
 export const PHONE = { viewport: { width: 360, height: 740 } };
 export const ADMIN_PASSWORD = 'a long enough password';
+export const SETUP_CODE = 'SETUPCODE';
 // Of both pools of a new Bitaxe.
 export const FACTORY_USER = 'bc1qnp980s5fpp8l94p5cvttmtdqy8rvrq74qly2yrfmzkdsntqzlc5qkc4rkq.bitaxe';
 export const USER_WARNING = '#upstream-user-hint[data-tone="warn"]';
@@ -11,6 +13,22 @@ export const USER_WARNING = '#upstream-user-hint[data-tone="warn"]';
 /** @param {() => string} log returns the node's log so far */
 export function codeInLog(log) {
     return waitFor('the code in the log', WAIT_S, () => / code=(\S+)/.exec(log())?.[1]);
+}
+
+/** Starts a Node of shoal.mjs whose flags are incomplete, and waits for its page. */
+export async function launchSetup(node) {
+    Object.assign(node.flags, { setup: 1, 'setup-code': SETUP_CODE,
+                                'http-listen': `127.0.0.1:${await freePort()}` });
+    node.launch();
+    await node.logged({ code: 'setup-code' });
+}
+
+/** Sends the last request of that page, with this card of the pool. */
+export function finishByRequest(node, pool) {
+    const account = { account: 'admin', account_password: ADMIN_PASSWORD };
+    return fetch(`http://${node.flags['http-listen']}/setup/finish`, {
+        method: 'POST', body: JSON.stringify({ cards: { pool, account } }),
+        headers: { authorization: `Bearer ${SETUP_CODE}`, 'content-type': 'application/json' } });
 }
 
 /** Answers the first screen, with the account "admin". */

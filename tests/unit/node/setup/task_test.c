@@ -9,7 +9,7 @@ UNIT_TEST(proxy_that_an_empty_flag_would_override_is_refused, set_up, tear_down)
     struct fixture *fixture = *state;
     const struct test_folder folder = test_folder_new();
     const char *const flags[] = {"--data", folder.path, "--proxy="};
-    const struct setup_start start = {&fixture->config, 3, flags};
+    const struct setup_start start = {.config = &fixture->config, .argc = 3, .argv = flags};
     char text[2048] = "";
     struct buffer out;
     struct http_reply reply = {.text = &out};

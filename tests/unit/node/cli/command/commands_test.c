@@ -67,7 +67,7 @@ UNIT_TEST(status_of_a_node_that_waits_for_its_setup_is_page_and_code)
     const char *data = folder.path;
     char path[TEST_PATH_SIZE];
     struct said said;
-    struct setup_notice *notice = setup_notice_open(data, "http://nas:8080/", "ABCD-2345");
+    struct setup_notice *notice = setup_notice_open(data, "http://nas:8080/", "ABCD-2345", "");
     struct run status = {"status", ARGV("--data", data)};
     struct run live = {"status", ARGV("--live", "--data", data)};
     assert_int_equal(run(&live, &said), EXIT_OK);
