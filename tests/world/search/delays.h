@@ -35,6 +35,7 @@
 #define DELAY_SPLIT_TURN (10 * MINUTE)
 // upstream.md, "Connections"
 #define DELAY_FALL_BACK_RETRY  (2 * MINUTE)
+#define DELAY_FALL_BACK_STUCK  (5 * MINUTE)  // two minutes, and the waits for two jobs
 #define DELAY_FALL_BACK_SILENT (10 * MINUTE) // a pool keeps the connection, and sends no job
 // upstream.md, "Diverted miners"
 #define DELAY_DIVERSION (10 * MINUTE) // a device that no pool has served is refused

@@ -21,7 +21,6 @@ enum {
     RELOAD_SPLIT,
     RELOAD_LENDERS
 };
-enum { FAILURE_STOPS, FAILURE_HANGS, FAILURE_WARMS_UP, FAILURE_GARBAGE };
 
 static bool lasts(const struct stage *stage, const struct plan_event *event)
 {
@@ -301,13 +300,23 @@ static void fill_disk(struct stage *stage, struct site *site, const struct plan_
     shoal_fill_disk(site->node, lasts(stage, event));
 }
 
+// Only a longer chain brings the daemon back.
+static void leave_rules(struct stage *stage, struct coin_daemon *daemon, bool has_left)
+{
+    while (!has_left && coin_daemon_height(stage->networks[COIN_OWN]) <= coin_daemon_height(daemon))
+        coin_daemon_mine(stage->networks[COIN_OWN], 1);
+    coin_daemon_leave_rules(daemon, has_left);
+}
+
 static void fail_daemon(struct stage *stage, struct site *site, const struct plan_event *event)
 {
     static const enum fault_kind faults[] = {[FAILURE_HANGS] = FAULT_SLOW,
                                              [FAILURE_WARMS_UP] = FAULT_WARMUP,
                                              [FAILURE_GARBAGE] = FAULT_GARBAGE};
     struct coin_daemon *daemon = site->daemons[event->part];
-    if (event->way != FAILURE_STOPS)
+    if (event->way == FAILURE_LEAVES_RULES)
+        leave_rules(stage, daemon, lasts(stage, event));
+    else if (event->way != FAILURE_STOPS)
         coin_daemon_break(daemon, lasts(stage, event) ? faults[event->way] : FAULT_OFF, NULL);
     else if (lasts(stage, event))
         coin_daemon_stop(daemon);
@@ -386,7 +395,8 @@ static void fail_fall_back(struct stage *stage, struct site *site, const struct 
 {
     static const enum foreign_fault faults[] = {[FALL_BACK_HANGS] = FOREIGN_HANGS,
                                                 [FALL_BACK_REFUSES] = FOREIGN_REFUSES,
-                                                [FALL_BACK_HAS_NO_JOB] = FOREIGN_SILENT};
+                                                [FALL_BACK_HAS_NO_JOB] = FOREIGN_SILENT,
+                                                [FALL_BACK_IS_STUCK] = FOREIGN_WORKS};
     (void)site;
     struct foreign_pool *pool = stage->fall_backs[event->part];
     bool fails = lasts(stage, event);
@@ -395,6 +405,9 @@ static void fail_fall_back(struct stage *stage, struct site *site, const struct 
         return;
     foreign_pool_stop(pool);
     foreign_pool_send_job(pool, true);
+    if (fails && event->way == FALL_BACK_IS_STUCK)
+        foreign_pool_set_tip(pool,
+                             coin_daemon_block(stage->networks[COIN_OWN], 1 + event->part).id);
     if (!fails || event->way != FALL_BACK_STOPS)
         foreign_pool_start(pool);
 }
@@ -537,7 +550,9 @@ static const struct event_type types[PLAN_EVENT_KINDS] = {
                       .lasts_max_ms = 35 * MINUTE,
                       .begin = fail_daemon,
                       .end = fail_daemon,
-                      .ways = {"is stopped", "hangs", "warms up", "answers with garbage"}},
+                      .ways = {"is stopped", "hangs", "warms up", "answers with garbage",
+                               "leaves the rules"},
+                      .derives_last_way = true},
     [DAEMON_STALLS] = {.weight = 4,
                        .part = PART_COIN,
                        .lasts_max_ms = 45 * MINUTE,
@@ -561,7 +576,9 @@ static const struct event_type types[PLAN_EVENT_KINDS] = {
                          .lasts_max_ms = 20 * MINUTE,
                          .begin = fail_fall_back,
                          .end = fail_fall_back,
-                         .ways = {"is stopped", "hangs", "refuses all names", "sends no job"}},
+                         .ways = {"is stopped", "hangs", "refuses all names", "sends no job",
+                                  "is stuck"},
+                         .derives_last_way = true},
     [FALL_BACK_REFUSES_NAME] = {.weight = 3,
                                 .part = PART_DEVICE,
                                 .lasts_max_ms = 45 * MINUTE,
@@ -659,7 +676,7 @@ unsigned event_ways(enum plan_event_kind kind)
     unsigned count = 1;
     while (count < EVENT_WAYS_MAX && types[kind].ways[count] != NULL)
         count++;
-    return count;
+    return count - types[kind].derives_last_way;
 }
 
 static bool replaces_store(const struct plan_event *event)

@@ -30,7 +30,14 @@ enum {
     CLOCK_FAR_AHEAD,
     CLOCK_FAR_AHEAD_WITH_DAEMON
 };
-enum { FALL_BACK_STOPS, FALL_BACK_HANGS, FALL_BACK_REFUSES, FALL_BACK_HAS_NO_JOB };
+enum {
+    FALL_BACK_STOPS,
+    FALL_BACK_HANGS,
+    FALL_BACK_REFUSES,
+    FALL_BACK_HAS_NO_JOB,
+    FALL_BACK_IS_STUCK
+};
+enum { FAILURE_STOPS, FAILURE_HANGS, FAILURE_WARMS_UP, FAILURE_GARBAGE, FAILURE_LEAVES_RULES };
 
 typedef void event_action(struct stage *stage, struct site *site, const struct plan_event *event);
 
@@ -41,6 +48,7 @@ struct event_type {
     int64_t lasts_max_ms;
     event_action *begin, *each_step, *end; // each may be NULL
     const char *ways[EVENT_WAYS_MAX];      // description of each variant
+    bool derives_last_way;                 // it is not drawn, but replaces some of the one before
 };
 
 const struct event_type *event_type(enum plan_event_kind kind);

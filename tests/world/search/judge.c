@@ -53,7 +53,7 @@ static void read_statuses(struct judge *judge)
 static unsigned supports_of(const struct judge *judge, size_t site)
 {
     const struct site_sources *own = &judge->sources.sites[site];
-    unsigned bits = own->may_pool.is_on && judge->stage->plan->pool == PLAN_PUBLIC;
+    unsigned bits = own->may_pool.is_on;
     for (const struct coin_sources *coin = own->coins; coin < own->coins + COINS_COUNT; coin++)
         bits =
             bits << 1 | (coin->is_current.is_on || coin->has_loan.is_on || coin->is_deceived.is_on);

@@ -472,6 +472,17 @@ static void draw_outage(struct seeded *rng, struct plan *plan, unsigned sites)
     event->lasts_ms = draw_length(rng, event_type(event->kind)->lasts_max_ms);
 }
 
+// This draws nothing, so that the other stories stay as they are.
+static void derive_ways(struct plan *plan)
+{
+    bool has_plain_bits = plan->coin != PLAN_CASH && plan->retarget_block == 0;
+    for (struct plan_event *at = plan->events; at < plan->events + PLAN_EVENTS_MAX; at++) {
+        bool is_possible = at->kind != DAEMON_FAILS || (at->part == COIN_OWN && has_plain_bits);
+        if (event_type(at->kind)->derives_last_way && at->way + 1 == event_ways(at->kind))
+            at->way += is_possible && at->at_ms % 2 == 1;
+    }
+}
+
 struct plan plan_draw(struct plan_origin origin)
 {
     static const enum plan_coin coins[] = {PLAN_BITCOIN, PLAN_BITCOIN, PLAN_LITECOIN, PLAN_LITECOIN,
@@ -527,7 +538,19 @@ struct plan plan_draw(struct plan_origin origin)
     draw_outage(&rng, &plan, sites);
     for (unsigned i = 0; i < sites; i++)
         plan.sites[i].habit_number = below(&rng, UINT32_MAX);
+    derive_ways(&plan);
     return plan;
+}
+
+bool plan_serves_guests(const struct plan *plan, unsigned site)
+{
+    for (const struct plan_event *at = plan->events; at < plan->events + PLAN_EVENTS_MAX; at++) {
+        bool has_newcomers = at->kind == POOL_GROWS || at->kind == POOL_PRUNES;
+        if (at->is_present &&
+            (has_newcomers ? site == 0 : at->kind == GUESTS_IDLE && at->site == site))
+            return true;
+    }
+    return plan->pool == PLAN_PUBLIC || plan->sites[site].has_name;
 }
 
 int64_t plan_end_ms(const struct plan *plan)

@@ -164,6 +164,8 @@ struct plan plan_draw(struct plan_origin origin);
 // 2 with merged mining, else 1.
 unsigned plan_coins(const struct plan *plan);
 enum router_habit plan_habit(const struct plan *plan, unsigned site);
+// True if the site's node has stratum-public.
+bool plan_serves_guests(const struct plan *plan, unsigned site);
 // When its last event ends, counted like `at_ms`.
 int64_t plan_end_ms(const struct plan *plan);
 

@@ -216,14 +216,15 @@ static void update_causes(const struct judge *judge, const struct site *site,
                          !own->coins[COIN_OWN].disagrees.is_on,
         [CAUSE_DRAFT] = stage->plan->activation != ACTIVATION_NEVER && !is_due,
         [CAUSE_NO_WORK] = !own->has_work.is_on,
-        [CAUSE_AWAY] =
-            !spell_has_lasted(&own->has_work, return_ms) || may_change_lender(judge, site) ||
-            spell_is_recent(&own->may_have_old_tips, return_ms) ||
-            (stage->plan->pool == PLAN_PUBLIC && !spell_has_lasted(&own->may_pool, return_ms)),
+        [CAUSE_AWAY] = !spell_has_lasted(&own->has_work, return_ms) ||
+                       may_change_lender(judge, site) ||
+                       spell_is_recent(&own->may_have_old_tips, return_ms) ||
+                       !spell_has_lasted(&own->may_pool, return_ms),
         [CAUSE_SILENCE] = own->coins[COIN_OWN].is_down.is_on ||
                           own->coins[COIN_AUX].is_down.is_on ||
                           stage_has_new_address(stage, site, DELAY_DAEMON_SILENT),
         [CAUSE_PEER] = !spell_has_lasted(&own->has_peer, DELAY_LOOK) || is_reconnecting ||
+                       (site == stage->outdated_site && !own->may_pool.is_on) ||
                        stage_now(stage) < stage->clocks_differ_until_ms,
         [CAUSE_DISK] = stage_find_event(stage, DISK_IS_FULL, site->number, 0) != NULL,
         [CAUSE_DAMAGE] = site->damaged_ms > 0,
@@ -334,6 +335,8 @@ static const char *find_loss(const struct judge *judge, const struct site *site,
     }
     if (stage->plan->pool == PLAN_PUBLIC && !own->may_have_peer && !site->is_elsewhere)
         return "it is alone";
+    if (stage->plan->pool != PLAN_PUBLIC && !own->may_have_peer && !own->may_pool.is_on)
+        return "it has started alone";
     if (own->old_tips > DELAY_OLD_TIPS)
         return "its clock is far ahead";
     return problems->uncredited >= UNCREDITED_MAX ? "its peers do not credit its shares" : NULL;

@@ -50,7 +50,7 @@ static void check_aux_job(struct judge *judge, const struct device *device, int6
                    judge_banner(judge, site, "text"));
 }
 
-// A node that rests or is alone in a public pool prefers the fall-back pool, except for its part of
+// A node that rests or is not synced prefers the fall-back pool, except for its part of
 // a split. With old tips, it prefers that pool for all of its work.
 static void check_return(struct judge *judge, const struct device *device,
                          struct spell *is_kept_away)
@@ -58,8 +58,8 @@ static void check_return(struct judge *judge, const struct device *device,
     const struct site *site = device->site;
     const struct site_sources *own = &judge->sources.sites[site->number];
     unsigned split = site->settings.split_percent;
-    bool is_alone =
-        judge->stage->plan->pool == PLAN_PUBLIC && !spell_has_lasted(&own->may_pool, DELAY_ALONE);
+    bool is_alone = !spell_has_lasted(&own->may_pool,
+                                      judge->stage->plan->pool == PLAN_PUBLIC ? DELAY_ALONE : 0);
     spell_set(is_kept_away,
               judge->jobs[device->number] == JOB_ELSEWHERE && own->has_work.is_on && split < 100 &&
                   (split > 0 || !is_alone) && !own->may_have_old_tips.is_on &&

@@ -209,19 +209,10 @@ static bool builds_on_fork(const struct stage *stage, const struct site *site)
 }
 
 // protocol.md, "History": a chain replaces the node's own only if its daemon has that chain's tip.
-// So the own daemon must be current, and that of a peer must not be on a fork.
-static void update_outdated(struct sources *sources, const struct stage *stage,
-                            const struct site *site)
+static void update_outdated(struct site_sources *own)
 {
-    struct site_sources *own = &sources->sites[site->number];
-    if (site != stage->outdated_site)
-        return;
-    bool has_good_peer = false;
-    for (const struct site *peer = stage->sites; peer < stage->sites + stage->sites_count; peer++)
-        has_good_peer |= may_be_peers(sources, site, peer) && !builds_on_fork(stage, peer);
     own->may_be_outdated |= !own->runs.is_on;
-    own->may_be_outdated &=
-        !has_good_peer || !spell_has_lasted(&own->coins[COIN_OWN].is_current, DELAY_ALONE);
+    own->may_be_outdated &= !spell_has_lasted(&own->coins[COIN_OWN].is_current, DELAY_ALONE);
 }
 
 // Until it has saved its peers, a node that starts again can reach them only through its seed.
@@ -398,6 +389,22 @@ static bool may_stop_for_clock(const struct stage *stage, const struct site *sit
            coin_daemon_last_slow(stage->networks[COIN_OWN]) > 0;
 }
 
+// protocol.md, "Synced" and "History": a sync cannot end while links are ahead of the clock, or
+// replace a chain by one on a fork. That excuses only the lack of jobs for the pool.
+static bool may_pool(const struct sources *sources, const struct stage *stage,
+                     const struct site *site, bool has_joined)
+{
+    const struct site_sources *own = &sources->sites[site->number];
+    bool has_only_forks = site == stage->outdated_site && own->may_have_peer;
+    for (const struct site *peer = stage->sites; peer < stage->sites + stage->sites_count; peer++)
+        has_only_forks &= !may_be_peers(sources, site, peer) || builds_on_fork(stage, peer);
+    bool can_sync = stage_now(stage) >= stage->clocks_differ_until_ms && !has_only_forks;
+    if (stage->plan->pool == PLAN_PUBLIC)
+        return own->has_peer.is_on && (has_joined || can_sync) && !rest_is_allowed(site);
+    bool is_first = site->is_elsewhere || (site->number == 0 && plan_serves_guests(stage->plan, 0));
+    return has_joined || (can_sync && (is_first || spell_has_lasted(&own->has_peer, DELAY_ALONE)));
+}
+
 static void update_work(struct sources *sources, const struct stage *stage, const struct site *site,
                         struct json_value status)
 {
@@ -411,19 +418,18 @@ static void update_work(struct sources *sources, const struct stage *stage, cons
     }
     spell_set(&own->has_peer, has_peer, stage_now(stage));
     doubt_update(own, stage, site);
-    spell_set(&own->may_pool, has_peer && !rest_is_allowed(site), stage_now(stage));
     (void)json_to_bool(value_at(status, "network.may_mint"), &has_joined);
     (void)json_to_i64(value_at(status, "job.outputs"), &own->payouts);
-    bool needs_no_peer =
-        stage->plan->pool == PLAN_PUBLIC || site->number == 0 || site->is_elsewhere;
+    spell_set(&own->may_pool, may_pool(sources, stage, site, has_joined), stage_now(stage));
+    // choice-of-work.md: in a club, a site and a borrower mine only for the pool.
+    bool sends_away =
+        stage->plan->pool != PLAN_PUBLIC && !own->may_pool.is_on &&
+        (plan_serves_guests(stage->plan, site->number) || !own->coins[COIN_OWN].is_current.is_on);
     bool lacks_aux = settings->has_daemon[COIN_AUX] && settings->requires_aux &&
                      !own->coins[COIN_AUX].is_good.is_on;
-    // protocol.md, "Synced": the links of its peers may be ahead of its clock.
-    bool awaits_links = !has_joined && stage_now(stage) < stage->clocks_differ_until_ms;
     spell_set(&own->has_work,
-              !awaits_links && !may_stop_for_clock(stage, site) &&
-                  own->coins[COIN_OWN].is_good.is_on && !lacks_aux && !site->is_drained &&
-                  (needs_no_peer || has_joined || spell_has_lasted(&own->has_peer, DELAY_ALONE)),
+              !sends_away && !may_stop_for_clock(stage, site) &&
+                  own->coins[COIN_OWN].is_good.is_on && !lacks_aux && !site->is_drained,
               stage_now(stage));
 }
 
@@ -492,6 +498,12 @@ static void update_fall_back(struct sources *sources, const struct stage *stage,
         const struct site *site = stage->devices[i].site;
         bool is_refused = pool == 0 && stage_find_event(stage, FALL_BACK_REFUSES_NAME, site->number,
                                                         stage->devices[i].part) != NULL;
+        spell_set(
+            &sources->is_stuck[i][pool],
+            failure != NULL && failure->way == FALL_BACK_IS_STUCK &&
+                sources->sites[site->number].coins[COIN_OWN].is_current.is_on &&
+                rig_works_on(stage->devices[i].rig, foreign_pool_tip(stage->fall_backs[pool])),
+            stage_now(stage));
         spell_set(&sources->serves[i][pool],
                   failure == NULL && !is_refused &&
                       suits(foreign_pool_settings(stage->fall_backs[pool]), &stage->devices[i]) &&
@@ -521,7 +533,8 @@ void sources_update(struct sources *sources, const struct stage *stage,
             }
             update_evidence(&own->coins[coin], stage, site, coin, statuses[site->number]);
         }
-        update_outdated(sources, stage, site);
+        if (site == stage->outdated_site)
+            update_outdated(own);
     }
     for (const struct site *site = stage->sites; site < end; site++) {
         for (enum coin coin = 0; coin < stage->coins; coin++)
@@ -551,6 +564,8 @@ bool sources_serve_elsewhere(const struct sources *sources, const struct stage *
     for (size_t pool = 0; pool < device->site->settings.fall_backs; pool++) {
         if (rig_works_on(device->rig, foreign_pool_tip(stage->fall_backs[pool])))
             return !spell_has_lasted(&sources->hangs[pool], DELAY_FALL_BACK_SILENT) &&
+                   !spell_has_lasted(&sources->is_stuck[device->number][pool],
+                                     DELAY_FALL_BACK_STUCK) &&
                    !spell_has_lasted(&sources->sites[device->site->number].is_offline,
                                      DELAY_FALL_BACK_SILENT);
     }

@@ -58,7 +58,7 @@ struct site_sources {
     struct site_doubt doubt;
     struct spell may_have_old_tips;
     unsigned old_tips;     // consecutive blocks that seemed old because the clock is far ahead
-    struct spell may_pool; // in a public pool, the node needs a peer and must not be resting
+    struct spell may_pool; // it is synced or can sync; in a public pool, it must not be resting
     struct spell has_work; // the node can make good jobs for its devices
     int64_t payouts;       // of its last job
 };
@@ -79,6 +79,8 @@ struct sources {
     struct spell serves[STAGE_DEVICES_MAX][PLAN_FALL_BACKS]; // the pool is good for the device
     struct device_sources devices[STAGE_DEVICES_MAX];
     struct spell hangs[PLAN_FALL_BACKS];
+    // The device works for a stuck pool, and the daemon of its site shows that.
+    struct spell is_stuck[STAGE_DEVICES_MAX][PLAN_FALL_BACKS];
     size_t finds_count; // finds processed so far
 };
 

@@ -252,9 +252,10 @@ static void add_site(struct stage *stage, unsigned number)
     }
     shoal_configure(site->node,
                     "pool =\nfirst-node =\nrendezvous-node = 127.0.0.1:6881\n"
-                    "stratum-difficulty-min = %g\nstratum-public = 1\nstratum-connections = %d\n"
+                    "stratum-difficulty-min = %g\nstratum-public = %d\nstratum-connections = %d\n"
                     "notify = http://%s-phone/",
-                    least_difficulty(&stage->plan->sites[number]), STAGE_PLACES, site->name);
+                    least_difficulty(&stage->plan->sites[number]),
+                    plan_serves_guests(stage->plan, number), STAGE_PLACES, site->name);
     if (stage->plan->has_rendezvous)
         shoal_configure(site->node, "rendezvous-node = " MAINLINE_DHT_NODE);
     if (stage->plan->sites[number].has_name)
