@@ -158,23 +158,23 @@ static struct u256 job_target(const struct full_node *node, const struct mint *m
     return u256_shift_right(&target, surge_job_shift(&node->miner.surge, &target, now));
 }
 
-static bool is_served(struct full_node *node)
+enum work_jobs miner_jobs(struct full_node *node)
 {
-    node_line_follow(node);
     const struct work_facts facts = {.coins[COIN_OWN].daemon = node_daemon_offer(node),
                                      .is_built_in = node->net->swarm.is_built_in,
                                      .is_resting = node_watch_is_resting(node),
                                      .is_in_doubt = node_line_is_in_doubt(node),
                                      .not_synced =
                                          full_node_is_current(node) ? NULL : "not synced"};
-    return plan_choose(&facts).jobs == WORK_JOBS_POOL;
+    return plan_choose(&facts).jobs;
 }
 
 static void make_job(struct full_node *node)
 {
     struct miner *miner = &node->miner;
     int64_t now_us = node->net->swarm.sim->now_us;
-    struct mint *mint = is_served(node) ? miner_mint(node) : NULL;
+    node_line_follow(node);
+    struct mint *mint = miner_jobs(node) == WORK_JOBS_POOL ? miner_mint(node) : NULL;
     if (mint == NULL) {
         miner_drop_jobs(node);
         miner->renew_us = now_us + (node_watch_is_resting(node) ? 1000 * JOB_MS : RETRY_US);
@@ -192,7 +192,8 @@ static void find_by_chance(struct full_node *node)
 {
     struct miner *miner = &node->miner;
     struct sim *sim = node->net->swarm.sim;
-    if (!is_served(node)) {
+    node_line_follow(node);
+    if (miner_jobs(node) != WORK_JOBS_POOL) {
         miner_renew(node);
         return;
     }

@@ -5,10 +5,13 @@
 #ifndef SHOAL_TESTS_SIM_MINER_H
 #define SHOAL_TESTS_SIM_MINER_H
 
+#include "node/mining/plan.h"
 #include "tests/sim/full_node.h"
 
 // The miner's first payout script on each chain.
 struct payee miner_payee(const struct full_node *node);
+// The jobs that the plan of a real node would give. Only those for the pool are mined.
+enum work_jobs miner_jobs(struct full_node *node);
 void miner_set_hashrate(struct full_node *node, double hashrate);
 // The node has a new block, or a new best link. Both may be called from a callback of the
 // share-chain.

@@ -162,11 +162,13 @@ static void note_banned(void *context, uint32_t peer, const char *reason, struct
         node->swarm->banned(node, reason);
 }
 
+// A club is made in a browser, so its first-node is a saved one.
 static void note_sync(void *context, enum sync_phase phase, struct now now)
 {
-    (void)context;
-    (void)phase;
+    struct swarm_node *node = context;
     (void)now;
+    if (phase == SYNC_DONE && node->swarm->is_club)
+        node->is_first = false;
 }
 
 static void note_alone(void *context, struct now now)

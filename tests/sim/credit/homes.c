@@ -177,6 +177,8 @@ static void look(void *context)
         if (at->node->miner.hashrate != hashrate)
             miner_set_hashrate(at->node, hashrate);
         homes->hashes += hashrate * LOOK_MS / 1000;
+        if (homes->never_skips)
+            homes->hashes_by_jobs[miner_jobs(at->node)] += hashrate * LOOK_MS / 1000;
         if (node_line_is_in_doubt(at->node))
             homes->hashes_in_doubt += hashrate * LOOK_MS / 1000;
         look_at_node(homes, at);

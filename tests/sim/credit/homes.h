@@ -53,6 +53,7 @@ struct homes {
     int64_t start_ms, judged_ms;
     bool never_skips;               // the network also runs after the nodes have settled
     double hashes, hashes_in_doubt; // of all miners whose node is on
+    double hashes_by_jobs[WORK_JOBS_SOLO + 1];
     unsigned warnings, rests;
     unsigned unfair_rests;   // rests that began although the true loss was within the limit
     unsigned outage_strikes; // warnings and rests to which an outage of a line has contributed

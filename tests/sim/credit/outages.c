@@ -153,14 +153,16 @@ void scenario_outage_200(const struct scenario_run *run)
                    each, 0);
 }
 
-// The second member switches on and off `hours` after the first.
-static void play_shifts(const struct scenario_run *run, int hours)
+// Each member switches on and off `hours` after the one before. Returns the percentage of the work
+// that loses its credit.
+static double play_shifts(const struct scenario_run *run, unsigned members, int hours)
 {
     const int64_t days = run->is_small ? 2 : 14;
     struct homes *homes = homes_new(run, trio_coin_of(run));
     char what[REPORT_WHAT_SIZE];
     homes_make_club(homes);
-    for (unsigned home = 0; home < 2; home++) {
+    homes->never_skips = true; // in skipped time, a lone node does not mine
+    for (unsigned home = 0; home < members; home++) {
         homes_add_node(homes, home, (struct habit){.hashrate = small_hashrate(run)});
         for (int64_t day = 0; day < days; day++) {
             int64_t ms = homes->start_ms + day * DAY_MS + DAY_MS / 2 + HOUR_MS * hours * home;
@@ -170,18 +172,26 @@ static void play_shifts(const struct scenario_run *run, int hours)
     homes_run_until(homes, homes->start_ms + days * DAY_MS);
     // Each day has one doubt, which lasts for one level on average.
     double expected = 100.0 * 1000 * homes->net->coin.params.spacing / DAY_MS;
-    snprintf(what, sizeof what, "%d h apart: work that goes solo in doubt", hours);
+    snprintf(what, sizeof what, "%u members, %d h apart: work that goes solo in doubt", members,
+             hours);
     report_at_most(run->report, what, 100 * homes->hashes_in_doubt / homes->hashes, percent,
                    3 * expected);
     double lost = 0;
     for (size_t i = 0; i < homes->count; i++)
         lost += true_loss_sums(&homes->nodes[i].loss, 0, INT64_MAX).lost;
-    report_value(run->report, "  work that loses its credit", 100 * lost / homes->hashes, percent);
+    const double unit = homes->hashes / 100, *by_jobs = homes->hashes_by_jobs;
+    report_value(run->report, "  all work that goes solo", by_jobs[WORK_JOBS_SOLO] / unit, percent);
+    report_at_most(run->report, "  work without a job", by_jobs[WORK_JOBS_NONE] / unit, percent, 0);
     homes_free(homes);
+    return lost / unit;
 }
 
 void scenario_half_days(const struct scenario_run *run)
 {
-    play_shifts(run, 1);
-    play_shifts(run, 6);
+    static const char lost[] = "  work that loses its credit";
+    report_at_most(run->report, lost, play_shifts(run, 2, 1), percent, 1);
+    report_at_most(run->report, lost, play_shifts(run, 2, 6), percent, 1);
+    // The first two return together, and lack the work that the third has done alone meanwhile.
+    report_value(run->report, lost, play_shifts(run, 3, 1), percent);
+    report_value(run->report, lost, play_shifts(run, 3, 4), percent);
 }
