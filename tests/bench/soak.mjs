@@ -12,7 +12,7 @@ import { StratumConnection } from '../e2e/lib/stratum.mjs';
 import { folder, freePort } from '../e2e/lib/processes.mjs';
 import { newPool, shoal } from '../e2e/lib/shoal.mjs';
 import { httpAnswer } from '../e2e/lib/http.mjs';
-import { check, say, script, sleep, waitFor } from '../e2e/lib/checks.mjs';
+import { check, say, script, sleep } from '../e2e/lib/checks.mjs';
 import { benchSize } from './sizes.mjs';
 
 const MINUTES = Number(process.argv[2] ?? benchSize(20, 0.3));
@@ -98,9 +98,7 @@ async function passReaders(node) {
  *  @param {import('../e2e/lib/shoal.mjs').Node} peer
  *  @param {boolean} isKilled */
 async function passPeer(peer, isKilled) {
-    peer.launch();
-    await waitFor('the passing peer to catch up', 60, async () =>
-        (await peer.report('status')).job !== null);
+    await peer.start(60);
     await (isKilled ? peer.process.kill() : peer.process.stop());
 }
 

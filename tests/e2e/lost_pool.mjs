@@ -40,7 +40,7 @@ async function judgeChoice(node, card, expected) {
     await loseSettings(node);
     const answer = await finishByRequest(node, card);
     check(`the setup accepts ${expected}`, answer.ok, await answer.text());
-    await node.waitForJob();
+    await node.waitForAnyJob();
     const { pool, choice } = await node.ask('status');
     checkEqual('and the node starts', `${pool.name} with ${choice.jobs} jobs`, expected);
 }

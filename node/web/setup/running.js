@@ -52,7 +52,7 @@ function stepsOf(status, isLate) {
         next.unshift(['ok', 'The node has joined the pool']);
     /** @type {[Tone, string][]} */
     const awaited = status.checklist
-        .filter(({ code, state }) => code === 'peers' && state === 'active')
+        .filter(({ code, state }) => status.stratum.is_paused && code === 'peers' && state === 'active')
         .map(({ title, text }) => ['idle', `${title}. ${text}`]);
     return [['ok', 'The node runs'], ...awaited,
             status.stratum.is_paused ? ['idle', 'Miners cannot connect yet'] : ['ok', 'Miners can connect'],

@@ -33,7 +33,7 @@ export class Cluster {
         return node;
     }
 
-    // Adds and starts nodes up to this number.
+    // Adds and starts nodes up to this number, and waits until they have joined the pool.
     async start(count) {
         while (this.nodes.length < count) {
             const node = await this.add();
@@ -44,6 +44,7 @@ export class Cluster {
                 node.launch();
             }
         }
+        await Promise.all(this.nodes.map((node) => node.waitForJob()));
     }
 
     mineBehind(i, hashrate) {

@@ -73,14 +73,18 @@ export class Node {
         await this.waitForJob(secondsMax);
     }
 
-    async waitForJob(secondsMax = WAIT_S) {
+    /** The node must have joined, except in a built-in pool, which has the name of its chain. */
+    waitForJob(secondsMax = WAIT_S) {
+        return this.waitForAnyJob(secondsMax,
+            ({ choice, pool }) => choice?.code !== 'alone' || pool.name === pool.chain);
+    }
+
+    async waitForAnyJob(secondsMax = WAIT_S, isWanted = () => true) {
         await waitFor(`${this.name} to serve miners`, secondsMax, async () => {
             if (!this.process.isRunning())
                 throw new Error(`${this.name} has ended: ${this.process.log().slice(-800)}`);
-            // With a pool file, a node mines solo only for the moment until it has synced.
-            const { job, choice } = await this.ask('status');
-            const isJoining = choice?.code === 'alone' && /\/|^shoal1/.test(this.flags.pool);
-            return job !== null && !isJoining;
+            const status = await this.ask('status');
+            return status.job !== null && isWanted(status);
         });
     }
 

@@ -22,7 +22,7 @@ async function setUp({ node }, program, pool) {
     await launchSetup(node);
     const answer = await finishByRequest(node, pool);
     check(`${node.name} is set up`, answer.ok, await answer.text());
-    await node.waitForJob();
+    await node.waitForAnyJob();
 }
 
 async function meet(scene) {
@@ -55,9 +55,14 @@ async function begin(clock, name, programs) {
     return scene;
 }
 
+function restart({ node }) {
+    node.launch();
+    return node.waitForAnyJob(60);
+}
+
 async function startAlone(scene, home) {
     scene.homes = [home];
-    await home.node.start(60);
+    await restart(home);
     await pass(scene, 15); // a first node would mint after ten seconds
     checkEqual(`${home.node.name} mines solo`, (await statusOf(home)).choice.jobs, 'solo');
     await waitFor('one chain of the coin', WAIT_S, async () => {
@@ -72,7 +77,7 @@ async function startAlone(scene, home) {
 }
 
 async function rejoin(scene, home) {
-    await home.node.start(60);
+    await restart(home);
     await meet(scene);
     await mineTogether(scene, scene.homes);
     const credited = await creditedIds(home);
