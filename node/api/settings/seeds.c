@@ -37,7 +37,6 @@ static void describe(struct settings_change *change, const struct trial_seeds *t
 bool settings_has_way_in(const struct config *config, const struct pool *pool)
 {
     return config->is_first_node || config->seed.count > 0 ||
-           (config_setup_is_founder(config) && config->proxy[0] == '\0') ||
            (pool != NULL && swarm_wants_rendezvous(config, pool));
 }
 
@@ -60,8 +59,9 @@ bool settings_seeds_test(struct settings_change *change, bool must_answer)
                                 .seeds = &fresh->seed};
     if (fresh->proxy[0] != '\0' && !settings_has_way_in(fresh, &change->pool))
         return settings_seeds_fail_behind_proxy(change);
+    bool was_founder = config_setup_is_founder(fresh) && !change->before.is_first_node;
     if (fresh->seed.count == 0)
-        return settings_has_way_in(fresh, &change->pool) || change->is_return ||
+        return settings_has_way_in(fresh, &change->pool) || was_founder || change->is_return ||
                settings_fail(change, "seeds",
                              "Enter a seed: HOST:PORT of a running node of the pool. Without one, "
                              "this node cannot find the others.");

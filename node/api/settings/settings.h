@@ -95,8 +95,8 @@ void settings_change_finish(const struct settings_change *change);
 bool settings_rewrite(const char *data, void (*edit)(void *context, struct config *setup),
                       void *context, struct net_call *call, struct error *error);
 
-// Whether the configuration says how the node joins its pool: by seeds, by rendezvous, or as its
-// founder. `pool` may be NULL.
+// Whether the configuration says how the node joins its pool: by seeds, by rendezvous, or as the
+// first node. `pool` may be NULL.
 bool settings_has_way_in(const struct config *config, const struct pool *pool);
 // True if a coin of the pool allows no empty blocks, so that borrowing needs a trusted lender.
 bool settings_needs_lender(const struct pool *pool);

@@ -197,7 +197,7 @@ static struct swarm_problem find_no_address(const struct swarm *swarm)
 }
 
 // After a power cut, the first node that returns cannot tell whether the others are down or only
-// out of its reach. The operator can. Except at a site, the node mines solo, and can wait.
+// out of its reach. The operator can.
 static struct swarm_problem offer_start_alone(const struct swarm *swarm,
                                               struct swarm_problem problem)
 {
@@ -205,7 +205,6 @@ static struct swarm_problem offer_start_alone(const struct swarm *swarm,
     sharechain_tip(swarm->core->sharechain, &tip);
     problem.may_start_alone =
         tip.height > 0 && !swarm->core->is_built_in && !swarm->core->config->is_first_node;
-    problem.can_wait = !config_is_site(swarm->core->config);
     return problem;
 }
 
@@ -239,12 +238,10 @@ const char *swarm_last_resort(const struct swarm_problem *problem)
                "an hour (15 minutes on Litecoin).";
     if (!problem->may_start_alone)
         return "";
-    if (problem->can_wait)
-        return " If all other members have left for good, turn on \"First node\".";
-    return " If all other nodes of the pool are down, turn on \"First node\" (set first-node = 1) "
-           "and restart this node: it "
-           "then continues its stored share-chain. If another node still mines, the pool splits, "
-           "and the work of the weaker part may not be paid.";
+    return " If all other nodes of the pool are down and will stay down, turn on \"First node\" "
+           "(set first-node = 1) and restart this node: it then continues its stored share-chain. "
+           "If another node still mines, the pool splits, and the work of the weaker part may not "
+           "be paid.";
 }
 
 struct swarm_problem swarm_problem(const struct swarm *swarm)

@@ -113,7 +113,6 @@ struct swarm_problem {
     // miners get the texts.
     const char *seeds;
     bool may_start_alone; // setting first-node would solve the problem
-    bool can_wait;        // but the node mines solo meanwhile
     bool mines_apart;
     const char *secret_advice; // NULL: the secret is unlikely to be the cause
     // Set with a NULL text if the node cannot rule the problem out.

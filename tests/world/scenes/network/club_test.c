@@ -144,8 +144,11 @@ WORLD_TEST(first_node_that_is_turned_on_again_holds_until_the_next_sync)
     struct club club = begin(world, "upnp = 0");
     assert_false(is_first_node(club.founder));
     shoal_stop(club.friend);
-    struct answer answer = client_post(client_with_role(club.founder, "admin"), "settings/seeds",
-                                       "{'mode':'save','first_node':'1'}");
+    assert_starts_with(club.founder, "solo");
+    struct client *admin = client_with_role(club.founder, "admin");
+    assert_int_equal(client_post(admin, "settings/seeds", "{'mode':'test','seeds':''}").status,
+                     200);
+    struct answer answer = client_post(admin, "settings/seeds", "{'mode':'save','first_node':'1'}");
     assert_true(truth_at(answer.json, "restarts"));
     world_advance(world, 3 * SECOND);
     assert_starts_with(club.founder, "pool");
