@@ -175,6 +175,33 @@ UNIT_TEST(locked_address_does_not_try_and_others_do, access_fixture_open, access
     assert_true(access_fixture_has_line(fixture, "refused; locked"));
 }
 
+static bool enters_from(struct access_fixture *fixture, int host, bool is_right)
+{
+    char address[32];
+    struct access_login login;
+    struct access_session session;
+    snprintf(address, sizeof(address), "198.51.100.%d", host);
+    const struct access_attempt attempt = {"alice", FIXTURE_PASSWORD, "", address};
+    if (!access_login_begin(fixture->access, &attempt, fixture->now, &login,
+                            &fixture->change.problem))
+        return false;
+    login.job.is_right = is_right;
+    return access_fixture_enter(fixture, &login, &session);
+}
+
+UNIT_TEST(stranger_cannot_lock_out_an_owner_that_has_signed_in_before, access_fixture_open,
+          access_fixture_close)
+{
+    struct access_fixture *fixture = *state;
+    access_fixture_add(fixture, "alice", API_OPERATOR);
+    assert_true(enters_from(fixture, 1, true));
+    for (int host = 2; host < 12; host++)
+        assert_false(enters_from(fixture, host, false));
+    assert_false(enters_from(fixture, 12, true));
+    assert_int_equal(fixture->change.problem.status, 429);
+    assert_true(enters_from(fixture, 1, true));
+}
+
 UNIT_TEST(account_that_changed_during_the_check_is_not_entered, access_fixture_open,
           access_fixture_close)
 {

@@ -295,6 +295,36 @@ UNIT_TEST(repeated_blocks_go_one_at_a_time_but_delay_no_new_block)
     harness_clear(&harness);
 }
 
+static bool has_two_submits(struct harness *harness)
+{
+    return submits(harness) >= 2;
+}
+
+UNIT_TEST(repeated_block_delays_no_second_attempt_of_a_new_one)
+{
+    struct harness harness;
+    harness_init(&harness, 1);
+    harness.config.submit_for_ms = harness.config.template_timeout_ms = 60000;
+    harness_start(&harness);
+    harness_run_until(&harness, has_work);
+    struct fake_daemon_settings *settings = fake_daemon_settings(harness.daemons[0]);
+    settings->submit_delay_ms = 60000;
+    uint8_t block[100];
+    struct hash256 id = harness_make_block_on((struct hash256){{1}}, block);
+    backend_submit_again(harness.backend, &id, block, sizeof(block));
+    harness_run_until(&harness, has_submit);
+    settings->submit_delay_ms = 0;
+    settings->submit_result = "time-too-new";
+    struct hash256 found = harness_submit(&harness);
+    harness_run_until(&harness, has_two_submits);
+    settings->submit_result = NULL;
+    harness_run_until(&harness, has_report);
+    assert_true(hash_equal(&harness.reports[0].hash, &found));
+    assert_int_equal(harness.reports[0].fate, BLOCK_ACCEPTED);
+    assert_int_equal(submits(&harness), 3);
+    harness_clear(&harness);
+}
+
 UNIT_TEST(repeated_block_waits_for_the_result_of_its_parent)
 {
     struct harness harness;
