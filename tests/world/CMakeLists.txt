@@ -121,10 +121,12 @@ set(short_seeds
   8220106 # A block that is orphaned while its node is in another pool is not listed as lost.
   500050  # The judge expects old_tips to end with a wrong clock, although blocks still come late.
   9420463 # The judge expects a short bar for a stranger that is named while it withholds a block.
+  9530178 # The judge expects no alarm for a block that is replaced while its daemon is behind.
+  9530196 # The judge counts the lead over a stalled daemon in blocks, across an easier retarget.
 )
 set(short_cuts fea03ffbec00024620 fe005ebb5c64000008 fe0000d3ee40000068 de00002dc040020268
   fbfffffffe00000000 c02003c5de02080014 f0001bfffe60024628 e0001cb9ee820a0224 d0000000002202022c
-  e0207ff37e40024400)
+  e0207ff37e40024400 a0000eecac3200102d d00000fff082060620)
 foreach(seed cuts IN ZIP_LISTS short_seeds short_cuts)
   add_test(NAME world_search_${seed} COMMAND world_search --seed ${seed} --cuts ${cuts})
   shoal_label_test(world_search_${seed} world_search)
@@ -207,5 +209,5 @@ add_store_story(read_again outdated 16 c8200003fe62064200)
 add_store_story(lost_pool_id damaged 1048 c30c0feefe20000024)
 # The judge expects a node without a line to see the Dogecoin heights in its peers' shares.
 add_store_story(missed_shares damaged 10100262 ${no_habits})
-# The judge expects an outdated node to follow its only peer, whose daemon is on a fork.
+# An outdated node gives no jobs while the daemon of its only peer is on a fork.
 add_store_story(peer_on_fork outdated 600009 80a000777e66020600)

@@ -574,13 +574,16 @@ static bool is_outweighed_by_fast_clock(const struct stage *stage, const struct 
     return find->do_clocks_differ && leads;
 }
 
-// ledger.md, "Lost blocks": an orphan is no fault, but only an own daemon proves its delivery. By a
-// fast clock, its rival looks as old as behind a late daemon.
+// payout-rules.md, "Lost blocks": an orphan is no fault, but only an own daemon proves its
+// delivery. By a fast clock, its rival looks as old as behind a late daemon. So it does during a
+// stall.
 static bool is_lost_by_fault(const struct stage *stage, const struct find *find, enum coin coin)
 {
     const struct block_entry *block = stage_find_block(stage->networks[coin], find, coin);
+    bool may_look_stale = find->clock_ahead_ms > DELAY_CLOCK ||
+                          stage_find_stall(stage, find->device->site, coin) != NULL;
     return block == NULL || !block->was_connected ||
-           (!block->is_active && (find->lacks_daemon[coin] || find->clock_ahead_ms > DELAY_CLOCK));
+           (!block->is_active && (find->lacks_daemon[coin] || may_look_stale));
 }
 
 // borrowing.md, "Found blocks": only a lent template that builds on a block shows its delivery.

@@ -1,5 +1,6 @@
 #include "tests/world/search/sources.h"
 #include <string.h>
+#include "tests/world/actors/coin_retarget.h"
 #include "tests/world/search/delays.h"
 #include "tests/world/search/events.h"
 #include "tests/world/search/rest.h"
@@ -34,13 +35,18 @@ static int64_t aux_height_named(const struct stage *stage, const struct site *si
     return site->is_elsewhere ? 0 : height;
 }
 
-// True if the height is this many whole levels above the tip of the site's daemon.
+// True if the height is this many whole levels above the tip of the site's daemon. The manual
+// counts the work of that tip's blocks, and a block after an easier retarget has a fifth less.
 static bool is_above(const struct stage *stage, const struct site *site, enum coin coin,
                      int64_t height, int64_t levels)
 {
     struct pace pace = stage_pace(stage->networks[coin]);
-    return pace_ticks(pace, height) >=
-           pace_ticks(pace, coin_daemon_height(site->daemons[coin])) + levels * TICKS_PER_LEVEL;
+    int64_t tip = coin_daemon_height(site->daemons[coin]);
+    int64_t lead = pace_ticks(pace, height) - pace_ticks(pace, tip);
+    if (coin == COIN_OWN && stage->plan->retarget_block > 0 && stage->plan->is_retarget_easier &&
+        tip < COIN_RETARGET_HEIGHT && height >= COIN_RETARGET_HEIGHT)
+        lead -= (pace_ticks(pace, height) - pace_ticks(pace, COIN_RETARGET_HEIGHT - 1)) / 5 + 1;
+    return lead >= levels * TICKS_PER_LEVEL;
 }
 
 static bool trails_network(const struct stage *stage, const struct site *site, enum coin coin,
