@@ -1,5 +1,5 @@
 // A node has mined in a pool that a flag named. It then starts with the setup instead of that flag.
-import { appendFileSync, readFileSync, rmSync } from 'node:fs';
+import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { WatchedPage, withBrowser } from './lib/browser.mjs';
 import { WAIT_S, check, checkEqual, checkReached, script } from './lib/checks.mjs';
@@ -9,11 +9,11 @@ import { PHONE, SETUP_CODE, choosePool, enterCode, finishByRequest, judgeLook, l
 import { Node, newPool, shoal } from './lib/shoal.mjs';
 import { addressOf } from './lib/addresses.mjs';
 
-async function loseSettings(node) {
+async function loseSettings(node, rest = '') {
     await node.process.stop();
     delete node.flags.pool;
     delete node.flags.found;
-    rmSync(join(node.data, 'setup.conf'), { force: true });
+    writeFileSync(join(node.data, 'setup.conf'), rest, { mode: 0o600 });
     await launchSetup(node);
 }
 
@@ -45,18 +45,26 @@ async function judgeChoice(node, card, expected) {
     checkEqual('and the node starts', `${pool.name} with ${choice.jobs} jobs`, expected);
 }
 
+async function judgeOtherFile(node, { path }) {
+    await loseSettings(node, 'first-node = 0\n');
+    const answer = await finishByRequest(node, { pool: readFileSync(path, 'utf8') });
+    checkEqual('a former founder needs a seed in another pool', answer.status, 400);
+}
+
 const newCard = (name) => ({ pool: 'new', pool_name: name, hashrate: '1 kH/s' });
 
 await script('lost_pool', async () => {
     const daemon = await Litecoind.make('litecoind');
     await daemon.start();
     await daemon.rpc.call('generatetoaddress', 1, addressOf(daemon.chain, 'p2wpkh', 'x').address);
-    const pool = await newPool('reef', { chain: daemon.chain, daemon: daemon.url, ...daemon.flags,
-                                         'easiest-bits': '2003ffff' });
+    const options = { chain: daemon.chain, daemon: daemon.url, ...daemon.flags,
+                      'easiest-bits': '2003ffff' };
+    const pool = await newPool('reef', options);
     const node = await Node.make('node', pool, [daemon.url], { ...daemon.flags, rendezvous: 0 });
     await node.start();
     await loseSettings(node);
     await returnInBrowser(node, pool);
+    await judgeOtherFile(node, await newPool('shelf', options));
     await judgeChoice(node, { pool: readFileSync(pool.path, 'utf8') }, 'reef with solo jobs');
     await judgeChoice(node, newCard('bay'), 'bay with pool jobs');
     await node.process.stop();

@@ -280,7 +280,8 @@ static bool enter_pool(struct settings_change *change, struct pool_wish *wish)
                              "This node could not find the others: the invitation has no seed, and "
                              "this node may not search for them. Ask for the invitation of a "
                              "reachable node.");
-    if (is_public || wish->seeds.count > 0 || wish->invitation.pool_size > 0)
+    if (is_public || wish->seeds.count > 0 || wish->invitation.pool_size > 0 ||
+        !change->setup.is_first_node)
         config_setup_remove(&change->setup, "first-node");
     if (is_public || wish->is_new)
         config_setup_remove(&change->setup, "secret");

@@ -87,14 +87,14 @@ void swarm_judge_first_node(struct swarm *swarm, bool is_member)
     const struct config *config = swarm->core->config;
     // A sync also counts while a flag or a site overrides the saved setting, which may outlast
     // both.
-    bool holds = !is_member || !config->is_first_node;
+    enum config_layer layer = config_layer_of(config, "first-node");
+    bool holds = !is_member || (!config->is_first_node && layer <= CONFIG_LAYER_SETUP);
     if (holds && !swarm->first_node_holds)
         record_put(swarm->core->store, RECORD_FIRST_NODE, RECORD_NO_KEY, RECORD_NO_KEY);
     if (!holds && swarm->first_node_holds)
         record_remove(swarm->core->store, RECORD_FIRST_NODE, RECORD_NO_KEY);
     swarm->first_node_holds = holds;
-    swarm->has_ended_first_node = !holds && !config_is_site(config) &&
-                                  config_layer_of(config, "first-node") == CONFIG_LAYER_SETUP;
+    swarm->has_ended_first_node = !holds && !config_is_site(config) && layer == CONFIG_LAYER_SETUP;
     if (swarm->has_ended_first_node)
         network_end_first_node(swarm->network);
 }

@@ -197,14 +197,14 @@ static struct swarm_problem find_no_address(const struct swarm *swarm)
 }
 
 // After a power cut, the first node that returns cannot tell whether the others are down or only
-// out of its reach. The operator can.
+// out of its reach. The operator can, unless the secret has changed.
 static struct swarm_problem offer_start_alone(const struct swarm *swarm,
                                               struct swarm_problem problem)
 {
     struct link_view tip;
     sharechain_tip(swarm->core->sharechain, &tip);
-    problem.may_start_alone =
-        tip.height > 0 && !swarm->core->is_built_in && !swarm->core->config->is_first_node;
+    problem.may_start_alone = tip.height > 0 && !swarm->core->is_built_in &&
+                              !swarm->core->config->is_first_node && !swarm->contact.has_new_secret;
     return problem;
 }
 

@@ -482,7 +482,7 @@ static void log_plan(struct node_work *work)
         log_plain(log, LOG_INFO, "work", "the daemon in use has the pool's rules again");
     else if (logged->jobs == WORK_JOBS_SOLO && plan->jobs == WORK_JOBS_POOL)
         log_plain(log, LOG_INFO, "work",
-                  logged->solo_reason == REASON_ALONE
+                  logged->solo_reason == REASON_ALONE && swarm_has_peers(work->swarm)
                       ? "synced with a peer, miners work for the pool"
                       : "miners work for the pool again");
     work->logged = *plan;

@@ -170,7 +170,7 @@ export const pool = {
             return { title: 'Pool', lead: `The node joins ${start.pool.name}, on ${start.pool.chain}.`,
                      values: { ...(start.has_peers && !needsSeed ? {} : { seeds: '' }), ...trust },
                      hints: { ...HINTS, seeds: needsSeed ? SEED_OF_PUBLIC :
-                         `${HINTS.seeds}. Leave it empty for the first node of a new pool.` } };
+                         `${HINTS.seeds}. Leave it empty if this node is the founder of the pool.` } };
         const options = firstOptions(start, typed);
         return {
             title: 'Which pool?', options: { choice: options },

@@ -139,6 +139,17 @@ WORLD_TEST(first_node_of_the_owners_file_does_not_end_but_a_saved_one_below_it_d
     assert_starts_with(club.founder, "solo");
 }
 
+WORLD_TEST(saved_first_node_ends_at_a_sync_while_the_owners_file_turns_it_off)
+{
+    struct club club = found(scene_prepare(world), "upnp = 0");
+    shoal_configure(club.founder, "first-node = 0");
+    assert_starts_with(club.founder, "solo");
+    join(&club);
+    shoal_stop(club.friend);
+    shoal_configure(club.founder, "first-node =");
+    assert_starts_with(club.founder, "solo");
+}
+
 WORLD_TEST(first_node_that_is_turned_on_again_holds_until_the_next_sync)
 {
     struct club club = begin(world, "upnp = 0");

@@ -203,6 +203,9 @@ WORLD_TEST(first_node_that_returns_looks_for_its_peers_before_it_mines)
     world_advance(world, SECOND);
     assert_string_equal(text_at(shoal_ask(first, "status"), "choice.jobs"), "solo");
     assert_contains(text_at(shoal_ask(first, "status"), "network.problem"), "peers that it knows");
+    const size_t syncs = shoal_logged(first, "synced with a peer, ");
     world_until(world, is_serving(first), MINUTE);
+    world_advance(world, 2 * SECOND);
+    assert_int_equal(shoal_logged(first, "synced with a peer, "), syncs);
     assert_int_equal(node_peers(first), 0);
 }

@@ -154,6 +154,7 @@ WORLD_TEST(member_that_has_lost_its_secret_does_not_mint_apart)
     world_advance(world, MINUTE);
     assert_false(truth_at(shoal_ask(member, "dht"), "is_private"));
     assert_string_equal(text_at(shoal_ask(member, "status"), "choice.jobs"), "solo");
+    assert_null(strstr(text_at(shoal_ask(member, "status"), "banner.advice"), "first-node"));
 }
 
 WORLD_TEST(founder_mines_without_peers_only_until_a_member_has_followed)
