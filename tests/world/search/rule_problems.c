@@ -537,8 +537,9 @@ static void check_credit(const struct judge *judge, const struct find *find,
     const struct stage *stage = judge->stage;
     for (const struct site *peer = stage->sites; peer < stage->sites + stage->sites_count; peer++) {
         const struct site_sources *sources = &judge->sources.sites[peer->number];
+        bool can_be_synced = sources->may_pool.is_on || rest_is_allowed(peer);
         if (peer == find->device->site || !spell_has_lasted(&sources->has_peer, NOTICE_MS) ||
-            !sources->has_work.is_on)
+            !sources->has_work.is_on || !can_be_synced)
             continue;
         long long from = integer_at(judge->statuses[peer->number], "tip.height") - PLAN_SITES_MAX -
                          (stage_now(stage) - find->at_ms) / DELAY_LOOK;
