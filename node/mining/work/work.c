@@ -461,7 +461,7 @@ static void log_plan(struct node_work *work)
                    strcmp(plan->text, logged->text) != 0;
     if (is_refusal(plan) && is_news)
         log_event(log, LOG_WARN, "work", "not serving miners", LOG_TEXT("reason", plan->text));
-    if (is_refusal(logged) && plan->jobs != WORK_JOBS_NONE)
+    if (logged->jobs == WORK_JOBS_NONE && plan->jobs != WORK_JOBS_NONE)
         log_plain(log, LOG_INFO, "work", "serving miners");
     if (plan->reason == REASON_ALONE && is_news)
         log_event(log, LOG_WARN, "work",
