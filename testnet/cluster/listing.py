@@ -42,13 +42,19 @@ def publish(cluster: Cluster) -> None:
     write_json(cluster.folder / FILE, describe(cluster))
 
 
+def is_serving(status: Any) -> bool:
+    """Solo jobs before the sync do not count."""
+    has_jobs = status["job"] is not None and not status["stratum"]["is_paused"]
+    return has_jobs and bool(status["network"]["may_mint"])
+
+
 def observe_node(node: Node) -> dict[str, Any]:
     try:
         status = node.ask("status")
     except Failure:
         return {"state": "silent" if node.process.is_running() else "stopped"}
     return {
-        "state": "serving" if status["job"] and not status["stratum"]["is_paused"] else "waiting",
+        "state": "serving" if is_serving(status) else "waiting",
         "pid": status["upgrade"]["process"],
         "peers": status["network"]["peers"],
         "miners": status["stratum"]["sessions_authorized"],

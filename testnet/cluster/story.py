@@ -18,6 +18,8 @@ TURN_S = 0.25
 ANSWER_S = 5  # a daemon may hang on purpose
 COLUMNS = 80
 INDENT = len("12:00:00  ")
+# These warnings are part of an ordinary start.
+BEFORE_SYNC = ("not serving miners", "miners mine solo until the node has synced with a peer")
 
 
 def worker_of(event: Any) -> str:
@@ -30,7 +32,7 @@ class Story:
         self.daemons = daemons_of(cluster)
         self.read_bytes: Counter[int] = Counter()  # of each node's log
         self.stopped: set[str] = set()
-        self.has_served: set[int] = set()
+        self.has_synced: set[int] = set()
         self.found: dict[str, Any] = {}  # blocks that wait for the daemon's answer
         self.shared: list[accounts.Account] = []
         self.needs_gap = True
@@ -91,7 +93,7 @@ class Story:
             for event in self.new_events(node):
                 if event["level"] in ("warn", "error"):
                     self.tell(node, event)
-            self.has_served.add(node.number)
+            self.has_synced.add(node.number)
 
     def tell_block(self, node: Node, found: Any, result: Any) -> None:
         daemon = self.daemons[0 if found["event"] == "block found" else -1]
@@ -134,13 +136,13 @@ class Story:
                 if self.cluster.state.is_verbose and node.number == 1:
                     self.say(f"link {event['height']}: {event['event']}, grains: {event['grains']}")
             case "loaded from disk":
-                self.has_served.discard(node.number)
+                self.has_synced.discard(node.number)
                 if event["links"] > 0:
                     self.say(f"{node.name} continues from link {event['height']} on its disk")
-            case "serving miners":
-                self.has_served.add(node.number)
-                self.say(f"{node.name} is synced and serves miners")
-            case "not serving miners" if node.number not in self.has_served:
+            case "sync" if event["phase"] == "done" and node.number not in self.has_synced:
+                self.has_synced.add(node.number)
+                self.say(f"{node.name} is synced")
+            case text if text in BEFORE_SYNC and node.number not in self.has_synced:
                 pass
             case text if event["level"] in ("warn", "error"):
                 reason = event.get("reason") or event.get("problem")
