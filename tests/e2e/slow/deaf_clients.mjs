@@ -112,6 +112,8 @@ await script('deaf_clients', async () => {
     await checkReached('a miner has its first share accepted', 20, () => miner.nextAccepted());
     const before = residentMb(node);
     const crowd = standAndWait(served, pool);
+    await checkReached('the deaf peers connect', 60, async () =>
+        (await node.ask('status')).network.peers > 20);
     await sleep(SETTLE_MS);
     for (let i = 1; i <= ROUNDS; i++) {
         const wrong = await serve(served, miner);

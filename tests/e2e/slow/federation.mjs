@@ -131,7 +131,7 @@ class Operator {
     // After an upgrade, the node has another process than `node` knows.
     waitForJob() {
         return waitFor(`a job of ${this.name}`, WAIT_S, async () =>
-            (await this.node.ask('status')).job);
+            (await this.node.ask('status')).choice?.jobs === 'pool');
     }
 
     async peers() {
@@ -194,7 +194,8 @@ async function foundInBrowser({ all }) {
     const [founder] = all;
     await founder.save('pool', { choice: 'new', pool_name: 'lagoon', hashrate: HASHRATE });
     await invite(all, HASHRATE);
-    await founder.save('seeds', { first_node: '0' });
+    await checkReached('First node ends by itself', WAIT_S, async () =>
+        !(await founder.node.ask('dht')).is_found);
     check('the pool of the browser is private', (await founder.node.ask('dht')).is_private);
 }
 

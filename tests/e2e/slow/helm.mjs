@@ -35,7 +35,8 @@ function renderedSettings(pool, daemon) {
     const text = execFileSync('helm',
         ['template', 'site', join(TOP, 'node/packaging/helm'), '--values', '-'],
         { input: JSON.stringify(values), encoding: 'utf8' });
-    return Object.fromEntries(text.split('\n---\n').flatMap((object) =>
+    const named = text.replace(/valueFrom: \{fieldRef: \{fieldPath: metadata.name.*/, 'value: pod');
+    return Object.fromEntries(named.split('\n---\n').flatMap((object) =>
         [...object.matchAll(/(SHOAL_\w+)(?:, value)?: "?([^"\n]+)/g)].map(([, name, value]) =>
             [name, object.includes('kind: Secret') ? `${Buffer.from(value, 'base64')}` : value])));
 }
@@ -57,7 +58,8 @@ async function judge() {
         // Pods return with other addresses.
         const pods = PODS.map((_, i) => new Process(`site-${i}`, 'ip',
             ['netns', 'exec', PODS[(i + round) % PODS.length], join(BIN, 'shoal'), 'node'],
-            { env: { ...settings, SHOAL_DATA: folder(`site-${i}`), RESOLV_MULTI: 'on' } }));
+            { env: { ...settings, SHOAL_DATA: folder(`site-${i}`), RESOLV_MULTI: 'on',
+                     SHOAL_NODE_NAME: settings.SHOAL_NODE_NAME.replace('pod', `site-${i}`) } }));
         await waitFor('the pods', WAIT_S, () => forAll('/livez', ({ status }) => status === 200));
         writeFileSync(hosts, PODS.map((pod) => `${pod} site-peers\n`).join(''));
         await checkReached(`all pods become ready ${when}`, WAIT_S, () =>
