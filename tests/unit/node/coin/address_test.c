@@ -222,6 +222,15 @@ UNIT_TEST(what_is_no_address_at_all_is_refused)
                      ADDRESS_BAD_CHARACTER);
 }
 
+UNIT_TEST(text_longer_than_any_address_is_refused_for_its_length)
+{
+    char text[ADDRESS_SIZE_MAX + 1] = "";
+    memset(text, '!', ADDRESS_SIZE_MAX - 1);
+    assert_int_equal(verdict("bitcoin", text), ADDRESS_BAD_CHARACTER);
+    text[ADDRESS_SIZE_MAX - 1] = '!';
+    assert_int_equal(verdict("bitcoin", text), ADDRESS_BAD_LENGTH);
+}
+
 UNIT_TEST(base58_addresses_that_begin_like_bech32_are_read)
 {
     assert_decodes("litecoin", "LTC155555555555555555555555577PWzH",

@@ -55,6 +55,19 @@ UNIT_TEST(header_is_found_only_from_the_lowest_height_on)
     close_index(&indexed);
 }
 
+UNIT_TEST(shorter_best_chain_keeps_its_lower_headers)
+{
+    struct indexed indexed;
+    const struct header_ref lower = ref_at(ANCHOR + 5), higher = ref_at(ANCHOR + 6);
+    open_index(&indexed);
+    header_index_set_best(indexed.index, &lower);
+    header_index_set_best(indexed.index, &higher);
+    header_index_clear_best(indexed.index, higher.height);
+    assert_true(header_index_is_best(indexed.index, &lower));
+    assert_false(header_index_is_best(indexed.index, &higher));
+    close_index(&indexed);
+}
+
 static bool restores(const struct indexed *indexed, uint32_t number, const uint8_t *bytes,
                      size_t size)
 {

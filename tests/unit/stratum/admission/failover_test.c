@@ -192,6 +192,22 @@ UNIT_TEST(miner_that_is_refused_after_its_login_is_closed_within_seconds)
     rig_free(device.rig);
 }
 
+// The miner still has its job, and the engine does not pause the reading of a refused miner.
+UNIT_TEST(slow_hashes_of_a_refused_miner_are_bounded)
+{
+    struct rig *rig = rig_new("litecoin-regtest");
+    rig->config.hashes_pending_max = 2;
+    rig_start(rig);
+    struct rig_miner miner = {.rig = rig, .session = rig_connect(rig, "192.0.2.7")};
+    rig_miner_begin(&miner, "Antminer S19/x", "rltc1qw508d6qejxtdg4y5r3zarvary0c5xw7k693xs3", NULL);
+    rig_work_sized(rig, 0x22, true, TOO_LARGE, FULL_BLOCK);
+    for (uint32_t nonce = 0; nonce < 5; nonce++)
+        rig_miner_submit(&miner, &(struct rig_solution){.time = miner.job.time, .nonce = nonce});
+    assert_int_equal(rig->hashes_wanted, 2);
+    assert_int_equal(rig_totals(rig).shares[STRATUM_BUSY], 3);
+    rig_free(rig);
+}
+
 // NerdQAxe connects every ten seconds. Each line of JSON makes it leave its backup pool, and it
 // goes there only after thirty seconds.
 static bool nerdqaxe_fails_over(struct device *device, const char *told)

@@ -286,6 +286,22 @@ WORLD_TEST(documents_of_a_pool_with_an_auxiliary_chain_are_as_described)
     assert_contains(file, world_text(world, ",%s,", aux));
 }
 
+static bool allows(const struct tour *tour, const char *type, const char *text)
+{
+    const char *json = world_text(tour->scene.world, "\"%s\"", text);
+    struct json_value value = document_parse(tour->scene.world, json, strlen(json));
+    return described_difference(&tour->api, component(tour, type), value) == NULL;
+}
+
+WORLD_TEST(description_gives_the_form_of_amounts_and_ids)
+{
+    struct tour tour = begin_tour(scene_prepare(world));
+    assert_true(allows(&tour, "Sats", "312500000"));
+    assert_false(allows(&tour, "Sats", "3.125"));
+    assert_true(allows(&tour, "BlockId", NO_HASH));
+    assert_false(allows(&tour, "BlockId", NO_HASH "0"));
+}
+
 WORLD_TEST(pages_of_blocks_hold_each_block_once_the_newest_first)
 {
     struct tour tour = begin_tour(scene_prepare(world));
