@@ -84,6 +84,30 @@ UNIT_TEST(one_link_on_top_of_the_own_chain_is_fetched_alone)
     pair_close(&pair);
 }
 
+// The port of `b` changes to scrypt, so a link that it hashed again would lack its work.
+UNIT_TEST(own_links_in_a_proof_are_not_hashed_again)
+{
+    struct pair pair;
+    open_pool(&pair, 6);
+    pair_grow(&pair, &pair.a, 30);
+    pair_learn(&pair, &pair.a, &pair.b);
+    pow_memory_free(pair.b.port->pow_memory);
+    pair.b.port->pow_memory = pow_memory_new(POW_SCRYPT);
+    const struct network_chain *table = &pair.b.table;
+    struct chain_proof *proof = table->proof_new(table->context, &pair.pool.id);
+    for (uint32_t height = 1; height <= port_node_height(&pair.a); height++) {
+        uint8_t bytes[2 + SKELETON_SIZE_MAX];
+        struct buffer skeleton;
+        struct chain_proof_state proven;
+        buffer_init_fixed(&skeleton, bytes, sizeof(bytes));
+        assert_int_equal(sharechain_skeletons_from(pair.a.chain, height, 1, &skeleton), FOUND_YES);
+        assert_int_equal(table->proof_step(proof, bytes + 2, skeleton.size - 2, &proven),
+                         CHAIN_PROOF_OK);
+    }
+    table->proof_free(proof);
+    pair_close(&pair);
+}
+
 UNIT_TEST(long_heavier_chain_is_proven_again_and_replaces_the_own_one)
 {
     struct pair pair;

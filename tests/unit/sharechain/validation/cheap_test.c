@@ -83,6 +83,19 @@ static size_t flood(struct pair *pair, const struct mint *mint, enum maker_want 
     return kept;
 }
 
+// Gives `a` shares that meet the link target, but whose bodies do not exist.
+static void flood_without_bodies(struct pair *pair, size_t count)
+{
+    for (size_t i = 0; i < count; i++) {
+        struct mint *mint = mint_of(pair, &pair->a);
+        env_random_bytes(&pair->b.env, mint->info.body_root.bytes, 32);
+        struct made_share made = share_of(pair, mint, MAKER_LINK);
+        made_share_clear(&made);
+        assert_int_equal(pair_relay(pair, &pair->a, &made), VERDICT_VALID);
+        mint_release(mint);
+    }
+}
+
 UNIT_TEST(cheap_grains_come_from_a_budget_that_links_refill)
 {
     struct pair pair;
@@ -284,6 +297,40 @@ UNIT_TEST(dropped_grain_is_taken_when_the_next_best_link_credits_it)
     pair_close(&pair);
 }
 
+// `b` mines this link and a grain on it. `a` gets both, and between them so many other candidates
+// that the link is no longer among the newest.
+static void bury_link(struct pair *pair, const struct made_share *link, bool sends_body)
+{
+    struct made_share sent = *link;
+    sent.body = sends_body ? link->body : NULL;
+    assert_int_equal(pair_relay(pair, &pair->b, link), VERDICT_VALID);
+    assert_int_equal(pair_relay(pair, &pair->a, &sent), VERDICT_VALID);
+    flood_without_bodies(pair, 100);
+    struct made_share grain = pair_make(pair, &pair->b, MAKER_GRAIN);
+    assert_int_equal(pair_relay(pair, &pair->a, &grain), VERDICT_UNKNOWN);
+    made_share_clear(&grain);
+}
+
+UNIT_TEST(dropped_grain_is_requested_for_an_older_candidate_that_would_be_best)
+{
+    struct pair pair;
+    struct hash256 id;
+    uint32_t source;
+    struct mint *cheap = open_with_cheap_mint(&pair);
+    pair_learn(&pair, &pair.a, &pair.b);
+    flood(&pair, cheap, MAKER_GRAIN, FLOOD);
+    struct made_share grain = share_of(&pair, cheap, MAKER_GRAIN);
+    assert_int_equal(pair_relay(&pair, &pair.a, &grain), VERDICT_IGNORED);
+    assert_int_equal(pair_relay(&pair, &pair.b, &grain), VERDICT_VALID);
+    struct made_share link = pair_make(&pair, &pair.b, MAKER_LINK);
+    bury_link(&pair, &link, true);
+    assert_int_equal(sharechain_lacking(pair.a.chain, MISSING_SHARE, &id, &source, 1), 1);
+    assert_memory_equal(&id, &grain.id, sizeof(id));
+    made_share_clear(&link);
+    mint_release(cheap);
+    pair_close(&pair);
+}
+
 // A tenth of the pool is cut off for 45 minutes, and a faulty peer has used up the common budget.
 UNIT_TEST(short_partition_keeps_its_credit)
 {
@@ -324,20 +371,35 @@ UNIT_TEST(short_partition_keeps_its_credit)
     pair_close(&pair);
 }
 
+UNIT_TEST(missing_bodies_do_not_hide_the_body_that_a_share_needs)
+{
+    struct pair pair;
+    struct hash256 ids[2];
+    uint32_t sources[2];
+    open_pool(&pair);
+    // This grain gives the link a body that `a` does not have.
+    struct made_share grain = pair_make(&pair, &pair.b, MAKER_GRAIN);
+    assert_int_equal(pair_relay(&pair, &pair.b, &grain), VERDICT_VALID);
+    struct made_share link = pair_make(&pair, &pair.b, MAKER_LINK);
+    bury_link(&pair, &link, false);
+    // The newest candidates get only the first half of the list.
+    assert_int_equal(sharechain_lacking(pair.a.chain, MISSING_BODY, ids, sources, 2), 2);
+    assert_memory_equal(&ids[1], &link.id, sizeof(link.id));
+    const struct link_lack wanted = {.link = link.id, .source = 9, .kind = MISSING_BODY};
+    assert_int_equal(sharechain_link_lacking(pair.a.chain, &wanted, ids, sources, 2), 1);
+    assert_memory_equal(&ids[0], &link.id, sizeof(link.id));
+    made_share_clear(&grain);
+    made_share_clear(&link);
+    pair_close(&pair);
+}
+
 // Shares whose bodies do not exist are valid grains, and links credit them.
 UNIT_TEST(missing_bodies_do_not_keep_a_new_node_from_a_lost_link)
 {
     struct pair pair;
     struct port_node fresh;
     open_pool(&pair);
-    for (size_t i = 0; i < 600; i++) {
-        struct mint *mint = mint_of(&pair, &pair.a);
-        env_random_bytes(&pair.b.env, mint->info.body_root.bytes, 32);
-        struct made_share made = share_of(&pair, mint, MAKER_LINK);
-        made_share_clear(&made);
-        assert_int_equal(pair_relay(&pair, &pair.a, &made), VERDICT_VALID);
-        mint_release(mint);
-    }
+    flood_without_bodies(&pair, 600);
     grow(&pair, &pair.a, 12, 30);
     // Three links in a row lose, each with a grain on it.
     for (size_t i = 0; i < 6; i++) {
