@@ -22,24 +22,25 @@ struct seed {
     const char *except; // faults that only cost time, or that were added to the plan later
 };
 
-// Seeds that have found a fault.
+// Seeds that have found a fault. Each fails when all the code in its parentheses is taken out.
 static const struct seed kept_seeds[] = {
-    {54, "habits"},             // relaying a burst of shares made honest nodes ban each other
-    {7, "0,6,7,habits"},        // cheap grains with small ids took the places of honest ones
-    {5, "habits"},              // an altered old body_root made a newcomer ban honest peers
-    {32, "habits"},             // shares without bodies kept a node from catching up
-    {40, "0,4,5,6,7,habits"},   // an altered body_root, with no fault that aims at trusted shares
-    {24, "habits"},             // a burst of cheap shares made honest nodes ban each other
-    {143, "habits"},            // cheap links filled the disk
-    {142, "0,1,2,habits"},      // a grain on link 0 had a header that a newcomer had freed
-    {SURGE_SEED, SURGE_EXCEPT}, // a large pool woke, and honest nodes banned each other
-    {5, "0,8,9,10,habits"},     // a long side branch split the pool
-    {1, "0,6,7,habits"},        // a false `oldest` made a node fetch the whole chain again
-    {13, "0,habits"},           // false claims of work made a node write the pool's own skeletons
-    {205, "8,habits"},          // the own chain, sent as a proof, was hashed again
-    {102, "habits"},            // a proof that was too short barred the true tip for a minute
-    {40, "4,5,6,7,habits"},     // two tips stayed tied, as each credited dropped cheap shares
-    {500014, "habits"},         // after a partition, one faulty peer caused a start from the base
+    // Relaying a burst of shares made honest nodes ban each other (the rate limits of relay_queue.c
+    // and throttle.c, and dropping gossip above the receiver's limits without a penalty).
+    {54, "habits"},
+    // Cheap grains with small ids took the places of honest ones (the halvings in choice_of, and
+    // the budget of cheap.c).
+    {7, "0,6,7,habits"},
+    // A false `oldest` made a node fetch the whole chain again (skip_known).
+    {1, "0,6,7,habits"},
+    // False claims of work made a node write the pool's own skeletons (skip_known).
+    {13, "0,habits"},
+    // A burst of cheap shares made honest nodes ban each other (as for seed 54, and the budget of
+    // cheap.c).
+    {24, "habits"},
+    // Cheap links filled the disk (the budget of cheap.c).
+    {143, "habits"},
+    // The exception: this run is kept for the limits of a surge that protocol.md states.
+    {SURGE_SEED, SURGE_EXCEPT},
 };
 
 struct search_node *search_node_of(struct search *search, const struct full_node *full)
