@@ -235,6 +235,30 @@ UNIT_TEST(mappings_without_effect_are_punched_and_never_called_reachable)
     network_toynet_free(toynet);
 }
 
+// One side lists the connection as inbound. The back-off for a node that was never reached grows to
+// an hour.
+UNIT_TEST(both_sides_of_a_punch_redial_a_stopped_node_each_minute)
+{
+    for (unsigned is_smaller = 0; is_smaller < 2; is_smaller++) {
+        struct network_toynet *toynet = strangers(16, 2, true);
+        struct net_node *node = with_key(toynet, is_smaller);
+        struct net_node *other = with_key(toynet, !is_smaller);
+        network_set_mapping(other->network, &other->endpoint, net_now(other));
+        knock(node, other);
+        knock(other, node);
+        net_run(toynet, MINUTE_MS);
+        assert_int_equal(only_peer(node).peer.connection.way,
+                         is_smaller ? PEER_OUTBOUND : PEER_INBOUND);
+        net_stop(other);
+        net_run(toynet, 20 * MINUTE_MS);
+        other->has_filter = false;
+        other->network = network_new(&toynet->env, &other->config, net_now(other));
+        net_run(toynet, 90 * SECOND_MS);
+        assert_int_equal(node->peers, 1);
+        network_toynet_free(toynet);
+    }
+}
+
 UNIT_TEST(peer_confirms_a_mapping_unless_it_comes_from_its_listening_port)
 {
     for (unsigned is_punch = 0; is_punch < 2; is_punch++) {

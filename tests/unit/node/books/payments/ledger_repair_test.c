@@ -1,6 +1,7 @@
 // How the ledger renews the payments that a repair of the store has lost.
 // tests/world/scenes/operating/repair_test.c has whole nodes.
 #include "node/books/repair.h"
+#include "sharechain/history/stored_pool.h"
 #include "tests/support/unit.h"
 #include "tests/unit/node/books/payments/ledger_scan_fixture.h"
 
@@ -92,6 +93,23 @@ UNIT_TEST(mark_of_a_repair_stays_until_the_payments_in_memory_are_written, set_u
     assert_int_equal(count_middle_payments(test), 1);
     repair_follow(&repair, test->ledger, now);
     assert_int_equal(record_any(store, RECORD_DAMAGE, RECORD_NO_KEY), FOUND_NO);
+}
+
+// After a change of pool, the node can take in the payments of this store only by that id.
+UNIT_TEST(repair_of_a_running_node_saves_the_id_of_its_pool_again, set_up, tear_down)
+{
+    struct test *test = *state;
+    struct store *store = test->node.store;
+    struct repair repair = {.store = store, .pool = &test->pool};
+    struct hash256 id;
+    restart(test, 1000);
+    assert_true(repair_open(&repair));
+    record_remove(store, RECORD_POOL, RECORD_NO_KEY);
+    record_remove(store, RECORD_POOL_SPARE, RECORD_NO_KEY);
+    repair_note(&repair, 1 << STORE_META | 1 << STORE_WORKERS);
+    repair_follow(&repair, test->ledger, (struct now){.wall = {1000 * test->clock_s}});
+    assert_int_equal(stored_pool_read(store, &id), FOUND_YES);
+    assert_true(hash_equal(&id, &test->pool.id));
 }
 
 // More ranges than the list has room for, which overlap.
