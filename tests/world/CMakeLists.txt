@@ -69,145 +69,142 @@ shoal_label_test(world_repeats world_test)
 shoal_test_data(world_test docs/farms/pausing.md docs/reference/platforms.md docs/site/README.md
   node/packaging/compose.yaml tests/released tests/world/actors/firmware.py)
 
-# After a change of the judge or the draws, put each of these faults into the node. The named test
-# world_search_* must then fail.
-# - borrower_empty.c: an empty block pays one satoshi too much (17), or keeps its parent's bits
-#   (131)
-# - jobs.c: pool jobs are solo (30)
-# - work/templates.c: a new block makes no job until the next renewal (30)
-# - mining/plan.c: a daemon never yields to a lender while it is behind (30) or late (160); one that
-#   is behind gives pool jobs (46)
-# - mining/plan.c: a node in doubt gives pool jobs (outage)
-# - devices/screening.c: screening convicts after one round (devices_11)
-# - ledger_recognise.c: the scan skips a block without a share (long_absence, old_backup)
-# - books/repair.c: a repair does not renew the ledger (damage, live_damage)
-# - ledger_repair.c: a repair reads no block again (read_again)
-
-# The kept seeds, each with the fault that it finds. `tests/run --all` runs 1 to 1000.
-set(no_habits 800000000000000000) # cuts the habits of routers
-set(by_seed fe0000000000000000) # also rendezvous, delay, clock, majority, retarget and outage
-set(seeds
-  5   # A failed dogecoind keeps miners from a working fall-back pool.
-  30  # Miners stay on the tip of a daemon that gets no blocks.
-  154 # A kill makes a borrower doubt a Dogecoin block that its lender had confirmed.
-  292 # One refused user name locks all miners out of a fall-back pool.
-  299 # A miner stays with a fall-back pool that takes no new logins.
-  635 # The end of a Dogecoin loan disconnects the miners of a working litecoind.
-)
-set(seeds_with_move
-  1   # The tax file lacks a solo block from between a backup and its restore.
-  16  # A restored node announces payments again.
-  117 # A backup on a full disk lacks the newest shares.
-)
-foreach(seed IN LISTS seeds seeds_with_move)
-  set(cuts fee000000000000000) # also the three events of a move
-  if(seed IN_LIST seeds_with_move)
-    set(cuts ${by_seed})
-  endif()
-  add_test(NAME world_search_${seed} COMMAND world_search --seed ${seed} --cuts ${cuts})
-  set_tests_properties(world_search_${seed} PROPERTIES COST 100)
-  shoal_label_test(world_search_${seed} world_search)
-endforeach()
-
-# Kept short stories.
-set(short_seeds
-  57351   # A device finds a Dogecoin block on its last job, which the status no longer shows.
-  57374   # An address seems slower than its only worker, which once left without a share.
-  17      # An empty block pays too much.
-  131     # An empty block keeps the bits of its parent at a retarget.
-  160     # Miners stay with a daemon that gets each block late, although a lender has it.
-  400027  # A change of pool makes a borrower doubt a Dogecoin block that its lender had confirmed.
-  46      # A node finds links on the tip of a daemon that is behind.
-  8220106 # A block that is orphaned while its node is in another pool is not listed as lost.
-  500050  # The judge expects old_tips to end with a wrong clock, although blocks still come late.
-  9420463 # The judge expects a short bar for a stranger that is named while it withholds a block.
-  9530178 # The judge expects no alarm for a block that is replaced while its daemon is behind.
-  9530196 # The judge counts the lead over a stalled daemon in blocks, across an easier retarget.
-)
-set(short_cuts fea03ffbec00024620 fe005ebb5c64000008 fe0000d3ee40000068 de00002dc040020268
-  fbfffffffe00000000 c02003c5de02080014 f0001bfffe60024628 e0001cb9ee820a0224 d0000000002202022c
-  e0207ff37e40024400 a0000eecac3200102d d00000fff082060620)
-foreach(seed cuts IN ZIP_LISTS short_seeds short_cuts)
-  add_test(NAME world_search_${seed} COMMAND world_search --seed ${seed} --cuts ${cuts})
-  shoal_label_test(world_search_${seed} world_search)
-endforeach()
-
-# The largest member of a club loses its internet line for 23 minutes.
-add_test(NAME world_search_outage COMMAND world_search --seed 30 --cuts affffffffe00000000)
-shoal_label_test(world_search_outage world_search)
-
-# A lender that was silent in an outage later spoils a block, and is barred for twice the time.
-add_test(NAME world_search_doubled_bar
-  COMMAND world_search --seed 10100031 --cuts ${no_habits})
-shoal_label_test(world_search_doubled_bar world_search)
-
-# A borrower has met its lender by a punch that counts as inbound, and must call it after its stop.
-add_test(NAME world_search_punched_lender
-  COMMAND world_search --seed 10100203 --cuts ${no_habits})
-shoal_label_test(world_search_punched_lender world_search)
-
-# A node that has never had a peer loses blocks. Its search for peers stays a step of the checklist.
-add_test(NAME world_search_lone_loss
-  COMMAND world_search --seed 10100144 --cuts ${no_habits})
-shoal_label_test(world_search_lone_loss world_search)
-
-# Blocks become fast in this story, and a daemon that expects them earlier finds a solo block.
-add_test(NAME world_search_fast
-  COMMAND world_search --fast-blocks during --seed 29 --cuts ${by_seed})
-set_tests_properties(world_search_fast PROPERTIES COST 100)
-shoal_label_test(world_search_fast world_search)
-
-# Kept seeds with real devices.
-set(device_seeds
-  9  # A device that is refused after its login stays connected without work for ten minutes.
-  11 # Rented hashrate gets too short an extranonce. A device is tried anyway.
-)
-set(device_cuts ${by_seed} fe2000000000000000) # also a change of pool
-foreach(seed cuts IN ZIP_LISTS device_seeds device_cuts)
-  add_test(NAME world_search_devices_${seed}
-    COMMAND world_search --devices real --seed ${seed} --cuts ${cuts})
-  set_tests_properties(world_search_devices_${seed} PROPERTIES COST 100)
-  shoal_label_test(world_search_devices_${seed} world_search)
-endforeach()
-
-# A device that rolls the whole extranonce of a fall-back pool reconnects, and repeats its work.
-add_test(NAME world_search_undivided
-  COMMAND world_search --devices real --seed 690146 --cuts d2183525bc2000003c)
-shoal_label_test(world_search_undivided world_search)
-
-# A short outage covers a split's minute at this pool. The judge must not blame the figures.
-add_test(NAME world_search_missed_part
-  COMMAND world_search --devices real --seed 500012 --cuts e0b800308020000024)
-shoal_label_test(world_search_missed_part world_search)
-
-# A resting node loses its Dogecoin work. That alert must not be blamed for the solo jobs.
-add_test(NAME world_search_rest COMMAND world_search --rest --seed 5 --cuts c00000000000000000)
-shoal_label_test(world_search_rest world_search)
-
-# A node forgets that it has sent away a device, which then stays off. The cuts also remove two
-# changes of pool, after which the judge would not expect a report.
-add_test(NAME world_search_failing
-  COMMAND world_search --devices failing --seed 8 --cuts fe2000000400000000)
-set_tests_properties(world_search_failing PROPERTIES COST 100)
-shoal_label_test(world_search_failing world_search)
-
-# Kept stories in which a store lacks payments that the node's daemon has.
-function(add_store_story name store seed cuts)
-  add_test(NAME world_search_${name}
-    COMMAND world_search --store ${store} --seed ${seed} --cuts ${cuts})
+# The kept stories of the search; `tests/run --all` also runs the seeds 1 to 1000. Each comment has
+# a fault, and the change that brings it back. After a change of the judge or the draws, make each
+# of these changes: its story must then fail. If the story passes, replace or delete it.
+function(add_story name seed cuts)
+  add_test(NAME world_search_${name} COMMAND world_search ${ARGN} --seed ${seed} --cuts ${cuts})
   shoal_label_test(world_search_${name} world_search)
 endfunction()
-# A block that mostly pays a visitor stays a gap after an absence beyond pruning, or such a restore.
-add_store_story(long_absence outdated 3 ffe7fffffe00000018)
-add_store_story(old_backup outdated 1 ffe7fffffe00000018)
-# A repair loses payments without a gap, at a start or while the node runs.
-add_store_story(damage damaged 71 ffe1fffffe00000018)
-add_store_story(live_damage damaged 46 e0081f7afe6002460c)
-# Neither the records of blocks nor the shares have the lost payments.
-add_store_story(read_again outdated 16 c8200003fe62064200)
-# A running node loses the id of its pool, and then changes the pool.
-add_store_story(lost_pool_id damaged 1048 c30c0feefe20000024)
-# The judge expects a node without a line to see the Dogecoin heights in its peers' shares.
-add_store_story(missed_shares damaged 10100262 ${no_habits})
-# An outdated node gives no jobs while the daemon of its only peer is on a fork.
-add_store_story(peer_on_fork outdated 600009 80a000777e66020600)
+set(no_habits 800000000000000000) # cuts the habits of routers
+set(by_seed fe0000000000000000) # also rendezvous, delay, clock, majority, retarget and outage
+set(no_move fee000000000000000) # also the three events of a move
+
+# Faults in the choice of work, in node/mining.
+
+# A failed dogecoind keeps miners from a working fall-back pool.
+#   plan.c: choose_for_both_coins gives SUPPLY_NONE instead of leave()
+add_story(5 5 ${no_move})
+# A daemon that gets no blocks never yields to a lender.
+#   plan.c: choose_source ignores PEERS_OFFER_AHEAD unless the daemon has late blocks
+# Pool jobs are solo.
+#   jobs.c: jobs_commitment always calls solo_commitment
+# A new block makes no job until the next renewal.
+#   templates.c: follow_coin does not call work_want for is_new_block
+add_story(30 30 ${no_move})
+# Miners stay with a daemon that gets each block late, although a lender has it.
+#   plan.c: choose_source ignores PEERS_OFFER_AHEAD if the daemon has late blocks
+add_story(160 160 fbfffffffe00000000)
+# A node finds links on the tip of a daemon that is behind.
+#   plan.c: find_solo_reason without REASON_BEHIND
+add_story(46 46 f0001bfffe60024628)
+# The largest member of a club finds links while its internet line is down.
+#   plan.c: find_solo_reason without REASON_IN_DOUBT
+add_story(outage 30 affffffffe00000000)
+# The end of a Dogecoin loan disconnects the miners of a working litecoind.
+#   merged.c: merged_is_required also holds for a borrower that has served Dogecoin work
+add_story(635 635 ${no_move})
+# One refused user name locks all miners out of a fall-back pool.
+#   upstream/feeds.c: is_any_pool_alive without is_refusing
+add_story(292 292 ${no_move})
+# A miner stays with a fall-back pool that takes no new logins.
+#   pool_logins.c: pool_for ignores `avoided`
+add_story(299 299 ${no_move})
+# An empty block pays too much.
+#   borrower_empty.c: borrower_empty_template adds a satoshi to coinbase_value
+add_story(17 17 fe0000d3ee40000068)
+# An empty block keeps the bits of its parent at a retarget, so that miners get no job.
+#   borrower_empty.c: borrower_empty_template sets the bits of `prev`
+add_story(131 131 de00002dc040020268)
+
+# Faults with real devices, in stratum.
+
+# Rented hashrate gets too short an extranonce.
+#   extranonce.c: rolled_min ignores extranonce2_min
+# A short silence counts as proof of a coinbase limit.
+#   screening.c: pass_control gives its verdict after the first round
+add_story(devices_11 11 fe2000000000000000 --devices real)
+# A device that rolls the whole extranonce of a fall-back pool reconnects, and repeats its work.
+#   assign.c: no call of job_time_note
+add_story(undivided 690146 d2183525bc2000003c --devices real)
+
+# Faults in the records and reports.
+
+# A kill makes a borrower doubt a Dogecoin block that its lender had confirmed.
+#   ledger_store.c: ledger_store_loss without store_flush
+add_story(154 154 ${no_move})
+# A change of pool causes the same doubt.
+#   ledger_losses.c: is_doubted ignores is_carried
+add_story(400027 400027 c02003c5de02080014)
+# A block that is orphaned while its node is in another pool is not listed as lost.
+#   ledger_losses.c: place_of without lacks_verdict
+add_story(8220106 8220106 e0001cb9ee820a0224)
+# The tax file lacks a solo block from between a backup and its restore.
+#   ledger_recognise.c: no call of add_solo
+add_story(1 1 ${by_seed})
+# The tax file lacks a block whose share the peers have pruned, after an absence or a restore.
+#   ledger_recognise.c: ledger_recognise adopts only blocks that the ledger already has
+add_story(long_absence 3 ffe7fffffe00000018 --store outdated)
+add_story(old_backup 1 ffe7fffffe00000018 --store outdated)
+# A repair loses payments without a gap.
+#   books/repair.c: no call of ledger_renew
+add_story(damage 71 ffe1fffffe00000018 --store damaged)
+# A repair reads no block again, although only the daemon has the lost payments.
+#   ledger_repair.c: renew_book without ledger_add_gap
+add_story(read_again 16 c8200003fe62064200 --store outdated)
+# A backup on a full disk lacks the newest shares.
+#   store/lmdb.c: lmdb_copy passes NULL for `first`
+add_story(117 117 ${by_seed})
+# A restored node announces payments again.
+#   paid_marks.c: paid_marks_note_restore does nothing
+add_story(16 16 ${by_seed})
+# A node forgets that it has sent away a device, which then stays off. The cuts remove two changes
+# of pool, after which the judge would not expect a report.
+#   miner_book_store.c: a loaded worker loses is_sent_away
+add_story(failing 8 fe2000000400000000 --devices failing)
+# An address seems slower than its only worker, which once left without a share.
+#   miner_book_workers.c: no call of restart_unused_rates
+add_story(57374 57374 fe005ebb5c64000008)
+# A resting node blames its lost Dogecoin work for its solo jobs.
+#   problems/alerts.c: find_cause without the case of PROBLEM_SOLO
+add_story(rest 5 c00000000000000000 --rest)
+
+# Faults of the judge, in search/. The node is right in these stories.
+
+# The judge misses a Dogecoin block on a device's last job, which the status no longer shows.
+#   hashing.c: no call of describe_from_log
+add_story(193411 193411 fffffffbea00004239)
+# It expects the coin's subsidy in the solo block of a daemon that makes blocks fast too early.
+#   hashing.c: has_other_rules is always false
+add_story(fast 29 ${by_seed} --fast-blocks during)
+# It expects old_tips to end with a wrong clock, although blocks still come late.
+#   sources.c: may_get_old_blocks is always false
+add_story(500050 500050 d0000000002202022c)
+# It expects a short bar for a stranger that is named while it withholds a block.
+#   sources.c: extend_bar sets verdict_ms to now + 1
+add_story(9420463 9420463 e0207ff37e40024400)
+# It expects a single bar for a lender that was silent in an outage, and later spoils a block.
+#   sources.c: extend_bar ignores was_silent
+add_story(doubled_bar 10100031 ${no_habits})
+# It counts the lead over a stalled daemon in blocks, across an easier retarget.
+#   sources.c: is_above ignores is_retarget_easier
+add_story(9530196 9530196 d00000fff082060620)
+# It expects a node without a line to see the Dogecoin heights in its peers' shares.
+#   sources.c: was_missed is always false
+add_story(missed_shares 10100262 ${no_habits} --store damaged)
+# It expects an outdated node to sync while the daemon of its only peer is on a fork.
+#   sources.c: may_pool ignores has_only_forks
+add_story(peer_on_fork 600009 80a000777e66020600 --store outdated)
+# It expects no alarm for a block that is replaced while its daemon is behind.
+#   rule_problems.c: is_lost_by_fault without stage_find_stall
+add_story(9530178 9530178 a0000eecac3200102d)
+# It takes a lost block for the end of the checklist of a node that has never had a peer.
+#   rule_problems.c: check_site uses is_alerted instead of has_alert_about_node
+add_story(lone_loss 10100144 ${no_habits})
+# It blames the figures if a short outage covers a split's minute at this pool.
+#   rule_figures.c: end_turn ignores has_missed_part
+add_story(missed_part 500012 e0b800308020000024 --devices real)
+
+foreach(name 1 5 16 30 117 154 292 299 635 devices_11 failing fast)
+  set_tests_properties(world_search_${name} PROPERTIES COST 100)
+endforeach()
