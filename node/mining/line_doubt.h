@@ -8,7 +8,7 @@
 //   state      event                                     next state
 //   UNARMED    an outside peer connects                  ARMED
 //   ARMED      the last outside peer leaves              IN_DOUBT
-//   IN_DOUBT   an outside peer connects                  ARMED
+//   IN_DOUBT   an outside peer connects                  ARMED; later, if it was an outage
 //   IN_DOUBT   the coin has a new level                  PROVEN; later, if it was an outage
 //   PROVEN     outside peers stay for LINE_STAY_MS       ARMED
 //
@@ -23,6 +23,8 @@
 #define LINE_STAY_MS INT64_C(600000)
 // Time for the peers to reconnect after an outage. A seed is dialled at least every five minutes.
 #define LINE_RETURN_MS INT64_C(600000)
+// Time for their chain to arrive once they are back. That usually takes three seconds.
+#define LINE_FETCH_MS INT64_C(30000)
 
 // The values are handed over in a live upgrade.
 enum line_state { LINE_UNARMED, LINE_ARMED, LINE_IN_DOUBT, LINE_PROVEN, LINE_STATES_COUNT };
@@ -34,6 +36,7 @@ struct line_doubt {
     // When the doubt began. In LINE_PROVEN, when the outside peers came; MONO_NEVER without one.
     struct mono_time since;
     struct mono_time until; // when the doubt ends without a peer; MONO_NEVER before a new level
+    struct mono_time met;   // since when it has had outside peers; not handed over
 };
 
 struct line_evidence {

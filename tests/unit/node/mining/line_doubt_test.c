@@ -61,6 +61,29 @@ UNIT_TEST(doubt_is_long_after_two_hours_and_until_it_ends)
     state_after(&line, 1);
     assert_true(line_doubt_is_long(&line.doubt, line.now));
     line.evidence.has_outside_peer = true;
-    assert_int_equal(state_after(&line, 0), LINE_ARMED);
+    state_after(&line, 0);
+    assert_int_equal(state_after(&line, LINE_FETCH_MS), LINE_ARMED);
     assert_false(line_doubt_is_long(&line.doubt, line.now));
+}
+
+UNIT_TEST(peer_ends_a_short_doubt_at_once)
+{
+    struct line line = lose_last_peer();
+    line.evidence.has_outside_peer = true;
+    assert_int_equal(state_after(&line, 30 * MINUTE_MS - 1), LINE_ARMED);
+}
+
+UNIT_TEST(doubt_outlasts_an_outage_until_a_peer_has_had_time_to_send_its_chain)
+{
+    struct line line = lose_last_peer();
+    assert_int_equal(state_after(&line, 30 * MINUTE_MS), LINE_IN_DOUBT);
+    // The first visit is too short, and proves nothing.
+    for (int visit = 0; visit < 2; visit++) {
+        line.evidence.has_outside_peer = false;
+        assert_int_equal(state_after(&line, 1), LINE_IN_DOUBT);
+        line.evidence.has_outside_peer = true;
+        assert_int_equal(state_after(&line, MINUTE_MS), LINE_IN_DOUBT);
+        assert_int_equal(state_after(&line, LINE_FETCH_MS - 1), LINE_IN_DOUBT);
+    }
+    assert_int_equal(state_after(&line, 1), LINE_ARMED);
 }
