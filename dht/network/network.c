@@ -12,6 +12,7 @@
 #define SAVED_VERSION  2 // format without rendezvous; earlier releases can read it
 #define SAVED_MAINLINE 3 // format with the saved nodes of the mainline DHT
 #define SAVED_CHECKSUM 16
+#define FIRST_NODES    8 // of the book, which are saved as soon as they are known
 #define SAVED_SIZE_MAX (DHT_SAVED_SIZE_MAX + PEERS_SAVED_SIZE_MAX + MAINLINE_SAVED_SIZE_MAX + 64)
 #define SETTLE_ROUNDS  (8 * STREAMS_MAX) // more rounds are an endless loop
 
@@ -91,6 +92,14 @@ static void save(struct network *network, struct now now)
     buffer_clear(&part);
     buffer_clear(&out);
     network->save_at.ms = now.mono.ms + NETWORK_SAVE_MS;
+    network->saved_count = peers_book_count(network->peers);
+}
+
+// After a power cut, a new member would otherwise have only its seed, which may be off by then.
+static bool has_unsaved_first_nodes(const struct network *network)
+{
+    return network->saved_count < FIRST_NODES &&
+           network->saved_count < peers_book_count(network->peers);
 }
 
 static void begin(struct network *network, struct now now)
@@ -221,6 +230,7 @@ struct network *network_new(const struct env *env, const struct network_config *
     if (config->saved != NULL && !load(network, now))
         log_plain(env->log, LOG_WARN, "network",
                   "saved peers are damaged and ignored: joining through seeds");
+    network->saved_count = peers_book_count(network->peers);
     // The caller's arrays may be freed after network_new.
     network->config.seeds = NULL;
     network->config.saved = NULL;
@@ -321,7 +331,7 @@ void network_tick(struct network *network, struct now now)
         network->silent_at.ms = now.mono.ms + PEERS_ROTATE_MS / 2;
         peers_add_more(network->peers, now);
     }
-    if (mono_is_due(network->save_at, now))
+    if (mono_is_due(network->save_at, now) || has_unsaved_first_nodes(network))
         save(network, now);
     settle(network, now);
 }

@@ -292,6 +292,7 @@ struct network {
     struct mono_time deadline;
     bool is_deadline_old; // must be computed again
     struct mono_time save_at;
+    size_t saved_count;           // nodes of the book at the last save
     struct mono_time alone_at;    // time of the next `alone`; MONO_NEVER while there is a peer
     struct mono_time silent_at;   // deadline for a share from any peer; MONO_NEVER without peers
     struct mono_time clock_at;    // next comparison of clocks

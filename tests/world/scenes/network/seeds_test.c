@@ -247,3 +247,15 @@ WORLD_TEST(seed_with_a_closed_tcp_port_is_named_but_not_one_that_has_stopped)
         assert_false(banner_says(member, problem));
     }
 }
+
+WORLD_TEST(new_members_meet_without_their_seed_after_a_power_cut)
+{
+    struct cluster cluster = cluster_begin(world, 3);
+    world_advance(world, 2 * MINUTE);
+    assert_true(world_elapsed(world) < 5 * MINUTE); // the interval of the regular saves
+    for (size_t i = 0; i < cluster.count; i++)
+        shoal_kill(cluster.nodes[i]);
+    shoal_start(cluster.nodes[1]);
+    shoal_start(cluster.nodes[2]);
+    world_until(world, node_peers(cluster.nodes[1]) == 1, MINUTE);
+}
