@@ -62,11 +62,15 @@ void sync_lead_compare_proof(struct sync *sync, struct now now)
         sync_progress_set(sync, proving->links, proving->claim.height + 1 - proving->first_height,
                           now);
     proving->is_far_ahead = is_far_ahead(sync, &work, &sync->own.work);
+    // The lead was counted at an earlier level. Since then, the same links may have become too old.
+    if (!proving->is_far_ahead && hash_equal(&proving->state.tip.id, &lead->tip))
+        lead->is_proven = false;
     if (!proving->is_far_ahead)
         return;
     if (!lead->is_proven)
         lead->progress_at = now.mono;
     lead->is_proven = true;
+    lead->tip = proving->state.tip.id;
     lead->work = work;
     lead->level = sync->own.level;
 }

@@ -173,6 +173,7 @@ struct supply {
 // A proven chain that is far ahead. It is remembered between attempts to fetch it.
 struct lead {
     bool is_proven;
+    struct hash256 tip;
     struct u256 work;
     uint32_t level;               // the coin level at which the work is counted
     struct mono_time progress_at; // when it was first proven, or last got a link
