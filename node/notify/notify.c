@@ -286,6 +286,16 @@ static void save_state(struct notify *notify)
     buffer_clear(&out);
 }
 
+// Without its marks, a repaired node cannot know which payments it has reported.
+static void note_lost_marks(struct notify *notify)
+{
+    for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++) {
+        struct paid_marks *marks = detectors_marks(notify->detectors, coin);
+        if (notify->options.was_repaired && !marks->has_begun)
+            paid_marks_note_restore(marks, now_of(notify).wall);
+    }
+}
+
 // False if the store cannot be read.
 static bool load_state(struct notify *notify)
 {
@@ -308,6 +318,7 @@ static bool load_state(struct notify *notify)
         detector_node_load(&notify->failures, &codec, now_of(notify));
     }
     buffer_clear(&saved);
+    note_lost_marks(notify);
     return state != FOUND_LATER && failures != FOUND_LATER;
 }
 

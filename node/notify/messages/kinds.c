@@ -452,8 +452,8 @@ static void write_payment(const struct draft *draft)
 
 static void write_restored_payments(const struct draft *draft)
 {
-    write_paid(draft, "Payments since the backup");
-    draft_text(draft, "The node was restored, and may have reported these payments before.");
+    write_paid(draft, "Earlier payments");
+    draft_text(draft, "The node was restored or repaired, and may have reported them before.");
 }
 
 static void write_unconfirmed_payment(const struct draft *draft)

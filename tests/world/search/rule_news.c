@@ -30,7 +30,6 @@ struct coin_news {
 
 struct site_news {
     size_t attempts, messages_count; // that the judge has read
-    int64_t damaged_ms;              // of the site, as the judge has last seen it
     struct coin_news coins[COINS_COUNT];
 };
 
@@ -130,7 +129,7 @@ static void read_message(struct judge *judge, const struct site *site, struct si
     bool is_payment = strcmp(event, "payment") == 0;
     bool is_summary = strcmp(event, "restored_payments") == 0;
     bool is_right = is_payment ? add_confirmed(stage, &message, news)
-                               : !is_summary || site->restored.path != NULL;
+                               : !is_summary || site->restored.path != NULL || site->damaged_ms > 0;
     if (strcmp(event, "unconfirmed_payment") == 0)
         is_right = add_unconfirmed(stage, message.coin, news, message.last) &&
                    (message.first == message.last ||
@@ -224,19 +223,6 @@ static void check_coverage(struct judge *judge, const struct site *site, enum co
     }
 }
 
-// A page of STORE_META may have had the marks of the blocks so far, so each may come once more.
-static void note_damage(const struct stage *stage, const struct site *site, struct site_news *news)
-{
-    if (news->damaged_ms == site->damaged_ms || (site->damaged_trees & 1u << STORE_META) == 0)
-        return;
-    news->damaged_ms = site->damaged_ms;
-    for (enum coin coin = 0; coin < stage->coins; coin++) {
-        int64_t tip = coin_daemon_height(stage->networks[coin]);
-        for (int64_t height = 0; height <= tip && height < HEIGHTS_MAX; height++)
-            news->coins[coin].heights[height].repeats++;
-    }
-}
-
 static void look(struct judge *judge, void *context)
 {
     struct news_memory *memory = context;
@@ -245,7 +231,6 @@ static void look(struct judge *judge, void *context)
         struct site_news *news = &memory->sites[site->number];
         if (site->has_lost_marks)
             continue;
-        note_damage(stage, site, news);
         read_inbox(judge, site, news);
         for (enum coin coin = 0; coin < stage->coins; coin++)
             check_coverage(judge, site, coin, &news->coins[coin]);
