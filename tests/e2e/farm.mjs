@@ -32,7 +32,7 @@ const POOL_SCRIPT = addressOf('devchain', 'p2wpkh', 'fall-back').script;
 const miners = new Set();
 const faults = [];
 const jobIds = new Set(); // of all miners, because the node has one counter
-let scene, minersCount = 0, isUpgrading = false, mayClose = false, onNewTip = () => {};
+let scene, minersCount = 0, isUpgrading = false, onNewTip = () => {};
 
 const reading = (kind) => [...miners].filter((miner) => miner.kind === kind && !miner.isStalled);
 
@@ -41,7 +41,7 @@ class Miner {
         this.name = `m${minersCount++}`;
         const { address, script: paid } = addressOf('devchain', 'p2wpkh', this.name);
         Object.assign(this, { user: `${address}.${this.name}`, paid, lastId: null,
-                              isStalled: false });
+                              isStalled: false, mayClose: false });
     }
 
     fault(text) {
@@ -61,7 +61,7 @@ class Miner {
     enter() {
         miners.add(this);
         this.connection.socket.on('close', () => {
-            if (miners.delete(this) && !mayClose)
+            if (miners.delete(this) && !this.mayClose)
                 this.fault(`the connection has ended${this.connection.fault ?? ''}`);
         });
     }
@@ -251,16 +251,16 @@ async function judgeGrowth() {
 }
 
 // One more miner stalls in each round, so the hand-over finds sockets at each level. The node
-// passes on neither a connection with queued bytes nor one with TLS. Even a miner that reads can
-// have a queue at that moment, so only the number of losses is checked.
+// passes on neither a connection with queued bytes nor one with TLS. All other miners must stay.
 async function judgeUpgrade() {
     const { node } = scene;
-    stall(SECURE / 4);
+    const excuse = (some) => some.forEach((miner) => { miner.mayClose = true; });
+    excuse([...stall(SECURE / 4), ...reading('tls')]);
     let ended = null;
-    isUpgrading = mayClose = true;
+    isUpgrading = true;
     for (let i = 0; ended === null; i++) {
         if (i < 4 * ROUNDS)
-            stall(1, ['plain']);
+            excuse(stall(1, ['plain']));
         if (i === 3 * ROUNDS)
             shoal('upgrade', '--data', node.data).then((result) => { ended = result; });
         await round();
@@ -272,7 +272,7 @@ async function judgeUpgrade() {
     isUpgrading = false;
     await readAgain(miners, await round());
     check(`${miners.size} connections continue with whole streams`, miners.size > LARGE);
-    mayClose = false;
+    miners.forEach((miner) => { miner.mayClose = false; });
     await LineMiner.add(SECURE, 'tls');
     return pid;
 }
