@@ -117,16 +117,24 @@ add_story(17 17 fe0000d3ee40000068)
 #   borrower_empty.c: borrower_empty_template sets the bits of `prev`
 add_story(131 131 de00002dc040020268)
 
-# Faults with real devices, in stratum.
+# Faults in the credit, during a story without events.
+
+# A node drops every tenth grain of its own miners.
+#   own_shares.c: own_share_found skips add_to_chain for these
+# The links of all nodes leave out the same tenth of the grains.
+#   link_check.c: loose_choose skips a tenth of the ids
+add_story(grains 2 fffffffffe00000000 --devices real)
+
+# Faults with real devices, in stratum. The first digit of these cuts leaves out the grains.
 
 # Rented hashrate gets too short an extranonce.
 #   extranonce.c: rolled_min ignores extranonce2_min
 # A short silence counts as proof of a coinbase limit.
 #   screening.c: pass_control gives its verdict after the first round
-add_story(devices_11 11 fe2000000000000000 --devices real)
+add_story(devices_11 11 1fe2000000000000000 --devices real)
 # A device that rolls the whole extranonce of a fall-back pool reconnects, and repeats its work.
 #   assign.c: no call of job_time_note
-add_story(undivided 690146 d2183525bc2000003c --devices real)
+add_story(undivided 690146 1d2183525bc2000003c --devices real)
 
 # Faults in the records and reports.
 
@@ -203,7 +211,7 @@ add_story(9530178 9530178 a0000eecac3200102d)
 add_story(lone_loss 10100144 ${no_habits})
 # It blames the figures if a short outage covers a split's minute at this pool.
 #   rule_figures.c: end_turn ignores has_missed_part
-add_story(missed_part 500012 e0b800308020000024 --devices real)
+add_story(missed_part 500012 1e0b800308020000024 --devices real)
 
 foreach(name 1 5 16 30 117 154 292 299 635 devices_11 failing fast)
   set_tests_properties(world_search_${name} PROPERTIES COST 100)

@@ -1,5 +1,5 @@
 // Every delay that the judge allows, with the page of docs/ or the source file that states it.
-// A rule adds them up, and has no other tolerance.
+// A rule adds them up. Any other tolerance is a constant in that rule.
 #ifndef SHOAL_TESTS_WORLD_SEARCH_DELAYS_H
 #define SHOAL_TESTS_WORLD_SEARCH_DELAYS_H
 
@@ -29,8 +29,9 @@
 #define DELAY_HANDED_BLOCK (45 * SECOND) // until a block counts as not delivered
 
 // choice-of-work.md, "Switching"
-#define DELAY_FALL_BACK_AFTER (20 * SECOND)
-#define DELAY_FALL_BACK_NONE  MINUTE // until miners without work are disconnected, or mine solo
+#define DELAY_FALL_BACK_AFTER  (20 * SECOND)
+#define DELAY_FALL_BACK_RETURN (5 * MINUTE) // the default, and the longest that a story sets
+#define DELAY_FALL_BACK_NONE   MINUTE // until miners without work are disconnected, or mine solo
 // choice-of-work.md, "How a split works"
 #define DELAY_SPLIT_TURN (10 * MINUTE)
 // upstream.md, "Connections"
@@ -79,8 +80,8 @@
 
 // architecture.md, "Durability"; the book of miners is put into the store once a minute
 #define DELAY_SAVE (90 * SECOND)
-// p2p.md, "Finding nodes"
-#define DELAY_PEERS_SAVE (5 * MINUTE)
+// p2p.md, "Own address": a node is saved once its record has an address
+#define DELAY_PEERS_SAVE (2 * MINUTE)
 
 // events.md, "Events"
 #define DELAY_NOTIFY        MINUTE
@@ -93,5 +94,9 @@
 // then.
 #define DELAY_BLOCK_LOST (450 * SECOND)
 #define DELAY_RACE       (30 * SECOND) // a rival block found later than this is not part of a race
+
+// For a node to notice a failure or its end, and to say so.
+#define DELAY_NOTICE                                                                               \
+    (DELAY_DAEMON_SILENT + DELAY_LENDER_LOST + DELAY_ALONE + DELAY_NOTIFY + DELAY_LOOK)
 
 #endif

@@ -22,6 +22,7 @@
 #define LIGHT_GRAIN_BITS   0x1f1fffe0u
 #define HEAVY_GRAIN_BITS   0x1f07fff8u
 #define ANY_BITS           0x207fffffu
+#define GRAINS_LINKS_MAX   100
 #define NEWCOMERS_PER_LINK 9 // grains need a link, also if no device works here
 
 static uint32_t bits_of(const struct stage *stage, enum coin coin)
@@ -131,7 +132,9 @@ static void submit(struct stage *stage, struct device *device, uint32_t met_bits
                         .prev_height = height_of(stage, &rig_job(device->rig)->prev),
                         .best_link = text_at(status, "tip.id"),
                         .best_link_height = integer_at(status, "tip.height"),
+                        .is_grain = met_bits == HEAVY_GRAIN_BITS,
                         .share = rig_find_bits(device->rig, met_bits, missed_bits)};
+    (void)json_to_i64(value_at(status, "tip.block_height"), &find.best_link_tip_height);
     describe(stage, job, &find);
     size_t logged = strlen(shoal_log(device->site->node));
     int64_t next_height = coin_daemon_height(stage->networks[stage->coins - 1]) + 1;
@@ -207,6 +210,17 @@ static uint32_t link_bits_of(const struct stage *stage)
 void hashing_find_link(struct stage *stage, struct device *device)
 {
     submit(stage, device, link_bits_of(stage), bits_of(stage, stage->coins - 1));
+}
+
+// A grain is half as hard as a link. In a longer window, the node would give the device a grain
+// shift that asks for more (node/mining/work/grain_shift.c).
+static void find_grain(struct stage *stage, struct device *device)
+{
+    bool is_young = stage->finds_count == 0 ||
+                    stage->finds[stage->finds_count - 1].best_link_height < GRAINS_LINKS_MAX;
+    if (stage->plan->has_grains && is_young && is_hashing(stage, device) &&
+        has_room_below(device, HEAVY_GRAIN_BITS))
+        submit(stage, device, HEAVY_GRAIN_BITS, stage->pool.easiest_bits);
 }
 
 // The smaller of two canonical bits is the harder target.
@@ -287,6 +301,8 @@ void hashing_step(struct stage *stage, uint64_t step)
             hash_steadily(stage, device);
         if (step % steps == 0 && device == choose_finder(stage, step / steps))
             hashing_find_link(stage, device);
+        if (step % steps == steps / 2 && device == choose_finder(stage, step / steps))
+            find_grain(stage, device);
     }
     for (enum coin coin = 0; coin < stage->coins; coin++) {
         if (is_block_due(stage, coin, step) || is_outgrown(stage, coin))

@@ -22,9 +22,9 @@
 #define DOUBLINGS_MAX 4
 
 static const struct judge_rule *const rules[] = {
-    &rule_needs,  &rule_work, &rule_blocks,  &rule_problems, &rule_figures, &rule_tax,
-    &rule_backup, &rule_news, &rule_absence, &rule_waste,    &rule_payouts, &rule_verdict,
-    &rule_rest,   &rule_solo, &rule_outage,  &rule_reach};
+    &rule_needs,   &rule_work,   &rule_blocks, &rule_credit,  &rule_problems, &rule_figures,
+    &rule_tax,     &rule_backup, &rule_news,   &rule_absence, &rule_waste,    &rule_payouts,
+    &rule_verdict, &rule_rest,   &rule_solo,   &rule_outage,  &rule_reach};
 #define RULES_COUNT (sizeof(rules) / sizeof(rules[0]))
 
 struct judge *judge_new(const struct stage *stage, struct judge_verdict *verdict)
@@ -49,6 +49,12 @@ static void read_statuses(struct judge *judge)
     }
 }
 
+static unsigned doublings_of(const struct outage_count *outages)
+{
+    unsigned further = outages->count - (outages->count > 0);
+    return further < DOUBLINGS_MAX ? further : DOUBLINGS_MAX;
+}
+
 // A bit for each condition whose end can send the site's devices to a fall-back pool.
 static unsigned supports_of(const struct judge *judge, size_t site)
 {
@@ -61,6 +67,19 @@ static unsigned supports_of(const struct judge *judge, size_t site)
     return bits << 1 | own->has_work.is_on;
 }
 
+// choice-of-work.md, "Switching": the node forgets its failures an hour after the devices' return.
+static void count_outage(struct judge *judge, size_t number, bool is_new)
+{
+    const struct site_sources *own = &judge->sources.sites[number];
+    struct outage_count *outages = &judge->outages[number];
+    int64_t now = stage_now(judge->stage);
+    if (is_new || !own->has_work.is_on || !own->may_pool.is_on || own->may_have_old_tips.is_on)
+        outages->last_ms = now;
+    outages->count += is_new;
+    if (now - outages->last_ms > HOUR + (DELAY_FALL_BACK_RETURN << doublings_of(outages)))
+        outages->count = 0;
+}
+
 static void update_sources(struct judge *judge)
 {
     unsigned supports[PLAN_SITES_MAX];
@@ -68,7 +87,7 @@ static void update_sources(struct judge *judge)
         supports[i] = supports_of(judge, i);
     sources_update(&judge->sources, judge->stage, judge->statuses);
     for (size_t i = 0; i < PLAN_SITES_MAX; i++) {
-        judge->outages[i] += (supports[i] & ~supports_of(judge, i)) != 0;
+        count_outage(judge, i, (supports[i] & ~supports_of(judge, i)) != 0);
         if (supports[i] != supports_of(judge, i))
             judge->changed_ms = stage_now(judge->stage);
         if (!judge->sources.sites[i].runs.is_on)
@@ -201,8 +220,7 @@ bool judge_mentions(struct json_value document, const char *id)
 // choice-of-work.md, "Switching": each further failure doubles `upstream-back`.
 int64_t judge_return_ms(const struct judge *judge, const struct site *site)
 {
-    unsigned outages = judge->outages[site->number];
-    return site->settings.back_s * SECOND << (outages < DOUBLINGS_MAX ? outages : DOUBLINGS_MAX);
+    return site->settings.back_s * SECOND << doublings_of(&judge->outages[site->number]);
 }
 
 bool judge_works_here(const struct judge *judge, const struct device *device)

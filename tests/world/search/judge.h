@@ -19,6 +19,12 @@ enum judge_job {
     JOB_ELSEWHERE, // of a fall-back pool
 };
 
+// How often a site may have lost its own work, and when its devices last had a reason to be away.
+struct outage_count {
+    unsigned count;
+    int64_t last_ms;
+};
+
 // The state that all rules read. Arrays are indexed by the number of the site or device.
 struct judge {
     const struct stage *stage;
@@ -26,11 +32,13 @@ struct judge {
     struct json_value statuses[PLAN_SITES_MAX]; // absent while the node is off
     bool are_statuses_new;                      // they were read in this judge_look
     enum judge_job jobs[STAGE_DEVICES_MAX];
-    // How often the site may have lost its own work.
-    unsigned outages[PLAN_SITES_MAX];
+    struct outage_count outages[PLAN_SITES_MAX];
     // How long any device of the site has hashed in vain, with or without a fault of the node.
     int64_t wasted_ms[PLAN_SITES_MAX][COINS_COUNT];
-    int64_t changed_ms; // of the last event, or change of any site's sources
+    // The site's last shares in a row that a peer does not credit, as rule_credit.c counts them.
+    unsigned uncredited[PLAN_SITES_MAX];
+    bool may_lack_credit[PLAN_SITES_MAX]; // by a clock that is far ahead
+    int64_t changed_ms;                   // of the last event, or change of any site's sources
     struct judge_verdict *verdict;
     struct hash256 tip; // the last tip that the judge has recorded
     size_t finds_count; // finds that the judge has recorded
@@ -46,7 +54,7 @@ struct judge_rule {
 
 extern const struct judge_rule rule_needs, rule_work, rule_blocks, rule_problems, rule_figures,
     rule_tax, rule_backup, rule_news, rule_absence, rule_waste, rule_payouts, rule_verdict,
-    rule_rest, rule_solo, rule_outage, rule_reach;
+    rule_rest, rule_solo, rule_outage, rule_reach, rule_credit;
 
 // The judge lasts as long as the world.
 struct judge *judge_new(const struct stage *stage, struct judge_verdict *verdict);

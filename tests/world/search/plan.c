@@ -472,7 +472,8 @@ static void draw_outage(struct seeded *rng, struct plan *plan, unsigned sites)
     event->lasts_ms = draw_length(rng, event_type(event->kind)->lasts_max_ms);
 }
 
-// This draws nothing, so that the other stories stay as they are.
+// This draws nothing, so that the other stories stay as they are. But no cut leaves it out: check
+// the kept stories after adding such a way.
 static void derive_ways(struct plan *plan)
 {
     bool has_plain_bits = plan->coin != PLAN_CASH && plan->retarget_block == 0;
@@ -492,6 +493,7 @@ struct plan plan_draw(struct plan_origin origin)
     struct seeded rng = {origin.seed};
     struct plan plan = {.seed = origin.seed,
                         .activation = origin.activation,
+                        .has_grains = origin.has_real_devices,
                         .store = origin.store,
                         .terms = {{8, .difficulty_factor = 1}, {8, .difficulty_factor = 1}}};
     plan.coin = PICK(&rng, coins);

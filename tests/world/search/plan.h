@@ -151,6 +151,7 @@ struct plan {
     enum plan_activation activation;
     int64_t activation_ms; // the world's time at CASH_ACTIVATION_TIME
     bool has_real_devices;
+    bool has_grains; // only real devices can find shares that are easier than a link
     enum plan_store store;
     bool has_rendezvous;     // the nodes have no seed, and meet in the world's DHT
     unsigned retarget_block; // the story's first block with different bits; 0: none

@@ -10,10 +10,9 @@
 #include "tests/world/search/judge.h"
 #include "tests/world/search/rest.h"
 
-// For a node to notice a failure or its end, and to say so.
-#define NOTICE_MS                                                                                  \
-    (DELAY_DAEMON_SILENT + DELAY_LENDER_LOST + DELAY_ALONE + DELAY_NOTIFY + DELAY_LOOK)
-#define UNCREDITED_MAX 3 // shares of a site in a row; a single one may lose a race
+// large-miners.md: a warning needs three samples. In calm times, rule_credit.c allows no such
+// share.
+#define UNCREDITED_MAX 3
 
 enum cause {
     CAUSE_DAEMON,     // the site has no current daemon
@@ -112,8 +111,6 @@ struct site_problems {
     // A message about a device stays valid while a restarted node tests the device again.
     bool has_open_limit, has_open_failure;
     bool has_late_message; // it may come before the judge is sure that the node must know
-    unsigned uncredited;
-    bool may_lack_credit; // by a clock that is far ahead
     int64_t astray_ms[COINS_COUNT];
     struct spell has_idle_device;
     bool has_joined; // the judge has seen it serve jobs of the plan's pool
@@ -123,7 +120,7 @@ struct site_problems {
 struct problems_memory {
     struct site_problems sites[PLAN_SITES_MAX];
     bool has_lost_block[COINS_COUNT];
-    size_t finds_count, credited_count; // that are read, and whose credit is checked
+    size_t finds_count; // that are read
 };
 
 static size_t kind_of(const char *code, enum coin *coin)
@@ -231,7 +228,7 @@ static void update_causes(const struct judge *judge, const struct site *site,
         [CAUSE_NO_LENDING] = !site->settings.lends && stage->plan->pool != PLAN_PUBLIC,
         [CAUSE_CLOCK] = llabs(site->clock_ahead_ms) > DELAY_CLOCK,
         [CAUSE_DRAIN] = site->is_drained,
-        [CAUSE_CREDIT] = rest_is_allowed(site) || problems->may_lack_credit ||
+        [CAUSE_CREDIT] = rest_is_allowed(site) || judge->may_lack_credit[site->number] ||
                          (site->damaged_trees & STAGE_SHARE_TREES) != 0};
     causes[CAUSE_SOLO] = causes[CAUSE_PEER] || rest_is_allowed(site);
     causes[CAUSE_OLD_TIPS] = own->may_have_old_tips.is_on;
@@ -257,7 +254,7 @@ static void check_cause(struct judge *judge, const struct site *site,
     enum coin coin;
     size_t kind = kind_of(code, &coin);
     if (kind == KINDS_COUNT ||
-        !spell_is_recent(&problems->causes[coin][kinds[kind].cause], NOTICE_MS))
+        !spell_is_recent(&problems->causes[coin][kinds[kind].cause], DELAY_NOTICE))
         judge_fail(judge, world_text(judge->stage->world, "false alarm %s", code),
                    "node %s reports \"%s\"", site->name, text);
 }
@@ -318,8 +315,7 @@ static void read_inbox(struct judge *judge, const struct site *site, struct site
 }
 
 // A loss of work or credit that any problem may report; NULL if there is none.
-static const char *find_loss(const struct judge *judge, const struct site *site,
-                             const struct site_problems *problems, bool skips_unfit)
+static const char *find_loss(const struct judge *judge, const struct site *site, bool skips_unfit)
 {
     const struct stage *stage = judge->stage;
     const struct site_sources *own = &judge->sources.sites[site->number];
@@ -339,7 +335,9 @@ static const char *find_loss(const struct judge *judge, const struct site *site,
         return "it has started alone";
     if (own->old_tips > DELAY_OLD_TIPS)
         return "its clock is far ahead";
-    return problems->uncredited >= UNCREDITED_MAX ? "its peers do not credit its shares" : NULL;
+    if (judge->uncredited[site->number] >= UNCREDITED_MAX)
+        return "its peers do not credit its shares";
+    return NULL;
 }
 
 // Once both activations have passed, a daemon no longer shows that its own was another one.
@@ -363,7 +361,7 @@ static const char *find_trouble(const struct judge *judge, const struct site *si
                                 const struct site_problems *problems, enum trouble trouble)
 {
     if (trouble == TROUBLE_LOSS)
-        return find_loss(judge, site, problems, false);
+        return find_loss(judge, site, false);
     if (trouble == TROUBLE_REPAIR)
         return must_report_repair(site) ? "its store is damaged" : NULL;
     if (trouble == TROUBLE_DISK) {
@@ -427,7 +425,7 @@ static void read_health(struct judge *judge, const struct site *site,
     read_alerts(judge, site, problems, shown);
     // The problem of an unfit device explains no other loss.
     if (json_size(json_get(judge->statuses[site->number], "device_problems")) > 0 &&
-        find_loss(judge, site, problems, true) == NULL) {
+        find_loss(judge, site, true) == NULL) {
         shown[TROUBLE_LOSS] = true; // beside the banner
         problems->is_notified[TROUBLE_LOSS] |=
             problems->has_open_limit || problems->has_open_failure;
@@ -466,9 +464,9 @@ static void check_red(struct judge *judge, const struct site *site, struct site_
               stage_now(stage));
     spell_set(&problems->has_false_red, denies_work && running > 0 && idle + wasted == 0,
               stage_now(stage));
-    if (spell_has_lasted(&problems->lacks_red, NOTICE_MS))
+    if (spell_has_lasted(&problems->lacks_red, DELAY_NOTICE))
         judge_fail(judge, "no red alert", "node %s has a device without work", site->name);
-    if (spell_has_lasted(&problems->has_false_red, NOTICE_MS))
+    if (spell_has_lasted(&problems->has_false_red, DELAY_NOTICE))
         judge_fail(judge, "false red alert", "all devices of node %s earn", site->name);
 }
 
@@ -513,7 +511,8 @@ static void check_site(struct judge *judge, const struct site *site, struct site
     problems->is_notified[TROUBLE_DAEMON] |=
         problems->has_late_message && judge->sources.sites[site->number].coins[COIN_OWN].lags.is_on;
     for (enum trouble trouble = 0; trouble < TROUBLES_COUNT; trouble++) {
-        if (spell_has_lasted(runs, NOTICE_MS) && !spell_is_recent(episodes[trouble], NOTICE_MS))
+        if (spell_has_lasted(runs, DELAY_NOTICE) &&
+            !spell_is_recent(episodes[trouble], DELAY_NOTICE))
             problems->is_notified[trouble] = false;
         bool is_step = takes_steps && trouble == TROUBLE_LOSS;
         const char *what = serves && !is_step ? find_trouble(judge, site, problems, trouble) : NULL;
@@ -521,58 +520,11 @@ static void check_site(struct judge *judge, const struct site *site, struct site
         spell_set(&problems->is_untold[trouble],
                   what != NULL && !(is_shown && problems->is_notified[trouble]),
                   stage_now(judge->stage));
-        if (spell_has_lasted(&problems->is_untold[trouble], NOTICE_MS))
+        if (spell_has_lasted(&problems->is_untold[trouble], DELAY_NOTICE))
             judge_fail(judge, is_shown ? "no notification" : "no problem",
                        "node %s does not report that %s. The banner: \"%s\"", site->name, what,
                        text);
     }
-}
-
-// One peer is asked, half a minute to a minute after the find, when the share is among its last
-// links. Between clocks that differ, a link is first held back, and then needs another to credit
-// it.
-static void check_credit(const struct judge *judge, const struct find *find,
-                         struct site_problems *problems)
-{
-    const struct stage *stage = judge->stage;
-    for (const struct site *peer = stage->sites; peer < stage->sites + stage->sites_count; peer++) {
-        const struct site_sources *sources = &judge->sources.sites[peer->number];
-        bool can_be_synced = sources->may_pool.is_on || rest_is_allowed(peer);
-        if (peer == find->device->site || !spell_has_lasted(&sources->has_peer, NOTICE_MS) ||
-            !sources->has_work.is_on || !can_be_synced)
-            continue;
-        long long from = integer_at(judge->statuses[peer->number], "tip.height") - PLAN_SITES_MAX -
-                         (stage_now(stage) - find->at_ms) / DELAY_LOOK;
-        if (from > find->best_link_height) // links come faster during POOL_PRUNES
-            from = find->best_link_height;
-        struct json_value credits =
-            shoal_ask(peer->node, "{\"command\":\"credits\",\"from\":%lld}", from > 0 ? from : 0);
-        bool is_credited = judge_mentions(credits, find->share.id) ||
-                           judge_mentions(shoal_ask(peer->node, "loose"), find->share.id);
-        problems->uncredited = is_credited ? 0 : problems->uncredited + 1;
-        return;
-    }
-}
-
-static bool is_far_ahead(const struct find *find)
-{
-    return find->is_for_pool && find->clock_ahead_ms > DELAY_LINK_HELD;
-}
-
-// limits.md, "A fault in the largest home can cost the others": its peers ignore the links of a
-// clock that is far ahead. If those are at least half of the pool's, they win once their time has
-// come.
-static bool is_outweighed_by_fast_clock(const struct stage *stage, const struct find *find)
-{
-    size_t ahead = 0, all = 0;
-    bool leads = false;
-    for (const struct find *at = stage->finds; at < stage->finds + stage->finds_count; at++) {
-        ahead += is_far_ahead(at);
-        all += ahead > 0 && at->is_for_pool;
-        if (is_far_ahead(at))
-            leads = 2 * ahead >= all;
-    }
-    return find->do_clocks_differ && leads;
 }
 
 // payout-rules.md, "Lost blocks": an orphan is no fault, but only an own daemon proves its
@@ -610,19 +562,6 @@ static void read_finds(const struct judge *judge, struct problems_memory *memory
             break;
         for (enum coin coin = 0; coin < stage->coins; coin++)
             memory->has_lost_block[coin] |= is_in_doubt(judge, find, coin);
-    }
-    for (; memory->credited_count < stage->finds_count; memory->credited_count++) {
-        const struct find *find = &stage->finds[memory->credited_count];
-        struct site_problems *problems = &memory->sites[find->device->site->number];
-        if (stage_now(stage) - find->at_ms <
-            (find->do_clocks_differ ? DELAY_LINK_HELD : DELAY_LOOK))
-            break;
-        if (!find->is_for_pool)
-            continue;
-        if (is_far_ahead(find) || is_outweighed_by_fast_clock(stage, find))
-            problems->may_lack_credit = true;
-        else if (find->is_on_tip[COIN_OWN])
-            check_credit(judge, find, problems);
     }
 }
 

@@ -146,6 +146,14 @@ static bool states_gap(const struct tax_check *check, int64_t time_s)
     return false;
 }
 
+// tax-files.md, "Gaps in the records": a block may be dated before its parent, and so before a gap
+// that begins with that parent.
+static bool is_in_gap(const struct tax_check *check, const struct block_entry *block)
+{
+    int64_t time_s = block->block.header.time, parent_s = block->parent->block.header.time;
+    return states_gap(check, time_s) || (time_s < parent_s && states_gap(check, parent_s));
+}
+
 static bool may_leave_out(const struct tax_check *check, size_t miner)
 {
     const struct stage *stage = check->judge->stage;
@@ -162,7 +170,7 @@ static void check_outputs(const struct tax_check *check, const struct block_entr
         const char *address = judge_miner(check->judge, i, check->coin).address;
         if (is_in_scope(check, i) && !may_leave_out(check, i) &&
             coin_daemon_paid_by(stage->networks[check->coin], block, address) > 0 &&
-            count_rows(check, block, address) == 0 && !states_gap(check, block->block.header.time))
+            count_rows(check, block, address) == 0 && !is_in_gap(check, block))
             judge_fail(check->judge, "missing payment",
                        "%s has no row and no gap for the payment of %s block %lld to %s",
                        name_file(check), chain_label(judge_chain(check->judge, check->coin)),

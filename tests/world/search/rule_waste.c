@@ -1,26 +1,14 @@
-// A device wastes only a small part of its time. rule_work.c limits each outage; this rule adds up
-// the short ones. Time is *settled* when no event or change of a source is recent enough to explain
-// a loss.
-#include <math.h>
+// In settled times, a device loses no time and no fees: no event or change of a source is recent
+// enough to explain that. All its other losses together last no longer than one slow switch.
 #include "tests/world/search/delays.h"
 #include "tests/world/search/judge.h"
 
-// Parts of a device's time; of an hour, in the first one.
-#define WASTED_MAX         0.1
-#define SETTLED_WASTED_MAX 0.01
-#define SETTLED_EMPTY_MAX  0.01
-
 struct device_waste {
-    int64_t settled_ms, wasted_ms, settled_wasted_ms, settled_empty_ms;
+    int64_t wasted_ms;
+    // A loss in settled times. The next status may still show its cause, such as a longer coinbase.
+    const char *check; // NULL: none
+    int64_t lost_ms;
 };
-
-static void check_part(struct judge *judge, const struct device *device, const char *check,
-                       int64_t lost_ms, double allowed_ms)
-{
-    if ((double)lost_ms > allowed_ms)
-        judge_fail(judge, check, "device %s has had %lld s of it, where %.0f s are allowed",
-                   device->name, (long long)(lost_ms / SECOND), allowed_ms / SECOND);
-}
 
 // A standard channel does not show whether its job has any.
 static bool lacks_fees(const struct judge *judge, const struct device *device)
@@ -31,26 +19,38 @@ static bool lacks_fees(const struct judge *judge, const struct device *device)
            spell_has_lasted(&own->has_fees, DELAY_SWITCH);
 }
 
+static bool is_settled(const struct judge *judge, const struct device *device)
+{
+    const struct stage *stage = judge->stage;
+    int64_t since_ms = stage_now(stage) - DELAY_SWITCH;
+    for (const struct site *site = stage->sites; site < stage->sites + stage->sites_count; site++) {
+        if (site->cut_until_ms > since_ms) // a step of NODE_RESTS is no event
+            return false;
+    }
+    return judge->changed_ms < since_ms &&
+           spell_has_lasted(&judge->sources.sites[device->site->number].has_work, DELAY_SWITCH) &&
+           !spell_is_recent(&judge->sources.devices[device->number].may_not_fit, DELAY_SWITCH);
+}
+
 static void check_device(struct judge *judge, const struct device *device,
                          struct device_waste *waste)
 {
-    const struct site_sources *own = &judge->sources.sites[device->site->number];
     int64_t now = stage_now(judge->stage);
-    int64_t lost_ms = judge_is_owed_work(judge, device) ? STAGE_STEP_MS : 0;
-    waste->wasted_ms += lost_ms;
-    if (now - judge->changed_ms > DELAY_SWITCH && spell_has_lasted(&own->has_work, DELAY_SWITCH) &&
-        !spell_is_recent(&judge->sources.devices[device->number].may_not_fit, DELAY_SWITCH)) {
-        waste->settled_ms += STAGE_STEP_MS;
-        waste->settled_wasted_ms += lost_ms;
-        waste->settled_empty_ms += lacks_fees(judge, device) ? STAGE_STEP_MS : 0;
-    }
-    double settled_ms = fmax((double)waste->settled_ms, HOUR);
-    check_part(judge, device, "wasted time", waste->wasted_ms,
-               WASTED_MAX * fmax((double)now, HOUR));
-    check_part(judge, device, "steady waste", waste->settled_wasted_ms,
-               SETTLED_WASTED_MAX * settled_ms);
-    check_part(judge, device, "work without fees", waste->settled_empty_ms,
-               SETTLED_EMPTY_MAX * settled_ms);
+    bool is_owed = judge_is_owed_work(judge, device);
+    waste->wasted_ms += is_owed ? STAGE_STEP_MS : 0;
+    if (waste->wasted_ms > DELAY_SWITCH)
+        judge_fail(judge, "wasted time", "device %s has lost %lld s", device->name,
+                   (long long)(waste->wasted_ms / SECOND));
+    // After a step that has taken too long, the judge looks while a new block is still under way.
+    bool is_on_time = now % STAGE_STEP_MS == 0;
+    if (!is_settled(judge, device))
+        waste->check = NULL;
+    else if (waste->check == NULL && is_on_time && (is_owed || lacks_fees(judge, device)))
+        *waste = (struct device_waste){waste->wasted_ms,
+                                       is_owed ? "steady waste" : "work without fees", now};
+    if (waste->check != NULL && now - waste->lost_ms > DELAY_LOOK)
+        judge_fail(judge, waste->check, "device %s has had it %lld s ago", device->name,
+                   (long long)((now - waste->lost_ms) / SECOND));
 }
 
 static void look(struct judge *judge, void *context)

@@ -24,7 +24,8 @@ enum site_cut {
 #define CUT_RENDEZVOUS  (FIRST_EVENT_CUT + PLAN_SLOT_ADDRESS + 1) // the further events follow it
 #define CUT_RETARGET    (FIRST_EVENT_CUT + PLAN_SLOT_LINE + 1)
 #define CUT_HABITS      (FIRST_EVENT_CUT + PLAN_EVENTS_MAX + 2)
-#define CUTS_COUNT      (CUT_HABITS + 1)
+#define CUT_GRAINS      (CUT_HABITS + 1)
+#define CUTS_COUNT      (CUT_GRAINS + 1)
 #define GROUP           4
 static_assert(CUTS_COUNT <= 128, "a set of cuts is one number");
 
@@ -83,6 +84,8 @@ static bool cut_habits(struct plan *plan)
 
 static bool apply_cut(struct plan *plan, unsigned cut)
 {
+    if (cut == CUT_GRAINS)
+        return clear_flag(&plan->has_grains);
     if (cut == CUT_HABITS)
         return cut_habits(plan);
     if (cut == CUT_RENDEZVOUS)

@@ -8,6 +8,7 @@
 // Bytes of a coinbase beside its payouts.
 #define COINBASE_REST_MIN 140
 #define COINBASE_REST_MAX 215
+#define COMMITMENT_SIZE   47 // of these, for witnesses; an empty block has none
 
 #define FORK_LEVELS 6 // node/mining/daemons/chain_behind.c
 
@@ -196,7 +197,7 @@ static bool may_be_peers(const struct sources *sources, const struct site *a, co
            !sources->sites[b->number].is_offline.is_on;
 }
 
-static bool are_peers(const struct sources *sources, const struct site *a, const struct site *b)
+bool sources_are_peers(const struct sources *sources, const struct site *a, const struct site *b)
 {
     const struct site_sources *left = &sources->sites[a->number],
                               *right = &sources->sites[b->number];
@@ -246,7 +247,7 @@ static void update_poll(struct sources *sources, const struct stage *stage, cons
     struct coin_sources *own = &sources->sites[site->number].coins[COIN_OWN];
     bool has_witness = false;
     for (const struct site *peer = stage->sites; peer < stage->sites + stage->sites_count; peer++)
-        has_witness |= are_peers(sources, site, peer) &&
+        has_witness |= sources_are_peers(sources, site, peer) &&
                        sources->sites[peer->number].coins[COIN_OWN].is_current.is_on;
     // A daemon that was late before its stall has not stood still then.
     const struct plan_event *stall = stage_find_stall(stage, site, COIN_OWN);
@@ -365,8 +366,8 @@ static void update_loan(struct sources *sources, const struct stage *stage, cons
             bar->until_ms = INT64_MAX;
         // A barred lender still serves for empty blocks.
         bool is_barred = now < bar->until_ms && stage->plan->coin == PLAN_LITECOIN;
-        bool is_good = !cheats && is_reached && are_peers(sources, site, peer) && !is_barred &&
-                       spell_has_lasted(&lent->is_current, DELAY_DAEMON_SILENT);
+        bool is_good = !cheats && is_reached && sources_are_peers(sources, site, peer) &&
+                       !is_barred && spell_has_lasted(&lent->is_current, DELAY_DAEMON_SILENT);
         has_good |= is_good;
         has_bad |= is_bad;
         trusts_good |= is_good && is_trusted && now >= bar->until_ms;
@@ -419,7 +420,7 @@ static void update_work(struct sources *sources, const struct stage *stage, cons
     bool has_peer = false, has_joined = false;
     own->may_have_peer = false;
     for (size_t i = 0; i < stage->sites_count; i++) {
-        has_peer |= are_peers(sources, site, &stage->sites[i]);
+        has_peer |= sources_are_peers(sources, site, &stage->sites[i]);
         own->may_have_peer |= may_be_peers(sources, site, &stage->sites[i]);
     }
     spell_set(&own->has_peer, has_peer, stage_now(stage));
@@ -463,8 +464,10 @@ static void update_device(struct sources *sources, const struct stage *stage,
     bool sees_payouts = !device->is_solo && device->protocol != RIG_V2_STANDARD;
     size_t size = sees_payouts ? (size_t)payouts * STAGE_PAYOUT_SIZE : 0;
     size_t listed = sources_listed_limit(device), limit = device->model.coinbase_max;
-    own->exceeds_listed_limit = exceeds(size + COINBASE_REST_MIN, listed);
-    own->exceeds_true_limit = exceeds(size + COINBASE_REST_MIN, limit);
+    bool may_be_empty = !sources->sites[device->site->number].coins[COIN_OWN].has_fees.is_on;
+    size_t least = size + COINBASE_REST_MIN - (may_be_empty ? COMMITMENT_SIZE : 0);
+    own->exceeds_listed_limit = exceeds(least, listed);
+    own->exceeds_true_limit = exceeds(least, limit);
     spell_set(&own->may_not_fit,
               exceeds(size + COINBASE_REST_MAX, listed) || exceeds(size + COINBASE_REST_MAX, limit),
               stage_now(stage));

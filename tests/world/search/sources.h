@@ -88,6 +88,8 @@ struct sources {
 // newest block, its number of payouts, and whether it has joined its pool.
 void sources_update(struct sources *sources, const struct stage *stage,
                     const struct json_value *statuses);
+// True if both nodes run in the plan's pool, and must have found each other.
+bool sources_are_peers(const struct sources *sources, const struct site *a, const struct site *b);
 // The time that a site must lose for an alert about wasted work or a lagging daemon.
 int64_t sources_alert_ms(const struct stage *stage, const struct site *site);
 // The coinbase size above which the node must refuse the device; 0: no limit.

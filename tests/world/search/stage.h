@@ -94,6 +94,7 @@ struct find {
     const struct device *device;
     int64_t at_ms;
     struct rig_share share;
+    bool is_grain; // and no link
     bool is_block[COINS_COUNT];
     bool is_on_tip[COINS_COUNT];
     bool lacks_daemon[COINS_COUNT]; // its site had none that worked
@@ -101,8 +102,9 @@ struct find {
     int64_t prev_height;            // height of the block that its job builds on
     const char *best_link;          // of its node before the find
     int64_t best_link_height;
-    int64_t aux_height;     // of its job; 0: none
-    int64_t clock_ahead_ms; // of its node
+    int64_t best_link_tip_height; // of the coin's block
+    int64_t aux_height;           // of its job; 0: none
+    int64_t clock_ahead_ms;       // of its node
     bool do_clocks_differ;
     bool may_be_cut_off; // a new address or an outage has stalled its node's connections
     bool is_job_listed;  // in the node's status

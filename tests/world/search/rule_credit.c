@@ -1,0 +1,164 @@
+// In calm times, every node credits every share that has earned it. In other times, this rule
+// counts the shares that a peer does not credit, and rule_problems.c demands that the owner is
+// told.
+#include <stdlib.h>
+#include "node/coin/pow/target.h"
+#include "tests/world/search/delays.h"
+#include "tests/world/search/judge.h"
+#include "tests/world/search/rest.h"
+
+#define WAIT_MS      (2 * MINUTE) // after a find; hashing.c finds two links by then
+#define EPOCH_LEVELS 6
+
+struct credit_memory {
+    size_t finds_count;  // that are checked
+    int64_t troubled_ms; // when the times were last not calm
+};
+
+// limits.md, "Small pools": credit is at risk while nodes are apart or have just met, and while a
+// full node is astray or a clock is wrong. A node may also lose shares by damage.
+static bool is_troubled(const struct judge *judge, const struct site *site)
+{
+    const struct stage *stage = judge->stage;
+    const struct site_sources *own = &judge->sources.sites[site->number];
+    if (!own->runs.is_on || site->is_elsewhere)
+        return false;
+    for (const struct site *peer = stage->sites; peer < stage->sites + stage->sites_count; peer++) {
+        if (peer != site && judge->sources.sites[peer->number].runs.is_on && !peer->is_elsewhere &&
+            !sources_are_peers(&judge->sources, site, peer))
+            return true;
+    }
+    return !spell_has_lasted(&own->runs, DELAY_LOOK) || stage_now(stage) < site->cut_until_ms ||
+           stage_was_offline(stage, site, DELAY_MEETING) || own->coins[COIN_OWN].is_astray.is_on ||
+           own->coins[COIN_OWN].is_deceived.is_on ||
+           stage_now(stage) < stage->clocks_differ_until_ms ||
+           (site->damaged_ms > site->started_ms && (site->damaged_trees & STAGE_SHARE_TREES) != 0);
+}
+
+// protocol.md, section 5: work on an old tip is no share, and a detached one is never credited.
+static bool has_earned_credit(const struct stage *stage, const struct find *find)
+{
+    struct pace pace = stage_pace(stage->networks[COIN_OWN]);
+    return find->is_on_tip[COIN_OWN] && find->best_link_height > 0 &&
+           levels_above(pace_level(pace, find->prev_height),
+                        pace_level(pace, find->best_link_tip_height)) < EPOCH_LEVELS;
+}
+
+// A device's target is that of the easiest link. After quick links, the true one is a little
+// harder, as the link that follows the share's anchor shows. Without that link, the judge cannot
+// tell.
+static bool meets_target(const struct find *find, struct json_value credits)
+{
+    for (struct json_value link = json_first(json_get(credits, "links")); json_exists(link);
+         link = json_next(link)) {
+        struct u256 target;
+        if (integer_at(link, "height") != find->best_link_height + 1)
+            continue;
+        assert_true(
+            target_expand((uint32_t)strtoul(text_at(link, "link_bits"), NULL, 16), &target));
+        target = u256_multiply_u64(&target, find->is_grain ? 2 : 1, NULL);
+        return target_is_met(&find->share.hit.hash, &target);
+    }
+    return false;
+}
+
+// The next link may come from a job that is older than the share, but the one after it cannot.
+static bool lacks_credit(const struct judge *judge, const struct site *witness,
+                         const struct find *find)
+{
+    const struct stage *stage = judge->stage;
+    long long height = integer_at(judge->statuses[witness->number], "tip.height");
+    long long from = height - PLAN_SITES_MAX - (stage_now(stage) - find->at_ms) / DELAY_LOOK;
+    if (from > find->best_link_height) // links come faster during POOL_PRUNES
+        from = find->best_link_height;
+    struct json_value credits =
+        shoal_ask(witness->node, "{\"command\":\"credits\",\"from\":%lld}", from > 0 ? from : 0);
+    if (judge_mentions(credits, find->share.id) || !meets_target(find, credits))
+        return false;
+    return height >= find->best_link_height + 2 ||
+           !judge_mentions(shoal_ask(witness->node, "loose"), find->share.id);
+}
+
+static bool can_witness(const struct judge *judge, const struct site *site)
+{
+    const struct site_sources *own = &judge->sources.sites[site->number];
+    return own->runs.is_on && !site->is_elsewhere && (own->may_pool.is_on || rest_is_allowed(site));
+}
+
+static void demand_credit(struct judge *judge, const struct find *find)
+{
+    const struct stage *stage = judge->stage;
+    for (const struct site *site = stage->sites; site < stage->sites + stage->sites_count; site++) {
+        if (can_witness(judge, site) && lacks_credit(judge, site, find))
+            judge_fail(judge, "no credit", "node %s does not credit the share %s of device %s",
+                       site->name, find->share.id, find->device->name);
+    }
+    judge->uncredited[find->device->site->number] = 0;
+}
+
+// One peer is asked.
+static void count_uncredited(struct judge *judge, const struct find *find)
+{
+    const struct stage *stage = judge->stage;
+    unsigned *count = &judge->uncredited[find->device->site->number];
+    for (const struct site *peer = stage->sites; peer < stage->sites + stage->sites_count; peer++) {
+        const struct site_sources *own = &judge->sources.sites[peer->number];
+        if (peer != find->device->site && can_witness(judge, peer) && own->has_work.is_on &&
+            spell_has_lasted(&own->has_peer, DELAY_NOTICE)) {
+            *count = lacks_credit(judge, peer, find) ? *count + 1 : 0;
+            return;
+        }
+    }
+}
+
+static bool is_far_ahead(const struct find *find)
+{
+    return find->is_for_pool && find->clock_ahead_ms > DELAY_LINK_HELD;
+}
+
+// limits.md, "A fault at the largest member can cost the others": its peers ignore the links of a
+// clock that is far ahead. If those are at least half of the pool's, they win once their time has
+// come.
+static bool is_outweighed_by_fast_clock(const struct stage *stage, const struct find *find)
+{
+    size_t ahead = 0, all = 0;
+    bool leads = false;
+    for (const struct find *at = stage->finds; at < stage->finds + stage->finds_count; at++) {
+        if (at->is_grain)
+            continue;
+        ahead += is_far_ahead(at);
+        all += ahead > 0 && at->is_for_pool;
+        if (is_far_ahead(at))
+            leads = 2 * ahead >= all;
+    }
+    return find->do_clocks_differ && leads;
+}
+
+static void look(struct judge *judge, void *context)
+{
+    struct credit_memory *memory = context;
+    const struct stage *stage = judge->stage;
+    for (const struct site *site = stage->sites; site < stage->sites + stage->sites_count; site++) {
+        if (is_troubled(judge, site))
+            memory->troubled_ms = stage_now(stage);
+    }
+    for (; judge->are_statuses_new && memory->finds_count < stage->finds_count;
+         memory->finds_count++) {
+        const struct find *find = &stage->finds[memory->finds_count];
+        // Between clocks that differ, a link is first held back.
+        if (stage_now(stage) - find->at_ms < (find->do_clocks_differ ? DELAY_LINK_HELD : WAIT_MS))
+            break;
+        if (!find->is_for_pool)
+            continue;
+        if (is_far_ahead(find) || is_outweighed_by_fast_clock(stage, find))
+            judge->may_lack_credit[find->device->site->number] = true;
+        else if (!has_earned_credit(stage, find))
+            continue;
+        else if (memory->troubled_ms < find->at_ms - DELAY_LOOK)
+            demand_credit(judge, find);
+        else
+            count_uncredited(judge, find);
+    }
+}
+
+const struct judge_rule rule_credit = {sizeof(struct credit_memory), .look = look};
