@@ -30,6 +30,8 @@ set(LONG_WORLD_TESTS world_activity world_borrowing world_built_in world_cash_wo
   world_partition world_pausing world_public world_rule_change world_scope world_screening
   world_search_154 world_search_160 world_search_292 world_search_30 world_search_193411
   world_search_57374 world_search_635 world_search_9530178 world_search_9530196
+  world_search_early_block world_search_grains world_search_lost_marks world_search_old_lead
+  world_search_short_coinbase
   world_search_long_absence world_search_old_backup world_search_outage world_split world_surge
   world_tcp_join world_upgrade)
 

@@ -110,6 +110,9 @@ add_story(292 292 ${no_move})
 # A miner stays with a fall-back pool that takes no new logins.
 #   pool_logins.c: pool_for ignores `avoided`
 add_story(299 299 ${no_move})
+# An outdated node mints nothing while its peer has a chain that was far ahead at an earlier level.
+#   dht/sync/lead.c: sync_lead_compare_proof never clears is_proven
+add_story(old_lead 11910031 f0e0035fee62020400 --store outdated)
 # An empty block pays too much.
 #   borrower_empty.c: borrower_empty_template adds a satoshi to coinbase_value
 add_story(17 17 fe0000d3ee40000068)
@@ -166,6 +169,9 @@ add_story(117 117 ${by_seed})
 # A restored node announces payments again.
 #   paid_marks.c: paid_marks_note_restore does nothing
 add_story(16 16 ${by_seed})
+# So does a node whose repair has lost the marks of its payments.
+#   notify.c: no call of note_lost_marks
+add_story(lost_marks 11910130 c8e80000f042040008 --store outdated)
 # A node forgets that it has sent away a device, which then stays off. The cuts remove two changes
 # of pool, after which the judge would not expect a report.
 #   miner_book_store.c: a loaded worker loses is_sent_away
@@ -209,6 +215,12 @@ add_story(9530178 9530178 a0000eecac3200102d)
 # It takes a lost block for the end of the checklist of a node that has never had a peer.
 #   rule_problems.c: check_site uses is_alerted instead of has_alert_about_node
 add_story(lone_loss 10100144 ${no_habits})
+# It expects a payment within a gap, although its block is dated before its parent.
+#   rule_tax.c: is_in_gap ignores the parent
+add_story(early_block 11910134 806000ff7e66004000 --fast-blocks during)
+# It expects the refusal of a device that the shorter coinbase of an empty block still suits.
+#   sources.c: may_be_empty is always false
+add_story(short_coinbase 11910079 1821c0007c52a080124 --devices real)
 # It blames the figures if a short outage covers a split's minute at this pool.
 #   rule_figures.c: end_turn ignores has_missed_part
 add_story(missed_part 500012 1e0b800308020000024 --devices real)

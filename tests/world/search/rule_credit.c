@@ -35,31 +35,44 @@ static bool is_troubled(const struct judge *judge, const struct site *site)
            (site->damaged_ms > site->started_ms && (site->damaged_trees & STAGE_SHARE_TREES) != 0);
 }
 
-// protocol.md, section 5: work on an old tip is no share, and a detached one is never credited.
-static bool has_earned_credit(const struct stage *stage, const struct find *find)
+// protocol.md, section 5.
+static bool is_detached(const struct stage *stage, const struct find *find)
 {
     struct pace pace = stage_pace(stage->networks[COIN_OWN]);
-    return find->is_on_tip[COIN_OWN] && find->best_link_height > 0 &&
+    return find->best_link_height == 0 ||
            levels_above(pace_level(pace, find->prev_height),
-                        pace_level(pace, find->best_link_tip_height)) < EPOCH_LEVELS;
+                        pace_level(pace, find->best_link_tip_height)) >= EPOCH_LEVELS;
 }
 
-// A device's target is that of the easiest link. After quick links, the true one is a little
-// harder, as the link that follows the share's anchor shows. Without that link, the judge cannot
-// tell.
-static bool meets_target(const struct find *find, struct json_value credits)
+// 0 if the document has no link of this height.
+static uint32_t link_bits_at(struct json_value credits, int64_t height)
 {
     for (struct json_value link = json_first(json_get(credits, "links")); json_exists(link);
          link = json_next(link)) {
-        struct u256 target;
-        if (integer_at(link, "height") != find->best_link_height + 1)
-            continue;
-        assert_true(
-            target_expand((uint32_t)strtoul(text_at(link, "link_bits"), NULL, 16), &target));
-        target = u256_multiply_u64(&target, find->is_grain ? 2 : 1, NULL);
-        return target_is_met(&find->share.hit.hash, &target);
+        if (integer_at(link, "height") == height)
+            return (uint32_t)strtoul(text_at(link, "link_bits"), NULL, 16);
     }
-    return false;
+    return 0;
+}
+
+// A device's target is that of the easiest link. After quick links, the true one is harder, as the
+// link after the share's anchor shows. Without that link, it is at least half the anchor's target.
+// A detached share counts only as that link.
+static bool has_earned_credit(const struct stage *stage, const struct find *find,
+                              struct json_value credits)
+{
+    uint32_t next = link_bits_at(credits, find->best_link_height + 1);
+    uint32_t anchor = link_bits_at(credits, find->best_link_height);
+    struct u256 target;
+    if (is_detached(stage, find) && (find->is_grain || next != 0))
+        return false;
+    assert_true(target_expand(next != 0     ? next
+                              : anchor != 0 ? anchor
+                                            : stage->pool.easiest_bits,
+                              &target));
+    target = u256_shift_right(&target, next == 0);
+    target = u256_multiply_u64(&target, find->is_grain ? 2 : 1, NULL);
+    return target_is_met(&find->share.hit.hash, &target);
 }
 
 // The next link may come from a job that is older than the share, but the one after it cannot.
@@ -73,7 +86,7 @@ static bool lacks_credit(const struct judge *judge, const struct site *witness,
         from = find->best_link_height;
     struct json_value credits =
         shoal_ask(witness->node, "{\"command\":\"credits\",\"from\":%lld}", from > 0 ? from : 0);
-    if (judge_mentions(credits, find->share.id) || !meets_target(find, credits))
+    if (judge_mentions(credits, find->share.id) || !has_earned_credit(stage, find, credits))
         return false;
     return height >= find->best_link_height + 2 ||
            !judge_mentions(shoal_ask(witness->node, "loose"), find->share.id);
@@ -152,7 +165,7 @@ static void look(struct judge *judge, void *context)
             continue;
         if (is_far_ahead(find) || is_outweighed_by_fast_clock(stage, find))
             judge->may_lack_credit[find->device->site->number] = true;
-        else if (!has_earned_credit(stage, find))
+        else if (!find->is_on_tip[COIN_OWN])
             continue;
         else if (memory->troubled_ms < find->at_ms - DELAY_LOOK)
             demand_credit(judge, find);
