@@ -98,7 +98,6 @@ void scenario_return(const struct scenario_run *run);
 void scenario_return_control(const struct scenario_run *run);
 void scenario_stall(const struct scenario_run *run);
 void scenario_outage(const struct scenario_run *run);
-void scenario_outage_200(const struct scenario_run *run);
 void scenario_half_days(const struct scenario_run *run);
 void scenario_thermostat(const struct scenario_run *run);
 void scenario_homes(const struct scenario_run *run);

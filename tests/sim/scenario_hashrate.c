@@ -16,6 +16,7 @@
 #define PAYS_OLD       6 // blocks
 #define NEW_SCRIPTS    1000
 #define SITE_DEVICES   5000
+#define SURGE_MS       (6 * MINUTE_MS) // protocol.md, section 10: until the target has caught up
 
 static const struct unit ms = {"ms", 0};
 static const struct unit minutes = {"min", 1};
@@ -101,21 +102,22 @@ static bool is_slow(struct full_node *node, struct easing *easing)
     return is_slow;
 }
 
-// The mean number of hours until links recover after a large miner has left.
+// The mean number of hours until links recover after a large miner has left. Each block counts as
+// ten minutes, because its true time is chance.
 static double visit(struct full_net *net, double times, struct easing *easing)
 {
     struct sim *sim = net->swarm.sim;
-    int64_t slow_us = 0;
+    int64_t blocks = 0;
     for (unsigned i = 0; i < VISITS; i++) {
         miner_set_hashrate(net->nodes[1], times * FULL_HASHRATE);
         full_net_skip(net, VISIT_MS);
         miners_spread(net, FULL_HASHRATE);
-        int64_t left_us = sim->now_us;
+        int64_t left_us = sim->now_us, left_height = coin_model_height(&net->coin);
         while (is_slow(net->nodes[0], easing) && sim->now_us < left_us + 1000 * RECOVER_MS)
             sim_run_ms(sim, 10000);
-        slow_us += sim->now_us - left_us;
+        blocks += coin_model_height(&net->coin) - left_height;
     }
-    return (double)slow_us / VISITS / 1000 / HOUR_MS;
+    return (double)blocks / VISITS / 6;
 }
 
 void scenario_departure(const struct scenario_run *run)
@@ -125,11 +127,12 @@ void scenario_departure(const struct scenario_run *run)
     struct easing easing = {0};
     full_net_fill(net, run->nodes);
     miners_warm_up(net);
-    // After five blocks, each block doubles the target: 10 and 13 doublings are needed in all.
+    // After five blocks, each block doubles the target. protocol.md, section 10, has 1.7 and 2.2
+    // hours, and three deviations of the mean are 0.4.
     report_at_most(report, "1,000 times the pool: links recover after, mean",
-                   visit(net, 1000, &easing), hours, 3);
+                   visit(net, 1000, &easing), hours, 2.1);
     report_at_most(report, "10,000 times the pool: links recover after, mean",
-                   visit(net, 10000, &easing), hours, 4);
+                   visit(net, 10000, &easing), hours, 2.6);
     report_at_least(report, "mints of detached shares", (double)easing.checked, each, 1);
     report_at_most(report, "of these, without the eased target", (double)easing.wrong, each, 0);
     report_at_most(report, "one chain after",
@@ -146,29 +149,27 @@ struct site_kind {
 static const struct site_kind bitcoin_site = {"bitcoin", 200e12};
 static const struct site_kind litecoin_site = {"litecoin", 16e9};
 
-// Returns the most shares of one node in ten seconds.
-static uint64_t watch_sites(struct full_net *net, int64_t duration_ms)
+// Runs the network, and raises `most` to the most shares of one node in ten seconds.
+static void watch_sites(struct full_net *net, int64_t duration_ms, uint64_t *most)
 {
     const struct full_node *site = net->nodes[1];
-    uint64_t most = 0;
     for (int64_t passed_ms = 0; passed_ms < duration_ms; passed_ms += 10000) {
         uint64_t found = site->miner.found;
         sim_run_ms(net->swarm.sim, 10000);
-        if (site->miner.found - found > most)
-            most = site->miner.found - found;
+        if (site->miner.found - found > *most)
+            *most = site->miner.found - found;
     }
-    return most;
 }
 
 // The percentage of the work of the next ten minutes that the chain of node 0 credits.
-static double measure_credit(struct full_net *net)
+static double measure_credit(struct full_net *net, uint64_t *most_shares)
 {
     double done = 0;
     double kept = 0;
     net->made_count = 0;
     for (size_t i = 0; i < net->count; i++)
         net->nodes[i]->miner.work_done = net->nodes[i]->miner.work_kept = 0;
-    sim_run_ms(net->swarm.sim, 10 * MINUTE_MS);
+    watch_sites(net, 10 * MINUTE_MS, most_shares);
     for (size_t i = 0; i < net->count; i++) {
         done += net->nodes[i]->miner.work_done;
         kept += net->nodes[i]->miner.work_kept;
@@ -203,14 +204,14 @@ static void report_sites(const struct scenario_run *run, const struct site_kind 
 {
     struct report *report = run->report;
     struct full_net *net = start_sites(run, kind, sites);
-    uint64_t lost = count_lost(net);
+    uint64_t lost = count_lost(net), most_shares = 0;
     char what[REPORT_WHAT_SIZE];
     snprintf(what, sizeof what, "%s: nodes with a site", kind->pool);
     report_value(report, what, (double)sites, each);
-    report_at_most(report, "shares of one node in ten seconds",
-                   (double)watch_sites(net, 14 * MINUTE_MS), each, 300);
-    report_at_least(report, "work from the fifteenth minute on that is credited",
-                    measure_credit(net), percent, 99);
+    watch_sites(net, SURGE_MS, &most_shares);
+    report_at_least(report, "work after the first six minutes that is credited",
+                    measure_credit(net, &most_shares), percent, 99);
+    report_at_most(report, "shares of one node in ten seconds", (double)most_shares, each, 300);
     report_at_most(report, "times that a node lost a peer", (double)(count_lost(net) - lost), each,
                    0);
     report_at_most(report, "one chain after",
@@ -227,7 +228,7 @@ static void report_short_visit(const struct scenario_run *run)
     miner_set_hashrate(net->nodes[1], 10 * FULL_HASHRATE);
     sim_run_ms(net->swarm.sim, 30000);
     report_at_least(run->report, "work that is credited from 30 s after a site has left",
-                    measure_credit(net), percent, 99);
+                    measure_credit(net, &(uint64_t){0}), percent, 99);
     full_net_free(net, run);
 }
 

@@ -126,7 +126,7 @@ SLOW_SCENARIOS = "black-holes,nat,flood,eclipse,churn,catch-up-120,catch-up-v2,d
 # The scenarios of the credit watch, with their numbers of seeds. Seeds take three coins in turn.
 CREDIT_SEEDS = {"majority": 3, "mishaps": 100, "minority": 100, "search-credit": 100, "return": 100,
                 "return-control": 3, "tiny-pool": 100, "stall": 30, "thermostat": 3, "homes": 20,
-                "many-homes": 3, "outage": 10, "outage-200": 3, "half-days": 5}
+                "many-homes": 3, "outage": 10, "half-days": 5}
 CASES = "tests/vectors/cases"
 SECOND = "tests/vectors/second/run"
 FUZZ = "tests/fuzz/run"

@@ -4,6 +4,7 @@
 #include <math.h>
 #include <stdlib.h>
 #include <string.h>
+#include "node/coin/pow/target.h"
 #include "tests/sim/credit/homes.h"
 
 #define PLAN_STREAM  (UINT64_C(3) << 32) // beyond the random sequences of the watches
@@ -12,7 +13,14 @@
 #define SHA256D_UNIT 1e12 // hashrates of homes are from 0.5 to 200 of these
 #define SCRYPT_UNIT  1e8
 
-static const struct unit each = {"", 0}, percent = {"%", 1}, minutes = {"min", 1};
+// limits.md: ten minutes after the second block, whose header a poll brings within a minute.
+#define STALL_MINUTES 11.5
+// In percent: limits.md on honest homes, and large-miners.md on a neighbour with a thermostat.
+#define OWN_LOSS_MAX 1
+#define AUX_LOSS     4
+#define AUX_CHANCE   5.5 // three deviations of the loss of one day
+
+static const struct unit each = {"", 0}, percent = {"%", 2}, minutes = {"min", 1};
 
 static const struct trio_coin bitcoin = {"Bitcoin", "bitcoin", FAST_NEVER, 1e21, 0, false};
 
@@ -29,13 +37,54 @@ static struct homes *begin(const struct scenario_run *run, const struct trio_coi
     return homes_new(run, coin);
 }
 
-// Returns when it began.
-static int64_t stall(struct homes *homes, int64_t ms)
+static struct header header_at(const struct coin_model *coin, size_t count)
 {
+    struct header header;
+    header_decode(coin_model_header(coin, count), &header);
+    return header;
+}
+
+static double work_at(const struct coin_model *coin, size_t count)
+{
+    const struct u256 work = target_bits_work(header_at(coin, count).bits);
+    return u256_to_double(&work);
+}
+
+// When the coin has led its block of this number by the work of two levels. If the target has eased
+// meanwhile, that takes one more block.
+static int64_t lead_time_ms(const struct coin_model *coin, size_t tip)
+{
+    int64_t blocks = 2 * pace_blocks_per_level(coin->pace, COIN_ANCHOR_HEIGHT + (int64_t)tip);
+    size_t last = tip;
+    for (double work = 0;
+         work < (double)blocks * work_at(coin, tip) || (int64_t)(last - tip) < blocks;)
+        work += work_at(coin, ++last);
+    return 1000 * (header_at(coin, last).time - (int64_t)SIM_START_SECS);
+}
+
+// The time of the two blocks is chance, so the bars begin after them.
+static void stall(struct homes *homes, int64_t ms)
+{
+    struct report *report = homes->run->report;
+    const struct home_node *large = &homes->nodes[0], *small = &homes->nodes[1];
     int64_t from_ms = homes_now_ms(homes);
+    size_t blocks = homes->net->coin.count;
     homes_add_fault(homes, (struct home_fault){HOME_FAULT_STALL, 0, from_ms, from_ms + ms});
     homes_run_until(homes, from_ms + ms + RIPENING_MS);
-    return from_ms;
+    int64_t found_ms = large->behind_ms > from_ms ? large->behind_ms : from_ms + ms;
+    const struct loss_sums whole = true_loss_sums(&small->loss, from_ms, INT64_MAX);
+    const struct loss_sums later = true_loss_sums(&small->loss, found_ms, INT64_MAX);
+    double per_minute = small->habit.hashrate * 60;
+    report_value(report, "a stall is detected after", (double)(found_ms - from_ms) / MINUTE_MS,
+                 minutes);
+    report_at_most(report, "  of these, after the lead of two blocks",
+                   (double)(found_ms - lead_time_ms(&homes->net->coin, blocks)) / MINUTE_MS,
+                   minutes, STALL_MINUTES);
+    report_value(report, "  the healthy home loses the credit of", whole.lost / per_minute,
+                 minutes);
+    report_at_most(report, "  of these, after the detection", later.lost / per_minute, minutes, 0);
+    report_at_least(report, "  it keeps that of", (whole.all - whole.lost) / per_minute, minutes,
+                    0.9 * (double)(ms + RIPENING_MS) / MINUTE_MS);
 }
 
 // The first stall is long enough for two strikes, if the larger home keeps minting.
@@ -43,33 +92,35 @@ void scenario_stall(const struct scenario_run *run)
 {
     const struct trio_coin *coin = coin_of(run);
     struct homes *homes = begin(run, coin);
-    const struct home_node *large = &homes->nodes[0], *small = &homes->nodes[1];
     homes_add_node(homes, 0, (struct habit){.hashrate = coin->has_aux ? 5e8 : 5e12});
     homes_add_node(homes, 1, (struct habit){.hashrate = coin->has_aux ? 0.8e8 : 0.5e12});
     int64_t window_ms = 1000ll * homes->net->pool.window_blocks * homes->net->coin.params.spacing;
     homes_run_until(homes, homes->start_ms + window_ms);
     stall(homes, coin->has_aux ? 6 * HOUR_MS : DAY_MS);
-    int64_t from_ms = stall(homes, 12 * HOUR_MS);
-    const struct loss_sums until_found = true_loss_sums(&small->loss, from_ms, large->behind_ms);
-    const struct loss_sums whole = true_loss_sums(&small->loss, from_ms, INT64_MAX);
-    double per_minute = small->habit.hashrate * 60;
+    stall(homes, 12 * HOUR_MS);
     report_at_most(run->report, "strikes", homes->warnings + homes->rests, each, 0);
-    report_at_least(run->report, "a stall of twelve hours is detected after",
-                    (double)(large->behind_ms - from_ms) / MINUTE_MS, minutes, 10);
-    report_at_most(run->report, "the healthy home loses the credit of", whole.lost / per_minute,
-                   minutes, until_found.all / per_minute);
-    report_at_least(run->report, "and keeps that of", (whole.all - whole.lost) / per_minute,
-                    minutes, 0.9 * (12 * HOUR_MS + RIPENING_MS) / MINUTE_MS);
     homes_report(homes);
     homes_free(homes);
 }
 
-static double most_true_loss(const struct homes *homes)
+// The bars for the whole run of honest homes. A warning about Dogecoin comes every other day beside
+// a thermostat.
+static void report_losses(const struct homes *homes, double own_max)
 {
-    double most = 0;
-    for (size_t i = 0; i < homes->count; i++)
-        most = fmax(most, true_loss_since(&homes->nodes[i].loss, (struct level){0}));
-    return most;
+    struct report *report = homes->run->report;
+    double days = (double)(homes_now_ms(homes) - homes->start_ms) / DAY_MS, own = 0, aux = 0;
+    for (const struct home_node *at = homes->nodes; at < homes->nodes + homes->count; at++) {
+        const struct loss_sums sums = true_loss_sums(&at->loss, 0, INT64_MAX);
+        own = fmax(own, 100 * (sums.lost - sums.lost_aux_only) / fmax(sums.all, 1));
+        aux = fmax(aux, 100 * sums.lost_aux_only / fmax(sums.all, 1));
+    }
+    report_at_most(report, "most true loss of a node", own, percent, own_max);
+    report_at_most(report, "  and of Dogecoin alone", aux, percent,
+                   AUX_LOSS + AUX_CHANCE / sqrt(days));
+    report_at_most(report, "warnings about Dogecoin", homes->aux_warnings, each,
+                   round(days / 2 + 3 * sqrt(days / 2)));
+    report_at_most(report, "other warnings", homes->warnings - homes->aux_warnings, each, 0);
+    report_at_most(report, "rests", homes->rests, each, 0);
 }
 
 // After each departure, the next link takes about 20 minutes, so some grains are late for Dogecoin.
@@ -80,9 +131,7 @@ void scenario_thermostat(const struct scenario_run *run)
     homes_add_node(homes, 1, (struct habit){.hashrate = 2e8});
     homes_add_node(homes, 2, (struct habit){.hashrate = 2e8});
     homes_run_until(homes, homes->start_ms + (run->is_small ? 6 : 30) * DAY_MS);
-    report_at_least(run->report, "most true loss of a node", most_true_loss(homes), percent, 2);
-    report_value(run->report, "warnings", homes->warnings, each);
-    report_at_most(run->report, "rests", homes->rests, each, 0);
+    report_losses(homes, 0.01);
     homes_report(homes);
     homes_free(homes);
 }
@@ -206,9 +255,7 @@ static void play_drawn(const struct scenario_run *run, unsigned least, int64_t d
     if (run->notes != NULL)
         print_plan(draw.homes, run->notes);
     homes_run_until(draw.homes, draw.end_ms + RIPENING_MS);
-    report_value(run->report, "most true loss of a node", most_true_loss(draw.homes), percent);
-    report_value(run->report, "warnings", draw.homes->warnings, each);
-    report_value(run->report, "rests", draw.homes->rests, each);
+    report_losses(draw.homes, OWN_LOSS_MAX);
     report_at_most(run->report, "warnings and rests that follow an outage",
                    draw.homes->outage_strikes, each, 0);
     homes_report(draw.homes);

@@ -1,5 +1,6 @@
 // A stranger outweighs a pool that is one window old, and drops or delays the shares of the others.
-// Each attack runs twice: with the credit watch, and as a control without it.
+// Each attack runs twice: with the credit watch, and as a control without it. The control's loss
+// has no bar. That an attack works shows in the strike of which the owner is told.
 //
 // The attack "bursts" fails if the watch excuses late grains at all targets (has_lacked_links in
 // sharechain/chain/views.c).
@@ -12,23 +13,25 @@
 #define VISITS_MS      (150 * MINUTE_MS)
 #define PRIVATE_WORK   1.25 // of the chain that the stranger shows first, in windows of the pool
 #define TOLD_HOURS_MAX 24
+#define LONG_RUN_MIN   85 // percent of solo income that any stranger leaves
 
 struct attack {
     const char *name;
     double multiple; // of the honest hashrate
     enum conduct conduct;
-    int64_t period_ms;              // of the meetings with a stranger that is apart; 0: a window
-    double income_min, control_max; // percent of solo income
-    int64_t burst_ms;               // it mines only for this time in each period; 0: always
+    int64_t period_ms; // of the meetings with a stranger that is apart; 0: a window
+    double income_min; // percent of solo income
+    int64_t burst_ms;  // it mines only for this time in each period; 0: always
 };
 
+// The bars are the figures of large-miners.md, less what chance needs.
 static const struct attack attacks[] = {
-    {"visits-3", 3, CONDUCT_APART, VISITS_MS, 85, 10, 0},
-    {"visits-10", 10, CONDUCT_APART, VISITS_MS, 85, 10, 0},
-    {"deaf", 3, CONDUCT_DEAF, 0, 85, 5, 0},
-    {"late", 3, CONDUCT_LATE, 0, 85, 5, 0},
-    {"replaces", 3, CONDUCT_APART, 0, 60, 40, 0},
-    {"bursts", 1000, CONDUCT_FAIR, 30 * MINUTE_MS, 85, 85, 3 * MINUTE_MS},
+    {"visits-3", 3, CONDUCT_APART, VISITS_MS, 86, 0},
+    {"visits-10", 10, CONDUCT_APART, VISITS_MS, 86, 0},
+    {"deaf", 3, CONDUCT_DEAF, 0, 96, 0},
+    {"late", 3, CONDUCT_LATE, 0, 96, 0},
+    {"replaces", 3, CONDUCT_APART, 0, 73, 0},
+    {"bursts", 1000, CONDUCT_FAIR, 30 * MINUTE_MS, LONG_RUN_MIN, 3 * MINUTE_MS},
 };
 
 static const struct unit percent = {"%", 1}, hours = {"h", 1}, each = {"", 0};
@@ -157,12 +160,12 @@ static size_t report_control(const struct scenario_run *run, const struct attack
     // In one window, the small miner may have only ten credited shares, so luck would decide.
     double income = income_percent(trio->large, COIN_OWN);
     if (costs_only_aux(attack))
-        report_at_least(run->report, name.text, income, percent, attack->income_min);
+        report_at_least(run->report, name.text, income, percent, LONG_RUN_MIN);
     else
-        report_at_most(run->report, name.text, income, percent, attack->control_max);
+        report_value(run->report, name.text, income, percent);
     if (trio->net->pool.aux_chain != NULL)
-        report_at_most(run->report, name_row(attack, "auxiliary income without it").text,
-                       income_percent(trio->large, COIN_AUX), percent, attack->control_max);
+        report_value(run->report, name_row(attack, "auxiliary income without it").text,
+                     income_percent(trio->large, COIN_AUX), percent);
     size_t faults = trio->failed_meetings + full_net_honest_banned(trio->net);
     trio_free(trio);
     return faults;

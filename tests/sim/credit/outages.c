@@ -3,11 +3,12 @@
 //
 // The daemon gives templates throughout an outage, as one with a peer on its LAN does.
 //
-// In `outage`, a member with 10 or 30 times the others' hashrate is cut off for four hours, and
-// must erase none of their credit. `outage-200` reports the loss at 200 times, where the rule is
-// not enough. In `homes`, no warning or rest may have more than a fifth of its true loss from the
+// In `outage`, a member with 10, 30 or 200 times the others' hashrate is cut off for four hours. It
+// may find links until its pings fail. If the others' chain outweighs these, it must erase none of
+// their credit. In `homes`, no warning or rest may have more than a fifth of its true loss from the
 // time of outages.
 #include <math.h>
+#include "node/mining/line_doubt.h"
 #include "tests/sim/credit/homes.h"
 
 #define PLAN_STREAM (UINT64_C(3) << 32) // beyond the random sequences of the watches
@@ -15,7 +16,8 @@
 #define OUTAGE_MS   (4 * HOUR_MS)
 #define LATE_MAX_MS (30 * MINUTE_MS)
 #define RIPENING_MS (4 * HOUR_MS)
-#define SAFE_RATIO  30 // a larger member can mint hours of the others' work before its pings fail
+#define NOTICE_MS   90000 // limits.md, "A fault at the largest member can cost the others"
+#define SAFE_RATIO  30    // up to this, the others' chain must outweigh the work of that time
 
 static const struct unit each = {"", 0}, percent = {"%", 2}, minutes = {"min", 1};
 
@@ -30,8 +32,16 @@ struct outage {
 
 // Over the outages of one run.
 struct outage_totals {
-    double least_kept_minutes, most_late_minutes;
+    double least_kept_minutes;
+    double most_late_minutes[2]; // up to SAFE_RATIO, and above it
+    size_t count, outweighed; // outages, and those in which the others' chain was the heavier one
     size_t strikes, quarrels;
+};
+
+// The heaviest chain of each side, in minutes of the others' hashrate since the cut.
+struct outage_chains {
+    double noticed; // of the largest member, when it must have noticed the outage
+    double others;  // when the line returns
 };
 
 static double small_hashrate(const struct scenario_run *run)
@@ -39,20 +49,37 @@ static double small_hashrate(const struct scenario_run *run)
     return trio_coin_of(run)->has_aux ? 4e8 : 2e12;
 }
 
-// Skipped time would reset the waits between dials, which decide how soon the peers return.
-// Returns a time some minutes before the outage, because the last shares before it are at risk too.
-static int64_t suffer(struct homes *homes, const struct outage *outage)
+static double chain_minutes(const struct homes *homes, bool is_of_largest)
 {
-    homes_run_until(homes, homes->start_ms + WARM_UP_MS);
+    double most = 0;
+    for (const struct home_node *at = homes->nodes; at < homes->nodes + homes->count; at++) {
+        struct link_view tip;
+        sharechain_tip(at->node->chain, &tip);
+        if ((at->home == 0) == is_of_largest)
+            most = fmax(most, u256_to_double(&tip.work));
+    }
+    return most / (60 * small_hashrate(homes->run));
+}
+
+// Skipped time would reset the waits between dials, which decide how soon the peers return.
+static struct outage_chains suffer(struct homes *homes, const struct outage *outage)
+{
+    struct outage_chains chains;
     int64_t from_ms = homes_now_ms(homes) + outage->before_ms, until_ms = from_ms + OUTAGE_MS;
     homes_add_fault(homes, (struct home_fault){HOME_FAULT_LINE, 0, from_ms, until_ms});
     homes_add_fault(homes,
                     (struct home_fault){HOME_FAULT_STALL, 0, until_ms, until_ms + outage->late_ms});
     homes->never_skips = true;
+    homes_run_until(homes, from_ms);
+    double common = chain_minutes(homes, false);
+    homes_run_until(homes, from_ms + NOTICE_MS);
+    chains.noticed = chain_minutes(homes, true) - common;
+    homes_run_until(homes, until_ms);
+    chains.others = chain_minutes(homes, false) - common;
     homes_run_until(homes, until_ms + 2 * LATE_MAX_MS);
     homes->never_skips = false;
     homes_run_until(homes, homes_now_ms(homes) + RIPENING_MS);
-    return from_ms - outage->before_ms;
+    return chains;
 }
 
 // The others' work from this time on, in minutes of their hashrate.
@@ -82,32 +109,42 @@ static void play(const struct scenario_run *run, struct outage outage, struct ou
         homes_add_node(homes, 0, (struct habit){.hashrate = outage.ratio * small / outage.nodes});
     for (unsigned i = 0; i < outage.others; i++)
         homes_add_node(homes, 1 + i, (struct habit){.hashrate = small / outage.others});
-    const struct loss_sums sums = others_minutes(homes, suffer(homes, &outage));
+    homes_run_until(homes, homes->start_ms + WARM_UP_MS);
+    int64_t from_ms = homes_now_ms(homes); // the last shares before the cut are at risk too
+    const struct outage_chains chains = suffer(homes, &outage);
+    const struct loss_sums sums = others_minutes(homes, from_ms);
     snprintf(what, sizeof what, "%u times, %s, %s: credit erased", outage.ratio,
              outage.nodes == 1 ? "one node" : "two nodes", outage.is_club ? "club" : "public");
     if (run->notes != NULL)
         fprintf(run->notes,
-                "  %u times, %u other members, daemon %.1f min late: they lose %.1f of %.0f min, "
-                "%.1f only on Dogecoin; %u strikes\n",
-                outage.ratio, outage.others, (double)outage.late_ms / MINUTE_MS, sums.lost,
-                sums.all, sums.lost_aux_only, homes->warnings + homes->rests);
+                "  %u times, %u other members, daemon %.1f min late: chains of %.0f and %.0f min; "
+                "they lose %.1f of %.0f min, %.1f only on Dogecoin; %u strikes\n",
+                outage.ratio, outage.others, (double)outage.late_ms / MINUTE_MS, chains.noticed,
+                chains.others, sums.lost, sums.all, sums.lost_aux_only,
+                homes->warnings + homes->rests);
     // Links are rare after any departure of a large miner, so some grains are late for Dogecoin.
     // They have their own row, because the same happens if the member switches off.
     double erased = sums.lost - sums.lost_aux_only;
-    if (outage.ratio <= SAFE_RATIO) {
+    double *most_late = &totals->most_late_minutes[outage.ratio > SAFE_RATIO];
+    *most_late = fmax(*most_late, sums.lost_aux_only);
+    totals->count++;
+    totals->outweighed += chains.others > chains.noticed;
+    if (chains.others > chains.noticed || outage.ratio <= SAFE_RATIO) {
         report_at_most(run->report, what, erased, minutes, 0);
-        totals->most_late_minutes = fmax(totals->most_late_minutes, sums.lost_aux_only);
         totals->least_kept_minutes = fmin(totals->least_kept_minutes, sums.all - sums.lost);
         totals->strikes += homes->warnings + homes->rests;
     } else {
-        report_value(run->report, what, erased, minutes);
+        // Even a replaced chain costs nothing that is found after the peers have returned.
+        int64_t met_ms = from_ms + outage.before_ms + OUTAGE_MS + LINE_RETURN_MS;
+        const struct loss_sums later = others_minutes(homes, met_ms);
+        report_at_most(run->report, what, erased, minutes, sums.all - later.all);
     }
     totals->quarrels += full_net_honest_banned(homes->net) + homes->unsettled;
     homes_free(homes);
 }
 
 // A single other member of a public pool would mine solo, and have no credit to lose.
-static void play_all(const struct scenario_run *run, bool is_safe, struct outage_totals *totals)
+static void play_all(const struct scenario_run *run, struct outage_totals *totals)
 {
     static const unsigned ratios[] = {10, SAFE_RATIO, 200};
     struct random random;
@@ -118,8 +155,7 @@ static void play_all(const struct scenario_run *run, bool is_safe, struct outage
         outage.before_ms = 5 * MINUTE_MS + (int64_t)random_below(&random, 10 * MINUTE_MS);
         if (random_below(&random, 3) > 0)
             outage.late_ms = (int64_t)random_below(&random, LATE_MAX_MS);
-        if ((outage.ratio <= SAFE_RATIO) == is_safe)
-            play(run, outage, totals);
+        play(run, outage, totals);
     }
 }
 
@@ -131,11 +167,17 @@ void scenario_outage(const struct scenario_run *run)
     if (run->is_small) {
         play(run, (struct outage){10, 1, true, 1, 5 * MINUTE_MS, 0}, &totals);
         play(run, (struct outage){SAFE_RATIO, 2, false, 2, 5 * MINUTE_MS, LATE_MAX_MS}, &totals);
+        play(run, (struct outage){200, 1, true, 1, 5 * MINUTE_MS, 0}, &totals);
     } else {
-        play_all(run, true, &totals);
+        play_all(run, &totals);
     }
-    report_at_most(run->report, "most work too late for Dogecoin", totals.most_late_minutes,
+    report_value(run->report, "outages", (double)totals.count, each);
+    report_value(run->report, "  in which the others outweigh the links of the first 90 s",
+                 (double)totals.outweighed, each);
+    report_at_most(run->report, "most work too late for Dogecoin", totals.most_late_minutes[0],
                    minutes, 0.1 * OUTAGE_MS / MINUTE_MS);
+    report_at_most(run->report, "  at 200 times, as in large-miners.md",
+                   totals.most_late_minutes[1], minutes, 60);
     // Others that mined solo throughout the outage would lose nothing either.
     report_at_least(run->report, "least credit kept", totals.least_kept_minutes, minutes,
                     (2 * LATE_MAX_MS + RIPENING_MS + OUTAGE_MS / 4.0) / MINUTE_MS);
@@ -144,20 +186,12 @@ void scenario_outage(const struct scenario_run *run)
                    each, 0);
 }
 
-// This is a scenario of its own because each replaced chain takes long to simulate.
-void scenario_outage_200(const struct scenario_run *run)
+// Each member switches on and off `hours` after the one before. The bars are percentages of all
+// work.
+static void play_shifts(const struct scenario_run *run, unsigned members, int hours,
+                        double solo_max, double lost_max)
 {
-    struct outage_totals totals = {0};
-    play_all(run, false, &totals);
-    report_at_most(run->report, "bans, and changes without agreement", (double)totals.quarrels,
-                   each, 0);
-}
-
-// Each member switches on and off `hours` after the one before. Returns the percentage of the work
-// that loses its credit.
-static double play_shifts(const struct scenario_run *run, unsigned members, int hours)
-{
-    const int64_t days = run->is_small ? 2 : 14;
+    const int64_t days = 14;
     struct homes *homes = homes_new(run, trio_coin_of(run));
     char what[REPORT_WHAT_SIZE];
     homes_make_club(homes);
@@ -180,18 +214,19 @@ static double play_shifts(const struct scenario_run *run, unsigned members, int 
     for (size_t i = 0; i < homes->count; i++)
         lost += true_loss_sums(&homes->nodes[i].loss, 0, INT64_MAX).lost;
     const double unit = homes->hashes / 100, *by_jobs = homes->hashes_by_jobs;
-    report_value(run->report, "  all work that goes solo", by_jobs[WORK_JOBS_SOLO] / unit, percent);
+    report_at_most(run->report, "  all work that goes solo", by_jobs[WORK_JOBS_SOLO] / unit,
+                   percent, solo_max);
     report_at_most(run->report, "  work without a job", by_jobs[WORK_JOBS_NONE] / unit, percent, 0);
+    report_at_most(run->report, "  work that loses its credit", lost / unit, percent, lost_max);
     homes_free(homes);
-    return lost / unit;
 }
 
+// The figures of limits.md, "Members that take turns can lose credit", and half a point for chance.
 void scenario_half_days(const struct scenario_run *run)
 {
-    static const char lost[] = "  work that loses its credit";
-    report_at_most(run->report, lost, play_shifts(run, 2, 1), percent, 1);
-    report_at_most(run->report, lost, play_shifts(run, 2, 6), percent, 1);
+    play_shifts(run, 2, 1, 5.5, 0.01);
+    play_shifts(run, 2, 6, 24, 0.01);
     // The first two return together, and lack the work that the third has done alone meanwhile.
-    report_value(run->report, lost, play_shifts(run, 3, 1), percent);
-    report_value(run->report, lost, play_shifts(run, 3, 4), percent);
+    play_shifts(run, 3, 1, 4, 3);
+    play_shifts(run, 3, 4, 11.5, 10.5);
 }

@@ -8,8 +8,8 @@
 #include "tests/sim/miner.h"
 #include "tests/sim/search/search.h"
 
-#define HONEST_PAY_MIN 0.95
-#define FAULTY_PAY_MAX 1.1
+#define HONEST_PAY_MIN 0.99  // protocol.md, section 10, admits no loss but the ones left out here
+#define FAULTY_PAY_MAX 1.025 // large-miners.md: the most that a stranger gains
 #define DEVIATIONS     3
 #define JOIN_FACTOR    3
 #define JOIN_EXTRA_MS  120000
@@ -251,7 +251,7 @@ static void report_pay(const struct search *search)
             search_note(search, "node %zu has lost %.1f %% of its shares, and was solo for %.1f %%",
                         i, 100 * pay.lost / fmax(pay.found, 1), 100 * pay.solo / fmax(pay.due, 1));
     }
-    report_value(report, "pay of all honest hashes", earned(&all, 0), part);
+    report_at_least(report, "pay of all honest hashes", earned(&all, 0), part, HONEST_PAY_MIN);
     report_at_least(report, "least pay of an honest miner, beyond chance", least, part,
                     HONEST_PAY_MIN);
     report_at_most(report, "pay of a faulty hash", faulty_pay(search, &all), part, FAULTY_PAY_MAX);
