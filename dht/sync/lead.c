@@ -56,14 +56,15 @@ void sync_lead_compare_proof(struct sync *sync, struct now now)
     struct proving *proving = &sync->proving;
     struct lead *lead = &sync->lead;
     struct u256 work;
-    sync_proven_work(sync, sync->own.level, &work);
+    bool is_known = sync_proven_work(sync, sync->own.level, &work);
     proving->is_better = chain_is_outdone(&sync->own, &work, &sync->own.work);
     if (proving->links > 0 && proving->claim.height >= proving->state.tip.height)
         sync_progress_set(sync, proving->links, proving->claim.height + 1 - proving->first_height,
                           now);
     proving->is_far_ahead = is_far_ahead(sync, &work, &sync->own.work);
     // The lead was counted at an earlier level. Since then, the same links may have become too old.
-    if (!proving->is_far_ahead && hash_equal(&proving->state.tip.id, &lead->tip))
+    // Any peer can send a proof of that tip which is too short to show its work.
+    if (is_known && !proving->is_far_ahead && hash_equal(&proving->state.tip.id, &lead->tip))
         lead->is_proven = false;
     if (!proving->is_far_ahead)
         return;

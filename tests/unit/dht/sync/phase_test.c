@@ -532,3 +532,27 @@ UNIT_TEST(tick_adds_no_share_before_its_deadline, script_set_up, script_tear_dow
     sync_tick(script->sync, script->now);
     assert_int_not_equal(script->shares_added, 0);
 }
+
+static bool no_recent_work(const struct chain_proof *proof, uint32_t level, struct u256 *work)
+{
+    (void)level;
+    *work = u256_from_u64(0);
+    return !proof->script->is_partial;
+}
+
+UNIT_TEST(lead_ends_only_if_a_whole_proof_of_its_tip_shows_less, script_set_up, script_tear_down)
+{
+    struct script *script = *state;
+    script_set_own(script, 5);
+    prove_height(script, SCRIPT_HEIGHT);
+    script->chain.proof_work = no_recent_work;
+    script->sync->proving.proof = &script->proof;
+    prove_height(script, SCRIPT_HEIGHT - 1);
+    assert_true(stops_minting(script));
+    script->is_partial = true;
+    prove_height(script, SCRIPT_HEIGHT);
+    assert_true(stops_minting(script));
+    script->is_partial = false;
+    prove_height(script, SCRIPT_HEIGHT);
+    assert_false(stops_minting(script));
+}
