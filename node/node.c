@@ -282,7 +282,8 @@ static bool open_documents(struct node *node, struct error *error)
                                     .pool = core->pool,
                                     .view = node->view,
                                     .clock = &node->books.clock,
-                                    .was_repaired = repair->at_s != 0 || repair_is_due(repair)};
+                                    .was_repaired = (repair->at_s != 0 && repair->has_lost_own) ||
+                                                    repair_is_due(repair)};
     node->notify = notify_new(&notify, error);
     if (node->notify == NULL)
         return false;

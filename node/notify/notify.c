@@ -291,8 +291,10 @@ static void note_lost_marks(struct notify *notify)
 {
     for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++) {
         struct paid_marks *marks = detectors_marks(notify->detectors, coin);
-        if (notify->options.was_repaired && !marks->has_begun)
-            paid_marks_note_restore(marks, now_of(notify).wall);
+        if (!notify->options.was_repaired || marks->has_begun)
+            continue;
+        paid_marks_begin(marks, 0);
+        paid_marks_note_restore(marks, now_of(notify).wall);
     }
 }
 

@@ -15,7 +15,7 @@ struct notify_options {
     const struct pool *pool;
     const struct view *view;
     const struct book_clock *clock; // all times of notifications are those of this clock
-    bool was_repaired;              // the store has lost records, at any time
+    bool was_repaired;              // the store may have lost the marks of payments, at any time
 };
 
 #endif
