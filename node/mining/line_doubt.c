@@ -47,7 +47,8 @@ void line_doubt_follow(struct line_doubt *doubt, const struct line_evidence *evi
 
 bool line_doubt_is_long(const struct line_doubt *doubt, struct mono_time now)
 {
-    return doubt->state == LINE_IN_DOUBT && now.ms - doubt->since.ms >= LONG_MS;
+    return doubt->state == LINE_IN_DOUBT && doubt->met.ms == MONO_NEVER.ms &&
+           now.ms - doubt->since.ms >= LONG_MS;
 }
 
 struct line_doubt line_doubt_hand_over(struct line_doubt doubt)

@@ -49,7 +49,8 @@ struct line_evidence {
 // Call at each turn of the loop.
 void line_doubt_follow(struct line_doubt *doubt, const struct line_evidence *evidence,
                        struct mono_time now);
-// True if the doubt has lasted for hours, which a pause between blocks does not explain.
+// True if the node has been without a peer for hours, which a pause between blocks does not
+// explain.
 bool line_doubt_is_long(const struct line_doubt *doubt, struct mono_time now);
 // The state for the process that takes over, which begins without peers.
 struct line_doubt line_doubt_hand_over(struct line_doubt doubt);

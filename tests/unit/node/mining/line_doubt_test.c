@@ -53,7 +53,7 @@ UNIT_TEST(proven_line_is_doubted_again_only_after_a_peer_has_stayed)
     }
 }
 
-UNIT_TEST(doubt_is_long_after_two_hours_and_until_it_ends)
+UNIT_TEST(doubt_is_long_after_two_hours_and_until_a_peer_returns)
 {
     struct line line = lose_last_peer();
     state_after(&line, 2 * HOUR_MS - 1);
@@ -61,8 +61,7 @@ UNIT_TEST(doubt_is_long_after_two_hours_and_until_it_ends)
     state_after(&line, 1);
     assert_true(line_doubt_is_long(&line.doubt, line.now));
     line.evidence.has_outside_peer = true;
-    state_after(&line, 0);
-    assert_int_equal(state_after(&line, LINE_FETCH_MS), LINE_ARMED);
+    assert_int_equal(state_after(&line, 0), LINE_IN_DOUBT);
     assert_false(line_doubt_is_long(&line.doubt, line.now));
 }
 
