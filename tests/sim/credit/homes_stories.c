@@ -255,7 +255,8 @@ static void play_drawn(const struct scenario_run *run, unsigned least, int64_t d
     if (run->notes != NULL)
         print_plan(draw.homes, run->notes);
     homes_run_until(draw.homes, draw.end_ms + RIPENING_MS);
-    report_losses(draw.homes, OWN_LOSS_MAX);
+    // In a short run, one stall may cost more than that.
+    report_losses(draw.homes, fmax(OWN_LOSS_MAX, 100.0 * HOUR_MS / DAY_MS / (double)days));
     report_at_most(run->report, "warnings and rests that follow an outage",
                    draw.homes->outage_strikes, each, 0);
     homes_report(draw.homes);

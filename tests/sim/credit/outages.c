@@ -35,13 +35,15 @@ struct outage_totals {
     double least_kept_minutes;
     double most_late_minutes[2]; // up to SAFE_RATIO, and above it
     size_t count, outweighed; // outages, and those in which the others' chain was the heavier one
+    size_t late_links; // outages in which the largest member has found a link after NOTICE_MS
     size_t strikes, quarrels;
 };
 
 // The heaviest chain of each side, in minutes of the others' hashrate since the cut.
 struct outage_chains {
     double noticed; // of the largest member, when it must have noticed the outage
-    double others;  // when the line returns
+    double later;   // what that member adds until the line returns
+    double others;  // at that time
 };
 
 static double small_hashrate(const struct scenario_run *run)
@@ -75,6 +77,7 @@ static struct outage_chains suffer(struct homes *homes, const struct outage *out
     homes_run_until(homes, from_ms + NOTICE_MS);
     chains.noticed = chain_minutes(homes, true) - common;
     homes_run_until(homes, until_ms);
+    chains.later = chain_minutes(homes, true) - common - chains.noticed;
     chains.others = chain_minutes(homes, false) - common;
     homes_run_until(homes, until_ms + 2 * LATE_MAX_MS);
     homes->never_skips = false;
@@ -128,6 +131,7 @@ static void play(const struct scenario_run *run, struct outage outage, struct ou
     double *most_late = &totals->most_late_minutes[outage.ratio > SAFE_RATIO];
     *most_late = fmax(*most_late, sums.lost_aux_only);
     totals->count++;
+    totals->late_links += chains.later > 0;
     totals->outweighed += chains.others > chains.noticed;
     if (chains.others > chains.noticed || outage.ratio <= SAFE_RATIO) {
         report_at_most(run->report, what, erased, minutes, 0);
@@ -174,6 +178,8 @@ void scenario_outage(const struct scenario_run *run)
     report_value(run->report, "outages", (double)totals.count, each);
     report_value(run->report, "  in which the others outweigh the links of the first 90 s",
                  (double)totals.outweighed, each);
+    report_at_most(run->report, "  with a link of the largest member after these",
+                   (double)totals.late_links, each, 0);
     report_at_most(run->report, "most work too late for Dogecoin", totals.most_late_minutes[0],
                    minutes, 0.1 * OUTAGE_MS / MINUTE_MS);
     report_at_most(run->report, "  at 200 times, as in large-miners.md",

@@ -80,7 +80,7 @@
 
 // architecture.md, "Durability"; the book of miners is put into the store once a minute
 #define DELAY_SAVE (90 * SECOND)
-// p2p.md, "Own address": a node is saved once its record has an address
+// p2p.md, "Seeds": a node is saved once its record has an address
 #define DELAY_PEERS_SAVE (2 * MINUTE)
 
 // events.md, "Events"

@@ -7,16 +7,16 @@
 #include "tests/world/search/judge.h"
 #include "tests/world/search/rest.h"
 
-#define WAIT_MS      (2 * MINUTE) // after a find; hashing.c finds two links by then
+#define WAIT_MS      (2 * MINUTE) // after a find; except on a regtest, two links follow by then
 #define EPOCH_LEVELS 6
 
 struct credit_memory {
     size_t finds_count;  // that are checked
     int64_t troubled_ms; // when the times were last not calm
+    size_t grains_count; // whose credit was demanded
 };
 
-// limits.md, "Small pools": credit is at risk while nodes are apart or have just met, and while a
-// full node is astray or a clock is wrong. A node may also lose shares by damage.
+// protocol.md, section 10, "Credit is certain only".
 static bool is_troubled(const struct judge *judge, const struct site *site)
 {
     const struct stage *stage = judge->stage;
@@ -56,8 +56,8 @@ static uint32_t link_bits_at(struct json_value credits, int64_t height)
 }
 
 // A device's target is that of the easiest link. After quick links, the true one is harder, as the
-// link after the share's anchor shows. Without that link, it is at least half the anchor's target.
-// A detached share counts only as that link.
+// link after the share's anchor shows. Without that link, the judge assumes half the anchor's
+// target. A detached share counts only as that link.
 static bool has_earned_credit(const struct stage *stage, const struct find *find,
                               struct json_value credits)
 {
@@ -75,9 +75,11 @@ static bool has_earned_credit(const struct stage *stage, const struct find *find
     return target_is_met(&find->share.hit.hash, &target);
 }
 
+enum credit { CREDIT_NOT_EARNED, CREDIT_GIVEN, CREDIT_LACKING };
+
 // The next link may come from a job that is older than the share, but the one after it cannot.
-static bool lacks_credit(const struct judge *judge, const struct site *witness,
-                         const struct find *find)
+static enum credit ask(const struct judge *judge, const struct site *witness,
+                       const struct find *find)
 {
     const struct stage *stage = judge->stage;
     long long height = integer_at(judge->statuses[witness->number], "tip.height");
@@ -86,27 +88,37 @@ static bool lacks_credit(const struct judge *judge, const struct site *witness,
         from = find->best_link_height;
     struct json_value credits =
         shoal_ask(witness->node, "{\"command\":\"credits\",\"from\":%lld}", from > 0 ? from : 0);
-    if (judge_mentions(credits, find->share.id) || !has_earned_credit(stage, find, credits))
-        return false;
-    return height >= find->best_link_height + 2 ||
-           !judge_mentions(shoal_ask(witness->node, "loose"), find->share.id);
+    if (judge_mentions(credits, find->share.id))
+        return CREDIT_GIVEN;
+    if (!has_earned_credit(stage, find, credits))
+        return CREDIT_NOT_EARNED;
+    bool may_wait = height < find->best_link_height + 2 &&
+                    judge_mentions(shoal_ask(witness->node, "loose"), find->share.id);
+    return may_wait ? CREDIT_GIVEN : CREDIT_LACKING;
 }
 
+// protocol.md, "History": without a daemon, a node cannot change to the chain of an outdated one.
 static bool can_witness(const struct judge *judge, const struct site *site)
 {
     const struct site_sources *own = &judge->sources.sites[site->number];
-    return own->runs.is_on && !site->is_elsewhere && (own->may_pool.is_on || rest_is_allowed(site));
+    return own->runs.is_on && !site->is_elsewhere &&
+           (own->may_pool.is_on || rest_is_allowed(site)) &&
+           (judge->stage->outdated_site == NULL || own->has_work.is_on);
 }
 
-static void demand_credit(struct judge *judge, const struct find *find)
+static void demand_credit(struct judge *judge, const struct find *find,
+                          struct credit_memory *memory)
 {
     const struct stage *stage = judge->stage;
     for (const struct site *site = stage->sites; site < stage->sites + stage->sites_count; site++) {
-        if (can_witness(judge, site) && lacks_credit(judge, site, find))
+        enum credit credit = can_witness(judge, site) ? ask(judge, site, find) : CREDIT_NOT_EARNED;
+        if (credit == CREDIT_LACKING)
             judge_fail(judge, "no credit", "node %s does not credit the share %s of device %s",
                        site->name, find->share.id, find->device->name);
+        if (credit == CREDIT_GIVEN)
+            judge->uncredited[find->device->site->number] = 0;
+        memory->grains_count += credit == CREDIT_GIVEN && find->is_grain;
     }
-    judge->uncredited[find->device->site->number] = 0;
 }
 
 // One peer is asked.
@@ -118,7 +130,8 @@ static void count_uncredited(struct judge *judge, const struct find *find)
         const struct site_sources *own = &judge->sources.sites[peer->number];
         if (peer != find->device->site && can_witness(judge, peer) && own->has_work.is_on &&
             spell_has_lasted(&own->has_peer, DELAY_NOTICE)) {
-            *count = lacks_credit(judge, peer, find) ? *count + 1 : 0;
+            enum credit credit = ask(judge, peer, find);
+            *count = credit == CREDIT_GIVEN ? 0 : *count + (credit == CREDIT_LACKING);
             return;
         }
     }
@@ -168,10 +181,23 @@ static void look(struct judge *judge, void *context)
         else if (!find->is_on_tip[COIN_OWN])
             continue;
         else if (memory->troubled_ms < find->at_ms - DELAY_LOOK)
-            demand_credit(judge, find);
+            demand_credit(judge, find, memory);
         else
             count_uncredited(judge, find);
     }
 }
 
-const struct judge_rule rule_credit = {sizeof(struct credit_memory), .look = look};
+// Guards this rule: a story without events must be calm for most of its grains.
+static void conclude(struct judge *judge, void *context)
+{
+    const struct credit_memory *memory = context;
+    const struct stage *stage = judge->stage;
+    size_t found = 0;
+    for (size_t i = 0; i < memory->finds_count; i++)
+        found += stage->finds[i].is_grain && stage->finds[i].is_for_pool;
+    if (plan_end_ms(stage->plan) == 0 && memory->grains_count < found / 2)
+        judge_fail(judge, "unchecked credit", "of %zu grains, only %zu are checked", found,
+                   memory->grains_count);
+}
+
+const struct judge_rule rule_credit = {sizeof(struct credit_memory), look, conclude};
