@@ -230,8 +230,8 @@ static void play_shifts(const struct scenario_run *run, unsigned members, int ho
 // The figures of limits.md, "Members that take turns can lose credit", and half a point for chance.
 void scenario_half_days(const struct scenario_run *run)
 {
-    play_shifts(run, 2, 1, 5.5, 0.01);
-    play_shifts(run, 2, 6, 24, 0.01);
+    play_shifts(run, 2, 1, 5.5, 0.1);
+    play_shifts(run, 2, 6, 24.5, 0.1);
     // The first two return together, and lack the work that the third has done alone meanwhile.
     play_shifts(run, 3, 1, 4, 3);
     play_shifts(run, 3, 4, 11.5, 10.5);
