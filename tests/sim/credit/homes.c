@@ -127,9 +127,7 @@ static void judge_strike(struct homes *homes, struct home_node *at)
     double percent = true_loss_since(&at->loss, from);
     double outage_part = part_in_outages(homes, &at->loss, from);
     bool rests = credit_watch_is_resting(watch);
-    bool warns = !rests && at->node->watch->strikes > at->strikes;
-    homes->warnings += warns;
-    homes->aux_warnings += warns && watch->sets[CREDIT_OWNER].strike.is_aux_only;
+    homes->warnings += !rests && at->node->watch->strikes > at->strikes;
     homes->rests += rests;
     homes->unfair_rests += rests && percent <= ALLOWED_PERCENT;
     homes->outage_strikes += outage_part > OUTAGE_PART;

@@ -55,7 +55,6 @@ struct homes {
     double hashes, hashes_in_doubt; // of all miners whose node is on
     double hashes_by_jobs[WORK_JOBS_SOLO + 1];
     unsigned warnings, rests;
-    unsigned aux_warnings;   // those of the warnings that concern only Dogecoin
     unsigned unfair_rests;   // rests that began although the true loss was within the limit
     unsigned outage_strikes; // warnings and rests to which an outage of a line has contributed
     unsigned unsettled;      // changes after which the nodes did not agree in time

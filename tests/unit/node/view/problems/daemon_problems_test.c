@@ -230,7 +230,8 @@ static void begin_long_doubt(struct idle_node *node)
 {
     reset(COIN_OWN);
     node->core.started.mono.ms = net_loop_now(node->loop).mono.ms - 86400000;
-    node->mining.doubt = (struct line_doubt){LINE_IN_DOUBT, .since = node->core.started.mono};
+    node->mining.doubt =
+        (struct line_doubt){LINE_IN_DOUBT, .since = node->core.started.mono, .met = MONO_NEVER};
     node->mining.work.plan.solo_reason = REASON_IN_DOUBT;
 }
 
