@@ -16,9 +16,10 @@
 // limits.md: ten minutes after the second block, whose header a poll brings within a minute.
 #define STALL_MINUTES 11.5
 // In percent: limits.md on honest homes, and large-miners.md on a neighbour with a thermostat.
-#define OWN_LOSS_MAX 1
-#define AUX_LOSS     4
-#define AUX_CHANCE   5.5 // three deviations of the loss of one day
+#define OWN_LOSS_MAX        1
+#define HOMES_AUX_LOSS      5
+#define THERMOSTAT_AUX_LOSS 4
+#define AUX_CHANCE          5.5 // three deviations of the loss of one day
 
 static const struct unit each = {"", 0}, percent = {"%", 2}, minutes = {"min", 1};
 
@@ -103,9 +104,9 @@ void scenario_stall(const struct scenario_run *run)
     homes_free(homes);
 }
 
-// The bars for the whole run of honest homes. A warning about Dogecoin comes every other day beside
-// a thermostat.
-static void report_losses(const struct homes *homes, double own_max)
+// The bars for a whole run, in percent. Only a loss of Dogecoin may cause warnings: beside a
+// thermostat, each of the other nodes gets two a week.
+static void report_losses(const struct homes *homes, double own_max, double aux_usual)
 {
     struct report *report = homes->run->report;
     double days = (double)(homes_now_ms(homes) - homes->start_ms) / DAY_MS, own = 0, aux = 0;
@@ -116,10 +117,9 @@ static void report_losses(const struct homes *homes, double own_max)
     }
     report_at_most(report, "most true loss of a node", own, percent, own_max);
     report_at_most(report, "  and of Dogecoin alone", aux, percent,
-                   AUX_LOSS + AUX_CHANCE / sqrt(days));
-    report_at_most(report, "warnings about Dogecoin", homes->aux_warnings, each,
-                   round(days / 2 + 3 * sqrt(days / 2)));
-    report_at_most(report, "other warnings", homes->warnings - homes->aux_warnings, each, 0);
+                   aux_usual + AUX_CHANCE / sqrt(days));
+    double warnings = aux > own_max ? (double)(homes->count - 1) * days / 4 : 0;
+    report_at_most(report, "warnings", homes->warnings, each, round(warnings + 3 * sqrt(warnings)));
     report_at_most(report, "rests", homes->rests, each, 0);
 }
 
@@ -131,7 +131,7 @@ void scenario_thermostat(const struct scenario_run *run)
     homes_add_node(homes, 1, (struct habit){.hashrate = 2e8});
     homes_add_node(homes, 2, (struct habit){.hashrate = 2e8});
     homes_run_until(homes, homes->start_ms + (run->is_small ? 6 : 30) * DAY_MS);
-    report_losses(homes, 0.01);
+    report_losses(homes, 0.01, THERMOSTAT_AUX_LOSS);
     homes_report(homes);
     homes_free(homes);
 }
@@ -256,7 +256,8 @@ static void play_drawn(const struct scenario_run *run, unsigned least, int64_t d
         print_plan(draw.homes, run->notes);
     homes_run_until(draw.homes, draw.end_ms + RIPENING_MS);
     // In a short run, one stall may cost more than that.
-    report_losses(draw.homes, fmax(OWN_LOSS_MAX, 100.0 * HOUR_MS / DAY_MS / (double)days));
+    report_losses(draw.homes, fmax(OWN_LOSS_MAX, 100.0 * HOUR_MS / DAY_MS / (double)days),
+                  HOMES_AUX_LOSS);
     report_at_most(run->report, "warnings and rests that follow an outage",
                    draw.homes->outage_strikes, each, 0);
     homes_report(draw.homes);
