@@ -256,8 +256,9 @@ UNIT_TEST(restart_needs_no_seed)
     struct network_toynet *toynet = large_toynet(10, 12);
     net_run(toynet, 120000);
     struct net_node *node = &toynet->nodes[7];
+    size_t saves = node->saves;
     net_stop(node);
-    assert_int_equal(node->saves, 1);
+    assert_int_equal(node->saves, saves + 1);
     net_kill(&toynet->nodes[0]); // the seed
     net_run(toynet, 300000);
     node->config.saved = node->saved;
@@ -312,11 +313,13 @@ UNIT_TEST(damaged_save_is_left_out)
     network_toynet_free(toynet);
 }
 
-UNIT_TEST(saves_every_five_minutes)
+UNIT_TEST(saves_each_first_node_and_then_every_five_minutes)
 {
     struct network_toynet *toynet = large_toynet(12, 3);
-    net_run(toynet, 1000000);
-    assert_int_equal(toynet->nodes[1].saves, 3);
+    net_run(toynet, 100000);
+    assert_int_equal(toynet->nodes[1].saves, 2);
+    net_run(toynet, 900000);
+    assert_int_equal(toynet->nodes[1].saves, 2 + 3);
     network_toynet_free(toynet);
 }
 
