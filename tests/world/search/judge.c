@@ -3,8 +3,7 @@
 //   the targets of links, the newest block that it has heard of, its number of payouts, and whether
 //   it has joined its pool.
 // - A share's credit is checked once, two minutes after its find. Only a found block shows its
-// weight
-//   and payee. Only real devices find grains, and only in a young pool.
+//   weight and payee. Only real devices find grains, and only in a young pool.
 // - An outage cuts off one site, which has one node. Its owner and its receiver of notifications
 //   are on its LAN.
 // - At most one site is unreachable, so no story depends on a punch between two closed routers.
