@@ -224,6 +224,12 @@ add_story(short_coinbase 11910079 7821c0007c52a080124 --devices real)
 # It blames the figures if a short outage covers a split's minute at this pool.
 #   rule_figures.c: end_turn ignores has_missed_part
 add_story(missed_part 500012 7e0b800308020000024 --devices real)
+# It takes the last shares of a node with a fast clock, which then leaves, for a lasting loss.
+#   rule_credit.c: has_left_while_held is always false
+add_story(held_links 700065 2a080fffffee2000a61)
+# It expects a notification while live upgrades begin its wait again.
+#   rule_problems.c: is_settled is always true
+add_story(two_upgrades 700012 94e002dfeeee020441)
 
 foreach(name 1 5 16 30 117 154 292 299 635 devices_11 failing fast)
   set_tests_properties(world_search_${name} PROPERTIES COST 100)

@@ -61,8 +61,9 @@
 // With fewer than three peers, it takes DELAY_OLD_TIPS blocks of this age to reveal a wrong clock.
 #define DELAY_OLD_TIP  (10 * MINUTE)
 #define DELAY_OLD_TIPS 10
-// protocol.md, "Time": a link that is further ahead of the clock is ignored
-#define DELAY_LINK_HELD (10 * MINUTE)
+// protocol.md, "Time"
+#define DELAY_LINK_AHEAD MINUTE        // a link that is further ahead of the clock is held
+#define DELAY_LINK_HELD  (10 * MINUTE) // and one that is further ahead than this is ignored
 // CREDIT_DELAY_S in node/view/money/credited.c
 #define DELAY_CREDIT (10 * MINUTE) // from a share to the link that credits it
 

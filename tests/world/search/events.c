@@ -98,7 +98,7 @@ static void upgrade(struct stage *stage, struct site *site, const struct plan_ev
         if (shoal_is_running(stage->sites[i].node) && shoal_is_upgrading(stage->sites[i].node))
             return;
     }
-    site->changed_ms = stage_now(stage);
+    site->upgraded_ms = site->changed_ms = stage_now(stage);
     if (shoal_is_running(site->node))
         shoal_ask(site->node, "upgrade");
 }

@@ -159,6 +159,14 @@ static bool is_outweighed_by_fast_clock(const struct stage *stage, const struct 
     return find->do_clocks_differ && leads;
 }
 
+// limits.md, "A fast clock": peers hold such a link until its time, but only while its node stays.
+static bool has_left_while_held(const struct judge *judge, const struct find *find)
+{
+    const struct site_sources *own = &judge->sources.sites[find->device->site->number];
+    return find->clock_ahead_ms > DELAY_LINK_AHEAD &&
+           !spell_has_lasted(&own->has_peer, stage_now(judge->stage) - find->at_ms);
+}
+
 static void look(struct judge *judge, void *context)
 {
     struct credit_memory *memory = context;
@@ -175,7 +183,8 @@ static void look(struct judge *judge, void *context)
             break;
         if (!find->is_for_pool)
             continue;
-        if (is_far_ahead(find) || is_outweighed_by_fast_clock(stage, find))
+        if (is_far_ahead(find) || is_outweighed_by_fast_clock(stage, find) ||
+            has_left_while_held(judge, find))
             judge->may_lack_credit[find->device->site->number] = true;
         else if (!find->is_on_tip[COIN_OWN])
             continue;

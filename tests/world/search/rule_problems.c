@@ -530,6 +530,8 @@ static void check_site(struct judge *judge, const struct site *site, struct site
     struct json_value status = judge->statuses[site->number];
     bool is_alerted =
         judge_has_alert(status, "loss", NULL) || judge_has_alert(status, "warning", NULL);
+    // events.md: the waits for a problem begin again with a live upgrade, as with a start.
+    bool is_settled = stage_now(judge->stage) - site->upgraded_ms >= DELAY_NOTICE;
     bool takes_steps = serves && is_new(site, status, problems) && !has_alert_about_node(status);
     check_red(judge, site, problems, serves);
     read_health(judge, site, problems);
@@ -546,7 +548,7 @@ static void check_site(struct judge *judge, const struct site *site, struct site
         spell_set(&problems->is_untold[trouble],
                   what != NULL && !(is_shown && problems->is_notified[trouble]),
                   stage_now(judge->stage));
-        if (spell_has_lasted(&problems->is_untold[trouble], DELAY_NOTICE))
+        if (is_settled && spell_has_lasted(&problems->is_untold[trouble], DELAY_NOTICE))
             judge_fail(judge, is_shown ? "no notification" : "no problem",
                        "node %s does not report that %s. The banner: \"%s\"", site->name, what,
                        text);

@@ -51,6 +51,7 @@ struct site {
     bool is_drained;
     bool is_elsewhere;      // in a pool of its own
     int64_t started_ms;     // time of its last start, not counting live upgrades
+    int64_t upgraded_ms;    // of its last live upgrade; 0: never
     int64_t changed_ms;     // of its last upgrade or reload
     int64_t relisted_ms;    // when a reload last changed its list of lenders; 0: never
     int64_t forgot_ms;      // when a restore, or a stop on a full disk, last cost it records
