@@ -80,6 +80,7 @@ target_link_options(net_resolve_test PRIVATE -Wl,--wrap=uv_loop_init)
 target_link_options(net_cores_test PRIVATE -Wl,--wrap=sched_getaffinity)
 target_link_options(net_writers_test PRIVATE
   -Wl,--wrap=net_cores_granted,--wrap=net_loop_now,--wrap=thread_start,--wrap=sem_wait,--wrap=send)
+target_link_options(daemon_priority_test PRIVATE -Wl,--wrap=net_cores_granted,--wrap=setpriority)
 target_link_options(swarm_reach_test PRIVATE -Wl,--wrap=network_reach,--wrap=network_stats)
 target_sources(net_tcp_test PRIVATE ${support}/simulated_time.c)
 target_link_libraries(documents_judged_test PRIVATE shoal_cli)
