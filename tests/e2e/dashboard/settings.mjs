@@ -202,6 +202,7 @@ async function judgeReset(scene, watched) {
     await watched.waitForText('.deed', 'The best share is reset.');
     await watched.checkReached('and that of an address with its workers', async () =>
         await bestOf(`workers/${ana}?name=ana`) === null);
+    watched.judgeQuiet('the resets');
     unnamed.connection.close();
     await watched.goTo(`miner/${ana}/`); // later parts count the absent workers
     await press(watched, 'main', 'Remove this worker');
@@ -217,7 +218,8 @@ async function judgeReset(scene, watched) {
                                     (text) => !text.includes('Reset best share'));
         }
     });
-    watched.judgeQuiet('the removed worker', /status of 404/); // its page may have asked once more
+    // The page of the removed worker may have asked for it once more.
+    watched.judgeQuiet('the removal', new RegExp(`status of 404.*/workers/${ana}(?!.*name=)`));
 }
 
 async function judgeDrain(watched) {

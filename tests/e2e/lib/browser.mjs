@@ -177,7 +177,7 @@ export class WatchedPage {
         const { page } = this;
         page.on('console', (message) => {
             if (['error', 'warning'].includes(message.type()))
-                this.problems.push(message.text());
+                this.problems.push(`${message.text()} <${message.location().url}>`);
         });
         page.on('pageerror', (error) => this.problems.push(error.stack));
         page.on('dialog', (dialog) => {
