@@ -6,8 +6,9 @@
 #include "node/view/money/earnings.h"
 #include "node/view/miners/own_miners.h"
 
-// After an outage of the node, miners return from their backup pools one by one, and get this
-// multiple of away_ms. Others that have a reason get as much more time than usual.
+// After an outage of the node, miners return from their backup pools one by one, so they get this
+// multiple of away_ms. A worker that the node has sent away, or that may be waiting for an easier
+// job, gets the same extra time.
 #define RETURN_FACTOR 3
 // An ASIC finds a share of this difficulty within minutes.
 #define ASIC_BEST 8192
