@@ -103,6 +103,17 @@ static bool read_payout(struct operation *operation, struct script *payout)
                            "address: \"%.90s\": %s", text, why.text);
 }
 
+// read_payout ignores a name after the address, so an action would apply to other workers.
+static bool check_bare_address(struct operation *operation)
+{
+    const char *text = operation->values[WORKER_ADDRESS].text;
+    struct address_typed typed;
+    address_typed_read(operation->actions->core->pool->chain, text, strlen(text), &typed);
+    return (typed.separator == 0 && strstr(text, "?name=") == NULL) ||
+           api_problem_set(&operation->task.change.problem, 400, "address",
+                           "address: give the name of a worker in \"name\".");
+}
+
 static const char *worker_name(const struct operation *operation)
 {
     const struct api_value *value = &operation->values[WORKER_NAME];
@@ -118,7 +129,8 @@ static bool check_remove_worker(struct operation *operation)
     struct now now = net_loop_now(actions->core->loop);
     struct worker_view worker;
     struct script payout;
-    if (!read_payout(operation, &payout))
+    // Released versions accept a whole user name as the address, which is harmless beside "name".
+    if (!read_payout(operation, &payout) || (name == NULL && !check_bare_address(operation)))
         return false;
     if (name == NULL) {
         struct worker_counts counts = miner_book_count_workers(book, &payout, now);
@@ -188,13 +200,7 @@ static bool check_reset_best(struct operation *operation)
     struct worker_view worker;
     struct miner_view miner;
     struct script payout;
-    const char *text = operation->values[WORKER_ADDRESS].text;
-    struct address_typed typed;
-    address_typed_read(operation->actions->core->pool->chain, text, strlen(text), &typed);
-    if (typed.separator != 0) // ignoring the name after it could reset all workers
-        return api_problem_set(&operation->task.change.problem, 400, "address",
-                               "address: give the name of a worker in \"name\".");
-    return read_payout(operation, &payout) &&
+    return read_payout(operation, &payout) && check_bare_address(operation) &&
            ((name == NULL ? miner_book_find(book, &payout, now, &miner)
                           : miner_book_find_worker(book, &payout, name, now, &worker)) ||
             api_problem_set(

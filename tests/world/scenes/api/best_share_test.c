@@ -103,8 +103,11 @@ WORLD_TEST(reset_needs_an_admin_a_confirmation_and_a_known_worker)
         client_post(client_with_role(node, "operator"), "workers/reset-best", whole).status, 403);
     struct client *admin = client_with_role(node, "admin");
     assert_int_equal(client_post(admin, "workers/reset-best", unnamed).status, 404);
-    const char *joined = world_text(world, "{'address':'%s.rig'}", address);
-    assert_int_equal(client_post(admin, "workers/reset-best", joined).status, 400);
+    static const char *const suffixes[] = {".rig'", "?name=rig'", ".rig','name':'small'"};
+    for (size_t i = 0; i < sizeof(suffixes) / sizeof(suffixes[0]); i++) {
+        const char *joined = world_text(world, "{'address':'%s%s}", address, suffixes[i]);
+        assert_int_equal(client_post(admin, "workers/reset-best", joined).status, 400);
+    }
     rig_submit(rig_start(node, "ana"), SHARE_PLAIN);
     assert_true(best_of_worker(&home, "") > 0);
     assert_int_equal(client_post(admin, "workers/reset-best", unnamed).status, 200);

@@ -210,6 +210,10 @@ UNIT_TEST(only_absent_workers_are_removed, set_up, tear_down)
     miner_book_checked(node->books.miner_book, &checked, now);
     assert_answers(test, remove, "is connected");
     miner_book_gone(node->books.miner_book, (struct channel_id){7}, now);
+    char joined[256];
+    snprintf(joined, sizeof(joined), "{\"command\":\"workers/remove\",\"address\":\"%s.other\"}",
+             address);
+    assert_answers(test, joined, "400");
     assert_answers(test, remove, "\"workers_removed\":1");
     assert_answers(test, "{\"command\":\"workers/remove\",\"address\":\"x\"}", "address");
 }
