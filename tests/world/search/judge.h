@@ -37,7 +37,7 @@ struct judge {
     int64_t wasted_ms[PLAN_SITES_MAX][COINS_COUNT];
     // The site's last shares in a row that a peer does not credit, as rule_credit.c counts them.
     unsigned uncredited[PLAN_SITES_MAX];
-    bool may_lack_credit[PLAN_SITES_MAX]; // by a fast clock
+    bool may_lack_credit[PLAN_SITES_MAX]; // by a clock that is far ahead
     int64_t changed_ms;                   // of the last event, or change of any site's sources
     struct judge_verdict *verdict;
     struct hash256 tip; // the last tip that the judge has recorded

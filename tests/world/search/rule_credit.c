@@ -10,9 +10,10 @@
 #define WAIT_MS (2 * MINUTE) // after a find; except on a regtest, two links follow by then
 
 struct credit_memory {
-    size_t finds_count;  // that are checked
-    int64_t troubled_ms; // when the times were last not calm
-    size_t grains_count; // whose credit was demanded
+    size_t finds_count;              // that are checked
+    int64_t troubled_ms;             // when the times were last not calm
+    size_t grains_count;             // whose credit was demanded
+    int64_t left_ms[PLAN_SITES_MAX]; // when the site last lost all its peers
 };
 
 // protocol.md, section 10, "Credit is certain only".
@@ -159,12 +160,12 @@ static bool is_outweighed_by_fast_clock(const struct stage *stage, const struct 
     return find->do_clocks_differ && leads;
 }
 
-// limits.md, "A fast clock": peers hold such a link until its time, but only while its node stays.
-static bool has_left_while_held(const struct judge *judge, const struct find *find)
+// protocol.md, "Time": peers drop the links that they hold for a node when it disconnects. That
+// loss ends with the connection, so it is no lasting one.
+static bool has_left_while_held(const struct credit_memory *memory, const struct find *find)
 {
-    const struct site_sources *own = &judge->sources.sites[find->device->site->number];
-    return find->clock_ahead_ms > DELAY_LINK_AHEAD &&
-           !spell_has_lasted(&own->has_peer, stage_now(judge->stage) - find->at_ms);
+    int64_t left_ms = memory->left_ms[find->device->site->number];
+    return left_ms > find->at_ms && left_ms < find->at_ms + find->clock_ahead_ms - DELAY_LINK_AHEAD;
 }
 
 static void look(struct judge *judge, void *context)
@@ -174,6 +175,9 @@ static void look(struct judge *judge, void *context)
     for (const struct site *site = stage->sites; site < stage->sites + stage->sites_count; site++) {
         if (is_troubled(judge, site))
             memory->troubled_ms = stage_now(stage);
+        const struct spell *has_peer = &judge->sources.sites[site->number].has_peer;
+        if (!has_peer->is_on)
+            memory->left_ms[site->number] = has_peer->since_ms;
     }
     for (; judge->are_statuses_new && memory->finds_count < stage->finds_count;
          memory->finds_count++) {
@@ -183,10 +187,9 @@ static void look(struct judge *judge, void *context)
             break;
         if (!find->is_for_pool)
             continue;
-        if (is_far_ahead(find) || is_outweighed_by_fast_clock(stage, find) ||
-            has_left_while_held(judge, find))
+        if (is_far_ahead(find) || is_outweighed_by_fast_clock(stage, find))
             judge->may_lack_credit[find->device->site->number] = true;
-        else if (!find->is_on_tip[COIN_OWN])
+        else if (!find->is_on_tip[COIN_OWN] || has_left_while_held(memory, find))
             continue;
         else if (memory->troubled_ms < find->at_ms - DELAY_LOOK)
             demand_credit(judge, find, memory);
