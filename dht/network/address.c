@@ -28,7 +28,7 @@
 //
 // Any other event keeps the state, except a check that proves nothing (leave_undecided). After it,
 // `current` is confirmed only if a caller is connected and `failures` is 0. A success, a new
-// mapping and a new candidate set `failures` to 0.
+// mapping and a new winner of the vote set `failures` to 0.
 //
 // A fixed address ignores votes and the router, and is only ever PUBLISHED or CONFIRMED. If the
 // candidate has the mapping's IP address, each failure switches its port between the mapped and the
