@@ -213,7 +213,7 @@ UNIT_TEST(only_absent_workers_are_removed, set_up, tear_down)
     char joined[256];
     snprintf(joined, sizeof(joined), "{\"command\":\"workers/remove\",\"address\":\"%s.other\"}",
              address);
-    assert_answers(test, joined, "400");
+    assert_answers(test, joined, "\"error\"");
     assert_answers(test, remove, "\"workers_removed\":1");
     assert_answers(test, "{\"command\":\"workers/remove\",\"address\":\"x\"}", "address");
 }
