@@ -94,8 +94,6 @@ enum note_kind {
     NOTE_ROOMS,          // This user agent had to reconnect for these rooms, on any host.
     NOTE_DIVERTED_ROOMS, // A diverted miner had to reconnect for these rooms.
     NOTE_NOT_DIVERTED,   // The miner was diverted, but no pool served it.
-    NOTE_UNSUITED,       // No pool suits the miner.
-    NOTE_MINIMUM_UNMET,  // No pool suits the miner if it asks for a minimum difficulty.
     NOTE_KINDS_COUNT
 };
 
@@ -113,6 +111,7 @@ struct entrance {
     struct refused_ring refused;
     struct note notes[NOTE_KINDS_COUNT][NOTES_MAX];
     struct suspects suspects;
+    struct mono_time unserved_until; // A miner that has left without work may retry until then.
 };
 
 struct guests {

@@ -44,7 +44,7 @@ bool service_lacks_work(const struct stratum *stratum)
     return stratum->service.state != SERVICE_HOLDING || engine_miners(stratum) > 0;
 }
 
-// Drained sessions get client.reconnect first.
+// Drained sessions get client.reconnect first, unless their firmware is faster without it.
 size_t service_close_some(struct stratum *stratum, struct channel *const *channels, size_t count)
 {
     const struct closing *closing = &stratum->service.closing;
@@ -54,7 +54,8 @@ size_t service_close_some(struct stratum *stratum, struct channel *const *channe
         if (session->state != SESSION_OPEN || session->id >= closing->id_end)
             continue;
         closed += session->channels_count > 0 ? session->channels_count : 1;
-        if (closing->reason == STRATUM_CLOSE_DRAINED && session->is_subscribed)
+        if (closing->reason == STRATUM_CLOSE_DRAINED && session->is_subscribed &&
+            !session->kind->stalls_at_reconnect)
             session->dialect->reconnect(session);
         session_end(session, closing->reason);
     }

@@ -594,6 +594,7 @@ struct stratum_session_view {
     bool is_device_overridden; // accepted by the operator although its coinbase limit is below the
                                // pool's coinbase
     bool is_resumed;
+    bool is_retry;         // it was turned away for lack of work, and has had no job since
     uint32_t coinbase_max; // 0: unknown or unlimited
     uint32_t version_mask; // negotiated; 0: none
     double difficulty;     // as last sent; 0: none yet

@@ -1,5 +1,5 @@
-// These functions limit guests, which are the miners of strangers, and make a refused device change
-// to its next pool.
+// These functions limit guests, which are the miners of strangers, and make a device that gets no
+// work change to its next pool.
 #ifndef SHOAL_STRATUM_ADMISSION_ADMISSION_H
 #define SHOAL_STRATUM_ADMISSION_ADMISSION_H
 
@@ -18,16 +18,18 @@ bool guests_give_way(struct stratum *stratum, const struct stratum_peer *peer);
 uint32_t guests_part(const struct stratum_peer *peer, uint32_t limit);
 
 // failover.c
-// Schedules the closing of a session whose only miner is refused. Call it before the refusal
-// is written.
+// Schedules the closing of a session whose only miner is refused, and drops its withheld answers.
+// The caller then writes the refusal, and releases it.
 void failover_begin(struct session *session, const char *user);
-// Call it at mining.subscribe. Returns true if the request is the probe of a refused device, and
-// has been answered with the refusal.
-bool failover_refuse_probe(struct session *session, const struct request_id *id);
-// Call it at mining.subscribe. Holds back all output until failover_release if the miner will
-// probably be refused, and an early answer would keep its firmware from failing over.
-void failover_withhold(struct session *session);
+// Holds back all output for a moment, in which a login that is under way can arrive. A client that
+// waits for the answers before its login receives them afterwards.
+void failover_await_login(struct session *session);
+// Holds back all output until failover_release. Call it before this login is answered.
+void failover_await_job(struct session *session, const struct request_id *login);
 void failover_release(struct session *session);
+// Returns true if a miner that has not logged in yet may get no job at its login.
+bool failover_is_likely(const struct session *session);
+void failover_note_close(const struct session *session);
 void withheld_free(struct withheld *withheld); // Accepts NULL.
 
 #endif

@@ -1,5 +1,6 @@
-// Ends the connection of a refused miner in the way that its firmware counts as a failure of the
-// pool, so that the miner continues at its backup pool. See enum miner_failover.
+// Lets a miner that gets no work here continue at its backup pool. Firmware takes the answer to its
+// login as proof that the pool works, so that answer is sent only with the first job. If no job
+// comes, the connection ends in the way that the firmware counts as a failure of the pool.
 #include <stdlib.h>
 #include "node/base/memory.h"
 #include "stratum/admission/admission.h"
@@ -14,6 +15,8 @@ void failover_begin(struct session *session, const char *user)
 {
     struct stratum *stratum = session->engine;
     session->is_failing_over = session->kind->failover != MINER_FAILS_ON_ERROR;
+    if (session->withheld != NULL)
+        buffer_reset(&session->withheld->answers);
     // For firmware that fails over on an error, the wait doubles with each refusal, so that the
     // miner shows the message and does not reconnect at once.
     int64_t wait_ms =
@@ -28,40 +31,42 @@ void failover_begin(struct session *session, const char *user)
     session_reschedule(session);
 }
 
-// Firmware with MINER_FAILS_ON_CLOSE probes this pool while it mines at its backup pool, and
-// returns if the probe's mining.subscribe succeeds. A probe sends no mining.configure, unlike a
-// connection for mining. The latter is not refused before its login, which may ask for solo.
-bool failover_refuse_probe(struct session *session, const struct request_id *id)
+static void withhold(struct session *session, struct mono_time until)
 {
-    if (session->kind->failover != MINER_FAILS_ON_CLOSE || session->version_mask != 0 ||
-        session->is_subscribed)
-        return false;
-    struct refused_entry *refusal = device_find_refusal(session);
-    if (refusal == NULL || (!device_is_still_refused(&session->channel, refusal) &&
-                            !needs_were_unmet(&session->channel)))
-        return false;
-    if (needs_were_unmet(&session->channel))
-        turned_away_add(&session->channel, REBUFF_NO_WORK);
-    refusal->refused_at = session->engine->now.mono;
-    device_refuse(&session->channel, id, refusal->device.reason, NULL);
-    return true;
+    if (session->withheld == NULL) {
+        session->withheld = memory_new(1, sizeof(*session->withheld));
+        buffer_init(&session->withheld->answers, session->engine->send_max);
+    }
+    session->withheld->until = until;
+    session_reschedule(session);
 }
 
-// The firmware sends mining.authorize without waiting for the answer to mining.subscribe, and takes
-// that answer as proof that the pool works. A client that does wait receives it a moment later.
-void failover_withhold(struct session *session)
+void failover_await_login(struct session *session)
 {
-    struct stratum *stratum = session->engine;
-    const struct channel *channel = &session->channel;
-    enum miner_failover failover = session->kind->failover;
-    if ((failover != MINER_FAILS_ON_CLOSE && failover != MINER_FAILS_WITHOUT_JSON) ||
-        session->is_subscribed || channel->is_authorized ||
-        (device_fits(channel) && device_find_refusal(session) == NULL))
-        return;
-    session->withheld = memory_new(1, sizeof(*session->withheld));
-    session->withheld->until = mono_after(stratum->now.mono, WITHHOLD_MS);
-    buffer_init(&session->withheld->answers, stratum->send_max);
-    session_reschedule(session);
+    if (!session->channel.is_authorized)
+        withhold(session, mono_after(session->engine->now.mono, WITHHOLD_MS));
+}
+
+void failover_await_job(struct session *session, const struct request_id *login)
+{
+    withhold(session, MONO_NEVER);
+    session->withheld->login = *login;
+}
+
+// The user name is not known yet, so the miner may be any that has lately left without work. One
+// time for all of them needs no list, which a farm with the same typing error would overflow.
+bool failover_is_likely(const struct session *session)
+{
+    return !split_has_work(&session->channel) || !device_fits(&session->channel) ||
+           !mono_is_due(session_entrance(session)->unserved_until, session->engine->now);
+}
+
+void failover_note_close(const struct session *session)
+{
+    if (session->kind->failover != MINER_FAILS_ON_ERROR &&
+        (session->is_failing_over || session->withheld != NULL))
+        session_entrance(session)->unserved_until =
+            mono_after(session->engine->now.mono, STRATUM_UNSERVED_MS);
 }
 
 void failover_release(struct session *session)

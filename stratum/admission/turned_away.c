@@ -111,6 +111,16 @@ void turned_away_note_first_share(const struct channel *channel)
     turned_away_settle(channel, REBUFF_INVALID_SHARE);
 }
 
+bool turned_away_has(const struct channel *channel, enum rebuff rebuff)
+{
+    const struct rebuffed *list = list_of(channel->session, rebuff);
+    for (const struct rebuffed *entry = list; entry < list + TURNED_AWAY_MAX; entry++) {
+        if (is_entry_of(entry, channel, rebuff))
+            return true;
+    }
+    return false;
+}
+
 void turned_away_settle(const struct channel *channel, enum rebuff rebuff)
 {
     struct rebuffed *list = list_of(channel->session, rebuff);

@@ -41,6 +41,7 @@ struct turned_away {
 bool turned_away_is_nearby(const struct stratum_peer *peer);
 // Records that the miner was turned away for this reason. turned_away_settle clears that record.
 void turned_away_add(const struct channel *channel, enum rebuff rebuff);
+bool turned_away_has(const struct channel *channel, enum rebuff rebuff);
 void turned_away_settle(const struct channel *channel, enum rebuff rebuff);
 // The engine has banned the miner's address for its offence.
 void turned_away_note_ban(const struct channel *channel, enum stratum_close reason);

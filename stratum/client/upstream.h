@@ -68,7 +68,7 @@ enum upstream_end {
     UPSTREAM_MEMORY,
     // The caller detects the following, not the engine.
     UPSTREAM_UNREACHABLE, // no connection, or a certificate that is not valid
-    UPSTREAM_REJECTING,   // the pool rejects most shares
+    UPSTREAM_REJECTING,   // the pool rejects or loses most shares
     UPSTREAM_CLOSED,      // the pool closed the connection
     UPSTREAM_RECONNECT,   // the pool asks too often to connect again
     UPSTREAM_ENDS_COUNT

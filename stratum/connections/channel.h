@@ -69,6 +69,7 @@ struct channel {
     bool is_authorized;
     bool is_mining; // It has a difficulty and receives jobs.
     bool is_resumed;
+    bool is_retry; // Its last connection was closed for lack of work.
     bool is_device_overridden;
     bool is_too_easy;    // Its jobs are below its minimum difficulty, and this was logged.
     bool is_offered;     // It waits in struct offers for the newest work of its feed.

@@ -124,6 +124,7 @@ void session_close(struct session *session, enum stratum_close reason)
     session->state = SESSION_CLOSED;
     session->close_reason = reason;
     recording_note_close(session);
+    failover_note_close(session);
     stratum->totals.closes[reason]++;
     stratum->slots[session->id & SLOT_MASK] = NULL;
     stratum->slots_used--;

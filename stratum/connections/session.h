@@ -33,9 +33,10 @@ enum session_protocol {
     SESSION_V2,
 };
 
-// These answers wait for the miner's login. See failover_withhold.
+// These answers wait for the miner's login or its first job. See failover.c.
 struct withheld {
     struct buffer answers;
+    struct request_id login; // It is empty until the miner has logged in.
     struct mono_time until;
 };
 

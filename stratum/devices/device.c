@@ -13,7 +13,6 @@
 
 #define V2_COINBASE_MAX 65000  // its messages have 16-bit lengths
 #define REPEAT_MS       600000 // before the same refusal is logged again
-#define RETRY_MS        120000 // refused firmware tries again within a minute
 #define RELIST_MS       60000  // between updates of a diverted device's list entry
 // A diverted device returns once the coinbase has fitted it for this long. A single fitting job is
 // not enough, because an empty job is shorter.
@@ -39,13 +38,12 @@ struct stratum_refused_device device_describe(const struct channel *channel, con
     return device;
 }
 
-// A device that reconnects every minute, or stays at the fall-back pool, is reported once.
+// A device that keeps reconnecting, or stays at the fall-back pool, is reported once.
 static void record(const struct channel *channel, const struct stratum_refused_device *device)
 {
     struct stratum *stratum = channel->session->engine;
     turned_away_settle(channel, REBUFF_INVALID_SHARE); // this report explains its invalid shares
-    if (refused_ring_add(&session_entrance(channel->session)->refused, device, stratum->now.mono) ||
-        (channel->session->kind->failover == MINER_FAILS_ON_ERROR && !device->is_diverted))
+    if (refused_ring_add(&session_entrance(channel->session)->refused, device, stratum->now.mono))
         stratum->events.device_refused(stratum->events.context, device);
 }
 
@@ -422,33 +420,6 @@ static bool is_same_host(const char *a, const char *b)
     return host_size(a) == host_size(b) && memcmp(a, b, host_size(a)) == 0;
 }
 
-struct refused_entry *device_find_refusal(const struct session *session)
-{
-    struct refused_ring *ring = &session_entrance(session)->refused;
-    for (size_t i = 0; i < ring->order.count; i++) {
-        struct refused_entry *entry = &ring->entries[i];
-        if (session->engine->now.mono.ms - entry->refused_at.ms < RETRY_MS && !entry->is_settled &&
-            !entry->device.is_diverted && is_same_host(entry->device.address, session->peer.text) &&
-            strcmp(entry->device.user_agent, session->user_agent) == 0)
-            return entry;
-    }
-    return NULL;
-}
-
-// A probe has no user name, so its screening verdict cannot be looked up. The refusal entry is used
-// instead, and is assumed to last as long as the shortest verdict.
-bool device_is_still_refused(const struct channel *channel, const struct refused_entry *refusal)
-{
-    const struct stratum *stratum = channel->session->engine;
-    const struct stratum_refused_device *device = &refusal->device;
-    int64_t lasts_ms = device->is_guest ? stratum->config.ban_ms : SCREENING_VERDICT_MS;
-    return !device_fits(channel) ||
-           (device->symptom != STRATUM_SYMPTOM_NONE &&
-            !suspects_is_ambiguous(channel, device->coinbase_size) &&
-            stratum->now.wall.ms - device->time.ms < lasts_ms &&
-            !is_within(channel, channel->feed->work, device->coinbase_size - 1));
-}
-
 // Returns the length of a user name without its worker name.
 static size_t owner_size(const char *user)
 {
@@ -527,6 +498,8 @@ bool refused_ring_add(struct refused_ring *ring, const struct stratum_refused_de
         entry != NULL && !entry->is_settled && strcmp(entry->device.user, device->user) != 0;
     if (entry == NULL)
         entry = add(ring, now);
+    else if (entry->device.symptom != device->symptom)
+        entry->logged_at.ms = now.ms - REPEAT_MS;
     entry->device = *device;
     entry->refused_at = now;
     entry->is_settled = false;

@@ -22,10 +22,6 @@ void device_refuse(struct channel *channel, const struct request_id *id, const c
 // shares.
 bool device_fits(const struct channel *channel);
 bool device_fits_work(const struct channel *channel, const struct workbase *work);
-// Returns the entry of a device with this host and user agent that was just refused, or NULL.
-struct refused_entry *device_find_refusal(const struct session *session);
-// Returns true if that refusal applies to a channel that has not logged in.
-bool device_is_still_refused(const struct channel *channel, const struct refused_entry *refusal);
 // Call it at the login and before each job. A device that does not fit gets the fall-back pool, or
 // is refused; a request with this id is then answered with the reason. Returns false if the login
 // has failed, or the job must not be sent.
@@ -45,8 +41,8 @@ uint32_t device_lower_limit(uint32_t a, uint32_t b); // A limit of 0 means none.
 // Reports that jobs of this difficulty are below the miner's minimum.
 void device_report_too_easy(struct channel *channel, double difficulty);
 
-// Adds a refused miner. Returns true if it should be logged: it is new, or was last logged ten
-// minutes ago. The log gets at most 20 lines at once, and then one per minute.
+// Adds a refused miner. Returns true if it should be logged: it is new, has another symptom, or was
+// last logged ten minutes ago. The log gets at most 20 lines at once, and then one per minute.
 bool refused_ring_add(struct refused_ring *ring, const struct stratum_refused_device *device,
                       struct mono_time now);
 

@@ -15,12 +15,13 @@
 #define NERDMINER       .is_nerdminer = true
 #define POWERS_OF_TWO   .wants_powers_of_two = true
 #define EXTENDED_ONLY   .is_extended_only = true
-#define ESP_MINER       .failover = MINER_FAILS_WITHOUT_ANSWER
+#define ESP_MINER       .failover = MINER_FAILS_ON_CLOSE
 #define NERDQAXE        .failover = MINER_FAILS_WITHOUT_JSON
-#define OLD_ANTMINER    LATE, POWERS_OF_TWO, .devices = "stock Antminer S11 to S19, T15 to T19"
+#define CGMINER         .stalls_at_reconnect = true
+#define ANTMINER        POWERS_OF_TWO, CGMINER // presumed for its closed descendants
+#define OLD_ANTMINER    LATE, ANTMINER, .devices = "stock Antminer S11 to S19, T15 to T19"
 // `size` is SV2_MAX_FRAME_SIZE of the firmware.
-#define V2_DEVICE(size)                                                                            \
-    .is_v2 = true, .message_max = (size), DROPS_LONG_JOBS, .failover = MINER_FAILS_ON_CLOSE
+#define V2_DEVICE(size) .is_v2 = true, .message_max = (size), DROPS_LONG_JOBS, ESP_MINER
 
 #define AFTER_EXTRANONCE 16 // bytes of a coinbase from a late extranonce on
 // Merkle branches of a full block. A job is measured with at least as many, so that a device is not
@@ -55,16 +56,16 @@ static const struct miner_kind kinds[] = {
      100e12, EARLY, ASIC, POWERS_OF_TWO},
     // The S21 is reported to work with 2250 bytes. No size is known to fail.
     {"Antminer S21",       MINER_PREFIX,   "Antminer S21",  PRESUMED(0),     PRESUMED(3), 8,
-     200e12, EARLY, ASIC, POWERS_OF_TWO, .devices = "Antminer S21, S21 Pro, S21+, S21 XP"},
+     200e12, EARLY, ASIC, ANTMINER, .devices = "Antminer S21, S21 Pro, S21+, S21 XP"},
     {"Antminer T21",       MINER_PREFIX,   "Antminer T21",  PRESUMED(0),     PRESUMED(3), 8,
-     200e12, EARLY, ASIC, POWERS_OF_TWO},
+     200e12, EARLY, ASIC, ANTMINER},
     {"Antminer L",         MINER_PREFIX,   "Antminer L",    PRESUMED(0),     PRESUMED(2), 8,
-     0, LATE, ASIC, POWERS_OF_TWO, .devices = "Antminer L models"},
+     0, LATE, ASIC, ANTMINER, .devices = "Antminer L models"},
     // Coinbase and merkle branches share a buffer of 8192 bytes.
     {"Antminer S9",        MINER_PREFIX,   "bmminer/2.0",   READ(7650),      READ(3),     8,
-     14e12, LATE, ASIC, POWERS_OF_TWO},
+     14e12, LATE, ASIC, ANTMINER},
     {"Antminer S9",        MINER_PREFIX,   "Antminer S9",   READ(7650),      READ(3),     8,
-     14e12, LATE, ASIC, POWERS_OF_TWO},
+     14e12, LATE, ASIC, ANTMINER},
     // DATUM sends these a late extranonce after about 160 bytes; here up to 739 precede it. BHB42
     // is a hashboard of the S19j. DATUM's limit is 755 bytes, but its count leaves out three.
     {"Antminer (stock)",   MINER_PREFIX,   "Antminer S1",   PRESUMED(758),   PRESUMED(3), 8,
@@ -76,7 +77,7 @@ static const struct miner_kind kinds[] = {
     {"Antminer (bmminer)", MINER_PREFIX,   "bmminer",       PRESUMED(758),   PRESUMED(3), 8,
      50e12, OLD_ANTMINER, ASIC},
     {"Antminer",           MINER_PREFIX,   "Antminer",      PRESUMED(0),     PRESUMED(3), 8,
-     200e12, EARLY, ASIC, POWERS_OF_TWO, .devices = "later Antminers"},
+     200e12, EARLY, ASIC, ANTMINER, .devices = "later Antminers"},
     {"Braiins OS",         MINER_CONTAINS, "bosminer-plus", PRESUMED(2250),  PRESUMED(3), 8,
      80e12, EARLY, ASIC},
     {"bosminer",           MINER_PREFIX,   "bosminer",      PRESUMED(2250),  PRESUMED(3), 8,
@@ -118,7 +119,7 @@ static const struct miner_kind kinds[] = {
     // from 0 for each job, up to 50 times a second.
     {"bitaxe (from 2.16)", MINER_SINCE,    "bitaxe/v2.16",  READ(0),         READ(2),     7,
      1e12, EARLY, ASIC, .before_max = 1024, .message_max = 16384, DROPS_LONG_JOBS,
-     .failover = MINER_FAILS_ON_CLOSE, .devices = "Bitaxe from 2.16"},
+     ESP_MINER, .devices = "Bitaxe from 2.16"},
     {"bitaxe",             MINER_PREFIX,   "bitaxe",        PRESUMED(6500),  READ(2),     7,
      1e12, EARLY, ASIC, ESP_MINER, .devices = "Bitaxe up to 2.15"},
     {"NerdMiner",          MINER_PREFIX,   "NerdMiner",     READ(255),       READ(2),     8,
@@ -159,7 +160,8 @@ static const struct miner_kind kinds[] = {
     // Avalon controllers identify themselves as plain cgminer. Their driver skips a job of more
     // than 6208 bytes, or with a shorter extranonce2.
     {"cgminer",            MINER_PREFIX,   "cgminer",       READ(6200),      READ(3),     8,
-     0, LATE, ASIC, DROPS_LONG_JOBS, .devices = "Avalon, and others that report `cgminer`"},
+     0, LATE, ASIC, DROPS_LONG_JOBS, CGMINER, .ignores_ids = true,
+     .devices = "Avalon, and others that report `cgminer`"},
     // A proxy for many miners.
     {"ckpool",             MINER_PREFIX,   "ckpool",        PRESUMED(0),     PRESUMED(4), 8,
      0, LATE, PROXY, .reads_late = true},

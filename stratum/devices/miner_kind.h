@@ -23,13 +23,12 @@ enum miner_basis {
     MINER_READ,     // read in the firmware's source
 };
 
-// What makes firmware change to its backup pool when it is refused.
+// What makes firmware change to its backup pool. Firmware of the last two kinds logs in without
+// waiting for the answer to mining.subscribe, and returns from its backup pool at that answer.
 enum miner_failover {
-    MINER_FAILS_ON_ERROR, // an error in the answer to its login
-    // Three closed connections. It switches back if the pool's first bytes contain no error.
+    MINER_FAILS_ON_ERROR, // an error in the answer to its login, or no answer
+    // Three closed connections. Any answer to mining.authorize, even an error, may reset the count.
     MINER_FAILS_ON_CLOSE,
-    // Three closed connections; any answer to mining.authorize, even an error, resets the count.
-    MINER_FAILS_WITHOUT_ANSWER,
     // Thirty seconds without a line of JSON. It logs other lines.
     MINER_FAILS_WITHOUT_JSON,
 };
@@ -71,6 +70,10 @@ struct miner_kind {
     // It reads lines that arrive together with the answer to mining.authorize only when more data
     // follows, half a minute later.
     bool reads_late;
+    // It logs in right after mining.extranonce.subscribe, and takes the next answer for the result.
+    bool ignores_ids;
+    // If the attempt after client.reconnect fails, it can wait 90 s for input from its terminal.
+    bool stalls_at_reconnect;
     bool awaits_difficulty; // it logs in only after mining.set_difficulty
     // The least difficulty that its chips report. 0: not above the floor of all ASICs.
     uint16_t ticket_mask;

@@ -78,7 +78,7 @@ bool feed_shows_diverted(const struct channel *channel);
 // Assigns the channel to another feed, and sends a job of it if that is a change for the miner.
 void feed_move(struct channel *channel, struct stratum_feed *feed);
 // Call it before each job: gives the channel an extranonce for the present work of its feed.
-// Returns false if the channel has ended instead, or has moved to the node's own feed.
+// Returns false if the job must wait, or the channel has ended or moved to the node's own feed.
 bool feed_prepare(struct channel *channel);
 
 // needs.c
@@ -90,8 +90,6 @@ void needs_recount(const struct channel *channel, uint64_t round);
 void needs_report_wish(const struct channel *channel);
 // Ends a channel that no pool suits, and lists it as refused. See stratum_feed_refuse.
 void needs_refuse(struct channel *channel, const struct stratum_mismatch *mismatch);
-// Returns true if the miner has no work, and needs_refuse has ended one like it a moment ago.
-bool needs_were_unmet(const struct channel *channel);
 
 // notes.c
 void notes_set(const struct session *session, enum note_kind kind, uint32_t value, int64_t ms);

@@ -8,8 +8,6 @@
 #include "stratum/jobs/jobs.h"
 #include "stratum/v2/session.h"
 
-#define REFUSED_MS 120000 // Then the pool is asked again.
-
 bool stratum_is_node(const char *user_agent)
 {
     return strncmp(user_agent, STRATUM_NODE_AGENT, strlen(STRATUM_NODE_AGENT)) == 0;
@@ -24,16 +22,24 @@ static double least_difficulty(const struct channel *channel)
     return fmax(wishes->fixed > 0 ? fmin(least, wishes->fixed) : least, wishes->easiest);
 }
 
+// Devices for slow algorithms roll no version, whatever they negotiate. ESP-Miner always does, but
+// negotiates nothing in its probes, which must not pass where the device cannot mine.
+static uint32_t rolled_bits(const struct session *session)
+{
+    if (session->engine->algorithm->is_slow)
+        return 0;
+    bool is_probe = session->version_mask == 0 && session->v2 == NULL &&
+                    session->kind->failover == MINER_FAILS_ON_CLOSE;
+    return is_probe ? session->engine->config.version_mask : session->version_mask;
+}
+
 struct stratum_needs needs_of(const struct channel *channel)
 {
-    const struct session *session = channel->session;
-    return (struct stratum_needs){
-        .room_min = extranonce_min(channel),
-        .coinbase_max = device_coinbase_allowed(channel, false),
-        .coinbase_presumed = device_coinbase_allowed(channel, true),
-        // Devices for slow algorithms roll no version, whatever they negotiate.
-        .version_mask = session->engine->algorithm->is_slow ? 0 : session->version_mask,
-        .difficulty_min = least_difficulty(channel)};
+    return (struct stratum_needs){.room_min = extranonce_min(channel),
+                                  .coinbase_max = device_coinbase_allowed(channel, false),
+                                  .coinbase_presumed = device_coinbase_allowed(channel, true),
+                                  .version_mask = rolled_bits(channel->session),
+                                  .difficulty_min = least_difficulty(channel)};
 }
 
 void stratum_needs_add(struct stratum_needs *all, const struct stratum_needs *one)
@@ -134,23 +140,10 @@ void needs_refuse(struct channel *channel, const struct stratum_mismatch *mismat
     assert(lack != STRATUM_LACKS_NOTHING);
     error_set(&error, "%s: the fall-back %s. Use its backup pool, or add another fall-back pool",
               lacks[lack].title, mismatch->reason);
-    // Of the miners that share a host and an agent, only some may have a minimum.
-    if (lack != STRATUM_LACKS_DIFFICULTY || channel->session->kind->difficulty_min > 0)
-        notes_set(channel->session, NOTE_UNSUITED, 1, REFUSED_MS);
-    else
-        notes_set(channel->session, NOTE_MINIMUM_UNMET, 1, REFUSED_MS);
     if (lack == STRATUM_LACKS_SHORT_COINBASE)
         device_report_foreign_coinbase(channel, mismatch->coinbase_size, error.text);
     else
         device_report(channel, error.text);
     turned_away_add(channel, REBUFF_NO_WORK);
     device_refuse(channel, NULL, error.text, lacks[lack].code);
-}
-
-bool needs_were_unmet(const struct channel *channel)
-{
-    const struct session *session = channel->session;
-    return !split_has_work(channel) &&
-           (notes_get(session, NOTE_UNSUITED) != 0 ||
-            (least_difficulty(channel) > 0 && notes_get(session, NOTE_MINIMUM_UNMET) != 0));
 }

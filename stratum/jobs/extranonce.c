@@ -164,6 +164,10 @@ bool extranonce_adapt(struct channel *channel, size_t room)
     }
     if (has_parts(channel, parts))
         return true;
+    // A miner may subscribe to changes only after its login. If it does not, it must reconnect, and
+    // would count an unanswered login as a failure of the pool.
+    if (!channel->session->takes_extranonce && assign_answer_first(channel))
+        return false;
     channel->extranonce = parts;
     if (channel->session->dialect->extranonce(channel))
         return true;

@@ -8,6 +8,9 @@
 // assign.c
 // Sends a job, now or as soon as the transport's queue is empty.
 void assign_job(struct channel *channel, bool is_clean);
+// Sends the withheld answer to the login, and a job a moment later. Returns false and does nothing
+// if the miner has that answer already.
+bool assign_answer_first(struct channel *channel);
 // Gives the channel a job that another one has, with a difficulty of its own. The caller sends it.
 struct sent_job assign_same(struct channel *channel, const struct sent_job *other);
 // Call after subscribe and authorize: chooses a difficulty and sends the first job.
@@ -35,8 +38,8 @@ void extranonce_begin(struct channel *channel);
 size_t extranonce_min(const struct channel *channel);
 // Ends the channel. Its next connection gets an extranonce that fits this room.
 void extranonce_reconnect(struct channel *channel, size_t room);
-// Divides the extranonce again if it does not fit. Returns false if the channel has ended instead:
-// it is refused, or accepts no change and gets a fitting one when it connects again.
+// Divides the extranonce again if it does not fit. Returns false if the job must wait, or if the
+// channel has ended: it is refused, or accepts no change and must connect again.
 bool extranonce_adapt(struct channel *channel, size_t room);
 // Returns true if the miner can alternate between this room and the node's own work on its
 // connection.

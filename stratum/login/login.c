@@ -294,6 +294,7 @@ void login_begin(struct channel *channel)
 {
     struct stratum *stratum = channel->session->engine;
     struct stratum_session_view view;
+    channel->is_retry = turned_away_has(channel, REBUFF_NO_WORK);
     views_fill_channel(channel, stratum->now, &view);
     stratum->events.session_authorized(stratum->events.context, &view);
     assign_begin(channel);

@@ -184,6 +184,8 @@ static void method_submit(struct session *session, const struct line *line)
     struct submit submit = {
         .line = session->engine->totals.lines,
         .answer = {.id = line->id, .mark = events->submit_arrived(events->context)}};
+    if (session->is_failing_over)
+        submit.answer.id.size = 0; // See v1_receive.
     struct user_name other;
     enum stratum_verdict verdict = submit_parse(&session->channel, line, &submit, &other);
     if (verdict == STRATUM_ACCEPTED)
@@ -203,6 +205,7 @@ static void write_difficulty(struct buffer *out, double difficulty)
 static void write_job(struct channel *channel, struct sent_job *sent, bool is_clean)
 {
     struct session *session = channel->session;
+    failover_release(session);
     struct buffer *out = session_out(session);
     uint32_t rollable = session->version_mask & ~sent->job->work->version_fixed;
     if (rollable != session->version_sent) // BIP 310: valid at once, so send it with the job
@@ -270,14 +273,16 @@ static void write_refused(struct channel *channel, const struct request_id *id, 
     (void)code;
     struct session *session = channel->session;
     enum miner_failover failover = session->kind->failover;
+    if (id == NULL && session->withheld != NULL)
+        id = &session->withheld->login;
     if (failover == MINER_FAILS_WITHOUT_JSON && session->withheld != NULL) {
-        buffer_reset(&session->withheld->answers);
         write_format(session_out(session), "%s\n", reason);
-        return;
+    } else {
+        if (id != NULL && failover != MINER_FAILS_ON_CLOSE)
+            reply_error(session_out(session), id, "false", REPLY_UNAUTHORIZED, reason);
+        write_message(session, reason);
     }
-    if (id != NULL && failover != MINER_FAILS_WITHOUT_ANSWER)
-        reply_error(session_out(session), id, "false", REPLY_UNAUTHORIZED, reason);
-    write_message(session, reason);
+    failover_release(session);
 }
 
 static void write_reconnect(struct session *session)
@@ -342,11 +347,8 @@ static void method_subscribe(struct session *session, const struct line *line)
         channel->is_early = session->engine->config.pool_version >= 2 && kind->wants_early;
         channel->rolls_seven = !channel->is_early && kind->extranonce2_size < EXTRANONCE2_SIZE;
         extranonce_begin(channel);
-    }
-    if (failover_refuse_probe(session, &line->id))
-        return;
-    failover_withhold(session);
-    if (!session->is_subscribed) {
+        if (kind->failover != MINER_FAILS_ON_ERROR && failover_is_likely(session))
+            failover_await_login(session);
         if (line->params_count > 1 && resume_adopt(session, &line->params[1]))
             log_event(session->engine->env->log, session_log_level(session, LOG_INFO), "stratum",
                       "session resumed", LOG_TEXT("address", session->peer.text));
@@ -360,31 +362,6 @@ static void method_subscribe(struct session *session, const struct line *line)
         assign_begin(channel);
 }
 
-static void refuse_login(struct session *session, const struct request_id *id, const char *reason)
-{
-    // ESP-Miner begins with mining.configure, except in its probes, where an error does no harm.
-    bool is_probe =
-        session->kind->failover == MINER_FAILS_WITHOUT_ANSWER && session->version_mask == 0;
-    if (session->is_failing_over && !is_probe)
-        write_refused(&session->channel, id, reason, NULL);
-    else
-        reply_error(session_out(session), id, "false", REPLY_UNAUTHORIZED, reason);
-}
-
-// A pool's terms are known only after the login, but firmware that has logged in does not fail
-// over. So once no fall-back pool has suited a miner, its next logins are refused. Stratum V2 needs
-// no such check, because a channel gets its answer only with the first job.
-static bool check_needs(struct channel *channel, const struct request_id *id)
-{
-    if (!needs_were_unmet(channel))
-        return true;
-    turned_away_add(channel, REBUFF_NO_WORK);
-    device_refuse(channel, id,
-                  "No work: no fall-back pool of this node suits the miner. Use its backup pool",
-                  NULL);
-    return false;
-}
-
 static void method_authorize(struct session *session, const struct line *line)
 {
     static const struct line_value absent = {.kind = LINE_ABSENT};
@@ -394,12 +371,19 @@ static void method_authorize(struct session *session, const struct line *line)
     const struct line_value *name = line->params_count > 0 ? &line->params[0] : &absent;
     const struct line_value *password = line->params_count > 1 ? &line->params[1] : &absent;
     if (!login_read(channel, name, password, &login, &message)) {
-        refuse_login(session, &line->id, message.text);
+        if (session->is_failing_over)
+            write_refused(channel, &line->id, message.text, NULL);
+        else
+            reply_error(session_out(session), &line->id, "false", REPLY_UNAUTHORIZED, message.text);
+        if (!channel->is_mining) // Otherwise its first worker may still wait for a job.
+            failover_release(session);
     } else if (!channel->is_authorized) {
-        if (login_accept(channel, &login, &line->id) && check_needs(channel, &line->id)) {
-            reply_result(session_out(session), &line->id, "true");
-            login_begin(channel);
-        }
+        if (!login_accept(channel, &login, &line->id))
+            return;
+        if (session->is_subscribed) // Otherwise it may wait for this answer before it subscribes.
+            failover_await_job(session, &line->id);
+        reply_result(session_out(session), &line->id, "true");
+        login_begin(channel);
     } else {
         const char *refusal = login_add_worker(channel, &login);
         if (refusal == NULL)
@@ -407,7 +391,6 @@ static void method_authorize(struct session *session, const struct line *line)
         else
             reply_error(session_out(session), &line->id, "false", REPLY_UNAUTHORIZED, refusal);
     }
-    failover_release(session);
 }
 
 static void method_suggest_difficulty(struct session *session, const struct line *line)
@@ -441,6 +424,8 @@ static void method_suggest_target(struct session *session, const struct line *li
 static void method_extranonce(struct session *session, const struct line *line)
 {
     session->takes_extranonce = true;
+    if (session->kind->ignores_ids)
+        failover_await_login(session);
     reply_result(session_out(session), &line->id, "true");
     split_choose(&session->channel); // Many miners subscribe only after their login.
 }
@@ -617,8 +602,8 @@ void v1_receive(struct session *session, const struct line *line)
         gather_check(session->engine);
     if (session->state == SESSION_CLOSED)
         return;
-    // A refused miner would take any further answer as proof that the pool works. Only its shares
-    // are still handled, because one can be a block.
+    // A refused miner would take any further answer as proof that the pool works. Its shares are
+    // still checked, because one can be a block.
     if (session->is_failing_over && handler != method_submit)
         return;
     if (handler != NULL) {

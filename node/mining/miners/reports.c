@@ -32,13 +32,21 @@ static void on_share_checked(void *context, const struct stratum_checked_share *
                   LOG_BOOL("grain", checked->is_grain), LOG_BOOL("block", checked->is_block));
 }
 
+// A miner without work tries again every few seconds, also from its backup pool.
+static enum log_level level_of(struct node_miners *miners,
+                               const struct stratum_session_view *session)
+{
+    return stratum_log_level(miners->stratum, session->is_guest,
+                             session->is_authorized && !session->is_retry ? LOG_INFO : LOG_DEBUG);
+}
+
 static void on_session_authorized(void *context, const struct stratum_session_view *session)
 {
     struct node_miners *miners = context;
     const struct net_connection *connection = miners_connection(miners, session->channel);
     core_publish(miners->core, &(struct event){.kind = EVENT_MINER_UP, .miner = session});
     feeds_miner_connected(miners->feeds);
-    enum log_level level = stratum_log_level(miners->stratum, session->is_guest, LOG_INFO);
+    enum log_level level = level_of(miners, session);
     log_event(miners->core->log, level, "stratum", "miner connected",
               LOG_TEXT("peer", session->address), LOG_TEXT("user", session->user),
               LOG_TEXT("device", session->kind), LOG_TEXT("user_agent", session->user_agent),
@@ -60,8 +68,7 @@ static void on_session_closed(void *context, const struct stratum_session_view *
                                                .miner = session,
                                                .is_sent_away = is_sent_away(reason),
                                                .reason = stratum_close_text(reason)});
-    enum log_level level = stratum_log_level(miners->stratum, session->is_guest,
-                                             session->is_authorized ? LOG_INFO : LOG_DEBUG);
+    enum log_level level = level_of(miners, session);
     log_event(miners->core->log, level, "stratum", "miner disconnected",
               LOG_TEXT("peer", session->address), LOG_TEXT("user", session->user),
               LOG_TEXT("reason", stratum_close_text(reason)),

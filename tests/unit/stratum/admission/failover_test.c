@@ -5,10 +5,11 @@
 #include <stdlib.h>
 #include <string.h>
 #include "tests/support/unit.h"
-#include "tests/unit/stratum/rig_v2.h"
+#include "tests/unit/stratum/rig_feed.h"
 
 #define BITAXE_2_14  "bitaxe/BM1370/v2.14.2"
 #define BITAXE_2_16  "bitaxe/BM1370/v2.16.0"
+#define L3           "cgminer/4.9.0"
 #define NERDQAXE     "NerdQAxe++/BM1370/v1.0.37"
 #define TYPING_ERROR "bcrt1qw508d6qejxtdg4y5r3zarvary0c5xw7kygt081"
 #define ATTEMPTS     3     // of ESP-Miner, before it changes the pool
@@ -111,20 +112,24 @@ static bool bitaxe_fails_over(struct device *device, const char *told)
     return failures == ATTEMPTS;
 }
 
-// From its backup pool it probes the first one each minute. Up to 2.15 it returns for a job, later
-// for a result that arrives before an error.
+// From its backup pool it probes the first one each minute, for up to five seconds. Up to 2.15 it
+// reads once, and returns for two words that the answer to mining.subscribe has, too. Later it
+// returns for a result that no error precedes or accompanies.
 static bool bitaxe_returns(struct device *device)
 {
     rig_run_ms(device->rig, 60000);
     begin(device);
     subscribe(device);
-    bool has_early_result = rig_tap(device->rig, device->session)->size > 0 &&
-                            !strstr(rig_tap(device->rig, device->session)->text, "\"error\":[");
+    char *first = strdup(rig_take(device->rig, device->session));
     authorize(device);
-    const char *text = rig_take(device->rig, device->session);
-    if (strcmp(device->agent, BITAXE_2_16) != 0)
-        return has_job(text);
-    return has_early_result || strstr(text, "\"error\":[") == NULL;
+    rig_run_ms(device->rig, 5000);
+    const char *text = first[0] != '\0' ? first : rig_take(device->rig, device->session);
+    bool returns = strcmp(device->agent, BITAXE_2_16) != 0
+                       ? strstr(text, "mining.notify") != NULL
+                       : strstr(text, "\"result\"") != NULL && strstr(text, "\"error\":[") == NULL;
+    free(first);
+    stratum_disconnected(device->rig->stratum, device->session, device->rig->now);
+    return returns;
 }
 
 UNIT_TEST(bitaxe_fails_over_while_the_coinbase_is_too_large)
@@ -149,13 +154,10 @@ UNIT_TEST(bitaxe_that_mines_solo_is_served_beside_a_large_coinbase)
     assert_true(bitaxe_returns(&device));
     device.user = RIG_ADDRESS;
     assert_true(bitaxe_fails_over(&device, "add solo to the password"));
-    for (size_t minute = 0; minute < 5; minute++) { // probes without a login
-        rig_run_ms(device.rig, 60000);
-        begin(&device);
-        subscribe(&device);
-        assert_non_null(strstr(rig_take(device.rig, device.session), "{\"id\":1,\"result\":false"));
-    }
+    for (size_t minute = 0; minute < 5; minute++)
+        assert_false(bitaxe_returns(&device));
     device.user = RIG_ADDRESS "+solo";
+    assert_true(bitaxe_returns(&device));
     assert_false(bitaxe_fails_over(&device, ""));
     assert_true(has_job(rig_take(device.rig, device.session)));
     rig_free(device.rig);
@@ -255,13 +257,188 @@ UNIT_TEST(client_that_waits_for_each_answer_receives_it)
     assert_non_null(strstr(rig_take(device.rig, device.session), "{\"id\":1,\"result\":[["));
     authorize(&device);
     assert_non_null(strstr(rig_take(device.rig, device.session), "{\"id\":2,\"result\":false"));
-    // ESP-Miner resets its count only on connections that begin with mining.configure.
-    device = (struct device){device.rig, BITAXE_2_14, TYPING_ERROR, 0, 0};
+    device.user = RIG_ADDRESS "+solo";
+    begin(&device);
+    subscribe(&device);
+    rig_run_ms(device.rig, 500);
+    assert_non_null(strstr(rig_take(device.rig, device.session), "{\"id\":1,\"result\":[["));
+    authorize(&device);
+    assert_true(has_job(rig_take(device.rig, device.session)));
+    rig_free(device.rig);
+}
+
+static void send_at_once(struct device *device, const char *method, const char *params)
+{
+    char line[512];
+    snprintf(line, sizeof(line), "{\"id\":%u,\"method\":\"mining.%s\",\"params\":[\"%s\"]}",
+             ++device->id, method, params);
+    rig_send(device->rig, device->session, line);
+}
+
+static void assert_served_without_delay(struct device *device)
+{
+    begin(device);
+    send_at_once(device, "subscribe", device->agent);
+    assert_non_null(strstr(rig_take(device->rig, device->session), "{\"id\":1,\"result\":[["));
+    send_at_once(device, "authorize", device->user);
+    const char *text = rig_take(device->rig, device->session);
+    assert_ptr_equal(strstr(text, "{\"id\":2,\"result\":true"), text);
+    assert_true(has_job(text));
+}
+
+UNIT_TEST(login_that_can_be_served_waits_for_nothing)
+{
+    static const char *const agents[] = {BITAXE_2_14, NERDQAXE, L3, "newminer/1.0"};
+    struct rig *rig = pool_with(200);
+    for (size_t i = 0; i < sizeof(agents) / sizeof(agents[0]); i++)
+        assert_served_without_delay(&(struct device){rig, agents[i], RIG_ADDRESS, 0, 0});
+    // Beside a refused Bitaxe, only firmware of its kind has to log in before it gets an answer.
+    assert_true(bitaxe_fails_over(&(struct device){rig, BITAXE_2_14, TYPING_ERROR, 0, 0}, ""));
+    assert_served_without_delay(&(struct device){rig, L3, RIG_ADDRESS, 0, 0});
+    struct device device = {rig, BITAXE_2_14, RIG_ADDRESS, 0, 0};
+    begin(&device);
+    send_at_once(&device, "subscribe", device.agent);
+    send_at_once(&device, "authorize", device.user);
+    assert_true(has_job(rig_take(rig, device.session)));
+    rig_run_ms(rig, STRATUM_UNSERVED_MS);
+    assert_served_without_delay(&device);
+    rig_free(rig);
+}
+
+// There are more of them than the list of refused miners holds.
+UNIT_TEST(farm_with_a_typing_error_stays_at_its_backup_pool)
+{
+    struct rig *rig = pool_with(200);
+    char agents[100][32];
+    size_t count = sizeof(agents) / sizeof(agents[0]);
+    for (size_t i = 0; i < count; i++) {
+        snprintf(agents[i], sizeof(agents[i]), "bitaxe/BM%zu/v2.14.2", i);
+        assert_true(bitaxe_fails_over(&(struct device){rig, agents[i], TYPING_ERROR, 0, 0}, ""));
+    }
+    for (size_t i = 0; i < count; i++)
+        assert_false(bitaxe_returns(&(struct device){rig, agents[i], TYPING_ERROR, 0, 0}));
+    rig_free(rig);
+}
+
+UNIT_TEST(login_is_answered_only_with_the_first_job)
+{
+    static const char *const agents[] = {BITAXE_2_14, NERDQAXE, L3, "newminer/1.0"};
+    for (size_t i = 0; i < sizeof(agents) / sizeof(agents[0]); i++) {
+        struct device device = {pool_with(200), agents[i], RIG_ADDRESS, 0, 0};
+        stratum_hold(device.rig->stratum, "no template", device.rig->now);
+        begin(&device);
+        subscribe(&device);
+        authorize(&device);
+        request(&device, "suggest_difficulty", "1000");
+        rig_run_ms(device.rig, 50000);
+        assert_int_equal(rig_count(rig_take(device.rig, device.session), "\n"), i < 2 ? 0 : 1);
+        rig_work(device.rig, 0x22, true);
+        const char *text = rig_take(device.rig, device.session);
+        assert_int_equal(rig_count(text, "\"result\":true"), 2);
+        assert_true(has_job(strstr(text, "{\"id\":3,")));
+        rig_free(device.rig);
+    }
+}
+
+// As for a solo miner at a node that can make no solo jobs.
+UNIT_TEST(login_for_which_no_job_can_be_made_is_not_answered)
+{
+    struct device device = {pool_with(200), BITAXE_2_14, RIG_ADDRESS, 0, 0};
+    device.rig->has_no_commitment = true;
+    assert_true(bitaxe_fails_over(&device, ""));
+    assert_false(bitaxe_returns(&device));
+    device.rig->has_no_commitment = false;
+    assert_true(bitaxe_returns(&device));
+    rig_free(device.rig);
+}
+
+static struct device waiting_for(struct rig_feed *pool, const char *agent, size_t room)
+{
+    struct device device = {rig_with_fall_back(), agent, RIG_ADDRESS, 0, 0};
+    stratum_hold(device.rig->stratum, "no template", device.rig->now);
+    rig_feed_open(pool, device.rig, room);
     begin(&device);
     subscribe(&device);
     authorize(&device);
-    assert_non_null(strstr(rig_take(device.rig, device.session), "{\"id\":2,\"result\":false"));
+    rig_feed_assign(&(struct rig_miner){.rig = device.rig, .session = device.session}, pool);
+    return device;
+}
+
+static void end_wait(struct rig_feed *pool)
+{
+    stratum_feed_close(pool->rig->stratum, pool->feed, pool->rig->now);
+    rig_free(pool->rig);
+}
+
+UNIT_TEST(login_that_no_pool_suits_gets_an_error_as_its_answer)
+{
+    struct rig_feed pool;
+    struct device device = waiting_for(&pool, L3, 2);
+    const struct stratum_mismatch mismatch = {STRATUM_LACKS_ROOM, .reason = "pool leaves 2"};
+    stratum_feed_refuse(device.rig->stratum, pool.feed, &mismatch, device.rig->now);
+    const char *text = rig_take(device.rig, device.session);
+    assert_non_null(strstr(text, "{\"id\":2,\"result\":false,\"error\":[24,"));
+    assert_null(strstr(text, "\"result\":true"));
+    end_wait(&pool);
+}
+
+// A Bitaxe subscribes to changes only after its login. A cgminer takes a login without an answer
+// for a failure of the pool, and would stay away for minutes.
+UNIT_TEST(login_is_answered_before_the_extranonce_changes)
+{
+    for (int subscribes = 0; subscribes < 2; subscribes++) {
+        struct rig_feed pool;
+        struct device device = waiting_for(&pool, subscribes ? BITAXE_2_14 : L3, 4);
+        rig_feed_work(&pool, 0x55, true);
+        assert_non_null(strstr(rig_take(device.rig, device.session), "{\"id\":2,\"result\":true"));
+        if (subscribes)
+            request(&device, "extranonce.subscribe", "");
+        rig_run_ms(device.rig, 100);
+        assert_int_equal(has_job(rig_take(device.rig, device.session)), subscribes);
+        assert_int_equal(rig_tap(device.rig, device.session)->is_closed, !subscribes);
+        end_wait(&pool);
+    }
+}
+
+// It takes the first answer after its subscription for that of its login.
+UNIT_TEST(refused_l3_gets_no_answer_to_its_extranonce_subscription)
+{
+    for (int is_wrong = 0; is_wrong < 2; is_wrong++) {
+        struct device device = {pool_with(200), L3, is_wrong ? TYPING_ERROR : RIG_ADDRESS, 0, 0};
+        begin(&device);
+        subscribe(&device);
+        request(&device, "extranonce.subscribe", "");
+        authorize(&device);
+        const char *text = rig_take(device.rig, device.session);
+        assert_int_equal(rig_count(text, "\"result\":true"), is_wrong ? 0 : 2);
+        assert_int_equal(rig_count(text, "\"result\":false"), is_wrong);
+        rig_free(device.rig);
+    }
+}
+
+// Bitaxe 2.13 sends the shares of its last job on the next connection, and takes the answer to an
+// early one for a sign that the pool works.
+UNIT_TEST(share_of_a_refused_bitaxe_is_not_answered)
+{
+    struct device device = {pool_with(200), BITAXE_2_14, TYPING_ERROR, 0, 0};
+    begin(&device);
+    subscribe(&device);
+    authorize(&device);
+    rig_take(device.rig, device.session);
+    request(&device, "submit", "\"x\",\"1\",\"00000000\",\"6b36ec80\",\"00000000\"");
+    assert_string_equal(rig_take(device.rig, device.session), "");
     rig_free(device.rig);
+}
+
+UNIT_TEST(stop_sends_no_reconnect_to_a_cgminer)
+{
+    struct rig *rig = pool_with(200);
+    struct rig_miner cgminer = rig_miner_open(rig, L3), bitaxe = rig_miner_open(rig, BITAXE_2_14);
+    stratum_drain(rig->stratum, rig->now);
+    rig_assert_closed(rig, cgminer.session, STRATUM_CLOSE_DRAINED);
+    assert_string_equal(rig_take(rig, cgminer.session), "");
+    assert_non_null(strstr(rig_take(rig, bitaxe.session), "client.reconnect"));
+    rig_free(rig);
 }
 
 // A part of the answers would end in the middle of a line.

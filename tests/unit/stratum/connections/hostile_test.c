@@ -108,15 +108,15 @@ UNIT_TEST(device_that_ignores_long_jobs_mines_while_they_are_short)
     rig_expect(rig, miner.session, LONG_JOB_SHOWN);
     rig_run_ms(rig, 500);
     rig_assert_closed(rig, miner.session, STRATUM_CLOSE_DEVICE_REFUSED);
-    // From here on it asks every minute, and takes any answer except an error as success.
+    // From here on it asks every minute, and takes any result as success.
     for (size_t i = 0; i < 3; i++) {
         uint64_t session = rig_connect(rig, "192.0.2.7");
         rig_send(
             rig, session,
             "{\"id\":1,\"method\":\"mining.subscribe\",\"params\":[\"bitaxe/BM1370/v2.16.0\"]}");
-        rig_expect(rig, session,
-                   "{\"id\":1,\"result\":false,\"error\":[24,\"" LONG_JOB_TEXT
-                   "\",null]}\n" LONG_JOB_SHOWN);
+        rig_send(rig, session,
+                 "{\"id\":2,\"method\":\"mining.authorize\",\"params\":[\"" RIG_ADDRESS "\"]}");
+        rig_expect(rig, session, LONG_JOB_SHOWN);
         rig_run_ms(rig, 500);
         rig_assert_closed(rig, session, STRATUM_CLOSE_DEVICE_REFUSED);
     }
@@ -176,7 +176,7 @@ UNIT_TEST(refused_device_on_another_port_is_the_same_device)
         rig_send(rig, session,
                  "{\"id\":1,\"method\":\"mining.authorize\",\"params\":[\"" RIG_ADDRESS "\"]}");
     }
-    assert_int_equal(rig->refused_count, 6);
+    assert_int_equal(rig->refused_count, 2);
     size_t listed = 0;
     stratum_each_refused(rig->stratum, count_listed, &listed);
     assert_int_equal(listed, 2);

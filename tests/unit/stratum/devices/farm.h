@@ -61,7 +61,8 @@ struct farm_device {
     unsigned jobs, connections;
     double work, solo_work; // difficulties of its valid shares
     uint64_t shares, solo_shares;
-    unsigned refusals; // refusals received
+    unsigned refusals;      // refusals received
+    unsigned subscriptions; // answers to mining.subscribe
 };
 
 struct farm {

@@ -275,7 +275,11 @@ UNIT_TEST(verdict_meets_each_login_until_it_expires_and_then_lasts_longer)
         assert_int_equal(device->jobs, jobs);
         farm_run(farm, MINUTE);
         farm_hang_up(farm, device);
-        await_report(farm, FARM_STOPS, NAMED_MS);
+        // The log has repeated the verdict, so only the device shows when it is given again.
+        for (unsigned before = device->refusals, s = 0; device->refusals == before; s++) {
+            assert_true(s * SECOND < NAMED_MS);
+            farm_run(farm, SECOND);
+        }
         assert_true(device->jobs > jobs);
     }
     farm_free(farm);
@@ -416,47 +420,21 @@ UNIT_TEST(node_without_solo_jobs_blames_only_invalid_shares)
 }
 
 // This firmware leaves its backup pool as soon as a subscribe succeeds.
-static bool is_probe_refused(struct farm *farm)
-{
-    static const char line[] =
-        "{\"id\":1,\"method\":\"mining.subscribe\",\"params\":[\"" BITAXE "\"]}\n";
-    struct farm_device *device = farm->devices;
-    struct stratum_peer peer = {.text = "198.18.0.1", .is_guest = device->model.is_guest};
-    if (device->model.is_on_loopback)
-        snprintf(peer.text, sizeof(peer.text), "127.0.0.1");
-    unsigned before = device->refusals;
-    assert_true(ip_parse(peer.text, &peer.ip));
-    farm_hang_up(farm, device);
-    stratum_connected(farm->stratum, &peer, farm->now, &device->session);
-    farm->by_slot[device->session % FARM_SLOTS] = device;
-    stratum_receive(farm->stratum, device->session, line, strlen(line), farm->now);
-    return device->refusals > before;
-}
-
-UNIT_TEST(probe_without_a_login_meets_the_verdict)
+UNIT_TEST(probe_meets_the_verdict_before_any_answer)
 {
     struct farm *farm = farm_new(1, 48);
     struct farm_model model = faulty(FARM_STOPS);
     model.agent = BITAXE;
-    farm_add(farm, model);
+    const struct farm_device *device = farm_add(farm, model);
     farm_run(farm, NAMED_MS);
     assert_int_equal(farm->report.symptom, STRATUM_SYMPTOM_SILENT);
-    assert_true(is_probe_refused(farm));
+    unsigned subscriptions = device->subscriptions, refusals = device->refusals;
+    farm_run(farm, 10 * MINUTE);
+    assert_true(device->refusals > refusals);
+    assert_int_equal(device->subscriptions, subscriptions);
     farm_set_payouts(farm, 5);
-    assert_false(is_probe_refused(farm));
-    farm_free(farm);
-}
-
-UNIT_TEST(verdict_on_a_guest_behind_a_proxy_meets_no_probe)
-{
-    struct farm *farm = farm_new(1, 48);
-    struct farm_model model = faulty(FARM_STOPS);
-    model.agent = BITAXE;
-    model.is_guest = model.is_on_loopback = true;
-    farm_add(farm, model);
-    farm_run(farm, 3 * MINUTE);
-    assert_int_equal(farm->report.symptom, STRATUM_SYMPTOM_SILENT);
-    assert_false(is_probe_refused(farm));
+    assert_mines_for_the_pool(farm, device);
+    assert_int_equal(device->subscriptions, subscriptions + 1);
     farm_free(farm);
 }
 

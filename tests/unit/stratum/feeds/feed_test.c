@@ -586,34 +586,6 @@ UNIT_TEST(owner_of_a_feed_gets_a_suggestion_that_follows_the_login)
     rig_free(rig);
 }
 
-static bool is_probe_refused(struct rig *rig)
-{
-    uint64_t probe = rig_connect(rig, "192.0.2.8");
-    rig_send(rig, probe,
-             "{\"id\":1,\"method\":\"mining.subscribe\",\"params\":[\"bitaxe/v2.16\"]}");
-    return strstr(rig_take(rig, probe), "Extranonce too short") != NULL;
-}
-
-UNIT_TEST(bitaxe_that_no_pool_suits_stays_at_its_backup_pool_until_the_node_has_work)
-{
-    struct rig *rig = rig_with_fall_back();
-    struct rig_feed pool;
-    struct rig_miner miner = {.rig = rig, .session = rig_connect(rig, "192.0.2.8")};
-    rig_miner_begin(&miner, "bitaxe/v2.16", RIG_ADDRESS, NULL);
-    stratum_hold(rig->stratum, "no daemon", rig->now);
-    rig_feed_open(&pool, rig, 2);
-    rig_feed_assign(&miner, &pool);
-    stratum_feed_refuse(
-        rig->stratum, pool.feed,
-        &(struct stratum_mismatch){.lack = STRATUM_LACKS_ROOM, .reason = "pool leaves 2"},
-        rig->now);
-    assert_true(is_probe_refused(rig));
-    rig_work(rig, 0x12, true);
-    assert_false(is_probe_refused(rig));
-    stratum_feed_close(rig->stratum, pool.feed, rig->now);
-    rig_free(rig);
-}
-
 UNIT_TEST(drain_outlasts_new_work)
 {
     struct rig *rig = rig_with_fall_back();
