@@ -34,6 +34,8 @@
 
 #define STEADY_MS  60000  // A connection that has lasted so long does not count as a failure.
 #define QUIET_MS   10000  // In a split, neither does one that has had no share for so long.
+#define BRIEF_MS   10000  // A pool that ends each connection sooner gets hardly any work.
+#define PROOF_MS   30000  // A connection that lasts so long has had its first shares answered.
 #define REFUSED_MS 120000 // Refusals expire: a pool without its daemon refuses all names.
 #define AVOIDED_MS 300000 // For so long, a login avoids a pool that served only other logins.
 
@@ -272,8 +274,9 @@ static void begin_work(struct pool_connection *connection, const struct upstream
         warnings_options(&pool->warnings, login->profile.credentials.user, &login->profile.miner);
     connection->state = CONNECTION_SERVING;
     connection->feed = open_feed(connection);
-    stratum_feed_move(logins->options->stratum, login->waiting, connection->feed, SIZE_MAX,
-                      pool_logins_now(logins));
+    if (stratum_feed_move(logins->options->stratum, login->waiting, connection->feed, SIZE_MAX,
+                          pool_logins_now(logins)) > 0)
+        login->awaited_until = (struct mono_time){0};
     pool_logins_wake(logins);
 }
 
@@ -334,6 +337,18 @@ static bool is_quiet_in_split(const struct pool_connection *connection)
            mono_is_due(mono_after(connection->quiet_since, QUIET_MS), pool_logins_now(logins));
 }
 
+static void leave_pool(struct pool_logins *logins, size_t pool)
+{
+    pool_connection_drop(logins->tests[pool]);
+    for (size_t i = 0; i < logins->count; i++) {
+        struct pool_login *login = logins->items[i];
+        if (login->next != NULL && login->next->pool == pool)
+            pool_connection_drop(login->next);
+        if (login->current != NULL && login->current->pool == pool)
+            pool_connection_drop(login->current);
+    }
+}
+
 static void fail(struct pool_connection *connection, enum upstream_end end, const char *reason)
 {
     struct pool_logins *logins = connection->logins;
@@ -348,7 +363,11 @@ static void fail(struct pool_connection *connection, enum upstream_end end, cons
         .is_steady = end == UPSTREAM_CLOSED &&
                      (has_worked_for(connection, STEADY_MS) || is_quiet_in_split(connection)),
         .is_vain_redirect =
-            connection->redirects > 0 && !has_worked_for(connection, REDIRECT_CALM_MS)};
+            connection->redirects > 0 && !has_worked_for(connection, REDIRECT_CALM_MS),
+        .is_brief = has_worked_for(connection, 0) && !has_worked_for(connection, BRIEF_MS),
+        .has_lost_shares =
+            connection->unanswered > 0 && connection->unanswered >= connection->accepted};
+    bool is_guest = connection->is_guest;
     struct error shown;
     error_set(&shown, "%s", reason);
     if (end == UPSTREAM_REFUSED) // the pool's words follow the colon
@@ -374,18 +393,8 @@ static void fail(struct pool_connection *connection, enum upstream_end end, cons
         login->refusing |= 1u << failure.pool;
         login->refusing_until = mono_after(now.mono, REFUSED_MS);
     }
-}
-
-static void leave_pool(struct pool_logins *logins, size_t pool)
-{
-    pool_connection_drop(logins->tests[pool]);
-    for (size_t i = 0; i < logins->count; i++) {
-        struct pool_login *login = logins->items[i];
-        if (login->next != NULL && login->next->pool == pool)
-            pool_connection_drop(login->next);
-        if (login->current != NULL && login->current->pool == pool)
-            pool_connection_drop(login->current);
-    }
+    if (!is_guest && pool_list_judge_failure(logins->pools, &failure, shown.text, now))
+        leave_pool(logins, failure.pool);
 }
 
 void pool_connection_continue_ballot(struct pool_logins *logins, size_t pool)
@@ -404,6 +413,9 @@ static void judge(struct pool_connection *connection, const struct upstream_answ
     struct ballot *ballot = &logins->ballots[connection->pool];
     *(answer->rejection != NULL ? &pool_of(connection)->rejected
                                 : &pool_of(connection)->accepted) += 1;
+    connection->accepted += answer->rejection == NULL;
+    if (answer->rejection == NULL && !connection->is_guest && has_worked_for(connection, PROOF_MS))
+        pool_of(connection)->vain_rounds = 0;
     if (connection->is_guest ||
         !pool_list_note_answer(logins->pools, connection->pool, answer, pool_logins_now(logins)) ||
         ballot->is_open)

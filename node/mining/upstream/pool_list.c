@@ -6,6 +6,7 @@
 
 #define NODES_TRIED   4 // The own pool has failed only when so many of its nodes have.
 #define FRUITLESS_MAX 2 // A pool has failed when so many connections got no answer to shares.
+#define VAIN_MAX      3 // It is suspended after so many rounds of vain connections.
 #define STUCK_MS      120000
 // Without a new job, the terms of a pool count as unknown after these times, and it is tried again.
 #define ROOM_KNOWN_MS 120000
@@ -100,6 +101,36 @@ bool pool_list_note_block(struct listed_pool *pool, const struct hash256 *block,
            mono_is_due(pool->stuck_at, now);
 }
 
+// A pool that takes no shares still sends jobs, so a test would find that it works: only the
+// suspension keeps the miners away.
+static void suspend(struct pool_list *list, size_t pool, struct now now)
+{
+    choice_suspend(&list->choice, pool, now);
+    list->items[pool].was_suspended = true;
+    answers_clear(&list->items[pool].answers);
+}
+
+// One outage ends the connections of all logins, so a round counts only one of them. A pool that
+// serves other logins may just limit the connections from this host.
+bool pool_list_judge_failure(struct pool_list *list, const struct pool_failure *failure,
+                             const char *reason, struct now now)
+{
+    struct listed_pool *state = &list->items[failure->pool];
+    bool is_vain = failure->has_lost_shares || (failure->is_brief && state->connections == 0);
+    if (!is_vain || failure->opened_at.ms < state->vain_at.ms)
+        return false;
+    if (mono_is_due(mono_after(state->vain_at, CHOICE_LASTING_MS), now))
+        state->vain_rounds = 0;
+    state->vain_at = now.mono;
+    if (++state->vain_rounds < (state->url.is_own_pool ? NODES_TRIED : VAIN_MAX))
+        return false;
+    struct error error;
+    error_set(&error, "pool sends jobs, but takes no shares: %s", reason);
+    warnings_failed(&state->warnings, UPSTREAM_REJECTING, error.text);
+    suspend(list, failure->pool, now);
+    return true;
+}
+
 bool pool_list_note_failure(struct pool_list *list, const struct pool_failure *failure,
                             struct now now)
 {
@@ -135,8 +166,6 @@ bool pool_list_note_answer(struct pool_list *list, size_t pool,
     return answers_count(&state->answers, answer->miner, is_rejected, now);
 }
 
-// A pool that rejects shares still sends jobs, so a test would find that it works: only the
-// suspension keeps the miners away.
 bool pool_list_judge(struct pool_list *list, size_t pool, const struct upstream_answer *answer,
                      const struct pool_witnesses *witnesses, struct now now)
 {
@@ -149,9 +178,7 @@ bool pool_list_judge(struct pool_list *list, size_t pool, const struct upstream_
     struct error error;
     error_set(&error, "pool rejects most shares: %s", answer->rejection);
     warnings_failed(&state->warnings, UPSTREAM_REJECTING, error.text);
-    choice_suspend(&list->choice, pool, now);
-    state->was_suspended = true;
-    answers_clear(&state->answers);
+    suspend(list, pool, now);
     return true;
 }
 

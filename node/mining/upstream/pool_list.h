@@ -8,7 +8,8 @@
 //   shares unanswered, or when its redirection leads to no work. A refused user name and the close
 //   of a steady connection do not count. The node's own pool has failed only when four of its nodes
 //   have.
-// - A pool is suspended when it rejects most shares (answers.h).
+// - A pool is suspended when it rejects most shares (answers.h), or after three rounds of *vain*
+//   connections. These get a job, but end within seconds, or lose as many shares as they deliver.
 // - A login cannot use a pool that refuses its user name, or whose terms do not suit its miners.
 //   The version mask and the room for an extranonce in the pool's last job count for all logins.
 //   Coinbase and difficulty differ between them, so each login finds those out by itself.
@@ -31,10 +32,12 @@ struct listed_pool {
     bool was_suspended;          // it was suspended, and has accepted no share since
     struct pool_warnings warnings;
     struct mono_time deaf_until; // it ignored a difficulty floor; request none until then
+    unsigned vain_rounds;        // the caller clears it when a lasting connection delivers a share
 
     // Internal from here on.
-    unsigned nodes_failed; // nodes of the own pool that have failed in a row
-    unsigned fruitless;    // connections with unanswered shares, since it accepted one
+    unsigned nodes_failed;    // nodes of the own pool that have failed in a row
+    unsigned fruitless;       // connections with unanswered shares, since it accepted one
+    struct mono_time vain_at; // the end of the last vain connection that counted
     struct mono_time mask_until, room_until;
     struct pool_answers answers;
     struct hash256 old_block; // the last block of a job that had two more on top
@@ -76,11 +79,17 @@ struct pool_failure {
     bool had_job;
     bool is_steady;        // the pool has closed a connection that had worked for long enough
     bool is_vain_redirect; // the pool redirected to this connection, which hardly worked
+    bool is_brief;         // it has failed within seconds of its first job
+    bool has_lost_shares;  // some are unanswered, and the pool has not accepted more than that
 };
 // A connection has failed, and no longer counts in `connections`. Returns true if its login should
 // wait before it connects to this pool again.
 bool pool_list_note_failure(struct pool_list *list, const struct pool_failure *failure,
                             struct now now);
+// Call it next, unless the connection was a guest's. Returns true if the pool is now suspended; the
+// caller then ends all its connections.
+bool pool_list_judge_failure(struct pool_list *list, const struct pool_failure *failure,
+                             const char *reason, struct now now);
 
 // The answer to a share of this miner. Returns true if pool_list_judge is due.
 bool pool_list_note_answer(struct pool_list *list, size_t pool,

@@ -15,6 +15,7 @@
 #define FIRST_MS       20000  // A new login waits so long to learn whether a pool suits it.
 #define NOTICE_MS      35000  // The notifications find a problem within this time.
 #define OUTAGE_MS      300000 // A pool that is down for longer is not expected back.
+#define AWAITED_MS     75000  // A device at its backup pool tries again within this time.
 #define UNUSED_MS      1000 // No event tells when a feed expects no more shares, so a timer looks.
 
 // When the login's miners get the node's own jobs because no pool serves them. They first wait for
@@ -42,6 +43,12 @@ static bool is_refused(const struct pool_login *login, struct now now)
 {
     return login->current == NULL && login->refusing != 0 &&
            !mono_is_due(login->refusing_until, now);
+}
+
+// Miners that no pool suits stay only if the node has jobs for them. Otherwise they are refused.
+static bool stays_unsuited(const struct pool_logins *logins, const struct pool_login *login)
+{
+    return login->is_unsuited && pool_login_use(logins, login) != UPSTREAMS_FALL_BACK;
 }
 
 static size_t pool_for(const struct pool_logins *logins, const struct pool_login *login)
@@ -257,14 +264,10 @@ static void on_timer(void *context, struct now now)
     for (size_t i = logins->count; i-- > 0;) {
         struct pool_login *login = logins->items[i];
         struct stratum_feed_view feed = stratum_feed_view(pool_login_feed(login), now);
-        // A new login stays, so that a device that reconnects does not restart the wait for a
-        // hanging pool.
-        bool is_awaited =
-            login->is_new && !mono_is_due(mono_after(login->idle_since, IDLE_MAX_MS), now);
         if (feed.miners > 0 || is_refused(login, now) || (logins->is_probing && i == 0)) {
             serve_login(logins, login, now);
             next = mono_min(next, login_deadline(logins, login, now));
-        } else if (!feed.expects_shares && !is_awaited &&
+        } else if (!feed.expects_shares && mono_is_due(login->awaited_until, now) &&
                    (login->current != NULL || mono_is_due(login->unsuited_until, now))) {
             remove_login(logins, i);
         }
@@ -329,12 +332,14 @@ void pool_logins_join(struct pool_logins *logins, size_t number, struct channel_
     struct pool_login *login = logins->items[number];
     struct now now = pool_logins_now(logins);
     if (stratum_feed_view(pool_login_feed(login), now).miners == 0 && !is_refused(login, now) &&
-        !login->is_unsuited && !login->is_new)
+        !stays_unsuited(logins, login) && !login->is_new)
         login->idle_since = now.mono;
     login->shares_name |= shares_name;
     stratum_needs_add(&login->profile.needs, needs);
     if (login->current != NULL)
         pool_connection_check_terms(login->current, &login->profile.needs, login->rolled);
+    if (login->current == NULL)
+        login->awaited_until = mono_after(now.mono, AWAITED_MS);
     stratum_feed_assign(logins->options->stratum, miner, pool_login_feed(login), now);
     pool_logins_wake(logins);
 }
@@ -354,13 +359,16 @@ struct login_view pool_logins_view(const struct pool_logins *logins, size_t numb
     view.is_diverted = login->profile.is_diverted;
     view.yields = mono_is_due(yield_at(logins, login), now);
     view.is_refused = is_refused(login, now);
-    view.is_unsuited = login->is_unsuited && pool_login_use(logins, login) != UPSTREAMS_FALL_BACK;
+    view.is_unsuited = stays_unsuited(logins, login);
     view.pool = view.has_work ? login->current->pool : CHOICE_NONE;
     view.doubts.shares_name = login->shares_name;
     view.doubts.lacks_payment = view.has_work && pool_connection_lacks_payment(login->current);
     view.is_served = view.has_work || !mono_is_due(login->served_until, now);
+    // The chosen pool is suspended only if all are, and miners then have nothing to wait for.
+    const struct pool_choice *choice = &logins->pools->choice;
     view.is_idle = !view.has_work && view.miners > 0 &&
-                   mono_is_due(mono_after(login->idle_since, IDLE_MAX_MS), now);
+                   (mono_is_due(mono_after(login->idle_since, IDLE_MAX_MS), now) ||
+                    choice_is_suspended(choice, choice->current, now));
     return view;
 }
 

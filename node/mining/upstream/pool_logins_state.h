@@ -39,15 +39,15 @@ struct pool_connection {
     struct pool_url url;
     struct mono_time opened_at;
     struct mono_time job_since;
-    struct mono_time quiet_since; // time of its last share, or else of its first job
-    unsigned redirects;           // reconnect requests in quick succession that led to it
-    struct pool_terms terms;      // of its last job
-    struct mono_time renew_at;    // when to reconnect (hold_difficulty); MONO_NEVER: not due
-    double floor_asked;           // requested difficulty_floor (struct stratum_demand); 0: none
-    bool has_wished;              // a difficulty was suggested to the pool (pass_wish)
-    bool has_paid;                // the coinbase of one of its jobs has the address of its login
-    bool is_guest;                // it uses a guest's credentials
-    uint64_t unanswered;          // shares
+    struct mono_time quiet_since;  // time of its last share, or else of its first job
+    unsigned redirects;            // reconnect requests in quick succession that led to it
+    struct pool_terms terms;       // of its last job
+    struct mono_time renew_at;     // when to reconnect (hold_difficulty); MONO_NEVER: not due
+    double floor_asked;            // requested difficulty_floor (struct stratum_demand); 0: none
+    bool has_wished;               // a difficulty was suggested to the pool (pass_wish)
+    bool has_paid;                 // the coinbase of one of its jobs has the address of its login
+    bool is_guest;                 // it uses a guest's credentials
+    uint64_t accepted, unanswered; // shares
     struct pool_connection *next_retired;
 };
 
@@ -84,6 +84,9 @@ struct pool_login {
     size_t suggested_pool;
     uint32_t avoided; // bit mask of the pools that serve others, and gave it no job
     struct mono_time avoided_until;
+    // The login outlasts a miner that has left before its first job, until this time. Otherwise
+    // each probe of a Bitaxe, which waits five seconds, would restart the wait for a slow pool.
+    struct mono_time awaited_until;
     size_t wait_pool; // a pool that the login must not connect to before wait_until
     struct mono_time wait_until;
 };

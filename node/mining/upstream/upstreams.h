@@ -106,7 +106,7 @@ struct upstreams_pool {
     const char *url;
     bool is_current, is_own_pool;
     bool is_in_use;              // a login has work from it
-    bool is_suspended;           // because it has rejected most shares; `error` has the reason
+    bool is_suspended;           // because it takes too few shares; `error` has the reason
     const char *error;           // of the last failure since it worked; "" if none
     const char *warning;         // why it does not suit some miners; "" if it suits all
     const char *doubt;           // a lesser warning; "" if none

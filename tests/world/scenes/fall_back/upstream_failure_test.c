@@ -108,6 +108,99 @@ WORLD_TEST(accepted_share_makes_up_for_an_unanswered_one)
     assert_first_has_not_failed(&stage);
 }
 
+static bool is_suspended(const struct stage *stage)
+{
+    return shoal_logged(stage->node, "kind=rejecting") > 0;
+}
+
+static void drop_connections(const struct stage *stage)
+{
+    foreign_pool_stop(stage->first);
+    foreign_pool_start(stage->first);
+}
+
+// Each drop costs a share that is under way, and some come in quick succession.
+WORLD_TEST(pool_that_drops_a_connection_now_and_then_is_not_suspended)
+{
+    static const int64_t lives_s[] = {300, 5, 5, 90, 20, 20, 20, 20, 45, 3, 600};
+    struct stage stage = begin(world, "upstream-url = first:3333");
+    for (size_t i = 0; i < 3 * sizeof(lives_s) / sizeof(lives_s[0]); i++) {
+        world_until(world, foreign_pool_counts(stage.first).open == 1, MINUTE);
+        world_advance(world, lives_s[i % (sizeof(lives_s) / sizeof(lives_s[0]))] * SECOND);
+        rig_submit(stage.ana, SHARE_FOREIGN);
+        rig_submit(stage.ana, SHARE_FOREIGN);
+        stage.settings->fault = FOREIGN_MUTE;
+        rig_submit(stage.ana, SHARE_FOREIGN);
+        stage.settings->fault = FOREIGN_WORKS;
+        drop_connections(&stage);
+        world_advance(world, SECOND);
+    }
+    assert_false(is_suspended(&stage));
+}
+
+// A small miner may send no share between them.
+WORLD_TEST(brief_connections_hours_apart_suspend_no_pool)
+{
+    struct stage stage = begin(world, "upstream-url = first:3333");
+    for (int i = 0; i < 4; i++) {
+        world_advance(world, 2 * HOUR);
+        drop_connections(&stage);
+        world_advance(world, 2 * SECOND);
+        drop_connections(&stage);
+    }
+    world_advance(world, MINUTE);
+    assert_false(is_suspended(&stage));
+}
+
+WORLD_TEST(one_outage_of_many_logins_suspends_no_pool)
+{
+    struct stage stage = begin(world, "upstream-url = first:3333");
+    stage.settings->fault = FOREIGN_MUTE;
+    for (int i = 0; i < 5; i++)
+        rig_submit(rig_start(stage.node, world_text(world, "ben%d.rig", i)), SHARE_FOREIGN);
+    world_advance(world, MINUTE);
+    assert_int_equal(integer_at(shoal_ask(stage.node, "status"), "upstream.shares_lost"), 5);
+    assert_false(is_suspended(&stage));
+}
+
+WORLD_TEST(pool_that_hangs_up_on_further_logins_only_is_not_suspended)
+{
+    struct stage stage = begin(world, "upstream-url = first:3333");
+    stage.settings->fault = FOREIGN_CLOSES;
+    connect_miner(&stage, "ben.rig", NULL);
+    world_advance(world, 10 * MINUTE);
+    assert_true(foreign_pool_counts(stage.first).connections > 10);
+    assert_false(is_suspended(&stage));
+}
+
+// It accepts the first share of each connection, and answers no further one.
+WORLD_TEST(pool_that_loses_most_shares_is_suspended)
+{
+    struct stage stage = begin(world, "upstream-url = first:3333");
+    for (int i = 0; i < 3; i++) {
+        assert_false(is_suspended(&stage));
+        world_until(world, foreign_pool_counts(stage.first).open == 1, MINUTE);
+        world_advance(world, SECOND);
+        stage.settings->fault = FOREIGN_WORKS;
+        rig_submit(stage.ana, SHARE_FOREIGN);
+        stage.settings->fault = FOREIGN_MUTE;
+        rig_submit(stage.ana, SHARE_FOREIGN);
+        world_advance(world, 21 * SECOND);
+    }
+    assert_true(is_suspended(&stage));
+    assert_false(rig_is_connected(stage.ana));
+    size_t connections = foreign_pool_counts(stage.first).connections;
+    world_advance(world, 9 * MINUTE);
+    assert_int_equal(foreign_pool_counts(stage.first).connections, connections);
+
+    // After the suspension, one further connection of that kind is enough.
+    world_advance(world, 2 * MINUTE);
+    assert_true(rig_connect(stage.ana));
+    world_until(world, works_for(stage.ana, stage.first), SECOND);
+    rig_submit(stage.ana, SHARE_FOREIGN);
+    world_until(world, !rig_is_connected(stage.ana), 25 * SECOND);
+}
+
 WORLD_TEST(useless_redirection_of_one_login_fails_the_pool_for_all)
 {
     struct stage stage = begin(world, TWO_POOLS);
