@@ -126,18 +126,19 @@ add_story(131 131 6de00002dc040020268)
 #   own_shares.c: own_share_found skips add_to_chain for these
 # The links of all nodes leave out the same tenth of the grains.
 #   link_check.c: loose_choose skips a tenth of the ids
-add_story(grains 2 6fffffffffe00000000 --devices real)
+add_story(grains 2 1efffffffffe00000000 --devices real)
 
-# Faults with real devices, in stratum. A 7 as the first digit leaves out the grains.
+# Faults with real devices, in stratum. Cuts that begin with 1e leave out the firmware that
+# changes pools, and the pool that takes no shares; with 1f also the grains.
 
 # Rented hashrate gets too short an extranonce.
 #   extranonce.c: rolled_min ignores extranonce2_min
 # A short silence counts as proof of a coinbase limit.
 #   screening.c: pass_control gives its verdict after the first round
-add_story(devices_11 11 7fe2000000000000000 --devices real)
+add_story(devices_11 11 1ffe2000000000000000 --devices real)
 # A device that rolls the whole extranonce of a fall-back pool reconnects, and repeats its work.
 #   assign.c: no call of job_time_note
-add_story(undivided 690146 7d2183525bc2000003c --devices real)
+add_story(undivided 690146 1fd2183525bc2000003c --devices real)
 
 # Faults in the records and reports.
 
@@ -220,10 +221,10 @@ add_story(lone_loss 10100144 ${no_habits})
 add_story(early_block 11910134 6806000ff7e66004000 --fast-blocks during)
 # It expects the refusal of a device that the shorter coinbase of an empty block still suits.
 #   sources.c: may_be_empty is always false
-add_story(short_coinbase 11910079 7821c0007c52a080124 --devices real)
+add_story(short_coinbase 11910079 1f821c0007c52a080124 --devices real)
 # It blames the figures if a short outage covers a split's minute at this pool.
 #   rule_figures.c: end_turn ignores has_missed_part
-add_story(missed_part 500012 7e0b800308020000024 --devices real)
+add_story(missed_part 500012 1fe0b800308020000024 --devices real)
 # It takes the last shares of a node with a fast clock, which then leaves, for a lasting loss.
 #   rule_credit.c: has_left_while_held is always false
 add_story(held_links 700065 2a080fffffee2000a61)

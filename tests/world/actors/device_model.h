@@ -26,6 +26,29 @@ struct device_habits {
     unsigned warm_up_s;   // from its first job to its first hash
     unsigned return_s;    // time that it spends at its backup pool after a failed connection
     unsigned job_wait_s;  // it leaves if a job is not replaced in this time
+    unsigned job_lag_s;   // until a job that is not clean reaches its chips
+};
+
+// The families of firmware, by the way in which they change pools (pool_switch.c). All but cgminer
+// log in without waiting for any answer.
+enum device_failover {
+    FAILOVER_NONE,       // it is not known
+    FAILOVER_OLD_BITAXE, // AxeOS 2.6 to 2.13
+    FAILOVER_BITAXE,     // from 2.14 on
+    FAILOVER_NERDQAXE,
+    FAILOVER_CGMINER,
+};
+
+// What firmware does when it connects, and when it has lost a connection.
+struct device_switching {
+    enum device_failover failover;
+    unsigned old_shares;     // of its last connection, which it sends on the next one
+    unsigned backup_start_s; // from a change to the backup pool to its first hash there
+    // These apply only to cgminer.
+    unsigned first_retry_s, retry_s; // after a failed login; before and after its first good one
+    unsigned racing_logins;          // that follow a lost connection without a pause
+    bool subscribes_early;           // it sends any mining.extranonce.subscribe before its login
+    bool has_terminal;               // it waits for that after a failed client.reconnect
 };
 
 // A limit of 0 means no limit. A device sends no share for a job below one of its minimums.
@@ -38,6 +61,7 @@ struct device_model {
     double difficulty_min;
     bool keeps_extranonce; // in Stratum V1, it can use only the first extranonce of a connection
     struct device_habits habits;
+    struct device_switching switching;
     bool needs_extranonce1;   // it cannot use an empty extranonce1
     double extranonces_per_s; // rate at which the real device uses them up; 0: negligible
 };

@@ -1,61 +1,20 @@
-#include "tests/world/actors/rig.h"
-
-#include <math.h>
+// The connection of a rig, and what its device model makes of the jobs.
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include "node/base/memory.h"
 #include "node/coin/address.h"
 #include "node/coin/pow/target.h"
-#include "node/io/net/tcp.h"
-#include "sharechain/rules/retarget.h"
-#include "testnet/miner/client.h"
-#include "tests/support/cheap_pow.h"
-#include "tests/world/actors/coin_daemon.h"
-#include "tests/world/actors/foreign_pool.h"
-#include "tests/world/document.h"
+#include "tests/world/actors/rig_state.h"
 #include "tests/world/scale.h"
 
 // Four hashes of SHA-256d. The node then takes the miner for a slow one and gives it light grains,
-// as long as its shares are SHARE_MS apart.
+// as long as its shares are a tenth of a second apart.
 #define FIXED_DIFFICULTY "d=0.000000001"
-#define SHARE_MS         100
-#define NONCES_AT_ONCE   256                // of SHA-256d
+#define V1_LOGIN_MS      SECOND             // the node may withhold an answer for half a second
 #define V2_LOGIN_MS      (20 * WORLD_DELAY) // it has four round trips
-#define HASHES_MAX       1e9
 
 #define DIFFICULTY_ROUNDING 0.99 // a difficulty below 1 is sent with three digits
-
-struct rig {
-    struct world *world;
-    struct shoal *node;
-    const char *server; // NULL: the node
-    uint16_t port;
-    struct net_loop *loop;
-    const char *address, *aux_address, *user;
-    struct miner_settings settings;
-    struct stats stats;
-    struct client_config config;
-    struct miner_client *client;
-    struct scanner *scanner;
-    bool has_cheap_pow;
-    struct net_connection *connection; // NULL: none
-    const char *error;
-    struct device_model model;
-    struct extranonce first_extranonce; // of the connection; all zero before its first job
-    // Of its last job.
-    enum rig_lack lack;
-    size_t coinbase_size;
-    char job_id[JOB_ID_MAX + 1]; // empty: the connection has had none
-    struct net_timer *job_timer;
-
-    unsigned silence_s; // from its next job on
-    int64_t awake_ms;   // the world's time at which its silence ends
-    int64_t counted_ms; // up to which `repeats` has its time
-    struct repeats repeats;
-    uint32_t tasks_count;
-    double hashes_owed; // the fraction that rig_mine has left
-};
 
 enum rig_protocol rig_protocol_of_run(void)
 {
@@ -84,12 +43,12 @@ const char *owner_address(struct world *world, const char *chain, const char *na
     return world_text(world, "%s", address);
 }
 
-static int64_t now_us(const struct rig *rig)
+int64_t rig_now_us(const struct rig *rig)
 {
     return net_loop_now(rig->loop).mono.ms * 1000;
 }
 
-static void flush(struct rig *rig)
+void rig_flush(struct rig *rig)
 {
     struct buffer *output = miner_client_output(rig->client);
     if (output->size > 0)
@@ -119,12 +78,20 @@ static void count_time(struct rig *rig)
 static void forget_connection(struct rig *rig, const char *reason)
 {
     count_time(rig);
-    if (rig->job_id[0] == '\0' && rig->silence_s < rig->model.habits.return_s)
+    if (rig->pools != NULL)
+        pool_switch_note_closed(rig->pools, miner_client_state(rig->client) == CLIENT_FAILED &&
+                                                miner_client_wants_reconnect(rig->client));
+    else if (rig->job_id[0] == '\0' && rig->silence_s < rig->model.habits.return_s)
         rig->silence_s = rig->model.habits.return_s;
+    if (rig->job_id[0] != '\0')
+        rig->job_lost_ms = world_elapsed(rig->world);
     rig->job_id[0] = '\0';
     net_timer_stop(rig->job_timer);
     rig->connection = NULL;
     rig->error = world_text(rig->world, "%s", reason);
+    net_timer_stop(rig->habits_timer);
+    buffer_reset(&rig->input);
+    v1_habits_end(&rig->habits);
     miner_client_end(rig->client);
 }
 
@@ -139,14 +106,23 @@ static void close_connection(struct rig *rig, const char *reason)
     forget_connection(rig, reason);
 }
 
+static bool has_v1_habits(const struct rig *rig)
+{
+    return rig->model.switching.failover != FAILOVER_NONE && !rig->settings.pools.list[0].is_v2;
+}
+
 static void on_connected(void *context, struct net_connection *connection)
 {
     struct rig *rig = context;
     (void)connection;
     rig->first_extranonce = (struct extranonce){0};
     miner_client_begin(rig->client, &rig->settings.pools.list[0], net_loop_now(rig->loop).wall,
-                       now_us(rig));
-    flush(rig);
+                       rig_now_us(rig));
+    if (has_v1_habits(rig))
+        v1_habits_begin(&rig->habits, net_loop_now(rig->loop).mono);
+    if (rig->pools != NULL)
+        pool_switch_note_connected(rig->pools);
+    rig_flush(rig);
 }
 
 static bool is_same_extranonce(const struct extranonce *a, const struct extranonce *b)
@@ -175,7 +151,7 @@ static enum rig_lack find_lack(const struct rig *rig, const struct device_channe
     return RIG_LACKS_NOTHING;
 }
 
-static bool overflows(const struct rig *rig, enum device_overflow overflow)
+bool rig_overflows(const struct rig *rig, enum device_overflow overflow)
 {
     return rig->lack == RIG_LACKS_SHORT_COINBASE && rig->model.overflow == overflow;
 }
@@ -195,6 +171,8 @@ static void begin_job(struct rig *rig, const struct device_channel *channel)
     if (rig->silence_s > 0)
         rig->awake_ms = world_elapsed(rig->world) + rig->silence_s * SECOND;
     rig->silence_s = 0;
+    if (rig->pools != NULL)
+        pool_switch_note_job(rig->pools);
     if (wait_ms > 0)
         net_timer_start(rig->job_timer, mono_after(net_loop_now(rig->loop).mono, wait_ms));
 }
@@ -212,8 +190,41 @@ static void examine_job(struct rig *rig)
                              : channel->job.coinbase1_size + extranonce->first_size +
                                    extranonce->second_size + channel->job.coinbase2_size;
     rig->lack = find_lack(rig, channel);
-    if (overflows(rig, OVERFLOW_DISCONNECTS))
+    if (rig_overflows(rig, OVERFLOW_DISCONNECTS))
         close_connection(rig, "restarted on a long coinbase");
+}
+
+static void act_on_input(struct rig *rig, bool is_fine)
+{
+    if (is_fine)
+        rig_flush(rig);
+    else
+        close_connection(rig, miner_client_error(rig->client));
+    if (rig_has_job(rig))
+        examine_job(rig);
+    if (has_v1_habits(rig))
+        net_timer_start(rig->habits_timer, v1_habits_deadline(&rig->habits));
+}
+
+static void on_habits_timer(void *context, struct now now)
+{
+    struct rig *rig = context;
+    act_on_input(rig, v1_habits_tick(&rig->habits, now.mono));
+}
+
+static bool read_lines(struct rig *rig)
+{
+    bool is_fine = true;
+    for (const uint8_t *end; is_fine && rig->input.size > 0 &&
+                             (end = memchr(rig->input.data, '\n', rig->input.size)) != NULL;) {
+        size_t size = (size_t)(end + 1 - rig->input.data);
+        char *line = strndup((const char *)rig->input.data, size);
+        buffer_consume(&rig->input, size);
+        is_fine = rig->pools == NULL || pool_switch_note_line(rig->pools, line);
+        is_fine &= v1_habits_receive(&rig->habits, line, net_loop_now(rig->loop).mono);
+        free(line);
+    }
+    return is_fine;
 }
 
 static void on_received(void *context, struct net_connection *connection, const uint8_t *data,
@@ -221,12 +232,11 @@ static void on_received(void *context, struct net_connection *connection, const 
 {
     struct rig *rig = context;
     (void)connection;
-    if (miner_client_receive(rig->client, data, size, now_us(rig)))
-        flush(rig);
-    else
-        close_connection(rig, miner_client_error(rig->client));
-    if (rig_has_job(rig))
-        examine_job(rig);
+    if (has_v1_habits(rig))
+        write_bytes(&rig->input, data, size);
+    act_on_input(rig, has_v1_habits(rig)
+                          ? read_lines(rig)
+                          : miner_client_receive(rig->client, data, size, rig_now_us(rig)));
 }
 
 static void on_closed(void *context, struct net_connection *connection, const char *reason)
@@ -235,31 +245,97 @@ static void on_closed(void *context, struct net_connection *connection, const ch
     forget_connection(context, reason);
 }
 
+static struct net_connect_options target_of(void *context)
+{
+    const struct rig *rig = context;
+    return (struct net_connect_options){
+        .host = rig->server != NULL ? rig->server : host_ip(shoal_host(rig->node)),
+        .port = rig->port};
+}
+
 void rig_dial(struct rig *rig)
 {
     static const struct net_connection_events events = {
         .connected = on_connected, .received = on_received, .closed = on_closed};
-    const struct net_connect_options options = {
-        .host = rig->server != NULL ? rig->server : host_ip(shoal_host(rig->node)),
-        .port = rig->port};
+    const struct net_connect_options options = target_of(rig);
     rig_disconnect(rig);
     rig->error = "";
+    rig->dialed_ms = world_elapsed(rig->world);
     rig->connection = net_connect(rig->loop, &options, &events, rig);
 }
 
-// In Stratum V2, a refusal comes at once, but the answer to a valid login only with the first job.
-static bool has_login_ended(const struct rig *rig, int64_t dialed_ms)
+int64_t rig_dialed_ms(const struct rig *rig)
+{
+    return rig->dialed_ms;
+}
+
+int64_t rig_job_lost_ms(const struct rig *rig)
+{
+    return rig->job_lost_ms;
+}
+
+static void dial(void *context)
+{
+    rig_dial(context);
+}
+
+static void hang_up(void *context, const char *reason)
+{
+    close_connection(context, reason);
+}
+
+void rig_switch_on(struct rig *rig, bool has_backup)
+{
+    char password[SETTINGS_PASSWORD_SIZE];
+    rig_switch_off(rig);
+    rig->pools = pool_switch_new(&(struct pool_switch_options){
+        .loop = rig->loop,
+        .model = &rig->model,
+        .is_v2 = rig->settings.pools.list[0].is_v2,
+        .has_backup = has_backup,
+        .probe =
+            world_text(rig->world,
+                       "{\"id\":1,\"method\":\"mining.subscribe\",\"params\":[\"%s\"]}\n"
+                       "{\"id\":2,\"method\":\"mining.authorize\",\"params\":[\"%s\",\"%s\"]}\n",
+                       rig->settings.agent, rig->user, settings_password(&rig->settings, password)),
+        .context = rig,
+        .target = target_of,
+        .dial = dial,
+        .hang_up = hang_up});
+}
+
+void rig_switch_off(struct rig *rig)
+{
+    rig_disconnect(rig);
+    pool_switch_free(rig->pools);
+    rig->pools = NULL;
+}
+
+bool rig_is_switched_on(const struct rig *rig)
+{
+    return rig->pools != NULL;
+}
+
+bool rig_is_at_backup(const struct rig *rig)
+{
+    return rig->pools != NULL && pool_switch_is_at_backup(rig->pools);
+}
+
+// A refusal comes at once, but the answer to a valid login only with the first job.
+static bool has_login_ended(const struct rig *rig)
 {
     if (rig->connection == NULL || miner_client_state(rig->client) == CLIENT_MINING)
         return true;
-    return rig->settings.pools.list[0].is_v2 && world_elapsed(rig->world) > dialed_ms + V2_LOGIN_MS;
+    int64_t waited_ms = world_elapsed(rig->world) - rig->dialed_ms;
+    if (rig->settings.pools.list[0].is_v2)
+        return waited_ms > V2_LOGIN_MS;
+    return waited_ms > V1_LOGIN_MS && miner_client_state(rig->client) == CLIENT_LOGGING_IN;
 }
 
 bool rig_connect(struct rig *rig)
 {
-    int64_t dialed_ms = world_elapsed(rig->world);
     rig_dial(rig);
-    world_until(rig->world, has_login_ended(rig, dialed_ms), MINUTE);
+    world_until(rig->world, has_login_ended(rig), MINUTE);
     return rig_is_connected(rig);
 }
 
@@ -282,7 +358,9 @@ static void ignore_text(void *context, const char *text)
 static void end(void *context)
 {
     struct rig *rig = context;
-    rig_disconnect(rig);
+    rig_switch_off(rig);
+    buffer_clear(&rig->input);
+    net_timer_free(rig->habits_timer);
     miner_client_free(rig->client);
     scanner_free(rig->scanner);
     net_timer_free(rig->job_timer);
@@ -372,6 +450,10 @@ struct rig *rig_new(struct shoal *node, const struct rig_options *options)
     rig->client = miner_client_new(&rig->config, 0);
     rig->scanner = scanner_new(world_is_scaled(world) ? POW_SHA256D : pool->chain->pow);
     rig->job_timer = net_timer_new(rig->loop, on_job_timer, rig);
+    rig->habits_timer = net_timer_new(rig->loop, on_habits_timer, rig);
+    rig->habits =
+        (struct v1_habits){.model = &rig->model, .client = rig->client, .settings = &rig->settings};
+    buffer_init(&rig->input, CLIENT_MESSAGE_MAX);
     world_at_end(world, end, rig);
     return rig;
 }
@@ -423,7 +505,7 @@ bool rig_has_job(const struct rig *rig)
     return miner_client_has_work(rig->client);
 }
 
-static const struct device_channel *working_channel(const struct rig *rig)
+const struct device_channel *rig_working_channel(const struct rig *rig)
 {
     if (!rig_has_job(rig))
         fail_msg("the miner %s has no job. %s", rig->user, rig->error);
@@ -432,7 +514,7 @@ static const struct device_channel *working_channel(const struct rig *rig)
 
 const struct device_job *rig_job(const struct rig *rig)
 {
-    return &working_channel(rig)->job;
+    return &rig_working_channel(rig)->job;
 }
 
 bool rig_works_on(const struct rig *rig, const char *block_id)
@@ -444,7 +526,8 @@ bool rig_works_on(const struct rig *rig, const char *block_id)
 
 double rig_difficulty(const struct rig *rig)
 {
-    return target_to_difficulty(&working_channel(rig)->target, pow_algorithm(rig->settings.pow));
+    return target_to_difficulty(&rig_working_channel(rig)->target,
+                                pow_algorithm(rig->settings.pow));
 }
 
 size_t rig_coinbase_size(const struct rig *rig)
@@ -482,311 +565,10 @@ uint64_t rig_interruptions(const struct rig *rig)
     return miner_client_channel(rig->client, 0)->epoch;
 }
 
-// The target of the job, unless its chips report only harder shares.
-static struct u256 reported_target(const struct rig *rig)
-{
-    unsigned mask = rig->model.habits.ticket_mask;
-    return rig_difficulty(rig) < mask
-               ? target_from_difficulty(mask, pow_algorithm(rig->settings.pow))
-               : working_channel(rig)->target;
-}
-
-static struct u256 expanded(uint32_t bits)
-{
-    struct u256 target;
-    assert_true(target_expand(bits, &target));
-    return target;
-}
-
-// Stratum does not tell it, so it follows from the node's last two links (protocol section 4).
-static struct u256 link_target(const struct rig *rig)
-{
-    const struct pool *pool = shoal_pool(rig->node);
-    struct json_value status = shoal_ask(rig->node, "status");
-    int64_t height = integer_at(status, "tip.height");
-    if (height == 0)
-        return expanded(pool->easiest_bits);
-    struct json_value credits =
-        shoal_ask(rig->node, "{\"command\":\"credits\",\"from\":%lld}", (long long)height - 1);
-    struct json_value tip = value_at(credits, height == 1 ? "links.0" : "links.1");
-    int64_t before = height == 1 ? pool->genesis_time : integer_at(credits, "links.0.time");
-    uint32_t bits = (uint32_t)strtoul(text_at(tip, "link_bits"), NULL, 16);
-    bits = retarget_link_bits(pool, bits, (uint32_t)integer_at(tip, "time"), (uint32_t)before);
-    // Easing counts levels, which no document shows. The harder target also gives a link.
-    if (pool->chain->fast_time != 0)
-        return expanded(bits);
-    int64_t blocks = integer_at(status, "job.height") - 1 - integer_at(tip, "tip_height");
-    return expanded(retarget_ease(pool, bits, (struct level){blocks}, (struct level){0}));
-}
-
-// Searches a few nonces at a time, because an easy target is met by many of a task.
-static bool find_in_task(struct rig *rig, const struct u256 *missed, const struct u256 *met,
-                         struct rig_share *share)
-{
-    struct scan_work work = share->task.work;
-    work.target = *met;
-    uint64_t step = scanner_lanes(rig->scanner);
-    for (uint64_t done = 0; done < share->task.count; step *= 2) {
-        struct scan_hits hits;
-        uint64_t left = share->task.count - done;
-        done += scanner_scan(rig->scanner, &work, share->task.first + (uint32_t)done,
-                             step < left ? step : left, &hits);
-        for (size_t i = 0; i < hits.count; i++) {
-            share->hit = hits.hits[i];
-            if (!target_is_met(&share->hit.hash, missed))
-                return true;
-        }
-    }
-    return false;
-}
-
-// Each share needs a header of its own, so it takes all nonces.
-static struct rig_share find_cheaply(struct rig *rig, const struct u256 *target)
-{
-    struct rig_share share = {.task = rig_take(rig, UINT64_C(1) << 32)};
-    share.hit.nonce = cheap_pow_solve(share.task.work.header, target);
-    header_id(share.task.work.header, &share.hit.hash);
-    return share;
-}
-
-// Finds a hash that misses the first target and meets the second one.
-static struct rig_share find_between(struct rig *rig, struct u256 missed, struct u256 met)
-{
-    if (rig->has_cheap_pow)
-        return find_cheaply(rig, &met);
-    uint32_t count = rig->settings.pow == POW_SCRYPT ? scanner_lanes(rig->scanner) : NONCES_AT_ONCE;
-    struct u256 all = u256_max();
-    if ((u256_to_double(&met) - u256_to_double(&missed)) * HASHES_MAX < u256_to_double(&all))
-        fail_msg("the targets of the job leave no room for a share of this kind");
-    struct rig_share share;
-    do
-        share.task = rig_take(rig, count);
-    while (!find_in_task(rig, &missed, &met, &share));
-    return share;
-}
-
-static struct rig_share with_ids(const struct rig *rig, struct rig_share share)
-{
-    uint8_t bytes[HEADER_SIZE];
-    struct header header;
-    struct hash256 id;
-    char text[65];
-    header_decode(share.task.work.header, &header);
-    header.nonce = share.hit.nonce;
-    header_encode(&header, bytes);
-    header_id(bytes, &id);
-    hash_to_hex(&id, text);
-    share.id = world_text(rig->world, "%s", text);
-    hash_to_display(&id, text);
-    share.block_id = world_text(rig->world, "%s", text);
-    return share;
-}
-
-struct rig_share rig_find_difficulty(struct rig *rig, double difficulty)
-{
-    struct u256 met = target_from_difficulty(difficulty, pow_algorithm(rig->settings.pow));
-    return with_ids(rig, find_between(rig, u256_shift_right(&met, 1), met));
-}
-
-struct rig_share rig_find_bits(struct rig *rig, uint32_t met_bits, uint32_t missed_bits)
-{
-    struct u256 met = expanded(met_bits), job = reported_target(rig);
-    struct u256 missed = missed_bits == 0 ? u256_from_u64(0) : expanded(missed_bits);
-    if (u256_compare(&job, &met) < 0)
-        met = job;
-    if (u256_to_double(&met) < 1.1 * u256_to_double(&missed))
-        missed = u256_from_u64(0);
-    return with_ids(rig, find_between(rig, missed, met));
-}
-
-struct rig_share rig_find_extranonce(struct rig *rig, uint64_t extranonce)
-{
-    struct device_channel channel = *working_channel(rig);
-    struct scan_hits hits = {0};
-    struct rig_share share = {0};
-    channel.counter = extranonce;
-    channel.unit_next = channel.unit_end; // the next task begins a header
-    while (hits.count == 0) {
-        assert_true(channel_take(&channel, scanner_lanes(rig->scanner), &share.task));
-        scanner_scan(rig->scanner, &share.task.work, share.task.first, share.task.count, &hits);
-    }
-    share.hit = hits.hits[0];
-    return with_ids(rig, share);
-}
-
-static struct rig_share find_kind(struct rig *rig, enum rig_share_kind kind)
-{
-    const struct pool *pool = shoal_pool(rig->node);
-    const struct u256 job = working_channel(rig)->target;
-    const struct u256 block = expanded(rig_job(rig)->bits);
-    const struct u256 any_block = pool->aux_chain != NULL ? expanded(COIN_DAEMON_AUX_BITS) : block;
-    struct u256 link, grain;
-    switch (kind) {
-    case SHARE_TOO_EASY:
-        // With a margin, because a difficulty is sent with few digits.
-        return find_between(rig, u256_multiply_u64(&job, 2, NULL), u256_max());
-    case SHARE_PLAIN:
-        link = link_target(rig);
-        assert_true(retarget_grain_target(pool, &link, 0, &grain));
-        return find_between(rig, grain, job);
-    case SHARE_GRAIN:
-        // The heaviest grain that is no link, because the miner's grain shift is not known.
-        link = link_target(rig);
-        return find_between(rig, link, u256_multiply_u64(&link, 2, NULL));
-    case SHARE_LINK:
-        return find_between(rig, any_block, link_target(rig));
-    case SHARE_AUX_BLOCK:
-        return find_between(rig, block, any_block);
-    case SHARE_BLOCK:
-        link = pool->chain->bits_rule == BITS_CONSTANT ? link_target(rig) : block; // regtest
-        return find_between(rig, u256_from_u64(0), u256_compare(&link, &block) < 0 ? link : block);
-    case SHARE_FOREIGN:
-        break;
-    }
-    return rig_find_difficulty(rig, FOREIGN_POOL_DIFFICULTY);
-}
-
-struct rig_share rig_find(struct rig *rig, enum rig_share_kind kind)
-{
-    return with_ids(rig, find_kind(rig, kind));
-}
-
-// The targets of a world are so easy that the nonce of another header would often meet them. This
-// one gives a hash among the highest eighth.
-static struct scan_hit spoil(struct rig *rig, const struct client_task *task, uint32_t nonce)
-{
-    struct u256 all = u256_max(), eighth = u256_shift_right(&all, 3);
-    struct u256 missed = u256_multiply_u64(&eighth, 7, NULL);
-    struct rig_share share = {.task = *task};
-    share.task.first = nonce * NONCES_AT_ONCE; // apart from those of other shares
-    share.task.count = NONCES_AT_ONCE;
-    assert_true(find_in_task(rig, &missed, &all, &share));
-    return share.hit;
-}
-
-// False if its model sends nothing.
-static bool report_hit(struct rig *rig, const struct client_task *task, struct scan_hit hit)
-{
-    if (overflows(rig, OVERFLOW_SPOILS))
-        hit = spoil(rig, task, hit.nonce);
-    else if (rig->lack != RIG_LACKS_NOTHING)
-        return false;
-    miner_client_found(rig->client, task, &hit, now_us(rig));
-    return true;
-}
-
-static const char *v1_number_of(const char *code)
-{
-    static const char *const numbers[][2] = {{"invalid-job-id", "21 "},
-                                             {"stale-share", "21 "},
-                                             {"duplicate-share", "22 "},
-                                             {"difficulty-too-low", "23 "},
-                                             {"invalid-share", "20 "}};
-    for (size_t i = 0; i < sizeof numbers / sizeof *numbers; i++) {
-        if (strcmp(code, numbers[i][0]) == 0)
-            return numbers[i][1];
-    }
-    return "";
-}
-
-const char *rig_send(struct rig *rig, const struct rig_share *share)
-{
-    struct client_task task = share->task;
-    task.epoch = working_channel(rig)->epoch; // the client would discard a stale share
-    rig->stats = (struct stats){0};
-    bool is_sent = report_hit(rig, &task, share->hit);
-    flush(rig);
-    world_advance(rig->world, SHARE_MS);
-    world_until(rig->world, miner_client_pending(rig->client) == 0, MINUTE);
-    if (!is_sent)
-        return "not sent";
-    if (rig->stats.accepted > 0)
-        return "accepted";
-    const char *reason = rig->stats.rejected > 0 ? rig->stats.reasons[0].text : rig->error;
-    return world_text(rig->world, "%s%s", v1_number_of(reason), reason);
-}
-
-const char *rig_submit(struct rig *rig, enum rig_share_kind kind)
-{
-    struct rig_share share = rig_find(rig, kind);
-    assert_string_equal(rig_send(rig, &share), "accepted");
-    return share.id;
-}
-
-static void roll_time(struct rig *rig, struct client_task *task)
-{
-    struct header header;
-    header_decode(task->work.header, &header);
-    task->time += rig->tasks_count++ % (rig->repeats.rolled_s + 1);
-    header.time = task->time;
-    header_encode(&header, task->work.header);
-}
-
-struct client_task rig_take(struct rig *rig, uint64_t count)
-{
-    struct client_task task;
-    if (!miner_client_take(rig->client, count, &task))
-        fail_msg("the miner %s has no job. %s", rig->user, rig->error);
-    roll_time(rig, &task);
-    return task;
-}
-
-void rig_hash(struct rig *rig, const struct client_task *task, struct scan_hits *hits)
-{
-    assert_int_equal(scanner_scan(rig->scanner, &task->work, task->first, task->count, hits),
-                     task->count);
-    for (size_t i = 0; i < hits->count; i++)
-        (void)report_hit(rig, task, hits->hits[i]);
-    flush(rig);
-}
-
-// Between 0 and 1, without these two.
-static double draw_fraction(const struct rig *rig)
-{
-    return ldexp((double)(env_random_u64(world_env(rig->world)) >> 12) + 0.5, -52);
-}
-
-// As with real hashes, the gaps between shares are exponential, and every second share also meets
-// half the target.
-static void mine_cheaply(struct rig *rig, double hashes)
-{
-    const struct u256 target = reported_target(rig);
-    double expected = ldexp(hashes * u256_to_double(&target), -256);
-    while ((expected += log(draw_fraction(rig))) > 0) {
-        const struct u256 met = u256_shift_right(&target, (unsigned)-log2(draw_fraction(rig)));
-        const struct rig_share share = find_cheaply(rig, &met);
-        (void)report_hit(rig, &share.task, share.hit);
-    }
-    flush(rig);
-}
-
-void rig_mine(struct rig *rig, double hashes)
-{
-    if (rig_is_silent(rig))
-        return;
-    if (rig->has_cheap_pow) {
-        mine_cheaply(rig, hashes);
-        return;
-    }
-    for (rig->hashes_owed += hashes; rig->hashes_owed >= 1;) {
-        struct client_task task = rig_take(rig, (uint64_t)rig->hashes_owed);
-        struct scan_work work = task.work;
-        work.target = reported_target(rig);
-        rig->hashes_owed -= (double)task.count;
-        for (uint64_t done = 0; done < task.count;) {
-            struct scan_hits hits;
-            done += scanner_scan(rig->scanner, &work, task.first + (uint32_t)done,
-                                 task.count - done, &hits);
-            for (size_t i = 0; i < hits.count; i++)
-                (void)report_hit(rig, &task, hits.hits[i]);
-        }
-    }
-    flush(rig);
-}
-
 bool rig_is_silent(const struct rig *rig)
 {
-    return !rig_has_job(rig) || world_elapsed(rig->world) < rig->awake_ms;
+    return !rig_has_job(rig) || world_elapsed(rig->world) < rig->awake_ms ||
+           (rig->pools != NULL && pool_switch_is_away(rig->pools));
 }
 
 struct hashing_time rig_hashing_time(struct rig *rig)

@@ -1,6 +1,6 @@
 // A miner in a world: the Stratum V1 and V2 client of testnet/miner. It hashes only when a test
-// asks: until it has one share of the wanted kind, or a given number of times. It never reconnects
-// by itself.
+// asks: until it has one share of the wanted kind, or a given number of times. It reconnects by
+// itself only after rig_switch_on.
 #ifndef SHOAL_TESTS_WORLD_ACTORS_RIG_H
 #define SHOAL_TESTS_WORLD_ACTORS_RIG_H
 
@@ -84,6 +84,15 @@ void rig_dial(struct rig *rig);
 void rig_disconnect(struct rig *rig);
 // Disconnects, and uses this node from the next rig_connect on.
 void rig_move(struct rig *rig, struct shoal *node);
+// From now on, the firmware of its model connects, and changes to its backup pool and back.
+void rig_switch_on(struct rig *rig, bool has_backup);
+void rig_switch_off(struct rig *rig); // also disconnects
+bool rig_is_switched_on(const struct rig *rig);
+// True if it hashes for its backup pool. It may be connected to the node meanwhile.
+bool rig_is_at_backup(const struct rig *rig);
+// The world's time at which it last dialled, and at which a connection with a job last ended.
+int64_t rig_dialed_ms(const struct rig *rig);
+int64_t rig_job_lost_ms(const struct rig *rig);
 bool rig_is_connected(const struct rig *rig);
 // Why the last connection ended, such as "pool asked to reconnect"; "" while connected.
 const char *rig_error(const struct rig *rig);

@@ -38,6 +38,11 @@
 #define DELAY_FALL_BACK_RETRY  (2 * MINUTE)
 #define DELAY_FALL_BACK_STUCK  (5 * MINUTE)  // two minutes, and the waits for two jobs
 #define DELAY_FALL_BACK_SILENT (10 * MINUTE) // a pool keeps the connection, and sends no job
+// choice-of-work.md, "Rejected and lost shares"
+#define DELAY_SUSPENSION (10 * MINUTE)
+// devices.md, "The backup pool"
+#define DELAY_BACKUP       (4 * MINUTE)  // until a device without work mines there
+#define DELAY_DEVICE_RETRY (70 * SECOND) // between two probes of a Bitaxe, the slowest firmware
 // upstream.md, "Diverted miners"
 #define DELAY_DIVERSION (10 * MINUTE) // a device that no pool has served is refused
 

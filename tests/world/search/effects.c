@@ -77,6 +77,14 @@ static int64_t count_failures_of_fall_back(const struct subject *subject)
     return count;
 }
 
+static int64_t count_suspensions(const struct subject *subject)
+{
+    int64_t count = 0;
+    for (size_t i = 0; i < subject->stage->sites_count; i++)
+        count += count_logged(&subject->stage->sites[i], "kind=rejecting");
+    return count;
+}
+
 static int64_t count_refused_logins(const struct subject *subject)
 {
     return (int64_t)foreign_pool_counts(subject->stage->fall_backs[0]).refused_logins;
@@ -236,6 +244,7 @@ static const struct {
     [LINE_IS_DOWN] = {"a line is down", .read = doubts_line},
     [DAEMON_SYNCS] = {"a daemon syncs", .read = waits_for_flush},
     [DISK_IS_SLOW] = {"a slow disk", .read = has_slow_commit},
+    [FALL_BACK_TAKES_NO_SHARES] = {"a fall-back pool takes no shares", .read = count_suspensions},
 };
 
 static int64_t read_sign(const struct judge *judge, size_t slot)

@@ -426,6 +426,16 @@ static void fail_fall_back(struct stage *stage, struct site *site, const struct 
         foreign_pool_start(pool);
 }
 
+static void take_no_shares(struct stage *stage, struct site *site, const struct plan_event *event)
+{
+    static const enum foreign_fault faults[] = {FOREIGN_MUTE, FOREIGN_CLOSES};
+    (void)site;
+    struct foreign_pool *pool = stage->fall_backs[event->part];
+    foreign_pool_settings(pool)->fault = lasts(stage, event) ? faults[event->way] : FOREIGN_WORKS;
+    foreign_pool_stop(pool);
+    foreign_pool_start(pool);
+}
+
 static void change_terms(struct stage *stage, struct site *site, const struct plan_event *event)
 {
     static const size_t sizes[] = {3, 4, 8};
@@ -519,7 +529,8 @@ static void disconnect(struct stage *stage, struct site *site, const struct plan
 static void switch_off(struct stage *stage, struct site *site, const struct plan_event *event)
 {
     note_departure(stage, stage_get_device(stage, site, event->part), DEPARTURE_OWN);
-    disconnect(stage, site, event);
+    disturb(stage, site, event);
+    rig_switch_off(stage_get_device(stage, site, event->part)->rig);
 }
 
 static void find_block(struct stage *stage, struct site *site, const struct plan_event *event)
@@ -691,6 +702,13 @@ static const struct event_type types[PLAN_EVENT_KINDS] = {
                       .end = slow_disk,
                       .ways = {"has a disk that syncs in up to 3 s",
                                "has a disk that syncs in up to 30 s"}},
+    // It ends before the first suspension does.
+    [FALL_BACK_TAKES_NO_SHARES] = {.is_shared = true,
+                                   .part = PART_FALL_BACK,
+                                   .lasts_max_ms = 10 * MINUTE,
+                                   .begin = take_no_shares,
+                                   .end = take_no_shares,
+                                   .ways = {"answers no shares", "hangs up after the first job"}},
 };
 
 const struct event_type *event_type(enum plan_event_kind kind)

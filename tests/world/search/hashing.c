@@ -260,11 +260,18 @@ static bool is_outgrown(const struct stage *stage, enum coin coin)
     return false;
 }
 
-static void dial(const struct stage *stage, struct device *device)
+static void keep_connected(const struct stage *stage, struct device *device, uint64_t step)
 {
-    if (device->readdressed_ms < device->site->readdressed_ms)
+    bool has_firmware = device->model.switching.failover != FAILOVER_NONE;
+    if (stage_is_off(stage, device))
+        return;
+    if (has_firmware && !rig_is_switched_on(device->rig))
+        rig_switch_on(device->rig, true);
+    if (!has_firmware && !rig_is_connected(device->rig) && step % DIAL_STEPS == 0)
+        rig_dial(device->rig);
+    if (device->readdressed_ms < device->site->readdressed_ms &&
+        rig_dialed_ms(device->rig) >= device->site->readdressed_ms)
         device->readdressed_ms = stage_now(stage);
-    rig_dial(device->rig);
 }
 
 // The devices of a majority have three of four turns, and their part of the others.
@@ -290,9 +297,7 @@ void hashing_step(struct stage *stage, uint64_t step)
         stage->pool.chain->bits_rule == BITS_CONSTANT ? REGTEST_LINK_STEPS : LINK_STEPS;
     for (size_t i = 0; i < stage->devices_count; i++) {
         struct device *device = &stage->devices[i];
-        if (!rig_is_connected(device->rig) && step % DIAL_STEPS == 0 &&
-            !stage_is_off(stage, device))
-            dial(stage, device);
+        keep_connected(stage, device, step);
         if (rig_has_job(device->rig))
             device->departure = DEPARTURE_UNSURE;
         if (rig_has_job(device->rig) && rig_is_silent(device->rig))

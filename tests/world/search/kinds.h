@@ -13,6 +13,7 @@ struct device_kind {
     size_t listed_extranonce2_min;
     bool is_closed; // its true coinbase limit is unknown, so a story draws one
     bool has_v2;
+    const char *firmware[4]; // the models of its versions whose way of changing pools is known
 };
 
 extern const struct device_kind device_kinds[];

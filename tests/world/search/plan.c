@@ -508,6 +508,31 @@ static void draw_slow_disk(struct seeded *rng, struct plan *plan, unsigned sites
     plan->events[PLAN_SLOT_SLOW_DISK] = slow;
 }
 
+// Only the first version of a kind has Stratum V2.
+static void draw_firmware(struct seeded *rng, struct plan_device *device)
+{
+    const char *const *names = device->kind->firmware;
+    unsigned count = 0;
+    while (count < sizeof(device->kind->firmware) / sizeof(*names) && names[count] != NULL)
+        count++;
+    if (count > 0 && chance(rng, 80))
+        device->firmware = names[device->protocol == RIG_V1 ? below(rng, count) : 0];
+}
+
+// Only real devices send shares steadily. The pool has no other fault meanwhile.
+static void draw_lost_shares(struct seeded *rng, struct plan *plan, unsigned sites)
+{
+    struct plan_event event = draw_condition(rng, plan, FALL_BACK_TAKES_NO_SHARES, sites);
+    event.site = 0;
+    event.is_present = chance(rng, 50);
+    for (const struct plan_event *at = plan->events; at < plan->events + PLAN_EVENTS_MAX; at++) {
+        if (at->is_present && at->kind == FALL_BACK_FAILS && at->part == event.part &&
+            at->at_ms <= event.at_ms + event.lasts_ms && event.at_ms <= at->at_ms + at->lasts_ms)
+            event.is_present = false;
+    }
+    plan->events[PLAN_SLOT_LOST_SHARES] = event;
+}
+
 // This draws nothing, so that the other stories stay as they are. But no cut leaves it out: check
 // the kept stories after adding such a way.
 static void derive_ways(struct plan *plan)
@@ -578,6 +603,10 @@ struct plan plan_draw(struct plan_origin origin)
         plan.sites[i].habit_number = below(&rng, UINT32_MAX);
     draw_sync(&rng, &plan, sites);
     draw_slow_disk(&rng, &plan, sites);
+    for (unsigned i = 0; i < sites * PLAN_DEVICES_MAX && origin.has_real_devices; i++)
+        draw_firmware(&rng, &plan.sites[i / PLAN_DEVICES_MAX].devices[i % PLAN_DEVICES_MAX]);
+    if (origin.has_real_devices)
+        draw_lost_shares(&rng, &plan, sites);
     derive_ways(&plan);
     return plan;
 }

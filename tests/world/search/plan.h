@@ -34,6 +34,7 @@ enum plan_slot {
     PLAN_SLOT_LINE,
     PLAN_SLOT_SYNC,
     PLAN_SLOT_SLOW_DISK,
+    PLAN_SLOT_LOST_SHARES,
     PLAN_EVENTS_MAX
 };
 
@@ -73,6 +74,8 @@ struct plan_device {
     const struct device_kind *kind; // NULL: a plain one, which can use any job
     bool has_vardiff;
     struct device_habits habits;
+    // The model whose firmware connects and changes to a backup pool. NULL: the story dials.
+    const char *firmware;
     // Only for kinds with closed firmware.
     size_t coinbase_max; // 0: none
     enum device_overflow overflow;
@@ -133,6 +136,7 @@ enum plan_event_kind {
     LINE_IS_DOWN,
     DAEMON_SYNCS,
     DISK_IS_SLOW,
+    FALL_BACK_TAKES_NO_SHARES,
     PLAN_EVENT_KINDS
 };
 

@@ -26,7 +26,8 @@ enum site_cut {
 #define CUT_HABITS      (CUT_RETARGET + 2)
 #define CUT_GRAINS      (CUT_HABITS + 1)
 #define CUT_SYNC        (CUT_GRAINS + 1) // the further events follow it
-#define CUTS_COUNT      (CUT_SYNC + PLAN_EVENTS_MAX - PLAN_SLOT_SYNC)
+#define CUT_FIRMWARE    (CUT_SYNC + PLAN_EVENTS_MAX - PLAN_SLOT_SYNC)
+#define CUTS_COUNT      (CUT_FIRMWARE + 1)
 #define GROUP           4
 static_assert(CUTS_COUNT <= 128, "a set of cuts is one number");
 
@@ -83,8 +84,22 @@ static bool cut_habits(struct plan *plan)
     return was_set;
 }
 
+static bool cut_firmware(struct plan *plan)
+{
+    bool was_set = false;
+    for (size_t i = 0; i < (size_t)PLAN_SITES_MAX * PLAN_DEVICES_MAX; i++) {
+        struct plan_device *device =
+            &plan->sites[i / PLAN_DEVICES_MAX].devices[i % PLAN_DEVICES_MAX];
+        was_set |= device->firmware != NULL;
+        device->firmware = NULL;
+    }
+    return was_set;
+}
+
 static bool apply_cut(struct plan *plan, unsigned cut)
 {
+    if (cut == CUT_FIRMWARE)
+        return cut_firmware(plan);
     if (cut >= CUT_SYNC)
         return clear_flag(&plan->events[PLAN_SLOT_SYNC + cut - CUT_SYNC].is_present);
     if (cut == CUT_GRAINS)

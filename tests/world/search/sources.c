@@ -503,6 +503,10 @@ static void update_fall_back(struct sources *sources, const struct stage *stage,
     const struct plan_event *failure = stage_find_event(stage, FALL_BACK_FAILS, 0, pool);
     spell_set(&sources->hangs[pool], failure != NULL && failure->way == FALL_BACK_HANGS,
               stage_now(stage));
+    struct spell *loses = &sources->takes_no_shares[pool];
+    spell_set(loses, stage_find_event(stage, FALL_BACK_TAKES_NO_SHARES, 0, pool) != NULL,
+              stage_now(stage));
+    bool may_be_suspended = loses->since_ms > 0 && spell_is_recent(loses, DELAY_SUSPENSION);
     for (size_t i = 0; i < stage->devices_count; i++) {
         const struct site *site = stage->devices[i].site;
         bool is_refused = pool == 0 && stage_find_event(stage, FALL_BACK_REFUSES_NAME, site->number,
@@ -514,7 +518,7 @@ static void update_fall_back(struct sources *sources, const struct stage *stage,
                 rig_works_on(stage->devices[i].rig, foreign_pool_tip(stage->fall_backs[pool])),
             stage_now(stage));
         spell_set(&sources->serves[i][pool],
-                  failure == NULL && !is_refused &&
+                  failure == NULL && !is_refused && !may_be_suspended &&
                       suits(foreign_pool_settings(stage->fall_backs[pool]), &stage->devices[i]) &&
                       pool < site->settings.fall_backs && sources->sites[site->number].runs.is_on &&
                       !site->is_drained && !stage_was_offline(stage, site, 0),

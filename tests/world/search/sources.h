@@ -78,7 +78,7 @@ struct sources {
     struct site_sources sites[PLAN_SITES_MAX];               // by the number of the site
     struct spell serves[STAGE_DEVICES_MAX][PLAN_FALL_BACKS]; // the pool is good for the device
     struct device_sources devices[STAGE_DEVICES_MAX];
-    struct spell hangs[PLAN_FALL_BACKS];
+    struct spell hangs[PLAN_FALL_BACKS], takes_no_shares[PLAN_FALL_BACKS];
     // The device works for a stuck pool, and the daemon of its site shows that.
     struct spell is_stuck[STAGE_DEVICES_MAX][PLAN_FALL_BACKS];
     size_t finds_count; // finds processed so far

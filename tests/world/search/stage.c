@@ -174,6 +174,9 @@ static struct device_model model_of(const struct stage *stage, const struct plan
         return (struct device_model){.name = "plain", .habits = drawn->habits};
     struct device_model model = *device_model_get(drawn->kind->model);
     model.habits = drawn->habits;
+    model.switching = (struct device_switching){.failover = FAILOVER_NONE};
+    if (drawn->firmware != NULL)
+        model = *device_model_get(drawn->firmware);
     if (drawn->kind->is_closed) {
         model.coinbase_max = drawn->coinbase_max;
         model.overflow = drawn->overflow;
@@ -196,7 +199,7 @@ static void add_device(struct stage *stage, struct site *site, unsigned part)
         .protocol = drawn->protocol,
         .password =
             world_text(stage->world, "d=%.12f%s", difficulty(stage), drawn->is_solo ? ",solo" : ""),
-        .keeps_extranonce = drawn->keeps_extranonce,
+        .keeps_extranonce = drawn->keeps_extranonce && strchr(model.name, '#') == NULL,
         .has_vardiff = drawn->has_vardiff,
         .model = &model};
     stage->devices[stage->devices_count] =
