@@ -57,9 +57,9 @@ export function userOf({ protocol, name, options }) {
     return protocol === 'v2' ? [name, ...options].join('+') : name;
 }
 
-/** @param {Wish} wish */
+/** @param {Wish} wish @returns {string} An Avalon Nano 3S refuses commas, and cuts at a space. */
 function passwordOf({ protocol, options }) {
-    return protocol === 'v2' ? 'x' : ['x', ...options].join(',');
+    return protocol === 'v2' || options.length === 0 ? 'x' : options.join('+');
 }
 
 /** @param {string} label @param {string} value @returns {Setting} */

@@ -150,6 +150,8 @@ UNIT_TEST(options_mean_the_same_in_every_field)
     static const char *const cases[][2] = {
         {"x", "rig|x|"},
         {"solo", "rig|solo=100|"},
+        {"x,solo", "rig|solo=100|"},
+        {"x+solo", "rig|solo=100|"},
         {"X;SOLO", "rig|solo=100|"},
         {"m=solo", "rig|solo=100|"},
         {"Mode = Solo", "rig|solo=100|"},
@@ -171,6 +173,8 @@ UNIT_TEST(options_mean_the_same_in_every_field)
          "rig|d=0.00005,sd=1000000000000000000,md=0.0000000000015|"},
         {"m=pplns", "rig|x|"},
         {"doge=" DOGECOIN "+solo", "rig|doge=" DOGECOIN ",solo=100|"},
+        {"solo=20+d=1024+team=reef+doge=" DOGECOIN,
+         "rig|doge=" DOGECOIN ",solo=20,team=reef,d=1024|"},
         {DOGECOIN, "rig|doge=" DOGECOIN "|"},
         {ME, "rig|x|"},
         {"d=1.5k,team=<b>,id=7,id=8", "rig|x|d=1.5k, team=-b-, id=..."},
@@ -294,6 +298,7 @@ UNIT_TEST(secret_in_the_password_is_not_published)
     expect_v1(rig, ME ".rig@reef", "@dmin.123", "rig|team=reef|" LONE_AT);
     expect_v1(rig, ME ".rig", "x,@reef", "rig|team=reef|");
     expect_v1(rig, ME ".rig", "123,d=5", "rig|d=5|");
+    expect_v1(rig, ME ".rig", "123+solo", "rig|solo=100|");
     expect_v1(rig, ME ".rig", "hunter2,d=5", "rig|d=5|" HIDDEN);
     expect_v1(rig, ME ".rig", "pass=hunter2", "rig|x|pass=...");
     expect_v1(rig, ME ".rig", "hansolo77", UNCLEAR);
