@@ -159,7 +159,7 @@ static const char *solo_remedy(const struct channel *channel, const struct workb
     if (work->feed != session->engine->own)
         return "";
     return session->v2 != NULL ? ", or mine solo: add +solo to the user name"
-                               : ", or mine solo: add solo to the password";
+                               : ", or mine solo: add +solo to the password";
 }
 
 static void report(const struct channel *channel, struct stratum_refused_device device,

@@ -80,13 +80,11 @@ static bool read_aux(const struct channel *channel, struct login *login, struct 
         return true;
     }
     if (text[0] == '\0') {
-        bool has_password = channel->v2 == NULL;
         error_set(why,
-                  "none given; add %s%s=ADDRESS to the %s, with an address that begins with "
+                  "none given; add +%s=ADDRESS to the %s, with an address that begins with "
                   "%s, or %s=none to give these coins up",
-                  has_password ? "" : "+", aux_key(channel),
-                  has_password ? "password" : "user name", params->address_beginnings,
-                  aux_key(channel));
+                  aux_key(channel), channel->v2 == NULL ? "password" : "user name",
+                  params->address_beginnings, aux_key(channel));
         return channel->session->engine->config.is_aux_optional;
     }
     if (address_decode(params, text, strlen(text), &login->payee.aux) != ADDRESS_OK) {

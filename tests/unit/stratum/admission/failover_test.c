@@ -153,7 +153,7 @@ UNIT_TEST(bitaxe_that_mines_solo_is_served_beside_a_large_coinbase)
     struct device device = {pool_with(TOO_LARGE), BITAXE_2_16, RIG_ADDRESS "+solo", 0, 0};
     assert_true(bitaxe_returns(&device));
     device.user = RIG_ADDRESS;
-    assert_true(bitaxe_fails_over(&device, "add solo to the password"));
+    assert_true(bitaxe_fails_over(&device, "add +solo to the password"));
     for (size_t minute = 0; minute < 5; minute++)
         assert_false(bitaxe_returns(&device));
     device.user = RIG_ADDRESS "+solo";
@@ -236,7 +236,7 @@ UNIT_TEST(nerdqaxe_fails_over_while_it_is_refused)
     static const char *const agents[] = {NERDQAXE, "Q1370/BM1370/v1.0.38", "Q1373/BM1373/v1.1"};
     for (size_t i = 0; i < sizeof(agents) / sizeof(agents[0]); i++) {
         struct device device = {pool_with(3000), agents[i], RIG_ADDRESS, 0, 0};
-        assert_true(nerdqaxe_fails_over(&device, "add solo to the password"));
+        assert_true(nerdqaxe_fails_over(&device, "add +solo to the password"));
         assert_listed(device.rig, "NerdAxe family is presumed to accept at most 2250");
         device.user = RIG_ADDRESS "+solo";
         assert_false(nerdqaxe_fails_over(&device, ""));

@@ -16,7 +16,7 @@ static struct rig *large_pool(void)
 #define DEVICE_TEXT                                                                                \
     "Device refused by pool shoal: the coinbase has 2274 bytes, Antminer (stock) is presumed to "  \
     "accept at most 758. Use other firmware, or a pool with fewer outputs, or "                    \
-    "mine solo: add solo to the password"
+    "mine solo: add +solo to the password"
 #define SHOWN "{\"id\":null,\"method\":\"client.show_message\",\"params\":[\"" DEVICE_TEXT "\"]}\n"
 
 static void count_listed(void *context, const struct stratum_refused_device *device)
@@ -76,7 +76,7 @@ UNIT_TEST(device_that_authorizes_first_is_refused_when_it_says_what_it_is)
 #define LONG_JOB_TEXT                                                                              \
     "Device refused by pool shoal: the coinbase has 1041 bytes, bitaxe (from 2.16) accepts at "    \
     "most 1040 and would ignore all jobs. Use Stratum V2 with a standard channel (from firmware "  \
-    "2.14), or mine solo: add solo to the password"
+    "2.14), or mine solo: add +solo to the password"
 #define LONG_JOB_SHOWN                                                                             \
     "{\"id\":null,\"method\":\"client.show_message\",\"params\":[\"" LONG_JOB_TEXT "\"]}\n"
 

@@ -143,7 +143,7 @@ UNIT_TEST(device_that_decodes_the_coinbase_finds_its_payout)
 #define REFUSED_S19                                                                                \
     "Device refused by pool shoal: the coinbase has 1796 bytes, Antminer (stock) is presumed to "  \
     "accept at most 758. Use other firmware, or a pool with fewer outputs, or "                    \
-    "mine solo: add solo to the password"
+    "mine solo: add +solo to the password"
 
 static void assert_refused(uint8_t version, const char *agent, const char *reason)
 {
@@ -172,7 +172,7 @@ UNIT_TEST(pool_of_version_1_keeps_the_extranonce_in_the_last_output)
     assert_refused(1, "bitaxe/BM1370/v2.16.0",
                    "Device refused by pool shoal: the coinbase has 1796 bytes, bitaxe (from 2.16) "
                    "accepts at most 1040 and would ignore all jobs. Use Stratum V2 with a standard "
-                   "channel (from firmware 2.14), or mine solo: add solo to the password");
+                   "channel (from firmware 2.14), or mine solo: add +solo to the password");
     struct rig *rig = large_pool(1);
     struct rig_miner miner = rig_miner_open(rig, "bitaxe/BM1370/v2.14.2");
     assert_int_equal(miner.job.coinbase2_size, 5);

@@ -238,7 +238,7 @@ static void assert_refused(struct scene *scene, const char *user, const char *pa
 }
 
 #define MISSING                                                                                    \
-    "Invalid dogecoin address: none given; add doge=ADDRESS to the password, with an address "     \
+    "Invalid dogecoin address: none given; add +doge=ADDRESS to the password, with an address "    \
     "that "                                                                                        \
     "begins with D, 9 or A, or doge=none to give these coins up"
 

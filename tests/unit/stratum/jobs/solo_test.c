@@ -206,7 +206,7 @@ UNIT_TEST(device_refused_for_the_coinbase_can_mine_solo)
     rig_send(rig, session,
              "{\"id\":2,\"method\":\"mining.authorize\",\"params\":[\"" RIG_ADDRESS
              "\",\"solo=20\"]}");
-    assert_non_null(strstr(rig_take(rig, session), "or mine solo: add solo to the password"));
+    assert_non_null(strstr(rig_take(rig, session), "or mine solo: add +solo to the password"));
     rig_free(rig);
 }
 
