@@ -36,6 +36,8 @@ static const char *const temperatures[] = {
     "HBOTemp[", // the board of an Avalon Q, whose TMax is 0 while it sleeps
     NULL,
 };
+// Antminer S9 and L3+; the hottest counts. "temp1" and "temp31" are boards, not chips.
+static const char *const chip_sensors[][2] = {{"\"temp2_"}, {"\"temp3_"}, {"\"temp4_"}};
 static const char *const gigahashes[] = {"\"hashRate\":", NULL}; // AxeOS
 
 struct reply_value {
@@ -110,6 +112,10 @@ bool device_reply_read(const void *text, size_t size, struct device_figures *fig
     if (isnan(figures->watts))
         figures->watts = find_avalon_power(reply);
     figures->temperature_c = find_highest(reply, temperatures, TEMPERATURE_MAX);
+    bool is_unknown = isnan(figures->temperature_c);
+    for (size_t i = 0; is_unknown && i < sizeof(chip_sensors) / sizeof(chip_sensors[0]); i++)
+        figures->temperature_c =
+            fmax(figures->temperature_c, find_highest(reply, chip_sensors[i], TEMPERATURE_MAX));
     figures->hashrate = 1e9 * find_highest(reply, gigahashes, GIGAHASHES_MAX);
     return !isnan(figures->watts) || !isnan(figures->temperature_c);
 }

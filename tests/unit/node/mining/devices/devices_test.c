@@ -334,6 +334,14 @@ UNIT_TEST(replies_of_known_firmware_are_read_and_others_are_not)
         {WHATSMINER_1, 3417, 71.5},
         {WHATSMINER_2, 3200, 72.5},
         {ANTMINER_STATS, NAN, 78},
+        // The members of Bitmain's drivers for the S9 and the L3+, with invented values.
+        {"{\"temp_num\":3,\"temp6\":62,\"temp2_1\":0,\"temp2_6\":78,\"temp2_16\":105,"
+         "\"temp3_6\":0,\"temp_max\":62}",
+         NAN, 105},
+        {"{\"temp2_6\":78,\"temp3_6\":84}", NAN, 84},
+        {"{\"temp1\":55,\"temp2_1\":61,\"temp2_2\":255,\"temp31\":70,\"temp4_1\":64}", NAN, 64},
+        {"{\"temp_num\":4,\"temp2\":55,\"temp2_1\":0,\"temp4_1\":0,\"temp_max\":55}", NAN, NAN},
+        {"{\"temp2_1\":90,\"temp_chip1\":\"78-50-69-70\"}", NAN, 78},
         {ANTMINER_INVALID, NAN, NAN},
         {"WORKLEVEL[2] MPO[125]", 125, NAN},
         {"{\"SUMMARY\":[{\"Power\": 3400}]}", 3400, NAN},
