@@ -15,5 +15,6 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     assert(isnan(figures.watts) || (figures.watts > 0 && figures.watts <= 1e5));
     assert(isnan(figures.temperature_c) ||
            (figures.temperature_c > 0 && figures.temperature_c <= 200));
+    assert(isnan(figures.target_c) || (figures.target_c > 0 && figures.target_c <= 100));
     return 0;
 }

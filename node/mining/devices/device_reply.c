@@ -12,6 +12,7 @@
 #define VALUE_MIN       0.1
 #define WATTS_MAX       1e5
 #define TEMPERATURE_MAX 200
+#define TARGET_MAX      100 // a higher one would put the alert near an Avalon's overheating, 113 °C
 #define GIGAHASHES_MAX  1e7
 
 // The text before a value, with the quotes of JSON, so that "Power" is not "Power Limit". The first
@@ -39,6 +40,8 @@ static const char *const temperatures[] = {
 // Antminer S9 and L3+; the hottest counts. "temp1" and "temp31" are boards, not chips.
 static const char *const chip_sensors[][2] = {{"\"temp2_"}, {"\"temp3_"}, {"\"temp4_"}};
 static const char *const gigahashes[] = {"\"hashRate\":", NULL}; // AxeOS
+// Avalon. The fan target of AxeOS is left out: it shuts down at 75 °C, whatever that setting is.
+static const char *const targets[] = {"TarT[", "\"TarT\":", NULL};
 
 struct reply_value {
     double numbers[NUMBERS_MAX];
@@ -116,6 +119,7 @@ bool device_reply_read(const void *text, size_t size, struct device_figures *fig
     for (size_t i = 0; is_unknown && i < sizeof(chip_sensors) / sizeof(chip_sensors[0]); i++)
         figures->temperature_c =
             fmax(figures->temperature_c, find_highest(reply, chip_sensors[i], TEMPERATURE_MAX));
+    figures->target_c = find_highest(reply, targets, TARGET_MAX);
     figures->hashrate = 1e9 * find_highest(reply, gigahashes, GIGAHASHES_MAX);
     return !isnan(figures->watts) || !isnan(figures->temperature_c);
 }

@@ -9,6 +9,7 @@ struct device_figures {
     double watts;         // drawn by the whole device; NaN: unknown
     double temperature_c; // of its chips or boards; NaN: unknown
     double hashrate;      // as the device reports it, for all its pools; NaN: unknown
+    double target_c;      // the temperature at which it keeps its chips; NaN: unknown
 };
 
 // Reads the answer of AxeOS to /api/system/info, or of the cgminer API to a command of devices.c.

@@ -148,6 +148,8 @@ static void finish(struct device *device, const void *text, size_t size)
         take_figure(device, &round->figures.watts, read.watts);
         take_figure(device, &round->figures.temperature_c, read.temperature_c);
         take_figure(device, &round->figures.hashrate, read.hashrate);
+        if (!isnan(read.target_c))
+            round->figures.target_c = read.target_c;
     }
     // Every firmware with the cgminer API answers "summary".
     if (is_complete(&round->figures) || (text == NULL && round->way == SUMMARY))
@@ -268,10 +270,11 @@ static void begin_round(struct device *device)
 {
     bool lacks_figure =
         !device->has_figures || !is_complete(&device->figures) || !device->round.has_answer;
+    // The target is a setting, so it outlasts an answer that lacks it.
     device->round =
         (struct device_round){.is_search = device->useful_ways == 0 ||
                                            (lacks_figure && device->rounds % SEARCH_ROUNDS == 0),
-                              .figures = {NAN, NAN, NAN}};
+                              .figures = {NAN, NAN, NAN, device->figures.target_c}};
     device->rounds++;
     device->devices->asked++;
     request_next(device, AXEOS);
@@ -364,12 +367,14 @@ static void take_up(struct devices *devices, struct device_candidate *candidate)
         *device = (struct device){.devices = devices,
                                   .key = *key,
                                   .address = candidate->address,
+                                  .figures.target_c = NAN,
                                   .wait_ms = devices->options.interval_ms};
         map_set(devices->all, &device->key, device);
     }
     device->look = devices->look;
     if (has_figures(device, now_of(devices)))
         candidate->worker.temperature_c = device->figures.temperature_c;
+    candidate->worker.allowed_c = device->figures.target_c + HEAT_ABOVE_TARGET_C;
     heat_read(devices->options.heat, candidate->worker, now_of(devices));
 }
 

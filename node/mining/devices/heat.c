@@ -35,6 +35,8 @@ static bool load_record(void *context, struct bytes_view key, struct bytes_view 
         device_fields(&codec, &device);
     if (key.size == sizeof(device.last.key) && codec_is_ok(&codec)) {
         memcpy(&device.last.key, key.data, key.size);
+        // The record has no target, so the stored limit applies until the next reading.
+        device.last.allowed_c = device.exceeded_c;
         // An earlier walk may have loaded the device before its read was late.
         free(map_set(heat->devices, &device.last.key, memory_copy(&device, sizeof(device))));
     }
@@ -55,6 +57,11 @@ static void save(struct heat *heat, struct bytes_view key, struct hot_device *de
     buffer_clear(&value);
 }
 
+static double limit_of(const struct heat *heat, const struct heat_reading *reading)
+{
+    return fmax(heat->limit_c, reading->allowed_c);
+}
+
 void heat_see(struct heat *heat, const struct heat_reading *worker, struct now now)
 {
     struct hot_device *device = map_find(heat->devices, &worker->key);
@@ -65,12 +72,14 @@ void heat_see(struct heat *heat, const struct heat_reading *worker, struct now n
 void heat_read(struct heat *heat, struct heat_reading reading, struct now now)
 {
     struct hot_device *device = map_find(heat->devices, &reading.key);
-    if (device == NULL && heat->limit_c > 0 && reading.temperature_c > heat->limit_c)
+    if (device == NULL && heat->limit_c > 0 && reading.temperature_c > limit_of(heat, &reading))
         map_set(heat->devices, &reading.key, device = memory_new(1, sizeof(*device)));
     if (device == NULL)
         return;
-    if (isnan(reading.temperature_c))
+    if (isnan(reading.temperature_c)) {
         reading.temperature_c = device->last.temperature_c;
+        reading.allowed_c = device->last.allowed_c;
+    }
     device->is_changed |= reading.temperature_c != device->last.temperature_c ||
                           !ip_equal(&reading.address, &device->last.address);
     device->last = reading;
@@ -94,9 +103,10 @@ static void list_hot(struct heat *heat, const struct hot_device *device)
 static bool judge(struct heat *heat, struct hot_device *device, struct now now)
 {
     const struct bytes_view key = {device->last.key.bytes, sizeof(device->last.key)};
-    double margin_c = device->exceeded_c == heat->limit_c ? HEAT_COOLING_C : 0;
+    double limit_c = limit_of(heat, &device->last);
+    double margin_c = device->exceeded_c == limit_c ? HEAT_COOLING_C : 0;
     bool is_watched = heat->limit_c > 0 && !mono_is_due(device->gone_at, now);
-    bool is_hot = is_watched && device->last.temperature_c > heat->limit_c - margin_c;
+    bool is_hot = is_watched && device->last.temperature_c > limit_c - margin_c;
     if (device->since.ms > now.wall.ms) // the clock was set back
         device->since = now.wall;
     bool is_recent = now.wall.ms - device->since.ms <= RELAPSE_MS;
@@ -106,8 +116,8 @@ static bool judge(struct heat *heat, struct hot_device *device, struct now now)
     }
     if (!is_hot && device->exceeded_c > 0)
         record_remove(heat->store, RECORD_HOT_DEVICE, key);
-    device->is_changed |= device->exceeded_c != heat->limit_c;
-    device->exceeded_c = is_hot ? heat->limit_c : 0;
+    device->is_changed |= device->exceeded_c != limit_c;
+    device->exceeded_c = is_hot ? limit_c : 0;
     if (is_hot && device->is_changed)
         save(heat, key, device);
     device->is_changed = false;

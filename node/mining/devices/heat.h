@@ -11,12 +11,15 @@
 
 #define HEAT_COOLING_C 3 // a hot device must fall this far below the limit
 #define HEAT_LISTED    3
+// An Avalon keeps the average of its chips at its target, and the hottest is about 5 °C above that.
+#define HEAT_ABOVE_TARGET_C 10
 
 struct heat_reading {
     struct hash256 key;               // of the device's worker
     char name[LIMIT_WORKER_NAME + 1]; // of that worker; "" for none
     struct ip address;
     double temperature_c; // NAN: none
+    double allowed_c;     // by the device's own target; replaces a lower limit; NAN: none
 };
 
 struct hot_device {
@@ -33,7 +36,7 @@ struct heat {
     const struct stratum *stratum;
     struct map *devices; // key of a worker -> struct hot_device that is hot, or was a while ago
     bool is_loaded;
-    double limit_c; // 0: none
+    double limit_c; // the owner's; 0: none
     struct mono_time look_at;
     size_t count; // of hot devices, as of the last heat_follow
     struct hot_device newest[HEAT_LISTED];

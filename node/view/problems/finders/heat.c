@@ -1,4 +1,4 @@
-// The problem of devices that are hotter than the owner's limit.
+// The problem of devices that are hotter than their limit.
 #include "node/view/problems/search.h"
 
 static void write_device(struct buffer *text, const struct heat_reading *device)
@@ -12,15 +12,16 @@ static void write_device(struct buffer *text, const struct heat_reading *device)
 static enum finding find(struct problem_search *search)
 {
     const struct heat *heat = &search->mining->miners.heat;
-    double limit_c = heat->limit_c;
+    double limit_c = heat->newest[0].exceeded_c;
     if (heat->count == 0)
         return problem_absent_unless(!heat->is_loaded);
     write_text(&search->text, "A miner is too hot: ");
     write_device(&search->text, &heat->newest[0].last);
-    write_format(&search->text, ". The limit is %g °C", limit_c);
+    write_format(&search->text, ". Its limit is %g °C", limit_c);
     for (size_t i = 1; i < heat->count && i < HEAT_LISTED; i++) {
         write_text(&search->text, i == 1 ? ". Also too hot: " : ", ");
         write_device(&search->text, &heat->newest[i].last);
+        write_format(&search->text, " (limit %g °C)", heat->newest[i].exceeded_c);
     }
     if (heat->count > HEAT_LISTED)
         write_format(&search->text, " and %zu more", heat->count - HEAT_LISTED);
@@ -31,6 +32,6 @@ static enum finding find(struct problem_search *search)
                        (struct view_problem){.is_urgent = true, .happened_at = heat->heated_at});
 }
 
-PROBLEM_ROW(device_hot, "A miner is too hot", "No connected miner is above the temperature limit",
+PROBLEM_ROW(device_hot, "A miner is too hot", "No connected miner is above its temperature limit",
             SUBJECT_OWN, .find = find, .action = ACTION("Show the temperatures", "#/"),
             .is_alert_only = true, .is_private = true);

@@ -11,11 +11,12 @@
 #define CODE    "device_hot"
 #define LIMIT   "devices = 1\ntemperature-limit = 75\n"
 
-// Answers like AxeOS.
+// Answers like AxeOS. The node reads an Avalon's target in any answer, so one port is enough.
 struct device {
     struct http_server *server;
     struct rig *rig;
     double temperature_c;
+    double target_c, fan_target_c; // of an Avalon, and of AxeOS; 0: none
     bool is_mute, is_off;
     size_t requests;
 };
@@ -33,7 +34,10 @@ static void on_request(void *context, const struct http_request *request, struct
     (void)request;
     device->requests++;
     reply->status = device->is_mute ? 500 : 200;
-    write_format(reply->text, "{\"power\":17.5,\"temp\":%g}", device->temperature_c);
+    write_format(reply->text, "{\"power\":17.5,\"temp\":%g", device->temperature_c);
+    if (device->target_c > 0)
+        write_format(reply->text, ",\"TarT\":%g", device->target_c);
+    write_format(reply->text, ",\"temptarget\":%g}", device->fan_target_c);
 }
 
 static void free_device(void *context)
@@ -113,11 +117,17 @@ static void reconfigure(struct shed *shed, const char *settings)
     pass(shed, 3);
 }
 
-static bool has_alert(struct shed *shed)
+static struct json_value find_alert(struct shed *shed)
 {
     struct json_value alert = json_first(value_at(shoal_ask(shed->scene.node, "status"), "alerts"));
     while (json_exists(alert) && !json_text_equals(value_at(alert, "code"), CODE))
         alert = json_next(alert);
+    return alert;
+}
+
+static bool has_alert(struct shed *shed)
+{
+    struct json_value alert = find_alert(shed);
     if (json_exists(alert)) // the overview has the temperatures
         assert_string_equal(text_at(alert, "action.href"), "#/");
     return json_exists(alert);
@@ -183,6 +193,86 @@ WORLD_TEST_V1(device_that_hovers_at_the_limit_causes_one_message, ONLY_V1)
     assert_string_equal(told(&shed), "p");
     garage->temperature_c = 72;
     pass(&shed, 3);
+    assert_string_equal(told(&shed), "ps");
+}
+
+static struct device *add_avalon(struct shed *shed, double temperature_c, double target_c)
+{
+    struct device *device = add(shed, "nano", temperature_c);
+    device->target_c = target_c;
+    return device;
+}
+
+// The temperatures in the alert's text and advice, in their order.
+static const char *degrees(struct shed *shed)
+{
+    struct json_value alert = find_alert(shed);
+    struct world *world = shoal_world(shed->scene.node);
+    const char *numbers = "";
+    const char *at = world_text(world, "%s %s", text_at(alert, "text"), text_at(alert, "advice"));
+    for (char *end; *(at += strcspn(at, "0123456789")) != '\0'; at = end)
+        numbers = world_text(world, "%s %g", numbers, strtod(at, &end));
+    return numbers;
+}
+
+WORLD_TEST_V1(device_with_a_target_has_its_own_limit_beside_a_bitaxe, ONLY_V1)
+{
+    struct shed shed = begin(world, LIMIT);
+    struct device *nano = add_avalon(&shed, 100, 90), *axe = add(&shed, "axe", 74);
+    axe->fan_target_c = 40;
+    pass(&shed, 3);
+    nano->target_c = 0;
+    pass(&shed, 3);
+    nano->target_c = 90;
+    assert_string_equal(told(&shed), "");
+    axe->fan_target_c = 70;
+    axe->temperature_c = 76;
+    pass(&shed, 3);
+    assert_string_equal(degrees(&shed), " 76 75 72");
+    nano->temperature_c = 101;
+    pass(&shed, 3);
+    assert_string_equal(degrees(&shed), " 101 100 76 75 97");
+    assert_contains(message(&shed, 1), "100 °C");
+    axe->temperature_c = 60;
+    nano->temperature_c = 98;
+    pass(&shed, 3);
+    assert_string_equal(degrees(&shed), " 98 100 97");
+    nano->temperature_c = 97;
+    pass(&shed, 3);
+    assert_string_equal(told(&shed), "pps");
+}
+
+WORLD_TEST_V1(limit_of_a_target_outlasts_a_restart_and_missing_readings, ONLY_V1)
+{
+    struct shed shed = begin(world, LIMIT);
+    struct device *nano = add_avalon(&shed, 104, 90);
+    pass(&shed, 3);
+    nano->is_mute = true;
+    restart(&shed);
+    pass(&shed, 3);
+    assert_string_equal(degrees(&shed), " 104 100 97");
+    nano->is_mute = false;
+    nano->temperature_c = 99;
+    pass(&shed, 15);
+    assert_string_equal(degrees(&shed), " 99 100 97");
+    assert_string_equal(told(&shed), "p");
+}
+
+WORLD_TEST_V1(target_only_raises_a_limit_and_an_absurd_one_is_ignored, ONLY_V1)
+{
+    struct shed shed = begin(world, "devices = 1");
+    struct device *nano = add_avalon(&shed, 95, 150);
+    pass(&shed, 3);
+    assert_false(has_alert(&shed));
+    reconfigure(&shed, "temperature-limit = 75");
+    assert_string_equal(degrees(&shed), " 95 75 72");
+    nano->target_c = 90;
+    restart(&shed); // as from a release that reads no target
+    pass(&shed, 3);
+    assert_string_equal(told(&shed), "ps");
+    nano->temperature_c = 104;
+    reconfigure(&shed, "temperature-limit = 105");
+    reconfigure(&shed, "temperature-limit = 0");
     assert_string_equal(told(&shed), "ps");
 }
 

@@ -224,6 +224,29 @@ UNIT_TEST(temperature_of_the_cgminer_api_is_watched, set_up, tear_down)
     assert_true(device->last.temperature_c == 81);
 }
 
+UNIT_TEST(avalon_keeps_its_target_until_it_reports_another_plausible_one, set_up, tear_down)
+{
+    static const struct {
+        const char *text;
+        double temperature_c, target_c;
+    } steps[] = {
+        {AVALON_NANO_3S, 95, 90},
+        {AVALON_STATS("TMax[94]"), 94, 90},
+        {AVALON_STATS("TMax[93] TarT[0]"), 93, 90},
+        {AVALON_STATS("TMax[92] TarT[101]"), 92, 90},
+        {AVALON_STATS("TMax[84] TarT[80]"), 84, 80},
+    };
+    struct farm *farm = *state;
+    add_session(farm, "nano");
+    begin(farm);
+    for (size_t i = 0; i < sizeof(steps) / sizeof(steps[0]); i++) {
+        answer(&farm->cgminer, steps[i].text);
+        while (wait_for_figures(farm, "nano").temperature_c != steps[i].temperature_c)
+            turn(farm);
+        assert_true(wait_for_figures(farm, "nano").target_c == steps[i].target_c);
+    }
+}
+
 UNIT_TEST(axeos_is_asked_beside_a_proxy, set_up_with_proxy, tear_down)
 {
     axeos_tells_power_and_temperature(state);

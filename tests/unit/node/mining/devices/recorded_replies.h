@@ -34,7 +34,7 @@
                  "PS[0 0 0 4 2756 126 328] MTmax[92] WORKLEVEL[2] MPO[125]")
 // [3]
 #define AVALON_NANO_3S                                                                             \
-    AVALON_STATS("Ver[Nano3s-25021401_56abae7] ITemp[-273] OTemp[65] TMax[95] TAvg[90] "           \
+    AVALON_STATS("Ver[Nano3s-25021401_56abae7] ITemp[-273] OTemp[65] TMax[95] TAvg[90] TarT[90] "  \
                  "PS[0 0 27541 4 0 3756 133] MTmax[95] WORKLEVEL[0] MPO[133]")
 
 // [1]

@@ -19,7 +19,7 @@ bool __wrap_devices_find(const struct devices *devices, const struct script *pay
                          const char *worker, struct now now, struct device_figures *figures)
 {
     (void)devices, (void)payout, (void)now;
-    *figures = (struct device_figures){strcmp(worker, "metered") == 0 ? 20 : NAN, 60, NAN};
+    *figures = (struct device_figures){strcmp(worker, "metered") == 0 ? 20 : NAN, 60, NAN, NAN};
     return true;
 }
 
