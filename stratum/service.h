@@ -5,8 +5,8 @@
 //   SERVING   own work (stratum_set_work)   get jobs                        are admitted
 //   HOLDING   stratum_hold                  stay; other feeds serve them    are admitted
 //   PAUSED    the start, stratum_pause      are closed                      are refused
-//             stratum_send_away             get client.reconnect, and are   are refused
-//                                           closed
+//             stratum_send_away             are closed, most of them after  are refused
+//                                           client.reconnect
 //   STOPPED   stratum_drain                 as for stratum_send_away        are refused
 //
 // STOPPED is final; each other state can follow any. A hand-over records only whether the state is

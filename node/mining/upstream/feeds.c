@@ -7,8 +7,8 @@
 //   RESERVE    no    HERE               as with OWN
 //   RESERVE    yes   HELD               get a login, and own jobs while that has no work
 //   FALL_BACK  no    HERE or HELD       keep their last job, or have the pool of a split
-//   FALL_BACK  yes   HELD               get a login, and are disconnected after a minute without
-//   work NONE       any   AWAY               are disconnected and refused
+//   FALL_BACK  yes   HELD               get a login, and are disconnected after an idle minute
+//   NONE       any   AWAY               are disconnected and refused
 //
 // The pools have *failed* when miners with FALL_BACK have been idle for a minute, and no pool has
 // shown that it works. The next plan then says NONE.

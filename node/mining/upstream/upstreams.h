@@ -77,7 +77,8 @@ void upstreams_take_miners(struct upstreams *upstreams, enum stratum_group group
 // Returns their number.
 size_t upstreams_return_miners(struct upstreams *upstreams, enum stratum_group group, size_t most,
                                bool only_unserved);
-// The number of the owner's miners that have had no work from any pool for a minute.
+// The number of the owner's miners that have had no work from any pool for a minute, or that have
+// none while all pools are suspended.
 size_t upstreams_count_idle(const struct upstreams *upstreams, enum stratum_group group);
 // Disconnects those miners, and equally idle guests, so that they fail over.
 void upstreams_disconnect_idle(struct upstreams *upstreams, enum stratum_group group);

@@ -38,7 +38,7 @@
 #define DELAY_FALL_BACK_RETRY  (2 * MINUTE)
 #define DELAY_FALL_BACK_STUCK  (5 * MINUTE)  // two minutes, and the waits for two jobs
 #define DELAY_FALL_BACK_SILENT (10 * MINUTE) // a pool keeps the connection, and sends no job
-// choice-of-work.md, "Rejected and lost shares"
+// choice-of-work.md, "Rejected shares"
 #define DELAY_SUSPENSION (10 * MINUTE)
 // devices.md, "The backup pool"
 #define DELAY_BACKUP       (4 * MINUTE)  // until a device without work mines there
