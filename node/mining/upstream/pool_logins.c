@@ -187,12 +187,15 @@ static void handle_unserved(struct pool_logins *logins, struct pool_login *login
                             now);
 }
 
-// When diverted miners have waited too long for work; MONO_NEVER for other logins.
-static struct mono_time diversion_ends_at(const struct pool_login *login)
+// When miners without work have waited long enough. The chosen pool is suspended only if all are,
+// and miners then have nothing to wait for.
+static struct mono_time idle_at(const struct pool_logins *logins, const struct pool_login *login)
 {
-    return login->profile.is_diverted && login->current == NULL
-               ? mono_after(login->idle_since, IDLE_MAX_MS)
-               : MONO_NEVER;
+    const struct pool_choice *choice = &logins->pools->choice;
+    if (login->current != NULL)
+        return MONO_NEVER;
+    bool is_hopeless = choice_is_suspended(choice, choice->current, pool_logins_now(logins));
+    return mono_after(login->idle_since, is_hopeless ? 0 : IDLE_MAX_MS);
 }
 
 static void serve_login(struct pool_logins *logins, struct pool_login *login, struct now now)
@@ -205,7 +208,7 @@ static void serve_login(struct pool_logins *logins, struct pool_login *login, st
         current->state = CONNECTION_LEAVING;
     if (!connect_login(logins, login, now) && login->current == NULL)
         handle_unserved(logins, login, now);
-    if (mono_is_due(diversion_ends_at(login), now))
+    if (login->profile.is_diverted && mono_is_due(idle_at(logins, login), now))
         stratum_feed_end_diversion(logins->options->stratum, login->waiting, now);
 }
 
@@ -213,7 +216,7 @@ static struct mono_time login_deadline(const struct pool_logins *logins,
                                        const struct pool_login *login, struct now now)
 {
     const struct mono_time times[] = {
-        login->wait_until, yield_at(logins, login), diversion_ends_at(login),
+        login->wait_until, yield_at(logins, login), idle_at(logins, login),
         login->current != NULL ? login->current->renew_at : login->unsuited_until};
     struct mono_time next = MONO_NEVER;
     for (size_t i = 0; i < sizeof(times) / sizeof(times[0]); i++)
@@ -364,11 +367,7 @@ struct login_view pool_logins_view(const struct pool_logins *logins, size_t numb
     view.doubts.shares_name = login->shares_name;
     view.doubts.lacks_payment = view.has_work && pool_connection_lacks_payment(login->current);
     view.is_served = view.has_work || !mono_is_due(login->served_until, now);
-    // The chosen pool is suspended only if all are, and miners then have nothing to wait for.
-    const struct pool_choice *choice = &logins->pools->choice;
-    view.is_idle = !view.has_work && view.miners > 0 &&
-                   (mono_is_due(mono_after(login->idle_since, IDLE_MAX_MS), now) ||
-                    choice_is_suspended(choice, choice->current, now));
+    view.is_idle = view.miners > 0 && mono_is_due(idle_at(logins, login), now);
     return view;
 }
 

@@ -10,12 +10,12 @@ struct device_waste {
     int64_t lost_ms;
 };
 
-// A standard channel does not show whether its job has any.
+// A standard channel does not show whether its job has any, and lagging chips keep an empty job.
 static bool lacks_fees(const struct judge *judge, const struct device *device)
 {
     const struct coin_sources *own = &judge->sources.sites[device->site->number].coins[COIN_OWN];
     return judge_works_here(judge, device) && !rig_job(device->rig)->has_root &&
-           rig_job(device->rig)->branches_count == 0 &&
+           device->model.habits.job_lag_s == 0 && rig_job(device->rig)->branches_count == 0 &&
            spell_has_lasted(&own->has_fees, DELAY_SWITCH);
 }
 
