@@ -48,7 +48,8 @@ static void check_losses(struct judge *judge, const struct device *device,
         return;
     double share_ms = 4.0 * SECOND * foreign_pool_settings(pool)->difficulty / STAGE_SHARE_HASHES;
     memory->losing_ms += STAGE_STEP_MS;
-    if ((double)memory->losing_ms > ROUNDS * (ROUND_MS + share_ms) + DELAY_LOOK)
+    if ((double)memory->losing_ms >
+        ROUNDS * (ROUND_MS + share_ms) + DELAY_FALL_BACK_NONE + DELAY_LOOK)
         judge_fail(judge, "lost shares", "device %s stays at a pool that takes none", device->name);
 }
 
