@@ -14,6 +14,7 @@
 // How long a note about rooms lasts. A device may spend some minutes at its backup pool before it
 // returns.
 #define ROOMS_KEPT_MS 1800000
+#define SUBSCRIBE_MS  500 // a round trip to a distant miner
 
 static size_t min_size(size_t a, size_t b)
 {
@@ -166,7 +167,7 @@ bool extranonce_adapt(struct channel *channel, size_t room)
         return true;
     // A miner may subscribe to changes only after its login. If it does not, it must reconnect, and
     // would count an unanswered login as a failure of the pool.
-    if (!channel->session->takes_extranonce && assign_answer_first(channel))
+    if (!channel->session->takes_extranonce && assign_answer_first(channel, SUBSCRIBE_MS))
         return false;
     channel->extranonce = parts;
     if (channel->session->dialect->extranonce(channel))

@@ -8,9 +8,9 @@
 // assign.c
 // Sends a job, now or as soon as the transport's queue is empty.
 void assign_job(struct channel *channel, bool is_clean);
-// Sends the withheld answer to the login, and a job a moment later. Returns false and does nothing
-// if the miner has that answer already.
-bool assign_answer_first(struct channel *channel);
+// Sends the withheld answer to the login, and the first job so much later. Returns true while the
+// job must wait.
+bool assign_answer_first(struct channel *channel, int64_t wait_ms);
 // Gives the channel a job that another one has, with a difficulty of its own. The caller sends it.
 struct sent_job assign_same(struct channel *channel, const struct sent_job *other);
 // Call after subscribe and authorize: chooses a difficulty and sends the first job.

@@ -391,6 +391,10 @@ static void method_authorize(struct session *session, const struct line *line)
         else
             reply_error(session_out(session), &line->id, "false", REPLY_UNAUTHORIZED, refusal);
     }
+    // The logins of a large proxy must not overflow the buffer.
+    if (session->withheld != NULL &&
+        session->withheld->answers.size > session->engine->send_max / 2)
+        failover_release(session);
 }
 
 static void method_suggest_difficulty(struct session *session, const struct line *line)

@@ -391,13 +391,29 @@ UNIT_TEST(login_is_answered_before_the_extranonce_changes)
         struct device device = waiting_for(&pool, subscribes ? BITAXE_2_14 : L3, 4);
         rig_feed_work(&pool, 0x55, true);
         assert_non_null(strstr(rig_take(device.rig, device.session), "{\"id\":2,\"result\":true"));
+        rig_run_ms(device.rig, 200);
+        rig_feed_work(&pool, 0x56, true); // A pool may answer a suggestion with a second job.
         if (subscribes)
             request(&device, "extranonce.subscribe", "");
-        rig_run_ms(device.rig, 100);
+        rig_run_ms(device.rig, 300);
         assert_int_equal(has_job(rig_take(device.rig, device.session)), subscribes);
         assert_int_equal(rig_tap(device.rig, device.session)->is_closed, !subscribes);
         end_wait(&pool);
     }
+}
+
+UNIT_TEST(proxy_whose_logins_would_overflow_the_buffer_gets_their_answers)
+{
+    struct rig_feed pool;
+    struct device device = waiting_for(&pool, "proxy/1.0", 8);
+    size_t answers = 0;
+    for (int i = 0; i < 5000; i++) {
+        authorize(&device);
+        answers += rig_count(rig_take(device.rig, device.session), "\"result\":true");
+    }
+    assert_int_equal(answers, 5001);
+    assert_false(rig_tap(device.rig, device.session)->is_closed);
+    end_wait(&pool);
 }
 
 // It takes the first answer after its subscription for that of its login.
