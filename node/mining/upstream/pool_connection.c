@@ -337,6 +337,20 @@ static bool is_quiet_in_split(const struct pool_connection *connection)
            mono_is_due(mono_after(connection->quiet_since, QUIET_MS), pool_logins_now(logins));
 }
 
+// A pool may limit the connections from one host, or dislike one user name.
+static bool serves_others(const struct pool_connection *failed, bool needs_shares)
+{
+    const struct pool_logins *logins = failed->logins;
+    for (size_t i = 0; i < logins->count; i++) {
+        const struct pool_connection *other = logins->items[i]->current;
+        if (other != NULL && other != failed && other->pool == failed->pool && !other->is_guest &&
+            has_worked_for(other, BRIEF_MS) &&
+            (!needs_shares || other->accepted > other->unanswered))
+            return true;
+    }
+    return false;
+}
+
 static void leave_pool(struct pool_logins *logins, size_t pool)
 {
     pool_connection_drop(logins->tests[pool]);
@@ -354,6 +368,8 @@ static void fail(struct pool_connection *connection, enum upstream_end end, cons
     struct pool_logins *logins = connection->logins;
     struct pool_login *login = connection->login;
     struct now now = pool_logins_now(logins);
+    bool has_lost_shares =
+        connection->unanswered > 0 && connection->unanswered >= connection->accepted;
     const struct pool_failure failure = {
         .pool = connection->pool,
         .end = end,
@@ -365,8 +381,9 @@ static void fail(struct pool_connection *connection, enum upstream_end end, cons
         .is_vain_redirect =
             connection->redirects > 0 && !has_worked_for(connection, REDIRECT_CALM_MS),
         .is_brief = has_worked_for(connection, 0) && !has_worked_for(connection, BRIEF_MS),
-        .has_lost_shares =
-            connection->unanswered > 0 && connection->unanswered >= connection->accepted};
+        .has_lost_shares = has_lost_shares,
+        .has_delivered = connection->accepted > 0,
+        .serves_others = serves_others(connection, has_lost_shares)};
     bool is_guest = connection->is_guest;
     struct error shown;
     error_set(&shown, "%s", reason);

@@ -110,14 +110,15 @@ static void suspend(struct pool_list *list, size_t pool, struct now now)
     answers_clear(&list->items[pool].answers);
 }
 
-// One outage ends the connections of all logins, so a round counts only one of them. A pool that
-// serves other logins may just limit the connections from this host.
+// One outage ends the connections of all logins, so a round counts only one of them.
 bool pool_list_judge_failure(struct pool_list *list, const struct pool_failure *failure,
                              const char *reason, struct now now)
 {
     struct listed_pool *state = &list->items[failure->pool];
-    bool is_vain = failure->has_lost_shares || (failure->is_brief && state->connections == 0);
-    if (!is_vain || failure->opened_at.ms < state->vain_at.ms)
+    bool is_vain = failure->has_lost_shares || failure->is_brief;
+    if (!is_vain && failure->has_delivered)
+        state->vain_rounds = 0;
+    if (!is_vain || failure->serves_others || failure->opened_at.ms < state->vain_at.ms)
         return false;
     if (mono_is_due(mono_after(state->vain_at, CHOICE_LASTING_MS), now))
         state->vain_rounds = 0;
@@ -125,7 +126,10 @@ bool pool_list_judge_failure(struct pool_list *list, const struct pool_failure *
     if (++state->vain_rounds < (state->url.is_own_pool ? NODES_TRIED : VAIN_MAX))
         return false;
     struct error error;
-    error_set(&error, "pool sends jobs, but takes no shares: %s", reason);
+    if (state->url.is_own_pool) // Its next connections go to other nodes.
+        state->vain_rounds = 0;
+    error_set(&error, "pool sends jobs, but %s: %s",
+              failure->has_lost_shares ? "takes no shares" : "keeps closing connections", reason);
     warnings_failed(&state->warnings, UPSTREAM_REJECTING, error.text);
     suspend(list, failure->pool, now);
     return true;

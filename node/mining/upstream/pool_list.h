@@ -81,6 +81,8 @@ struct pool_failure {
     bool is_vain_redirect; // the pool redirected to this connection, which hardly worked
     bool is_brief;         // it has failed within seconds of its first job
     bool has_lost_shares;  // some are unanswered, and the pool has not accepted more than that
+    bool has_delivered;    // the pool has accepted one of its shares
+    bool serves_others;    // another connection of the owner does better, so the pool may work
 };
 // A connection has failed, and no longer counts in `connections`. Returns true if its login should
 // wait before it connects to this pool again.

@@ -187,8 +187,8 @@ static void handle_unserved(struct pool_logins *logins, struct pool_login *login
                             now);
 }
 
-// When miners without work have waited long enough. The chosen pool is suspended only if all are,
-// and miners then have nothing to wait for.
+// When miners without work have waited long enough. If the chosen pool is suspended, no other one
+// works, and miners have nothing to wait for.
 static struct mono_time idle_at(const struct pool_logins *logins, const struct pool_login *login)
 {
     const struct pool_choice *choice = &logins->pools->choice;

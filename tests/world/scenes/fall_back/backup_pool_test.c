@@ -403,17 +403,30 @@ WORLD_TEST_V1(fall_back_pool_is_unsuitable, OWN_PROTOCOL)
     play_row(world, (struct cause){forbid_rolling, true, .retry_ms = LATE_RETRY_MS});
 }
 
+// Called each second. The pool sends no job until its newest connection is seven seconds old.
+static bool is_at_node_of_slow_pool(const struct home *home)
+{
+    bool is_due = foreign_pool_login_age_ms(home->pool) >= 7 * SECOND;
+    struct foreign_settings *settings = foreign_pool_settings(home->pool);
+    settings->fault = FOREIGN_WORKS;
+    if (is_due)
+        foreign_pool_send_job(home->pool, false);
+    settings->fault = FOREIGN_SILENT;
+    return is_at_node(home);
+}
+
 // A probe waits for five seconds, and the pool's first job takes longer.
 WORLD_TEST_V1(bitaxe_returns_for_the_jobs_of_a_slow_fall_back_pool, OWN_PROTOCOL)
 {
     struct home home = prepare(world, "Bitaxe 2.15", NULL);
     add_pool(&home);
     coin_daemon_set_syncing(home.scene.daemon, 1);
-    host_slow_resolver(shoal_host(home.scene.node), 7 * SECOND);
     rig_switch_on(home.device, true);
     mine_until(&home, is_at_backup, MINUTE, "at its backup pool");
     shoal_start(home.scene.node);
-    mine_until(&home, is_at_node, RETURN_MS, "back");
+    // The node keeps its first login anyway.
+    rig_dial(rig_new(home.scene.node, &(struct rig_options){.name = "ben.rig"}));
+    mine_until(&home, is_at_node_of_slow_pool, RETURN_MS, "back");
 }
 
 // From 2.14 on, such a Bitaxe stops its chip until a probe passes.

@@ -43,6 +43,15 @@ static struct rig *connect_plain(const struct stage *stage)
     return connect_rig(stage->node, (struct rig_options){0});
 }
 
+// They all arrive at once, each with an address of its own.
+static void dial_rigs(const struct stage *stage, size_t count)
+{
+    for (size_t i = 0; i < count; i++) {
+        const struct rig_options options = {.name = world_text(stage->world, "owner%zu.rig", i)};
+        rig_dial(rig_new(stage->node, &options));
+    }
+}
+
 // Returns the password under which the pool credits a share of the miner.
 static const char *assert_mines_for(struct world *world, struct rig *rig, struct foreign_pool *pool)
 {
@@ -94,8 +103,7 @@ WORLD_TEST(many_miners_move_in_groups_and_connect_sixteen_at_a_time)
 {
     struct stage stage = begin(world);
     stage.settings->fault = FOREIGN_HANGS;
-    for (size_t i = 0; i < 20; i++)
-        connect_rig(stage.node, (struct rig_options){.name = world_text(world, "owner%zu.rig", i)});
+    dial_rigs(&stage, 20);
     while (foreign_pool_counts(stage.first).open == 0)
         world_advance(world, 100);
     assert_int_equal(foreign_pool_counts(stage.first).open, 8);
@@ -107,8 +115,7 @@ WORLD_TEST(many_miners_move_in_groups_and_connect_sixteen_at_a_time)
 WORLD_TEST(next_group_of_miners_waits_although_the_first_has_its_jobs)
 {
     struct stage stage = begin(world);
-    for (size_t i = 0; i < 12; i++)
-        connect_rig(stage.node, (struct rig_options){.name = world_text(world, "owner%zu.rig", i)});
+    dial_rigs(&stage, 12);
     while (shoal_logged(stage.node, "connected to fall-back pool") == 0)
         world_advance(world, 50);
     world_advance(world, 50);

@@ -257,7 +257,7 @@ WORLD_TEST(owner_is_told_before_a_device_that_its_old_pool_cannot_serve_goes_sol
     foreign_pool_settings(foreign_pool_new(world, "old"))->extranonce2_size = 2;
     struct scene scene = prepare_old_pools(world, "old:3333, mistyped:3333", "Avalon");
     for (int i = 0; i < 3; i++) { // an impatient device must not begin the wait again
-        assert_true(rig_connect(scene.rig));
+        rig_dial(scene.rig);
         world_advance(world, 11 * SECOND);
         assert_false(rig_has_job(scene.rig));
     }
