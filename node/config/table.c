@@ -309,7 +309,7 @@ static const struct config_row rows[] = {
      .zero_means = "no limit", .is_celsius = true, .value_name = "CELSIUS",
      .range = "30 to 120 degrees Celsius, or 0",
      .help = "Raise an alert and send a notification when a miner is hotter than this. For a "
-             "Bitaxe, use 70. An Avalon may always be 10 degrees above its target. Needs devices",
+             "Bitaxe, use 70. An Avalon's limit is at least its target plus 10. Needs devices",
      .reload = CONFIG_AT_ONCE},
     {"power-price", "", CONFIG_NUMBER, FIELD(power_price), "0", .min = 1e-6, .max = 1e9,
      .zero_means = "unknown", .is_price = true, .value_name = "PRICE",

@@ -204,8 +204,8 @@ const prices = {
                       currency: valueOf(config, 'currency'), devices: valueOf(config, 'devices'),
                       temperature_limit: number('temperature-limit') },
             hints: { temperature_limit: 'A hotter miner causes an alert and a notification. For ' +
-                'a Bitaxe, enter 70: AxeOS shuts down at 75 °C. An Avalon may always be 10 °C ' +
-                'above its own target. Empty: no limit.' },
+                'a Bitaxe, enter 70: AxeOS shuts down at 75 °C. An Avalon’s limit is at least ' +
+                'its own target plus 10 °C. Empty: no limit.' },
             labels: { coin_price: `Price of one ${own.coin}`,
                       aux_coin_price: `Price of one ${aux?.coin}` } };
     },
