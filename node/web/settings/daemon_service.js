@@ -1,5 +1,6 @@
 // The shell commands that install a downloaded full node as a systemd service. Its user, folders and
-// unit have a name that no other installation has, and a second run changes only the program.
+// unit have a name that no other installation has, and a second run changes only the program and the
+// node's login. That line goes above all sections. The owner's logins have another name or salt.
 
 /** @typedef {Api['SettingsDaemon']} Daemon */
 
@@ -35,6 +36,7 @@ fi`;
 /** One command, so that a password prompt of sudo cannot swallow a line. @param {Daemon} daemon */
 export function serviceCommands(daemon) {
     const { product, program, configuration } = daemon;
+    const login = configuration?.match(/^rpcauth=.*/m)?.[0];
     return `sudo sh -e <<'END'
 name=${serviceName(daemon)}
 conf=/var/lib/$name/${program.slice(0, -1)}.conf
@@ -46,10 +48,10 @@ gzip -t "$archive" || { echo "$archive is damaged. Delete it, and download it ag
 ports=
 [ -s $conf ] || ${portsCheck(daemon)}
 umask 022
-mkdir -p /opt/$name
+mkdir -p /opt/$name /var/lib/$name
 before=$(cksum $program 2>/dev/null || true)
 tar -xf "$archive" -C /opt/$name --strip-components=1 --no-same-owner
-id $name >/dev/null 2>&1 || useradd -rU -d /var/lib/$name -s /bin/false $name
+id $name >/dev/null 2>&1 || { useradd -rU -d /var/lib/$name -s /bin/false $name; chown -R $name: /var/lib/$name; }
 install -d -o $name -g $name -m 700 /var/lib/$name
 [ -s $conf ] || { cat; printf '%s\\n' $ports; } >$conf <<'CONF'
 ${configuration}CONF
@@ -71,6 +73,8 @@ WantedBy=multi-user.target
 UNIT
 systemctl enable $name
 [ "$before" = "$(cksum $program)" ] || systemctl stop $name
+new_login() { sed -e '1i ${login}' -e '/^\\s*${login?.split('$')[0]}[$]/d' "$@"; }
+[ "$(new_login $conf)" = "$(cat $conf)" ] || { systemctl stop $name; new_login -i $conf; }
 systemctl start $name
 echo "The service $name has started, with the settings in $conf."
 ! grep -q rpcport $conf || echo "It has its own port: now press Save in the dashboard."
