@@ -6,7 +6,7 @@ import { appendFileSync, cpSync, existsSync, mkdirSync, readFileSync, rmSync, wr
     from 'node:fs';
 import { machine as processor } from 'node:os';
 import { dirname, join } from 'node:path';
-import { checkEqual, script } from './lib/checks.mjs';
+import { check, checkEqual, script } from './lib/checks.mjs';
 import { TOP, folder, runCommand } from './lib/processes.mjs';
 
 const DAEMONS = [
@@ -137,9 +137,25 @@ async function judgePastes(machine) {
                machine.read(`${machine.data}/blocks/blk00000.dat`), 'kept');
 }
 
+function judgeAdvice() {
+    const [cash, , litecoin] = DAEMONS;
+    const wordsOf = (daemon, namesake, seen) =>
+        web.presenceOf({ ...daemon, namesake, is_sought: true }, seen)[1];
+    check('the card allows for an earlier installation at the port',
+          wordsOf(cash, 'Bitcoin Core', { is_port_taken: true }).includes('earlier installation'));
+    check('it leads from a failing full node to the commands',
+          wordsOf(litecoin, null, { daemon: 'failing' }).includes('paste them again'));
+    const url = 'http://127.0.0.1:9332';
+    const start = { locked: [], public: { coins: {} }, known: null,
+                    found: [{ url, is_accepted: false, program: 'litecoind' }] };
+    check('so does the setup, where it asks for a login',
+          web.daemon.first(start, { place: url }).hints.password.includes('paste them again'));
+}
+
 await script('full_node_commands', async () => {
     for (const daemon of DAEMONS) {
         const machine = new Machine(daemon);
         await judgePastes(machine);
     }
+    judgeAdvice();
 });

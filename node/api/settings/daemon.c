@@ -158,14 +158,16 @@ static bool edit_local(struct settings_change *change, bool is_aux)
     struct error caution = {0};
     if (!found.state.is_reached)
         return settings_refuse(change, 400, "place",
-                               "No %s answers at %.40s. Start it, or enter its URL.",
+                               "No %s answers at %.40s. Start it, or enter its URL. If the "
+                               "commands in Settings installed it, paste them again.",
                                chain->daemon_product, found.url);
     if (local_namesake(chain) != NULL)
         error_set(&caution, " If it is %s, leave it as it is.", local_namesake(chain));
     return settings_refuse(change, 400, "place",
                            "A program at %.40s refuses the login.%s If it is %s, restart it with "
-                           "the rpcauth line from Settings, or enter its URL, user and password.",
-                           found.url, caution.text, chain->daemon_product);
+                           "the rpcauth line from Settings, or enter its URL, user and password. "
+                           "If the commands in Settings installed %s, paste them again.",
+                           found.url, caution.text, chain->daemon_product, chain->daemon_product);
 }
 
 // Sets the daemon on this machine, if there is one. Neither a locked key nor a missing daemon is a

@@ -171,7 +171,7 @@ static void describe_install(const struct view *view, const struct view_borrowin
     if (namesake != NULL)
         error_append(&step->text,
                      ". If that is %s, install this one alongside. If it is %s itself, enter its "
-                     "login in Settings",
+                     "login in Settings, or paste the commands there again if they installed it",
                      namesake, product);
     error_append(&step->text, ".");
 }

@@ -68,6 +68,8 @@ void view_backend(const struct view *view, enum coin coin, struct backend *backe
             "alongside; otherwise enter its login (set %s-cookie, or %s-user and %s-password)",
             (unsigned)chain->rpc_port, local_namesake(chain), chain->daemon_product,
             local_config_key(chain), local_config_key(chain), local_config_key(chain));
+    if (local->error.code == ERROR_LOGIN) // a new data directory has a new login
+        error_append(&local->error, "; if the commands in Settings installed it, paste them again");
 }
 
 // Without a URL, the node looks for a daemon on its machine. A borrower need not have one, so that

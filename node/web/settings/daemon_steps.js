@@ -71,8 +71,8 @@ function presenceOf(daemon, seen) {
     if (!daemon.is_sought)
         return ['none', `When ${product} runs, press Save.`];
     if (seen.is_port_taken && namesake !== null)
-        return ['none', `Another program uses port ${port}, perhaps ${namesake}. The commands choose ` +
-            'another port. Press Save after you have run them.'];
+        return ['none', `Port ${port} is in use, perhaps by ${namesake} or an earlier installation. ` +
+            'The commands work in both cases. Press Save after you have run them.'];
     if (seen.is_port_taken)
         return ['warn', `A full node of another coin uses port ${port}. Give ${product} other ports, ` +
             'and choose “At this URL”.'];
@@ -84,7 +84,7 @@ function presenceOf(daemon, seen) {
             (seen.sync_percent === null ? '.' : `: ${seen.sync_percent}\u00a0%.`)];
     case 'failing':
         return ['warn', 'The full node on this machine is not usable. Press Test to see why. If these ' +
-            `commands installed it, see “systemctl status ${serviceName(daemon)}”.`];
+            `commands installed it, paste them again, or see “systemctl status ${serviceName(daemon)}”.`];
     default:
         return ['none', `Waiting for ${product}. If the node does not connect by itself, press Save.`];
     }

@@ -113,7 +113,9 @@ function firstFields(offer, { place, url: typedUrl }, program) {
                   ...(needsLogin ? { user: '', password: '' } : {}) },
         labels: { user: 'rpcuser', password: 'rpcpassword' },
         hints: { borrow: BORROWING, ...(tested?.problem === null ? {} :
-            { url, password: loginHint(chosen?.program ?? program) }) } };
+            { url, password: loginHint(chosen?.program ?? program) + (!chosen || isNoneOff ? '' :
+                ` If shoal’s commands installed it, choose “${NONE.words}” instead, and paste them ` +
+                'again after the setup.') }) } };
 }
 
 /** @param {Start} start @returns {string | undefined} The chain of the chosen pool. */

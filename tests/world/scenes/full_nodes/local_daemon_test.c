@@ -162,6 +162,7 @@ WORLD_TEST(borrower_is_told_that_its_new_daemon_rejects_the_login)
         assert_true(has_daemon_state(scene.node, "failing"));
     }
     assert_true(advises(scene.node, "needs a password"));
+    assert_true(advises(scene.node, "paste them again"));
     assert_contains(shoal_run(scene.node, "daemons"), "127.0.0.1:18643");
     coin_daemon_stop(daemon);
     world_until(world, has_daemon_state(scene.node, "none"), 10 * SECOND);
@@ -340,6 +341,21 @@ static const char *test_local_daemon(struct world *world, struct client *admin)
 {
     world_advance(world, SECOND); // stays below the rate limit
     return client_post(admin, "settings/daemon", "{'mode':'test','place':'local'}").text;
+}
+
+WORLD_TEST(refused_login_leads_to_the_commands)
+{
+    const char *again = "paste them again";
+    struct scene scene = start_without_daemon(world);
+    struct client *admin = client_with_role(scene.node, "admin");
+    assert_contains(test_local_daemon(world, admin), again); // the service may have the spare port
+    assert_false(advises(scene.node, again));
+    coin_daemon_require(scene.daemon, "shoal:earlier");
+    world_until(world, advises(scene.node, again), 2 * MINUTE);
+    assert_contains(text_at(shoal_ask(scene.node, "status"), "checklist.1.text"),
+                    "paste the commands");
+    assert_contains(test_local_daemon(world, admin), "refuses the login");
+    assert_contains(test_local_daemon(world, admin), again);
 }
 
 WORLD_TEST(test_of_a_local_daemon_names_the_setting_that_is_in_the_way)
