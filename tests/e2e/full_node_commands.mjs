@@ -1,4 +1,4 @@
-// The commands for a full node, pasted more than once. Their folders are
+// The commands for a full node, pasted more than once, and the manual's repair. Their folders are
 // moved into a temporary one, and scripts stand in for the system's programs.
 // slow/full_node_service.mjs runs the commands under systemd.
 import { execFileSync } from 'node:child_process';
@@ -137,6 +137,22 @@ async function judgePastes(machine) {
                machine.read(`${machine.data}/blocks/blk00000.dat`), 'kept');
 }
 
+async function judgeRepair(machine) {
+    const [, commands] = /## My full node keeps stopping\n.*?```sh\n(.*?)```/s
+        .exec(readFileSync(join(TOP, 'docs/help/troubleshooting.md'), 'utf8'));
+    const inFolders = (...names) => names.flatMap((name) =>
+        [`${machine.data}/${name}`, `${machine.data}/testnet4/${name}`]);
+    const wallets = inFolders('wallet.dat', 'database/log.1', 'wallets/blocks/wallet.dat');
+    const files = [...wallets, ...inFolders('blocks/index/LOG', 'chainstate/LOG', 'indexes/a/LOG')];
+    const [starts, loaded] = [machine.read('starts'), machine.read('loaded')];
+    files.forEach((name) => machine.write(name, ''));
+    await machine.run(commands.replaceAll('shoal-bitcoincash', machine.name));
+    checkEqual(`${machine.daemon.product}: the repair deletes the chain, and no wallet`,
+               files.filter((name) => machine.read(name) !== null).join(), wallets.join());
+    check(`${machine.daemon.product}: it restarts with its configuration`,
+          machine.read('starts') === `${starts}\n` && machine.read('loaded') === loaded);
+}
+
 function judgeAdvice() {
     const [cash, , litecoin] = DAEMONS;
     const wordsOf = (daemon, namesake, seen) =>
@@ -156,6 +172,7 @@ await script('full_node_commands', async () => {
     for (const daemon of DAEMONS) {
         const machine = new Machine(daemon);
         await judgePastes(machine);
+        await judgeRepair(machine);
     }
     judgeAdvice();
 });

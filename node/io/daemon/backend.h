@@ -21,7 +21,8 @@
 // Ends the advice for a daemon that is not running or has just started. A daemon stops itself when
 // its disk is full, and is killed when the memory is.
 #define BACKEND_STOP_ADVICE                                                                        \
-    "; if it has stopped by itself, check free disk space, memory and its log"
+    "; if it has stopped by itself, check free disk space, memory and its log, and see "           \
+    "\"My full node keeps stopping\" in the manual"
 
 struct backend;
 

@@ -247,6 +247,7 @@ WORLD_TEST(full_node_that_a_reboot_ends_in_its_first_sync_is_reported_as_stopped
     world_advance(world, 3 * MINUTE);
     struct json_value status = shoal_ask(scene.node, "status");
     assert_string_equal(text_at(status, "verdict.code"), "daemon");
+    assert_contains(json_as_text(world, value_at(status, "alerts")), "My full node keeps stopping");
     assert_string_equal(text_at(status, "checklist.1.state"), "done");
     assert_null(strstr(json_as_text(world, value_at(status, "alerts")), "nstall"));
     assert_true(reports_daemon(scene.node, "notified", "entries"));
