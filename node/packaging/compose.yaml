@@ -26,9 +26,8 @@ services:
     # "on-failure" would not restart after a reboot, which stops the node with status 0.
     restart: unless-stopped
     stop_grace_period: 1m
-    # Rotates logs: 100 MB at most.
-    logging:
-      driver: local
+    # Rotates the log. podman refuses the driver "local".
+    logging: {driver: json-file, options: {max-size: 50m, max-file: "2"}}
     read_only: true
     tmpfs: /tmp
     cap_drop: [ALL]

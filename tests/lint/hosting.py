@@ -35,7 +35,10 @@ KUBERNETES = [
     ("SHOAL_HTTP_PLAIN:", "an ingress in 100.64.0.0/10 would be refused"),
 ]
 UMBREL = "umbrel/shoal/docker-compose.yml"
+LOGGING = "logging: {driver: json-file, options: {max-size: "
 NEEDS = [
+    *(line(path, LOGGING, "Docker and podman limit a log with this driver")
+      for path in ("compose.yaml", "home/compose.yaml", UMBREL)),
     *(line(path, *need) for need in KUBERNETES
       for path in ("kubernetes/statefulset.yaml", "helm/templates/node.yaml")),
     line("helm/templates/config.yaml", "toJson $value", "1000000 would become 1e+06"),

@@ -1,17 +1,19 @@
 // The image of a release under podman: setup, a share, a stop, and a new container with the same
 // volume. tests/package/release runs this script. The "host" network is this script's own one.
 import { execFileSync } from 'node:child_process';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { withBrowser } from '../e2e/lib/browser.mjs';
 import { WAIT_S, check, checkReached, script, skip, waitFor } from '../e2e/lib/checks.mjs';
 import { enterOwnNetwork } from '../e2e/lib/netns.mjs';
-import { folder, runCommand } from '../e2e/lib/processes.mjs';
+import { TOP, folder, runCommand } from '../e2e/lib/processes.mjs';
 import { Owner, SETUP_PAGE } from './owner.mjs';
 
 // podman's default limits may exceed those that this machine allows.
 const LIMITS = ['--ulimit=nofile=4096:4096', '--ulimit=nproc=4096:4096'];
 // Those of node/packaging/home/compose.yaml.
 const RESTRICTIONS = ['--read-only', '--cap-drop=ALL', '--security-opt=no-new-privileges'];
+const LOG_OPTIONS = readFileSync(join(TOP, 'docs/start/install.md'), 'utf8').match(/--log-\S+/g);
 
 // A podman with its own images and volumes, which needs no systemd. Returns its output.
 // Unlike crun, runc also works on a machine with both versions of cgroups.
@@ -26,7 +28,7 @@ async function podman(...words) {
 
 function start(image) {
     return podman('run', '--detach', '--name=shoal', '--pull=never', '--network=host',
-        '--volume=shoal:/var/lib/shoal', '--stop-timeout=60', '--log-driver=k8s-file',
+        '--volume=shoal:/var/lib/shoal', '--stop-timeout=60', ...LOG_OPTIONS,
         ...LIMITS, ...RESTRICTIONS, '--env=SHOAL_UPNP=0',
         '--env=SHOAL_RENDEZVOUS_NODE=127.0.0.1:6881', image);
 }

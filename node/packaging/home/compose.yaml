@@ -16,8 +16,8 @@ services:
     network_mode: host
     restart: unless-stopped
     stop_grace_period: 1m
-    logging:
-      driver: local # 100 MB at most
+    # Rotates the log. podman refuses the driver "local".
+    logging: {driver: json-file, options: {max-size: 50m, max-file: "2"}}
     read_only: true
     tmpfs: /tmp
     cap_drop: [ALL]

@@ -22,6 +22,7 @@ services:
         exec shoal node
     restart: on-failure
     stop_grace_period: 1m
+    logging: {driver: json-file, options: {max-size: 50m, max-file: "2"}}
     ports:
       - "3360:3360/tcp" # miners
       - "8438:8438/tcp" # other nodes

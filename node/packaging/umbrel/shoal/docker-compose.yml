@@ -22,6 +22,7 @@ services:
         exec shoal node
     restart: on-failure
     stop_grace_period: 1m
+    logging: {driver: json-file, options: {max-size: 50m, max-file: "2"}}
     ports:
       - "3358:3358/tcp" # miners
       - "8437:8437/tcp" # other nodes
