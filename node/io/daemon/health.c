@@ -34,7 +34,7 @@
 //   small call   fails after 10 s, or after 60 s if the daemon is slow. A call that times out
 //                while the daemon checks a proposal is repeated instead. A daemon keeps abandoned
 //                calls in its queue, which has few places. So one that is DOWN gets as long as it
-//                has been silent, up to 10 min, and one that syncs gets a day. The HTTP client
+//                has been silent, up to 10 min, and one that syncs gets 55 min. The HTTP client
 //                notices a dead connection, but not a proxy that holds a call for ever.
 //   template     fails after 60 s
 //   trust        a daemon that has failed replaces a working one after 5 min without a failure
@@ -52,7 +52,7 @@
 // delay a block.
 #define SLOW_FOR_MS        3600000
 #define DOWN_TIMEOUT_MS    600000
-#define SYNCING_TIMEOUT_MS (INT64_C(24) * 3600000)
+#define SYNCING_TIMEOUT_MS 3300000
 
 // Until a daemon has the anchor, its blocks may turn out to be those of another coin. A test chain
 // that is too short was deleted, and will never get there; the fetch of headers reports that.

@@ -10,6 +10,7 @@
 #define SHORT_LOAD_MS (20 * SECOND) // the full node is back before an alarm is due
 #define LONG_LOAD_MS  (120 * SECOND)
 #define LOOK_MS       (67 * SECOND)
+#define PROBE_MS      (50 * MINUTE) // at least this long between two probes of a silent daemon
 #define STALL_MS      (3 * HOUR)
 
 enum owner {
@@ -93,12 +94,12 @@ static void pass(const struct home *home, int64_t ms)
 
 static void stay_quiet(const struct home *home, int64_t ms)
 {
-    for (; ms > 0; ms -= LOOK_MS) {
+    for (int64_t passed_ms = 0; passed_ms < ms; passed_ms += LOOK_MS) {
         pass(home, LOOK_MS);
         if (has_warning(home))
             fail_msg("%s", json_as_text(home->scene.world, json_get(status_of(home), "alerts")));
         assert_true(is_syncing(home));
-        assert_in_range(coin_daemon_queued(home->daemon), 0, 1);
+        assert_in_range(coin_daemon_queued(home->daemon), 0, 1 + passed_ms / PROBE_MS);
     }
     assert_string_equal(told(home), "");
 }
@@ -233,6 +234,20 @@ WORLD_TEST(call_that_is_never_answered_delays_a_recovery_by_ten_minutes_at_most)
                 10 * MINUTE + 10 * SECOND);
 }
 
+WORLD_TEST(call_that_is_never_answered_hides_the_end_of_a_sync_for_an_hour_at_most)
+{
+    struct scene scene = scene_prepare(world);
+    coin_daemon_set_syncing(scene.daemon, 100);
+    shoal_start(scene.node);
+    world_advance(world, MINUTE);
+    coin_daemon_break(scene.daemon, FAULT_HANG, NULL);
+    world_advance(world, 6 * SECOND);
+    coin_daemon_break(scene.daemon, FAULT_OFF, NULL);
+    coin_daemon_set_syncing(scene.daemon, 0);
+    world_advance(world, HOUR - 6 * SECOND);
+    assert_true(json_is_present(value_at(shoal_ask(scene.node, "status"), "job")));
+}
+
 WORLD_TEST(full_node_that_has_worked_and_hangs_a_few_blocks_behind_is_down)
 {
     struct home home = {.scene = scene_begin(world)};
@@ -283,7 +298,7 @@ static void hang(struct home *home)
     pass(home, 2 * HOUR);
     assert_alarm_names(home, "hangs");
     assert_true(has_warning(home));
-    assert_int_equal(coin_daemon_queued(home->daemon), 1);
+    assert_in_range(coin_daemon_queued(home->daemon), 1, 6);
     assert_all_clear_follows(home, 20 * MINUTE);
 }
 
