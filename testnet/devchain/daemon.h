@@ -70,6 +70,7 @@ struct daemon {
     // For tests that link the daemon: getblock refuses blocks below this height, and counts calls.
     int64_t pruned_below;
     uint64_t getblock_count, getblockheader_count;
+    uint64_t wrong_logins_count; // bitcoind logs these, but not the requests without a login
     // Also for tests: slow calls, and a header height ahead of the daemon's blocks.
     struct main_lock lock;
     int64_t headers_height;

@@ -96,6 +96,7 @@ static void on_request(void *context, const struct http_request *request, struct
     struct http *http = context;
     struct rpc_request call = {request->body, request->body_size, net_loop_now(http->loop)};
     if (!is_authorized(http, request->fields[HTTP_AUTHORIZATION])) {
+        http->daemon->wrong_logins_count += request->fields[HTTP_AUTHORIZATION][0] != '\0' ? 1 : 0;
         reply->challenge = "Basic realm=\"jsonrpc\"";
         refuse(reply, 401, "wrong user or password\n");
         return;

@@ -141,8 +141,8 @@ static void search(struct cookie *cookie)
     }
     describe_search(cookie, paths);
     for (size_t i = 0; i < LOCAL_COOKIES_COUNT && error_is_set(&cookie->error); i++) {
-        struct cookie other = {.params = cookie->params};
-        memcpy(other.path, paths[(first + i) % LOCAL_COOKIES_COUNT], COOKIE_PATH_SIZE);
+        struct cookie other = {.params = cookie->params, .file = (first + i) % LOCAL_COOKIES_COUNT};
+        memcpy(other.path, paths[other.file], COOKIE_PATH_SIZE);
         int reason = read_path(&other);
         bool is_new =
             strcmp(other.user, cookie->user) != 0 || strcmp(other.password, cookie->password) != 0;

@@ -18,6 +18,7 @@ struct cookie {
     char data[COOKIE_PATH_SIZE];       // for a search: the data directory
     // Set by cookie_read. Before a search, they hold the credentials that the daemon last rejected.
     char user[HTTP_SECRET_SIZE], password[HTTP_SECRET_SIZE];
+    size_t file;        // after a search: the number of `path` among the usual ones; else 0
     struct error error; // empty: the file was read
 };
 

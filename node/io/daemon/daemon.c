@@ -7,7 +7,10 @@
 #include "node/base/limits.h"
 #include "node/base/memory.h"
 #include "node/io/daemon/conf.h"
-#include "node/io/daemon/local.h"
+
+// The usual port may belong to another coin's daemon, which logs each wrong login, but no call
+// without one. After this pause, the probes need the rest of a minute to try all cookie files.
+#define LOGIN_PAUSE_MS 45000
 
 bool daemon_client_init(struct daemon_client *client, const struct backend_daemon_config *config,
                         const struct chain_params *params, struct error *error)
@@ -241,9 +244,10 @@ static void sift(void *context, const char *data, size_t size, struct buffer *bo
 static bool send_call(struct daemon_call *call)
 {
     struct daemon_client *client = call->client;
-    bool has_secrets =
-        client->url.user[0] != '\0' || client->url.password[0] != '\0' || client->cookies_count > 0;
     const char *user = client->url.user, *password = client->url.password;
+    struct now now = net_loop_now(http_client_loop(client->http));
+    call->has_login = (user[0] != '\0' || password[0] != '\0' || client->cookies_count > 0) &&
+                      mono_is_due(client->login_at[client->file], now);
     if (client->skips_keys) {
         user = daemon_conf_skip_key(user, "rpcuser");
         password = daemon_conf_skip_key(password, "rpcpassword");
@@ -251,7 +255,7 @@ static bool send_call(struct daemon_call *call)
     const struct http_call request = {
         .url = client->url.url,
         .party = NET_PARTY_DAEMON,
-        .user = has_secrets ? user : NULL,
+        .user = call->has_login ? user : NULL,
         .password = password,
         .body = call->body,
         .body_size = call->body_size,
@@ -334,6 +338,9 @@ static void on_cookie(void *context, void *data)
             memcpy(client->url.password, cookie->password, sizeof(cookie->password));
             memcpy(client->cookie_file, cookie->path, sizeof(cookie->path));
             client->cookies_count++;
+            if (cookie->file == client->file) // the file has changed
+                client->login_at[client->file].ms = 0;
+            client->file = cookie->file;
         }
         cookie_free(cookie);
     }
@@ -400,21 +407,28 @@ static bool retry_pasted_login(struct daemon_call *call)
     return send_call(call);
 }
 
-// After status 401, reads the cookie file again, unless another call has already done so.
+// After status 401, reads the cookie file again, unless another call has already done so. Any other
+// result, such as a closed port, ends the pauses of logins: another program may answer next.
 static void on_answer(void *context, const struct http_answer *answer)
 {
     struct daemon_call *call = context;
+    struct daemon_client *client = call->client;
     struct error error;
     call->exchange = NULL;
-    bool has_file = call->client->cookie_file[0] != '\0' || call->client->searches_cookie;
+    bool has_file = client->cookie_file[0] != '\0' || client->searches_cookie;
     if (answer->status == 401 && !has_file && retry_pasted_login(call))
         return;
+    if (answer->status != 401)
+        memset(client->login_at, 0, sizeof(client->login_at));
+    else if (client->is_local && call->has_login && call->cookie == client->cookies_count)
+        client->login_at[client->file] =
+            mono_after(net_loop_now(http_client_loop(client->http)).mono, LOGIN_PAUSE_MS);
     if (answer->status != 401 || call->has_retried || !has_file) {
         report(call, answer);
         return;
     }
     call->has_retried = true;
-    if (call->cookie != call->client->cookies_count)
+    if (call->cookie != client->cookies_count)
         continue_call(call, &(struct error){0});
     else if (!wait_for_cookie(call, &error))
         continue_call(call, &error);

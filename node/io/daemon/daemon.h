@@ -8,6 +8,7 @@
 #include "node/coin/block_template_sieve.h"
 #include "node/io/daemon/backend.h"
 #include "node/io/daemon/cookie.h"
+#include "node/io/daemon/local.h"
 #include "node/io/daemon/rpc.h"
 #include "node/io/net/lane.h"
 #include "node/io/http/client.h"
@@ -26,7 +27,9 @@ struct daemon_client {
     bool skips_keys;                    // a leading rpcuser= or rpcpassword= is not sent
     struct net_lane *reader;            // reads the cookie file; NULL before the first read
     bool is_reading;
-    LIST_HEAD(, daemon_call) waiting; // calls that wait for the cookie file
+    LIST_HEAD(, daemon_call) waiting;               // calls that wait for the cookie file
+    size_t file;                                    // as in struct cookie
+    struct mono_time login_at[LOCAL_COOKIES_COUNT]; // by file: until then, calls omit its login
 };
 
 // False with a message in `error` if the configuration is wrong. Does not read the cookie file.
@@ -60,6 +63,7 @@ struct daemon_call {
     struct template_sieve sieve;
     unsigned cookie;  // number of the cookie that was sent
     bool skips_keys;  // client->skips_keys when the call was sent
+    bool has_login;   // a login was sent
     bool has_retried; // sent again with other credentials
     daemon_answered *answered;
     void *context;

@@ -160,6 +160,11 @@ void coin_daemon_require(struct coin_daemon *daemon, const char *login)
     coin_daemon_start(daemon);
 }
 
+uint64_t coin_daemon_wrong_logins(const struct coin_daemon *daemon)
+{
+    return daemon->core->wrong_logins_count;
+}
+
 void coin_daemon_use_usual_port(struct coin_daemon *daemon)
 {
     coin_daemon_stop(daemon);

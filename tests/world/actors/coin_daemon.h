@@ -108,6 +108,8 @@ void coin_daemon_stop(struct coin_daemon *daemon);
 void coin_daemon_start(struct coin_daemon *daemon);
 // Restarts it. `login` is "user:password", or NULL to accept everyone as a new daemon does.
 void coin_daemon_require(struct coin_daemon *daemon, const char *login);
+// The requests with a wrong login so far. A real daemon writes a warning for each.
+uint64_t coin_daemon_wrong_logins(const struct coin_daemon *daemon);
 // Restarts it on the port that daemons of its chain usually have.
 void coin_daemon_use_usual_port(struct coin_daemon *daemon);
 // Replaces the fault, for one RPC or for all if `method` is NULL.

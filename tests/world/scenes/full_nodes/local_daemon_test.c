@@ -147,6 +147,45 @@ WORLD_TEST(daemon_with_the_offered_login_is_found_and_is_saved_when_borrowing_en
     assert_string_equal(text_at(card_of(scene.node), "configuration"), offered);
 }
 
+static bool has_job(struct shoal *node)
+{
+    return json_is_present(value_at(shoal_ask(node, "status"), "job"));
+}
+
+// The node has a stale cookie file and its own login, or a configured one. Another full node has
+// the port, and logs each wrong login. The right one then replaces it, with or without a visible
+// pause.
+WORLD_TEST(search_sends_few_wrong_logins_and_finds_its_daemon_within_a_minute)
+{
+    for (int variant = 0; variant < 4; variant++) {
+        bool is_configured = variant >= 2, pauses = variant % 2 == 1;
+        world_use_own_home(world);
+        struct scene scene = scene_prepare(world);
+        struct coin_daemon *daemon = add_local_daemon(world, "devchain");
+        renew_cookie(world, daemon, "__cookie__:stale");
+        coin_daemon_require(daemon, "other:coin");
+        shoal_configure(scene.node, "daemon =\n%s",
+                        is_configured ? "daemon-user = ana\ndaemon-password = secret" : "");
+        shoal_start(scene.node);
+        struct own_login login;
+        struct cookie own = {.params = scene.pool.chain};
+        assert_true(own_login_open(shoal_data(scene.node), &login, &own.error));
+        snprintf(own.path, sizeof(own.path), "%s/daemon.cookie", shoal_data(scene.node));
+        cookie_read(&own);
+        world_advance(world, 30 * MINUTE);
+        assert_in_range(coin_daemon_wrong_logins(daemon), 30, is_configured ? 41 : 82);
+
+        uint64_t count = coin_daemon_wrong_logins(daemon);
+        world_until(world, coin_daemon_wrong_logins(daemon) > count, MINUTE);
+        coin_daemon_stop(daemon);
+        world_advance(world, pauses ? 6 * SECOND : 0);
+        coin_daemon_require(daemon, is_configured ? "ana:secret"
+                                                  : world_text(world, "shoal:%s", own.password));
+        world_until(world, has_job(scene.node), pauses ? 11 * SECOND : MINUTE);
+        world = world_begin_again(world);
+    }
+}
+
 WORLD_TEST(borrower_is_told_that_its_new_daemon_rejects_the_login)
 {
     world_use_own_home(world);
