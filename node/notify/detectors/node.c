@@ -1,5 +1,4 @@
 #include "node/notify/detectors/node.h"
-#include <assert.h>
 #include <stdio.h>
 #include <string.h>
 #include "node/notify/messages/message.h"
@@ -94,39 +93,51 @@ static bool is_news(const struct watched_problem *problem, bool is_there)
     return problem->is_there == is_there && problem->is_notified != is_there;
 }
 
-// Whether the news of a problem that is not urgent has lasted for `wait_ms`.
-static bool is_due(const struct detector_node *detector, bool is_there, int64_t wait_ms,
-                   struct now now)
+// The lowest rank is the worst. It follows the order of view_each_problem, in which the troubles of
+// the pool's own daemons come first. The later kinds are no causes of others, so a loss leads them.
+static size_t rank_of(const struct watched_problem *problem)
 {
+    enum coin coin;
+    size_t kind = view_problem_of_code(problem->code, &coin);
+    kind = coin == COIN_AUX && kind < PROBLEM_DAEMON_SLOW ? PROBLEM_DAEMON_SLOW : kind;
+    bool is_minor = kind > PROBLEM_WORK_WASTED && !problem->is_loss && !problem->is_loss_told;
+    return (kind + (is_minor ? PROBLEM_KINDS_COUNT : 0)) * COINS_COUNT + coin;
+}
+
+// The worst problem that is not urgent, and whose news has lasted for `wait_ms`; NULL if none has.
+static const struct watched_problem *find_worst(const struct detector_node *detector, bool is_there,
+                                                int64_t wait_ms, struct now now)
+{
+    const struct watched_problem *worst = NULL;
     for (size_t i = 0; i < detector->count; i++) {
         const struct watched_problem *problem = &detector->problems[i];
         if (!problem->is_urgent && is_news(problem, is_there) && has_lasted(problem, wait_ms, now))
-            return true;
+            worst = worst == NULL || rank_of(problem) < rank_of(worst) ? problem : worst;
     }
-    return false;
+    return worst;
 }
 
-// Sends one message about problems that have begun (is_there) or ended: about `only`, or with NULL
-// about all that are not urgent. Later problems are often effects of the first, so only the first
-// gives advice. Their texts come after that advice, because its words refer to the first problem.
-static void notify(struct detector_node *detector, const struct watched_problem *only,
+// Sends one message about `first`, which has begun (is_there) or ended. Unless it is urgent, the
+// message includes the same news of all lesser problems. These are often its effects, so only
+// `first` gives advice. Their texts come after that advice, because its words refer to `first`.
+static void notify(struct detector_node *detector, const struct watched_problem *first,
                    bool is_there, struct now now)
 {
     char remainder[MESSAGE_TEXT_SIZE] = "";
-    const struct watched_problem *first = NULL;
     const char *payee = NULL;
+    append(remainder, first->advice);
     for (size_t i = 0; i < detector->count; i++) {
         struct watched_problem *problem = &detector->problems[i];
+        bool joins = !first->is_urgent && !problem->is_urgent && rank_of(problem) >= rank_of(first);
         problem->is_loss_told |= is_there && problem->is_loss; // usually by its effect
-        if (!is_news(problem, is_there) || (only != NULL ? problem != only : problem->is_urgent))
+        if (!is_news(problem, is_there) || (problem != first && !joins))
             continue;
-        append(remainder, first == NULL ? problem->advice : problem->text);
-        first = first == NULL ? problem : first;
+        if (problem != first)
+            append(remainder, problem->text);
         payee = problem->payee[0] != '\0' ? problem->payee : payee;
         problem->is_notified = is_there;
     }
     detector->has_changed = true;
-    assert(first != NULL); // the caller has found one
     struct notify_fact fact = {.since = first->began_at, .until = first->ended_at};
     struct notify_event event = {
         .kind = is_there ? "problem" : "solved",
@@ -167,6 +178,20 @@ static void notify_urgent(struct detector_node *detector, int64_t wait_ms, struc
     }
 }
 
+// A worse problem that has not lasted yet may be a short interruption, so it waits for a message of
+// its own. But a lasting effect is reported with its cause, which can take longer to show.
+static void notify_due(struct detector_node *detector, bool is_there, int64_t ms, struct now now)
+{
+    enum coin coin;
+    const struct watched_problem *first = find_worst(detector, is_there, ms, now);
+    if (first == NULL)
+        return;
+    enum problem_kind kind = view_problem_of_code(first->code, &coin);
+    if (kind < PROBLEM_KINDS_COUNT && view_problem_row(kind)->subject == SUBJECT_EFFECT)
+        first = find_worst(detector, is_there, 0, now);
+    notify(detector, first, is_there, now);
+}
+
 // A loss that comes and goes is news again only after a longer pause.
 static void follow_loss(struct watched_problem *problem, const struct look *look)
 {
@@ -189,10 +214,8 @@ void detector_node_report(struct detector_node *detector, const struct look *loo
         detector->problems[i].is_seen = detector->problems[i].is_loss_seen = false;
     }
     notify_urgent(detector, wait_ms, now);
-    if (is_due(detector, true, wait_ms, now))
-        notify(detector, NULL, true, now);
-    if (is_due(detector, false, wait_ms, now))
-        notify(detector, NULL, false, now);
+    notify_due(detector, true, wait_ms, now);
+    notify_due(detector, false, wait_ms, now);
     size_t kept = 0;
     for (size_t i = 0; i < detector->count; i++) {
         if (detector->problems[i].is_there || detector->problems[i].is_notified)

@@ -52,15 +52,14 @@ struct watched_problem {
 struct detector_node {
     notify_happened *happened;
     void *context;
-    struct watched_problem problems[DETECTOR_PROBLEMS_MAX]; // Each look adds the worst first.
+    struct watched_problem problems[DETECTOR_PROBLEMS_MAX]; // The oldest is first.
     size_t count;
     bool has_changed;
 };
 
 // Finds the problems of the view, except those that the operator intends, and reports them.
 void detector_node_look(struct detector_node *detector, const struct look *look);
-// Notes a problem that is present. Call this for each one, the worst first, and then call
-// detector_node_report.
+// Notes a problem that is present. Call this for each one, and then call detector_node_report.
 void detector_node_see(struct detector_node *detector, const struct detector_problem *seen,
                        const struct look *look);
 // Keeps a reported problem open in this look, even if the look has not found it.

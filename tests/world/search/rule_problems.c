@@ -90,7 +90,7 @@ static const struct {
 };
 #define KINDS_COUNT (sizeof(kinds) / sizeof(kinds[0]))
 
-// Problems that begin together share one message, which has the code of the first. So a word of its
+// Problems that begin together share one message, which has the code of the worst. So a word of its
 // text shows whether it tells of a trouble.
 enum trouble {
     TROUBLE_DAEMON,

@@ -140,7 +140,10 @@ struct findings view_each_problem(const struct view *view, bool is_private,
 void view_each_alert(const struct view *view, bool is_private, view_alert_visit *visit,
                      void *context)
 {
-    (void)view, (void)is_private, (void)visit, (void)context; // world_verdict has real alerts
+    (void)is_private;
+    if (view->farm->loss != NULL) // world_verdict has real alerts
+        visit(context, &(struct view_alert){
+                           .code = view->farm->loss, .is_loss = true, .text = "", .advice = ""});
 }
 
 void view_each_miner(const struct view *view, struct now now, view_miner_visit *visit,

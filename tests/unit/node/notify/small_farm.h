@@ -53,6 +53,7 @@ struct farm {
     double income, aux_income;
     double aux_yield; // the auxiliary coin's yield, as a multiple of the usual one
     const struct view_problem *problems[PROBLEM_MAX];
+    const char *loss;  // the code of an alert that means a loss; NULL: none
     bool is_unchecked; // the self-check has no result yet
     // If set, replaces the workers and payments by this many addresses, paid by blocks 1 and 2.
     uint32_t site_addresses;

@@ -299,6 +299,20 @@ WORLD_TEST(warnings_of_a_daemon_are_shown_also_beside_a_worse_problem)
     lasting_end("daemon_warning", &lasting);
 }
 
+WORLD_TEST(earlier_warning_does_not_hide_why_the_daemon_has_stopped)
+{
+    struct inbox *hook = inbox_new(world, "hook");
+    struct scene scene = scene_prepare_cash(world);
+    shoal_configure(scene.node, "notify = http://hook/");
+    scene_start(&scene);
+    coin_daemon_set_warning(scene.daemon, "Disk space is low!");
+    world_advance(world, 40 * SECOND);
+    coin_daemon_break(scene.daemon, FAULT_EXPIRED, NULL);
+    world_advance(world, 2 * MINUTE);
+    assert_contains(text_at(inbox_messages(hook, "\"code\":\"daemon\""), "0.body.message"),
+                    text_at(shoal_ask(scene.node, "daemons"), "daemons.0.error"));
+}
+
 WORLD_TEST(spare_that_stays_down_does_not_hide_the_next_warning)
 {
     struct inbox *hook = inbox_new(world, "hook");

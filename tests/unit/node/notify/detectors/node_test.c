@@ -61,6 +61,61 @@ UNIT_TEST(lasting_problem_is_reported_with_its_effects)
     maker_env_clear(&farm.env);
 }
 
+static const struct view_problem warning = {
+    .kind = PROBLEM_DAEMON_WARNING, .text = "Warning.", .advice = "Read it."};
+
+UNIT_TEST(cause_leads_the_messages_although_its_effect_is_older)
+{
+    struct farm farm;
+    struct detector_node detector = {.happened = farm_happened, .context = &farm};
+    farm_open(&farm, 1);
+    pass_with(&farm, &detector, &paused, 30000);
+    farm.problems[1] = &paused;
+    pass_with(&farm, &detector, &no_daemon, HOUR_MS);
+    assert_string_equal(farm.events[0].text, no_daemon.text);
+    assert_string_equal(farm.events[0].advice, "Repair it. Paused 1.5.");
+    farm_expect(&farm, "problem", 1);
+    restart(&farm, &detector);
+    pass_with(&farm, &detector, NULL, HOUR_MS);
+    assert_string_equal(farm.events[0].text, no_daemon.text);
+    farm_expect(&farm, "solved", 1);
+    maker_env_clear(&farm.env);
+}
+
+UNIT_TEST(worse_problem_after_a_warning_has_its_own_message_if_it_lasts)
+{
+    for (size_t lasts = 0; lasts <= 1; lasts++) {
+        struct farm farm;
+        struct detector_node detector = {.happened = farm_happened, .context = &farm};
+        farm_open(&farm, 1);
+        pass_with(&farm, &detector, &warning, 50000);
+        farm.problems[1] = &no_daemon;
+        pass(&farm, &detector, 30000);
+        assert_string_equal(farm.events[0].advice, warning.advice);
+        farm_expect(&farm, "problem", 1);
+        farm.problems[1] = lasts ? &no_daemon : NULL;
+        pass(&farm, &detector, HOUR_MS);
+        assert_int_equal(farm.events_count, lasts);
+        if (lasts)
+            assert_string_equal(farm.events[0].advice, no_daemon.advice);
+        maker_env_clear(&farm.env);
+    }
+}
+
+UNIT_TEST(loss_leads_a_message_before_a_warning_of_an_earlier_kind)
+{
+    struct farm farm;
+    struct detector_node detector = {.happened = farm_happened, .context = &farm};
+    farm_open(&farm, 1);
+    farm.problems[1] = &(const struct view_problem){
+        .kind = PROBLEM_LOGIN_REFUSED, .is_error = true, .text = "Refused.", .advice = "Fix it."};
+    farm.loss = "login_refused";
+    pass_with(&farm, &detector, &warning, HOUR_MS);
+    assert_string_equal(farm.events[0].advice, "Fix it. Warning.");
+    farm_expect(&farm, "problem", 1);
+    maker_env_clear(&farm.env);
+}
+
 UNIT_TEST(restart_does_not_repeat_a_problem)
 {
     struct farm farm;
