@@ -79,6 +79,7 @@ struct daemon {
     // The requests that wait for an answer, also abandoned ones, and their limit; 0: none.
     size_t queued_count, queued_max;
     const char *warning; // in getblockchaininfo and getnetworkinfo; NULL: none
+    int64_t expiry_time; // Unix time in "upgrade_status"; 0: it does not expire
     bool is_blocks_only; // only getnetworkinfo shows it
     struct proposal_script proposal_script;
     uint64_t proposals_count; // proposals answered so far

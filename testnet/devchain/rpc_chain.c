@@ -140,7 +140,10 @@ static void write_upgrade_status(struct json_writer *out, const struct daemon *d
     json_write_u64(out, "mempool_activation_mtp", daemon->options.activation_time);
     write_block_or_null(out, "block_preactivation_height", "block_preactivation_hash", slow);
     write_block_or_null(out, "block_postactivation_height", "block_postactivation_hash", fast);
-    json_write_null(out, "software_expiration_time");
+    if (daemon->expiry_time != 0)
+        json_write_i64(out, "software_expiration_time", daemon->expiry_time);
+    else
+        json_write_null(out, "software_expiration_time");
     json_end_object(out);
 }
 

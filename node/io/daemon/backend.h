@@ -202,6 +202,8 @@ const char *daemon_state_text(enum daemon_state state);
 // open.
 enum daemon_relay { RELAY_UNKNOWN, RELAY_ALL, RELAY_BLOCKS_ONLY };
 
+#define DAEMON_EXPIRY_NOTICE_S (INT64_C(30) * 86400) // an expiry is reported this long before
+
 struct daemon_view {
     char url[256]; // without user and password
     enum daemon_state state;
@@ -222,6 +224,7 @@ struct daemon_view {
     struct error error;   // the problem and its remedy; empty without one
     struct error warning; // why it is too old and what to do; empty if it is not
     struct error notice;  // any other warning that it reports
+    int64_t expiry_s;     // Unix time of the expiry in `warning`; 0: unknown, or not near
 };
 
 struct backend_view {

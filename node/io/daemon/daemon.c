@@ -480,13 +480,11 @@ void daemon_write_rules(const struct daemon_client *client, struct json_writer *
     json_end_array(writer);
 }
 
-#define USE_OTHER_PROGRAM "Use Bitcoin Core, or Knots up to 29.3.knots20260507"
-
 void daemon_describe_knots(const struct daemon_client *client, struct error *error)
 {
     error_set(error,
               "%s is not on Bitcoin's chain: it is Bitcoin Knots 29.3.knots20260508 or later, so "
-              "it will not catch up. " USE_OTHER_PROGRAM,
+              "it will not catch up. Use Bitcoin Core",
               client->shown);
 }
 
@@ -495,7 +493,7 @@ void daemon_describe_rule(const struct daemon_client *client, const char *rule, 
     if (strcmp(rule, "blake2b") == 0)
         error_set(error,
                   "%s is not on Bitcoin's chain: it is Bitcoin Knots 29.4.1 or later, whose blocks "
-                  "follow the rule \"blake2b\". " USE_OTHER_PROGRAM,
+                  "follow the rule \"blake2b\". Use Bitcoin Core",
                   client->shown);
     else if (!chain_has_segwit(client->params))
         error_set(error,
@@ -524,6 +522,8 @@ void daemon_describe_reply(const struct daemon_client *client, int status, const
     else if (reply->code == RPC_WARMING_UP)
         error_set(error, "the full node at %s is starting: %s" BACKEND_STOP_ADVICE, url,
                   reply->message);
+    else if (reply->code == RPC_KNOTS_EXPIRED)
+        error_set(error, "Bitcoin Knots at %s has expired: replace it with Bitcoin Core", url);
     else if (reply->code == RPC_EXPIRED) // its message suggests mining on by old rules
         error_set(error, "%s at %s has expired and answers no call: upgrade the full node", name,
                   url);

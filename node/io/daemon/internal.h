@@ -101,8 +101,9 @@ struct coin_daemon {
     uint32_t version;            // from getnetworkinfo; 0: unknown
     bool has_left_bitcoin;       // a release of Bitcoin Knots that refuses Bitcoin's blocks
     enum daemon_relay relay;
-    char notice[RPC_MESSAGE_SIZE]; // its warnings
+    char notice[RPC_MESSAGE_SIZE]; // its warnings, unless they are about the expiry
     bool is_expiring;              // its warnings announce that the release expires
+    int64_t expiry_s;              // as in struct daemon_view
     bool has_batch;
     bool has_longpoll;
     bool has_retried_longpoll; // long-polling was tried again after being given up
@@ -293,7 +294,7 @@ void version_request(struct coin_daemon *daemon, struct now now); // after a suc
 void version_describe(const struct coin_daemon *daemon, struct error *warning);
 
 // notice.c
-void notice_read(struct coin_daemon *daemon, struct json_value warnings);
+void notice_read(struct coin_daemon *daemon, struct json_value info); // info: getblockchaininfo
 // Each is empty unless the daemon reports a warning of its kind.
 void notice_describe_expiry(const struct coin_daemon *daemon, struct error *warning);
 void notice_describe(const struct coin_daemon *daemon, struct error *notice); // any other

@@ -221,7 +221,7 @@ static void take_info(struct coin_daemon *daemon, const struct rpc_reply *reply)
         coin_daemon_fail(daemon, DAEMON_WRONG_CHAIN, error.text, false);
         return;
     }
-    notice_read(daemon, json_get(reply->result, "warnings"));
+    notice_read(daemon, reply->result);
     activation_read(daemon, reply->result);
     if (was_syncing && !daemon->is_syncing)
         submit_hurry(daemon->backend, daemon);

@@ -45,6 +45,8 @@ static void read_error(struct json_value error, struct rpc_reply *reply)
         reply->code = 0;
     if (json_is_present(json_get(error, "message")))
         rpc_read_message(json_get(error, "message"), reply->message);
+    if (strstr(reply->message, "node software has expired") != NULL)
+        reply->code = RPC_KNOTS_EXPIRED;
 }
 
 bool rpc_read_reply(struct json_value value, struct rpc_reply *reply)

@@ -20,6 +20,7 @@ void rpc_end_call(struct json_writer *writer);
 #define RPC_DECODE_FAILED     (-22)
 #define RPC_WARMING_UP        (-28)
 #define RPC_EXPIRED           (-100) // Bitcoin Cash Node only
+#define RPC_KNOTS_EXPIRED     (-101) // set by rpc_read_reply; Knots sends -9 or -1
 
 #define RPC_MESSAGE_SIZE 160
 struct rpc_reply {

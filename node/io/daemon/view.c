@@ -79,6 +79,7 @@ static void view_daemon(const struct coin_daemon *daemon, struct now now, struct
     view->error = daemon->error;
     if (view->is_slow && !error_is_set(&view->error))
         coin_daemon_describe_slow(daemon, &view->error);
+    view->expiry_s = daemon->expiry_s;
     notice_describe_expiry(daemon, &view->warning);
     if (!error_is_set(&view->warning))
         version_describe(daemon, &view->warning);

@@ -5,6 +5,8 @@
 #include "node/io/pool/coins.h"
 #include "node/view/state.h"
 
+#define EXPIRY_REMINDER_S (INT64_C(3) * 86400)
+
 static bool has_url(const struct view *view, enum coin coin)
 {
     return (coin == COIN_AUX ? &view->config->aux_daemon : &view->config->daemon)->urls.count > 0;
@@ -105,6 +107,8 @@ bool view_awaits_daemon(const struct view *view, enum coin coin)
                                        : view_expects_daemon(view, coin);
 }
 
+// The two steps of an expiry depend only on its date, so a restart repeats neither. The daemon with
+// the latest step is chosen, so that an open problem of one daemon hides no step of another.
 void view_daemons(const struct view *view, enum coin coin, struct view_daemons *daemons)
 {
     daemons->active = daemons->warning = daemons->notice = NULL;
@@ -116,8 +120,13 @@ void view_daemons(const struct view *view, enum coin coin, struct view_daemons *
                       "it does not get new blocks: check its peers and its version");
         if (daemon->is_active)
             daemons->active = daemon->url;
-        if (daemons->warning == NULL && error_is_set(&daemon->warning))
+        bool is_near = daemon->expiry_s - wall_seconds(view_now(view).wall) <= EXPIRY_REMINDER_S;
+        int64_t step_s = daemon->expiry_s - (is_near ? EXPIRY_REMINDER_S : DAEMON_EXPIRY_NOTICE_S);
+        if (daemons->warning == NULL ? error_is_set(&daemon->warning) : step_s > daemons->step_s) {
             daemons->warning = daemon->warning.text;
+            daemons->expiry_s = daemon->expiry_s;
+            daemons->step_s = step_s;
+        }
         if (daemons->notice == NULL && error_is_set(&daemon->notice))
             daemons->notice = daemon->notice.text;
     }

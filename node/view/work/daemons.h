@@ -33,8 +33,9 @@ void view_backend(const struct view *view, enum coin coin, struct backend *backe
 struct view_daemons {
     struct backend_view backend; // all zero without a daemon
     const char *active;          // URL of the daemon whose templates are in use, or NULL
-    const char *warning;         // of the first daemon that is too old, or NULL
+    const char *warning;         // of a daemon that is too old or expires, or NULL
     const char *notice;          // of the first daemon that reports another warning, or NULL
+    int64_t expiry_s, step_s;    // with `warning`: its expiry or 0, and when a notice was last due
 };
 void view_daemons(const struct view *view, enum coin coin, struct view_daemons *daemons);
 

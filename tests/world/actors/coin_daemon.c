@@ -456,6 +456,11 @@ void coin_daemon_set_blocks_only(struct coin_daemon *daemon, bool is_on)
     daemon->core->is_blocks_only = is_on;
 }
 
+void coin_daemon_set_expiry(struct coin_daemon *daemon, int64_t time)
+{
+    daemon->core->expiry_time = time;
+}
+
 void coin_daemon_set_warning(struct coin_daemon *daemon, const char *text)
 {
     daemon->core->warning = text;

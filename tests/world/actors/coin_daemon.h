@@ -85,6 +85,8 @@ void coin_daemon_set_version(struct coin_daemon *daemon, uint32_t version);
 void coin_daemon_set_blocks_only(struct coin_daemon *daemon, bool is_on);
 // The member "warnings" of its getblockchaininfo; NULL: none. The text is borrowed.
 void coin_daemon_set_warning(struct coin_daemon *daemon, const char *text);
+// The Unix time of the expiry that a daemon of COIN_DAEMON_CASH reports; 0: none.
+void coin_daemon_set_expiry(struct coin_daemon *daemon, int64_t time);
 // From now on, the two exchange their blocks at once while both run.
 void coin_daemon_connect(struct coin_daemon *a, struct coin_daemon *b);
 // An isolated daemon answers calls, but exchanges no blocks or headers. Afterwards it catches up.

@@ -3,6 +3,7 @@
 #include "node/view/work/daemons.h"
 #include "node/view/problems/search.h"
 #include "node/view/work/upstream.h"
+#include "node/base/text/calendar.h"
 #include "node/base/text/units.h"
 
 #define SPARE_AWAITED_MS 3600000 // after a start of the machine
@@ -189,7 +190,13 @@ static enum finding find_report(struct problem_search *search)
         return problem_absent_unless(search->daemons.lacks_report &&
                                      problem_awaits_daemons(search));
     const char *text = is_version ? "A full node is too old." : "A full node reports a warning.";
-    return problem_add_worded(search, (struct view_problem){.text = text, .advice = report});
+    if (!is_version || daemons.expiry_s == 0)
+        return problem_add_worded(search, (struct view_problem){.text = text, .advice = report});
+    char day[CALENDAR_TEXT_SIZE];
+    calendar_write_day(calendar_day(daemons.expiry_s, 0), CALENDAR_DAY, day);
+    write_format(&search->text, "A full node expires on %s (UTC).", day);
+    write_text(&search->advice, report);
+    return problem_add(search, (struct view_problem){.happened_at = {1000 * daemons.step_s}});
 }
 
 PROBLEM_ROW(daemon_version, "A full node is too old", "The full nodes are recent enough",

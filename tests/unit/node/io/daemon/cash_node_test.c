@@ -89,7 +89,7 @@ UNIT_TEST(expiry_is_announced_and_reported_without_the_advice_to_ignore_it)
     struct fake_daemon_settings *settings = begin(&harness, "getblockchaininfo", 200, expiring);
     harness_run_until(&harness, has_work);
     struct daemon_view view = harness_daemon_view(&harness, 0);
-    assert_non_null(strstr(view.warning.text, "out of network consensus in 10 day(s).\""));
+    assert_non_null(strstr(view.warning.text, "upgrade the full node"));
     settings->recorded_status = 500;
     settings->recorded_body = expired;
     harness_run_until(&harness, has_error);

@@ -239,7 +239,7 @@ UNIT_TEST(rule_that_is_not_known_is_named_with_what_to_do)
         .error_code = -8,
         .error_message = "Support for 'blake2b' rule requires explicit client support"};
     assert_rule(&settings, "is not on Bitcoin's chain: it is Bitcoin Knots 29.4.1 or later");
-    assert_rule(&settings, "Use Bitcoin Core, or Knots up to 29.3.knots20260507");
+    assert_rule(&settings, "Use Bitcoin Core");
     settings.error_message = "Support for 'newer' rule requires explicit client support";
     assert_rule(&settings,
                 "requires the consensus rule \"newer\", which this version of shoal does");

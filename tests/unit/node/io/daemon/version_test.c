@@ -142,6 +142,25 @@ UNIT_TEST(knots_that_has_left_bitcoin_does_not_count_as_syncing)
     harness_clear(&harness);
 }
 
+// Knots uses the code for a lack of peers, which is no fault in a sync. Old releases use -1.
+UNIT_TEST(expired_knots_is_no_fault_of_the_network)
+{
+    for (int is_old = 0; is_old <= 1; is_old++) {
+        struct harness harness;
+        struct fake_daemon_settings *settings = begin(&harness, "bitcoin", 403, "");
+        settings->error_code = is_old ? -1 : -9;
+        settings->error_method = "getblocktemplate";
+        settings->error_message =
+            is_old ? "node-expired, node software has expired" : "node software has expired";
+        fake_daemon_mine(harness.daemons[0], 1, 0);
+        harness_run_until(&harness, is_down);
+        struct daemon_view view = harness_daemon_view(&harness, 0);
+        assert_int_equal(view.error.code, ERROR_OTHER);
+        assert_non_null(strstr(view.error.text, "Knots"));
+        harness_clear(&harness);
+    }
+}
+
 static struct daemon_view warn(struct harness *harness, const char *text)
 {
     fake_daemon_settings(harness->daemons[0])->warnings = text;
@@ -157,11 +176,11 @@ UNIT_TEST(warnings_are_passed_on_without_the_advice_to_ignore_the_expiry)
     struct daemon_view view = warn(&harness, "It is old. It ends in 9 day(s). Upgrade, or add "
                                              "expire=0 to the file. Or else.");
     assert_non_null(strstr(view.warning.text, "upgrade the full node"));
-    assert_non_null(strstr(view.warning.text, "\"It is old. It ends in 9 day(s).\""));
+    assert_null(strstr(view.warning.text, "expire=0"));
     assert_string_equal(view.notice.text, "");
     assert_int_equal(view.state, DAEMON_READY);
-    snprintf(text, sizeof(text), "It is old. %0144d expire=0", 0); // cut inside the option
-    assert_non_null(strstr(warn(&harness, text).warning.text, "\"It is old.\""));
+    snprintf(text, sizeof(text), "It is old. %0300d expire=0", 0); // longer than a notice
+    assert_true(warn(&harness, text).warning.text[0] != '\0');
 
     // The text reverses its direction on purpose. NOLINTNEXTLINE(misc-misleading-bidirectional)
     view = warn(&harness, "Disk\nspace \xe2\x80\xae is low!");
@@ -169,7 +188,7 @@ UNIT_TEST(warnings_are_passed_on_without_the_advice_to_ignore_the_expiry)
     assert_non_null(strstr(view.notice.text, "reports \"Disk space ??? is low!\""));
     assert_string_equal(warn(&harness, "").notice.text, "");
     assert_string_equal(warn(&harness, NULL).notice.text, "");
-    assert_int_equal(test_log_count(&harness.lines, "coin daemon reports a warning"), 3);
+    assert_int_equal(test_log_count(&harness.lines, "coin daemon reports a warning"), 2);
     harness_clear(&harness);
 }
 
