@@ -232,7 +232,7 @@ static const struct chain_params chains[] = {
         .asert = {.bits = 0x1804dafe, .height = 661646, .time = 1605447844, .half_life_s = 172800},
         .spacing = 600,
         .fast_time = CASH_FAST_TIME,
-        .fast_warning_level = 1003500,
+        .fast_warning_level = 1003501,
         .pool_version_min = 3,
         .usual_outputs = CASH_OUTPUTS,
         .anchor_height_min = 663264,
@@ -356,7 +356,7 @@ struct pace chain_pace_at(const struct chain_params *params, struct pace of_pare
                           uint32_t median_time)
 {
     bool is_due = params->fast_time != 0 && median_time >= params->fast_time;
-    return is_due && of_parent.fast_above == 0 ? (struct pace){height} : of_parent;
+    return is_due && !pace_is_set(of_parent) ? (struct pace){.fast_above = height} : of_parent;
 }
 
 uint32_t chain_block_spacing(const struct chain_params *params, struct pace pace, int64_t height)

@@ -16,12 +16,19 @@ struct level {
 };
 
 // Where the blocks of one branch become fast. A header's pace also holds for its ancestors and its
-// children, but not for another branch.
+// children, but not for another branch. The exception is U, whose child can keep the branch slow.
 struct pace {
-    int64_t fast_above; // U, the height of the last slow block; 0: the branch has not reached it
+    int64_t fast_above; // U, the height of the last slow block; 0: the branch has none
+    bool stays_slow;    // the branch has passed the day with slow blocks, and never gets a U
 };
 
 #define PACE_USUAL ((struct pace){0})
+
+// True from U on, and on a branch that stays slow.
+static inline bool pace_is_set(struct pace pace)
+{
+    return pace.fast_above != 0 || pace.stays_slow;
+}
 
 bool pace_is_fast(struct pace pace, int64_t height);
 // k: the number of blocks that share a level with the block at this height, itself included.

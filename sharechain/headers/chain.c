@@ -201,8 +201,8 @@ static uint32_t testnet4_bits(const struct chain_params *params, const struct he
     return parent->usual_bits;
 }
 
-uint32_t header_chain_required_bits(const struct header_chain *chain,
-                                    const struct header_node *parent, uint32_t time)
+static uint32_t bits_at_pace(const struct header_chain *chain, const struct header_node *parent,
+                             struct pace pace, uint32_t time)
 {
     const struct chain_params *params = chain->pool->chain;
     bool is_retarget = (parent->height + 1) % RETARGET_PERIOD == 0;
@@ -212,13 +212,19 @@ uint32_t header_chain_required_bits(const struct header_chain *chain,
     case BITS_RETARGET_TESTNET4:
         return is_retarget ? retarget_after(chain, parent) : testnet4_bits(params, parent, time);
     case BITS_ASERT:
-        return retarget_asert_bits(params, parent->pace, parent->height, parent->time);
+        return retarget_asert_bits(params, pace, parent->height, parent->time);
     case BITS_CONSTANT:
         return params->bits_limit;
     case BITS_OF_ANCHOR:
         return chain->anchor->bits;
     }
     abort();
+}
+
+uint32_t header_chain_required_bits(const struct header_chain *chain,
+                                    const struct header_node *parent, uint32_t time)
+{
+    return bits_at_pace(chain, parent, parent->pace, time);
 }
 
 // The earliest time of the first or last header of a period; 0 for other headers. BIP 54's limits
@@ -289,6 +295,16 @@ enum verdict header_chain_verdict(const struct header_chain *chain, const struct
     return hash_set_has(&chain->invalid, id) ? VERDICT_INVALID : VERDICT_UNKNOWN;
 }
 
+// The pace of a header with these bits, before its own median time counts. A child of U keeps its
+// branch slow unless it has the bits of a fast block. is_good refuses any third value.
+static struct pace pace_after(const struct header_chain *chain, const struct header_node *parent,
+                              uint32_t bits, uint32_t time)
+{
+    bool is_slow =
+        header_is_last_slow(parent) && bits != header_chain_required_bits(chain, parent, time);
+    return is_slow ? (struct pace){.stays_slow = true} : parent->pace;
+}
+
 enum found header_chain_pace_of(struct header_chain *chain, const struct header *header,
                                 struct pace *pace)
 {
@@ -303,7 +319,8 @@ enum found header_chain_pace_of(struct header_chain *chain, const struct header 
     const struct header_node *parent = header_chain_find(chain, &header->prev);
     const struct header_node node = {
         .parent = parent, .height = parent->height + 1, .time = header->time};
-    *pace = chain_pace_at(coin, parent->pace, node.height, median_time_of(chain->pool, &node));
+    *pace = chain_pace_at(coin, pace_after(chain, parent, header->bits, header->time), node.height,
+                          median_time_of(chain->pool, &node));
     return FOUND_YES;
 }
 
@@ -314,7 +331,7 @@ static bool is_good(struct header_chain *chain, const struct header_node *parent
 {
     struct u256 target;
     if (node->time <= parent->median_time ||
-        node->bits != header_chain_required_bits(chain, parent, node->time) ||
+        node->bits != bits_at_pace(chain, parent, node->pace, node->time) ||
         !target_expand(node->bits, &target))
         return false;
     if (waiting->has_pow)
@@ -338,7 +355,7 @@ static void attach(struct header_chain *chain, const struct header_node *parent,
     node->height = parent->height + 1;
     node->chainwork = u256_add(&parent->chainwork, &work);
     node->median_time = median_time_of(chain->pool, node);
-    node->pace = chain_pace_at(chain->pool->chain, parent->pace, node->height, node->median_time);
+    node->pace = chain_pace_at(chain->pool->chain, node->pace, node->height, node->median_time);
     node->child_subsidy = chain_subsidy(chain->pool->chain, node->pace, node->height + 1);
     set_period(chain->pool, node);
     struct header_ref ref = header_ref_of(node);
@@ -372,6 +389,7 @@ static void check(struct header_chain *chain, const struct waiting_header *waiti
     if (map_find(chain->cache->nodes, &waiting->id) != NULL)
         return; // its record could be read after all
     struct header_node *node = node_new(waiting->bytes, &waiting->id);
+    node->pace = pace_after(chain, parent, node->bits, node->time);
     if (is_good(chain, parent, node, waiting)) {
         attach(chain, parent, node);
         return;

@@ -54,6 +54,12 @@ static inline struct level header_level(const struct header_node *node)
     return pace_level(node->pace, node->height);
 }
 
+// True for the header at U. Shares on it are fast, but the next header may be slow.
+static inline bool header_is_last_slow(const struct header_node *node)
+{
+    return node->height > 0 && node->height == node->pace.fast_above;
+}
+
 // Called within header_chain_add, once for each header that became good (parents first) or invalid.
 // Must not add headers.
 struct header_chain_events {

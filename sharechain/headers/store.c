@@ -6,7 +6,8 @@
 //
 // From height U on, where fast blocks begin, the value is u32 U || the fields above || a zero byte.
 // That byte identifies the format, because the chainwork never ends in a zero byte. U stands first
-// so that a release without fast blocks refuses the record instead of misreading it.
+// so that a release without fast blocks refuses the record instead of misreading it. On a branch
+// that stays slow, STAYS_SLOW takes the place of U.
 //
 // RECORD_HEADER_INDEX: be32 number -> a page of the index.
 #include <string.h>
@@ -14,6 +15,7 @@
 
 #define RECORD_SIZE_MAX (4 + HEADER_SIZE + 4 * 4 + 32 + 1)
 #define PACE_MARK       0
+#define STAYS_SLOW      UINT32_MAX
 #define PAGE_KEY_SIZE   4
 
 void header_chain_use_store(struct header_chain *chain, struct store *store)
@@ -39,9 +41,9 @@ void header_store_put(const struct header_chain *chain, const struct header_node
     header_store_key(&ref, key);
     u256_to_bytes_le(&node->chainwork, work);
     buffer_init_fixed(&record, bytes, sizeof(bytes));
-    bool has_pace = node->pace.fast_above != 0;
+    bool has_pace = pace_is_set(node->pace);
     if (has_pace)
-        write_u32(&record, (uint32_t)node->pace.fast_above);
+        write_u32(&record, node->pace.stays_slow ? STAYS_SLOW : (uint32_t)node->pace.fast_above);
     write_bytes(&record, node->bytes, HEADER_SIZE);
     write_u32(&record, node->median_time);
     write_u32(&record, node->period_bits);
@@ -60,7 +62,8 @@ enum header_form header_store_parse(const struct header_chain *chain, struct byt
     bool has_pace = record.size > HEADER_SIZE && record.data[record.size - 1] == PACE_MARK;
     struct reader reader = reader_init(record.data, record.size - has_pace);
     uint8_t work[32] = {0};
-    node->pace.fast_above = has_pace ? read_u32(&reader) : 0;
+    uint32_t u = has_pace ? read_u32(&reader) : 0;
+    node->pace = (struct pace){u == STAYS_SLOW ? 0 : u, u == STAYS_SLOW};
     read_bytes(&reader, node->bytes, HEADER_SIZE);
     if (reader.failed)
         return HEADER_FORM_NONE;

@@ -68,13 +68,18 @@ static bool read_line(const struct vector_case *c, struct line *line)
     return vector_is_clean(c);
 }
 
+static struct json_value input_at(const struct vector_case *c, const char *input, int64_t height)
+{
+    char name[24];
+    snprintf(name, sizeof(name), "%lld", (long long)height);
+    return json_get(json_get(c->inputs, input), name);
+}
+
 // The time at height h is times[h] if present, else anchor_time + (h - anchor_height) * spacing.
 static uint32_t time_at(const struct vector_case *c, const struct line *line, int64_t height)
 {
-    char name[24];
     uint64_t time;
-    snprintf(name, sizeof(name), "%lld", (long long)height);
-    if (vector_value_u64(json_get(json_get(c->inputs, "times"), name), &time))
+    if (vector_value_u64(input_at(c, "times", height), &time))
         return (uint32_t)time;
     return (uint32_t)(line->anchor_time + (height - line->pool.anchor_height) * line->spacing);
 }
@@ -86,13 +91,12 @@ static bool extend(const struct vector_case *c, struct line *line)
     struct header header = {.version = 0x20000000, .prev = line->last->id};
     struct hash256 id;
     header.time = time_at(c, line, line->last->height + 1);
-    header.bits = header_chain_required_bits(line->headers, line->last, header.time);
+    if (!vector_value_bits(input_at(c, "given_bits", line->last->height + 1), &header.bits))
+        header.bits = header_chain_required_bits(line->headers, line->last, header.time);
     header_encode(&header, bytes);
     header_id(bytes, &id);
-    if (header_chain_add(line->headers, bytes, &best_pow) != VERDICT_VALID) {
-        vector_malformed(c, "times", "a header breaks the median time rule");
+    if (header_chain_add(line->headers, bytes, &best_pow) != VERDICT_VALID)
         return false;
-    }
     line->last = header_chain_find(line->headers, &id);
     return true;
 }
@@ -156,7 +160,12 @@ enum case_outcome vector_coin_line_case(const struct vector_case *c)
     bool is_whole = true;
     for (uint32_t i = 0; is_whole && i < line.count; i++)
         is_whole = extend(c, &line);
-    if (is_whole) {
+    if (json_exists(json_get(c->expect, "invalid_at"))) {
+        vector_known_keys(c, c->expect, "invalid_at");
+        vector_check_i64(c, c->expect, "invalid_at", is_whole ? 0 : line.last->height + 1);
+    } else if (!is_whole) {
+        vector_mismatch(c, "a header", "invalid", "good");
+    } else {
         vector_known_keys(c, c->expect, "bits child_bits plain_bits");
         check_bits_at_heights(c, &line);
         check_child_bits(c, &line);

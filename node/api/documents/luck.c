@@ -47,9 +47,7 @@ static double block_work_at(const struct document_sources *sources, const struct
     const struct header_node *header = header_chain_find(headers, &link->tip);
     if (header == NULL)
         return 0;
-    bool is_last_slow = pace_is_fast(header->pace, header->height + 1) &&
-                        !pace_is_fast(header->pace, header->height);
-    return ledger_block_work(is_last_slow
+    return ledger_block_work(header_is_last_slow(header)
                                  ? header_chain_required_bits(headers, header, header->time)
                                  : header->usual_bits);
 }

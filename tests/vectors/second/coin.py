@@ -75,17 +75,24 @@ class Header:
     can_be_fast = False  # of the anchor
 
     def __init__(
-        self, identity: bytes, time: int, bits: int, parent: "Header | None", height: int
+        self,
+        identity: bytes,
+        time: int,
+        bits: int,
+        parent: "Header | None",
+        height: int,
+        has_old_bits: bool = False,
     ) -> None:
         self.id, self.time, self.bits, self.parent = identity, time, bits, parent
         self.height = height
+        self.stays_slow: bool = has_old_bits or bool(parent and parent.stays_slow)
         self.anchor: Header = parent.anchor if parent else self
         self.chainwork: int = parent.chainwork + work(expand(bits)) if parent else 0
-        self.k: int = parent.child_k if parent else 1
+        self.k: int = parent.child_k if parent and not self.stays_slow else 1
         self.ticks: int = parent.ticks + 600 // self.k if parent else 600 * height
         self.level = level_of(self.ticks)
         is_due = parent and self.anchor.can_be_fast and self.median_time >= FAST_TIME
-        self.child_k: int = 10 if is_due else self.k
+        self.child_k: int = 10 if is_due and not self.stays_slow else self.k
 
     @property
     def has_fast_children(self) -> bool:
@@ -151,12 +158,12 @@ def factor_of(x: int) -> int:
     return 65536 + ((195766423245049 * f + 971821376 * f**2 + 5127 * f**3 + 2**47) >> 48)
 
 
-def asert(parent: Header) -> int:
+def asert(parent: Header, k: int) -> int:
     n = (parent.time - 1605447844 - (parent.ticks - 600 * 661646)) * 65536
     x = n // 172800 if n >= 0 else -(-n // 172800)
     product, shift = expand(0x1804DAFE) * factor_of(x), (x >> 16) - 16
     target = product << shift if shift >= 0 else product >> -shift
-    return compact(min(max(target * parent.child_k, 1), expand(0x1D00FFFF)))
+    return compact(min(max(target * k, 1), expand(0x1D00FFFF)))
 
 
 def required_bits(pool: Fields, parent: Header, time: int) -> int:
@@ -167,7 +174,7 @@ def required_bits(pool: Fields, parent: Header, time: int) -> int:
     if row.rule == "anchor":
         return parent.anchor.bits
     if row.rule == "asert":
-        return asert(parent)
+        return asert(parent, parent.child_k)
     if (parent.height + 1) % PERIOD == 0:
         return period_bits(pool, parent)
     if row.rule == "testnet4":
@@ -176,6 +183,15 @@ def required_bits(pool: Fields, parent: Header, time: int) -> int:
         while parent.height % PERIOD != 0 and parent.bits == row.limit and parent.parent:
             parent = parent.parent
     return parent.bits
+
+
+def child_of(pool: Fields, parent: Header, identity: bytes, time: int, bits: int) -> Header | None:
+    """None unless time and bits are allowed. Only the child of U may have the old rule's bits."""
+    is_required = bits == required_bits(pool, parent, time)
+    has_choice = CHAINS[pool["chain"]].rule == "asert" and parent.k < parent.child_k
+    if time <= parent.median_time or not (is_required or (has_choice and bits == asert(parent, 1))):
+        return None
+    return Header(identity, time, bits, parent, parent.height + 1, not is_required)
 
 
 def period_start(header: Header) -> Header:
@@ -222,9 +238,5 @@ class HeaderStore:
     def child(self, parent: Header, identity: bytes) -> Header | None:
         raw = self.raw[identity]
         time, bits = number(raw[68:72]), number(raw[72:76])
-        is_good = (
-            bits == required_bits(self.pool, parent, time)
-            and pow_value(self.pool["chain"], raw) <= expand(bits)
-            and time > parent.median_time
-        )
-        return Header(identity, time, bits, parent, parent.height + 1) if is_good else None
+        header = child_of(self.pool, parent, identity, time, bits)
+        return header if header and pow_value(self.pool["chain"], raw) <= expand(bits) else None

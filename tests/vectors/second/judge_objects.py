@@ -21,8 +21,8 @@ from basics import (
 from chain import World, child_bits, eased, grain_target, half_lives
 from coin import (
     CHAINS,
-    Header,
     HeaderStore,
+    child_of,
     make_anchor,
     plain_bits,
     required_bits,
@@ -144,8 +144,12 @@ def judge_header_bits(case: Fields) -> Fields:
     line = {first: last}
     for height in range(first + 1, first + case["n"] + 1):
         time = case["times"].get(str(height), start + (height - first) * case["spacing"])
-        last = Header(b"", time, required_bits(case, last, time), last, height)
-        line[height] = last
+        given = case.get("given_bits", {}).get(str(height))
+        bits = int(given, 16) if given else required_bits(case, last, time)
+        child = child_of(case, last, b"", time, bits)
+        if child is None:
+            return {"invalid_at": height}
+        last = line[height] = child
     return {
         "bits": {height: hexbits(line[int(height)].bits) for height in case["expect"]["bits"]},
         "child_bits": [hexbits(required_bits(case, last, t)) for t in case["ask_times"]],

@@ -4,7 +4,7 @@ from random import Random
 
 import skeleton
 from basics import Fields, Outputs, compact, sha256d, u
-from coin import AUX_CHAINS, FAST_TIME
+from coin import AUX_CHAINS, FAST_TIME, asert, child_of, make_anchor
 from judge_objects import codec_of, describe_aux_work, hexes, pool_of
 from objects import (
     AUX_MAGIC,
@@ -180,7 +180,24 @@ def make_fast_header_bits(random: Random) -> Fields:
     anchor = {"anchor_height": height, "anchor_time": FAST_TIME - 10**5, "anchor_bits": "1804dafe"}
     line = {"anchor_prev_time": 0, "spacing": 600, "n": count, "times": dict(zip(heights, times))}
     asked = {"ask_times": times[-1:], "expect": {"bits": dict.fromkeys(heights)}}
-    return {"kind": "headers", "chain": "bitcoincash"} | anchor | line | asked
+    case = {"kind": "headers", "chain": "bitcoincash"} | anchor | line | asked
+    return case | {"given_bits": draw_other_rule(random, case)}
+
+
+def draw_other_rule(random: Random, case: Fields) -> dict[str, str]:
+    """Often the old rule's bits for the child of U; seldom either rule's bits for any header."""
+    last = make_anchor(case | {"version": 3}, b"", case["anchor_time"], 0x1804DAFE)
+    given = {}
+    for height, time in case["times"].items():
+        bits = asert(last, last.child_k)
+        if random.random() < (0.5 if last.k < last.child_k else 0.01):
+            bits = asert(last, 11 - last.child_k)
+            given[height] = f"{bits:08x}"
+        child = child_of(case, last, b"", time, bits)
+        if child is None:
+            break
+        last = child
+    return given
 
 
 def make_header_bits(random: Random, version: int) -> Fields:

@@ -56,6 +56,7 @@ static void assert_stored(const struct scene *scene, const struct header_node *n
     struct header_node stored;
     assert_int_equal(header_store_get(scene->f.chain, &ref, &stored), FOUND_YES);
     assert_int_equal(stored.pace.fast_above, u);
+    assert_int_equal(stored.pace.stays_slow, node->pace.stays_slow);
     assert_int_equal(stored.child_subsidy, node->child_subsidy);
     assert_int_equal(u256_compare(&stored.chainwork, &node->chainwork), 0);
 }
@@ -107,19 +108,27 @@ UNIT_TEST(good_headers_of_an_earlier_release_get_their_pace_once)
     scene_close(&scene);
 }
 
-UNIT_TEST(slow_headers_of_an_earlier_release_end_at_the_activation)
+// The slow branch reaches into saved pages of the index, and the fast one is higher.
+UNIT_TEST(slow_headers_of_an_earlier_release_keep_their_branch_slow)
 {
     struct scene scene;
     scene_open(&scene, "bitcoincash", 0);
-    const struct hash256 slow = extend_by(&scene.f, best_of(&scene), 2, 600)->id;
-    const struct hash256 last = extend_by(&scene.f, best_of(&scene), 4000, 600)->id;
+    const struct hash256 at_u = extend_by(&scene.f, best_of(&scene), 1, 600)->id;
+    extend_by(&scene.f, best_of(&scene), 4499, 600);
     assert_true(restart(&scene));
-    assert_int_equal(best_of(&scene)->height, U);
-    extend_by(&scene.f, best_of(&scene), 10, 60);
-    assert_false(restart(&scene));
-    assert_int_equal(best_of(&scene)->height, U + 10);
-    assert_int_equal(header_chain_verdict(scene.f.chain, &slow), VERDICT_INVALID);
-    assert_int_equal(header_chain_verdict(scene.f.chain, &last), VERDICT_INVALID);
+    const struct header_node *fork;
+    assert_int_equal(header_chain_recall(scene.f.chain, &at_u, &fork), FOUND_YES);
+    const struct hash256 fast = extend_by(&scene.f, fork, 6000, 60)->id;
+    const struct hash256 last = extend_by(&scene.f, best_of(&scene), 1, 600)->id;
+    for (size_t i = 0; i < 2; i++) {
+        header_chain_keep_from(scene.f.chain, INT64_MAX);
+        assert_false(restart(&scene));
+        assert_true(hash_equal(&best_of(&scene)->id, &last));
+        assert_true(best_of(&scene)->pace.stays_slow);
+        assert_int_equal(header_level(best_of(&scene)).number, U + 4500);
+        assert_stored(&scene, best_of(&scene), 0);
+        assert_int_equal(header_chain_verdict(scene.f.chain, &fast), VERDICT_VALID);
+    }
     scene_close(&scene);
 }
 

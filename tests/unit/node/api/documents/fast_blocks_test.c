@@ -189,7 +189,8 @@ UNIT_TEST(headers_overrule_an_absent_daemon_after_two_levels, node_fixture_set_u
                            view_now(fixture->node.view));
         assert_int_equal(block_is_lost(block), lead == 20);
     }
-    assert_true(ledger_is_recent(&(struct header_node){.height = 20000, .pace = {U}}, U));
+    assert_true(
+        ledger_is_recent(&(struct header_node){.height = 20000, .pace = {.fast_above = U}}, U));
 }
 
 UNIT_TEST(new_work_counts_after_six_levels, node_fixture_set_up_fast, node_fixture_tear_down)

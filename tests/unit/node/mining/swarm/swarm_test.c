@@ -464,7 +464,7 @@ static struct swarm *begin_with_fast_blocks(struct test *test)
 UNIT_TEST(hello_names_the_switch_of_the_coin, set_up, tear_down)
 {
     struct swarm *swarm = begin_with_fast_blocks(*state);
-    assert_int_equal(swarm->network->config.switch_level, 1003500);
+    assert_int_equal(swarm->network->config.switch_level, 1003501);
     assert_int_equal(chain_params_by_name("bitcoincash-regtest")->fast_warning_level, 0);
     swarm_stop(swarm);
 }
