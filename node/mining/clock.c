@@ -17,21 +17,22 @@
 
 // The blocks per level at the next block: more than 1 once fast blocks have begun. The median time
 // shows this even while the node lacks the headers.
-static int64_t blocks_per_level(const struct chain_params *chain, int64_t median_time)
+static int64_t blocks_per_level(const struct clock_evidence *evidence, int64_t median_time)
 {
-    return chain->fast_time != 0 && median_time >= chain->fast_time ? FAST_BLOCKS_PER_LEVEL : 1;
+    uint32_t from = evidence->chain->fast_time;
+    return from != 0 && median_time >= from && !evidence->stays_slow ? FAST_BLOCKS_PER_LEVEL : 1;
 }
 
 // How far this median time may be ahead of a correct clock.
-static int64_t median_ahead_max_s(const struct chain_params *chain, int64_t median_time)
+static int64_t median_ahead_max_s(const struct clock_evidence *evidence, int64_t median_time)
 {
     // On chains with cheap blocks their times prove little: testnet4 blocks are dated ahead on
     // purpose, and a regtest makes hundreds in a second.
-    if (chain_has_cheap_blocks(chain))
+    if (chain_has_cheap_blocks(evidence->chain))
         return BLOCK_AHEAD_S;
     // The median of fast blocks is only five minutes old. Miners that roll the time can put it
     // ahead of all clocks, which would stop each node of the pool.
-    int64_t blocks = blocks_per_level(chain, median_time);
+    int64_t blocks = blocks_per_level(evidence, median_time);
     return blocks > 1 ? BLOCK_AHEAD_S / blocks + SLACK_S : SLACK_S;
 }
 
@@ -43,7 +44,7 @@ static int64_t behind_blocks_s(struct node_clock *clock, const struct clock_evid
 {
     int64_t median_time = evidence->median_time;
     int64_t tolerated_s =
-        median_ahead_max_s(evidence->chain, median_time != 0 ? median_time : clock->median_time);
+        median_ahead_max_s(evidence, median_time != 0 ? median_time : clock->median_time);
     if (median_time != 0) {
         // The median time never falls along a chain, so the daemon has left the earlier blocks.
         bool is_void = median_time < clock->median_time || mono_is_due(clock->valid_until, now);
@@ -64,7 +65,7 @@ static int64_t behind_blocks_s(struct node_clock *clock, const struct clock_evid
 // clock is ahead; twelve intervals without a block must confirm it.
 static bool is_far_ahead(const struct clock_evidence *evidence, struct now now)
 {
-    int64_t limit_s = BLOCK_AHEAD_S / blocks_per_level(evidence->chain, evidence->median_time);
+    int64_t limit_s = BLOCK_AHEAD_S / blocks_per_level(evidence, evidence->median_time);
     return evidence->ahead_of_peers_s > limit_s && evidence->block_time != 0 &&
            wall_seconds(now.wall) - evidence->block_time > limit_s;
 }
@@ -131,31 +132,34 @@ const char *clock_advice(const struct clock_view *view)
 static void find_blocks(const struct node_clock *clock, const struct block_template *newest,
                         struct clock_evidence *evidence)
 {
+    const struct header_chain *headers = sharechain_headers(clock->core->sharechain);
+    evidence->stays_slow = header_chain_best(headers)->pace.stays_slow;
     if (newest == NULL)
         return;
-    const struct header_chain *headers = sharechain_headers(clock->core->sharechain);
     const struct header_node *block = block_template_is_borrowed(newest)
                                           ? header_chain_best(headers)
                                           : header_chain_find(headers, &newest->prev);
     if (block != NULL) {
         evidence->median_time = block->median_time;
         evidence->block_time = block->time;
+        evidence->stays_slow = block->pace.stays_slow;
     } else if (newest->has_min_time) {
         // Before the node has joined, its daemon has headers that the share-chain lacks.
         evidence->median_time = (int64_t)newest->min_time - 1;
+        evidence->stays_slow =
+            newest->coinbase_value >= chain_subsidy(evidence->chain, PACE_USUAL, newest->height);
     }
 }
 
 int64_t clock_block_time(const struct node_clock *clock, const struct block_template *newest)
 {
-    struct clock_evidence evidence = {.block_time = 0};
+    struct clock_evidence evidence = {.chain = clock->core->pool->chain};
     find_blocks(clock, newest, &evidence);
     if (evidence.block_time != 0 || evidence.median_time == 0)
         return evidence.block_time;
-    const struct chain_params *chain = clock->core->pool->chain;
     // The median of eleven blocks is the time of the sixth newest.
     return evidence.median_time +
-           5 * (int64_t)chain->spacing / blocks_per_level(chain, evidence.median_time);
+           5 * (int64_t)evidence.chain->spacing / blocks_per_level(&evidence, evidence.median_time);
 }
 
 // If this clock were ahead by much, the coin's newest block would have arrived as old as that. The

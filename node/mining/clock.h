@@ -52,6 +52,7 @@ struct clock_evidence {
     int64_t pool_time;   // start of the pool
     int64_t ahead_of_peers_s;
     int64_t ahead_of_few_s; // as ahead_of_peers_s, but one or two peers suffice
+    bool stays_slow;        // as in struct pace
     bool is_held_back;      // the node may not mint because of its peers: not joined, or behind
     bool is_solo;           // it mines solo until it has joined its public pool
 };

@@ -35,7 +35,8 @@ void activation_describe(const struct coin_daemon *daemon, struct error *warning
         error_append(warning, "has other rules for block %lld", (long long)its->template_height);
     calendar_write_time(params->fast_time, 0, when);
     error_append(warning,
-                 ", but this release of shoal has one-minute blocks from %s UTC: update both",
+                 ". In this release of shoal, blocks can change to one minute only at %s UTC. "
+                 "Update both",
                  when);
 }
 
@@ -91,16 +92,17 @@ void activation_read(struct coin_daemon *daemon, struct json_value info)
         return;
     if (has_rejoined(daemon))
         its->template_height = 0;
-    // Median times never fall, so the median time of the daemon's tip shows whether its blocks are
-    // fast, even if the pool lacks its headers.
+    // Median times never fall, so the median time of the daemon's tip shows whether it has passed
+    // the day, even if the pool lacks its headers. A branch with real bits may then stay slow.
     if (json_to_i64(json_get(info, "mediantime"), &median_time) && daemon->height > 0)
         json_to_i64(json_get(info, "next_target_time"), &spacing_s);
-    bool is_fast = median_time >= params->fast_time;
-    if (spacing_s < 0 || spacing_s == params->spacing / (is_fast ? FAST_BLOCKS_PER_LEVEL : 1))
+    bool is_due = median_time >= params->fast_time;
+    if (spacing_s < 0 || spacing_s == params->spacing / (is_due ? FAST_BLOCKS_PER_LEVEL : 1) ||
+        (spacing_s == params->spacing && params->bits_rule == BITS_ASERT))
         spacing_s = 0;
     struct json_value status = json_get(info, "upgrade_status");
     daemon->excludes_early_upgrade = excludes_early_upgrade(params, status);
-    int64_t time = is_fast ? 0 : read_other_time(daemon, status);
+    int64_t time = is_due ? 0 : read_other_time(daemon, status);
     if (time == its->time && spacing_s == its->spacing_s)
         return;
     its->time = time;

@@ -36,10 +36,10 @@ static enum chain_query_pace read_pace(const struct backend *backend,
     uint64_t subsidy = block_template_subsidy(current);
     uint64_t usual = chain_subsidy(params, PACE_USUAL, current->height);
     bool disagrees = activation_disagrees(&backend->daemons[backend->active]);
-    if (current->min_time <= params->fast_time)
-        return subsidy < usual || disagrees ? CHAIN_QUERY_PACE_ALREADY_FAST
-                                            : CHAIN_QUERY_PACE_OF_POOL;
-    return disagrees && subsidy == usual ? CHAIN_QUERY_PACE_STILL_SLOW : CHAIN_QUERY_PACE_OF_POOL;
+    bool is_due = current->min_time > params->fast_time;
+    if (!disagrees && (is_due || subsidy >= usual))
+        return CHAIN_QUERY_PACE_OF_POOL;
+    return is_due && subsidy == usual ? CHAIN_QUERY_PACE_STILL_SLOW : CHAIN_QUERY_PACE_ALREADY_FAST;
 }
 
 bool chain_query_tip(const struct backend *backend, struct chain_query_tip *tip)

@@ -1,4 +1,5 @@
 #include "node/mining/daemons/agreement.h"
+#include "node/mining/daemons/chain_behind.h"
 
 // True if the next block is a fast one by the pool's rules (time) or by the daemon's (lower
 // subsidy). A template's min_time follows the median time of its prev.
@@ -18,6 +19,19 @@ static bool follows(const struct header_chain *headers, const struct header_node
            newest->coinbase_value >= prev->child_subsidy;
 }
 
+// A daemon never joins a branch of the other pace, so waiting does not help. The lead is measured
+// in work: heights say nothing across paces, and one stray slow header is only one level.
+static bool agrees(const struct header_chain *headers, const struct header_node *prev,
+                   const struct block_template *newest)
+{
+    const struct header_node *best = header_chain_best(headers);
+    if (!pace_is_set(prev->pace) || prev->pace.stays_slow == best->pace.stays_slow ||
+        !header_node_leads(best, prev, BEHIND_LEVELS))
+        return follows(headers, prev, newest);
+    // A slow template on U has the pace of the best branch. Its daemon merely lacks blocks.
+    return header_is_last_slow(prev) && !follows(headers, prev, newest);
+}
+
 void agreement_judge(struct agreement *agreement, const struct node_core *core,
                      struct backend *backend, const struct block_template *newest)
 {
@@ -28,7 +42,7 @@ void agreement_judge(struct agreement *agreement, const struct node_core *core,
     const struct header_node *prev = header_chain_find(headers, &newest->prev);
     if (prev == NULL && !hash_equal(&newest->prev, &agreement->refused_tip))
         return;
-    bool is_same = prev != NULL && follows(headers, prev, newest);
+    bool is_same = prev != NULL && agrees(headers, prev, newest);
     bool differs = !is_same && is_fast_for_either(chain, newest);
     agreement->state = differs ? AGREEMENT_DIFFERS : is_same ? AGREEMENT_SAME : AGREEMENT_UNKNOWN;
     if (backend != NULL)

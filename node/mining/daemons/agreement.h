@@ -1,9 +1,10 @@
 // Judges whether a daemon has the pool's rules for fast blocks (docs/reference/choice-of-work.md).
-// The pool changes at a fixed time, and the coin may change earlier, later, never, or in another
+// The pool changes at a fixed time or never, and the coin may change earlier, later, or in another
 // way.
 //
 //   prev of the daemon's template    verdict
 //   is a good header                 by the template's bits and value
+//   is behind the other pace         DIFFERS
 //   has headers that were refused    DIFFERS
 //   is still being fetched           unchanged; likewise while no daemon works
 //

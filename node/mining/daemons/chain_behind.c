@@ -1,10 +1,8 @@
 #include "node/mining/daemons/chain_behind.h"
 #include "node/books/payments/ledger.h"
 
-// Two levels in quick succession are normal. A daemon that lacks them for this long has lost its
-// peers, or follows other rules.
-#define LEAD_LEVELS 2
-#define LEAD_MS     INT64_C(600000)
+// A daemon that lacks BEHIND_LEVELS for this long has lost its peers, or follows other rules.
+#define LEAD_MS INT64_C(600000)
 // Miners that skip validation soon leave an invalid branch. This lead is that of the whole network.
 #define FORK_LEVELS 6
 // With a block every ten minutes, such a pause happens by chance once in 1200 years.
@@ -59,12 +57,12 @@ static int64_t header_age_ms(const struct header_node *header, struct now now)
 
 static bool is_far_above(const struct header_node *header, int64_t height)
 {
-    return levels_above(header_level(header), pace_level(header->pace, height)) >= LEAD_LEVELS;
+    return levels_above(header_level(header), pace_level(header->pace, height)) >= BEHIND_LEVELS;
 }
 
 // Estimates how long the headers have led the daemon. After a start of the node or the daemon, and
 // when many headers arrive after an outage, the lead may be old already, so it counts from the time
-// in the first header that is LEAD_LEVELS ahead.
+// in the first header that is BEHIND_LEVELS ahead.
 static int64_t lead_age_ms(const struct header_node *best, int64_t height, struct now now)
 {
     const struct header_node *first = best;
@@ -94,7 +92,7 @@ static enum behind_state judge_own(struct chain_behind *behind,
     behind->is_on_fork = false;
     // A tip that has left memory is weeks old.
     bool is_led = is_far_above(best, behind->height) &&
-                  (tip == NULL || header_node_leads(best, tip, LEAD_LEVELS));
+                  (tip == NULL || header_node_leads(best, tip, BEHIND_LEVELS));
     if (!is_led || hash_equal(&best->id, &behind->dead_end))
         return BEHIND_NO;
     bool is_far_ahead = tip == NULL || header_node_leads(best, tip, FORK_LEVELS);
@@ -131,7 +129,7 @@ static enum behind_state judge_aux(struct chain_behind *behind,
         behind->pool_height = 0;
         return BEHIND_NO;
     }
-    if (is_test_chain(evidence) && behind->pool_height < behind->height + LEAD_LEVELS)
+    if (is_test_chain(evidence) && behind->pool_height < behind->height + BEHIND_LEVELS)
         return behind->state == BEHIND_UNKNOWN ? BEHIND_UNKNOWN : BEHIND_NO;
     return now.mono.ms - behind->since.ms >= AUX_STILL_MS ? BEHIND_PROVEN : behind->state;
 }
@@ -161,7 +159,7 @@ void chain_behind_judge(struct chain_behind *behind, const struct behind_evidenc
 bool chain_behind_is_cut_off(const struct chain_behind *behind, enum coin coin, struct now now)
 {
     bool is_led_by_shares = coin == COIN_AUX && !hash_is_zero(&behind->tip) &&
-                            behind->pool_height >= behind->height + LEAD_LEVELS &&
+                            behind->pool_height >= behind->height + BEHIND_LEVELS &&
                             now.mono.ms - behind->since.ms >= AUX_LEAD_MS;
     return behind->state == BEHIND_PROVEN || behind->is_still || is_led_by_shares;
 }

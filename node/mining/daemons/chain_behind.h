@@ -24,6 +24,8 @@
 #include "node/io/daemon/backend.h"
 #include "node/mining/core.h"
 
+#define BEHIND_LEVELS 2 // the least lead that counts; it also occurs by chance, for seconds
+
 struct ledger;
 
 enum behind_state { BEHIND_UNKNOWN, BEHIND_NO, BEHIND_SUSPECTED, BEHIND_PROVEN };

@@ -22,7 +22,10 @@ void work_daemons_changed(struct node_work *work)
 {
     work->is_fetching_headers = false;
     work->daemon_header = (struct paced_fetch){0};
-    work->coins[COIN_OWN].sources.agreement.state = AGREEMENT_UNKNOWN;
+    struct coin_sources *sources = &work->coins[COIN_OWN].sources;
+    if (sources->agreement.state == AGREEMENT_DIFFERS) // That template would renew the verdict.
+        sources_drop_own(sources);
+    sources->agreement.state = AGREEMENT_UNKNOWN;
     work_want(work);
 }
 

@@ -84,7 +84,8 @@ static struct odds_block estimate_block(const struct view *view, enum coin coin)
                             : header_chain_plain_bits(headers, best);
     // A new node has only the pool's anchor, which can be older than the fast blocks.
     uint32_t fast_time = view->pool->chain->fast_time;
-    bool is_outdated = !is_fast && fast_time != 0 && wall_seconds(view_now(view).wall) >= fast_time;
+    bool is_outdated = !pace_is_set(best->pace) && fast_time != 0 &&
+                       wall_seconds(view_now(view).wall) >= fast_time;
     double scale = is_outdated ? 1.0 / FAST_BLOCKS_PER_LEVEL : 1;
     return (struct odds_block){ledger_block_work(bits) * scale,
                                (double)best->child_subsidy * scale};

@@ -24,8 +24,11 @@ static enum finding find_disagreement(struct problem_search *search)
     if (!work_disagrees(work))
         return problem_absent_unless(is_unchecked(search));
     problem_begin_sentence(&search->text, plan_reason_text(REASON_DISAGREES, &work->facts));
+    if (header_is_last_slow(header_chain_best(sharechain_headers(search->view->core->sharechain))))
+        write_text(&search->advice, "Wait for the coin's next block first: if the upgrade does "
+                                    "not come, the pool goes on by itself. ");
     write_text(&search->advice,
-               "The node has no work for the pool until then, and keeps all its data.");
+               "Meanwhile the node has no work for the pool, and keeps all its data.");
     bool names_upstream = view_upstream_host(search->view, host);
     if (names_upstream)
         write_format(&search->advice, " Miners work for %s.", host);
@@ -52,7 +55,8 @@ static bool lacks_fast_templates(const struct problem_search *search)
     const struct header_node *best = header_chain_best(sharechain_headers(core->sharechain));
     uint32_t due = core->pool->chain->fast_time;
     return due != 0 && wall_seconds(net_loop_now(core->loop).wall) >= due &&
-           !pace_is_fast(best->pace, best->height) && work->plan.reason == REASON_NO_LENDER &&
+           !best->pace.stays_slow && !pace_is_fast(best->pace, best->height) &&
+           work->plan.reason == REASON_NO_LENDER &&
            work->facts.coins[COIN_OWN].peers == PEERS_OFFER_NONE && work->facts.not_synced == NULL;
 }
 

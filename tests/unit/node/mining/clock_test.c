@@ -260,6 +260,15 @@ UNIT_TEST(clock_that_would_spoil_fast_blocks_ends_work)
     assert_true(judge(&test, 721)->is_refused);
 }
 
+UNIT_TEST(branch_that_stays_slow_keeps_the_limits_of_slow_blocks)
+{
+    struct test test = begin_fast(-3000);
+    test.evidence.stays_slow = true;
+    test.evidence.ahead_of_peers_s = 721;
+    assert_false(judge(&test, 721)->is_refused);
+    assert_true(judge(&test, -3061)->is_refused);
+}
+
 UNIT_TEST(time_of_an_unknown_block_is_five_real_intervals_after_the_median)
 {
     struct node_fixture fixture;
@@ -271,6 +280,8 @@ UNIT_TEST(time_of_an_unknown_block_is_five_real_intervals_after_the_median)
     assert_int_equal(clock_block_time(&fixture.node.mining.clock, &newest), fast_time - 1 + 3000);
     newest.min_time++;
     assert_int_equal(clock_block_time(&fixture.node.mining.clock, &newest), fast_time + 300);
+    newest.coinbase_value = chain_subsidy(fixture.pool.chain, PACE_USUAL, newest.height);
+    assert_int_equal(clock_block_time(&fixture.node.mining.clock, &newest), fast_time + 3000);
     fixture.pool.chain = own;
     node_fixture_close(&fixture);
 }

@@ -1,4 +1,5 @@
-// A postponed upgrade on the real chain of Bitcoin Cash, whose bits follow ASERT.
+// An upgrade that comes later than expected, on the real chain of Bitcoin Cash, whose bits follow
+// ASERT.
 #include "node/mining/daemons/agreement.h"
 #include "node/mining/work/daemon_mint.h"
 #include "sharechain/pool/built_in.h"
@@ -43,7 +44,7 @@ static struct block_template *judge(struct scene *scene, const struct header_cha
     return made;
 }
 
-static void assert_solo_by_old_rules(struct scene *scene)
+static void assert_solo_by_its_rules(struct scene *scene, uint64_t subsidy)
 {
     struct mint *mint;
     struct block_template *made = judge(scene, scene->of_daemon);
@@ -52,13 +53,13 @@ static void assert_solo_by_old_rules(struct scene *scene)
     assert_int_equal(daemon_mint(scene->core.sharechain, spec, made, &mint), MINT_OK);
     assert_true(mint->is_alone);
     assert_int_equal(mint->header_bits, made->bits);
-    assert_int_equal(mint->coinbase_value, SLOW_SUBSIDY);
+    assert_int_equal(mint->coinbase_value, subsidy);
     assert_in_range(made->time, mint->header_time_min, mint->header_time_max);
     mint_release(mint);
     block_template_release(made);
 }
 
-UNIT_TEST(daemon_without_the_upgrade_differs_from_the_first_fast_block_on)
+UNIT_TEST(daemon_with_a_later_upgrade_differs_on_u_and_from_its_first_fast_block_on)
 {
     struct env env;
     struct maker_random random;
@@ -69,7 +70,7 @@ UNIT_TEST(daemon_without_the_upgrade_differs_from_the_first_fast_block_on)
     struct chain_params rules = *pool.chain, old_rules = rules;
     rules.fast_time = pool.genesis_time + 2 * 86400; // saves months of headers
     pool.chain = &rules;
-    old_rules.fast_time = 0;
+    old_rules.fast_time = rules.fast_time + 86400;
     old_pool.chain = &old_rules;
     struct store *store = store_memory_new();
     struct sharechain *chain = sharechain_new(&env, &pool, store, &(struct sharechain_events){0});
@@ -80,20 +81,27 @@ UNIT_TEST(daemon_without_the_upgrade_differs_from_the_first_fast_block_on)
         assert_int_equal(scene.agreement.state, AGREEMENT_SAME);
         assert_int_equal(mine(&scene), VERDICT_VALID);
     }
+    assert_solo_by_its_rules(&scene, SLOW_SUBSIDY);
+    while (!pace_is_set(header_chain_best(scene.of_daemon)->pace)) {
+        assert_int_equal(mine(&scene), VERDICT_VALID);
+        block_template_release(judge(&scene, scene.of_daemon));
+        assert_int_equal(scene.agreement.state == AGREEMENT_DIFFERS,
+                         pace_is_set(header_chain_best(scene.of_daemon)->pace));
+    }
     for (int i = 0; i < 20; i++) {
-        assert_solo_by_old_rules(&scene);
+        assert_solo_by_its_rules(&scene, SLOW_SUBSIDY / 10);
         assert_int_equal(mine(&scene), VERDICT_INVALID);
     }
     // As after a restart.
     scene.agreement = (struct agreement){.refused_tip = header_chain_best(scene.of_daemon)->id};
-    assert_solo_by_old_rules(&scene);
+    assert_solo_by_its_rules(&scene, SLOW_SUBSIDY / 10);
 
-    struct block_template *fast = judge(&scene, sharechain_headers(chain));
+    struct block_template *slow = judge(&scene, sharechain_headers(chain));
     assert_int_equal(scene.agreement.state, AGREEMENT_SAME);
-    fast->coinbase_value--;
-    agreement_judge(&scene.agreement, &scene.core, NULL, fast);
+    slow->coinbase_value--;
+    agreement_judge(&scene.agreement, &scene.core, NULL, slow);
     assert_int_equal(scene.agreement.state, AGREEMENT_DIFFERS);
-    block_template_release(fast);
+    block_template_release(slow);
     header_chain_free(scene.of_daemon);
     sharechain_free(chain);
     store_close(store);
