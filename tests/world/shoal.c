@@ -298,13 +298,20 @@ void shoal_give_identity(struct shoal *shoal)
     write_identity(shoal, hex);
 }
 
-void shoal_give_second_identity(struct shoal *shoal)
+void shoal_give_peer_identity(struct shoal *shoal, size_t number)
 {
-    static const char hex[] =
+    static const char hex[][2 * IDENTITY_KEY_FILE_SIZE + 1] = {
         "73686f616c6b6579010101010101010101010101010101010101010101010101010101010101010101"
         "4925b40100000000020202020202020202020202020202020202020202020202020202020202020203"
-        "03030303030303030303030303030303030303030303030303030303030303fe0f9a4d43b6ad99";
-    write_identity(shoal, hex);
+        "03030303030303030303030303030303030303030303030303030303030303fe0f9a4d43b6ad99",
+        "73686f616c6b657901ea0a186b9f8818663a5d665d9fa226934771b72b70c919151bc25f45480a91d4"
+        "c3496f253658d04617aa6cf319e9b74ed707f56047fe2a5b9766ba2c4b6c94f5ac3d5193d4a7dce78f"
+        "bc60b79e089d391b4709ccc04b8a4a544ccdae82e85bc1ab5f4e2ca9e74d17acaa217ba791b82a",
+        "73686f616c6b657901aa23a889c62df3b11b932950437590b694e9d63c43452c527a5de7ff7bcb7569"
+        "5b5aa726e56af663ed9b18ed8a71de399a88742fa0b14539af3612e34681415f6c3e08a6df5ccdf9b8"
+        "a88e046032a80bc52ebb4eb13b5e1ba045dd10c696af946f23acaa2746da39f3e89a1f766f72cf"};
+    assert_true(number < sizeof(hex) / sizeof(hex[0]));
+    write_identity(shoal, hex[number]);
 }
 
 bool shoal_try_start(struct shoal *shoal)

@@ -26,7 +26,7 @@ void shoal_set_flags(struct shoal *shoal, const char *flags);
 void shoal_seed(struct shoal *shoal, struct shoal *seed);
 // Call before the first start on Litecoin's main chain, where creating an identity takes seconds.
 void shoal_give_identity(struct shoal *shoal);
-void shoal_give_second_identity(struct shoal *shoal); // for a peer of that node
+void shoal_give_peer_identity(struct shoal *shoal, size_t number); // 0 to 2, for peers of that node
 
 // From its next start on, the node is a release that changes the rules at this coin height.
 void shoal_set_switch(struct shoal *shoal, uint32_t height);

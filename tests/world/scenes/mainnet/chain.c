@@ -123,6 +123,25 @@ void mainnet_chain_mine(struct mainnet_chain *chain, int64_t time)
     mainnet_chain_append(chain, mainnet_header_read(&reader));
 }
 
+bool mainnet_chain_has(const struct mainnet_chain *chain, const struct mainnet_block *block)
+{
+    size_t i = (size_t)(block->height - chain->coin->anchor_height);
+    return i < chain->count && hash_equal(&chain->blocks[i]->id, &block->id);
+}
+
+void mainnet_chain_follow(struct mainnet_chain *chain, const struct mainnet_chain *other)
+{
+    while (!mainnet_chain_has(other, mainnet_tip(chain)))
+        buffer_clear(&chain->blocks[--chain->count]->bytes);
+    if (chain->has_upgrade == other->has_upgrade)
+        chain->last_slow = other->last_slow <= mainnet_tip(chain)->height ? other->last_slow : 0;
+    while (chain->count < other->count &&
+           other->blocks[chain->count]->bits == mainnet_next_bits(chain)) {
+        const struct mainnet_block *block = other->blocks[chain->count];
+        mainnet_block_write(block, &mainnet_chain_append(chain, *block)->bytes);
+    }
+}
+
 void mainnet_block_write(const struct mainnet_block *block, struct buffer *out)
 {
     if (block->bytes.size > 0) {

@@ -1,5 +1,5 @@
 // The blocks of a main network from the real anchor on, and what its rules require of the next one.
-// The chain has no branches.
+// The chain keeps the blocks that it has left, but takes no further ones on their branch.
 #ifndef SHOAL_TESTS_WORLD_SCENES_MAINNET_CHAIN_H
 #define SHOAL_TESTS_WORLD_SCENES_MAINNET_CHAIN_H
 
@@ -24,6 +24,7 @@ struct mainnet_chain {
     size_t count, capacity;
     struct map *by_id;
     bool has_upgrade;  // to the fast blocks of Bitcoin Cash
+    bool is_postponed; // it has no upgrade on the day, and announces one for half a year later
     int64_t last_slow; // the height before the first fast block; 0: none yet
 };
 
@@ -39,6 +40,9 @@ const struct mainnet_block *mainnet_tip(const struct mainnet_chain *chain);
 struct mainnet_block *mainnet_chain_append(struct mainnet_chain *chain, struct mainnet_block block);
 // Adds an empty block of another pool, with this time or the earliest valid one.
 void mainnet_chain_mine(struct mainnet_chain *chain, int64_t time);
+// Changes to the blocks of the other chain, as far as they have the bits that this one requires.
+void mainnet_chain_follow(struct mainnet_chain *chain, const struct mainnet_chain *other);
+bool mainnet_chain_has(const struct mainnet_chain *chain, const struct mainnet_block *block);
 void mainnet_block_write(const struct mainnet_block *block, struct buffer *out);
 
 bool mainnet_has_segwit(const struct mainnet_chain *chain);

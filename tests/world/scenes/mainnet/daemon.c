@@ -84,10 +84,9 @@ static void add_history(struct mainnet_chain *chain, int64_t count, int64_t end_
     }
 }
 
-struct mainnet_daemon *mainnet_daemon_new(struct world *world, enum mainnet_kind kind,
-                                          int64_t height)
+static struct mainnet_daemon *open_daemon(struct world *world, const struct mainnet_coin *coin,
+                                          const char *name)
 {
-    const struct mainnet_coin *coin = mainnet_coin(kind);
     struct error error;
     struct mainnet_daemon *daemon = memory_new(1, sizeof(*daemon));
     const struct http_server_options options = {.address =
@@ -99,14 +98,41 @@ struct mainnet_daemon *mainnet_daemon_new(struct world *world, enum mainnet_kind
                                                 .context = daemon,
                                                 .log = world_env(world)->log};
     daemon->world = world;
-    daemon->host = world_host(world, coin->name);
+    daemon->host = world_host(world, name);
     daemon->server = http_server_open(host_loop(daemon->host), &options, &error);
     assert_non_null(daemon->server);
     world_at_end(world, end, daemon);
     mainnet_chain_init(&daemon->state.chain, coin, world_env(world));
+    return daemon;
+}
+
+struct mainnet_daemon *mainnet_daemon_new(struct world *world, enum mainnet_kind kind,
+                                          int64_t height)
+{
+    const struct mainnet_coin *coin = mainnet_coin(kind);
+    struct mainnet_daemon *daemon = open_daemon(world, coin, coin->name);
     add_history(&daemon->state.chain, height - coin->anchor_height, now_of(daemon));
     mainnet_daemon_mine(daemon);
     return daemon;
+}
+
+struct mainnet_daemon *mainnet_daemon_copy(const struct mainnet_daemon *daemon, const char *name)
+{
+    struct mainnet_daemon *copy = open_daemon(daemon->world, daemon->state.chain.coin, name);
+    copy->state.chain.has_upgrade = daemon->state.chain.has_upgrade;
+    mainnet_daemon_follow(copy, daemon);
+    return copy;
+}
+
+void mainnet_daemon_follow(struct mainnet_daemon *daemon, const struct mainnet_daemon *other)
+{
+    struct mainnet_state *state = &daemon->state;
+    const struct hash256 before = mainnet_tip(&state->chain)->id;
+    mainnet_chain_follow(&state->chain, &other->state.chain);
+    if (hash_equal(&before, &mainnet_tip(&state->chain)->id))
+        return;
+    mainnet_mempool_renew(&state->mempool, &state->chain, state->block_size);
+    answer_held(daemon);
 }
 
 void mainnet_daemon_mine(struct mainnet_daemon *daemon)

@@ -27,6 +27,10 @@ struct mainnet_daemon {
 // the anchor, they have a gap: after the first retarget, if there is one.
 struct mainnet_daemon *mainnet_daemon_new(struct world *world, enum mainnet_kind kind,
                                           int64_t height);
+// A second full node with the blocks and rules of this one, on the host of this name.
+struct mainnet_daemon *mainnet_daemon_copy(const struct mainnet_daemon *daemon, const char *name);
+// As mainnet_chain_follow, without advancing.
+void mainnet_daemon_follow(struct mainnet_daemon *daemon, const struct mainnet_daemon *other);
 // Adds a block of another pool, without advancing.
 void mainnet_daemon_mine(struct mainnet_daemon *daemon);
 

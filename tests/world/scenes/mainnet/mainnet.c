@@ -33,6 +33,19 @@ struct mainnet mainnet_prepare(struct world *world, enum mainnet_kind kind, int6
     return net;
 }
 
+struct mainnet mainnet_prepare_15_may(struct world *world, bool has_upgrade)
+{
+    struct mainnet net = mainnet_prepare(world, MAINNET_CASH,
+                                         mainnet_height_at(MAINNET_CASH, MAINNET_FAST_TIME - 2));
+    net.daemon->state.chain.has_upgrade = has_upgrade;
+    world_advance(world, (MAINNET_FAST_TIME - 1 - world_start(world)) * SECOND);
+    for (int i = 0; i < 6; i++) {
+        mainnet_daemon_mine(net.daemon);
+        world_advance(world, i == 0 ? SECOND : 10 * MINUTE);
+    }
+    return net;
+}
+
 int64_t mainnet_height_at(enum mainnet_kind kind, int64_t time)
 {
     const struct mainnet_coin *coin = mainnet_coin(kind);
@@ -45,7 +58,8 @@ void mainnet_use_recent_anchor(struct mainnet *net)
     size_t i = (chain->count - 1) / MAINNET_PERIOD * MAINNET_PERIOD;
     struct pool_error error;
     net->pool.anchor_height = (uint32_t)chain->blocks[i]->height;
-    net->pool.anchor_prev_time = chain->blocks[i - 1]->time;
+    net->pool.genesis_time = mainnet_tip(chain)->time;
+    net->pool.anchor_prev_time = net->aux_daemon != NULL ? chain->blocks[i - 1]->time : 0;
     memcpy(net->pool.anchor_header, chain->blocks[i]->header, MAINNET_HEADER_SIZE);
     assert_true(pool_set(&net->pool, "name", "club", &error) && pool_finish(&net->pool, &error));
     net->node = add_node(net, "founder");
@@ -69,7 +83,7 @@ bool mainnet_reports(struct shoal *node, const char *path, const char *text)
 void mainnet_join(struct mainnet *net, enum mainnet_peer kind)
 {
     net->peer = add_node(net, "peer");
-    shoal_give_second_identity(net->peer);
+    shoal_give_peer_identity(net->peer, 0);
     shoal_seed(net->peer, net->node);
     if (kind != PEER_WITH_DAEMON)
         shoal_configure(net->peer, "daemon =\naux-daemon =\nborrow-templates = 1");

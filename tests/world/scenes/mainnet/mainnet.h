@@ -1,8 +1,8 @@
 // Nodes in the built-in pool of a main network, with real difficulties and default settings.
 //
 // An invalid block or proposal fails the test in judge.c, and so does an unclaimed fee. The full
-// nodes of this folder have no branches, run no scripts, and make up Dogecoin's bits and Litecoin's
-// extension block.
+// nodes of this folder change branches only by order, run no scripts, and make up Dogecoin's bits
+// and Litecoin's extension block.
 //
 // Each node needs about two seconds for 100,000 headers. Most tests therefore leave a gap in the
 // history, Litecoin's halving has a recent anchor, and no test reaches the next halving of Bitcoin
@@ -25,6 +25,9 @@ enum mainnet_peer { PEER_WITH_DAEMON, PEER_WITH_LENDER, PEER_WITH_HEADERS };
 // The daemons run, and the node is not started. The world begins when the tip at `height` is due,
 // but not before WORLD_START_S.
 struct mainnet mainnet_prepare(struct world *world, enum mainnet_kind kind, int64_t height);
+// The same on Bitcoin Cash. Its next block is U: it takes the median time to the very second of the
+// upgrade.
+struct mainnet mainnet_prepare_15_may(struct world *world, bool has_upgrade);
 // The last height that is due at this Unix time.
 int64_t mainnet_height_at(enum mainnet_kind kind, int64_t time);
 // Replaces the pool and the node, before its start. The new anchor is the last retarget.

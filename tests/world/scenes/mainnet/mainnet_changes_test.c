@@ -58,25 +58,11 @@ WORLD_TEST(litecoin_blocks_claim_the_subsidy_on_both_sides_of_the_next_halving)
     assert_int_equal(mainnet_find_pool_block(&net, add_rig(net.peer)).subsidy, 312500000);
 }
 
-// The next block takes the median time to the very second of the upgrade.
-static struct mainnet begin_15_may(struct world *world, bool has_upgrade, enum mainnet_peer peer)
-{
-    struct mainnet net = mainnet_prepare(world, MAINNET_CASH,
-                                         mainnet_height_at(MAINNET_CASH, MAINNET_FAST_TIME - 2));
-    net.daemon->state.chain.has_upgrade = has_upgrade;
-    world_advance(world, (MAINNET_FAST_TIME - 1 - world_start(world)) * SECOND);
-    for (int i = 0; i < 6; i++) {
-        mainnet_daemon_mine(net.daemon);
-        world_advance(world, i == 0 ? SECOND : 10 * MINUTE);
-    }
-    mainnet_start(&net);
-    mainnet_join(&net, peer);
-    return net;
-}
-
 WORLD_TEST(cash_pool_mines_the_last_slow_block_and_fast_ones)
 {
-    const struct mainnet net = begin_15_may(world, true, PEER_WITH_HEADERS);
+    struct mainnet net = mainnet_prepare_15_may(world, true);
+    mainnet_start(&net);
+    mainnet_join(&net, PEER_WITH_HEADERS);
     struct rig *own = add_rig(net.node), *empty = add_rig(net.peer);
     assert_int_equal(mainnet_find_pool_block(&net, empty).coinbase.value, SUBSIDY_OF_2027);
     net.daemon->state.block_size = 4000000; // as in the manual; the daemon now fills a tenth
@@ -89,14 +75,20 @@ WORLD_TEST(cash_pool_mines_the_last_slow_block_and_fast_ones)
     assert_int_equal(mainnet_find_pool_block(&net, own).txs, 0); // a provisional job
 }
 
-WORLD_TEST(cash_node_mines_valid_solo_blocks_if_the_upgrade_is_dropped)
+WORLD_TEST(cash_pool_mines_slow_blocks_again_after_one_solo_block_if_the_upgrade_is_dropped)
 {
-    const struct mainnet net = begin_15_may(world, false, PEER_WITH_DAEMON);
-    struct rig *rig = add_rig(net.node);
-    mainnet_find_pool_block(&net, rig);
-    for (int i = 0; i < 3; i++) {
-        assert_true(mainnet_reports(net.node, "choice.code", "daemon_disagrees"));
-        assert_true(mainnet_reports(net.node, "choice.jobs", "solo"));
-        assert_int_equal(mainnet_find_block(&net, rig).subsidy, SUBSIDY_OF_2027);
-    }
+    struct mainnet net = mainnet_prepare_15_may(world, false);
+    mainnet_start(&net);
+    mainnet_join(&net, PEER_WITH_HEADERS);
+    struct rig *own = add_rig(net.node), *empty = add_rig(net.peer);
+    mainnet_find_pool_block(&net, own);
+    assert_true(mainnet_reports(net.node, "choice.jobs", "solo"));
+    assert_int_equal(mainnet_find_block(&net, own).subsidy, SUBSIDY_OF_2027);
+    assert_int_equal(mainnet_find_pool_block(&net, own).subsidy, SUBSIDY_OF_2027);
+    assert_int_equal(mainnet_find_pool_block(&net, empty).coinbase.value, SUBSIDY_OF_2027);
+    net.daemon->state.holds_templates = true;
+    mainnet_mine(&net);
+    const struct hash256 *tip = &mainnet_tip(&net.daemon->state.chain)->id;
+    world_until(world, hash_equal(&rig_job(own)->prev, tip), 10 * SECOND);
+    assert_int_equal(mainnet_find_pool_block(&net, own).txs, 0); // a provisional job
 }

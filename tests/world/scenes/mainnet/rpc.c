@@ -6,6 +6,7 @@
 #include "tests/world/document.h"
 
 #define UPGRADE_OF_2026 1778846400
+#define HALF_A_YEAR_S   (184 * 86400)
 
 enum { NO_SUCH_BLOCK = -5, BAD_PARAMETER = -8, NO_SUCH_METHOD = -32601 };
 
@@ -164,10 +165,13 @@ static int get_chain_info(const struct mainnet_chain *chain, struct json_writer 
     json_write_u64(out, "mediantime", mainnet_median_time(chain));
     json_write_bool(out, "initialblockdownload", false);
     if (chain->coin->kind == MAINNET_CASH) {
+        bool knows_upgrade = chain->has_upgrade || chain->is_postponed;
+        uint64_t time = MAINNET_FAST_TIME + (chain->is_postponed ? HALF_A_YEAR_S : 0);
+        if (knows_upgrade)
+            json_write_i64(out, "next_target_time", chain->coin->spacing_s / mainnet_speed(chain));
         json_begin_object(out, "upgrade_status");
-        json_write_bool(out, "mempool_activated", !chain->has_upgrade || chain->last_slow != 0);
-        json_write_u64(out, "mempool_activation_mtp",
-                       chain->has_upgrade ? MAINNET_FAST_TIME : UPGRADE_OF_2026);
+        json_write_bool(out, "mempool_activated", !knows_upgrade || chain->last_slow != 0);
+        json_write_u64(out, "mempool_activation_mtp", knows_upgrade ? time : UPGRADE_OF_2026);
         json_end_object(out);
     }
     json_end_object(out);
@@ -210,7 +214,9 @@ static void describe(const struct mainnet_chain *chain, const struct mainnet_blo
     write_id(out, "previousblockhash", &block->prev);
     json_write_i64(out, "height", block->height);
     json_write_u64(out, "time", block->time);
-    json_write_i64(out, "confirmations", mainnet_tip(chain)->height - block->height + 1);
+    json_write_i64(out, "confirmations",
+                   mainnet_chain_has(chain, block) ? mainnet_tip(chain)->height - block->height + 1
+                                                   : -1);
     json_end_object(out);
 }
 
