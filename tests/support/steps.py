@@ -226,6 +226,7 @@ SEARCHES = [
          [[SEARCH, "--effects", "--jobs", "1", "--last-seed", "72"]], is_patient=True),
     stories("seeds-world", 90),
     stories("seeds-fast", 10, "--fast-blocks", "during"),
+    stories("seeds-slow", 10, "--fast-blocks", "dropped"),
     stories("seeds-devices", 30, "--devices", "real"),
     stories("seeds-failing", 10, "--devices", "failing"),
     stories("seeds-rest", 10, "--rest"),

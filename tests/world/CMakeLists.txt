@@ -15,7 +15,7 @@ target_link_options(world INTERFACE -Wl,--wrap=store_lmdb_open
   -Wl,--wrap=swarm_new -Wl,--wrap=swarm_lend -Wl,--wrap=swarm_hand_over
   -Wl,--wrap=store_reread -Wl,--wrap=sharechain_load_newer
   -Wl,--wrap=pow_algorithm -Wl,--wrap=pow_memory_new
-  -Wl,--wrap=header_chain_new -Wl,--wrap=chain_retarget_bits
+  -Wl,--wrap=header_chain_new -Wl,--wrap=chain_retarget_bits -Wl,--wrap=retarget_asert_bits
   -Wl,--wrap=miner_kind_find -Wl,--wrap=miner_kind_find_extended)
 add_executable(world_test main.c actors/machine_room.c ${scene_sources})
 target_link_libraries(world_test PRIVATE world)

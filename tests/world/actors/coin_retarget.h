@@ -12,5 +12,8 @@
 // coin_daemon_set_retarget for each daemon. On a regtest, all headers need these bits, so use
 // coin_daemon_new_bits there.
 void coin_retarget_set(struct world *world, uint32_t bits);
+// Requires these bits of fast blocks on the regtest of Bitcoin Cash, so that a daemon without the
+// upgrade keeps its branch slow. Call it before the first node.
+void coin_retarget_set_fast(struct world *world, uint32_t bits);
 
 #endif

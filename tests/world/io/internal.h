@@ -113,6 +113,7 @@ struct world {
     size_t deferred_writes;
     bool is_scaled;            // see scale.h
     uint32_t retarget_bits;    // see actors/coin_retarget.h; 0: none
+    uint32_t fast_bits;        // likewise
     uint64_t last_start;       // number of the latest start of a timer
     unsigned turns_at_once;    // turns since the time last advanced
     struct net_loop *turning;  // the loop that is running a turn

@@ -25,8 +25,8 @@ static const struct option options[] = {
     {"last-seed", OPTION_COUNT, offsetof(struct wishes, last_seed), 0, UINT32_MAX, "0", NULL, "N",
      "Run all seeds up to this one, and print a line for each."},
     {"fast-blocks", OPTION_CHOICE, offsetof(struct wishes, activation), 0, 0, "never",
-     "never|during|before", NULL,
-     "Stories on Bitcoin Cash, whose blocks become fast in them or before them."},
+     "never|during|before|dropped", NULL,
+     "Stories on Bitcoin Cash, whose blocks become fast in them or before them, or stay slow."},
     {"devices", OPTION_CHOICE, offsetof(struct wishes, devices), 0, 0, "plain",
      "plain|real|failing", NULL,
      "Real devices have needs, and mine in a growing pool on Bitcoin. A failing one is switched "
@@ -72,6 +72,8 @@ static struct plan_origin origin_of(const struct wishes *wishes, uint64_t seed)
         origin.activation = ACTIVATION_DURING;
     if (strcmp(wishes->activation, "before") == 0)
         origin.activation = ACTIVATION_BEFORE;
+    if (strcmp(wishes->activation, "dropped") == 0)
+        origin.activation = ACTIVATION_DROPPED;
     if (strcmp(wishes->store, "outdated") == 0)
         origin.store = PLAN_STORE_OUTDATED;
     if (strcmp(wishes->store, "damaged") == 0)

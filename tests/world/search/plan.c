@@ -185,7 +185,7 @@ static void draw_activation(struct seeded *rng, struct plan *plan, unsigned site
                                                       : below(rng, event_ways(event.kind));
     event.at_ms = below(rng, STARTS_MS);
     event.lasts_ms = draw_length(rng, event_type(event.kind)->lasts_max_ms);
-    if (chance(rng, 40))
+    if (chance(rng, 40) && plan->activation != ACTIVATION_DROPPED)
         plan->events[EVENTS_MAX - 1] = event;
 }
 

@@ -41,8 +41,9 @@ enum plan_slot {
 enum plan_coin { PLAN_BITCOIN, PLAN_LITECOIN, PLAN_CASH };
 // A club has a pool file, a private pool also a secret, and a public pool is built in.
 enum plan_pool { PLAN_CLUB, PLAN_PRIVATE, PLAN_PUBLIC };
-// When the blocks of Bitcoin Cash become fast: not in this story, during it, or before it.
-enum plan_activation { ACTIVATION_NEVER, ACTIVATION_DURING, ACTIVATION_BEFORE };
+// When the blocks of Bitcoin Cash become fast: not in this story, during it, or before it. With
+// ACTIVATION_DROPPED, they are due during the story, but no daemon has the upgrade.
+enum plan_activation { ACTIVATION_NEVER, ACTIVATION_DURING, ACTIVATION_BEFORE, ACTIVATION_DROPPED };
 // What happens to the store of one node. An outdated one ends before the links that the peers keep.
 enum plan_store { PLAN_STORE_USUAL, PLAN_STORE_OUTDATED, PLAN_STORE_DAMAGED };
 

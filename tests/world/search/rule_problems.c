@@ -395,7 +395,9 @@ static const char *find_trouble(const struct judge *judge, const struct site *si
     }
     enum coin coin = trouble == TROUBLE_AUX_DAEMON ? COIN_AUX : COIN_OWN;
     const struct coin_sources *own = &judge->sources.sites[site->number].coins[coin];
-    if (own->disagrees.is_on && shows_other_activation(site->daemons[coin]))
+    // Without the upgrade, the daemon is right, and its node may wait for the next block silently.
+    if (own->disagrees.is_on && judge->stage->plan->activation != ACTIVATION_DROPPED &&
+        shows_other_activation(site->daemons[coin]))
         return "its full node has another activation";
     if (own->lags.is_on)
         return "its full node gets blocks late";

@@ -76,8 +76,11 @@ static void check_return(struct judge *judge, const struct device *device,
 
 static void check_bits(struct judge *judge, const struct device *device)
 {
-    uint32_t bits = chain_bits(coin_daemon_chain(judge->stage->networks[COIN_OWN]));
-    if (judge_works_here(judge, device) && rig_job(device->rig)->bits != bits)
+    const struct chain *network = coin_daemon_chain(judge->stage->networks[COIN_OWN]);
+    uint32_t bits = chain_bits(network);
+    // An empty block on U is fast, even if the upgrade does not come.
+    if (judge_works_here(judge, device) && rig_job(device->rig)->bits != bits &&
+        stage_blocks_past_day(judge->stage, chain_find(network, &rig_job(device->rig)->prev)) != 0)
         judge_fail(judge, "wrong bits", "device %s has a job with %08x instead of %08x",
                    device->name, rig_job(device->rig)->bits, bits);
 }

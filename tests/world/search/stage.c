@@ -17,6 +17,7 @@
 #define AUX_BITS           0x201fffffu // 8
 #define SCRYPT_BLOCK_BITS  0x200fffffu // 16
 #define SHA256D_BLOCK_BITS 0x1f3fffffu // 1024
+#define FAST_BLOCK_BITS    0x207ffffeu // 2, but not the bits of the regtest
 // Real devices mine in a scaled world, where these hashes are difficulties.
 #define REAL_LINK_BITS    0x1f03fffcu // 16384
 #define REAL_BLOCK_BITS   0x1f00ffffu // 65536
@@ -62,6 +63,12 @@ static struct coin_daemon *add_daemon(const struct stage *stage, const char *own
     return coin_daemon_new(world, name, COIN_DAEMON_CASH);
 }
 
+static void drop_upgrade(const struct stage *stage, struct coin_daemon *daemon)
+{
+    if (stage->plan->activation == ACTIVATION_DROPPED)
+        coin_daemon_set_activation(daemon, 0);
+}
+
 static void found_club(struct stage *stage)
 {
     struct pool_error error;
@@ -86,6 +93,7 @@ static void add_pool(struct stage *stage)
     if (stage->plan->pool == PLAN_PUBLIC)
         assert_true(pool_built_in_find(public_pools[stage->plan->coin], &stage->pool));
     stage->networks[COIN_OWN] = add_daemon(stage, "network", COIN_OWN);
+    drop_upgrade(stage, stage->networks[COIN_OWN]);
     if (stage->plan->pool != PLAN_PUBLIC)
         found_club(stage);
     if (stage->coins == 2)
@@ -251,6 +259,7 @@ static void add_site(struct stage *stage, unsigned number)
     host_forward_port(shoal_host(site->node), SHOAL_HTTP_PORT); // for the owner
     for (enum coin coin = 0; coin < stage->coins; coin++) {
         site->daemons[coin] = add_daemon(stage, site->name, coin);
+        drop_upgrade(stage, site->daemons[coin]);
         coin_daemon_connect(site->daemons[coin], stage->networks[coin]);
     }
     shoal_configure(site->node,
@@ -292,6 +301,8 @@ struct stage *stage_new(struct world *world, const struct plan *plan)
         world_set_start(world, CASH_ACTIVATION_TIME - plan->activation_ms / SECOND);
     if (plan->activation != ACTIVATION_NEVER) // a fast block has a tenth of the subsidy
         coin_daemon_set_history(world, HISTORY_SHORT);
+    if (plan->activation == ACTIVATION_DROPPED)
+        coin_retarget_set_fast(world, FAST_BLOCK_BITS);
     if (plan->retarget_block > 0)
         coin_daemon_set_history(world, COIN_RETARGET_HEIGHT - plan->retarget_block);
     if (plan->has_real_devices)
@@ -362,9 +373,19 @@ const struct chain *stage_chain_of(const struct site *site, enum coin coin, size
     return coin == COIN_OWN && i <= site->earlier_chains_count ? site->earlier_chains[i - 1] : NULL;
 }
 
+int64_t stage_blocks_past_day(const struct stage *stage, const struct block_entry *entry)
+{
+    int64_t blocks = -1;
+    if (stage->plan->activation != ACTIVATION_DROPPED)
+        return blocks;
+    for (; entry != NULL && chain_median_time(entry) >= CASH_ACTIVATION_TIME; entry = entry->parent)
+        blocks++;
+    return blocks;
+}
+
 struct pace stage_pace(const struct coin_daemon *daemon)
 {
-    return (struct pace){coin_daemon_last_slow(daemon)};
+    return (struct pace){.fast_above = coin_daemon_last_slow(daemon)};
 }
 
 bool stage_has_control(const struct device *device, int64_t payouts)

@@ -162,6 +162,9 @@ int64_t stage_now(const struct stage *stage);
 const struct hash256 *stage_tip(const struct coin_daemon *daemon);
 // Chain i of those that the site's daemon has had, the present one first; NULL after the last.
 const struct chain *stage_chain_of(const struct site *site, enum coin coin, size_t i);
+// With ACTIVATION_DROPPED: the blocks from U to this one. At 0, shoal expects a fast child.
+// Otherwise, and for NULL, -1.
+int64_t stage_blocks_past_day(const struct stage *stage, const struct block_entry *entry);
 // Where the blocks of its best chain become fast.
 struct pace stage_pace(const struct coin_daemon *daemon);
 // True if the device has a control job: too short for this many payouts, without having asked.

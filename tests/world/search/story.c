@@ -126,7 +126,8 @@ void story_print(const struct plan *plan)
     printf("  a %s on %s, joined by %s\n", pools[plan->pool], coins[plan->coin],
            plan->has_rendezvous ? "rendezvous" : "a seed");
     if (plan->activation != ACTIVATION_NEVER)
-        printf("  blocks are fast from a median time of %s on\n",
+        printf("  blocks %s fast from a median time of %s on\n",
+               plan->activation == ACTIVATION_DROPPED ? "are not, as shoal expects," : "are",
                story_time(plan->activation_ms > 0 ? plan->activation_ms : 0).text);
     if (plan->retarget_block > 0)
         printf("  the coin's bits become %s with block %u of the story\n",

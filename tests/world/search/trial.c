@@ -12,6 +12,7 @@
 
 #define CALM_MS         (20 * MINUTE) // after the last event, for reports and recoveries
 #define FAST_BLOCKS_MIN 100
+#define SLOW_BLOCKS_MIN 6
 #define REAL_TIME_S     900
 
 static void advance_to(struct stage *stage, int64_t ms)
@@ -20,10 +21,13 @@ static void advance_to(struct stage *stage, int64_t ms)
         world_advance(stage->world, ms - stage_now(stage));
 }
 
-// A story with an activation goes on until fast blocks have paid for fast shares.
+// A story with an activation goes on until blocks after it have paid for shares after it.
 static bool awaits_fast_blocks(const struct stage *stage)
 {
     const struct coin_daemon *network = stage->networks[COIN_OWN];
+    if (stage->plan->activation == ACTIVATION_DROPPED)
+        return stage_blocks_past_day(stage, chain_tip(coin_daemon_chain(network))) <
+               SLOW_BLOCKS_MIN;
     return stage->plan->activation != ACTIVATION_NEVER &&
            !pace_is_fast(stage_pace(network), coin_daemon_height(network) - FAST_BLOCKS_MIN);
 }
