@@ -693,8 +693,12 @@ bool config_is_name_public(const struct config *config)
 
 bool config_is_site(const struct config *config)
 {
-    return config->node_name[0] != '\0' || config->stratum_listen_proxied.count > 0 ||
-           config->stratum_public;
+    return config->node_name[0] != '\0' || config->stratum_listen_proxied.count > 0;
+}
+
+bool config_keeps_first_node(const struct config *config)
+{
+    return config_is_site(config) || config->stratum_public;
 }
 
 bool config_has_trusted_lenders(const struct config *config)

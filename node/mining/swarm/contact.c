@@ -94,7 +94,8 @@ void swarm_judge_first_node(struct swarm *swarm, bool is_member)
     if (!holds && swarm->first_node_holds)
         record_remove(swarm->core->store, RECORD_FIRST_NODE, RECORD_NO_KEY);
     swarm->first_node_holds = holds;
-    swarm->has_ended_first_node = !holds && !config_is_site(config) && layer == CONFIG_LAYER_SETUP;
+    swarm->has_ended_first_node =
+        !holds && !config_keeps_first_node(config) && layer == CONFIG_LAYER_SETUP;
     if (swarm->has_ended_first_node)
         network_end_first_node(swarm->network);
 }

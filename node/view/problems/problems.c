@@ -107,7 +107,7 @@ static void visit_first(void *context, const struct view_problem *problem)
             write_format(&text, " %s", view_upstream_payee(banner->view).text);
         shown.is_error = false;
     } else if (problem->kind != PROBLEM_SOLO && view_is_mining_solo(banner->view)) {
-        write_text(&text, " Miners mine solo.");
+        write_text(&text, " " VIEW_SOLO_TEXT);
     }
     shown.text = problem_finish(&text);
     banner->visit(banner->context, &shown);

@@ -8,6 +8,8 @@
 #include "node/view/view.h"
 #include "node/view/problems/kinds.h"
 
+#define VIEW_SOLO_TEXT "Miners mine solo. A block pays only its finder."
+
 // Kind and coin stay the same for as long as a problem lasts; its texts may change.
 struct view_problem {
     enum problem_kind kind;

@@ -10,10 +10,8 @@ static enum finding find_solo(struct problem_search *search)
     if (!view_is_mining_solo(search->view))
         return problem_absent_unless(search->mining->work.plan.jobs != WORK_JOBS_POOL &&
                                      !view_upstream_host(search->view, host));
-    write_text(&search->text, "Miners mine solo.");
-    write_format(&search->advice,
-                 "A block pays only the miner that finds it. Miners return to the pool by "
-                 "themselves when %s.",
+    write_text(&search->text, VIEW_SOLO_TEXT);
+    write_format(&search->advice, "Miners return to the pool by themselves when %s.",
                  view_choice_solo_end(search->view));
     return problem_add(search, (struct view_problem){0});
 }
@@ -45,6 +43,19 @@ static bool is_pool_untried(const struct problem_search *search)
            search->feeds.is_waiting;
 }
 
+// Empty unless only a setting keeps the node from making solo jobs.
+static const char *explain_site(const struct problem_search *search)
+{
+    const struct node_work *work = &search->mining->work;
+    bool would_be_solo = work->plan.reason == REASON_NOT_SYNCED || work->plan.reason == REASON_DISK;
+    if (!work->facts.is_site || !would_be_solo ||
+        work->plan.coins[COIN_OWN].source != WORK_SOURCE_DAEMON)
+        return "";
+    return search->view->config->node_name[0] != '\0'
+               ? "A node with a name (node-name) gives no solo jobs. "
+               : "A node behind a load balancer (stratum-listen-proxied) gives no solo jobs. ";
+}
+
 static enum finding find_pause(struct problem_search *search)
 {
     struct view_readiness readiness = view_readiness(search->view);
@@ -64,7 +75,7 @@ static enum finding find_pause(struct problem_search *search)
         problem_end_sentence(&search->advice);
         write_text(&search->advice, " ");
     }
-    write_text(&search->advice, view_pause_effect(search->view));
+    write_format(&search->advice, "%s%s", explain_site(search), view_pause_effect(search->view));
     return problem_add(search, (struct view_problem){.is_pause_cause = true,
                                                      .is_error = true,
                                                      .is_intended = is_intended});

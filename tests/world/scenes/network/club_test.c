@@ -120,14 +120,22 @@ WORLD_TEST(member_without_a_full_node_waits_for_the_others)
 
 WORLD_TEST(node_of_a_site_keeps_first_node_and_otherwise_sends_its_miners_away)
 {
-    static const char *const sites[] = {"node-name = one", "stratum-public = 1"};
-    for (size_t i = 0; i < 2; i++, world = world_begin_again(world)) {
-        struct club club = begin(world, sites[i]);
-        shoal_stop(club.friend);
-        assert_starts_with(club.founder, "pool");
-        shoal_configure(club.founder, "first-node = 0");
-        assert_starts_with(club.founder, "none");
-    }
+    struct club club = begin(world, "node-name = one");
+    shoal_stop(club.friend);
+    assert_starts_with(club.founder, "pool");
+    shoal_configure(club.founder, "first-node = 0");
+    assert_starts_with(club.founder, "none");
+    world_advance(world, MINUTE);
+    assert_contains(text_at(shoal_ask(club.founder, "status"), "alerts.0.text"), "node-name");
+}
+
+WORLD_TEST(public_node_keeps_first_node_and_otherwise_gives_solo_jobs)
+{
+    struct club club = begin(world, "stratum-public = 1");
+    shoal_stop(club.friend);
+    assert_starts_with(club.founder, "pool");
+    shoal_configure(club.founder, "first-node = 0");
+    assert_starts_with(club.founder, "solo");
 }
 
 WORLD_TEST(first_node_of_the_owners_file_does_not_end_but_a_saved_one_below_it_does)

@@ -128,8 +128,9 @@ WORLD_TEST(wrong_proxy_is_the_reason_why_miners_mine_solo_or_wait)
     shoal_configure(node, "seed = node\nproxy = %s", socks_proxy_url(hideout.tor));
     shoal_start(node);
     world_advance(world, 15 * SECOND);
-    assert_string_equal(text_at(shoal_ask(node, "status"), "banner.text"),
-                        "The proxy does not speak SOCKS5. Miners mine solo.");
+    assert_string_equal(
+        text_at(shoal_ask(node, "status"), "banner.text"),
+        "The proxy does not speak SOCKS5. Miners mine solo. A block pays only its finder.");
     shoal_configure(node, "node-name = one");
     shoal_reload(node);
     world_until(world, truth_at(shoal_ask(node, "status"), "stratum.is_paused"), MINUTE);
