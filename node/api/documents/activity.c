@@ -14,6 +14,8 @@ static const struct column worker_columns[] = {
     COLUMN("temperature_c", view_active_worker, temperature_c, ESTIMATE,
            "Temperature of its device in degrees Celsius; null: unknown or hidden.",
            .null = IF_UNSET),
+    COLUMN("is_hot", view_active_worker, is_hot, BOOL,
+           "True while the alert device_hot is about it."),
 };
 static const struct schema worker_schema = SCHEMA(view_active_worker, worker_columns);
 

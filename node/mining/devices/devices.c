@@ -474,6 +474,13 @@ static const struct device *find(const struct devices *devices, const struct scr
     return device != NULL && device->look == devices->look ? device : NULL;
 }
 
+bool devices_is_hot(const struct devices *devices, const struct script *payout, const char *worker)
+{
+    struct hash256 key = worker_key(payout, worker);
+    const struct hot_device *hot = devices ? map_find(devices->options.heat->devices, &key) : NULL;
+    return hot != NULL && hot->exceeded_c > 0;
+}
+
 bool devices_find(const struct devices *devices, const struct script *payout, const char *worker,
                   struct now now, struct device_figures *figures)
 {

@@ -50,6 +50,7 @@ void devices_free(struct devices *devices); // NULL is allowed
 // The guard for addresses: true if the device there may be asked.
 bool devices_may_request(const struct devices_options *options,
                          const struct device_session *session);
+bool devices_is_hot(const struct devices *devices, const struct script *payout, const char *worker);
 // The last figures of a worker's device. False if none arrived in the last ten minutes, if several
 // devices share the worker's name, or if devices is NULL.
 bool devices_find(const struct devices *devices, const struct script *payout, const char *worker,

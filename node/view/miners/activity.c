@@ -1,5 +1,6 @@
 #include "node/view/miners/activity.h"
 #include <math.h>
+#include "node/mining/devices/devices.h"
 #include "node/view/miners/power.h"
 #include "node/view/state.h"
 
@@ -34,7 +35,7 @@ bool view_activity_step(struct view_workers *list, const struct view *view,
 static void add_worker(void *context, const struct view_worker *worker)
 {
     struct view_activity *activity = context;
-    activity->workers[activity->workers_count++] = (struct view_active_worker){*worker, NAN};
+    activity->workers[activity->workers_count++] = (struct view_active_worker){*worker, NAN, false};
 }
 
 void view_activity(const struct view *view, const struct script *payout,
@@ -55,6 +56,8 @@ void view_activity(const struct view *view, const struct script *payout,
     view_workers_each(list, view, add_worker, activity);
     for (size_t i = 0; has_temperatures && i < activity->workers_count; i++) {
         struct view_active_worker *row = &activity->workers[i];
+        row->is_hot =
+            devices_is_hot(view->mining->miners.devices, row->worker.payout, row->worker.book.name);
         if (row->worker.is_online)
             row->temperature_c = view_device(view, &row->worker, view_now(view)).temperature_c;
     }

@@ -10,6 +10,7 @@
 struct view_active_worker {
     struct view_worker worker;
     double temperature_c; // NaN: unknown
+    bool is_hot;
 };
 
 struct view_activity {

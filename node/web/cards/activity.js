@@ -81,9 +81,9 @@ function* fleetChildren({ states, query }) {
 }
 
 /** @param {Activity['workers'][number]} row */
-function tileOf({ worker, temperature_c: celsius }) {
+function tileOf({ worker, temperature_c: celsius, is_hot: isHot }) {
     const { name, device } = worker;
-    const { word: state, tone } = stateOf(worker);
+    const { word: state, tone } = isHot ? { word: 'too hot', tone: 'warn' } : stateOf(worker);
     return { name, state, device, href: workerLink(worker.address ?? '', name),
              rate: hashrate(hashrateNow(worker)), tone, rejected: rejectedWords(worker),
              heat: celsius === null ? '' : `${Math.round(celsius)}\u00a0°C` };

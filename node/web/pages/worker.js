@@ -41,7 +41,8 @@ function connectionsOf(parameter) {
 function stateOfWorker(documents, worker, now) {
     const { state_since: since } = worker;
     const { word: state, tone, advice } = stateOf(worker);
-    const trouble = troubleOf(documents);
+    // The alarm about heat may be another miner's, and the banner names that one.
+    const trouble = documents.status.verdict?.code === 'device_hot' ? null : troubleOf(documents);
     const words = state.charAt(0).toUpperCase() + state.slice(1);
     const obstacle = documents.miners?.miners.find((each) => each.split_obstacle)?.split_obstacle;
     const mode = worker.is_online ? modeWords(worker) : '';

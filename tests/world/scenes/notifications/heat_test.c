@@ -170,6 +170,11 @@ WORLD_TEST_V1(heat_lasts_until_the_device_has_cooled, ONLY_V1)
     assert_contains(message(&shed, 0), "garage");
     assert_contains(message(&shed, 0), "81.5");
     assert_contains(message(&shed, 0), "75");
+    struct json_value workers = json_get(shoal_ask(shed.scene.node, "activity"), "workers");
+    assert_int_equal(json_size(workers), 3);
+    for (struct json_value row = json_first(workers); json_exists(row); row = json_next(row))
+        assert_int_equal(truth_at(row, "is_hot"),
+                         json_text_equals(value_at(row, "worker.name"), "garage"));
     garage->temperature_c = 60;
     lasting_end("device_hot", &lasting);
     assert_string_equal(told(&shed), "ps");
