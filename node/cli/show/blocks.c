@@ -231,7 +231,8 @@ static void show_payouts_of(struct json_value document, struct show_out *out)
                   show_get_amount(block, "value_sats", out).value,
                   show_get_text(block, "explanation").value);
         show_table(out, show_outputs_table(block, out->coin), NULL);
-        show_window(json_get(block, "window"), "Work paid by this block", out);
+        if (!show_get_bool(block, "is_solo"))
+            show_window(json_get(block, "window"), "Work paid by this block", out);
     } else {
         write_text(out->text, "No work yet; \"shoal status\" shows the reason.\n");
     }

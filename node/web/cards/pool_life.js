@@ -2,7 +2,7 @@
 import { make, partOf, setText, syncChildren } from '../widgets/dom.js';
 import { waitWords } from '../figures/odds.js';
 import { fillFigures, linkLink, makeCard, makeFigures, sharesOf } from '../widgets/parts.js';
-import { ago, AUX_MONEY, count, hashrate, OWN_MONEY, percent, shortlyAgo } from '../figures/units.js';
+import { ago, AUX_MONEY, count, counted, hashrate, OWN_MONEY, percent, shortlyAgo } from '../figures/units.js';
 
 const LINKS_SHOWN = 9;
 const EXACT_NODES_MAX = 20; // the node knows all nodes of a small pool, and estimates larger ones
@@ -33,7 +33,7 @@ function figuresOf(documents) {
         { label: 'Miners', value: count(standings.count), note: 'in the last 24 hours' },
         { label: 'Nodes', value: count(isEstimate ? Number(nodes.toPrecision(2)) : nodes),
           note: nodes === 1 ? 'this one' :
-              `${isEstimate ? 'estimated; ' : ''}${count(network?.peers ?? 0)} connected` },
+              `${isEstimate ? 'estimated; ' : ''}connected to ${counted(network?.peers ?? 0, 'other')}` },
         { label: 'Pool hashrate', value: hashrate(income.pool_hashrate), note: 'estimated' },
         ...(own === undefined ? [] : [{ label: 'Your place', value: `#${count(own.place)}`,
                                         note: `${percent(own.part)} of the work` }]),

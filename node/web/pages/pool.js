@@ -45,7 +45,7 @@ function figuresOf(status) {
     const aux = job?.aux ?? null;
     const isBehind = aux === null || aux.height === null || aux.is_stale;
     return [{ label: 'Pool hashrate', value: rate > 0 ? hashrate(rate) : 'not measured yet',
-              note: job?.is_alone ? 'without this node, which mines solo' : 'all nodes together' },
+              note: job?.is_alone ? 'from recorded work; this node now mines solo' : 'all nodes together' },
             ...(job === null ? [] : blockFigures(OWN_MONEY, job, status)),
             ...(isBehind ? [] : blockFigures(AUX_MONEY, aux, status))];
 }
@@ -127,8 +127,8 @@ function soloRows({ upcoming }, money) {
 function payoutLead({ next_block: next, upcoming }, status) {
     if (next === null)
         return 'This node does not mine for the pool yet.';
-    if (status.job === null)
-        return 'This node does not mine for the pool now. Its last plan:';
+    if (status.job === null || !['own', undefined].includes(status.choice?.supply))
+        return `${status.choice?.reason ?? 'This node does not mine for the pool now.'} Its last plan:`;
     if (next.is_solo && upcoming.payees.length === 0)
         return sentence(next.explanation);
     return `${sentence(next.explanation)} ${next.is_solo ? 'Work recorded so far:' :
