@@ -37,7 +37,7 @@ set(LONG_WORLD_TESTS world_activity world_borrowing world_built_in world_cash_wo
 
 # These need the most time under the sanitizers. Tests of foreign input do not belong here.
 set(SLOW_TESTS dht_test dht_mend_test dht_network_mend_test dht_gossip_mesh_test dht_sync_test
-  world_members world_mainnet world_mainnet_changes world_mainnet_day
+  world_club_of_two world_members world_mainnet world_mainnet_changes world_mainnet_day
   miner_v2_test stratum_memory_test stratum_shares_share_test sharechain_history_base_test
   sharechain_history_beside_test
   sharechain_history_prune_test sharechain_history_repair_test sharechain_history_replace_test

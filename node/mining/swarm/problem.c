@@ -8,6 +8,7 @@
 #define KNOWN_PEERS_MS 10000 // a first node mines without its known peers after this time
 #define LINKS_MANY     2000  // a sync takes at least five seconds then
 #define SYNC_LONG_MS   20000
+#define ASK_MEMBER     "The other nodes may be off: ask a member whether their node is on. "
 
 // Advice for seeds without a key, because an unanswered knock does not show its cause. Behind a
 // proxy the node knocks over TCP, where a key would not help.
@@ -208,34 +209,35 @@ static struct swarm_problem offer_start_alone(const struct swarm *swarm,
     return problem;
 }
 
-// Nodes with another secret are silent, just as those that are down or out of reach.
-static struct swarm_problem suspect_secret(const struct swarm *swarm, struct swarm_problem problem)
+// In a club, the usual cause is that the others are off. Nodes with another secret are just as
+// silent.
+static struct swarm_problem suspect_members(const struct swarm *swarm, struct swarm_problem problem)
 {
     bool was_member = swarm->contact.is_known || swarm->has_had_peers || swarm->knew_peers;
     if (problem.text == NULL || !was_member || swarm_is_first(swarm))
         return problem;
     if (swarm->contact.has_new_secret)
-        problem.secret_advice = "The secret of this node has changed, and no member has connected "
-                                "since. Each one needs the new invitation. If you have not "
-                                "replaced the secret, ask a member for an invitation instead. ";
+        problem.first_advice = "The secret of this node has changed, and no member has connected "
+                               "since. Each one needs the new invitation. If you have not "
+                               "replaced the secret, ask a member for an invitation instead. ";
     else if (swarm->membership.is_private)
-        problem.secret_advice = "The pool's secret may have changed: first ask a member for a new "
-                                "invitation. ";
-    if (problem.secret_advice != NULL && problem.cause == SWARM_CAUSE_CLOSED_PORT)
+        problem.first_advice =
+            ASK_MEMBER "The pool's secret may have changed, too: then you need a new invitation. ";
+    else if (!swarm->core->is_built_in)
+        problem.first_advice = ASK_MEMBER;
+    bool may_be_secret = swarm->contact.has_new_secret || swarm->membership.is_private;
+    if (may_be_secret && problem.cause == SWARM_CAUSE_CLOSED_PORT)
         problem.text = swarm_rendezvous_text(RENDEZVOUS_NONE_REACHABLE);
     return problem;
 }
 
 const char *swarm_first_advice(const struct swarm_problem *problem)
 {
-    return problem->secret_advice == NULL ? "" : problem->secret_advice;
+    return problem->first_advice == NULL ? "" : problem->first_advice;
 }
 
 const char *swarm_last_resort(const struct swarm_problem *problem)
 {
-    if (problem->mines_apart)
-        return " Mining continues. Any work for the pool is credited only if a peer returns within "
-               "an hour (15 minutes on Litecoin).";
     if (!problem->may_start_alone)
         return "";
     return " If all other nodes of the pool are down and will stay down, turn on \"First node\" "
@@ -270,12 +272,12 @@ struct swarm_problem swarm_problem(const struct swarm *swarm)
                                           "its peers; the Peers page (\"shoal chain\") shows the "
                                           "progress."};
     if (network_is_synced(swarm->network)) {
-        struct swarm_problem alone = suspect_secret(swarm, find_alone(swarm));
+        struct swarm_problem alone = suspect_members(swarm, find_alone(swarm));
         alone.mines_apart = alone.text != NULL && !swarm_is_first(swarm);
         return alone;
     }
     if (stats.sync.phase == SYNC_ALONE)
-        return offer_start_alone(swarm, suspect_secret(swarm, find_no_peer(swarm, &stats)));
+        return offer_start_alone(swarm, suspect_members(swarm, find_no_peer(swarm, &stats)));
     return (struct swarm_problem){.text = "the node is syncing with the pool",
                                   .advice = "Mining for the pool starts when it is done; the Peers "
                                             "page (\"shoal chain\") shows the progress."};

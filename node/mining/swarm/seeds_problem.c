@@ -114,5 +114,7 @@ struct swarm_problem swarm_seeds_problem(const struct swarm *swarm, enum swarm_s
     }
     if (stage == STAGE_NEW)
         problem.advice = state == SEED_SILENT ? swarm->silent_advice : swarm->refusal_advice;
+    else if (!swarm->core->is_built_in) // The members of a club know each other, not a seed.
+        problem.text = "no other node answers";
     return problem;
 }

@@ -114,7 +114,7 @@ struct swarm_problem {
     const char *seeds;
     bool may_start_alone; // setting first-node would solve the problem
     bool mines_apart;
-    const char *secret_advice; // NULL: the secret is unlikely to be the cause
+    const char *first_advice; // about the other members; may be NULL
     // Set with a NULL text if the node cannot rule the problem out.
     bool is_unknown;
     struct wall_time since; // start of the warning about a change of rules

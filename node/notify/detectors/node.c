@@ -99,7 +99,9 @@ static size_t rank_of(const struct watched_problem *problem)
 {
     enum coin coin;
     size_t kind = view_problem_of_code(problem->code, &coin);
-    kind = coin == COIN_AUX && kind < PROBLEM_DAEMON_SLOW ? PROBLEM_DAEMON_SLOW : kind;
+    bool has_lost_loan = kind == PROBLEM_NO_LENDER && problem->is_loss; // more than its cause
+    if (coin == COIN_AUX && (kind < PROBLEM_DAEMON_SLOW || has_lost_loan))
+        kind = PROBLEM_DAEMON_SLOW;
     bool is_minor = kind > PROBLEM_WORK_WASTED && !problem->is_loss && !problem->is_loss_told;
     return (kind + (is_minor ? PROBLEM_KINDS_COUNT : 0)) * COINS_COUNT + coin;
 }
@@ -248,11 +250,15 @@ static void see_problem(void *context, const struct view_problem *problem)
     if (problem->is_intended || problem->is_step || problem->is_first_sync ||
         (problem->kind == PROBLEM_PAUSED && check->is_work_refused))
         return;
+    // Its own text is only the reason, and its advice is left out if a cause leads the message.
+    char paused[MESSAGE_TEXT_SIZE];
+    bool is_paused = problem->kind == PROBLEM_PAUSED;
+    snprintf(paused, sizeof(paused), "Miners get no work. %s %s", problem->text, problem->advice);
     // A refused or lost block is no short interruption that might end by itself.
     const struct detector_problem seen = {
         .code = view_problem_code(problem->kind, problem->coin),
-        .text = problem->text,
-        .advice = problem->advice,
+        .text = is_paused ? paused : problem->text,
+        .advice = is_paused ? "" : problem->advice,
         .payee = problem->payee,
         .effect = problem->names_upstream ? view_problem_code(PROBLEM_UPSTREAM, COIN_OWN) : NULL,
         .is_urgent = view_problem_row(problem->kind)->is_about_block || problem->is_urgent,

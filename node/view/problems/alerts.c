@@ -165,8 +165,10 @@ static struct alert *find_cause(struct alerts *alerts, const struct view_problem
     struct alert *own = find(alerts, SUBJECT_SOURCE, COIN_OWN);
     if (own != NULL && own->kind == PROBLEM_NO_LENDER)
         return own;
-    return swarm_has_peers(alerts->view->mining->swarm) ? NULL
-                                                        : find(alerts, SUBJECT_PEERS, COIN_OWN);
+    // Miners that go on without the auxiliary coin lose more than the alert about peers suggests.
+    const struct mining *mining = alerts->view->mining;
+    bool is_half = mining->work.plan.jobs != WORK_JOBS_NONE && problem->coin == COIN_AUX;
+    return swarm_has_peers(mining->swarm) || is_half ? NULL : find(alerts, SUBJECT_PEERS, COIN_OWN);
 }
 
 static void add_effect(const struct view *view, struct alert *cause,

@@ -158,8 +158,8 @@ static void advise_loan(const struct view *view, const struct borrow_status *sta
         error_append(advice,
                      " To earn the fees until then, name a lender that you trust (set lender).");
     else if (swarm_has_peers(view->mining->swarm)) // the first node of a pool has no member to ask
-        error_append(advice, " To borrow, ask a member with a full node to turn on lending there "
-                             "(lend-templates = 1).");
+        error_append(advice, " To borrow, ask a member whether their full node works, and "
+                             "whether lending is on there (lend-templates = 1).");
 }
 
 static void explain(const struct view *view, enum coin coin, struct view_borrowing *borrowing)

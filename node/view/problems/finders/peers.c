@@ -2,6 +2,7 @@
 #include "node/view/node/network.h"
 #include "node/view/problems/search.h"
 #include "node/view/node/proxy.h"
+#include "node/view/work/choice.h"
 
 static enum finding find_twin(struct problem_search *search)
 {
@@ -15,6 +16,20 @@ static enum finding find_twin(struct problem_search *search)
 PROBLEM_ROW(identity, "A copy of this node is running",
             "This node has its identity to itself again", SUBJECT_PEERS, .find = find_twin,
             .action = OPEN_BACKUP);
+
+// Where the miners of a synced node work. Other problems tell that in the remaining cases.
+static void tell_work_apart(struct problem_search *search)
+{
+    const struct work_plan *plan = &search->mining->work.plan;
+    if (plan->solo_reason == REASON_IN_DOUBT && plan->jobs == WORK_JOBS_SOLO)
+        write_format(&search->advice, " " VIEW_SOLO_TEXT " That ends when %s.",
+                     view_choice_solo_end(search->view));
+    else if (plan->jobs == WORK_JOBS_POOL)
+        write_text(&search->advice,
+                   " Mining continues, and a block pays the whole pool. If the other nodes are "
+                   "off, you lose nothing. If they mine on, your work may earn no credit unless "
+                   "you connect within an hour (15 minutes on Litecoin).");
+}
 
 static enum finding find_network(struct problem_search *search)
 {
@@ -49,6 +64,8 @@ static enum finding find_network(struct problem_search *search)
         write_format(&search->advice,
                      " The proxy answers, but reaches no node (%s): check its log.", unreached);
     write_text(&search->advice, swarm_last_resort(&network));
+    if (network.mines_apart)
+        tell_work_apart(search);
     return problem_add(search,
                        (struct view_problem){.is_pause_cause = !swarm_is_synced(swarm),
                                              .is_about_seeds = network.cause == SWARM_CAUSE_SEEDS});

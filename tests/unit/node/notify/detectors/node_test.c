@@ -51,7 +51,7 @@ UNIT_TEST(lasting_problem_is_reported_with_its_effects)
     farm.problems[1] = &paused;
     pass(&farm, &detector, HOUR_MS);
     assert_string_equal(farm.events[0].text, "No daemon 1.5.");
-    assert_string_equal(farm.events[0].advice, "Repair it. Paused 1.5.");
+    assert_string_equal(farm.events[0].advice, "Repair it. Miners get no work. Paused 1.5. Wait.");
     farm_expect(&farm, "problem", 1);
     farm.problems[0] = farm.problems[1] = NULL;
     pass(&farm, &detector, HOUR_MS);
@@ -73,7 +73,7 @@ UNIT_TEST(cause_leads_the_messages_although_its_effect_is_older)
     farm.problems[1] = &paused;
     pass_with(&farm, &detector, &no_daemon, HOUR_MS);
     assert_string_equal(farm.events[0].text, no_daemon.text);
-    assert_string_equal(farm.events[0].advice, "Repair it. Paused 1.5.");
+    assert_string_equal(farm.events[0].advice, "Repair it. Miners get no work. Paused 1.5. Wait.");
     farm_expect(&farm, "problem", 1);
     restart(&farm, &detector);
     pass_with(&farm, &detector, NULL, HOUR_MS);
