@@ -132,10 +132,9 @@ const char *clock_advice(const struct clock_view *view)
 static void find_blocks(const struct node_clock *clock, const struct block_template *newest,
                         struct clock_evidence *evidence)
 {
-    const struct header_chain *headers = sharechain_headers(clock->core->sharechain);
-    evidence->stays_slow = header_chain_best(headers)->pace.stays_slow;
     if (newest == NULL)
         return;
+    const struct header_chain *headers = sharechain_headers(clock->core->sharechain);
     const struct header_node *block = block_template_is_borrowed(newest)
                                           ? header_chain_best(headers)
                                           : header_chain_find(headers, &newest->prev);

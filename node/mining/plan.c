@@ -35,8 +35,8 @@
 //   the disk is full, at a site             none          leave
 //   solo, and no peer for solo blocks       none          leave
 //   the template gives no jobs              none          leave
-//   the daemon disagrees about the upgrade  solo          prefer a fall-back pool
 //   the source is a daemon that is behind   solo          prefer a fall-back pool
+//   the daemon disagrees about the upgrade  solo          prefer a fall-back pool
 //   the source is a daemon on a fork        solo          prefer a fall-back pool
 //   old tips                                solo          prefer a fall-back pool
 //   resting                                 solo          prefer one; with a split, stay
@@ -212,10 +212,10 @@ bool plan_is_alone(const struct work_facts *facts)
 static enum work_reason find_solo_reason(const struct work_facts *facts,
                                          const struct work_plan *plan)
 {
-    if (facts->coins[COIN_OWN].disagrees)
-        return REASON_DISAGREES;
     if (plan_is_behind(facts, plan, COIN_OWN))
         return REASON_BEHIND;
+    if (facts->coins[COIN_OWN].disagrees)
+        return REASON_DISAGREES;
     if (facts->coins[COIN_OWN].is_forked && plan->coins[COIN_OWN].source == WORK_SOURCE_DAEMON)
         return REASON_FORKED_OR_STILL;
     if (facts->has_old_tips)

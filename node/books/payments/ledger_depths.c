@@ -12,7 +12,7 @@ struct pace ledger_pace(const struct ledger *ledger, enum coin coin)
     const struct header_node *best = header_chain_best(headers);
     const struct header_node *known = header_chain_find(headers, &tip->id);
     if (known != NULL)
-        return pace_is_set(known->pace) ? known->pace : best->pace;
+        return pace_is_fast(known->pace, known->height + 1) ? known->pace : best->pace;
     // After an outage, the daemon's tip arrives before its headers. Until then, assume the earliest
     // possible switch to fast blocks, because a block that has become mature stays so.
     return chain_pace_at(sharechain_pool(ledger->chain)->chain, best->pace, best->height + 1,

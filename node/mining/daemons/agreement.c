@@ -21,15 +21,10 @@ static bool follows(const struct header_chain *headers, const struct header_node
 
 // A daemon never joins a branch of the other pace, so waiting does not help. The lead is measured
 // in work: heights say nothing across paces, and one stray slow header is only one level.
-static bool agrees(const struct header_chain *headers, const struct header_node *prev,
-                   const struct block_template *newest)
+static bool trails_other_pace(const struct header_node *best, const struct header_node *prev)
 {
-    const struct header_node *best = header_chain_best(headers);
-    if (!pace_is_set(prev->pace) || prev->pace.stays_slow == best->pace.stays_slow ||
-        !header_node_leads(best, prev, BEHIND_LEVELS))
-        return follows(headers, prev, newest);
-    // A slow template on U has the pace of the best branch. Its daemon merely lacks blocks.
-    return header_is_last_slow(prev) && !follows(headers, prev, newest);
+    return pace_is_set(prev->pace) && prev->pace.stays_slow != best->pace.stays_slow &&
+           header_node_leads(best, prev, BEHIND_LEVELS);
 }
 
 void agreement_judge(struct agreement *agreement, const struct node_core *core,
@@ -42,7 +37,11 @@ void agreement_judge(struct agreement *agreement, const struct node_core *core,
     const struct header_node *prev = header_chain_find(headers, &newest->prev);
     if (prev == NULL && !hash_equal(&newest->prev, &agreement->refused_tip))
         return;
-    bool is_same = prev != NULL && agrees(headers, prev, newest);
+    const struct header_node *best = header_chain_best(headers);
+    bool has_rules = prev != NULL && follows(headers, prev, newest);
+    bool is_same = has_rules && !trails_other_pace(best, prev);
+    bool is_left = prev != NULL && !has_rules && header_is_last_slow(prev) && best->pace.stays_slow;
+    agreement->slow_height = is_left ? best->height : 0;
     bool differs = !is_same && is_fast_for_either(chain, newest);
     agreement->state = differs ? AGREEMENT_DIFFERS : is_same ? AGREEMENT_SAME : AGREEMENT_UNKNOWN;
     if (backend != NULL)

@@ -21,6 +21,7 @@ enum agreement_state { AGREEMENT_UNKNOWN, AGREEMENT_SAME, AGREEMENT_DIFFERS };
 // Starts zeroed.
 struct agreement {
     enum agreement_state state;
+    int64_t slow_height;        // of the best header, if a slow daemon is left on U; otherwise 0
     struct hash256 refused_tip; // the last tip of a daemon with a header that the pool refuses
 };
 

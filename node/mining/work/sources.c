@@ -71,9 +71,12 @@ static enum daemon_offer look_at_daemons(struct coin_sources *sources, struct no
         .coin = daemons->coin,
         .block_template = sources->own,
         .is_tip_handed = blocks_handed_find(sources->handed, &sources->own->prev) != NULL};
-    if (sources->agreement.state == AGREEMENT_DIFFERS)
-        // The pool's headers are no measure of its chain.
-        daemons->behind = (struct chain_behind){0};
+    int64_t slow_height = sources->agreement.slow_height;
+    if (sources->agreement.state == AGREEMENT_DIFFERS) // Headers measure no chain of other rules.
+        daemons->behind =
+            (struct chain_behind){.state = slow_height > 0 ? BEHIND_PROVEN : BEHIND_UNKNOWN,
+                                  .height = sources->own->height - 1,
+                                  .pool_height = slow_height};
     else if (!sources->has_failed_since)
         chain_behind_judge(&daemons->behind, &evidence, now);
     if (daemons->behind.state == BEHIND_PROVEN)

@@ -21,7 +21,7 @@ static enum finding find_disagreement(struct problem_search *search)
 {
     const struct node_work *work = &search->mining->work;
     char host[VIEW_HOST_SIZE];
-    if (!work_disagrees(work))
+    if (!work_disagrees(work) || work->plan.solo_reason == REASON_BEHIND)
         return problem_absent_unless(is_unchecked(search));
     problem_begin_sentence(&search->text, plan_reason_text(REASON_DISAGREES, &work->facts));
     if (header_is_last_slow(header_chain_best(sharechain_headers(search->view->core->sharechain))))

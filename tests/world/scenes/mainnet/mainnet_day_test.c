@@ -320,10 +320,43 @@ WORLD_TEST_V1(slow_full_node_that_stalls_at_the_day_is_only_behind, ONE_PROTOCOL
         mainnet_daemon_mine(club.net.daemon);
         world_advance(world, 10 * SECOND);
         assert_shares(&club, ANA);
-        world_advance(world, 10 * MINUTE);
+        world_advance(world, MINUTE);
+        assert_true(has_alert(club.nodes[BEN], "daemon_behind"));
+        assert_false(has_alert(club.nodes[BEN], "daemon_disagrees"));
+        assert_false(has_alert(club.nodes[BEN], "coin_upgrade"));
+        assert_true(rig_has_job(club.rigs[BEN]));
+        world_advance(world, 9 * MINUTE);
     }
-    assert_true(has_alert(club.nodes[BEN], "daemon_behind"));
-    assert_false(has_alert(club.nodes[BEN], "daemon_disagrees"));
+    mine(&club, 1);
+    assert_all_share(&club);
+    assert_false(has_alert(club.nodes[BEN], "daemon_behind"));
+}
+
+// The median of fast blocks may be 13 minutes ahead of a right clock, and that of slow ones not.
+WORLD_TEST_V1(clock_is_judged_by_the_pace_of_the_branch, ONE_PROTOCOL)
+{
+    for (int comes = 0; comes < 2; comes++, world = world_begin_again(world)) {
+        struct club club = begin(world, comes, comes);
+        mine(&club, 12);
+        int64_t now = world_start(world) + world_elapsed(world) / SECOND;
+        int64_t behind_ms = (now - mainnet_median_time(coin_of(&club))) * SECOND + 5 * MINUTE;
+        host_set_clock(shoal_host(club.nodes[ANA]), -behind_ms);
+        world_advance(world, 10 * SECOND);
+        assert_int_equal(mainnet_reports(club.nodes[ANA], "choice.code", "clock"), !comes);
+    }
+}
+
+// The pool refuses these headers, so only the template shows that a block needs 1,000 on top.
+WORLD_TEST_V1(solo_block_after_a_later_upgrade_does_not_mature_too_soon, ONE_PROTOCOL)
+{
+    struct club club = begin(world, false, false);
+    mine(&club, 2);
+    coin_of(&club)->has_upgrade = club.bens->state.chain.has_upgrade = true;
+    mine(&club, 2);
+    assert_true(has_alert(club.nodes[ANA], "daemon_disagrees"));
+    mainnet_find_block(&club.net, rig_of(&club, ANA));
+    mine(&club, 110);
+    assert_true(integer_at(shoal_ask(club.nodes[ANA], "blocks"), "blocks.0.spendable_in_s") > 0);
 }
 
 WORLD_TEST_V1(member_borrows_after_removing_the_other_kind_of_full_node, ONE_PROTOCOL)

@@ -143,6 +143,9 @@ static int receive_block(struct mainnet_state *state, struct json_value call, in
         reason = is_proposal ? "inconclusive-not-best-prevblk" : "inconclusive";
     } else if (is_proposal) {
         mainnet_judge(&state->chain, &state->mempool, block, now);
+    } else if (mainnet_median_time(&state->chain) >= MAINNET_FAST_TIME &&
+               header.bits != mainnet_next_bits(&state->chain)) {
+        reason = "bad-diffbits"; // A peer may relay a block of the other pace.
     } else {
         state->last = mainnet_judge(&state->chain, &state->mempool, block, now);
         assert_true(state->last.has_work);
