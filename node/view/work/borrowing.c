@@ -174,10 +174,16 @@ static void explain(const struct view *view, enum coin coin, struct view_borrowi
     else
         explain_lack(status->lack, chain_title(chain), &borrowing->text);
     advise(view, borrowing, coin);
+    struct error loan = {0}, own = borrowing->advice;
     if (barred_ms > 0)
         explain_bar(status, barred_ms, &borrowing->text);
     else if (!is_active || status->source == BORROW_EMPTY_BLOCKS)
-        advise_loan(view, status, &borrowing->advice);
+        advise_loan(view, status, &loan);
+    // The member of a club usually has no full node by choice.
+    if (error_is_set(&loan) && borrowing->own == OWN_DAEMON_NONE && !view->core->is_built_in)
+        error_set(&borrowing->advice, "%s %s", loan.text + 1, own.text);
+    else
+        error_append(&borrowing->advice, "%s", loan.text);
     if (status->is_bar_lasting)
         error_append(&borrowing->advice,
                      " To replace the barred lender, name a lender that you trust (set lender). To "

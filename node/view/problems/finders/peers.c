@@ -3,6 +3,7 @@
 #include "node/view/problems/search.h"
 #include "node/view/node/proxy.h"
 #include "node/view/work/choice.h"
+#include "node/view/work/daemons.h"
 
 static enum finding find_twin(struct problem_search *search)
 {
@@ -63,7 +64,8 @@ static enum finding find_network(struct problem_search *search)
     if (unreached != NULL && parts.network != NULL && stats.outbound == 0)
         write_format(&search->advice,
                      " The proxy answers, but reaches no node (%s): check its log.", unreached);
-    write_text(&search->advice, swarm_last_resort(&network));
+    if (view_expects_daemon(search->view, COIN_OWN)) // A borrower cannot mine alone.
+        write_text(&search->advice, swarm_last_resort(&network));
     if (network.mines_apart)
         tell_work_apart(search);
     return problem_add(search,

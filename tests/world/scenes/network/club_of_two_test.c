@@ -135,6 +135,9 @@ static void check_codes(struct json_value status, struct state state, enum job j
     assert_int_equal(json_exists(find_alert(status, "daemon")),
                      state.full_node == FULL_NODE_IS_OFF);
     assert_int_equal(json_exists(find_alert(status, "no_lender")), lacks_lender);
+    if (lacks_lender) // The friend's full node is the likely cause.
+        assert_int_equal(
+            strncmp(text_at(find_alert(status, "no_lender"), "advice"), "To borrow", 9), 0);
     assert_int_equal(json_text_equals(value_at(status, "verdict.severity"), "loss"),
                      job == JOB_NONE);
 }
