@@ -15,7 +15,7 @@ void notice_describe_expiry(const struct coin_daemon *daemon, struct error *warn
         error_set(warning, "Bitcoin Knots at %s expires: replace it with Bitcoin Core",
                   daemon->client.shown);
     else if (daemon->is_expiring || daemon->expiry_s != 0)
-        error_set(warning, "%s at %s expires soon and then answers no call: upgrade it",
+        error_set(warning, "%s at %s expires soon and then stops: upgrade the full node",
                   daemon->client.params->daemon_product, daemon->client.shown);
 }
 
