@@ -41,15 +41,15 @@ const SYNONYMS = `pay paid payout payment reward money: pay paid payment payout,
     ram: memory, docker: container, bandwidth: traffic, web website ui gui interface: dashboard,
     load access: open, login: signin password, forgot forgotten reset: lost, 2fa twofactor: totp,
     config: configuration setting, update: upgrade, delete rid remove: uninstall remove,
-    alert alarm notify warn: notification, invite: invitation, scam steal safe: cheat trust,
+    alert alarm email notify warn: notification, invite: invitation, scam steal safe: cheat trust,
     anonymous private hide: privacy, lottery: solo, speed: hashrate, electricity watt energy: power,
-    hot overheat heat: temperature, offline dead: idle silent stop, turn shut: switch,
+    hot overheat heat: temperature, offline dead: idle silent stop off, turn shut unplug: switch,
     switch migrate: change move, hit win solve found: find, different: another,
     outside remotely: remote away, lower slow less: low, nothing never zero 0 cannot: no cannot,
     big huge whale: large, macbook apple osx: mac, text sms push: message notification,
     send sell: spend, split: divide, half percent: split, register signup: account, nobody: alone,
     crash break: fail, check watch monitor view: see dashboard, restart reboot: start,
-    vs versus difference better: compare`
+    vs versus difference better: compare, friend everyone: member, kick: remove`
     .split(',').map((entry) => entry.split(':').map(termsOf));
 
 /** Joins the forms of a word: "mine", "mines", "mined" and "mining". @param {string} word */
