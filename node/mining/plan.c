@@ -317,6 +317,9 @@ struct work_plan plan_choose(const struct work_facts *facts)
                                                         : choose_coin(&facts->coins[coin]);
     plan.supply[STRATUM_ONE_COIN] = plan.supply[STRATUM_BOTH_COINS] = choose_jobs(facts, &plan);
     choose_for_both_coins(facts, &plan);
+    // Work on an old auxiliary block finds nothing, so it must not earn the others' coins.
+    if (plan.jobs == WORK_JOBS_POOL && plan_is_behind(facts, &plan, COIN_AUX))
+        plan.coins[COIN_AUX].is_mined = false;
     plan.text = plan_reason_text(plan.reason, facts);
     return plan;
 }

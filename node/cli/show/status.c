@@ -163,9 +163,10 @@ static void show_aux_job(struct json_value document, struct show_out *out)
         show_line(out, out->aux_name, "block %" PRId64 ", %s", show_get_number(aux, "height"),
                   show_get_amount(aux, "value_sats", &aux_out).value);
     else
-        show_line(
-            out, out->aux_name,
-            "not mined: no full node has a template. Set aux-daemon, or check that full node.");
+        show_line(out, out->aux_name, "not mined: %s",
+                  show_get_bool(json_get(document, "choice"), "is_aux_behind")
+                      ? "its full node does not get new blocks"
+                      : "no full node has a template. Set aux-daemon, or check that full node.");
 }
 
 // Shown only if a part of the pool's work may find no block that counts.

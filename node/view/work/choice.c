@@ -17,7 +17,7 @@ static const char *effect_of(const struct view *view, enum work_supply supply)
     if (supply == SUPPLY_FALL_BACK)
         return "wait for a fall-back pool";
     if (plan->reason == REASON_BEHIND || plan->reason == REASON_AUX_BEHIND)
-        return "stay on an old block";
+        return plan->reason == REASON_BEHIND ? "stay on an old block" : "mine only one";
     if (plan->jobs == WORK_JOBS_SOLO)
         return "mine solo";
     if (plan->reason == REASON_FORKED_OR_STILL || plan->reason == REASON_DAEMON_FAILED)

@@ -20,7 +20,7 @@ static const char *lag_effect(const struct view *view, enum coin coin)
     if (plan->supply[coin == COIN_AUX ? STRATUM_BOTH_COINS : STRATUM_ONE_COIN] == SUPPLY_RESERVE)
         return "Miners use a fall-back pool meanwhile, if one serves them.";
     return coin == COIN_AUX
-               ? "Miners still work on its old tip, and a block that they find there would be lost."
+               ? "Miners earn only the pool's own coin meanwhile."
                : "Miners mine solo on its old tip, and a block that they find there would be lost.";
 }
 

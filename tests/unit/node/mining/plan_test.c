@@ -103,6 +103,8 @@ static void check(struct work_facts facts)
     assert_true(plan.text != NULL && plan_reason_code(plan.reason) != NULL);
     assert_true(facts.is_aux_required ? both >= one : both == one);
     check_jobs(&facts, &plan);
+    if (plan_is_behind(&facts, &plan, COIN_AUX) && !facts.coins[COIN_AUX].is_refused)
+        assert_int_equal(plan.coins[COIN_AUX].is_mined, plan.jobs != WORK_JOBS_POOL);
     for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++)
         check_coin(&facts.coins[coin], &plan.coins[coin]);
     check_supply(&facts, &plan, one);

@@ -317,6 +317,48 @@ WORLD_TEST(auxiliary_daemon_that_is_behind_lends_nothing_and_loses_the_miners_of
     lasting_end("aux_daemon_behind", &lasting);
 }
 
+// Finds a link, and returns true if the healthy node records an auxiliary address for it.
+static bool link_earns_both_coins(const struct site *site)
+{
+    struct world *world = site->scene.world;
+    const char *id = rig_submit(site->rig, SHARE_LINK);
+    world_until(world, node_credits(site->scene.node, id), MINUTE);
+    struct json_value share =
+        client_read(client_with_role(site->scene.node, "viewer"), "shares/%s", id);
+    return json_is_text(json_get(share, "aux_address"));
+}
+
+WORLD_TEST(auxiliary_daemon_that_is_behind_earns_no_auxiliary_credit)
+{
+    for (int is_required = 0; is_required <= 1; is_required++) {
+        struct site site =
+            begin(scene_prepare_merged(world),
+                  world_text(world, "borrow-templates = 0\naux-required = %d", is_required));
+        scene_wake_pool(&site.scene);
+        world_advance(world, 5 * SECOND);
+        assert_true(link_earns_both_coins(&site));
+        stall(&site);
+        world_advance(world, SECOND);
+        assert_false(link_earns_both_coins(&site));
+        struct json_value status = shoal_ask(site.node, "status");
+        assert_string_equal(text_at(status, "banner.code"), "aux_daemon_behind");
+        assert_string_equal(text_at(status, "choice.jobs"), "pool");
+        assert_string_equal(text_at(status, "choice.merged_supply"), "own");
+        assert_true(json_is_null(value_at(status, "job.aux.height")));
+        assert_null(strstr(shoal_run(site.node, "status"), "aux-daemon")); // that setting is right
+
+        assert_true(shoal_upgrade(site.node));
+        world_advance(world, 10 * SECOND);
+        assert_false(link_earns_both_coins(&site));
+
+        coin_daemon_isolate(site.daemon, false);
+        world_until(world, !is_behind(&site), 10 * SECOND);
+        world_advance(world, SECOND);
+        assert_true(link_earns_both_coins(&site));
+        world = world_begin_again(world);
+    }
+}
+
 WORLD_TEST(miners_of_both_coins_stay_at_the_fall_back_pool_until_both_daemons_work)
 {
     struct foreign_pool *other = foreign_pool_new(world, "other");
