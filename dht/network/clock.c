@@ -6,7 +6,8 @@
 #include <stdlib.h>
 #include "dht/network/state.h"
 
-#define CALLED_MIN 3 // with this many outbound votes, inbound peers have none
+#define CALLED_MIN 3      // with this many outbound votes, inbound peers have none
+#define LASTING_MS 150000 // longer than the delay of a message, or the wait for NTP after a boot
 
 // Collects the peers that have a vote on facts that the node cannot check itself: the difference of
 // clocks, and whether the up-link is saturated. An attacker has many addresses but few networks,
@@ -55,18 +56,19 @@ static int compare(const void *a, const void *b)
     return (*left > *right) - (*left < *right);
 }
 
-static int64_t find_clock_ahead_ms(const struct network *network, size_t voters_min, struct now now)
+static int64_t find_clock_ahead_ms(const struct network *network, size_t voters_min, bool must_last,
+                                   struct now now)
 {
     struct stream *witnesses[STREAMS_MAX];
     int64_t offsets[STREAMS_MAX]; // how far our clock is ahead of each peer's
     size_t count = network_witnesses(network, network_is_clock_witness, now, witnesses);
     if (count == 0) // a clock that is wrong by hours may prevent all connections
-        return dht_clock_ahead_ms(network->dht, voters_min, now);
+        return must_last ? 0 : dht_clock_ahead_ms(network->dht, voters_min, now);
     size_t needed = count / 2 + 1 > voters_min ? count / 2 + 1 : voters_min;
     if (count < needed)
         return 0;
     for (size_t i = 0; i < count; i++)
-        offsets[i] = witnesses[i]->ahead_ms;
+        offsets[i] = must_last ? witnesses[i]->apart_ms : witnesses[i]->ahead_ms;
     qsort(offsets, count, sizeof offsets[0], compare);
     // The needed number of peers differ by at least this much.
     int64_t ahead_ms = offsets[count - needed];
@@ -78,18 +80,22 @@ static int64_t find_clock_ahead_ms(const struct network *network, size_t voters_
 
 int64_t network_clock_ahead_ms(const struct network *network, struct now now)
 {
-    return find_clock_ahead_ms(network, VOTERS_MIN, now);
+    return find_clock_ahead_ms(network, VOTERS_MIN, false, now);
 }
 
-int64_t network_clock_hint_ms(const struct network *network, struct now now)
+int64_t network_clock_hint_ms(const struct network *network, bool must_last, struct now now)
 {
-    return find_clock_ahead_ms(network, 1, now);
+    return find_clock_ahead_ms(network, 1, must_last, now);
 }
 
 void network_receive_clock(struct stream *stream, uint32_t seconds, struct now now)
 {
+    int64_t ahead_ms = seconds == 0 ? 0 : now.wall.ms - 1000 * (int64_t)seconds;
+    if (llabs(stream->ahead_ms) <= CLOCK_APART_MS || llabs(ahead_ms) <= CLOCK_APART_MS)
+        stream->apart_since = now.mono;
     stream->has_clock = seconds != 0;
-    stream->ahead_ms = now.wall.ms - 1000 * (int64_t)seconds;
+    stream->ahead_ms = ahead_ms;
+    stream->apart_ms = now.mono.ms - stream->apart_since.ms >= LASTING_MS ? ahead_ms : 0;
     stream->clock_ms = now.wall.ms - now.mono.ms;
 }
 

@@ -234,8 +234,9 @@ bool network_has_twin(const struct network *network, struct now now);
 // negative if behind. 0 if the difference is below NETWORK_CLOCK_MS or too few peers report it.
 // Without peers, the difference comes from records that were refused because of it.
 int64_t network_clock_ahead_ms(const struct network *network, struct now now);
-// The clock difference, however few peers report it. Use it to explain a problem, not to raise one.
-int64_t network_clock_hint_ms(const struct network *network, struct now now);
+// The clock difference, however few peers report it. It must move no miner. With must_last, a peer
+// counts only if its HELLOs have shown a difference that puts credit at risk for some minutes.
+int64_t network_clock_hint_ms(const struct network *network, bool must_last, struct now now);
 
 // The wall clock was set, manually or by NTP. A node that could not join because of it retries at
 // once.

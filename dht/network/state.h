@@ -23,6 +23,7 @@
 #define GREETING_MS     10000 // time allowed between handshake and HELLO
 #define HALF_OPEN_MS    1000  // a handshake of this age may be replaced by a new one
 #define HELLO_AGAIN_MS  10000 // interval between two HELLOs to one peer
+#define CLOCK_APART_MS  60000 // a link that is dated further ahead is held back
 #define ASSEMBLY_MS     120000
 #define WRITE_STUCK_MS  120000 // a peer that does not read its data for this long is disconnected
 #define WRITE_PIECE     (16u << 10)  // passed to a connection at once
@@ -150,7 +151,9 @@ struct stream {
     struct chain_tip tip;                           // from the peer's last HELLO
     int64_t ahead_ms;      // how far our clock was ahead of the peer's at its last HELLO
     int64_t clock_ms;      // our wall clock less the monotonic one at that time
+    int64_t apart_ms;      // ahead_ms if the clocks have been apart for long, else 0
     uint32_t switch_level; // from its last HELLO
+    struct mono_time apart_since;
     struct endpoint endpoint;
     struct peers_dial dial;     // of an outbound connection: the node we dialled
     uint64_t ticket;            // of a dial-back

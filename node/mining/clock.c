@@ -182,6 +182,7 @@ void clock_view(struct node_clock *clock, const struct block_template *newest,
     evidence.is_held_back = !swarm_is_synced(clock->swarm);
     evidence.is_solo = clock->is_solo;
     clock_check(clock, &evidence, net_loop_now(clock->core->loop), view);
+    view->apart_s = ahead_unless_refuted_s(clock, swarm.clock_apart_ms);
 }
 
 const char *clock_refuses_work(struct node_clock *clock, const struct block_template *newest,

@@ -23,6 +23,7 @@ struct swarm;
 
 struct clock_view {
     int64_t ahead_s;            // error of this clock; below 0: behind; 0: no error found
+    int64_t apart_s;            // a lasting difference from few peers; either side may be wrong
     bool is_refused;            // no work is created with this clock
     bool is_disputed;           // peers disagree, even if too few to prove an error
     char text[CLOCK_TEXT_SIZE]; // the error, lower case, without full stop; "" if none

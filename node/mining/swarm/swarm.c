@@ -518,7 +518,8 @@ void swarm_view(struct swarm *swarm, struct swarm_view *view)
     if (swarm->network != NULL) {
         struct now now = net_loop_now(swarm->core->loop);
         view->clock_ahead_ms = network_clock_ahead_ms(swarm->network, now);
-        view->clock_hint_ms = network_clock_hint_ms(swarm->network, now);
+        view->clock_hint_ms = network_clock_hint_ms(swarm->network, false, now);
+        view->clock_apart_ms = network_clock_hint_ms(swarm->network, true, now);
     }
     struct net_udp *const *const sockets[] = {swarm->udp_ipv4, swarm->udp_ipv6};
     const size_t counts[] = {swarm->udp_ipv4_count, swarm->udp_ipv6_count};

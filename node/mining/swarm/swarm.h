@@ -209,6 +209,7 @@ struct swarm_view {
     bool is_first;          // the only node of a new pool
     int64_t clock_ahead_ms; // compared with most other nodes; negative: behind; 0: correct
     int64_t clock_hint_ms;  // as clock_ahead_ms, but one or two nodes suffice
+    int64_t clock_apart_ms; // as clock_hint_ms, if that lasts and puts credit at risk
     uint16_t listen_port;   // 0: no listener
     struct net_udp_stats datagrams;
     uint64_t blocks_arrived; // from peers, of the pool's own coin

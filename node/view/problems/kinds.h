@@ -48,6 +48,7 @@
     X(RULE_CHANGE, rule_change)                                                                    \
     X(COIN_UPGRADE, coin_upgrade)                                                                  \
     X(OLD_TIPS, old_tips)                                                                          \
+    X(CLOCKS_DIFFER, clocks_differ)                                                                \
     X(DAEMON_VERSION, daemon_version)                                                              \
     X(TEMPLATE_SIZE, template_size)                                                                \
     X(DAEMON_WARNING, daemon_warning)                                                              \

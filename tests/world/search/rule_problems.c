@@ -41,6 +41,7 @@ enum cause {
     CAUSE_LATENESS, // the daemon has been astray for all of that time
     CAUSE_UNSERVED, // a device has been without work
     CAUSE_CLOCK,
+    CAUSE_CLOCKS,   // in a club, any site has a clock that is off by more than a minute
     CAUSE_OLD_TIPS, // a fast clock, or blocks five minutes late since it was corrected
     CAUSES_COUNT
 };
@@ -86,6 +87,7 @@ static const struct {
     {"daemon_late", CAUSE_LATENESS, true},
     {"miner_unserved", CAUSE_UNSERVED, false},
     {"clock", CAUSE_CLOCK, false},
+    {"clocks_differ", CAUSE_CLOCKS, true},
     {"old_tips", CAUSE_OLD_TIPS, false},
 };
 #define KINDS_COUNT (sizeof(kinds) / sizeof(kinds[0]))
@@ -201,9 +203,11 @@ static void update_causes(const struct judge *judge, const struct site *site,
     struct site_problems *problems = &memory->sites[site->number];
     int64_t return_ms = judge_return_ms(judge, site);
     // A live upgrade keeps the miners, but not the peers.
-    bool is_reconnecting = false;
-    for (size_t i = 0; i < stage->sites_count; i++)
+    bool is_reconnecting = false, do_clocks_differ = false;
+    for (size_t i = 0; i < stage->sites_count; i++) {
         is_reconnecting |= stage_now(stage) - stage->sites[i].changed_ms < DELAY_LOOK;
+        do_clocks_differ |= llabs(stage->sites[i].clock_ahead_ms) > DELAY_LINK_AHEAD;
+    }
     bool is_due = stage->plan->activation != ACTIVATION_NEVER &&
                   stage_now(stage) + site->clock_ahead_ms >= stage->plan->activation_ms;
     bool causes[CAUSES_COUNT] = {
@@ -227,6 +231,7 @@ static void update_causes(const struct judge *judge, const struct site *site,
         [CAUSE_DAMAGE] = site->damaged_ms > 0,
         [CAUSE_NO_LENDING] = !site->settings.lends && stage->plan->pool != PLAN_PUBLIC,
         [CAUSE_CLOCK] = llabs(site->clock_ahead_ms) > DELAY_CLOCK,
+        [CAUSE_CLOCKS] = do_clocks_differ && stage->plan->pool != PLAN_PUBLIC,
         [CAUSE_DRAIN] = site->is_drained,
         [CAUSE_CREDIT] = rest_is_allowed(site) || judge->may_lack_credit[site->number] ||
                          (site->damaged_trees & STAGE_SHARE_TREES) != 0};

@@ -1,5 +1,6 @@
 // The problems of the node itself and of its machine: the operator's actions, disk, clock and keys.
 #include "node/base/text/calendar.h"
+#include "node/base/text/units.h"
 #include "node/view/miners/certificate.h"
 #include "node/view/problems/search.h"
 
@@ -89,6 +90,24 @@ static enum finding find_clock(struct problem_search *search)
 
 PROBLEM_ROW(clock, "The clock is wrong", "The clock is right again", SUBJECT_CLOCK,
             .find = find_clock);
+
+// One peer cannot prove which clock is wrong. In a public pool it is a stranger, and is ignored.
+static enum finding find_clocks_differ(struct problem_search *search)
+{
+    const struct clock_view *clock = &search->clock;
+    char off[UNITS_TEXT_SIZE];
+    if (clock->apart_s == 0 || clock->ahead_s != 0 || search->view->core->is_built_in)
+        return problem_absent_unless(clock->is_disputed || !swarm_has_peers(search->mining->swarm));
+    units_duration(clock->apart_s < 0 ? -clock->apart_s : clock->apart_s, off);
+    write_format(&search->text, "This machine's clock is about %s %s that of another member.", off,
+                 clock->apart_s < 0 ? "behind" : "ahead of");
+    write_text(&search->advice, "One of them is wrong, which can cost both of you credit. On both "
+                                "machines, run \"sudo timedatectl set-ntp true\".");
+    return problem_add(search, (struct view_problem){0});
+}
+
+PROBLEM_ROW(clocks_differ, "The members' clocks differ", "The members' clocks agree again",
+            SUBJECT_OWN, .find = find_clocks_differ, .is_alert_only = true);
 
 static struct view_certificate certificate_of(const struct problem_search *search)
 {

@@ -50,7 +50,7 @@ UNIT_TEST(it_takes_three_peers_to_raise_an_alarm)
     for (unsigned i = 0; i < 2; i++) {
         net_attacker_say(net_attack(node, NULL, NULL), &hello);
         assert_int_equal(ahead_ms(node), 0);
-        assert_true(network_clock_hint_ms(node->network, net_now(node)) < 0);
+        assert_true(network_clock_hint_ms(node->network, false, net_now(node)) < 0);
     }
     struct peer_message honest = hello;
     honest.time -= WRONG / 1000;
@@ -59,6 +59,21 @@ UNIT_TEST(it_takes_three_peers_to_raise_an_alarm)
     net_attacker_say(net_attack(node, NULL, NULL), &hello);
     assert_in_range(-ahead_ms(node), WRONG - 2000, WRONG + 2000);
     network_toynet_free(toynet);
+}
+
+UNIT_TEST(delayed_hellos_are_no_lasting_difference)
+{
+    struct stream stream = {.phase = STREAM_OPEN};
+    static const struct {
+        int64_t sent_s, arrived_s, apart_s;
+    } hellos[] = {{0, 0, 0},     {600, 900, 0},   {610, 900, 0},    {910, 910, 0},
+                  {920, 990, 0}, {1030, 1100, 0}, {1090, 1160, 70}, {1200, 1200, 0}};
+    for (size_t i = 0; i < sizeof(hellos) / sizeof(hellos[0]); i++) {
+        int64_t ms = 1000 * (1000 + hellos[i].arrived_s);
+        network_receive_clock(&stream, (uint32_t)(1000 + hellos[i].sent_s),
+                              (struct now){.mono = {ms}, .wall = {ms}});
+        assert_int_equal(stream.apart_ms, 1000 * hellos[i].apart_s);
+    }
 }
 
 // The clock of a suspended virtual machine stands still until it is set, and its connections seem
@@ -107,7 +122,7 @@ UNIT_TEST(peer_that_reports_no_time_has_no_vote)
     const struct peer_message hello = {.type = PEER_HELLO, .version = PEER_VERSION};
     net_attacker_say(net_attack(node, NULL, NULL), &hello);
     assert_int_equal(node->peers, 1);
-    assert_int_equal(network_clock_hint_ms(node->network, net_now(node)), 0);
+    assert_int_equal(network_clock_hint_ms(node->network, false, net_now(node)), 0);
     network_toynet_free(toynet);
 }
 

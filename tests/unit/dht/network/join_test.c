@@ -98,7 +98,7 @@ static void return_to_saved_nodes(size_t left, int64_t *ahead_ms, int64_t *hint_
     net_run(toynet, 60000);
     assert_int_equal(node->peers, 0);
     *ahead_ms = network_clock_ahead_ms(node->network, net_now(node));
-    *hint_ms = network_clock_hint_ms(node->network, net_now(node));
+    *hint_ms = network_clock_hint_ms(node->network, false, net_now(node));
     network_toynet_free(toynet);
 }
 

@@ -97,7 +97,7 @@ UNIT_TEST(codes_of_problems_stay)
                    "untrusted_lender aux_untrusted_lender "
                    "lender_lost borrowing aux_borrowing lending_off "
                    "daemon_late aux_daemon_late "
-                   "work_wasted aux_work_wasted miner_unserved old_tips "
+                   "work_wasted aux_work_wasted miner_unserved old_tips clocks_differ "
                    "blocks_only aux_blocks_only not_credited guests_not_credited "
                    "update_reminder notify store_repaired upstream_unsuited device_hot ";
     bool is_listed[PROBLEM_KINDS_COUNT][COINS_COUNT] = {{false}};

@@ -1,5 +1,6 @@
 // A node keeps its records while the clock of its machine is wrong, and deletes old ones when time
 // has really passed.
+#include <stdlib.h>
 #include <string.h>
 #include "tests/world/actors/inbox.h"
 #include "tests/world/actors/scene.h"
@@ -297,4 +298,71 @@ WORLD_TEST(old_clocks_of_peers_accuse_no_member_whose_blocks_are_on_time)
         assert_int_equal(shoal_logged(member, "network:  seconds_ahead"), 0);
         world = world_begin_again(world);
     }
+}
+
+static bool clocks_differ(struct shoal *node)
+{
+    return strstr(json_as_text(shoal_world(node), value_at(shoal_ask(node, "status"), "alerts")),
+                  "\"clocks_differ\"") != NULL;
+}
+
+static void restart_with_clock(struct cluster *cluster, size_t i, int64_t ahead_ms)
+{
+    shoal_stop(cluster->nodes[i]);
+    host_set_clock(shoal_host(cluster->nodes[i]), ahead_ms);
+    cluster_revive(cluster, i);
+    cluster_await_mesh(cluster, MINUTE);
+}
+
+WORLD_TEST(both_members_of_a_club_are_warned_of_clocks_over_a_minute_apart)
+{
+    static const int64_t offsets_s[] = {50, -50, 70, -70, 540};
+    for (size_t i = 0; i < sizeof(offsets_s) / sizeof(offsets_s[0]); i++) {
+        struct cluster cluster = cluster_begin(world, 2);
+        world_advance(world, 5 * MINUTE); // no clock is behind the start of the pool
+        restart_with_clock(&cluster, 1, offsets_s[i] * SECOND);
+        world_advance(world, 4 * MINUTE);
+        for (size_t k = 0; k < 2; k++) {
+            assert_int_equal(clocks_differ(cluster.nodes[k]), llabs(offsets_s[i]) > 60);
+            struct json_value status = shoal_ask(cluster.nodes[k], "status");
+            assert_string_equal(text_at(status, "choice.jobs"), "pool");
+            assert_string_equal(text_at(status, "choice.supply"), "own");
+            assert_true(rig_has_job(cluster.rigs[k]));
+        }
+        host_set_clock(shoal_host(cluster.nodes[1]), 0);
+        world_until(world, !clocks_differ(cluster.nodes[0]) && !clocks_differ(cluster.nodes[1]),
+                    70 * SECOND);
+        world = world_begin_again(world);
+    }
+}
+
+WORLD_TEST(only_the_odd_one_of_three_members_is_warned_until_its_clock_is_set)
+{
+    struct inbox *hook = inbox_new(world, "hook");
+    struct cluster cluster = cluster_begin(world, 3);
+    shoal_configure(cluster.nodes[2], "notify = http://hook/");
+    restart_with_clock(&cluster, 2, 5 * MINUTE);
+    const struct lasting lasting = {cluster.nodes[2], hook, .span_ms = 7 * MINUTE};
+    lasting_keep("clocks_differ", &lasting);
+    assert_false(clocks_differ(cluster.nodes[0]) || clocks_differ(cluster.nodes[1]));
+    host_set_clock(shoal_host(cluster.nodes[2]), 0);
+    lasting_end("clocks_differ", &lasting);
+}
+
+static void assert_no_warning_for(const struct cluster *cluster, int64_t ms)
+{
+    for (; ms > 0; ms -= 5 * SECOND) {
+        world_advance(cluster->scene.world, 5 * SECOND);
+        assert_false(clocks_differ(cluster->nodes[0]) || clocks_differ(cluster->nodes[1]));
+    }
+}
+
+WORLD_TEST(clock_that_is_set_soon_after_a_boot_warns_no_member)
+{
+    struct cluster cluster = cluster_begin(world, 2);
+    world_advance(world, 10 * MINUTE);
+    restart_with_clock(&cluster, 1, -5 * MINUTE);
+    assert_no_warning_for(&cluster, 2 * MINUTE);
+    host_set_clock(shoal_host(cluster.nodes[1]), 0);
+    assert_no_warning_for(&cluster, 10 * MINUTE);
 }

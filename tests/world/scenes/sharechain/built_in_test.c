@@ -394,6 +394,17 @@ WORLD_TEST(wrong_clock_of_a_seed_is_reported_and_stops_no_solo_work)
     assert_mines_solo(&scene);
 }
 
+WORLD_TEST(clock_of_one_stranger_causes_no_warning)
+{
+    struct scene scene = prepare(world, "regtest");
+    host_set_clock(world_host(world, "peer"), 5 * MINUTE);
+    shoal_start(scene.node);
+    start_peer(&scene);
+    world_advance(world, 10 * MINUTE);
+    assert_null(strstr(json_as_text(world, value_at(shoal_ask(scene.node, "status"), "alerts")),
+                       "\"clocks_differ\""));
+}
+
 WORLD_TEST(built_in_pool_has_no_first_node)
 {
     struct scene scene = prepare(world, "regtest");
