@@ -141,7 +141,7 @@ static const struct schema counts_schema = SCHEMA(sharechain_counts, counts_colu
 
 struct finds_row {
     uint64_t shares, links;
-    struct ledger_finds pool, solo;
+    struct ledger_finds pool, solo, aux;
 };
 
 static const struct column found_columns[] = {
@@ -165,6 +165,11 @@ static const struct column found_columns[] = {
     COLUMN("lost_blocks", finds_row, pool.lost, COUNT,
            "Those of `blocks` that are lost for another cause, such as a race."),
     COLUMN("lost_solo_blocks", finds_row, solo.lost, COUNT, "The same for `solo_blocks`."),
+    COLUMN("aux_blocks", finds_row, aux.all, COUNT,
+           "Auxiliary blocks, solo ones too. Like the next two, missing if 0.", .omit = IF_ZERO),
+    COLUMN("rejected_aux_blocks", finds_row, aux.rejected, COUNT, "As `rejected_blocks`.",
+           .omit = IF_ZERO),
+    COLUMN("lost_aux_blocks", finds_row, aux.lost, COUNT, "As `lost_blocks`.", .omit = IF_ZERO),
 };
 static const struct schema found_schema = SCHEMA(finds_row, found_columns);
 
@@ -427,8 +432,9 @@ static void put_status(const struct document_sources *sources, struct document_c
         .pool = make_pool(sources),
         .found = {.shares = node.shares_found,
                   .links = node.links_found,
-                  .pool = ledger_count_found(sources->books->ledger, COIN_OWN, false),
-                  .solo = ledger_count_found(sources->books->ledger, COIN_OWN, true)},
+                  .pool = ledger_count_found(sources->books->ledger, COIN_OWN, FINDS_POOL),
+                  .solo = ledger_count_found(sources->books->ledger, COIN_OWN, FINDS_SOLO),
+                  .aux = ledger_count_found(sources->books->ledger, COIN_AUX, FINDS_ALL)},
         .network_difficulty = view_network_difficulty(view),
         .self_check = view_self_check(view, COIN_OWN),
         .has_aux_daemon = view_has_daemon(view, COIN_AUX),

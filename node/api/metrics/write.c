@@ -293,7 +293,10 @@ static void write_aux(const struct document_sources *sources, struct prometheus_
     write_ready(view, "shoal_aux_daemon_ready", "1 if the auxiliary daemon can supply work.", text);
     prometheus_write(text, "shoal_aux_blocks_found_total",
                      "Auxiliary blocks found by this node's miners, also before a restart.",
-                     (double)ledger_count_found(sources->books->ledger, COIN_AUX, false).all);
+                     (double)ledger_count_found(sources->books->ledger, COIN_AUX, FINDS_POOL).all);
+    prometheus_write(text, "shoal_aux_solo_blocks_found_total",
+                     "Auxiliary solo blocks, which shoal_aux_blocks_found_total does not count.",
+                     (double)ledger_count_found(sources->books->ledger, COIN_AUX, FINDS_SOLO).all);
     write_blocks(sources, COIN_AUX, block_metrics, text);
     write_self_check(sources, COIN_AUX, checks, text);
 }

@@ -184,13 +184,13 @@ struct ledger_list ledger_found(const struct ledger *ledger, enum coin coin)
     return (struct ledger_list){found->items, found->count};
 }
 
-struct ledger_finds ledger_count_found(const struct ledger *ledger, enum coin coin, bool is_solo)
+struct ledger_finds ledger_count_found(const struct ledger *ledger, enum coin coin, enum finds of)
 {
     const struct block_array *found = &ledger->books[coin].found;
     struct ledger_finds finds = {0};
     for (size_t i = 0; i < found->count; i++) {
         const struct ledger_block *block = found->items[i];
-        if (block->is_solo != is_solo)
+        if (of != FINDS_ALL && block->is_solo != (of == FINDS_SOLO))
             continue;
         finds.all++;
         finds.rejected += block_is_rejected(block);

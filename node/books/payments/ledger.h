@@ -217,11 +217,12 @@ struct ledger_list {
 struct ledger_list ledger_blocks(const struct ledger *ledger, enum coin coin);
 // The blocks found here, by number.
 struct ledger_list ledger_found(const struct ledger *ledger, enum coin coin);
-// The number of blocks found here: solo blocks if is_solo, else pool blocks.
+enum finds { FINDS_POOL, FINDS_SOLO, FINDS_ALL };
+// The number of blocks of that kind found here.
 struct ledger_finds {
     size_t all, rejected, lost; // `lost` leaves out the rejected ones
 };
-struct ledger_finds ledger_count_found(const struct ledger *ledger, enum coin coin, bool is_solo);
+struct ledger_finds ledger_count_found(const struct ledger *ledger, enum coin coin, enum finds of);
 // True if the block has a share of this pool, is or was in the coin's chain, and is new enough to
 // have its outputs.
 bool ledger_is_pool_block(const struct ledger_block *block);

@@ -144,10 +144,12 @@ void show_blocks(struct json_value document, struct show_out *out)
     // Rows may be wider than the terminal, so that the whole hash can be copied.
     struct show_out whole = *out;
     whole.width = 0;
+    struct json_value aux = json_get(document, "aux");
+    if (json_is_object(aux))
+        write_format(out->text, "%s blocks:\n", out->coin);
     show_table(&whole, show_blocks_table(document, false, out->coin), "No blocks found yet.\n");
     show_older(document, out);
     show_lost(document, false, &whole);
-    struct json_value aux = json_get(document, "aux");
     if (!json_is_object(aux))
         return;
     write_format(out->text, "\n%s:\n", out->aux_name);

@@ -182,8 +182,9 @@ static void show_aux_tips(struct json_value tips, struct show_out *out)
 }
 
 // " (1 rejected, 2 lost)"; empty without any.
-static struct show_text name_unpaid(int64_t rejected, int64_t lost)
+static struct show_text name_unpaid(struct json_value found, const char *key, const char *lost_key)
 {
+    int64_t rejected = show_get_number(found, key), lost = show_get_number(found, lost_key);
     struct show_text text = {""};
     if (rejected > 0 && lost > 0)
         snprintf(text.value, sizeof(text.value), " (%" PRId64 " rejected, %" PRId64 " lost)",
@@ -211,17 +212,17 @@ static void show_blocks_summary(struct json_value document, struct show_out *out
     show_aux_tips(json_get(document, "aux_tips"), out);
     show_line(out, "found", "%s for the pool%s; %s and %s since the start",
               show_get_count(found, "blocks", "block").value,
-              name_unpaid(show_get_number(found, "rejected_blocks"),
-                          show_get_number(found, "lost_blocks"))
-                  .value,
+              name_unpaid(found, "rejected_blocks", "lost_blocks").value,
               show_get_count(found, "shares", "share").value,
               show_get_count(found, "links", "link").value);
     if (show_get_number(found, "solo_blocks") > 0)
         show_line(out, "", "plus %s by solo miners%s",
                   show_get_count(found, "solo_blocks", "block").value,
-                  name_unpaid(show_get_number(found, "rejected_solo_blocks"),
-                              show_get_number(found, "lost_solo_blocks"))
-                      .value);
+                  name_unpaid(found, "rejected_solo_blocks", "lost_solo_blocks").value);
+    if (show_get_number(found, "aux_blocks") > 0)
+        show_line(out, "", "plus %s of %s%s", show_get_count(found, "aux_blocks", "block").value,
+                  out->aux_name,
+                  name_unpaid(found, "rejected_aux_blocks", "lost_aux_blocks").value);
 }
 
 static void show_daemon_in_use(struct json_value daemons, const char *label, const char *before,

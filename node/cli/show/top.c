@@ -332,9 +332,11 @@ static void add_both_lists(struct drawing *drawing)
     if (aux_room > room / 2)
         aux_room = room / 2;
     struct drawing own = {top, drawing->frame, room - aux_room};
-    add_table(&own, top_table(top, false), empty_text(top, false));
+    char none[64], heading[64];
+    snprintf(none, sizeof(none), "No %s blocks yet.\n", show_coins(root_of(top, STATUS)).own);
+    add_table(&own, top_table(top, false),
+              top->view == VIEW_BLOCKS ? none : empty_text(top, false));
     drawing->rows_left -= room - aux_room - own.rows_left;
-    char heading[64];
     snprintf(heading, sizeof(heading), "%s:", show_coins(root_of(top, STATUS)).aux_name);
     add_text(drawing, heading, strlen(heading));
     add_table(drawing, aux, empty_text(top, true));

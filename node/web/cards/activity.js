@@ -2,7 +2,7 @@
 import { make, makeBar, makeTime, partOf, rebuild, setText } from '../widgets/dom.js';
 import { makeHistory } from '../charts/hashrate.js';
 import { fillFigures, makeCard, makeFigures, setTitle } from '../widgets/parts.js';
-import { count, counted, difficulty, hashrate, shortlyAgo } from '../figures/units.js';
+import { count, counted, difficulty, hashrate, OWN_MONEY, shortlyAgo } from '../figures/units.js';
 import { hashrateNow, rejectedWords, stateOf, STATES, workerLink } from './workers.js';
 
 const DAY_S = 86400;
@@ -143,7 +143,7 @@ function makeBestRow({ value, part, worker, when, at, isNew }) {
 function distanceWords(best, needed) {
     if (needed === null)
         return '';
-    const block = `A block needs difficulty ${difficulty(needed)}`;
+    const block = `A block of ${OWN_MONEY.chain()} needs difficulty ${difficulty(needed)}`;
     const times = Number((needed / best).toPrecision(2));
     return best >= needed ? `${block}.` :
         `${block}, ${times < 10 ? times : count(times)} times the best share.`;

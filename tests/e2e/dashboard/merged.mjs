@@ -12,6 +12,9 @@ const BLOCKS = 10; // the last ones pay a window
 const WIDTHS = [320, 768, 1280];
 
 async function judgeWords(watched, scene) {
+    await watched.goTo('');
+    await watched.checkText('the best shares name the coin of their block', '#best',
+                            (text) => text.includes('devchain-scrypt'));
     await watched.goTo('pool');
     await watched.waitForText('#payouts', 'cleo');
     await watched.until('the payouts of the second coin to name the miners', async () => {

@@ -1,5 +1,8 @@
 // Merged mining: blocks of the auxiliary chain on their way to its daemons.
+#include <string.h>
 #include "tests/world/actors/scene.h"
+#include "tests/world/client.h"
+#include "tests/world/command.h"
 #include "tests/world/scenes/loans/loans.h"
 
 static struct scene begin_merged(struct world *world)
@@ -39,6 +42,29 @@ WORLD_TEST(auxiliary_block_of_a_solo_miner_pays_it_alone)
     assert_pays_only(scene.aux_daemon, 1, rig_aux_address(solo));
     rig_submit(member, SHARE_AUX_BLOCK);
     assert_pays_only(scene.aux_daemon, 2, rig_aux_address(scene.rig));
+}
+
+WORLD_TEST(summaries_count_auxiliary_blocks_or_name_their_coin)
+{
+    struct scene scene = begin_merged(world);
+    struct rig *solo = rig_start_with(scene.node, "ben", RIG_ANY, "solo");
+    rig_submit(scene.rig, SHARE_AUX_BLOCK);
+    rig_submit(solo, SHARE_AUX_BLOCK);
+    world_advance(world, 5 * SECOND);
+    coin_daemon_break(scene.aux_daemon, FAULT_REJECT, NULL);
+    rig_submit(solo, SHARE_AUX_BLOCK);
+    world_advance(world, 5 * SECOND);
+    struct json_value found = value_at(shoal_ask(scene.node, "status"), "found");
+    assert_int_equal(integer_at(found, "blocks") + integer_at(found, "solo_blocks"), 0);
+    assert_int_equal(integer_at(found, "aux_blocks"), 3);
+    assert_int_equal(integer_at(found, "rejected_aux_blocks"), 1);
+    assert_false(json_exists(json_get(found, "lost_aux_blocks")));
+    struct client *client = client_with_role(scene.node, "viewer");
+    assert_int_equal(client_metric(client, "shoal_aux_blocks_found_total"), 1);
+    assert_int_equal(client_metric(client, "shoal_aux_solo_blocks_found_total"), 2);
+    assert_contains(shoal_run(scene.node, "status"), "3 blocks of devchain-aux");
+    const char *list = shoal_run(scene.node, "blocks");
+    assert_ptr_equal(strstr(list, "coins"), list); // the unit of this test chain
 }
 
 // The last template stays in use.

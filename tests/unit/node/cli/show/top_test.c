@@ -292,7 +292,7 @@ UNIT_TEST(blocks_of_both_coins_are_listed, set_up, tear_down)
     top_set_document(top, "status", MERGED_STATUS, strlen(MERGED_STATUS));
     top_set_document(top, "blocks", blocks, strlen(blocks));
     assert_order(drawn(top),
-                 (const char *const[4]){"No blocks found yet.", "Dogecoin:", "DOGE", "5551234"});
+                 (const char *const[4]){"No LTC blocks", "Dogecoin:", "DOGE", "5551234"});
     static const char own[] = "{\"now\":45296,\"blocks\":[]}";
     top_set_document(top, "blocks", own, strlen(own));
     top_resize(top, 80, 24);
