@@ -40,8 +40,9 @@ void agreement_judge(struct agreement *agreement, const struct node_core *core,
     const struct header_node *best = header_chain_best(headers);
     bool has_rules = prev != NULL && follows(headers, prev, newest);
     bool is_same = has_rules && !trails_other_pace(best, prev);
-    bool is_left = prev != NULL && !has_rules && header_is_last_slow(prev) && best->pace.stays_slow;
-    agreement->slow_height = is_left ? best->height : 0;
+    agreement->is_slow_on_u = prev != NULL && !has_rules && header_is_last_slow(prev);
+    bool is_left = agreement->is_slow_on_u && header_node_ancestor(best, prev->height) == prev;
+    agreement->slow_height = is_left && best->pace.stays_slow ? best->height : 0;
     bool differs = !is_same && is_fast_for_either(chain, newest);
     agreement->state = differs ? AGREEMENT_DIFFERS : is_same ? AGREEMENT_SAME : AGREEMENT_UNKNOWN;
     if (backend != NULL)

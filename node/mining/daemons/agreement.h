@@ -21,7 +21,8 @@ enum agreement_state { AGREEMENT_UNKNOWN, AGREEMENT_SAME, AGREEMENT_DIFFERS };
 // Starts zeroed.
 struct agreement {
     enum agreement_state state;
-    int64_t slow_height;        // of the best header, if a slow daemon is left on U; otherwise 0
+    bool is_slow_on_u;   // the coin may prove it right, so the verdict ends with the template
+    int64_t slow_height; // of the best header, once that has happened; otherwise 0
     struct hash256 refused_tip; // the last tip of a daemon with a header that the pool refuses
 };
 

@@ -106,6 +106,8 @@ struct coin_facts sources_look(struct coin_sources *sources, struct now now)
     if (sources->own != NULL && sources->daemons->coin == COIN_OWN)
         agreement_judge(&sources->agreement, sources->daemons->core, sources->daemons->backend,
                         sources->own);
+    else if (sources->agreement.is_slow_on_u)
+        sources->agreement = (struct agreement){0};
     enum daemon_offer daemon = look_at_daemons(sources, now);
     struct coin_facts facts = {
         .daemon = daemon,

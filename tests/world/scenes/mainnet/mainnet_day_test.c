@@ -386,3 +386,13 @@ WORLD_TEST_V1(borrower_without_lenders_expects_slow_blocks_after_a_slow_decision
     shoal_start(club.nodes[CEM]);
     assert_true(number_at(shoal_ask(club.nodes[CEM], "status"), "income.block_work") > work / 2);
 }
+
+WORLD_TEST_V1(member_borrows_if_its_slow_full_node_goes_down_on_the_day, ONE_PROTOCOL)
+{
+    struct club club = begin(world, false, false);
+    shoal_configure(club.nodes[BEN], "borrow-templates = 1");
+    shoal_reload(club.nodes[BEN]);
+    world_cut(world, club.bens->host, NULL);
+    mine(&club, 2);
+    assert_all_share(&club);
+}
