@@ -145,9 +145,14 @@ static void update_daemon(struct site_sources *all, const struct stage *stage,
     int64_t now = stage_now(stage);
     bool is_used = all->runs.is_on && site->settings.has_daemon[coin];
     bool answers = !stage_daemon_fails(stage, site, coin);
-    bool agrees = stage_find_event(stage, DAEMON_DISAGREES, site->number, coin) == NULL &&
-                  (coin != COIN_OWN ||
-                   stage_blocks_past_day(stage, chain_tip(stage_chain_of(site, coin, 0))) != 0);
+    const struct chain *chain = stage_chain_of(site, coin, 0);
+    int64_t past_day = coin == COIN_OWN ? stage_blocks_past_day(stage, chain_tip(chain)) : -1;
+    // U can come and go between two looks.
+    bool was_on_u =
+        past_day == 0 ||
+        (past_day > 0 && stage_blocks_past_day(stage, chain_find(chain, &own->tip)) < 0);
+    bool agrees =
+        stage_find_event(stage, DAEMON_DISAGREES, site->number, coin) == NULL && !was_on_u;
     bool follows = stage_find_stall(stage, site, coin) == NULL && agrees &&
                    stage_find_event(stage, DAEMON_IS_LATE, site->number, coin) == NULL &&
                    hash_equal(stage_tip(site->daemons[coin]), stage_tip(stage->networks[coin]));
