@@ -95,10 +95,10 @@ static const struct config_row rows[] = {
              "several. Regtest and devchain have no bootstrap hosts"},
     {"first-node", "", CONFIG_SWITCH, FIELD(is_first_node), "0", NO_RANGE, .value_name = "0|1",
      .range = "0 or 1", .old_name = "found",
-     .help = "First node of a new pool: mine without peers. If it was set in a browser, it ends "
-             "at the next sync with a peer, except at a site or a public node. Otherwise remove it "
-             "when the pool "
-             "has more nodes. It also restarts a pool whose other nodes are all down"},
+     .help =
+         "First node of a new pool: mine without peers. If it was set in a browser, it ends "
+         "at the next sync with a peer, except at a site or a public node. Otherwise remove it "
+         "when the pool has more nodes. It also restarts a pool whose other nodes are all down"},
     {"secret", "", CONFIG_KEY, FIELD(secret), "", NO_RANGE, .value_name = "HEX",
      .range = "64 random hex digits (\"shoal pool secret\" creates them)",
      .help = "Secret of a private pool, the same on all its nodes. Nodes without it cannot connect "

@@ -142,7 +142,6 @@ static void explain_bar(const struct borrow_status *status, int64_t left_ms, str
 static void advise_loan(const struct view *view, const struct borrow_status *status,
                         struct error *advice)
 {
-    const struct config *config = view->config;
     if (status->lack == BORROW_LACKS_CONNECTION)
         error_append(advice, " To borrow, check that your lender runs and can be reached, and "
                              "compare the node id that you entered (lender).");
@@ -150,11 +149,7 @@ static void advise_loan(const struct view *view, const struct borrow_status *sta
         error_append(advice,
                      " If the coin has newer blocks, a lender's full node is behind; tell its "
                      "owner.");
-    else if (config->lender.count > 0)
-        error_append(advice,
-                     " To borrow, ask the owner of your lender whether its full node works, "
-                     "and to turn on lending there (lend-templates = 1).");
-    else if (status->state == BORROW_ACTIVE && config->secret[0] == '\0')
+    else if (status->state == BORROW_ACTIVE && !config_has_trusted_lenders(view->config))
         error_append(advice,
                      " To earn the fees until then, name a lender that you trust (set lender).");
     else if (swarm_has_peers(view->mining->swarm)) // the first node of a pool has no member to ask

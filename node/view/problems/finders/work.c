@@ -43,13 +43,12 @@ static bool is_pool_untried(const struct problem_search *search)
            search->feeds.is_waiting;
 }
 
-// Empty unless only a setting keeps the node from making solo jobs.
+// With a working daemon, only the node of a site stops for these reasons. Otherwise it is empty.
 static const char *explain_site(const struct problem_search *search)
 {
     const struct node_work *work = &search->mining->work;
     bool would_be_solo = work->plan.reason == REASON_NOT_SYNCED || work->plan.reason == REASON_DISK;
-    if (!work->facts.is_site || !would_be_solo ||
-        work->plan.coins[COIN_OWN].source != WORK_SOURCE_DAEMON)
+    if (!would_be_solo || work->plan.coins[COIN_OWN].source != WORK_SOURCE_DAEMON)
         return "";
     return search->view->config->node_name[0] != '\0'
                ? "A node with a name (node-name) gives no solo jobs. "
