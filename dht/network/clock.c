@@ -93,6 +93,9 @@ void network_receive_clock(struct stream *stream, uint32_t seconds, struct now n
     int64_t ahead_ms = seconds == 0 ? 0 : now.wall.ms - 1000 * (int64_t)seconds;
     if (llabs(stream->ahead_ms) <= CLOCK_APART_MS || llabs(ahead_ms) <= CLOCK_APART_MS)
         stream->apart_since = now.mono;
+    // Our repetitions end, but the peer has yet to see our corrected time.
+    if (llabs(stream->ahead_ms) > CLOCK_APART_MS && llabs(ahead_ms) <= CLOCK_APART_MS)
+        stream->sent_tip = (struct hash256){{0}};
     stream->has_clock = seconds != 0;
     stream->ahead_ms = ahead_ms;
     stream->apart_ms = now.mono.ms - stream->apart_since.ms >= LASTING_MS ? ahead_ms : 0;
