@@ -383,7 +383,8 @@ static void fail(struct pool_connection *connection, enum upstream_end end, cons
         .is_brief = has_worked_for(connection, 0) && !has_worked_for(connection, BRIEF_MS),
         .has_lost_shares = has_lost_shares,
         .has_delivered = connection->accepted > 0,
-        .serves_others = serves_others(connection, has_lost_shares)};
+        .serves_others =
+            has_worked_for(connection, 0) && serves_others(connection, has_lost_shares)};
     bool is_guest = connection->is_guest;
     struct error shown;
     error_set(&shown, "%s", reason);
