@@ -4,7 +4,7 @@
 
 static const struct column aux_job_columns[] = {
     COLUMN("height", view_aux_job, height, COUNT,
-           "Height of the block; null: this node has no auxiliary daemon.", .null = IF_ZERO),
+           "Height of the block; null: the jobs have no auxiliary work.", .null = IF_ZERO),
     COLUMN("is_stale", view_aux_job, is_stale, BOOL,
            "True if the block may be outdated: the auxiliary daemons have failed or are behind."),
     COLUMN("value_sats", view_aux_job, value_sats, SATS, NULL),

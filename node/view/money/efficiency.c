@@ -8,7 +8,8 @@ struct view_efficiency view_efficiency(const struct view *view, enum coin coin)
     struct view_efficiency shown = {
         .day = efficiency_figures(&view->mining->books->efficiency.coins[coin], EFFICIENCY_DAY_MS)};
     const struct node_work *work = &view->mining->work;
-    if (shown.day.shares > 0 && plan_is_behind(&work->facts, &work->plan, coin))
+    if (shown.day.shares > 0 && work->plan.coins[coin].is_mined &&
+        plan_is_behind(&work->facts, &work->plan, coin))
         error_set(
             &shown.note,
             "The full node is behind. Work on its old block counts as useful until it catches up.");

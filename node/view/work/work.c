@@ -178,9 +178,11 @@ static bool is_outdated(const struct view *view, enum coin coin)
 
 static struct view_aux_job make_aux_job(const struct view *view, const struct mint *mint)
 {
+    const struct node_work *work = &view->mining->work;
     return (struct view_aux_job){
         .height = mint->aux_work.height,
-        .is_stale = mint->aux_work.height > 0 && is_outdated(view, COIN_AUX),
+        .is_stale = mint->aux_work.height > 0 ? is_outdated(view, COIN_AUX)
+                                              : plan_is_behind(&work->facts, &work->plan, COIN_AUX),
         .value_sats = mint->aux_work.value,
         .outputs = count_outputs(mint, COIN_AUX),
         .is_solo = mint->is_aux_solo,

@@ -345,6 +345,8 @@ WORLD_TEST(auxiliary_daemon_that_is_behind_earns_no_auxiliary_credit)
         assert_string_equal(text_at(status, "choice.jobs"), "pool");
         assert_string_equal(text_at(status, "choice.merged_supply"), "own");
         assert_true(json_is_null(value_at(status, "job.aux.height")));
+        assert_int_equal(shoal_try(site.node, "status --check").status, 1);
+        assert_null(strstr(shoal_run(site.node, "status"), "counts as useful"));
         assert_null(strstr(shoal_run(site.node, "status"), "aux-daemon")); // that setting is right
 
         assert_true(shoal_upgrade(site.node));
