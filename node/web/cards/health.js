@@ -201,7 +201,7 @@ function fallBackRows({ upstream }) {
         return [{ label: 'Fall-back pool', tone: warning !== '' ? 'warn' : isInUse ? 'ok' : 'idle',
                   words: problem !== '' ? 'not working' : isInUse ? 'in use' : 'not in use', problem: warning,
                   note: `${url}: ${counted(accepted, 'share')} accepted, ${count(rejected)} rejected` +
-                        (user ? `; it pays ${user}` : '') }];
+                        (user ? `; login: ${user}` : '') }];
     });
 }
 
@@ -245,7 +245,7 @@ function auxRows({ aux_tips: tips, aux_daemons: daemons, aux_borrowing: borrowin
 }
 
 /** @type {Record<string, string>} */
-const SYNC_WORDS = { alone: 'this node mines alone', done: 'synced with the pool' };
+const SYNC_WORDS = { alone: 'no node to sync with', done: 'synced with the pool' };
 
 /** @param {NonNullable<Api['Status']['network']>} network */
 function syncWords({ sync, peers, catching_up: progress }) {

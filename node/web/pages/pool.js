@@ -120,7 +120,8 @@ function nextBlockRows({ outputs, window }, upcoming, money) {
 /** @param {Payouts} payouts @param {Money} money @returns {PayoutRow[]} */
 function soloRows({ upcoming }, money) {
     return upcoming.payees.map((payee) => ({
-        ...payee, sats: null, note: `later about ${money.roughly(Number(payee.expected_sats))}` }));
+        ...payee, sats: null, note: payee.expected_sats === '0' ? '' :
+            `later about ${money.roughly(Number(payee.expected_sats))}` }));
 }
 
 /** @param {Payouts} payouts @param {Api['Status']} status */
@@ -203,7 +204,7 @@ export const pool = {
         const plot = make('div', {});
         card.body.append(spans, plot);
         const chart = makeChart(plot, { label: 'Pool hashrate', unit: hashrate,
-                                        empty: 'The pool has recorded no work yet.' });
+                                        empty: 'The pool has too few shares for this chart.' });
         root.append(figures);
         const showOwn = makePayouts(root, 'payouts', OWN_MONEY);
         const showAux = makePayouts(root, 'aux-payouts', AUX_MONEY);
