@@ -185,9 +185,14 @@ static bool has_beside(struct json_value payees)
     return json_exists(json_get(json_first(payees), "beside"));
 }
 
+static bool has_amounts(struct json_value payees)
+{
+    return !json_text_equals(json_get(json_first(payees), "expected_sats"), "0");
+}
+
 static const struct show_cell payees_layout[] = {
     {.member = "address", .fit = "=", .head = "payee", .add = show_add_payee},
-    {.member = "expected_sats"},
+    {.member = "expected_sats", .is_shown = has_amounts},
     {.member = "part"},
     {.member = "beside",
      .fit = "~=",

@@ -353,10 +353,12 @@ static void show_pool(struct json_value document, struct show_out *out)
 {
     struct json_value pool = json_get(document, "pool"), tip = json_get(document, "tip");
     int64_t shares = show_get_number(tip, "grains") + 1; // a link is a share itself
+    struct json_value income = json_get(document, "income"); // as the dashboard; not in old nodes
+    struct json_value rates = json_is_object(income) ? income : document;
     bool has_rate = show_get_double(document, "pool_hashrate") > 0;
     show_line(out, "pool", "%s on %s (%s), hashrate %s", show_get_text(pool, "name").value,
               show_get_text(pool, "chain").value, show_get_text(pool, "algorithm").value,
-              has_rate ? show_get_hashrate(document, "pool_hashrate").value : "not known yet");
+              has_rate ? show_get_hashrate(rates, "pool_hashrate").value : "not known yet");
     show_line(out, "share-chain",
               "link %" PRId64 ", %s, a batch of %" PRId64 " share%s; after block %" PRId64,
               show_get_number(tip, "height"),

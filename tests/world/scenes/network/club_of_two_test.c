@@ -172,6 +172,10 @@ static void play(struct world *world, struct state state)
     struct json_value status = shoal_ask(club.own.node, "status");
     check_codes(status, state, job);
     check_words(json_as_text(world, json_get(status, "alerts")), state, job);
+    const char *payouts = shoal_run(club.own.node, "payouts");
+    assert_int_equal(strstr(payouts, "paid exactly") != NULL, job == JOB_POOL);
+    assert_int_equal(strstr(payouts, "mines solo") != NULL, job == JOB_SOLO);
+    assert_null(strstr(payouts, " 0.00000000"));
     if (getenv("WORLD_LOG") != NULL)
         printf("%s, full node %s, friend %s%s%s: %s: %s\n", state.is_founder ? "founder" : "member",
                full_nodes[state.full_node], friends[state.friend],
