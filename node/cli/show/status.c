@@ -352,7 +352,7 @@ static void show_program(struct json_value document, struct show_out *out)
 static void show_pool(struct json_value document, struct show_out *out)
 {
     struct json_value pool = json_get(document, "pool"), tip = json_get(document, "tip");
-    int64_t shares = show_get_number(tip, "grains") + 1; // a link is a share itself
+    int64_t shares = show_get_number(tip, "grains") + 1;     // a link is a share itself
     struct json_value income = json_get(document, "income"); // as the dashboard; not in old nodes
     struct json_value rates = json_is_object(income) ? income : document;
     bool has_rate = show_get_double(document, "pool_hashrate") > 0;

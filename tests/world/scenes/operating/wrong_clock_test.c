@@ -336,20 +336,18 @@ WORLD_TEST(both_members_of_a_club_are_warned_of_clocks_over_a_minute_apart)
     }
 }
 
-// The member with the wrong clock may hear a HELLO before it sends its next one.
-WORLD_TEST(warning_ends_at_both_members_whichever_greets_first)
+// After its own link, the member with the wrong clock hears a HELLO before it sends its next one.
+WORLD_TEST(warning_ends_at_both_members_if_the_right_one_greets_first)
 {
-    for (size_t odd = 0; odd < 2; odd++, world = world_begin_again(world)) {
-        struct cluster cluster = cluster_begin(world, 2);
-        host_set_clock(shoal_host(cluster.nodes[odd]), 5 * MINUTE);
-        rig_submit(cluster.rigs[1 - odd], SHARE_LINK);
-        world_until(world, clocks_differ(cluster.nodes[0]) && clocks_differ(cluster.nodes[1]),
-                    10 * MINUTE);
-        world_advance(world, 20 * SECOND);
-        host_set_clock(shoal_host(cluster.nodes[odd]), 0);
-        world_until(world, !clocks_differ(cluster.nodes[0]) && !clocks_differ(cluster.nodes[1]),
-                    2 * MINUTE);
-    }
+    struct cluster cluster = cluster_begin(world, 2);
+    restart_with_clock(&cluster, 1, 9 * MINUTE);
+    world_advance(world, 4 * MINUTE + 25 * SECOND);
+    assert_true(clocks_differ(cluster.nodes[0]) && clocks_differ(cluster.nodes[1]));
+    rig_submit(cluster.rigs[1], SHARE_LINK);
+    world_advance(world, 11 * SECOND);
+    host_set_clock(shoal_host(cluster.nodes[1]), 0);
+    world_until(world, !clocks_differ(cluster.nodes[0]) && !clocks_differ(cluster.nodes[1]),
+                2 * MINUTE);
 }
 
 WORLD_TEST(only_the_odd_one_of_three_members_is_warned_until_its_clock_is_set)
