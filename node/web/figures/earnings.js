@@ -312,7 +312,7 @@ function expectedFigures(miner, status) {
     if (soonest(prospects).wait_s > RARE_S)
         return [moneyFigure(prospects, 'Size of a payment', note), chanceFigure(soonest(prospects)),
                 ...gain];
-    return [moneyFigure(prospects, 'Next payment', `estimated; ${note}`), dailyFigure(miner), ...gain];
+    return [moneyFigure(prospects, 'Next payment', `${note} (estimated)`), dailyFigure(miner), ...gain];
 }
 
 /**
