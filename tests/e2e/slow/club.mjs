@@ -112,7 +112,7 @@ async function judgeSwitch(founder, friend) {
     await founder.watched.waitForText('#alarms', 'A member needs your templates');
     await judgeStep(founder.watched, 'club-10-founder-is-told');
     await checkReached('the friend’s message names the switch', 2 * WAIT_S, async () =>
-        (await friend.watched.page.textContent('#alarms')).includes('turn on lending'));
+        (await friend.watched.page.textContent('#alarms')).includes('whether lending is on'));
     await friend.watched.page.locator('#alarms summary').first().click();
     await judgeLook(friend.watched, 'club-11-friend-is-told', ['dark', 'light']);
     await founder.watched.page.getByRole('link', { name: 'Turn on lending' }).click();

@@ -38,7 +38,8 @@ async function mineAsGuest(watched, scene, server) {
     const text = await watched.text('#public-nodes');
     check('the list names the risk', text.includes('credit your work to itself'), text);
     await look(watched, 'the list');
-    await waitFor('work at the public node', WAIT_S, async () => (await server.ask('status')).job);
+    await waitFor('jobs for the pool at the public node', WAIT_S,
+                  async () => (await server.ask('status')).choice.jobs === 'pool');
     const rig = await Rig.connect(server, scene.pool, {
         port: Number(/stratum\+tcp:\/\/127\.0\.0\.1:(\d+)/.exec(text)[1]),
         user: `${scene.address('p2wpkh')}.guest`, password: `doge=${scene.auxAddress('guest')}` });
