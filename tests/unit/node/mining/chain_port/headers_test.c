@@ -498,8 +498,8 @@ UNIT_TEST(fast_header_has_real_work_with_a_tenth_of_the_difficulty)
     uint8_t bytes[HEADER_SIZE];
     scene_open(&scene, 0x1c010000);
     scene.params.fast_time = best_of(&scene.peer)->time + 1;
-    extend(&scene);
-    extend(&scene);
+    for (int i = 0; i < 3; i++) // A child of U with these bits would count as slow.
+        extend(&scene);
     flood(&scene);
     header_decode(best_of(&scene.peer)->bytes, &header);
     for (uint32_t i = 0; i < 2; i++) {
