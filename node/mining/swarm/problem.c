@@ -214,7 +214,7 @@ static struct swarm_problem offer_start_alone(const struct swarm *swarm,
 static struct swarm_problem suspect_members(const struct swarm *swarm, struct swarm_problem problem)
 {
     bool was_member = swarm->contact.is_known || swarm->has_had_peers || swarm->knew_peers;
-    if (problem.text == NULL || !was_member || swarm_is_first(swarm))
+    if (problem.text == NULL || problem.has_answer || !was_member || swarm_is_first(swarm))
         return problem;
     if (swarm->contact.has_new_secret)
         problem.first_advice = "The secret of this node has changed, and no member has connected "

@@ -105,6 +105,7 @@ struct swarm_problem swarm_seeds_problem(const struct swarm *swarm, enum swarm_s
     struct swarm_problem problem = {.text = cause->text,
                                     .advice = cause->advice,
                                     .cause = SWARM_CAUSE_SEEDS,
+                                    .has_answer = state == SEED_OTHER_KEY || state == SEED_NO_TCP,
                                     .seeds = seed->text};
     if (state != SEED_SILENT && state != SEED_REFUSES)
         return problem;

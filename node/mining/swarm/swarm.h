@@ -114,6 +114,7 @@ struct swarm_problem {
     const char *seeds;
     bool may_start_alone; // setting first-node would solve the problem
     bool mines_apart;
+    bool has_answer;          // a seed answers, so it is on and has the same secret
     const char *first_advice; // about the other members; may be NULL
     // Set with a NULL text if the node cannot rule the problem out.
     bool is_unknown;
