@@ -671,7 +671,8 @@ async function judgeLitecoinValues(watched) {
     const settings = await readSettings(watched);
     checkEqual('a page on localhost names the address in the network', settings.URL,
                `stratum+tcp://${HOME_IP}:3336`);
-    const isAnswered = await minerOf(settings, 'Antminer L7/1').connect().then(() => true, () => false);
+    const isAnswered = await minerOf(settings, 'Antminer L7/1').connect()
+        .then(() => true, () => false);
     check('a miner of both coins is not logged in while dogecoind has no work', !isAnswered);
     await waitForMiner(watched, 'Miners with a dogecoin-regtest address get no work');
     await fillConnect(watched, { no_aux: true });
