@@ -1,4 +1,5 @@
 #include "node/mining/daemons/agreement.h"
+#include "node/io/net/loop.h"
 #include "node/mining/daemons/chain_behind.h"
 
 // True if the next block is a fast one by the pool's rules (time) or by the daemon's (lower
@@ -41,8 +42,12 @@ void agreement_judge(struct agreement *agreement, const struct node_core *core,
     bool has_rules = prev != NULL && follows(headers, prev, newest);
     bool is_same = has_rules && !trails_other_pace(best, prev);
     agreement->is_slow_on_u = prev != NULL && !has_rules && header_is_last_slow(prev);
-    bool is_left = agreement->is_slow_on_u && header_node_ancestor(best, prev->height) == prev;
-    agreement->slow_height = is_left && best->pace.stays_slow ? best->height : 0;
+    // The header of the next block may come before its template, so the lag must last a minute.
+    bool is_left =
+        agreement->is_slow_on_u && best->pace.stays_slow &&
+        header_node_ancestor(best, prev->height) == prev &&
+        (best->parent != prev || wall_seconds(net_loop_now(core->loop).wall) - best->time >= 60);
+    agreement->slow_height = is_left ? best->height : 0;
     bool differs = !is_same && is_fast_for_either(chain, newest);
     agreement->state = differs ? AGREEMENT_DIFFERS : is_same ? AGREEMENT_SAME : AGREEMENT_UNKNOWN;
     if (backend != NULL)

@@ -170,6 +170,7 @@ static void pass_the_day(struct world *world, bool comes)
     mainnet_daemon_follow(club.bens, club.net.daemon);
     world_advance(world, 10 * SECOND);
     assert_all_share(&club);
+    assert_int_equal(shoal_logged(club.nodes[ANA], "gets new blocks again"), 0); // It never lagged.
 
     mine(&club, 2);
     restart(&club, ANA);
