@@ -346,6 +346,13 @@ function rareWords(miner, { job }) {
                 `${money ? ` (${money})` : ''} a day.`];
 }
 
+/** @param {Api['Address']} miner @returns {string} Empty if the next block pays the estimate. */
+function nowWords({ is_exact: isExact, next_block_sats: sats, earnings: { payment } }) {
+    const now = roughly(Number(sats));
+    return !isExact || !payment || now === roughly(payment.sats) ? '' :
+        `The estimate follows your hashrate. By your recent shares, a block found now pays ${now}.`;
+}
+
 /** @param {Api['Address']['earnings']} earnings @returns {string} For a mix of solo and pool. */
 function soloWords({ solo, hashrate: shared }) {
     return solo === null || !(shared > 0) ? '' : `Solo: ${hashrate(solo.hashrate)} for a block ` +
@@ -377,7 +384,8 @@ export function earningWords(miner, status) {
     if (apart !== null)
         return `${oddsWords(apart)} ${splitWords(miner)}`.trim();
     const estimates = prospects.length === 0 || !hasIncome(miner) ? [] : [
-        ...rareWords(miner, status), firstWords(soonest(prospects)), prospects[0].is_steady ? '' :
+        ...rareWords(miner, status), firstWords(soonest(prospects)), nowWords(miner),
+        prospects[0].is_steady ? '' :
             'Payments follow your recent work (PPLNS), so they settle at this income only later.'];
     return [...estimates, soloWords(miner.earnings), splitWords(miner)].filter(Boolean).join(' ');
 }

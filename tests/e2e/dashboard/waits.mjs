@@ -30,11 +30,12 @@ function shows(text, { waits, amounts }, optional) {
             isNear(satsOf(number, unit), sats, 0.001 + 0.5 / sats));
 }
 
-function judgeText(what, text, odds, blockSats) {
+/** nowSats: the exact payout of a block found now, which must be named if it is not the estimate. */
+function judgeText(what, text, odds, blockSats, nowSats = odds.payment.sats) {
     const coins = coinsOf(odds);
     const examples = odds.example ? [odds.example] : [];
     const wanted = { waits: [...coins, ...examples].map((each) => each.interval_s),
-                     amounts: [odds.payment.sats, ...coins.map((each) => each.daily),
+                     amounts: [odds.payment.sats, nowSats, ...coins.map((each) => each.daily),
                                ...examples.map((each) => each.sats)] };
     const optional = { waits: [odds.solo_wait_s, ...coins.map((each) => each.wait_s)],
                        amounts: [blockSats, ...coins.map((each) => each.sats)] };
@@ -52,9 +53,13 @@ function judgeDraw(what, odds, draws) {
 
 async function judgePages(what, watched, own, { status, address }) {
     const { income, pool, job } = status;
+    // In a small pool, a few lucky shares are enough for such a difference.
+    const isExact = address.is_exact === true && !job.is_alone;
+    const nowSats = isExact ? Math.round(income.own.payment.sats * 1.5) : undefined;
+    const lucky = isExact ? { next_block_sats: String(nowSats) } : {};
     const change = (document) => Object.assign(document, {
         status: { income, job, pool: { ...pool, id: document.pool?.id } },
-        address: { ...address, address: own, now: document.now },
+        address: { ...address, ...lucky, address: own, now: document.now },
         payments: { sums: [], related: [] },
         power: { ...POWER, workers: [{ ...POWER, name: 'desk', temperature_c: 58 }] },
     }[document.document]);
@@ -64,7 +69,8 @@ async function judgePages(what, watched, own, { status, address }) {
     await watched.whileChanged(change, async () => {
         await watched.page.evaluate((text) => localStorage.setItem('address', text), own);
         for (const name of pagesOf(own))
-            judgeText(`${what}: page “${name}”`, await read(name), income.own, income.block_sats);
+            judgeText(`${what}: page “${name}”`, await read(name), income.own, income.block_sats,
+                      nowSats);
         const power = await readPage(watched, `miner/${own}`, '#power');
         const waits = coinsOf(income.own).map((each) => each.interval_s);
         check(`${what}: the margin has the wait beside it`,
