@@ -85,7 +85,7 @@ static const struct {
     [REASON_AUX_BEHIND] = {"aux_daemon_behind",
                            "the full node for merged mining does not get new blocks"},
     [REASON_LATE_BLOCKS] = {"daemon_late", "the full node gets new blocks late"},
-    [REASON_BORROWING] = {"borrowing", "no full node provides work, so the node uses its peers"},
+    [REASON_BORROWING] = {"borrowing", "no full node provides work, so the node has borrowed it"},
     [REASON_DAEMON_FAILED] = {"daemon_failed", "the full node has just failed"},
     [REASON_FORKED_OR_STILL] = {"daemon_dubious", "the full node may have left the coin's chain"},
     [REASON_DAEMON] = {"daemon", "the full node works"},

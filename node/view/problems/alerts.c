@@ -259,7 +259,8 @@ static const struct problem_action *action_of(const struct view *view, const str
     static const struct problem_action add_pool = {"Add a fall-back pool", "#/settings/fall-back"};
     const struct problem_kind_row *row = view_problem_row(alert->kind);
     struct view_upstream upstream;
-    if (alert->is_about_seeds)
+    // A seed that has answered before is more likely off than wrong.
+    if (alert->is_about_seeds && swarm_problem(view->mining->swarm).first_advice == NULL)
         return &change_seeds;
     if (alert->kind == PROBLEM_PAUSED && !view_upstream(view, &upstream))
         return &add_pool;

@@ -33,12 +33,10 @@ static void see_alert(void *context, const struct view_alert *alert)
     error_set(&verdict->title, "%s", alert->title);
 }
 
-// The alert has the cause, so the text says what has become of the miners.
-static void explain_alert(const struct view *view, struct view_verdict *verdict)
+// Says where the miners work, unless they work for the pool as usual.
+static void explain_choice(const struct view *view, struct view_verdict *verdict)
 {
     struct view_choice choice = view_choice(view);
-    if (view_own_miners(view).stopped > 0 && view_address_change(view, &verdict->text))
-        return;
     if (strcmp(choice.code, "daemon") != 0 && strcmp(choice.code, "borrowing") != 0)
         verdict->text = choice.reason;
 }
@@ -110,6 +108,7 @@ static void judge_miners(const struct view *view, struct view_verdict *verdict)
     } else if (own.mining > 0) {
         set(verdict, "working", "ok", "Working");
         error_set(&verdict->title, "%zu %s mining", own.mining, workers_are(own.mining));
+        explain_choice(view, verdict);
     } else if (own.waiting > 0) {
         set(verdict, "no_shares", "info", "Waiting");
         error_set(&verdict->title, "%zu %s connected, without a share yet", own.waiting,
@@ -128,7 +127,8 @@ void view_verdict(const struct view *view, bool is_private, struct view_verdict 
     *verdict = (struct view_verdict){0};
     view_each_alert(view, is_private, see_alert, &judging);
     if (verdict->is_alert) {
-        explain_alert(view, verdict);
+        if (view_own_miners(view).stopped == 0 || !view_address_change(view, &verdict->text))
+            explain_choice(view, verdict);
     } else if (judging.is_starting && (totals.is_paused || !has_work)) {
         set(verdict, "starting", "info", "Starting");
         error_set(&verdict->title, "Waiting for work");

@@ -115,13 +115,16 @@ static void explain_source(enum borrow_source source, const char *title, bool is
                   source == BORROW_FROM_TRUSTED ? "the trusted lender" : "a stranger");
 }
 
-static void explain_lack(enum borrow_lack lack, const char *title, struct error *text)
+// The last template of a lost lender stays in use for a short time.
+static void explain_lack(enum borrow_lack lack, const char *title, bool has_last,
+                         struct error *text)
 {
     static const char *const causes[] = {
         [BORROW_LACKS_OFFER] = "no peer lends it a template",
         [BORROW_LACKS_CONNECTION] = "no trusted lender is connected",
         [BORROW_LACKS_NEW_BLOCK] = "the newest block of its lenders is too old"};
-    error_set(text, "This node has no %s work: %s.", title, causes[lack]);
+    error_set(text, "This node %s %s work: %s.", has_last ? "is about to lose its" : "has no",
+              title, causes[lack]);
 }
 
 // The text is public, so it has the beginning of the lender's id and not its address.
@@ -152,8 +155,8 @@ static void advise_loan(const struct view *view, const struct borrow_status *sta
     else if (status->state == BORROW_ACTIVE && !config_has_trusted_lenders(view->config))
         error_append(advice,
                      " To earn the fees until then, name a lender that you trust (set lender).");
-    else if (swarm_has_peers(view->mining->swarm)) // the first node of a pool has no member to ask
-        error_append(advice, " To borrow, ask a member whether their full node works, and "
+    else if (firsts_has(&view->mining->firsts, FIRST_PEER)) // a founder may have no member yet
+        error_append(advice, " To borrow, ask a member whether their node and full node run, and "
                              "whether lending is on there (lend-templates = 1).");
 }
 
@@ -167,7 +170,8 @@ static void explain(const struct view *view, enum coin coin, struct view_borrowi
         explain_source(status->source, chain_title(chain), view->mining->work.facts.is_resting,
                        &borrowing->text);
     else
-        explain_lack(status->lack, chain_title(chain), &borrowing->text);
+        explain_lack(status->lack, chain_title(chain), view->mining->work.plan.coins[coin].is_mined,
+                     &borrowing->text);
     advise(view, borrowing, coin);
     struct error loan = {0}, own = borrowing->advice;
     if (barred_ms > 0)

@@ -135,6 +135,8 @@ static void check_codes(struct json_value status, struct state state, enum job j
     assert_int_equal(json_exists(find_alert(status, "daemon")),
                      state.full_node == FULL_NODE_IS_OFF);
     assert_int_equal(json_exists(find_alert(status, "no_lender")), lacks_lender);
+    if (state.friend == FRIEND_IS_OFF) // The seed is right.
+        assert_string_equal(text_at(find_alert(status, "network"), "action.href"), "#/peers");
     if (lacks_lender) // The friend's full node is the likely cause.
         assert_int_equal(
             strncmp(text_at(find_alert(status, "no_lender"), "advice"), "To borrow", 9), 0);
@@ -154,6 +156,29 @@ static void check_words(const char *text, struct state state, enum job job)
     assert_true(secret == NULL || strstr(text, "may be off") < secret);
 }
 
+// In the first minute, most alerts still wait, and a lost lender's last template is in use.
+static void check_first_words(const struct club *club, struct state state)
+{
+    for (int turn = 0; turn < 4; turn++) {
+        if (!rig_is_connected(club->own.rig))
+            rig_dial(club->own.rig);
+        world_advance(club->scene.world, 15 * SECOND);
+        if (rig_has_job(club->own.rig) && rig_job(club->own.rig)->bits != FOREIGN_POOL_BITS)
+            rig_submit(club->own.rig, SHARE_PLAIN);
+        struct json_value status = shoal_ask(club->own.node, "status");
+        const char *jobs = text_at(status, "choice.jobs");
+        const char *text = json_as_text(club->scene.world, status);
+        if (strcmp(jobs, "none") != 0)
+            assert_null(strstr(text, "This node has no"));
+        if (strcmp(jobs, "solo") == 0 && !state.has_fall_back && rig_has_job(club->own.rig))
+            assert_contains(json_as_text(club->scene.world, json_get(status, "verdict")),
+                            job_phrases[JOB_SOLO]);
+        struct json_value lack = find_alert(status, "no_lender");
+        if (json_exists(lack)) // The friend is the likely cause.
+            assert_int_equal(strncmp(text_at(lack, "advice"), "To borrow", 9), 0);
+    }
+}
+
 // With WORLD_LOG, it prints the state, the real job, and the first alert.
 static void play(struct world *world, struct state state)
 {
@@ -161,7 +186,8 @@ static void play(struct world *world, struct state state)
     static const char *const friends[] = {"on", "on, full node off", "off"};
     struct club club = found_club(world, state);
     enter(&club, state);
-    pass_minutes(&club, 4); // A node that has lost its peer is still in doubt about its line.
+    check_first_words(&club, state);
+    pass_minutes(&club, 3); // A node that has lost its peer is still in doubt about its line.
     enum job job = find_job(&club);
     check_words(json_as_text(world, inbox_messages(club.phone, "")), state, job);
     check_words(json_as_text(world, json_get(shoal_ask(club.own.node, "status"), "alerts")), state,
