@@ -5,6 +5,7 @@
 #include "node/base/collections/sorted.h"
 #include "node/io/pool/coins.h"
 #include "node/view/work/borrowing.h"
+#include "node/view/work/daemons.h"
 #include "node/view/money/payments.h"
 #include "node/view/state.h"
 #include "node/view/work/work.h"
@@ -329,6 +330,8 @@ static const char *settled_loss(const struct view *view, const struct ledger_blo
 static void visit_find(const struct view *view, const struct ledger_block *block,
                        view_news_visit *visit, void *context)
 {
+    bool lacks_daemon =
+        !view_has_daemon(view, block->coin) || view_lacks_own_work(view, block->coin);
     const struct view_news news = {
         .payout = &block->payout_script,
         .coin = coin_name(view, block->coin),
@@ -338,8 +341,7 @@ static void visit_find(const struct view *view, const struct ledger_block *block
         .user = worker_of(block),
         .is_solo = block->is_solo,
         .solo_text = block->find.solo_text,
-        .is_unconfirmed = block_is_disputed(block) ||
-                          (!block_is_paying(block) && view_lacks_own_work(view, block->coin)),
+        .is_unconfirmed = block_is_disputed(block) || (!block_is_paying(block) && lacks_daemon),
         .id = block->id,
         .loss = settled_loss(view, block),
     };

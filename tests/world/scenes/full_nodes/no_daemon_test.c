@@ -385,6 +385,20 @@ WORLD_TEST(syncing_daemon_brings_the_proposal_and_then_shows_its_progress)
     assert_true(has(&owner, "borrowing.state", "standby"));
 }
 
+WORLD_TEST(block_that_is_first_reported_after_a_restart_is_unconfirmed)
+{
+    struct owner owner = borrow(scene_prepare(world));
+    rig_submit(owner.rig, SHARE_BLOCK);
+    world_until(world, notified(&owner, "unconfirmed_block") == 1, MINUTE);
+    rig_submit(owner.rig, SHARE_BLOCK); // its notification waits for the end of a pause
+    world_advance(world, 2 * SECOND);
+    shoal_stop(owner.scene.node);
+    shoal_stop(owner.node);
+    shoal_start(owner.node);
+    world_until(world, notified(&owner, "unconfirmed_block") == 2, 2 * MINUTE);
+    assert_int_equal(notified(&owner, "block"), 0);
+}
+
 WORLD_TEST(payments_are_unconfirmed_everywhere_until_a_daemon_confirms_or_removes_them)
 {
     struct owner owner = borrow(scene_prepare(world));
