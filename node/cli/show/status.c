@@ -317,6 +317,7 @@ static void show_nodes(struct json_value document, struct show_out *out)
               progress.value[0] != '\0'            ? progress.value
               : show_get_bool(network, "is_first") ? first
               : strcmp(sync.value, "done") == 0    ? "synced with the pool"
+              : strcmp(sync.value, "alone") == 0   ? "no node to sync with"
                                                    : sync.value);
     if (!is_explained)
         show_text_of(out, "", SHOW_PLAIN, network, "problem");
@@ -355,7 +356,7 @@ static void show_pool(struct json_value document, struct show_out *out)
     int64_t shares = show_get_number(tip, "grains") + 1;     // a link is a share itself
     struct json_value income = json_get(document, "income"); // as the dashboard; not in old nodes
     struct json_value rates = json_is_object(income) ? income : document;
-    bool has_rate = show_get_double(document, "pool_hashrate") > 0;
+    bool has_rate = show_get_double(rates, "pool_hashrate") > 0;
     show_line(out, "pool", "%s on %s (%s), hashrate %s", show_get_text(pool, "name").value,
               show_get_text(pool, "chain").value, show_get_text(pool, "algorithm").value,
               has_rate ? show_get_hashrate(rates, "pool_hashrate").value : "not known yet");

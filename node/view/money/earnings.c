@@ -2,6 +2,7 @@
 #include <math.h>
 #include "node/coin/pow/target.h"
 #include "node/view/work/chain.h"
+#include "node/view/work/choice.h"
 #include "node/view/work/hashrate.h"
 #include "node/view/state.h"
 
@@ -187,6 +188,9 @@ struct view_outlook view_outlook(const struct view *view, const struct script *p
     double part = fmax(window_part(view, payout, view_epoch(view), &weights), 0);
     bool is_pending = weights.loose_count > 0 || !u256_is_zero(&weights.credited_after);
     struct view_outlook outlook = make_outlook(view, payout, part, is_pending);
+    if (view->mining->work.mint != NULL && view_choice_is_elsewhere(view, COIN_OWN))
+        outlook.explanation = "Miners here do not work for this pool now. Blocks that other nodes "
+                              "find still pay for recorded work.";
     outlook.weights = weights;
     outlook.part = part;
     return outlook;

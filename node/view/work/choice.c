@@ -65,6 +65,11 @@ bool view_choice_is_in_reserve(const struct view *view, enum coin coin)
            view_upstream_host(view, host);
 }
 
+bool view_choice_is_elsewhere(const struct view *view, enum coin coin)
+{
+    return view->mining->work.plan.jobs == WORK_JOBS_NONE || view_choice_is_in_reserve(view, coin);
+}
+
 bool view_choice_is_still(const struct view *view)
 {
     const struct work_plan *plan = &view->mining->work.plan;

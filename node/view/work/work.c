@@ -88,7 +88,7 @@ struct view_next_block view_next_block(const struct view *view, enum coin coin)
         work_disagrees(&view->mining->work)
             ? "while the full node has other rules, a block pays only the miner that finds it"
             : explain_branch(&block, is_own ? mint->plan : mint->aux_plan);
-    if (view->mining->work.plan.jobs == WORK_JOBS_NONE || view_choice_is_in_reserve(view, COIN_OWN))
+    if (view_choice_is_elsewhere(view, coin))
         block.explanation = "miners do not work on this block now, and the status says why";
     return block;
 }

@@ -81,7 +81,7 @@ function daemonRow(daemon, label, borrowing, behind) {
 /** @param {string} label @param {Api['Borrowing']} borrowing @returns {Fact} */
 function borrowedRow(label, { source, lender, template_age_ms: ageMs }) {
     if (source === 'none')
-        return { label, tone: 'bad', words: 'none from a full node or a peer' };
+        return { label, tone: 'bad', words: 'no new template from a full node or a peer' };
     if (source === 'empty')
         return { label, tone: 'ok', words: 'empty blocks', note: 'without fees, until a full node works' };
     const isTrusted = source === 'trusted';

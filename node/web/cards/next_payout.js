@@ -5,16 +5,12 @@ import { fillFigures, isPaid, makeCard, makeFigures } from '../widgets/parts.js'
 import { setMessage } from '../widgets/remedies.js';
 import { epochWords, percent, roughly, sentence } from '../figures/units.js';
 
-/**
- * Explains the payout: exact, or drawn for small miners. is_exact is null if neither applies.
- * @param {Api['Address']} miner
- */
-function payoutWords({ window, is_exact: isExact, next_block_sats: sats, explanation, earnings }) {
-    const { payment } = earnings;
+/** @param {Api['Address']} miner @returns {string} Whether its payout is exact, or drawn. */
+function payoutWords({ window, is_exact: isExact, explanation, earnings: { payment } }) {
     if (isExact === null || payment === null)
         return sentence(explanation);
     const part = `You have ${percent(window.part)} of the pool’s recent work (PPLNS)`;
-    return isExact ? `${part}. A block found now pays you exactly that: ${roughly(Number(sats))}.` :
+    return isExact ? `${part}. A block found now pays you exactly that part.` :
         `${part}, too little for a payout from every block. Instead ${blocksWords(payment)}, ` +
             `drawn by lot, pays you about ${roughly(payment.sats)}: the same on average.`;
 }
@@ -22,13 +18,15 @@ function payoutWords({ window, is_exact: isExact, next_block_sats: sats, explana
 /** @param {Api['Address']} miner @param {Api['Status']} status @returns {string} May be empty. */
 function reasonWords(miner, { job }) {
     const { pending, window, paid, earnings, workers_mining: mining } = miner;
+    if (job === null) // the last plan is outdated
+        return isAtFallBack(miner) ? '' : sentence(miner.explanation);
     if (window.part > 0)
         return payoutWords(miner);
-    if (job?.is_solo === false && Number(pending.credited) + pending.loose_count > 0)
+    if (!job.is_solo && Number(pending.credited) + pending.loose_count > 0)
         return `Your work is recorded, and counts for payouts after ${epochWords()}.`;
     if (isAtFallBack(miner))
         return ''; // earningWords names the pool that pays
-    if (job?.is_solo !== false || earnings.solo !== null)
+    if (job.is_solo || earnings.solo !== null)
         return payoutWords(miner);
     if (paid.some(isPaid))
         return 'This address has no recent work to be paid for.';

@@ -365,7 +365,7 @@ function splitWords(miner) {
     const { split_hashrate: there, split, hashrate: shared, solo } = miner.earnings;
     const sats = split?.has_estimates && split.sats_per_day;
     if (isAtFallBack(miner))
-        return 'Your fall-back pool gets all your work now, and pays for it itself.';
+        return 'Your fall-back pool gets all your work, and pays for it itself.';
     const here = hashrate(shared + (solo?.hashrate ?? 0));
     return !isMining(miner) || !(there > 0) ? '' : `Income and odds count only the ${here} mined ` +
         `here. Your fall-back pool pays for the other ${hashrate(there)}` +
@@ -384,7 +384,7 @@ export function earningWords(miner, status) {
     if (apart !== null)
         return `${oddsWords(apart)} ${splitWords(miner)}`.trim();
     const estimates = prospects.length === 0 || !hasIncome(miner) ? [] : [
-        ...rareWords(miner, status), firstWords(soonest(prospects)), nowWords(miner),
+        ...rareWords(miner, status), firstWords(soonest(prospects)), status.job && nowWords(miner),
         prospects[0].is_steady ? '' :
             'Payments follow your recent work (PPLNS), so they settle at this income only later.'];
     return [...estimates, soloWords(miner.earnings), splitWords(miner)].filter(Boolean).join(' ');

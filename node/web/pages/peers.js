@@ -115,7 +115,8 @@ function dhtRows(dht, isSignedIn) {
 function chainRows(chain, { pool }) {
     const { sync, gossip } = chain;
     return [
-        { label: 'Sync', tone: chain.may_mint ? 'ok' : 'warn', words: sync.phase,
+        { label: 'Sync', tone: chain.may_mint ? 'ok' : 'warn',
+          words: sync.phase === 'alone' ? 'no node to sync with' : sync.phase,
           note: `${counted(sync.links_fetched, 'link')} and ` +
               `${counted(sync.shares_fetched, 'share')} fetched`, problem: chain.problem ?? '' },
         { label: 'Gossip', words: `${counted(gossip.first, 'new share')} from peers`,

@@ -202,6 +202,12 @@ static void play(struct world *world, struct state state)
     assert_int_equal(strstr(payouts, "paid exactly") != NULL, job == JOB_POOL);
     assert_int_equal(strstr(payouts, "mines solo") != NULL, job == JOB_SOLO);
     assert_null(strstr(payouts, " 0.00000000"));
+    const char *outlook =
+        text_at(shoal_ask(club.own.node, "{\"command\":\"address\",\"address\":\"%s\"}",
+                          rig_address(club.own.rig)),
+                "explanation");
+    assert_int_equal(strstr(outlook, "pays exactly") != NULL, job == JOB_POOL);
+    assert_int_equal(strstr(outlook, "mine solo") != NULL, job == JOB_SOLO);
     if (getenv("WORLD_LOG") != NULL)
         printf("%s, full node %s, friend %s%s%s: %s: %s\n", state.is_founder ? "founder" : "member",
                full_nodes[state.full_node], friends[state.friend],

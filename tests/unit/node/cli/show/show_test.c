@@ -197,7 +197,8 @@ UNIT_TEST(status_is_said_in_words)
                  "; catching up, 42 % done, about 45 s left");
     assert_shows("chain", "{\"sync\":{\"catching_up\":{\"done_percent\":7,\"remaining_s\":null}}}",
                  "catching up, 7 % done\n");
-    assert_shows("status", "{\"network\":{\"sync\":\"alone\"}}", "(0 inbound); alone");
+    assert_shows("status", "{\"network\":{\"sync\":\"alone\"}}",
+                 "(0 inbound); no node to sync with");
     assert_shows("status", "{\"network\":{\"sync\":\"alone\",\"is_first\":true}}",
                  "first node of the pool");
     assert_shows("status", "{\"store\":{\"health\":\"disk_full\"}}", "disk         full, 0 bytes");
