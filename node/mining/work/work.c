@@ -233,18 +233,19 @@ static void fetch_daemon_header(struct node_work *work, struct now now)
         work_fetch_now_and_then(work, &work->daemon_header, &own->prev, now);
 }
 
-static struct mint *make_mint(struct node_work *work, bool wants_aux)
+// Sets *lacks_window if the mint is solo because the payout window is incomplete.
+static struct mint *make_mint(struct node_work *work, bool wants_aux, bool *lacks_window)
 {
     const struct block_template *block_template = work->block_template;
-    bool lacked_window = work->facts.lacks_window;
-    work->facts.lacks_window = false; // only an attempt for the pool shows that
+    struct work_facts hoped = work->facts;
+    hoped.lacks_window = false; // only an attempt for the pool shows that
     struct mint_spec spec = {
         .prev = block_template->prev,
         .coinbase_value = block_template->coinbase_value,
         .has_witness = block_template->has_witness,
         .witness_commitment = block_template->witness_commitment,
         .now = net_loop_now(work->core->loop).wall,
-        .is_alone = plan_is_solo(&work->facts),
+        .is_alone = plan_is_solo(&hoped),
     };
     struct aux_work aux_work;
     if (wants_aux && merged_work(work->merged, &aux_work))
@@ -254,9 +255,11 @@ static struct mint *make_mint(struct node_work *work, bool wants_aux)
     enum mint_result result = work_disagrees(work)
                                   ? daemon_mint(work->core->sharechain, spec, block_template, &mint)
                                   : sharechain_mint(work->core->sharechain, &spec, &mint);
-    bool lacks_window = result == MINT_WINDOW_INCOMPLETE || (lacked_window && result != MINT_OK);
-    if (lacks_window && !work->facts.is_site && work->plan.allows_solo) {
-        spec.is_alone = work->facts.lacks_window = true;
+    bool is_incomplete =
+        result == MINT_WINDOW_INCOMPLETE || (work->facts.lacks_window && result != MINT_OK);
+    *lacks_window = is_incomplete && !work->facts.is_site && work->plan.allows_solo;
+    if (*lacks_window) {
+        spec.is_alone = true;
         result = sharechain_mint(work->core->sharechain, &spec, &mint);
     }
     log_mint_failure(work, result);
@@ -311,7 +314,9 @@ struct node_workbase *work_draft(struct node_work *work, enum coin coin)
                                               plan_has_late_blocks(&work->facts.coins[coin]));
     if (work->block_template == NULL || work->block_template->is_provisional || !uses_daemon)
         return NULL;
-    struct mint *mint = make_mint(work, coin == COIN_AUX || work->plan.coins[COIN_AUX].is_mined);
+    bool ignored; // The facts describe the jobs of miners, and a draft is none.
+    struct mint *mint =
+        make_mint(work, coin == COIN_AUX || work->plan.coins[COIN_AUX].is_mined, &ignored);
     bool is_usable = mint != NULL && template_agrees(work, mint) &&
                      (coin != COIN_AUX || mint->aux_work.height > 0);
     struct node_workbase *base = is_usable ? work_new(work, mint) : NULL;
@@ -419,7 +424,8 @@ static void look_at_node(struct node_work *work)
 }
 
 // Tries to make the workbase that the plan calls for, ignoring the last failure. NULL if there is
-// none. Only an attempt shows whether jobs can be made, so this updates the fact `no_jobs`.
+// none. Only an attempt shows whether jobs can be made, so this updates the facts `no_jobs` and
+// `lacks_window`.
 static struct node_workbase *try_plan(struct node_work *work)
 {
     struct work_facts hoped = work->facts;
@@ -429,7 +435,7 @@ static struct node_workbase *try_plan(struct node_work *work)
     struct node_workbase *base = NULL;
     struct mint *mint = NULL;
     if (plan.jobs != WORK_JOBS_NONE && (work->mint != NULL || !merged_is_awaited(work->merged)))
-        mint = make_mint(work, plan.coins[COIN_AUX].is_mined);
+        mint = make_mint(work, plan.coins[COIN_AUX].is_mined, &work->facts.lacks_window);
     if (mint != NULL && template_agrees(work, mint))
         base = work_new(work, mint);
     else if (mint != NULL)
