@@ -83,7 +83,7 @@ struct setup_task *setup_task_new(enum setup_task_kind kind, const struct setup_
     task->change = make_change(task, (struct text_span){(const char *)cards.data, cards.size});
     task->change->is_first_start = true;
     task->change->running = *start->config;
-    task->change->left = start->stored;
+    task->change->stored = start->stored;
     task->warning = start->warning;
     task->change->argc = start->argc;
     task->change->argv = start->argv;

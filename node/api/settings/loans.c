@@ -116,9 +116,8 @@ static bool edit(struct settings_change *change)
 // trusted maker of the invitation.
 static bool may_leave_lenders(const struct settings_change *change)
 {
-    return !change->is_first_start && change->left.chain != NULL &&
-           !hash_equal(&change->left.id, &change->pool.id) && change->fresh.secret[0] == '\0' &&
-           !change->trusts_maker;
+    return change->left.chain != NULL && !hash_equal(&change->left.id, &change->pool.id) &&
+           change->fresh.secret[0] == '\0' && !change->trusts_maker;
 }
 
 const char *settings_loans_describe(const struct settings_change *change)

@@ -222,7 +222,7 @@ static bool had_way_in(const struct settings_change *change, const struct pool *
 // A former founder has no seed to enter, and its store may be outdated. So it waits for a member.
 static bool resumes_store(const struct settings_change *change)
 {
-    return hash_equal(&change->left.id, &change->pool.id) &&
+    return hash_equal(&change->stored.id, &change->pool.id) &&
            !config_keeps_first_node(&change->before);
 }
 
@@ -249,7 +249,7 @@ static bool complete_pool(struct settings_change *change, struct pool_wish *wish
 
 static bool leaves_store(const struct settings_change *change)
 {
-    return !hash_is_zero(&change->left.id) && !hash_equal(&change->left.id, &change->pool.id);
+    return !hash_is_zero(&change->stored.id) && !hash_equal(&change->stored.id, &change->pool.id);
 }
 
 // A node that has lost its `pool` setting has a store, and the page has warned of that.
@@ -257,7 +257,7 @@ static bool follow_store(struct settings_change *change)
 {
     char id[POOL_EARLIER_ID_SIZE];
     struct error ignored;
-    pool_earlier_id(&change->left.id, id);
+    pool_earlier_id(&change->stored.id, id);
     if (resumes_store(change) && !settings_has_way_in(&change->setup, &change->pool))
         return settings_set(change, "pool", "first-node", "0");
     return !leaves_store(change) || config_setup_set(&change->setup, "leave-pool", id, &ignored);
@@ -328,17 +328,17 @@ static bool test_keys(struct settings_change *change)
 }
 
 // Keeps the settings of the pool that the node leaves, so that the operator can return to it.
-static bool keep_left(struct settings_change *change)
+static bool keep_left(struct settings_change *change, const struct pool *pool)
 {
     char path[CONFIG_PATH_SIZE], value[INVITATION_TEXT_SIZE];
     struct error error;
     struct config *left = memory_new(1, sizeof(*left));
     bool is_read = config_setup_read(change->path, left, &error) ||
                    settings_refuse(change, 409, NULL, "%s", error.text);
-    write_value(&change->left, value);
+    write_value(pool, value);
     (void)config_setup_set(left, "pool", value, &error);
     // After a loss of the settings, an earlier copy may be the last one with the secret.
-    bool has_copy = pool_earlier_path(change->running.data, &change->left.id, path);
+    bool has_copy = pool_earlier_path(change->running.data, &pool->id, path);
     bool is_kept =
         is_read && ((has_copy && change->is_first_start) || settings_write(change, path, left));
     explicit_bzero(left, sizeof(*left));
@@ -353,7 +353,7 @@ static bool test_first(struct settings_change *change)
     const struct config *fresh = &change->fresh;
     struct error error;
     if (leaves_store(change) &&
-        !pool_earlier_check_change(fresh, &change->left, &change->pool, &error))
+        !pool_earlier_check_change(fresh, &change->stored, &change->pool, &error))
         return settings_fail(change, NULL, error.text);
     if (!test_keys(change) || !settings_daemon_test(change))
         return false;
@@ -376,8 +376,8 @@ static bool test(struct settings_change *change)
     char daemon[SETTINGS_RESULT_SIZE];
     const struct pool *pool = &change->pool;
     if (change->is_first_start)
-        return test_first(change) &&
-               (!leaves_store(change) || change->left.chain == NULL || keep_left(change));
+        return test_first(change) && (!leaves_store(change) || change->stored.chain == NULL ||
+                                      keep_left(change, &change->stored));
     bool may_search = swarm_wants_rendezvous(&change->fresh, pool);
     if (hash_equal(&pool->id, &change->left.id))
         return settings_has_changes(change) ? settings_seeds_test(change, !may_search)
@@ -392,7 +392,7 @@ static bool test(struct settings_change *change)
              : may_search                   ? " " INVITATION_RENDEZVOUS_PUBLIC
                                             : "");
     return settings_seeds_test(change, !may_search && !change->is_return) &&
-           (change->is_test || keep_left(change));
+           (change->is_test || keep_left(change, &change->left));
 }
 
 const struct settings_card settings_pool = {"pool", edit, test};
