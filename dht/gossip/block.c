@@ -19,8 +19,10 @@
 #define PAUSE_MAX_MS      30000
 #define LOCAL_MS          5 // a peer with a shorter round trip may be on our side of the router
 
-#define RELAYED_MAX   3  // copies of one block that a node relays, and so accepts from one peer
-#define SUBMITTED_MAX 16 // copies of one block; the second half only from peers that we unchoke
+#define RELAYED_MAX 3 // copies of one block that a node relays, and so accepts from one peer
+// Different copies of one block that the daemon gets. Choked peers may supply only the first half,
+// so that they cannot crowd out the valid copy of an unchoked peer.
+#define SUBMITTED_MAX 16
 
 struct relayed_copy {
     struct peer_set has;

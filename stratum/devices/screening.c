@@ -1,8 +1,8 @@
 // Errors. A healthy miner with a steady rate finds two of three shares on the long jobs. All 19
 // shares of the first four rounds fall on controls with a probability of 3^-19, less than once in a
-// billion tests. Pauses or restarts must fall right behind each of four controls, and spare the
-// controls themselves. That is likeliest for a miner that stops after every fifth share on average:
-// once in 15,000 tests. With a stop every ten minutes, it is once in 500 million.
+// billion tests. A miner that pauses or restarts is blamed only if it stops right after each of
+// four controls, and never during one. That is likeliest for a miner that stops after every fifth
+// share on average: once in 15,000 tests. With a stop every ten minutes, it is once in 500 million.
 //
 // Cost. A miner that is idle on an unproven size has a control for 30 of every 150 seconds. If it
 // wakes then, one share is solo work instead of pool work. A slow miner at a fixed or least

@@ -1,7 +1,9 @@
-// Chooses the feed that a miner takes its jobs from. Without a split, that is the feed to which the
-// owner has assigned it, unless that feed yields to the node's own. A split applies to the miners
-// with STRATUM_ROUTE_HERE. They stay assigned to the feed of another pool, so that the connection
-// to that pool stays open, and the first row that applies decides:
+// Chooses the feed that a miner takes its jobs from. The engine's caller assigns a feed to each
+// miner. Without a split, the miner gets that feed's jobs, or the node's own while that feed
+// yields.
+//
+// A split applies to the miners with STRATUM_ROUTE_HERE. They stay assigned to the feed of another
+// pool, so that the connection to that pool stays open, and the first row that applies decides:
 //
 //   the assigned feed has no work        the node's own feed
 //   the miner cannot use that work       the node's own feed; split_obstacle tells why

@@ -20,8 +20,9 @@ bool login_read(struct channel *channel, const struct line_value *name,
 // answer the request before calling login_begin: miners treat the first message as the answer.
 bool login_accept(struct channel *channel, const struct login *login, const struct request_id *id);
 void login_begin(struct channel *channel);
-// Adds another worker to an authorized channel; a proxy with hundreds of workers may send more
-// shares. Returns NULL, or an error message if the worker asks to be paid in another way.
+// Adds another worker to an authorized channel, as a proxy does. The channel's target rate of
+// shares rises with each worker (balance.c). Returns NULL, or an error message if the worker asks
+// to be paid in another way.
 const char *login_add_worker(struct channel *channel, const struct login *login);
 // The user name for a share. Every worker of the channel's address is accepted, authorized or not.
 // Returns NULL for another address; a valid payout address is also listed as refused.

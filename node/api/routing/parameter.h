@@ -15,7 +15,7 @@ enum api_kind {
     API_NUMBER, // an integer, min..max
     API_HASH,   // 64 hex digits
     API_WORD,   // a word from a list
-    API_NAME,   // text of 1..max bytes of UTF-8 without control characters
+    API_NAME,   // text of min..max bytes of UTF-8 without control characters
     API_TEXT,   // in a JSON object: any text up to max bytes. The route reads it from the object
 };
 

@@ -25,7 +25,7 @@
 #define CHAIN_PORT_EMPTY_BLOCKS 16   // most blocks without a share per CHAIN_PORT_EMPTY_MS
 #define CHAIN_PORT_EMPTY_MS     8000
 #define CHAIN_PORT_AUX_TIPS     3
-#define CHAIN_PORT_FAILURES_MAX 5 // cap on chain_port.failures
+#define CHAIN_PORT_FAILURES_MAX 5 // times that a failed fetch may double the depth of the next one
 
 struct chain_port;
 
@@ -65,7 +65,9 @@ struct mono_time chain_port_next_deadline(const struct chain_port *port);
 struct chain_port_stats {
     size_t held;
     size_t held_bytes;
-    uint64_t ignored; // shares too far from the tip or ahead of the clock, and cheap detached ones
+    // Shares too far from the tip, ahead of the clock, or with too little work
+    // (validation/cheap.c).
+    uint64_t ignored;
     uint64_t deep_forks_refused;
     uint64_t replacements; // times that the local chain was replaced by one that does not extend it
     uint64_t deep_forks;   // followed forks of more than CHAIN_PORT_FORK_MAX links

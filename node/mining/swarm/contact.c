@@ -5,6 +5,17 @@
 //   RECORD_CONTACT     no key -> see `fields`; missing until the node has had a peer
 //   RECORD_FIRST_NODE  no key, no value; a saved first-node holds. Missing before format 6, and
 //                      from a sync until first-node is off
+//
+// The setting first-node has these states. swarm_judge_first_node keeps the other columns in step.
+//
+//   state  setting  record   has_ended_first_node  network is first  next state
+//   off    0        present  no                    no                holds, if the owner saves 1
+//   holds  1        present  no                    yes               ended or kept, after a sync
+//   ended  1        missing  yes                   no                off, once first_node.c saves 0
+//   kept   1        missing  no                    yes               off, if the owner turns it off
+//
+// The setting is *kept* if a flag, a variable or the owner's file sets it, or with
+// config_keeps_first_node. Without the record, a start counts as a sync if the node has had a peer.
 #include <sodium.h>
 #include "dht/transport/pool_hash.h"
 #include "node/base/encoding/codec.h"
