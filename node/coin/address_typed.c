@@ -158,6 +158,16 @@ void address_typed_read(const struct chain_params *params, const char *text, siz
     }
 }
 
+const char *address_typed_worker(const char *text, const struct address_typed *typed)
+{
+    const char *query = strchr(text, '?'), *key = strcasestr(text, "name=");
+    if (typed->separator != 0)
+        return text + typed->remainder;
+    if (key != NULL || (key = strcasestr(text, "worker=")) != NULL)
+        return strchr(key, '=') + 1;
+    return query != NULL && strchr(query, '=') == NULL ? query + 1 : NULL;
+}
+
 bool address_typed_is_secret(const char *text, size_t size)
 {
     const struct chain_params *coin;

@@ -22,6 +22,10 @@ struct address_typed {
 void address_typed_read(const struct chain_params *params, const char *text, size_t size,
                         struct address_typed *typed);
 
+// The worker that the text names after its address: "rig" for ADDRESS.rig and ADDRESS?name=rig, and
+// "" for the worker without a name. NULL if it names none, as with the query of a payment URI.
+const char *address_typed_worker(const char *text, const struct address_typed *typed);
+
 // Reads the next character and returns its size. Fullwidth forms, as typed with a Chinese or
 // Japanese input method, count as ASCII, invalid UTF-8 as U+FFFD.
 size_t address_typed_character(const char *text, size_t size, uint32_t *code);

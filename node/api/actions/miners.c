@@ -87,9 +87,9 @@ enum { WORKER_ADDRESS, WORKER_NAME };
 static const struct api_parameter worker_parameters[] = {
     [WORKER_ADDRESS] = {"address", API_NAME, .min = 1, .max = 255,
                         .meaning = "Payout address of the worker.", .is_required = true},
-    [WORKER_NAME] = {"name", API_NAME, .min = 1, .max = 63,
-                     .meaning =
-                         "Name of the worker; without it, all absent workers of the address."},
+    [WORKER_NAME] = {"name", API_NAME, .max = 63,
+                     .meaning = "Name of the worker, which may be empty; without it, all absent "
+                                "workers of the address."},
 };
 
 static bool read_payout(struct operation *operation, struct script *payout)
@@ -109,7 +109,7 @@ static bool check_bare_address(struct operation *operation)
     const char *text = operation->values[WORKER_ADDRESS].text;
     struct address_typed typed;
     address_typed_read(operation->actions->core->pool->chain, text, strlen(text), &typed);
-    return (typed.separator == 0 && strstr(text, "?name=") == NULL) ||
+    return address_typed_worker(text, &typed) == NULL ||
            api_problem_set(&operation->task.change.problem, 400, "address",
                            "address: give the name of a worker in \"name\".");
 }

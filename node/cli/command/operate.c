@@ -138,7 +138,7 @@ static bool find_absent(struct node_client *client, struct target *target, struc
     // earlier release cannot look up names.
     if (!command_worker_choose(client, COMMAND_WORKER_ABSENT, worker, error))
         return target->name != NULL;
-    if (worker->name[0] != '\0')
+    if (worker->is_one)
         target->name = worker->name;
     return true;
 }
@@ -150,7 +150,7 @@ static bool is_confirmed(const struct command_line *line, const struct command_w
     if (command_line_has(line, "yes"))
         return true;
     fprintf(stderr, "Reset the best share of %s%s%s? This cannot be undone. [y/N] ",
-            worker->address, worker->name[0] == '\0' ? " and all its workers" : ".", worker->name);
+            worker->address, worker->is_one ? "." : " and all its workers", worker->name);
     return read(STDIN_FILENO, answer, sizeof(answer)) > 0 &&
            tolower((unsigned char)answer[0]) == 'y';
 }
@@ -163,7 +163,7 @@ static bool find_best(const struct command_line *line, struct node_client *clien
         !command_worker_choose(client, COMMAND_WORKER_ANY, worker, error))
         return false;
     target->argument = worker->address;
-    target->name = worker->name[0] != '\0' ? worker->name : NULL;
+    target->name = worker->is_one ? worker->name : NULL;
     if (!is_confirmed(line, worker))
         return error_set(error, "nothing was reset; answer y, or add --yes");
     node_client_pause(client, 1); // notices if the node has closed the idle connection meanwhile

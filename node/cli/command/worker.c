@@ -47,10 +47,12 @@ static struct json *get_named(struct node_client *client, const struct command_w
     return NULL;
 }
 
+// `name` is NULL for a whole address.
 static void set_worker(struct command_worker *worker, const char *address, const char *name)
 {
     snprintf(worker->address, sizeof(worker->address), "%s", address);
-    snprintf(worker->name, sizeof(worker->name), "%s", name);
+    snprintf(worker->name, sizeof(worker->name), "%s", name == NULL ? "" : name);
+    worker->is_one = name != NULL;
     worker->is_connected = false;
 }
 
@@ -62,7 +64,7 @@ bool command_worker_read(struct node_client *client, const char *typed,
     if (begins_with_address(client, typed)) {
         struct address_typed address;
         address_typed_read(NULL, typed, strlen(typed), &address);
-        set_worker(worker, address.text, address.separator == 0 ? "" : typed + address.remainder);
+        set_worker(worker, address.text, address_typed_worker(typed, &address));
         return true;
     }
     set_worker(worker, "", typed);
@@ -70,7 +72,7 @@ bool command_worker_read(struct node_client *client, const char *typed,
     bool is_name = named != NULL;
     json_free(named);
     if (!is_name)
-        set_worker(worker, typed, "");
+        set_worker(worker, typed, NULL);
     return is_name || strlen(typed) >= ADDRESS_TEXT_MIN;
 }
 

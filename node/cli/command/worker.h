@@ -11,7 +11,8 @@
 
 struct command_worker {
     char address[COMMAND_WORKER_TEXT_SIZE]; // "": any
-    char name[COMMAND_WORKER_TEXT_SIZE];    // "": the argument is only an address
+    char name[COMMAND_WORKER_TEXT_SIZE];    // "": none, or the worker without a name
+    bool is_one;                            // false: the argument is only an address
     bool is_connected;                      // set by command_worker_choose
 };
 

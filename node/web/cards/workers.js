@@ -126,13 +126,13 @@ export function detailsOf(worker, now) {
  */
 export function makeRemoval(address, name) {
     return make('button', { class: 'action', type: 'button', 'data-action': 'remove',
-                            'data-about': JSON.stringify({ address, name: name || undefined }),
+                            'data-about': JSON.stringify({ address, name }),
                             'aria-label': `Remove ${name || 'this worker'}` }, 'Remove');
 }
 
 /** @param {() => void} onDone @returns {Deed} The action of makeRemoval. */
 export function removalDeed(onDone) {
-    return { question: (about) => `Remove ${JSON.parse(about).name ?? 'the absent workers'} from ` +
+    return { question: (about) => `Remove ${JSON.parse(about).name || 'this worker'} from ` +
                  'the lists, with all statistics? A worker that returns is listed again.',
              path: () => 'workers/remove', body: (about) => JSON.parse(about), done: 'Removed.',
              onDone };

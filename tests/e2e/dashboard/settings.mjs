@@ -203,11 +203,19 @@ async function judgeReset(scene, watched) {
     await watched.checkReached('and that of an address with its workers', async () =>
         await bestOf(`workers/${ana}?name=ana`) === null);
     watched.judgeQuiet('the resets');
+    const spare = await scene.connect('spare', 'p2wpkh');
+    await spare.grain();
+    spare.connection.close();
     unnamed.connection.close();
-    await watched.goTo(`miner/${ana}/`); // later parts count the absent workers
-    await press(watched, 'main', 'Remove this worker');
-    await press(watched, 'dialog', 'Remove');
-    await watched.waitUntilAt('miner');
+    for (const name of ['', 'spare']) { // later parts count the absent workers
+        const { workers } = await scene.node.report('workers');
+        check(`the worker "${name}" stays until its own button is pressed`,
+              workers.some((worker) => worker.name === name));
+        await watched.goTo(`miner/${ana}/${name}`);
+        await press(watched, 'main', `Remove ${name || 'this worker'}`);
+        await press(watched, 'dialog', 'Remove');
+        await watched.waitUntilAt('miner');
+    }
     await watched.whileChanged((document, url) => {
         if (url.endsWith('/session'))
             document.role = 'operator';
@@ -219,7 +227,7 @@ async function judgeReset(scene, watched) {
         }
     });
     // The page of the removed worker may have asked for it once more.
-    watched.judgeQuiet('the removal', new RegExp(`status of 404.*/workers/${ana}(?!.*name=)`));
+    watched.judgeQuiet('the removal', new RegExp(`status of 404.*/workers/${ana}(?!.*name=ana)`));
 }
 
 async function judgeDrain(watched) {

@@ -103,7 +103,9 @@ WORLD_TEST(reset_needs_an_admin_a_confirmation_and_a_known_worker)
         client_post(client_with_role(node, "operator"), "workers/reset-best", whole).status, 403);
     struct client *admin = client_with_role(node, "admin");
     assert_int_equal(client_post(admin, "workers/reset-best", unnamed).status, 404);
-    static const char *const suffixes[] = {".rig'", "?name=rig'", ".rig','name':'small'"};
+    static const char *const suffixes[] = {
+        ".rig'",        ".'",    "?name=rig'",          "?x=1&NAME=rig'",
+        "?worker=rig'", "?rig'", ".rig','name':'small'"};
     for (size_t i = 0; i < sizeof(suffixes) / sizeof(suffixes[0]); i++) {
         const char *joined = world_text(world, "{'address':'%s%s}", address, suffixes[i]);
         assert_int_equal(client_post(admin, "workers/reset-best", joined).status, 400);
@@ -112,6 +114,39 @@ WORLD_TEST(reset_needs_an_admin_a_confirmation_and_a_known_worker)
     assert_true(best_of_worker(&home, "") > 0);
     assert_int_equal(client_post(admin, "workers/reset-best", unnamed).status, 200);
     assert_true(best_of_worker(&home, "") == 0 && best_of_address(&home) == best);
+}
+
+static size_t count_workers(const struct home *home)
+{
+    return json_size(json_get(shoal_ask(home->scene.node, "workers"), "workers"));
+}
+
+WORLD_TEST(naming_one_worker_never_means_all)
+{
+    static const char *const suffixes[] = {
+        ".",     "_", "?name=", "?name=small", "?NAME=small", "?x=1&name=small", "?worker=small",
+        "?small"};
+    struct home home = begin(scene_prepare(world));
+    struct shoal *node = home.scene.node;
+    const char *address = rig_address(home.scene.rig);
+    struct rig *unnamed = rig_start(node, "ana");
+    rig_submit(unnamed, SHARE_PLAIN);
+    rig_disconnect(home.scene.rig);
+    for (size_t i = 0; i < sizeof(suffixes) / sizeof(suffixes[0]); i++) {
+        bool is_small = strstr(suffixes[i], "small") != NULL;
+        struct rig *rig = is_small ? home.second : unnamed;
+        shoal_run(node, "reset-best %s%s --yes", address, suffixes[i]);
+        assert_true(best_of_worker(&home, is_small ? "?name=small" : "") == 0);
+        assert_true(best_of_worker(&home, "?name=rig") > 0);
+        rig_disconnect(rig);
+        world_advance(world, SECOND);
+        shoal_run(node, "forget %s%s", address, suffixes[i]);
+        assert_int_equal(count_workers(&home), 2);
+        assert_true(rig_connect(rig));
+        rig_submit(rig, SHARE_PLAIN);
+    }
+    shoal_run(node, "reset-best %s?amount=1 --yes", address); // a payment URI names no worker
+    assert_true(best_of_address(&home) == 0);
 }
 
 WORLD_TEST(reset_is_answered_although_the_disk_is_full)
