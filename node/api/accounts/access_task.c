@@ -55,6 +55,8 @@ static void end(struct access_task *task)
     start_next(tasks);
     if (task->change.problem.status != 0)
         buffer_reset(&task->document);
+    else if (task->finish != NULL)
+        task->finish(task);
     task->caller.answer(task);
     access_task_free(task);
 }

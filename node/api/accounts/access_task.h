@@ -47,6 +47,7 @@ struct access_task {
     // True while the change is on its way to the disk. The answer waits for that, but only for some
     // seconds, because the change has taken effect.
     bool (*is_pending)(const struct access_task *task);
+    void (*finish)(struct access_task *task); // completes the document, just before the answer
 
     // Set by access_task.c.
     struct access *access;

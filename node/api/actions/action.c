@@ -30,14 +30,25 @@ static void log_result(const struct operation *operation, const char *what, cons
               LOG_TEXT("from", who->address), LOG_TEXT("what", what), LOG_TEXT("result", result));
 }
 
+// Leaves the answer's object open, for finish.
 static void apply(struct operation *operation)
 {
-    struct json_writer writer;
-    json_writer_init(&writer, &operation->task.document);
-    struct sink sink = api_answer_begin(
-        &operation->action->route, net_loop_now(operation->actions->core->loop), &writer, NULL);
+    const struct api_route *route = &operation->action->route;
+    const struct node_core *core = operation->actions->core;
+    json_writer_init(&operation->writer, &operation->task.document);
+    struct sink sink = api_answer_begin(route, net_loop_now(core->loop), &operation->writer, NULL);
     operation->action->apply(operation, &sink);
-    json_end_object(&writer);
+    if (route->changes_store)
+        operation->awaited = store_flush(core->store);
+}
+
+static void finish(struct access_task *task)
+{
+    struct operation *operation = (struct operation *)task;
+    if (operation->action->route.changes_store)
+        json_write_bool(&operation->writer, "is_on_disk",
+                        operation->awaited <= store_durable(operation->actions->core->store));
+    json_end_object(&operation->writer);
 }
 
 static bool check(struct access_task *task)
@@ -87,6 +98,7 @@ struct operation *operation_new(struct node_actions *actions, const struct actio
     operation->task.check = check;
     operation->task.saved = execute;
     operation->task.is_pending = is_pending;
+    operation->task.finish = finish;
     return operation;
 }
 

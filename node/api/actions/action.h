@@ -67,7 +67,8 @@ struct operation {
     struct node_actions *actions;
     const struct action *action;
     struct api_value values[API_PARAMETERS_MAX]; // in the order of the route's parameters
-    uint64_t awaited; // from store_flush: the answer waits until that is on disk
+    uint64_t awaited;          // from store_flush: the answer waits until that is on disk
+    struct json_writer writer; // of task.document
     // Valid until operation_run returns.
     struct text_span body;              // the JSON object with the parameters
     const struct http_request *request; // NULL on the control socket

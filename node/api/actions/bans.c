@@ -81,7 +81,6 @@ static void ban(struct operation *operation, struct sink *answer)
     struct ip address;
     read_address(operation, &address);
     bans_keep(actions->core->store, is_for_miners ? BANS_MINERS : BANS_NODES, &address, until_s);
-    operation->awaited = store_flush(actions->core->store);
     struct ban_answer row = {.address = operation->values[BAN_ADDRESS].text, .until = until_s};
     row.closed_count = is_for_miners
                            ? stratum_ban(actions->mining->miners.stratum, &address, ms, now)
@@ -97,6 +96,7 @@ const struct action action_peers_ban = {
               .summary = "Ban nodes at an IP address and close their connections.",
               .doc = "The ban survives restarts.",
               API_PARAMETERS(ban_parameters),
+              .changes_store = true,
               .schema = &peers_ban_schema,
               .problems = {409}},
     .check = check_ban,
@@ -112,6 +112,7 @@ const struct action action_miners_ban = {
               .doc = "The ban survives restarts. It also applies to loopback addresses and "
                      "trusted networks.",
               API_PARAMETERS(ban_parameters),
+              .changes_store = true,
               .schema = &miners_ban_schema,
               .problems = {409}},
     .is_for_miners = true,
@@ -162,7 +163,6 @@ static void unban(struct operation *operation, struct sink *answer)
     struct ip address;
     read_address(operation, &address);
     bans_forget(actions->core->store, is_for_miners ? BANS_MINERS : BANS_NODES, &address);
-    operation->awaited = store_flush(actions->core->store);
     struct unban_answer row = {operation->values[BAN_ADDRESS].text,
                                is_for_miners
                                    ? stratum_unban(actions->mining->miners.stratum, &address,
@@ -178,6 +178,7 @@ const struct action action_peers_unban = {
               .role = API_OPERATOR,
               .summary = "Lift all bans of nodes at an IP address.",
               API_PARAMETERS(unban_parameters),
+              .changes_store = true,
               .schema = &unban_schema,
               .problems = {404, 409}},
     .check = check_unban,
@@ -191,6 +192,7 @@ const struct action action_miners_unban = {
               .role = API_OPERATOR,
               .summary = "Lift the ban of miners at an IP address, also one for misbehaviour.",
               API_PARAMETERS(unban_parameters),
+              .changes_store = true,
               .schema = &unban_schema,
               .problems = {404, 409}},
     .is_for_miners = true,

@@ -178,6 +178,7 @@ const struct action action_workers_remove = {
               .summary = "Remove absent workers from all lists.",
               .doc = "A worker that returns is listed again.",
               API_PARAMETERS(worker_parameters),
+              .changes_store = true,
               .schema = &removed_schema,
               .problems = {404, 409}},
     .check = check_remove_worker,
@@ -218,7 +219,6 @@ static void reset_best(struct operation *operation, struct sink *answer)
     if (read_payout(operation, &payout))
         miner_book_reset_best(actions->mining->books->miner_book, &payout, worker_name(operation),
                               net_loop_now(actions->core->loop));
-    operation->awaited = store_flush(actions->core->store);
 }
 
 const struct action action_workers_reset_best = {
@@ -229,6 +229,7 @@ const struct action action_workers_reset_best = {
               .summary = "Reset the best share of a worker or an address.",
               .doc = "The standings of the pool do not change.",
               API_PARAMETERS(reset_parameters),
+              .changes_store = true,
               .schema = &reset_schema,
               .problems = {404}},
     .check = check_reset_best,

@@ -167,6 +167,7 @@ const struct action action_rejoin = {
               .role = API_OPERATOR,
               .summary = "End a rest from a pool that has dropped this node's shares.",
               .doc = "This also clears all strikes and their warnings.",
+              .changes_store = true,
               .schema = &rejoin_schema},
     .apply = rejoin,
 };

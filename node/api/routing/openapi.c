@@ -7,6 +7,18 @@
 #include "node/api/routing/json_schema.h"
 #include "node/base/memory.h"
 
+// The members that all actions with changes_store have in their answers.
+struct stored {
+    struct now now;
+    bool is_on_disk;
+};
+static const struct column stored_columns[] = {
+    INLINE(stored, now, api_answer_head_schema),
+    COLUMN("is_on_disk", stored, is_on_disk, BOOL,
+           "False: in effect, but not saved yet, so a restart may undo it."),
+};
+static const struct schema stored_schema = SCHEMA(stored, stored_columns);
+
 const struct api_route openapi_route = {
     .name = "openapi",
     .path = "openapi.json",
@@ -199,8 +211,10 @@ static void write_answer(struct json_schema *out, const struct api_route *route)
     else if (route->schema == NULL)
         json_write_text(writer, "type", "object");
     else
-        json_schema_write(out, route->schema,
-                          &(struct envelope){"document", route->name, &api_answer_head_schema});
+        json_schema_write(
+            out, route->schema,
+            &(struct envelope){"document", route->name,
+                               route->changes_store ? &stored_schema : &api_answer_head_schema});
     end_content(writer);
     json_end_object(writer);
 }

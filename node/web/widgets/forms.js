@@ -50,6 +50,8 @@ function showOutcome(outcome, { document, problem }, done) {
     setTone(outcome, problem ? 'bad' : 'ok');
     setMessage(outcome, problem ? sentence(problem.detail) :
         typeof done === 'function' ? done(document) : done);
+    if (document?.is_on_disk === false) // a dialog, because the outcome may vanish with its card
+        isMeant('Done, but not saved yet, so a restart may undo it. Check the disk.', 'OK', false);
 }
 
 /**
@@ -115,14 +117,15 @@ export function save(content, name) {
  * Asks in a dialog; true if the user chose `label`.
  * @param {string} question
  * @param {string} label
+ * @param {boolean} [canCancel]
  * @returns {Promise<boolean>}
  */
-export function isMeant(question, label) {
+export function isMeant(question, label, canCancel = true) {
     const yes = make('button', { class: 'button', value: 'yes' }, label);
     const no = make('button', { class: 'action', value: 'no', autofocus: '' }, 'Cancel');
     const dialog = make('dialog', { class: 'question', 'aria-label': label },
         make('form', { method: 'dialog' }, make('p', {}, question),
-             make('p', { class: 'buttons' }, no, yes)));
+             make('p', { class: 'buttons' }, ...(canCancel ? [no] : []), yes)));
     document.body.append(dialog);
     dialog.showModal();
     return new Promise((resolve) => {

@@ -146,9 +146,16 @@ async function judgeOperator(watched) {
     await watched.waitForText('#bans', '192.0.2.77');
     check('a question that is answered with no changes nothing', true);
     await press(watched, '#bans', 'End the ban 192.0.2.77');
+    await watched.page.route('**/peers/unban', async (route) => { // as with a full disk
+        const response = await route.fetch();
+        await route.fulfill({ response, json: { ...await response.json(), is_on_disk: false } });
+    }, { times: 1 });
     await press(watched, 'dialog', 'End the ban');
     await heading(watched, 'bans').waitFor({ state: 'hidden' });
     check('a ban ends', true);
+    await watched.checkText('an action that is not on the disk says so', 'dialog',
+                            (text) => text.includes('not saved'));
+    await press(watched, 'dialog', 'OK');
 }
 
 async function judgeMiners({ node, ana }, watched) {

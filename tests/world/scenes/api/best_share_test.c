@@ -149,12 +149,41 @@ WORLD_TEST(naming_one_worker_never_means_all)
     assert_true(best_of_address(&home) == 0);
 }
 
-WORLD_TEST(reset_is_answered_although_the_disk_is_full)
+// Each action that changes the store takes effect, and says whether it is on the disk.
+static void act(const struct home *home, struct client *admin, bool is_on_disk)
+{
+    const char *small =
+        world_text(home->scene.world, "{'address':'%s','name':'small'}", rig_address(home->second));
+    const char *const stranger = "{'address':'192.0.2.1'}";
+    const char *const actions[][2] = {{"workers/reset-best", small},
+                                      {"workers/remove", small},
+                                      {"miners/ban", stranger},
+                                      {"miners/unban", stranger},
+                                      {"peers/ban", stranger},
+                                      {"peers/unban", stranger},
+                                      {"rejoin", NULL}};
+    for (size_t i = 0; i < sizeof(actions) / sizeof(actions[0]); i++) {
+        struct answer answer = client_post(admin, actions[i][0], actions[i][1]);
+        assert_int_equal(answer.status, 200);
+        assert_int_equal(truth_at(answer.json, "is_on_disk"), is_on_disk);
+    }
+    struct command_output output = shoal_try(home->scene.node, "reset-best rig --yes");
+    assert_int_equal(output.status, 0);
+    assert_int_equal(output.error[0] == '\0', is_on_disk);
+    assert_true(best_of_worker(home, "?name=rig") == 0);
+}
+
+WORLD_TEST(action_says_if_it_is_not_on_the_disk)
 {
     struct home home = begin(scene_prepare(world));
-    shoal_fill_disk(home.scene.node, true);
-    shoal_run(home.scene.node, "reset-best rig --yes");
-    assert_true(best_of_worker(&home, "?name=rig") == 0);
+    struct client *admin = client_with_role(home.scene.node, "admin");
+    for (int is_full = 0; is_full <= 1; is_full++) {
+        rig_disconnect(home.second);
+        shoal_fill_disk(home.scene.node, is_full);
+        act(&home, admin, !is_full);
+        assert_true(rig_connect(home.second));
+        rig_submit(home.second, SHARE_PLAIN);
+    }
 }
 
 WORLD_TEST(record_after_a_reset_is_notified_although_an_earlier_one_was_higher)
