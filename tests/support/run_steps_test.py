@@ -262,6 +262,23 @@ class OtherDate(unittest.TestCase):
                 "print(time.time(), c.time(None), a[0], b[0])")
         self.assertEqual([s // 3600 for s in numbers_at("2030-01-01", code)], [525960] * 4)
 
+    @unittest.skipUnless(shutil.which("node"), "needs Node.js")
+    def test_process_without_its_clock_fails_the_script_by_name(self) -> None:
+        code = """import { check, script } from './checks.mjs';
+            import { USUAL_DAY_S, setClock } from './clock.mjs';
+            import { Process, runCommand } from './processes.mjs';
+            await script('clocks', async () => {
+                setClock(USUAL_DAY_S);
+                const env = { LD_LIBRARY_PATH: '' };
+                await new Process('server', 'true', [], { env }).ended;
+                await runCommand('true', ['client'], { env });
+                check('a third process runs', (await runCommand('true', [])).code === 0);
+            });"""
+        done = subprocess.run(["node", "--input-type=module"], input=code, text=True, timeout=120,
+                              cwd=ROOT / "tests/e2e/lib", capture_output=True, check=False)
+        self.assertEqual(done.returncode, 1)
+        self.assertRegex(done.stdout, r"(?s)true client.*server\.log.*passed, 2 failed")
+
     def test_monotonic_clock_and_files_stay(self) -> None:
         code = f"print(time.monotonic(), os.path.getmtime({AT_DATE!r}))"
         before = time.monotonic()

@@ -1,6 +1,6 @@
 // Checks of an end-to-end script: prints a line for each and the total "N passed, M failed", which
 // tests/e2e/run adds up. A script without a total counts as failed.
-import { sanitizerReports, stopAll, stopTested } from './processes.mjs';
+import { processesWithoutClock, sanitizerReports, stopAll, stopTested } from './processes.mjs';
 
 // The limit of a wait for something that normally happens at once. It only ends a failing test.
 export const WAIT_S = 60;
@@ -111,6 +111,8 @@ async function checkEnds() {
     const reports = sanitizerReports();
     check('no sanitizer reports an error or a leak', reports.length === 0,
           reports.map(({ path, summary }) => `${summary} (${path})`).join('; '));
+    for (const name of processesWithoutClock())
+        check(`${name} has the clock of the test`, false, 'see lendClock in lib/clock.mjs');
 }
 
 // Runs a script and exits with the status of its checks.

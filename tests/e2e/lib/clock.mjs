@@ -1,6 +1,6 @@
 // The wall clock of a script whose result would otherwise depend on the day on which it runs.
 import { execFileSync } from 'node:child_process';
-import { writeFileSync } from 'node:fs';
+import { chmodSync, copyFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { TOP, folder } from './processes.mjs';
 
@@ -26,6 +26,17 @@ export function setClock(seconds) {
     Object.assign(process.env, clockVariables(seconds));
     const aheadMs = (Number(process.env.CLOCK_SHIFT_S) - ownShift) * 1000;
     Date.now = () => ownNow() + aheadMs;
+}
+
+/** The environment for a process of another user, which may be unable to read the checkout.
+ *  @param {string} home a folder that this user can read; it gets a copy of the clock's library */
+export function lendClock(home) {
+    const { CLOCK_SHIFT_S: shift, LD_LIBRARY_PATH: paths, LD_PRELOAD: library } = process.env;
+    if (shift === undefined)
+        return {};
+    copyFileSync(join(TOP, 'build/shifted_clock', library), join(home, library));
+    chmodSync(join(home, library), 0o755);
+    return { LD_LIBRARY_PATH: `${home}:${paths}` };
 }
 
 /** Wall and monotonic clocks that run faster, for nodes and devchain. The script and the kernel,

@@ -3,6 +3,7 @@
 import { chownSync, mkdtempSync, readdirSync, realpathSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { WAIT_S, waitFor } from './checks.mjs';
+import { lendClock } from './clock.mjs';
 import { Process, TOP, findProgram, runCommand } from './processes.mjs';
 
 const RELEASES = '/usr/lib/postgresql';
@@ -42,10 +43,11 @@ export class Postgres {
             chownSync(home, NOBODY, NOBODY);
         const [wrapper, ...flags] = !isRoot ? ['env']
             : ['setpriv', `--reuid=${NOBODY}`, `--regid=${NOBODY}`, '--clear-groups'];
+        const options = { cwd: home, env: lendClock(home) };
         await outputOf(wrapper, [...flags, join(bin, 'initdb'), '--no-sync', '--no-locale', '-E',
-                                 'UTF8', '-A', 'trust', '-U', 'test', data], { cwd: home });
+                                 'UTF8', '-A', 'trust', '-U', 'test', data], options);
         server.process = new Process('postgres', wrapper, [...flags, join(bin, 'postgres'),
-            '-D', data, '-k', home, '-p', '5432', '-h', '', '-F'], { cwd: home });
+            '-D', data, '-k', home, '-p', '5432', '-h', '', '-F'], options);
         // The zone and the style of dates must not matter. /usr/bin/psql is a slow Perl script.
         server.env = { PGHOST: home, PGPORT: '5432', PGUSER: 'test', PGDATABASE: 'postgres',
                        PGTZ: 'Pacific/Auckland', PGDATESTYLE: 'SQL, MDY',

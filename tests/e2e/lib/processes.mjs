@@ -16,8 +16,11 @@ const PORTS_BEGIN = 21000; // above those of testnet/run
 const PORTS_END = 32768;
 const STOP_S = 60;
 const REPORT = 'sanitizer'; // followed by the id of the process
+// The loader only warns if it cannot load the library of clock.mjs. The process keeps the real date.
+const NO_CLOCK = /shifted_clock\S* from LD_PRELOAD cannot be preloaded/;
 
 const running = new Set();
+const commandsWithoutClock = new Set();
 const adopted = []; // process numbers
 // tests/e2e/run creates and removes the folder; a script that runs alone does it itself.
 const root = process.env.E2E_TEMP ?? mkdtempSync(join(tmpdir(), 'shoal-e2e.'));
@@ -39,6 +42,13 @@ export function sanitizerReports() {
         const text = readFileSync(path, 'utf8');
         return { path, summary: /^SUMMARY.*|.*runtime error.*/m.exec(text)?.[0] ?? text };
     });
+}
+
+// The commands and the logs of the processes that have lacked the script's clock.
+export function processesWithoutClock() {
+    const logs = readdirSync(folder('logs')).filter((name) => name.endsWith('.log') &&
+        NO_CLOCK.test(readFileSync(join(folder('logs'), name), 'latin1')));
+    return [...commandsWithoutClock, ...logs];
 }
 
 // The path of a program in PATH or /usr/sbin; undefined if it is not installed.
@@ -201,6 +211,8 @@ export function runCommand(command, args, options = {}) {
         child.on('error', (error) => { texts.error += error.message; });
         child.on('close', (code, signal) => {
             clearTimeout(timer);
+            if (NO_CLOCK.test(texts.error))
+                commandsWithoutClock.add([command, ...args].join(' '));
             done({ code: code ?? -1, signal, ...texts });
         });
     });

@@ -7,6 +7,7 @@ import { createServer } from 'node:net';
 import { dirname, join } from 'node:path';
 import { MissingProgram, WAIT_S, check, checkEqual, checkReached, part, script, skip, waitFor }
     from '../lib/checks.mjs';
+import { lendClock } from '../lib/clock.mjs';
 import { enterOwnNetwork } from '../lib/netns.mjs';
 import { BIN, TOP, findProgram, isAlive, runCommand } from '../lib/processes.mjs';
 import { StratumMiner } from '../lib/stratum.mjs';
@@ -20,6 +21,7 @@ const AS_BUILT = '--no-install --no-build';
 const reason = await enterOwnNetwork(import.meta.url);
 const system = (line) => execFileSync('sh', ['-ec', line], { encoding: 'utf8' });
 const processes = () => readdirSync('/proc').filter((pid) => /^\d+$/.test(pid) && isAlive(pid));
+let clock; // the variables of lendClock
 
 function install() {
     system(`ip link set lo up; mount -t tmpfs tmpfs ${HOME}`);
@@ -28,6 +30,7 @@ function install() {
         cpSync(join(BIN, name), join(HOME, 'build/bin', name));
     mkdirSync(join(HOME, 'tmp'));
     chmodSync(join(HOME, 'tmp'), 0o1777);
+    clock = lendClock(HOME);
     system(`chmod -R a+rX ${HOME}`);
 }
 
@@ -39,7 +42,8 @@ function shell(lines) {
     return runCommand('setpriv',
         [...user, 'sh', '-ec', lines.replaceAll('--detach', `--detach ${AS_BUILT}`)],
         { cwd: HOME, timeoutMs: 300000,
-          env: { HOME, TMPDIR: join(HOME, 'tmp'), TESTNET_DATA: '', SHOAL_SECRET: 'of another' } });
+          env: { HOME, TMPDIR: join(HOME, 'tmp'), TESTNET_DATA: '', SHOAL_SECRET: 'of another',
+                 ...clock } });
 }
 
 async function output(lines) {
