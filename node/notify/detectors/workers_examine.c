@@ -124,6 +124,8 @@ static void examine(const struct detector_workers *detector, struct watched *wat
             trouble = *watched->troubles[i];
         trouble.finding.is_reported = watched_is_reported(&trouble);
         detector->kinds[i]->examine(worker, &trouble.finding);
+        if (detector->look.is_restored && trouble.is_loaded && trouble.finding.is_present)
+            trouble = (struct watched_trouble){.finding = trouble.finding, .stage = QUIET};
         advance(&trouble, detector->look.now);
         watched_set_trouble(watched, i, &trouble);
     }

@@ -291,6 +291,7 @@ static void restore(struct detector_workers *detector, const struct saved_worker
         size_t kind = find_kind(detector, saved->troubles[i].kind);
         const struct watched_trouble trouble = {.finding.usual = saved->troubles[i].usual,
                                                 .stage = REPORTED,
+                                                .is_loaded = true,
                                                 .since = now.mono,
                                                 .began_at = saved->stopped_at};
         if (kind < detector->kinds_count)

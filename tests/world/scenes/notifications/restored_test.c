@@ -1,0 +1,101 @@
+// A backup holds what was reported until then. The owner may have read since that it has ended.
+#include "tests/world/actors/inbox.h"
+#include "tests/world/actors/scene.h"
+#include "tests/world/command.h"
+
+#define PROBLEM "\"event\":\"problem\""
+#define SOLVED  "\"event\":\"solved\""
+#define AWAY    "\"event\":\"worker_away\""
+#define BACK    "\"event\":\"worker_back\""
+#define WAIT    (5 * MINUTE) // longer than any delay with `notify-away = 1`
+
+static struct scene begin(struct world *world)
+{
+    struct scene scene = scene_prepare(world);
+    shoal_configure(scene.node, "notify-away = 1\nnotify = http://hook/");
+    scene_start(&scene);
+    rig_submit(scene.rig, SHARE_PLAIN);
+    world_advance(world, 10 * SECOND);
+    return scene;
+}
+
+static void back_up(const struct scene *scene)
+{
+    world_advance(scene->world, WAIT);
+    shoal_run(scene->node, "backup %s.backup", shoal_data(scene->node));
+}
+
+static void restore(const struct scene *scene)
+{
+    shoal_run(scene->node, "restore %s.backup --replace", shoal_data(scene->node));
+    shoal_start(scene->node);
+    world_advance(scene->world, WAIT);
+}
+
+static void restart(const struct scene *scene)
+{
+    shoal_stop(scene->node);
+    shoal_start(scene->node);
+    world_advance(scene->world, WAIT);
+}
+
+static const char *last_event(const struct inbox *hook)
+{
+    struct json_value messages = inbox_messages(hook, "\"code\":\"daemon\"");
+    struct json_value last = json_first(messages);
+    while (json_exists(json_next(last)))
+        last = json_next(last);
+    return text_at(last, "body.event");
+}
+
+WORLD_TEST(problem_that_was_solved_after_the_backup_is_reported_again)
+{
+    struct inbox *hook = inbox_new(world, "hook");
+    struct scene scene = begin(world);
+    coin_daemon_stop(scene.daemon);
+    back_up(&scene);
+    coin_daemon_start(scene.daemon);
+    world_advance(world, WAIT);
+    assert_string_equal(last_event(hook), "solved");
+    shoal_stop(scene.node);
+    coin_daemon_stop(scene.daemon);
+    restore(&scene);
+    assert_string_equal(last_event(hook), "problem");
+    size_t count = inbox_count(hook, PROBLEM);
+    world_advance(world, WAIT);
+    restart(&scene);
+    assert_int_equal(inbox_count(hook, PROBLEM), count);
+}
+
+WORLD_TEST(problem_that_ends_with_the_restore_is_reported_as_solved)
+{
+    struct inbox *hook = inbox_new(world, "hook");
+    struct scene scene = begin(world);
+    coin_daemon_stop(scene.daemon);
+    back_up(&scene);
+    size_t count = inbox_count(hook, PROBLEM);
+    shoal_stop(scene.node);
+    coin_daemon_start(scene.daemon);
+    restore(&scene);
+    assert_int_equal(inbox_count(hook, PROBLEM), count);
+    assert_int_equal(inbox_count(hook, SOLVED), 1);
+}
+
+WORLD_TEST(worker_that_was_back_after_the_backup_is_reported_again)
+{
+    struct inbox *hook = inbox_new(world, "hook");
+    struct scene scene = begin(world);
+    rig_disconnect(scene.rig);
+    back_up(&scene);
+    assert_int_equal(inbox_count(hook, AWAY), 1);
+    assert_true(rig_connect(scene.rig));
+    world_until(world, rig_has_job(scene.rig), MINUTE);
+    rig_submit(scene.rig, SHARE_PLAIN);
+    world_until(world, inbox_count(hook, BACK) == 1, WAIT);
+    shoal_stop(scene.node);
+    rig_disconnect(scene.rig);
+    restore(&scene);
+    assert_int_equal(inbox_count(hook, AWAY), 2);
+    restart(&scene);
+    assert_int_equal(inbox_count(hook, AWAY), 2);
+}
