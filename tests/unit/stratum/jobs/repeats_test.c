@@ -112,6 +112,31 @@ UNIT_TEST(other_pool_can_resend_its_job_for_an_hour)
     rig_free(rig);
 }
 
+// The jobs of a turn at this pool, with or without blocks, fill the miner's list.
+UNIT_TEST(job_of_another_pool_returns_with_a_later_time_after_many_own_jobs)
+{
+    for (uint8_t has_blocks = 0; has_blocks <= 1; has_blocks++) {
+        struct rig *rig = rig_with_fall_back();
+        struct rig_feed pool;
+        struct rig_miner miner = rig_miner_open(rig, "test/1");
+        rig_feed_open(&pool, rig, 8);
+        rig_feed_work(&pool, 0x33, true);
+        rig_feed_assign(&miner, &pool);
+        rig_miner_read(&miner);
+        uint32_t before = miner.job.time;
+        rig_feed_assign(&miner, NULL);
+        for (uint8_t i = 0; i < 2 * LIMIT_SESSION_JOBS; i++) {
+            rig_work(rig, (uint8_t)(0x11 + has_blocks * (i + 1)), has_blocks);
+            rig_miner_read(&miner);
+        }
+        rig_feed_assign(&miner, &pool);
+        rig_miner_read(&miner);
+        assert_int_equal(miner.job.time, before + STEP);
+        stratum_feed_close(rig->stratum, pool.feed, rig->now);
+        rig_free(rig);
+    }
+}
+
 UNIT_TEST(job_of_a_group_is_new_to_each_member)
 {
     struct rig *rig = with_one_commitment();
