@@ -76,7 +76,6 @@ struct hashing {
 struct refused_ring {
     struct refused_entry {
         struct stratum_refused_device device;
-        struct mono_time refused_at;
         struct mono_time logged_at;
         bool is_settled; // The device has worked since, so reports omit it.
     } entries[STRATUM_REFUSED_MAX];

@@ -241,6 +241,7 @@ enum stratum_symptom {
 // A miner that was refused because of its user name, its protocol or its firmware's coinbase limit.
 struct stratum_refused_device {
     struct wall_time time;
+    struct mono_time refused_at; // gives the age of a listed refusal, even if the clock is set
     char address[64];
     char user[128];               // "" if it sent none
     char aux_address[96];         // on the auxiliary chain, as it wrote it; "" if it sent none

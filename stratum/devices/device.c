@@ -465,7 +465,7 @@ static struct refused_entry *from_newest(struct refused_ring *ring, size_t age)
 static bool is_open_nearby(const struct refused_entry *entry, struct mono_time now)
 {
     return entry->device.is_nearby && !entry->is_settled &&
-           now.ms - entry->refused_at.ms < STRATUM_UNSERVED_MS;
+           now.ms - entry->device.refused_at.ms < STRATUM_UNSERVED_MS;
 }
 
 // Prepares a full ring so that the next push drops the oldest entry that is not a current refusal
@@ -501,7 +501,7 @@ bool refused_ring_add(struct refused_ring *ring, const struct stratum_refused_de
     else if (entry->device.symptom != device->symptom)
         entry->logged_at.ms = now.ms - REPEAT_MS;
     entry->device = *device;
-    entry->refused_at = now;
+    entry->device.refused_at = now;
     entry->is_settled = false;
     if (is_shared)
         entry->device.user[owner_size(device->user)] = '\0';

@@ -139,7 +139,7 @@ static void add_refusal(void *context, const struct stratum_refused_device *devi
                        address_typed_decode(page->chain, device->user, &payout, &ignored) &&
                        script_equal(&payout, &page->payout),
     };
-    if (page->now.wall.ms - device->time.ms > VIEW_REFUSAL_LASTS_MS ||
+    if (page->now.mono.ms - device->refused_at.ms > VIEW_REFUSAL_LASTS_MS ||
         !(row.is_private || row.has_address || is_of_client(&row.ip, &page->question->client)))
         return;
     // Keeps the newest refusals, and prefers those of the requested payout address.

@@ -47,7 +47,7 @@ static const char *workers_are(size_t count)
 }
 
 struct refusal_search {
-    struct wall_time now;
+    struct mono_time now;
     struct view_verdict *verdict;
 };
 
@@ -58,7 +58,7 @@ static void see_refusal(void *context, const struct stratum_refused_device *devi
     const struct refusal_search *search = context;
     struct view_verdict *verdict = search->verdict;
     if (device->is_guest || device->coinbase_size > 0 || error_is_set(&verdict->text) ||
-        search->now.ms - device->time.ms >= CLIENT_REFUSED_MS)
+        search->now.ms - device->refused_at.ms >= CLIENT_REFUSED_MS)
         return;
     set(verdict, "client_refused", "warning", "Warning");
     error_set(&verdict->title, "A miner was refused");
@@ -71,7 +71,7 @@ static void judge_without_miners(const struct view *view, struct view_verdict *v
     set(verdict, "ready", "info", "Ready");
     error_set(&verdict->title, "%s",
               has_guests ? "Only guests are connected" : "Connect your miner");
-    view_each_refused(view, see_refusal, &(struct refusal_search){view_now(view).wall, verdict});
+    view_each_refused(view, see_refusal, &(struct refusal_search){view_now(view).mono, verdict});
 }
 
 static void judge_stopped(const struct view *view, struct view_own_miners own,

@@ -21,7 +21,7 @@ static void add_misfit(void *context, const struct stratum_refused_device *devic
     enum problem_kind kind =
         device->symptom == STRATUM_SYMPTOM_NONE ? PROBLEM_DEVICE_LIMIT : PROBLEM_DEVICE_FAILS;
     if (misfit.cause == NULL || misfit.is_overridden || device->is_guest || kind != misfits->kind ||
-        view_now(misfits->view).wall.ms - device->time.ms > VIEW_REFUSAL_LASTS_MS)
+        view_now(misfits->view).mono.ms - device->refused_at.ms > VIEW_REFUSAL_LASTS_MS)
         return;
     if (misfits->count++ == 0)
         misfits->newest = *device;

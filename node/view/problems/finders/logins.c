@@ -6,7 +6,7 @@
 #include "node/view/miners/stratum.h"
 
 struct newest_refusal {
-    struct wall_time now;
+    struct mono_time now;
     struct error reason;
 };
 
@@ -14,7 +14,7 @@ static void see_refusal(void *context, const struct stratum_refused_device *devi
 {
     struct newest_refusal *newest = context;
     if (device->is_nearby && device->coinbase_size == 0 && !error_is_set(&newest->reason) &&
-        newest->now.ms - device->time.ms < VIEW_REFUSAL_LASTS_MS)
+        newest->now.ms - device->refused_at.ms < VIEW_REFUSAL_LASTS_MS)
         error_set(&newest->reason, "%s", device->reason);
 }
 
@@ -43,7 +43,7 @@ static enum finding find_refused_logins(struct problem_search *search)
 {
     struct stratum_turned_away miners = view_turned_away(search->view);
     bool is_remote = miners.nearby.refused == 0;
-    struct newest_refusal newest = {.now = view_now(search->view).wall};
+    struct newest_refusal newest = {.now = view_now(search->view).mono};
     view_each_refused(search->view, see_refusal, &newest);
     if (miners.all.refused == 0)
         return absent_after(search, VIEW_REFUSAL_LASTS_MS,

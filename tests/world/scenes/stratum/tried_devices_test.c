@@ -253,6 +253,21 @@ WORLD_TEST_V1(further_unfit_device_is_notified_once, ONLY_V1)
     assert_int_equal(inbox_count(hook, "The NerdMiner device"), 1);
 }
 
+WORLD_TEST_V1(problem_of_a_refusal_neither_ends_nor_returns_when_the_clock_is_set, ONLY_V1)
+{
+    struct scene scene = begin_crowded(world, "");
+    assert_false(rig_connect(device_of(&scene, S19)));
+    host_set_clock(shoal_host(scene.node), 20 * MINUTE);
+    world_advance(world, MINUTE);
+    assert_int_equal(count_problems(&scene), 1);
+    assert_false(rig_connect(device_of(&scene, S19)));
+    world_advance(world, 16 * MINUTE);
+    assert_int_equal(count_problems(&scene), 0);
+    host_set_clock(shoal_host(scene.node), 0);
+    world_advance(world, MINUTE);
+    assert_int_equal(count_problems(&scene), 0);
+}
+
 WORLD_TEST_V1(problem_ends_when_the_device_follows_the_advice_to_mine_solo, ONLY_V1)
 {
     struct scene scene = begin_crowded(world, "");
