@@ -99,14 +99,16 @@ static void update_sources(struct judge *judge)
 }
 
 // A new block or link can lengthen the coinbase, and the node may lose its job before the next
-// status.
+// status. Both take a moment to arrive, so the statuses are read once more after that.
 void judge_note_finds(struct judge *judge)
 {
     const struct stage *stage = judge->stage;
     const struct hash256 *tip = stage_tip(stage->networks[COIN_OWN]);
-    if (!stage->plan->has_real_devices ||
-        (hash_equal(&judge->tip, tip) && judge->finds_count == stage->finds_count))
+    if (!hash_equal(&judge->tip, tip) || judge->finds_count != stage->finds_count)
+        judge->found_ms = stage_now(stage);
+    if (!stage->plan->has_real_devices || judge->read_ms > judge->found_ms + SECOND)
         return;
+    judge->read_ms = stage_now(stage);
     judge->tip = *tip;
     judge->finds_count = stage->finds_count;
     read_statuses(judge);

@@ -40,8 +40,9 @@ struct judge {
     bool may_lack_credit[PLAN_SITES_MAX]; // by a clock that is far ahead
     int64_t changed_ms;                   // of the last event, or change of any site's sources
     struct judge_verdict *verdict;
-    struct hash256 tip; // the last tip that the judge has recorded
-    size_t finds_count; // finds that the judge has recorded
+    struct hash256 tip;        // the last tip that the judge has recorded
+    size_t finds_count;        // finds that the judge has recorded
+    int64_t found_ms, read_ms; // when either last changed, and the last statuses for that reason
     uint64_t looks;
     void *memories[]; // the private state of each rule
 };

@@ -44,6 +44,17 @@ static bool is_detached(const struct stage *stage, const struct find *find)
                         pace_level(pace, find->best_link_tip_height)) >= EPOCH_LEVELS;
 }
 
+// Chips that lag may still hash the job of a detached share, although a link has followed.
+static bool may_be_detached(const struct stage *stage, const struct find *find)
+{
+    int64_t lag_ms = find->device->model.habits.job_lag_s * SECOND;
+    for (const struct find *at = stage->finds; at < find && lag_ms > 0; at++) {
+        if (find->at_ms - at->at_ms < lag_ms + SECOND && at->is_for_pool && is_detached(stage, at))
+            return true;
+    }
+    return is_detached(stage, find);
+}
+
 // 0 if the document has no link of this height.
 static uint32_t link_bits_at(struct json_value credits, int64_t height)
 {
@@ -64,7 +75,7 @@ static bool has_earned_credit(const struct stage *stage, const struct find *find
     uint32_t next = link_bits_at(credits, find->best_link_height + 1);
     uint32_t anchor = link_bits_at(credits, find->best_link_height);
     struct u256 target;
-    if (is_detached(stage, find) && (find->is_grain || next != 0))
+    if (may_be_detached(stage, find) && (find->is_grain || next != 0))
         return false;
     assert_true(target_expand(next != 0     ? next
                               : anchor != 0 ? anchor

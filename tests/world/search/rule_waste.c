@@ -19,6 +19,19 @@ static bool lacks_fees(const struct judge *judge, const struct device *device)
            spell_has_lasted(&own->has_fees, DELAY_SWITCH);
 }
 
+// upstream.md, "Extranonce": a device may have to reconnect for a pool that leaves few bytes. The
+// return to the preferred pool comes minutes after the event that has ended its failure.
+static bool may_return_to_short_extranonce(const struct judge *judge, const struct device *device)
+{
+    const struct plan_settings *settings = &device->site->settings;
+    const struct spell *serves = &judge->sources.serves[device->number][0];
+    int64_t back_ms = settings->back_s * SECOND;
+    return settings->fall_backs > 1 && settings->split_percent > 0 &&
+           foreign_pool_settings(judge->stage->fall_backs[0])->extranonce2_size < 8 &&
+           spell_has_lasted(serves, back_ms) &&
+           !spell_has_lasted(serves, back_ms + DELAY_FALL_BACK_RETRY + DELAY_LOOK);
+}
+
 static bool is_settled(const struct judge *judge, const struct device *device)
 {
     const struct stage *stage = judge->stage;
@@ -27,7 +40,7 @@ static bool is_settled(const struct judge *judge, const struct device *device)
         if (site->cut_until_ms > since_ms) // a step of NODE_RESTS is no event
             return false;
     }
-    return judge->changed_ms < since_ms &&
+    return judge->changed_ms < since_ms && !may_return_to_short_extranonce(judge, device) &&
            spell_has_lasted(&judge->sources.sites[device->site->number].has_work, DELAY_SWITCH) &&
            !spell_is_recent(&judge->sources.devices[device->number].may_not_fit, DELAY_SWITCH);
 }
