@@ -8,16 +8,16 @@
 #include "node/base/memory.h"
 
 // The members that all actions with changes_store have in their answers.
-struct stored {
+struct stored_head {
     struct now now;
     bool is_on_disk;
 };
 static const struct column stored_columns[] = {
-    INLINE(stored, now, api_answer_head_schema),
-    COLUMN("is_on_disk", stored, is_on_disk, BOOL,
+    INLINE(stored_head, now, api_answer_head_schema),
+    COLUMN("is_on_disk", stored_head, is_on_disk, BOOL,
            "False: in effect, but not saved yet, so a restart may undo it."),
 };
-static const struct schema stored_schema = SCHEMA(stored, stored_columns);
+static const struct schema stored_schema = SCHEMA(stored_head, stored_columns);
 
 const struct api_route openapi_route = {
     .name = "openapi",

@@ -30,7 +30,7 @@ function shows(text, { waits, amounts }, optional) {
             isNear(satsOf(number, unit), sats, 0.001 + 0.5 / sats));
 }
 
-/** nowSats: the exact payout of a block found now, which must be named if it is not the estimate. */
+/** nowSats: the exact payout of a block found now, which is named if it is not the estimate. */
 function judgeText(what, text, odds, blockSats, nowSats = odds.payment.sats) {
     const coins = coinsOf(odds);
     const examples = odds.example ? [odds.example] : [];

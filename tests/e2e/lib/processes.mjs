@@ -16,7 +16,7 @@ const PORTS_BEGIN = 21000; // above those of testnet/run
 const PORTS_END = 32768;
 const STOP_S = 60;
 const REPORT = 'sanitizer'; // followed by the id of the process
-// The loader only warns if it cannot load the library of clock.mjs. The process keeps the real date.
+// The loader only warns if it cannot load the library of clock.mjs, and the date stays real.
 const NO_CLOCK = /shifted_clock\S* from LD_PRELOAD cannot be preloaded/;
 
 const running = new Set();
