@@ -231,6 +231,12 @@ add_story(held_links 700065 2a080fffffee2000a61)
 # It expects a notification while live upgrades begin its wait again.
 #   rule_problems.c: is_settled is always true
 add_story(two_upgrades 700012 94e002dfeeee020441)
+# It expects a payment within a gap, although a slow clock has dated two blocks before that gap.
+#   rule_tax.c: is_in_gap looks only at the parent
+add_story(early_blocks 10276040 e0806535e822000004 --store outdated)
+# It measures an address by a hashrate that lacks the work between a backup and its restore.
+#   rule_figures.c: lacks_yardstick without lacks_work
+add_story(restored_rate 10276039 a0f0006ece60040628 --store outdated)
 
 foreach(name 1 5 16 30 117 154 292 299 635 devices_11 failing fast)
   set_tests_properties(world_search_${name} PROPERTIES COST 100)
