@@ -44,6 +44,7 @@ static void assert_told(const struct home *home, const char *day, size_t count)
     assert_int_equal(dated, count);
 }
 
+// Only the restore repeats a notice, because the backup may be older than its all-clear.
 static void restart_upgrade_and_restore(struct shoal *node, const char *backup)
 {
     shoal_run(node, "backup %s.%s", shoal_data(node), backup);
@@ -61,10 +62,10 @@ WORLD_TEST(expiry_is_notified_with_its_date_and_again_three_days_before)
     scene_start(&home.scene);
     assert_told(&home, "2027-02-15", 1);
     restart_upgrade_and_restore(home.scene.node, "first");
-    assert_told(&home, "2027-02-15", 1);
     assert_told(&home, "2027-02-15", 2);
+    assert_told(&home, "2027-02-15", 3);
     restart_upgrade_and_restore(home.scene.node, "second");
-    assert_told(&home, "2027-02-15", 2);
+    assert_told(&home, "2027-02-15", 4);
     assert_int_equal(inbox_count(home.hook, SOLVED), 0);
 }
 
