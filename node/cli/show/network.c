@@ -194,7 +194,8 @@ void show_sync(struct json_value document, struct show_out *out)
     struct json_value sync = json_get(document, "sync");
     struct show_text problem = show_get_text(document, "problem");
     int64_t target = show_get_number(sync, "target_height");
-    show_line(out, "sync", "%s%s%s", show_get_text(sync, "phase").value,
+    struct show_text phase = show_get_text(sync, "phase");
+    show_line(out, "sync", "%s%s%s", strcmp(phase.value, "alone") == 0 ? "no peer" : phase.value,
               problem.value[0] != '\0' ? ": " : "", problem.value);
     struct show_text progress = show_get_progress(sync);
     if (progress.value[0] != '\0')

@@ -206,8 +206,7 @@ static void show_blocks_summary(struct json_value document, struct show_out *out
         show_line(out, "", "%s", show_get_text(job, "explanation").value);
         show_aux_job(document, out);
     } else {
-        bool is_away = show_get_bool(json_get(document, "upstream"), "is_away");
-        show_line(out, "mining", "%s", is_away ? "no jobs of this node" : "no work yet");
+        show_line(out, "mining", "no jobs of this node");
     }
     show_aux_tips(json_get(document, "aux_tips"), out);
     show_line(out, "found", "%s for the pool%s; %s and %s since the start",

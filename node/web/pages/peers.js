@@ -168,7 +168,6 @@ export const peers = {
             }
             if (documents.dht !== null)
                 fillFacts(facts.dht, dhtRows(documents.dht, context.role() !== 'public'));
-            setText(chain.note, documents.chain?.sync.phase ?? '');
             if (documents.chain !== null)
                 fillFacts(facts.chain, chainRows(documents.chain, documents.status));
         };
