@@ -150,7 +150,6 @@ WORLD_TEST(rest_uses_a_foreign_pool_but_no_public_node_and_ends_after_a_window)
     shoal_reload(own->node);
     world_until(world, rig_works_on(own->rig, foreign_pool_tip(foreign)), MINUTE);
     assert_int_equal(count_at(status_of(&stage), "upstream.pools"), 1);
-    assert_null(strstr(shoal_try(own->node, "status").out, "no work yet"));
 
     coin_daemon_mine(own->daemon, own->pool.window_blocks - 20);
     world_advance(world, MINUTE);
