@@ -124,8 +124,12 @@ static void examine(const struct detector_workers *detector, struct watched *wat
             trouble = *watched->troubles[i];
         trouble.finding.is_reported = watched_is_reported(&trouble);
         detector->kinds[i]->examine(worker, &trouble.finding);
+        // It is due at once: if it ended while it waited, that end would not be reported.
         if (detector->look.is_restored && trouble.is_loaded && trouble.finding.is_present)
-            trouble = (struct watched_trouble){.finding = trouble.finding, .stage = QUIET};
+            trouble = (struct watched_trouble){.finding = trouble.finding,
+                                               .stage = FOUND,
+                                               .since = {INT64_MIN},
+                                               .began_at = trouble.began_at};
         advance(&trouble, detector->look.now);
         watched_set_trouble(watched, i, &trouble);
     }

@@ -99,3 +99,21 @@ WORLD_TEST(worker_that_was_back_after_the_backup_is_reported_again)
     restart(&scene);
     assert_int_equal(inbox_count(hook, AWAY), 2);
 }
+
+WORLD_TEST(return_of_a_worker_is_reported_whenever_it_follows_the_restore)
+{
+    for (int64_t delay_ms = 135 * SECOND; delay_ms < 200 * SECOND; delay_ms += 20 * SECOND) {
+        world = world_begin_again(world);
+        struct inbox *hook = inbox_new(world, "hook");
+        struct scene scene = begin(world);
+        rig_disconnect(scene.rig);
+        back_up(&scene);
+        shoal_stop(scene.node);
+        shoal_run(scene.node, "restore %s.backup --replace", shoal_data(scene.node));
+        shoal_start(scene.node);
+        world_advance(world, delay_ms);
+        assert_true(rig_connect(scene.rig));
+        rig_submit(scene.rig, SHARE_PLAIN);
+        world_until(world, inbox_count(hook, BACK) == 1, WAIT);
+    }
+}
