@@ -8,14 +8,15 @@
 //
 // The setting first-node has these states. swarm_judge_first_node keeps the other columns in step.
 //
-//   state  setting  record   has_ended_first_node  network is first  next state
-//   off    0        present  no                    no                holds, if the owner saves 1
-//   holds  1        present  no                    yes               ended or kept, after a sync
-//   ended  1        missing  yes                   no                off, once first_node.c saves 0
-//   kept   1        missing  no                    yes               off, if the owner turns it off
+//   state  setting  record   has_ended_first_node  network_config  next state
+//   off    0        present  no                    0               holds, if the owner saves 1
+//   holds  1        present  no                    1               ended or kept, after a sync
+//   ended  1        missing  yes                   0               off, once first_node.c saves 0
+//   kept   1        missing  no                    1               ended, once nothing keeps it
 //
-// The setting is *kept* if a flag, a variable or the owner's file sets it, or with
-// config_keeps_first_node. Without the record, a start counts as a sync if the node has had a peer.
+// A flag, a variable or the owner's file *keeps* the setting, and so does config_keeps_first_node.
+// If one of the first three sets 0, a sync also removes the record, because that may hide a
+// saved 1. Without the record, a start counts as a sync if the node has had a peer.
 #include <sodium.h>
 #include "dht/transport/pool_hash.h"
 #include "node/base/encoding/codec.h"
