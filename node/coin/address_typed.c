@@ -151,8 +151,10 @@ void address_typed_read(const struct chain_params *params, const char *text, siz
             typed->remainder = at;
             return;
         }
-        if (code == '?')
-            return; // the rest is the query of a URI
+        if (code == '?') {
+            typed->query = at;
+            return;
+        }
         if (!is_wrapping(code))
             add_character(typed, code);
     }
@@ -160,12 +162,13 @@ void address_typed_read(const struct chain_params *params, const char *text, siz
 
 const char *address_typed_worker(const char *text, const struct address_typed *typed)
 {
-    const char *query = strchr(text, '?'), *key = strcasestr(text, "name=");
-    if (typed->separator != 0)
-        return text + typed->remainder;
-    if (key != NULL || (key = strcasestr(text, "worker=")) != NULL)
-        return strchr(key, '=') + 1;
-    return query != NULL && strchr(query, '=') == NULL ? query + 1 : NULL;
+    const char *query = text + typed->query, *name = strcasestr(query, "name=");
+    if (typed->query == 0)
+        return typed->separator != 0 ? text + typed->remainder : NULL;
+    bool is_payment = begins_with(query, SIZE_MAX, "amount=") ||
+                      begins_with(query, SIZE_MAX, "label=") ||
+                      begins_with(query, SIZE_MAX, "message=");
+    return name != NULL ? name + strlen("name=") : is_payment ? NULL : query;
 }
 
 bool address_typed_is_secret(const char *text, size_t size)

@@ -13,6 +13,7 @@ struct address_typed {
     size_t size;
     char separator;   // the character after the address: one of "._@", or 0 for the end of the text
     size_t remainder; // offset of the text after the separator
+    size_t query;     // offset of the text after a "?" that ends the address; 0: none
 };
 
 // Reads the address at the start of a text. Ignores what pasting adds: the chain's URI scheme
@@ -23,7 +24,8 @@ void address_typed_read(const struct chain_params *params, const char *text, siz
                         struct address_typed *typed);
 
 // The worker that the text names after its address: "rig" for ADDRESS.rig and ADDRESS?name=rig, and
-// "" for the worker without a name. NULL if it names none, as with the query of a payment URI.
+// "" for the worker without a name. NULL for a bare address or a payment URI (BIP 21). Any other
+// query is taken for a name, so that a typing error never selects all workers.
 const char *address_typed_worker(const char *text, const struct address_typed *typed);
 
 // Reads the next character and returns its size. Fullwidth forms, as typed with a Chinese or

@@ -4,6 +4,8 @@
 #include <string.h>
 #include "node/api/actions/access.h"
 #include "node/api/actions/backup.h"
+#include "node/api/actions/table.h"
+#include "node/books/miners/miner_book.h"
 #include "node/mining/upgrade/upgrade.h"
 
 #define LINE_TOKENS 64
@@ -42,12 +44,21 @@ static void apply(struct operation *operation)
         operation->awaited = store_flush(core->store);
 }
 
+// The last put of the action. Later turns finish the removal of a farm.
+static uint64_t last_put(const struct operation *operation)
+{
+    uint64_t removal = miner_book_removal_sequence(operation->actions->mining->books->miner_book);
+    return operation->action == &action_workers_remove && removal > operation->awaited
+               ? removal
+               : operation->awaited;
+}
+
 static void finish(struct access_task *task)
 {
     struct operation *operation = (struct operation *)task;
     if (operation->action->route.changes_store)
         json_write_bool(&operation->writer, "is_on_disk",
-                        operation->awaited <= store_durable(operation->actions->core->store));
+                        last_put(operation) <= store_durable(operation->actions->core->store));
     json_end_object(&operation->writer);
 }
 
@@ -85,7 +96,7 @@ static void execute(struct access_task *task)
 static bool is_pending(const struct access_task *task)
 {
     const struct operation *operation = (const struct operation *)task;
-    return store_will_commit(operation->actions->core->store, operation->awaited);
+    return store_will_commit(operation->actions->core->store, last_put(operation));
 }
 
 struct operation *operation_new(struct node_actions *actions, const struct action *action,

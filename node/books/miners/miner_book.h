@@ -59,6 +59,9 @@ void miner_book_set_speed(struct miner_book *book, struct channel_id channel, do
 // number. If there are many, later ticks finish the removal.
 size_t miner_book_remove(struct miner_book *book, const struct script *payout, const char *name,
                          struct now now);
+// All removals are on disk once the store has this put (store_flush); UINT64_MAX while one is under
+// way.
+uint64_t miner_book_removal_sequence(const struct miner_book *book);
 // Forgets the best share of a worker, or with a NULL name those of the address and all its workers.
 void miner_book_reset_best(struct miner_book *book, const struct script *payout, const char *name,
                            struct now now);

@@ -166,6 +166,7 @@ struct miner_book {
     struct activity_counts activities;
     size_t evicted_count;            // groups with is_evicted
     size_t removed_count;            // workers with is_removed
+    uint64_t removal_sequence;       // see miner_book_removal_sequence
     struct worker_order workers;     // lists the workers of all addresses
     struct work_days *days;          // its table finds addresses and workers
     struct map *facts;               // holds one copy of the facts that workers share

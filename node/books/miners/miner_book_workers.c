@@ -147,9 +147,14 @@ bool miner_book_forget_removed(struct miner_book *book)
     }
     for (size_t i = 0; i < count; i++)
         worker_forget(book, found[i]);
-    if (count > 0 && book->removed_count == 0)
-        store_flush(book->options.store); // else a crash brings them back
+    if (count > 0 && book->removed_count == 0) // Without the flush, a crash brings them back.
+        book->removal_sequence = store_flush(book->options.store);
     return book->removed_count > 0;
+}
+
+uint64_t miner_book_removal_sequence(const struct miner_book *book)
+{
+    return book->removed_count > 0 ? UINT64_MAX : book->removal_sequence;
 }
 
 size_t miner_book_remove(struct miner_book *book, const struct script *payout, const char *name,

@@ -124,8 +124,7 @@ static size_t count_workers(const struct home *home)
 WORLD_TEST(naming_one_worker_never_means_all)
 {
     static const char *const suffixes[] = {
-        ".",     "_", "?name=", "?name=small", "?NAME=small", "?x=1&name=small", "?worker=small",
-        "?small"};
+        ".", "_", "?name=", "?name=small", "?NAME=small", "?x=1&name=small", "?small"};
     struct home home = begin(scene_prepare(world));
     struct shoal *node = home.scene.node;
     const char *address = rig_address(home.scene.rig);
@@ -144,6 +143,11 @@ WORLD_TEST(naming_one_worker_never_means_all)
         assert_int_equal(count_workers(&home), 2);
         assert_true(rig_connect(rig));
         rig_submit(rig, SHARE_PLAIN);
+    }
+    static const char *const errors[] = {"?nmae=small", "?worker=small", "?x=1&small", "？smal"};
+    for (size_t i = 0; i < sizeof(errors) / sizeof(errors[0]); i++) {
+        assert_int_not_equal(shoal_try(node, "forget %s%s", address, errors[i]).status, 0);
+        assert_int_equal(count_workers(&home), 3);
     }
     shoal_run(node, "reset-best %s?amount=1 --yes", address); // a payment URI names no worker
     assert_true(best_of_address(&home) == 0);
@@ -184,6 +188,23 @@ WORLD_TEST(action_says_if_it_is_not_on_the_disk)
         assert_true(rig_connect(home.second));
         rig_submit(home.second, SHARE_PLAIN);
     }
+}
+
+WORLD_TEST(removal_of_a_farm_is_answered_once_all_of_it_is_on_the_disk)
+{
+    struct home home = begin(scene_prepare(world));
+    for (int i = 0; i < 1500; i++) { // Their removal takes longer than a commit.
+        struct rig *rig = rig_start(home.scene.node, world_text(world, "ana.r%d", i));
+        rig_submit(rig, SHARE_PLAIN);
+        rig_disconnect(rig);
+    }
+    shoal_stop(home.scene.node);
+    shoal_start(home.scene.node);
+    assert_int_equal(integer_at(shoal_ask(home.scene.node, "workers"), "total"), 1502);
+    assert_string_equal(shoal_try(home.scene.node, "forget %s", rig_address(home.second)).error,
+                        "");
+    restart(&home);
+    assert_int_equal(count_workers(&home), 0);
 }
 
 WORLD_TEST(record_after_a_reset_is_notified_although_an_earlier_one_was_higher)
