@@ -1,7 +1,6 @@
 // The peer network: connected peers, bans, the invitation, peer discovery and the state of
 // share-chain sync.
 import { banActions, banDeeds, fillBans, makeBans } from '../cards/bans.js';
-import { setText } from '../widgets/dom.js';
 import { followActions, makeOutcome } from '../widgets/forms.js';
 import { makeInvitation } from '../cards/invitation.js';
 import { fillFacts, fillFigures, makeCard, makeFacts, makeFigures, makeFold, showProblem }
