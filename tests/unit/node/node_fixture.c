@@ -308,6 +308,7 @@ void node_fixture_mint(struct node_fixture *fixture)
     node->mining.work.mint = NULL;
     assert_int_equal(sharechain_mint(node->sharechain, &spec, &node->mining.work.mint), MINT_OK);
     node->mining.work.prev = best->id;
+    node->mining.work.plan.jobs = WORK_JOBS_POOL;
 }
 
 void node_fixture_serve(struct idle_node *node)

@@ -365,7 +365,6 @@ UNIT_TEST(explanation_says_what_is_exact_and_what_is_drawn, node_fixture_set_up,
     node_fixture_grow(fixture, 60, 3);
     node_fixture_mint(fixture);
     struct mint *mint = fixture->node.mining.work.mint;
-    fixture->node.mining.work.plan.jobs = WORK_JOBS_POOL;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         struct payout_weight weights[4];
         struct answer answer;
