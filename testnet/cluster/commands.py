@@ -4,7 +4,6 @@ import json
 import os
 import signal
 from argparse import Namespace
-from contextlib import suppress
 
 from . import listing, miners, network, processes
 from .daemons import Daemon, FullNode, daemons_of
@@ -12,8 +11,6 @@ from .errors import Failure, Misuse, NotRunning
 from .nodes import Node, nodes_of, running_nodes
 from .ports import NODES_MAX
 from .state import Cluster
-
-FLUSH_S = 10
 
 
 def find_node(cluster: Cluster, word: str) -> Node:
@@ -70,16 +67,17 @@ def shoal(cluster: Cluster, options: Namespace) -> None:
 
 def stop(cluster: Cluster, options: Namespace) -> None:
     """stop a node or daemon cleanly"""
-    processes.stop([find_target(cluster, options.target).process])
+    target = find_target(cluster, options.target)
+    if isinstance(target, FullNode):
+        target.begin_stop()
+    processes.stop([target.process])
 
 
 def kill(cluster: Cluster, options: Namespace) -> None:
     """end a node or daemon with SIGKILL"""
     target = find_target(cluster, options.target)
     if isinstance(target, FullNode):
-        cluster.timeout_s = min(cluster.timeout_s, FLUSH_S)
-        with suppress(Failure):  # it may hang, or have ended
-            target.flush()
+        target.flush()
     processes.stop([target.process], signal.SIGKILL)
 
 

@@ -6,7 +6,7 @@ import json
 import secrets
 import socket
 from collections import Counter
-from contextlib import closing
+from contextlib import closing, suppress
 from functools import partial
 from typing import Any
 
@@ -18,6 +18,7 @@ from .processes import BIN, IDLE, Process, stop
 from .state import Cluster
 
 SATS = 10**8
+LAST_CALL_S = 10
 # MWEB would begin at block 432, which litecoind makes only if it has an MWEB transaction.
 NO_MWEB = "vbparams=mweb:-2:0"
 # In a file, a release ignores the options that it does not know.
@@ -122,9 +123,20 @@ class FullNode(Daemon):
         rules = {"rules": ["segwit", "mweb"]}
         self.cluster.wait_for("a template", partial(self.call, "getblocktemplate", rules))
 
+    def call_last(self, method: str) -> None:
+        """A call before the program is ended. It may hang, or have ended already."""
+        self.cluster.timeout_s = min(self.cluster.timeout_s, LAST_CALL_S)
+        with suppress(Failure):
+            self.call(method)
+
     def flush(self) -> None:
         """Writes the chain to disk. After a crash, no peer could send the lost blocks again."""
-        self.call("gettxoutsetinfo")
+        self.call_last("gettxoutsetinfo")
+
+    def begin_stop(self) -> None:
+        """After a signal, Bitcoin Core 30.0 first awaits the end of each long poll. That takes up
+        to a minute, so it would be killed before it has saved its chain. This call ends them."""
+        self.call_last("stop")
 
     def generate(self) -> None:
         # With a constant script, a block could equal one that a reorganisation has marked invalid.

@@ -13,7 +13,7 @@ from pathlib import Path
 
 from . import build, listing, miners, network, ports
 from .coins import COINS
-from .daemons import daemons_of
+from .daemons import LAST_CALL_S, FullNode, daemons_of
 from .errors import Failure, Misuse, NotYet
 from .nodes import nodes_of
 from .processes import BIN, SIGNALS, TOP, Process, stop
@@ -191,8 +191,13 @@ def ignore_signals() -> None:
 
 def stop_all(folder: Path) -> None:
     ignore_signals()
-    for prefix in ("miner", "node", ""):
+    for prefix in ("miner", "node"):
         stop(process for process in running_in(folder) if process.name.startswith(prefix))
+    with suppress(Failure, OSError):  # a crash may have left no state
+        daemon = daemons_of(Cluster(folder, read_state(folder), LAST_CALL_S))[0]
+        if isinstance(daemon, FullNode) and daemon.process.is_running():
+            daemon.begin_stop()
+    stop(running_in(folder))
     (folder / listing.FILE).unlink(missing_ok=True)
     if is_temporary(folder):
         shutil.rmtree(folder)

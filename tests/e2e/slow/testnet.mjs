@@ -227,6 +227,12 @@ async function tryFullNode(name, program) {
     await run('mine 2', 'kill daemon', 'kill daemon', 'start daemon', 'mine');
     checkEqual('it keeps its chain when it is killed', (await ask('status')).daemon.height,
                daemon.height + 5);
+    const start = `testnet/run --detach --nodes 1 --no-miners --daemon ${program}`;
+    const heights = await output(`testnet/run down; export TESTNET_DATA=tmp/${name}
+        ${start}; testnet/run mine 2; testnet/run down
+        ${start}; testnet/run mine; testnet/run down`);
+    checkEqual('and when the cluster is taken down', heights.match(/^block \d+/gm).join(),
+               'block 2,block 3,block 4');
 }
 
 async function tryDevice() {
