@@ -229,8 +229,8 @@ static const struct api_parameter miners_parameters[] = {
     {PARAMETER_LIMIT(500, 50)},
     {PARAMETER_SKIPPED},
     {PARAMETER_ADDRESS("Only connections of this address.")},
-    {"worker", API_NAME, .min = 1, .max = 63,
-     .meaning = "Only connections of the worker with this name."},
+    {"worker", API_NAME, .max = 63,
+     .meaning = "Only connections of the worker with this name, which may be empty."},
 };
 
 const struct document miners_document = {

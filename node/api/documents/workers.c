@@ -171,8 +171,8 @@ static const struct api_parameter workers_parameters[] = {
      .meaning = "Only workers whose name or device contains this text."},
     {"prefix", API_NAME, .min = 1, .max = 64,
      .meaning = "Only workers whose name begins with this text."},
-    {"name", API_NAME, .min = 1, .max = 63,
-     .meaning = "Only workers with this name; the case of the letters A to Z does not matter."},
+    {"name", API_NAME, .max = 63,
+     .meaning = "Only workers with this name, which may be empty; A to Z match in either case."},
     {"sort", API_WORD, .words = "state name hashrate share",
      .meaning = "Order: problems first, by name, highest hashrate first, or longest without a "
                 "share first."},

@@ -31,7 +31,7 @@ static void write_subject(const struct subject *subject, const char *document,
         json_write_text(request, "id", subject->block.hash);
     if (subject->worker.address[0] != '\0')
         json_write_text(request, "address", subject->worker.address);
-    if (subject->worker.name[0] != '\0' && strcmp(document, "address") != 0)
+    if (subject->worker.is_one && strcmp(document, "address") != 0)
         json_write_text(request, strcmp(document, "miners") == 0 ? "worker" : "name",
                         subject->worker.name);
 }

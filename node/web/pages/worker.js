@@ -28,8 +28,7 @@ function pathOf(parameter) {
 /** @param {string} parameter */
 function connectionsOf(parameter) {
     const { address, name } = worked(parameter);
-    return `miners?address=${encodeURIComponent(address)}${name === '' ? '' :
-        `&worker=${encodeURIComponent(name)}`}`;
+    return `miners?address=${encodeURIComponent(address)}&worker=${encodeURIComponent(name)}`;
 }
 
 /**

@@ -202,6 +202,8 @@ async function judgeReset(scene, watched) {
     await reset(`${ana}/`);
     await watched.checkText('an admin resets the best share of a worker', '.figures',
                             (text) => !text.includes('best share'));
+    checkEqual('the page of the worker without a name lists only its own connection',
+               await watched.page.locator('#miners tbody tr').count(), 1);
     check('other workers keep theirs, and Cancel resets nothing',
           await bestOf(`workers/${ana}?name=ana`) > 0 && await bestOf(`addresses/${ben}`) > 0);
     await reset(ana);

@@ -3,6 +3,7 @@
 #include "tests/world/actors/scene.h"
 #include "tests/world/client.h"
 #include "tests/world/command.h"
+#include "tests/world/document.h"
 #include "tests/world/scenes/network/cluster.h"
 
 struct home {
@@ -121,6 +122,13 @@ static size_t count_workers(const struct home *home)
     return json_size(json_get(shoal_ask(home->scene.node, "workers"), "workers"));
 }
 
+static size_t count_listed(struct world *world, struct shoal *node, const char *list,
+                           const char *typed)
+{
+    const char *text = shoal_run(node, "%s %s --json", list, typed);
+    return json_size(json_get(document_parse(world, text, strlen(text)), list));
+}
+
 WORLD_TEST(naming_one_worker_never_means_all)
 {
     static const char *const suffixes[] = {
@@ -131,9 +139,15 @@ WORLD_TEST(naming_one_worker_never_means_all)
     struct rig *unnamed = rig_start(node, "ana");
     rig_submit(unnamed, SHARE_PLAIN);
     rig_disconnect(home.scene.rig);
+    world_advance(world, SECOND);
     for (size_t i = 0; i < sizeof(suffixes) / sizeof(suffixes[0]); i++) {
         bool is_small = strstr(suffixes[i], "small") != NULL;
         struct rig *rig = is_small ? home.second : unnamed;
+        const char *typed = world_text(world, "%s%s", address, suffixes[i]);
+        assert_int_equal(count_listed(world, node, "workers", address), 3);
+        assert_int_equal(count_listed(world, node, "workers", typed), 1);
+        assert_int_equal(count_listed(world, node, "miners", address), 2);
+        assert_int_equal(count_listed(world, node, "miners", typed), 1);
         shoal_run(node, "reset-best %s%s --yes", address, suffixes[i]);
         assert_true(best_of_worker(&home, is_small ? "?name=small" : "") == 0);
         assert_true(best_of_worker(&home, "?name=rig") > 0);
