@@ -230,7 +230,7 @@ static const struct api_parameter miners_parameters[] = {
     {PARAMETER_SKIPPED},
     {PARAMETER_ADDRESS("Only connections of this address.")},
     {"worker", API_NAME, .max = 63,
-     .meaning = "Only connections of the worker with this name, which may be empty."},
+     .meaning = "Only connections of the worker with this name; empty: the one without a name."},
 };
 
 const struct document miners_document = {

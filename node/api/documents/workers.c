@@ -172,7 +172,7 @@ static const struct api_parameter workers_parameters[] = {
     {"prefix", API_NAME, .min = 1, .max = 64,
      .meaning = "Only workers whose name begins with this text."},
     {"name", API_NAME, .max = 63,
-     .meaning = "Only workers with this name, which may be empty; A to Z match in either case."},
+     .meaning = "Only workers with this name, in either case of A to Z; empty: without a name."},
     {"sort", API_WORD, .words = "state name hashrate share",
      .meaning = "Order: problems first, by name, highest hashrate first, or longest without a "
                 "share first."},
@@ -225,8 +225,8 @@ static void put_worker(const struct document_sources *sources, struct document_c
 
 static const struct api_parameter worker_parameters[] = {
     {PARAMETER_PAYEE},
-    {"name", API_NAME, .min = 1, .max = 63,
-     .meaning = "Name of the worker; without it, the one without a name."},
+    {"name", API_NAME, .max = 63,
+     .meaning = "Name of the worker; if empty or missing, the one without a name."},
 };
 
 const struct document worker_document = {

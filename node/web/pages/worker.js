@@ -21,8 +21,7 @@ function worked(parameter) {
 /** @param {string} parameter */
 function pathOf(parameter) {
     const { address, name } = worked(parameter);
-    return `workers/${encodeURIComponent(address)}${name === '' ? '' :
-        `?name=${encodeURIComponent(name)}`}`;
+    return `workers/${encodeURIComponent(address)}?name=${encodeURIComponent(name)}`;
 }
 
 /** @param {string} parameter */

@@ -149,7 +149,7 @@ WORLD_TEST(naming_one_worker_never_means_all)
         assert_int_equal(count_listed(world, node, "miners", address), 2);
         assert_int_equal(count_listed(world, node, "miners", typed), 1);
         shoal_run(node, "reset-best %s%s --yes", address, suffixes[i]);
-        assert_true(best_of_worker(&home, is_small ? "?name=small" : "") == 0);
+        assert_true(best_of_worker(&home, is_small ? "?name=small" : "?name=") == 0);
         assert_true(best_of_worker(&home, "?name=rig") > 0);
         rig_disconnect(rig);
         world_advance(world, SECOND);
@@ -158,7 +158,8 @@ WORLD_TEST(naming_one_worker_never_means_all)
         assert_true(rig_connect(rig));
         rig_submit(rig, SHARE_PLAIN);
     }
-    static const char *const errors[] = {"?nmae=small", "?worker=small", "?x=1&small", "？smal"};
+    static const char *const errors[] = {"?nmae=small", "?worker=small", "?x=1&small", "？smal",
+                                         "?amount=1&worker=small"};
     for (size_t i = 0; i < sizeof(errors) / sizeof(errors[0]); i++) {
         assert_int_not_equal(shoal_try(node, "forget %s%s", address, errors[i]).status, 0);
         assert_int_equal(count_workers(&home), 3);
