@@ -147,7 +147,7 @@ bool miner_book_forget_removed(struct miner_book *book)
     }
     for (size_t i = 0; i < count; i++)
         worker_forget(book, found[i]);
-    if (count > 0 && book->removed_count == 0) // Without the flush, a crash brings them back.
+    if (count > 0) // Without the flush, a crash brings them back.
         book->removal_sequence = store_flush(book->options.store);
     return book->removed_count > 0;
 }

@@ -396,6 +396,32 @@ UNIT_TEST(farm_is_removed_in_steps_and_a_returning_worker_stays, set_up, tear_do
     assert_int_equal(in_statement(fixture, 1, "s000998"), 1);
 }
 
+// Gives a memory store the sequence numbers of a real one.
+static uint64_t newest_put(struct store *store)
+{
+    return store_durable(store);
+}
+
+UNIT_TEST(removal_awaits_its_last_step_if_the_other_workers_return, set_up, tear_down)
+{
+    struct fixture *fixture = *state;
+    const struct script payout = maker_script(1);
+    static struct store_kind kind;
+    kind = *fixture->store->kind;
+    kind.flush = newest_put;
+    fixture->store->kind = &kind;
+    char last[24];
+    fixture->workers_max = 999;
+    restart(fixture, 0);
+    farm_mines(fixture, 1, 2 * FORGOTTEN_AT_ONCE + 1);
+    miner_book_remove(fixture->book, &payout, NULL, fixture->now);
+    uint64_t first_step = store_flush(fixture->store);
+    assert_true(miner_book_tick(fixture->book, fixture->now));
+    snprintf(last, sizeof(last), "s%06d", 2 * FORGOTTEN_AT_ONCE + 1);
+    connect_as(fixture, 1, 1, last);
+    assert_in_range(miner_book_removal_sequence(fixture->book), first_step + 1, UINT64_MAX - 1);
+}
+
 UNIT_TEST(idlest_farm_gives_way_in_steps, set_up, tear_down)
 {
     struct fixture *fixture = *state;
