@@ -124,7 +124,7 @@ static void examine(const struct detector_workers *detector, struct watched *wat
             trouble = *watched->troubles[i];
         trouble.finding.is_reported = watched_is_reported(&trouble);
         detector->kinds[i]->examine(worker, &trouble.finding);
-        // It is due at once: if it ended while it waited, that end would not be reported.
+        // The repeated message is due at once, or an early end of the trouble would go unreported.
         if (detector->look.is_restored && trouble.is_loaded && trouble.finding.is_present)
             trouble = (struct watched_trouble){.finding = trouble.finding,
                                                .stage = FOUND,
