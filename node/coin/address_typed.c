@@ -160,21 +160,15 @@ void address_typed_read(const struct chain_params *params, const char *text, siz
     }
 }
 
-// True if every key of the query is one of BIP 21.
-static bool is_payment(const char *query)
-{
-    const char *next = strchr(query, '&');
-    return (begins_with(query, SIZE_MAX, "amount=") || begins_with(query, SIZE_MAX, "label=") ||
-            begins_with(query, SIZE_MAX, "message=")) &&
-           (next == NULL || is_payment(next + 1));
-}
-
 const char *address_typed_worker(const char *text, const struct address_typed *typed)
 {
     const char *query = text + typed->query, *name = strcasestr(query, "name=");
     if (typed->query == 0)
         return typed->separator != 0 ? text + typed->remainder : NULL;
-    return name != NULL ? name + strlen("name=") : is_payment(query) ? NULL : query;
+    bool is_payment = begins_with(query, SIZE_MAX, "amount=") ||
+                      begins_with(query, SIZE_MAX, "label=") ||
+                      begins_with(query, SIZE_MAX, "message=");
+    return name != NULL ? name + strlen("name=") : is_payment ? NULL : query;
 }
 
 bool address_typed_is_secret(const char *text, size_t size)

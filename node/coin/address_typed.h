@@ -25,7 +25,7 @@ void address_typed_read(const struct chain_params *params, const char *text, siz
 
 // The worker that the text names after its address: "rig" for ADDRESS.rig and ADDRESS?name=rig, and
 // "" for the worker without a name. NULL for a bare address or a payment URI (BIP 21). Any other
-// query is taken for a name, so that a typing error never selects all workers.
+// query is taken for a name. A payment URI can hide a name too, so it must not erase all workers.
 const char *address_typed_worker(const char *text, const struct address_typed *typed);
 
 // Reads the next character and returns its size. Fullwidth forms, as typed with a Chinese or

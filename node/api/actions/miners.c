@@ -109,9 +109,9 @@ static bool check_bare_address(struct operation *operation)
     const char *text = operation->values[WORKER_ADDRESS].text;
     struct address_typed typed;
     address_typed_read(operation->actions->core->pool->chain, text, strlen(text), &typed);
-    return address_typed_worker(text, &typed) == NULL ||
+    return (typed.separator == 0 && typed.query == 0) ||
            api_problem_set(&operation->task.change.problem, 400, "address",
-                           "address: give the name of a worker in \"name\".");
+                           "address: give only the address, and a worker's name in \"name\".");
 }
 
 static const char *worker_name(const struct operation *operation)

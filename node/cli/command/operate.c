@@ -9,6 +9,7 @@
 #include <unistd.h>
 #include "node/cli/command/line.h"
 #include "node/cli/command/worker.h"
+#include "node/coin/address_typed.h"
 #include "node/config/table.h"
 #include "node/base/text/units.h"
 
@@ -124,10 +125,22 @@ struct target {
     char ip[IP_TEXT_SIZE]; // of a worker that is banned by its name; else ""
 };
 
+// Reads whose statistics to erase. Only a bare address means all its workers, because the query of
+// a payment URI may hide a name, as in ADDRESS?amount=1.rig.
+static bool read_erased(struct node_client *client, struct target *target, struct error *error)
+{
+    struct address_typed typed;
+    address_typed_read(NULL, target->argument, strlen(target->argument), &typed);
+    return command_worker_read(client, target->argument, &target->worker, error) &&
+           (target->worker.is_one || target->name != NULL || typed.query == 0 ||
+            error_set(error, "leave out the part that begins with \"?\": write ADDRESS for all "
+                             "its workers, or ADDRESS.rig1 for one"));
+}
+
 static bool find_absent(struct node_client *client, struct target *target, struct error *error)
 {
     struct command_worker *worker = &target->worker;
-    if (!command_worker_read(client, target->argument, worker, error))
+    if (!read_erased(client, target, error))
         return false;
     if (target->name != NULL && worker->address[0] == '\0')
         return error_set(error, "name one worker at a time");
@@ -159,7 +172,7 @@ static bool find_best(const struct command_line *line, struct node_client *clien
                       struct target *target, struct error *error)
 {
     struct command_worker *worker = &target->worker;
-    if (!command_worker_read(client, target->argument, worker, error) ||
+    if (!read_erased(client, target, error) ||
         !command_worker_choose(client, COMMAND_WORKER_ANY, worker, error))
         return false;
     target->argument = worker->address;

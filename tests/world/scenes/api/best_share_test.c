@@ -105,8 +105,8 @@ WORLD_TEST(reset_needs_an_admin_a_confirmation_and_a_known_worker)
     struct client *admin = client_with_role(node, "admin");
     assert_int_equal(client_post(admin, "workers/reset-best", unnamed).status, 404);
     static const char *const suffixes[] = {
-        ".rig'",        ".'",    "?name=rig'",          "?x=1&NAME=rig'",
-        "?worker=rig'", "?rig'", ".rig','name':'small'"};
+        ".rig'",        ".'",    "?name=rig'",     "?x=1&NAME=rig'",
+        "?worker=rig'", "?rig'", "?amount=1.rig'", ".rig','name':'small'"};
     for (size_t i = 0; i < sizeof(suffixes) / sizeof(suffixes[0]); i++) {
         const char *joined = world_text(world, "{'address':'%s%s}", address, suffixes[i]);
         assert_int_equal(client_post(admin, "workers/reset-best", joined).status, 400);
@@ -158,13 +158,19 @@ WORLD_TEST(naming_one_worker_never_means_all)
         assert_true(rig_connect(rig));
         rig_submit(rig, SHARE_PLAIN);
     }
-    static const char *const errors[] = {"?nmae=small", "?worker=small", "?x=1&small", "？smal",
-                                         "?amount=1&worker=small"};
+    static const char *const errors[] = {
+        "?nmae=small",     "?worker=small",     "?x=1&small", "？smal", "?amount=1&worker=small",
+        "?amount=1.small", "？label=shop.small"};
     for (size_t i = 0; i < sizeof(errors) / sizeof(errors[0]); i++) {
         assert_int_not_equal(shoal_try(node, "forget %s%s", address, errors[i]).status, 0);
         assert_int_equal(count_workers(&home), 3);
+        assert_int_not_equal(shoal_try(node, "reset-best %s%s --yes", address, errors[i]).status,
+                             0);
+        assert_true(best_of_worker(&home, "?name=rig") > 0);
     }
-    shoal_run(node, "reset-best %s?amount=1 --yes", address); // a payment URI names no worker
+    const char *uri = world_text(world, "%s?amount=1&lightning=lnbc1", address);
+    assert_int_equal(count_listed(world, node, "workers", uri), 3); // A list erases nothing.
+    shoal_run(node, "reset-best %s --yes", address);
     assert_true(best_of_address(&home) == 0);
 }
 
