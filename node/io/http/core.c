@@ -161,6 +161,12 @@ static void *on_target(void *context, const char *target, struct MHD_Connection 
 {
     (void)context;
     own_side(library)->target = memory_copy(target, strlen(target) + 1);
+    // libmicrohttpd 1.0.1 follows a wild pointer if a long request without header fields ends with
+    // an argument that has no value. We read the query from our copy, so the library gets an empty
+    // one. `target` is in its writable buffer, whose arguments it parses in place after this call.
+    char *query = strchr((char *)(uintptr_t)target, '?');
+    if (query != NULL)
+        query[1] = '\0';
     return NULL;
 }
 
