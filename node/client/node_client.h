@@ -1,5 +1,6 @@
 // Client of a running node's control socket. Sends one request at a time and either blocks until
-// the answer arrives (most commands) or calls back on the caller's event loop (`shoal top`).
+// the answer arrives (most commands) or calls back on the caller's event loop (`shoal top`). The
+// request "status" fails with ERROR_OLD_NODE if the node is too old for this program.
 #ifndef SHOAL_NODE_CLIENT_NODE_CLIENT_H
 #define SHOAL_NODE_CLIENT_NODE_CLIENT_H
 

@@ -147,8 +147,7 @@ static bool add_page(struct node_client *client, const struct command_worker *wo
 {
     struct json_writer *request = node_client_request(client, "miners");
     json_write_text(request, "address", worker->address);
-    if (worker->name[0] != '\0')
-        json_write_text(request, "worker", worker->name);
+    json_write_text(request, "worker", worker->name);
     json_write_u64(request, "from", list->from);
     json_write_u64(request, "limit", PAGE_ROWS);
     struct json *json = node_client_answer(client, error);
@@ -158,8 +157,6 @@ static bool add_page(struct node_client *client, const struct command_worker *wo
     list->items =
         memory_resize(list->items, list->count + json_size(rows) + 1, sizeof(*list->items));
     for (struct json_value row = json_first(rows); json_exists(row); row = json_next(row)) {
-        if (strcmp(show_get_text(row, "worker").value, worker->name) != 0)
-            continue;
         list->items[list->count++] = connection_of(row);
         list->is_shared = list->is_shared || show_get_number(row, "users") > 1;
     }
