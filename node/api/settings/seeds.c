@@ -246,18 +246,13 @@ bool settings_seeds_edit(struct settings_change *change, const char *text)
     return is_set;
 }
 
-// The check boxes come first: the page sends them as they were, and an invitation overrides them. A
-// request without any member removes the seeds, as in earlier releases.
+// The check boxes come first: the page sends them as they were, and an invitation overrides them.
 static bool edit(struct settings_change *change)
 {
-    static const char *const others[] = {"rendezvous", "first_node", "private", "secret",
-                                         "new_secret"};
     char text[SETTINGS_TEXT_SIZE];
-    bool has_seeds = settings_member(change, "seeds", text), has_others = false;
-    for (size_t i = 0; i < sizeof(others) / sizeof(others[0]); i++)
-        has_others = has_others || json_is_present(settings_value(change, others[i]));
-    bool is_set = settings_seeds_edit_switches(change) &&
-                  ((has_others && !has_seeds) || settings_seeds_edit(change, text));
+    bool has_seeds = settings_member(change, "seeds", text);
+    bool is_set =
+        settings_seeds_edit_switches(change) && (!has_seeds || settings_seeds_edit(change, text));
     explicit_bzero(text, sizeof(text));
     return is_set &&
            (settings_member_switch(change, "new_secret") != CONFIG_ON || replace_secret(change));
