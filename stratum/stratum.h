@@ -164,10 +164,8 @@ struct stratum_job_request {
     const struct payee *payee;
     const struct team *team; // the team that it mines for
     bool is_solo;            // the block pays this miner alone
-    bool needs_solo;         // with is_solo: the pool's coinbase is too long for its firmware
-    bool is_control; // with is_solo: the miner has not asked for it; the job tests its firmware
-    bool is_fixed;   // its difficulty does not follow its hashrate
-    double hashrate; // hashes per second, as estimated; never 0
+    bool is_fixed;           // its difficulty does not follow its hashrate
+    double hashrate;         // hashes per second, as estimated; never 0
     // If the pool allows it, choose grains of at least this difficulty: the miner receives no
     // easier job.
     double difficulty_min;

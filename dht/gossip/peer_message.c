@@ -21,7 +21,7 @@ enum element {
     ELEMENT_WORK,
     ELEMENT_CAPABILITIES,
     ELEMENT_PORT,
-    ELEMENT_TIME, // optional, like the next three
+    ELEMENT_TIME,
     ELEMENT_SWITCH,
     ELEMENT_OLDEST,
     ELEMENT_BLOCKS,
@@ -486,8 +486,7 @@ bool peer_message_decode(uint8_t type, const void *data, size_t size, struct pee
     message->type = (enum peer_message_type)type;
     for (size_t i = 0; shape->elements[i] != ELEMENT_END; i++) {
         enum element element = shape->elements[i];
-        bool is_optional = (element >= ELEMENT_TIME && element <= ELEMENT_BLOCKS) ||
-                           element == ELEMENT_WANTED || element == ELEMENT_STEPS;
+        bool is_optional = element == ELEMENT_WANTED || element == ELEMENT_STEPS;
         if (i < count ? !get_element(&reader, element, shape, message) : !is_optional)
             return false;
     }

@@ -22,7 +22,7 @@
 //   EMPTY_BLOCK [bin block]
 //
 // wanted: the header at which the answer should end, on any branch; 32 zeros or left out: the best
-// chain. time: the sender's clock in seconds since 1970; 0 or left out: not given. steps: number of
+// chain. time: the sender's clock in seconds since 1970; 0: not given. steps: number of
 // further hops that push the share to all their peers; left out if 0.
 //
 // skeletons, bodies, shares and records are sequences of u16 (bodies: u32) size, little-endian, and
@@ -116,7 +116,7 @@ struct peer_message {
     uint32_t request;      // of GET_, HAND_OVER and their answers: chosen by the requester
     uint32_t max;          // GET_LINKS, GET_HEADERS: 1..CHAIN_SKELETONS_MAX, CHAIN_HEADERS_MAX
     uint32_t version;      // of HELLO, like the next five
-    uint32_t capabilities; // PEER_CAN_...; other bits are ignored
+    uint32_t capabilities; // PEER_CAN_...; 0.8.0 borrows only from a peer that sends both bits
     uint16_t port;         // the sender's listening port; 0: none
     uint32_t time;         // the sender's clock, see above
     uint32_t switch_level; // coin level of the sender's newest change of rules; 0: none

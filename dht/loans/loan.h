@@ -134,12 +134,6 @@ struct loan_offer {
     struct bytes_view share; // empty for a solo block
 };
 
-// The header on which a peer's usable template builds.
-struct loan_tip {
-    struct hash256 prev;
-    bool takes_empty_blocks; // the peer accepts them without a share
-};
-
 // Needed only by a node that calls network_borrow.
 struct loan_borrower_events {
     void *context;
@@ -157,9 +151,9 @@ struct loan_borrower_events {
                         enum loan_end end, bool is_lost);
     // Called once per network_hand_over; `block` has no bytes. The receipt is not verified.
     void (*handed_over)(void *context, const struct loan_block *block, enum loan_receipt receipt);
-    // With LOAN_STRANGERS_SCOUT, while there is no lender: the tips of all peers that may not lend.
-    // Called after each change, and every second.
-    void (*tips_seen)(void *context, const struct loan_tip *tips, size_t count);
+    // With LOAN_STRANGERS_SCOUT, while there is no lender: the headers on which the usable
+    // templates of all peers that may not lend build. Called after each change, and every second.
+    void (*tips_seen)(void *context, const struct hash256 *tips, size_t count);
 };
 
 // Needed only by a node that calls network_lend.

@@ -19,7 +19,6 @@ struct loan_peer {
     uint32_t number;
     bool is_outbound;
     struct loan_lender lender;
-    bool takes_empty_blocks;
 };
 
 struct peers_wish {

@@ -62,18 +62,17 @@ void peer_borrower_free_offers(struct peer_borrower *borrower)
         peer_borrower_withdraw(borrower, &borrower->offers->id);
 }
 
-// All releases accept and relay BLOCK, which includes the share, but only its first copy. So a peer
-// that supports EMPTY_BLOCK gets the repetitions only in that form.
+// A peer accepts and relays BLOCK, which includes the share, but only its first copy. So it gets
+// the repetitions only as EMPTY_BLOCK.
 static void send_block(const struct peer_borrower *borrower, const struct offered_block *block,
                        const struct loan_peer *peer, bool is_first)
 {
     const struct peer_borrower_config *config = &borrower->config;
-    if (block->with_share != NULL && (is_first || !peer->takes_empty_blocks))
+    if (block->with_share != NULL && is_first)
         config->send(config->context, peer->number, TRANSPORT_LANE_URGENT, PEER_BLOCK,
                      block->with_share);
-    if (peer->takes_empty_blocks)
-        config->send(config->context, peer->number, TRANSPORT_LANE_URGENT, PEER_EMPTY_BLOCK,
-                     block->alone);
+    config->send(config->context, peer->number, TRANSPORT_LANE_URGENT, PEER_EMPTY_BLOCK,
+                 block->alone);
 }
 
 static bool is_due(const struct peer_borrower *borrower, const struct offered_block *block,

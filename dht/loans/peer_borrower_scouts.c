@@ -57,7 +57,7 @@ static void add_missing(struct peer_borrower *borrower, struct now now)
 bool peer_borrower_step_scouts(struct peer_borrower *borrower, bool are_wanted, struct now now)
 {
     const struct peer_borrower_config *config = &borrower->config;
-    struct loan_tip tips[PEER_BORROWER_PEERS_MAX];
+    struct hash256 tips[PEER_BORROWER_PEERS_MAX];
     size_t count = 0, held = 0;
     remove_unwanted(borrower, are_wanted, now);
     if (!are_wanted)
@@ -70,7 +70,7 @@ bool peer_borrower_step_scouts(struct peer_borrower *borrower, bool are_wanted, 
             peer_borrower_request(borrower, COIN_OWN, scout, now);
         if (scout->size == 0 || !loan_is_usable(scout) || mono_is_due(scout->silent_at, now))
             continue;
-        tips[count++] = (struct loan_tip){scout->check.prev, scout->peer.takes_empty_blocks};
+        tips[count++] = scout->check.prev;
         if (scout->peer.is_outbound && scout->check.verdict == LOAN_CURRENT && held++ < HELD_MAX)
             config->hold(config->context, scout->peer.number, mono_after(now.mono, LOAN_BEHIND_MS));
     }

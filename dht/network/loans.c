@@ -14,7 +14,7 @@ static size_t list_peers(void *context, struct loan_peer peers[PEER_BORROWER_PEE
     for (size_t i = 0; i < network->streams_count && count < PEER_BORROWER_PEERS_MAX; i++) {
         const struct stream *stream = network->summaries[i].stream;
         struct peers_view view;
-        if (stream->phase != STREAM_OPEN || stream->end.reason != NULL || !stream->knows_loans ||
+        if (stream->phase != STREAM_OPEN || stream->end.reason != NULL ||
             !peers_view(network->peers, stream->number, &view) ||
             hash_is_zero(&view.connection.id.hash))
             continue;
@@ -23,8 +23,7 @@ static size_t list_peers(void *context, struct loan_peer peers[PEER_BORROWER_PEE
         peers[count++] =
             (struct loan_peer){.number = stream->number,
                                .is_outbound = view.role != PEER_ROLE_NONE || stream->is_punch,
-                               .lender = {view.connection.id, view.connection.endpoint},
-                               .takes_empty_blocks = stream->takes_empty_blocks};
+                               .lender = {view.connection.id, view.connection.endpoint}};
     }
     return count;
 }
@@ -67,7 +66,7 @@ static void find_more_peers(void *context, struct peers_wish wish, struct now no
     // In a small pool, every lender may have dialled this node first.
     for (size_t i = 0; i < network->streams_count; i++) {
         const struct stream *stream = network->summaries[i].stream;
-        if (stream->knows_loans && stream->end.reason == NULL &&
+        if (stream->phase == STREAM_OPEN && stream->end.reason == NULL &&
             peers_dial_inbound(network->peers, stream->number, now, &dial))
             network_begin_dial(network, &dial, now);
     }

@@ -332,8 +332,6 @@ static void receive_empty_block(struct stream *stream, const struct bytes_view *
 static void receive_hello(struct stream *stream, const struct peer_message *message, struct now now)
 {
     stream->tip = message->tip;
-    stream->knows_loans = (message->capabilities & PEER_CAN_LOAN) != 0;
-    stream->takes_empty_blocks = (message->capabilities & PEER_CAN_EMPTY_BLOCK) != 0;
     network_receive_clock(stream, message->time, now);
     network_receive_switch(stream, message->switch_level, now);
     if (stream->phase == STREAM_GREETING) {

@@ -9,8 +9,7 @@
 #include "node/base/telemetry/log.h"
 #include "node/base/memory.h"
 
-#define SAVED_VERSION  2 // format without rendezvous; earlier releases can read it
-#define SAVED_MAINLINE 3 // format with the saved nodes of the mainline DHT
+#define SAVED_VERSION  3
 #define SAVED_CHECKSUM 16
 #define FIRST_NODES    8 // of the book, which are saved as soon as they are known
 #define SAVED_SIZE_MAX (DHT_SAVED_SIZE_MAX + PEERS_SAVED_SIZE_MAX + MAINLINE_SAVED_SIZE_MAX + 64)
@@ -34,7 +33,8 @@ static void make_parts(struct network *network, struct now now)
 }
 
 // saved = u8 version, u32 size || state of the DHT, u32 size || state of the peers, own addresses
-// (from version 2), nodes of the mainline DHT (from version 3), checksum over all bytes before it
+// (from version 2), nodes of the mainline DHT (from version 3; none without rendezvous), checksum
+// over all bytes before it
 static bool load(struct network *network, struct now now)
 {
     const struct network_config *config = &network->config;
@@ -50,12 +50,12 @@ static bool load(struct network *network, struct now now)
     size_t peers_size = read_u32(&reader);
     const uint8_t *peers = read_view(&reader, peers_size);
     struct ip own[2] = {{.family = IP_NONE}, {.family = IP_NONE}};
-    if (version >= SAVED_VERSION)
+    if (version >= 2)
         network_read_addresses(&reader, own);
-    size_t mainline_size = version == SAVED_MAINLINE ? reader.left : 0;
+    size_t mainline_size = version >= 3 ? reader.left : 0;
     const uint8_t *mainline = read_view(&reader, mainline_size);
     if (memcmp(sum, config->saved + size, sizeof sum) != 0 || version == 0 ||
-        version > SAVED_MAINLINE || !reader_is_done(&reader))
+        version > SAVED_VERSION || !reader_is_done(&reader))
         return false;
     network_restore_addresses(network, own, now);
     bool is_whole = dht_load(network->dht, dht, dht_size);
@@ -71,7 +71,7 @@ static void save(struct network *network, struct now now)
     uint8_t sum[SAVED_CHECKSUM];
     buffer_init(&out, SAVED_SIZE_MAX);
     buffer_init(&part, SAVED_SIZE_MAX);
-    write_u8(&out, network->mainline == NULL ? SAVED_VERSION : SAVED_MAINLINE);
+    write_u8(&out, SAVED_VERSION);
     dht_save(network->dht, &part);
     write_u32(&out, (uint32_t)part.size);
     write_bytes(&out, part.data, part.size);

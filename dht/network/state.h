@@ -107,10 +107,8 @@ struct stream {
     bool lets_peer_begin; // with is_punch: waits PUNCH_LISTEN_MS for the peer's first bytes
     bool is_unsolicited;  // accepted by the listener, and no punch has opened the router for it
     bool has_address;     // the peer's own record contains an address
-    bool knows_loans;     // its HELLO has PEER_CAN_LOAN
-    bool takes_empty_blocks;
-    size_t queued;             // bytes in the connection's queue, as last reported by the caller
-    size_t answer_size;        // size of the last answer, until all of it is written
+    size_t queued;        // bytes in the connection's queue, as last reported by the caller
+    size_t answer_size;   // size of the last answer, until all of it is written
     struct mono_time answered; // time of the last answer
     uint64_t turn; // answers_count at its last answer or when it connected; lowest is served first
     struct mono_time unsent_since; // MONO_NEVER: nothing is waiting

@@ -33,7 +33,6 @@
 //   a club's site or borrower is not synced none          leave
 //   no source                               none          leave
 //   the disk is full, at a site             none          leave
-//   solo, and no peer for solo blocks       none          leave
 //   the template gives no jobs              none          leave
 //   the source is a daemon that is behind   solo          prefer a fall-back pool
 //   the daemon disagrees about the upgrade  solo          prefer a fall-back pool
@@ -184,13 +183,11 @@ static enum work_reason find_stop(const struct work_facts *facts, const struct w
         return REASON_CLOCK;
     if (facts->coins[COIN_OWN].is_refused && !own->is_mined)
         return REASON_REFUSED;
-    if (facts->is_resting && !plan->allows_solo)
-        return REASON_NOT_CREDITED;
     // Without a working full node, the member of a club depends on the others anyway.
     bool awaits_members = !facts->is_built_in && own->source != WORK_SOURCE_DAEMON &&
                           own->seeks_peers && !is_working(&facts->coins[COIN_OWN]);
-    bool may_be_alone = facts->coins[COIN_OWN].disagrees ||
-                        (plan_is_alone(facts) && plan->allows_solo && !awaits_members);
+    bool may_be_alone =
+        facts->coins[COIN_OWN].disagrees || (plan_is_alone(facts) && !awaits_members);
     if (facts->not_synced != NULL && !may_be_alone)
         return REASON_NOT_SYNCED;
     if (!own->is_mined && own->seeks_peers)
@@ -199,8 +196,6 @@ static enum work_reason find_stop(const struct work_facts *facts, const struct w
         return is_awaited(&facts->coins[COIN_OWN]) ? REASON_STARTING : REASON_NO_DAEMON;
     if (facts->is_disk_full && facts->is_site)
         return REASON_DISK;
-    if (plan->solo_reason != REASONS_COUNT && !plan->allows_solo)
-        return plan->solo_reason;
     return facts->no_jobs != NULL ? REASON_NO_JOBS : REASONS_COUNT;
 }
 
@@ -253,11 +248,9 @@ static enum work_supply prefer_pool(const struct work_facts *facts)
 static enum work_supply choose_jobs(const struct work_facts *facts, struct work_plan *plan)
 {
     const struct coin_plan *own = &plan->coins[COIN_OWN];
-    plan->allows_solo = own->source != WORK_SOURCE_PEERS || !facts->lacks_solo_peer;
     plan->solo_reason = find_solo_reason(facts, plan);
     plan->reason = find_stop(facts, plan);
-    plan->is_lasting = plan->reason == REASON_REFUSED || plan->reason == REASON_NOT_CREDITED ||
-                       plan->reason == REASON_OLD_TIPS || facts->is_sync_long;
+    plan->is_lasting = plan->reason == REASON_REFUSED || facts->is_sync_long;
     if (plan->reason != REASONS_COUNT)
         return leave(facts);
     plan->jobs = plan->solo_reason == REASONS_COUNT ? WORK_JOBS_POOL : WORK_JOBS_SOLO;
@@ -337,7 +330,7 @@ const char *plan_solo_text(const struct work_facts *facts)
 
 bool plan_moves_alike(const struct work_plan *a, const struct work_plan *b)
 {
-    return a->jobs == b->jobs && a->allows_solo == b->allows_solo &&
+    return a->jobs == b->jobs &&
            (a->reason == REASON_DISAGREES) == (b->reason == REASON_DISAGREES) &&
            a->is_lasting == b->is_lasting &&
            a->coins[COIN_AUX].is_mined == b->coins[COIN_AUX].is_mined &&

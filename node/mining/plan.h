@@ -53,7 +53,6 @@ struct work_facts {
     enum pools_offer pools;
     bool has_split;
     bool is_aux_required; // aux-required is set, and the owner has a daemon of that chain
-    bool lacks_solo_peer; // no peer accepts an empty block without a share
     bool is_drained;
     bool is_disk_full;
     bool is_resting;   // the node rests from a pool that drops its shares (credit_watch.h)
@@ -120,7 +119,6 @@ struct work_plan {
     struct coin_plan coins[COINS_COUNT];
     enum work_jobs jobs;
     enum work_reason solo_reason; // why these are solo jobs, or would be; REASONS_COUNT: none
-    bool allows_solo;             // else miners that ask for solo jobs get those of the pool
     enum work_supply supply[STRATUM_GROUPS_COUNT];
     enum work_reason reason;
     const char *text; // the reason in words: static, or borrowed from the facts

@@ -106,7 +106,7 @@ static void on_template(void *context, enum coin coin, const struct loan_lender 
     trial->lenders[coin] = lender->id.hash.bytes[0];
 }
 
-static void on_tips(void *context, const struct loan_tip *tips, size_t count)
+static void on_tips(void *context, const struct hash256 *tips, size_t count)
 {
     const struct trial *trial = context;
     (void)tips;

@@ -188,13 +188,11 @@ static void on_handed_over(void *context, const struct loan_block *block, enum l
     ((struct toy_party *)context)->borrowed[block->coin].receipts[receipt]++;
 }
 
-static void on_tips(void *context, const struct loan_tip *tips, size_t count)
+static void on_tips(void *context, const struct hash256 *tips, size_t count)
 {
     struct toy_party *party = context;
+    (void)tips;
     party->tips = count;
-    party->solo_tips = 0;
-    for (size_t i = 0; i < count; i++)
-        party->solo_tips += tips[i].takes_empty_blocks;
 }
 
 static void on_lent(void *context, enum coin coin)

@@ -36,7 +36,7 @@ struct toy_party {
     struct mono_time ready_at;   // when the hashes that it computes ahead are ready
     unsigned hashed_ahead, header_answers;
     struct toy_borrowed borrowed[COINS_COUNT];
-    size_t tips, solo_tips; // in the last report of the scouts
+    size_t tips; // in the last report of the scouts
     // As a lender
     enum loan_receipt receipt; // its answer to each block
     unsigned lent, blocks;

@@ -169,7 +169,7 @@ ELEMENTS: dict[str, Decoder] = {
 }
 # By frame type: name and elements. Those with a question mark may be left out.
 MESSAGES = {
-    16: "HELLO version height tip work capabilities port time? switch? oldest? blocks?",
+    16: "HELLO version height tip work capabilities port time switch oldest blocks",
     17: "SHARE share steps?",
     18: "LINK share body steps?",
     19: "HAVE ids64",

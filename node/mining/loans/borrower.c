@@ -175,18 +175,9 @@ void borrower_continue(struct node_borrower *borrower, enum coin coin,
     struct coin_borrowing *of = &borrower->coins[coin];
     forget_templates(of);
     of->in_use = block_template_hold(block_template);
-    // Solo miners keep their jobs until the peers are back.
-    if (block_template_is_empty_block(block_template))
-        borrower->empty.solo_until = mono_after(now_of(borrower).mono, EMPTY_FOLLOWED_MS);
     of->expires_at = mono_after(now_of(borrower).mono,
                                 coin == COIN_AUX ? DAEMONS_AUX_UNSAFE_AFTER_MS : RECONNECT_MS);
     set_state(borrower, of, BORROW_SEEKING);
-}
-
-bool borrower_can_deliver_solo(const struct node_borrower *borrower)
-{
-    return !block_template_is_empty_block(borrower->coins[COIN_OWN].in_use) ||
-           !mono_is_due(borrower->empty.solo_until, now_of(borrower));
 }
 
 // Templates
@@ -286,7 +277,7 @@ static bool is_same_work(const struct block_template *a, const struct block_temp
            llabs((int64_t)a->time - b->time) < EMPTY_RENEW_S;
 }
 
-static void on_tips(void *context, const struct loan_tip *tips, size_t count)
+static void on_tips(void *context, const struct hash256 *tips, size_t count)
 {
     struct node_borrower *borrower = context;
     struct coin_borrowing *of = &borrower->coins[COIN_OWN];
@@ -296,7 +287,7 @@ static void on_tips(void *context, const struct loan_tip *tips, size_t count)
         return;
     // The remembered header may be older than the template of a lender that was just lost.
     if (!mines_empty_blocks(of))
-        borrower->empty = (struct empty_choice){.solo_until = borrower->empty.solo_until};
+        borrower->empty = (struct empty_choice){.is_led = false};
     const struct header_node *prev =
         borrower_empty_choose(&borrower->empty, chain, tips, count, now);
     if (prev == NULL) {

@@ -53,9 +53,6 @@ struct block_template *borrower_template(const struct node_borrower *borrower, e
 // Restores a borrowed template of the previous process in a live upgrade.
 void borrower_continue(struct node_borrower *borrower, enum coin coin,
                        struct block_template *block_template);
-// False while the template is an empty block, and no peer with a daemon accepts one without a
-// share.
-bool borrower_can_deliver_solo(const struct node_borrower *borrower);
 
 // A block on a borrowed template, as share_block_write makes it.
 struct borrowed_block {

@@ -17,12 +17,11 @@ static bool has_more_work(const struct header_node *a, const struct header_node 
 }
 
 static const struct header_node *follow(struct empty_choice *choice, const struct sharechain *chain,
-                                        const struct loan_tip *tips, size_t count, struct now now)
+                                        const struct hash256 *tips, size_t count, struct now now)
 {
     const struct pool *pool = sharechain_pool(chain);
     const struct header_chain *headers = sharechain_headers(chain);
     const struct header_node *followed = header_chain_find(headers, &choice->followed);
-    const struct mono_time until = mono_after(now.mono, EMPTY_FOLLOWED_MS);
     if (followed != NULL &&
         (mono_is_due(choice->followed_until, now) || is_old(pool, followed, now))) {
         // The followed header has expired. It must not get another minute as the best header.
@@ -32,25 +31,23 @@ static const struct header_node *follow(struct empty_choice *choice, const struc
     }
     choice->has_old_tip = false;
     for (size_t i = 0; i < count; i++) {
-        const struct header_node *tip = header_chain_find(headers, &tips[i].prev);
+        const struct header_node *tip = header_chain_find(headers, &tips[i]);
         if (tip == NULL || is_old(pool, tip, now)) {
             choice->has_old_tip = true;
             continue;
         }
-        if (tips[i].takes_empty_blocks)
-            choice->solo_until = until;
         if (followed != NULL && tip != followed && !has_more_work(tip, followed))
             continue;
         followed = tip;
         choice->followed = tip->id;
-        choice->followed_until = until;
+        choice->followed_until = mono_after(now.mono, EMPTY_FOLLOWED_MS);
     }
     return followed;
 }
 
 const struct header_node *borrower_empty_choose(struct empty_choice *choice,
                                                 const struct sharechain *chain,
-                                                const struct loan_tip *tips, size_t count,
+                                                const struct hash256 *tips, size_t count,
                                                 struct now now)
 {
     const struct header_node *followed = follow(choice, chain, tips, count, now);

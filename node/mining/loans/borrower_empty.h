@@ -12,7 +12,6 @@
 #ifndef SHOAL_NODE_MINING_LOANS_BORROWER_EMPTY_H
 #define SHOAL_NODE_MINING_LOANS_BORROWER_EMPTY_H
 
-#include "dht/loans/loan.h"
 #include "node/coin/block_template.h"
 #include "sharechain/sharechain.h"
 
@@ -25,16 +24,15 @@ struct empty_choice {
     struct mono_time followed_until;
     bool is_led; // the best header has more work than the followed one
     struct mono_time led_since;
-    struct mono_time solo_until; // until then, a peer with a daemon accepts solo blocks
-    bool has_old_tip;            // the last call skipped a tip because it was too old
-    struct hash256 parent;       // of the last template
+    bool has_old_tip;      // the last call skipped a tip because it was too old
+    struct hash256 parent; // of the last template
     struct mono_time parent_since;
 };
 
 // Takes the present tips of the peers, and returns the header to build on, or NULL.
 const struct header_node *borrower_empty_choose(struct empty_choice *choice,
                                                 const struct sharechain *chain,
-                                                const struct loan_tip *tips, size_t count,
+                                                const struct hash256 *tips, size_t count,
                                                 struct now now);
 // The chain must allow empty blocks.
 struct block_template *borrower_empty_template(struct empty_choice *choice,

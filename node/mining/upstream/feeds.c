@@ -267,9 +267,8 @@ static bool has_own_jobs(const struct work_plan *plan, enum stratum_group group)
 // A miner may stay at its backup pool for long after the node has work for it again.
 static void forget_unserved(const struct feeds *feeds, const struct work_plan *plan)
 {
-    bool gains_solo = plan->allows_solo && !feeds->plan.allows_solo;
     for (enum stratum_group group = 0; group < STRATUM_GROUPS_COUNT; group++) {
-        if (has_own_jobs(plan, group) && (gains_solo || !has_own_jobs(&feeds->plan, group)))
+        if (has_own_jobs(plan, group) && !has_own_jobs(&feeds->plan, group))
             stratum_forget_unserved(feeds->options.stratum, group);
     }
 }

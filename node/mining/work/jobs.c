@@ -71,13 +71,9 @@ bool jobs_commitment(struct node_work *work, const struct stratum_job_request *r
         return false;
     }
     const struct payee paid = jobs_payee(base, request->payee);
-    bool is_denied = request->is_solo && !work->plan.allows_solo;
-    work->has_denied_solo |= is_denied && !request->is_control;
-    if (is_denied && request->needs_solo)
-        return false;
     // A daemon with other rules may have fast blocks before the pool.
     bool is_fast = pace_is_fast(mint->pace, mint->height) || work_disagrees(work);
-    if ((request->is_solo && !is_denied) || mint->is_alone) {
+    if (request->is_solo || mint->is_alone) {
         solo_commitment(work->core->pool->chain, base, &paid, commitment, own_prefix);
         commitment->is_fast = is_fast;
         return !own_prefix->failed;

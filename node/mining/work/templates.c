@@ -138,12 +138,10 @@ void work_follow_sources(struct node_work *work)
     struct now now = net_loop_now(work->core->loop);
     for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++)
         work->facts.coins[coin] = sources_look(&work->coins[coin].sources, now);
-    work->facts.lacks_solo_peer = !borrower_can_deliver_solo(own->borrower);
     work->facts.pools = feeds_offer(work->feeds);
     work->facts.has_split = work->core->config->upstream_share > 0;
     work->facts.is_aux_required = merged_is_required(work->merged);
     work->plan = plan_choose(&work->facts);
-    work->has_denied_solo &= !work->plan.allows_solo;
     if (!plan_moves_alike(&before, &work->plan))
         work_want(work);
     bool has_sought = own->seeks_peers;

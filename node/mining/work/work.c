@@ -257,7 +257,7 @@ static struct mint *make_mint(struct node_work *work, bool wants_aux, bool *lack
                                   : sharechain_mint(work->core->sharechain, &spec, &mint);
     bool is_incomplete =
         result == MINT_WINDOW_INCOMPLETE || (work->facts.lacks_window && result != MINT_OK);
-    *lacks_window = is_incomplete && !work->facts.is_site && work->plan.allows_solo;
+    *lacks_window = is_incomplete && !work->facts.is_site;
     if (*lacks_window) {
         spec.is_alone = true;
         result = sharechain_mint(work->core->sharechain, &spec, &mint);

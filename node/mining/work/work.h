@@ -69,7 +69,6 @@ struct node_work {
     struct net_timer *timer;        // next renewal or retry
     struct mono_time renew_at;      // of the work that is served
     bool is_wanted;                 // create new work at the end of this turn
-    bool has_denied_solo;           // a miner was denied a solo job since the plan forbade them
     bool is_loan_broken;            // a lender may have forgotten the templates of the present jobs
     struct paced_fetch lost_header; // the last damaged header requested from the daemon
     struct paced_fetch daemon_header; // prev of a daemon's template that no job uses

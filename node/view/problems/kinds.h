@@ -31,7 +31,6 @@
     X(UPSTREAM, upstream)                                                                          \
     X(SPLIT, split)                                                                                \
     X(SOLO, solo)                                                                                  \
-    X(NO_SOLO, no_solo)                                                                            \
     X(PAUSED, paused)                                                                              \
     X(PROXY_SETTING, proxy_setting)                                                                \
     X(BLOCK_REJECTED, block_rejected)                                                              \

@@ -1,6 +1,6 @@
-// The program that SHOAL_RELEASED names, a release without fast blocks, mines with this build up to
-// the activation of Bitcoin Cash. One of its nodes is updated at the last moment. The other runs on
-// and stores fast headers under its own rules, and is updated late. Both keep their data.
+// The program that SHOAL_RELEASED names mines with this build across the activation of Bitcoin
+// Cash. One of its nodes is updated at the last moment, and the other after the first fast blocks.
+// Both keep their data.
 import { addressOf } from '../lib/addresses.mjs';
 import { reversed } from '../lib/bytes.mjs';
 import { WAIT_S, check, checkEqual, checkReached, script, skip, waitFor } from '../lib/checks.mjs';
@@ -139,9 +139,6 @@ async function cross(released) {
     await pool.mine([early, build], 1);
     checkEqual('the next block is fast', await pool.nextSpacing(), 60);
     await pool.mine([build, early], 12);
-    await waitFor('the earlier release to ban this build, or to follow it', WAIT_S, async () =>
-        (await late.ask('peers')).bans.length > 0 ||
-        (await late.ask('status')).tip.id === pool.shares.at(-1));
     await pool.mineElsewhere(20);
     await pool.mine([build, early], 1);
 

@@ -25,7 +25,7 @@ struct cheat {
     struct shoal *node;
     struct swarm *swarm; // of the newest process
     struct cheat_coin coins[COINS_COUNT];
-    bool hides_capability, holds_back, drops_blocks;
+    bool holds_back, drops_blocks;
     uint64_t handed_count;
     size_t receipts[LOAN_RECEIPT_NONE + 1];
 };
@@ -214,14 +214,10 @@ static void on_receipt(void *context, const struct loan_block *block, enum loan_
         process->events.borrower.handed_over(process->events.borrower.context, block, receipt);
 }
 
-static void on_tips(void *context, const struct loan_tip *tips, size_t count)
+static void on_tips(void *context, const struct hash256 *tips, size_t count)
 {
     const struct cheat_process *process = context;
-    struct loan_tip seen[LOAN_BORROWERS_MAX] = {{.takes_empty_blocks = false}};
-    for (size_t i = 0; i < count; i++)
-        seen[i] = (struct loan_tip){tips[i].prev, tips[i].takes_empty_blocks &&
-                                                      !process->cheat->hides_capability};
-    process->events.borrower.tips_seen(process->events.borrower.context, seen, count);
+    process->events.borrower.tips_seen(process->events.borrower.context, tips, count);
 }
 
 static void end_process(void *context)
@@ -299,11 +295,6 @@ void cheat_drop_relayed(struct cheat *cheat)
 void cheat_borrow_edited(struct cheat *cheat, enum coin coin, cheat_edit *edit)
 {
     cheat->coins[coin].borrowed_edit = edit;
-}
-
-void cheat_hide_capability(struct cheat *cheat, bool is_hidden)
-{
-    cheat->hides_capability = is_hidden;
 }
 
 void cheat_hold_back(struct cheat *cheat)

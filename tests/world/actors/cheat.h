@@ -34,8 +34,6 @@ void cheat_drop_relayed(struct cheat *cheat);
 
 // Mines on the next templates of this coin with a change; NULL: unchanged.
 void cheat_borrow_edited(struct cheat *cheat, enum coin coin, cheat_edit *edit);
-// While set, its peers look like releases that accept no block without a share.
-void cheat_hide_capability(struct cheat *cheat, bool is_hidden);
 // From now on, its found blocks are kept for cheat_found instead of being sent.
 void cheat_hold_back(struct cheat *cheat);
 // The last block of this coin that it has held back.

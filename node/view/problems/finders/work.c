@@ -19,23 +19,6 @@ static enum finding find_solo(struct problem_search *search)
 PROBLEM_ROW(solo, "Mining solo", "Solo mining has ended", SUBJECT_EFFECT, .find = find_solo,
             .action = SHOW_PEERS);
 
-static enum finding find_denied_solo(struct problem_search *search)
-{
-    const struct node_work *work = &search->mining->work;
-    if (!work->has_denied_solo)
-        return problem_absent_unless(!work->plan.allows_solo || work->plan.jobs == WORK_JOBS_NONE ||
-                                     problem_is_early(search, NETWORK_ALONE_MS));
-    write_text(&search->text,
-               "Miners get no solo jobs, because no peer would accept a solo block of this node.");
-    write_text(&search->advice,
-               "They work for the pool meanwhile, if its coinbase fits their firmware. Add a "
-               "full node, or ask a member with a full node to update shoal.");
-    return problem_add(search, (struct view_problem){0});
-}
-
-PROBLEM_ROW(no_solo, "Solo mining is not possible", "Miners get solo jobs again", SUBJECT_OWN,
-            .find = find_denied_solo, .action = ADD_DAEMON);
-
 // A fall-back pool that is only configured proves nothing.
 static bool is_pool_untried(const struct problem_search *search)
 {

@@ -134,14 +134,8 @@ UNIT_TEST(hello_says_tip_and_port)
     msgpack_unpacked_destroy(&unpacked);
     assert_int_equal(again.tip.oldest, 8);
     assert_int_equal(again.tip.level, 9);
-    // Earlier versions send none of the last three, or no time either.
-    out.data[0] -= 3;
-    assert_true(peer_message_decode(PEER_HELLO, out.data, out.size - 3, &again));
-    assert_int_equal(again.time, 1700000000);
-    assert_int_equal(again.tip.oldest, 0);
-    out.data[0]--;
-    assert_true(peer_message_decode(PEER_HELLO, out.data, out.size - 8, &again));
-    assert_int_equal(again.time, 0);
+    out.data[0]--; // all ten elements are required
+    assert_false(peer_message_decode(PEER_HELLO, out.data, out.size - 1, &again));
     buffer_clear(&out);
 }
 

@@ -90,13 +90,4 @@ static inline uint64_t sent_by(const struct toy_party *party, enum peer_message_
     return stats_of(party->node).traffic[type - PEER_HELLO].messages_sent;
 }
 
-// Sends a HELLO that announces support for loans.
-static inline void say_hello_with_loans(struct net_attacker *attacker)
-{
-    net_attacker_say(attacker, &(struct peer_message){.type = PEER_HELLO,
-                                                      .version = PEER_VERSION,
-                                                      .capabilities = PEER_CAN_LOAN,
-                                                      .tip = attacker->victim->chain.tip});
-}
-
 #endif

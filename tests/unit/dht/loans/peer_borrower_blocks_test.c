@@ -78,19 +78,14 @@ UNIT_TEST(former_lender_stays_connected_for_its_jobs)
     loans_close(&loans);
 }
 
-// An earlier release bans the sender of an unknown message of several frames.
-UNIT_TEST(block_goes_only_to_a_peer_that_knows_loans)
+UNIT_TEST(receipt_of_a_later_version_ends_a_hand_over)
 {
     struct loans loans = loans_open(1, 0);
-    struct net_attacker *older = greeted(loans.borrower->node);
-    toy_hand_over(loans.borrower, &older->identity.id, 100);
+    struct net_attacker *later = greeted(loans.borrower->node);
+    toy_hand_over(loans.borrower, &later->identity.id, 100);
     net_run(loans.toynet, 10000);
-    assert_int_equal(older->messages[PEER_HAND_OVER], 0);
-    say_hello_with_loans(older);
-    net_run(loans.toynet, 10000);
-    assert_true(older->messages[PEER_HAND_OVER] > 0);
-    // A receipt of a later version ends the repetition.
-    net_attacker_say(older,
+    assert_true(later->messages[PEER_HAND_OVER] > 0);
+    net_attacker_say(later,
                      &(struct peer_message){.type = PEER_RECEIPT, .request = 1, .receipt = 99});
     assert_int_equal(loans.own->receipts[LOAN_RECEIPT_NONE], 1);
     loans_close(&loans);

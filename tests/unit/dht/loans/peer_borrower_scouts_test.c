@@ -20,11 +20,9 @@ static void lend_as(struct net_attacker *peer, uint32_t height)
                                      .block_template = {(const uint8_t *)&lent, sizeof lent}});
 }
 
-// It knows loans, but not EMPTY_BLOCK.
-static struct net_attacker *add_earlier_release(const struct loans *loans)
+static struct net_attacker *add_peer(const struct loans *loans)
 {
     struct net_attacker *peer = greeted(loans->borrower->node);
-    say_hello_with_loans(peer);
     net_run(loans->toynet, SOON_MS);
     return peer;
 }
@@ -34,9 +32,8 @@ UNIT_TEST(every_stranger_is_asked_and_none_lends)
     struct loans loans = loans_open(3, 0);
     scout(&loans, NULL);
     loans_borrow(&loans, TRIP_MS);
-    lend_as(add_earlier_release(&loans), 0);
+    lend_as(add_peer(&loans), 0);
     assert_int_equal(loans.borrower->tips, 4);
-    assert_int_equal(loans.borrower->solo_tips, 3);
     // One falls silent, and one sends an invalid template.
     toy_lend(toy_party(loans.toynet, 0), COIN_OWN, (struct toy_template){.verdict = LOAN_INVALID});
     net_run(loans.toynet, LOAN_RENEW_MS + LOAN_SILENT_MS + SOON_MS);
@@ -100,7 +97,7 @@ UNIT_TEST(block_is_repeated_often_only_to_peers_that_stay_on_its_prev)
     loans_close(&loans);
 }
 
-UNIT_TEST(earlier_release_gets_a_block_only_with_its_share)
+UNIT_TEST(later_peer_gets_each_block_and_its_share_only_once)
 {
     static const uint8_t bytes[200];
     const struct bytes_view some = {bytes, sizeof bytes};
@@ -109,8 +106,10 @@ UNIT_TEST(earlier_release_gets_a_block_only_with_its_share)
     network_offer_block(network, &(struct loan_offer){.id = {{1}}, .block = some});
     network_offer_block(network, &(struct loan_offer){.id = {{2}}, .block = some, .share = some});
     loans_borrow(&loans, 60000);
-    const struct net_attacker *later = add_earlier_release(&loans);
+    const struct net_attacker *later = add_peer(&loans);
+    assert_int_equal(later->messages[PEER_EMPTY_BLOCK], 2);
+    net_run(loans.toynet, LOAN_OFFER_MS + SOON_MS);
+    assert_int_equal(later->messages[PEER_EMPTY_BLOCK], 4);
     assert_int_equal(later->messages[PEER_BLOCK], 1);
-    assert_int_equal(later->messages[PEER_EMPTY_BLOCK], 0);
     loans_close(&loans);
 }

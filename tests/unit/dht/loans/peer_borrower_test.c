@@ -277,7 +277,6 @@ UNIT_TEST(inbound_peer_is_not_asked_and_its_templates_are_ignored)
     struct loans loans = loans_open(1, 0);
     network_lend(loans.toynet->nodes[0].network, COIN_OWN, NULL);
     struct net_attacker *attacker = greeted(loans.borrower->node);
-    say_hello_with_loans(attacker);
     loans_borrow(&loans, 3 * LOAN_PAUSE_MS);
     for (uint32_t coin = 0; coin <= COINS_COUNT; coin++)
         net_attacker_say(attacker, &(struct peer_message){

@@ -5,7 +5,7 @@
 #define SIGNS      3 // none, a fork, or a daemon that stands still
 #define COIN_CASES ((DAEMON_OFFER_GOOD + 1) * (PEERS_OFFER_AHEAD + 1) * SIGNS * 16)
 #define STOPS      5 // any of these ends the jobs for the pool, so one at a time is enough
-#define NODE_CASES ((POOLS_OFFER_FAILED + 1) * STOPS * 128)
+#define NODE_CASES ((POOLS_OFFER_FAILED + 1) * STOPS * 64)
 #define STRIDE     7919 // a prime, so that it reaches all cases
 
 static unsigned take(unsigned *number, unsigned count)
@@ -33,18 +33,17 @@ static struct work_facts make_facts(unsigned n, unsigned own, unsigned aux)
                                pools,
                                n & 1,
                                n & 2,
-                               n & 4,
                                stop == 1,
                                stop == 2,
-                               n & 8,
+                               n & 4,
                                doubts == 1 || doubts == 2,
                                doubts == 2 || doubts == 3,
                                doubts == 4,
-                               n & 16,
+                               n & 8,
                                (own + aux) % 11 < 4,
-                               n & 32,
+                               n & 16,
                                stop == 3 ? "clock" : NULL,
-                               n & 64 ? "not synced" : NULL,
+                               n & 32 ? "not synced" : NULL,
                                stop == 4 ? "no jobs" : NULL};
 }
 
@@ -79,8 +78,6 @@ static void check_jobs(const struct work_facts *facts, const struct work_plan *p
     bool must_stop = facts->is_drained || facts->wrong_clock != NULL || facts->no_jobs != NULL;
     if (plan->coins[COIN_OWN].source == WORK_SOURCE_DAEMON && !own->is_refused)
         assert_int_equal(plan->jobs == WORK_JOBS_NONE, must_stop || sends_away);
-    if (facts->lacks_solo_peer && is_borrowed)
-        assert_false(plan->allows_solo || plan->jobs == WORK_JOBS_SOLO);
 }
 
 static void check_supply(const struct work_facts *facts, const struct work_plan *plan,
@@ -203,13 +200,6 @@ UNIT_TEST(resting_node_makes_no_jobs_for_the_pool)
     assert_int_equal(plan.supply[STRATUM_ONE_COIN], SUPPLY_RESERVE);
     facts.has_split = true;
     assert_int_equal(plan_choose(&facts).supply[STRATUM_ONE_COIN], SUPPLY_OWN);
-    facts.coins[COIN_OWN] =
-        (struct coin_facts){.daemon = DAEMON_OFFER_NONE, .peers = PEERS_OFFER_AHEAD};
-    facts.lacks_solo_peer = true;
-    plan = plan_choose(&facts);
-    assert_true(plan.jobs == WORK_JOBS_NONE && plan.reason == REASON_NOT_CREDITED &&
-                plan.is_lasting);
-    assert_int_equal(plan.supply[STRATUM_ONE_COIN], SUPPLY_FALL_BACK);
 }
 
 UNIT_TEST(missing_second_coin_hides_no_reason_that_concerns_all_miners)

@@ -85,7 +85,7 @@ UNIT_TEST(codes_of_problems_stay)
                    "daemon_fork no_lender aux_no_lender "
                    "work_refused aux_work_refused headers daemon_slow drained proxy "
                    "proxy_setting identity "
-                   "network cut_off upstream_rejects upstream split solo no_solo paused "
+                   "network cut_off upstream_rejects upstream split solo paused "
                    "block_rejected "
                    "aux_block_rejected block_lost aux_block_lost "
                    "daemon_refuses aux_daemon_refuses share_refused "

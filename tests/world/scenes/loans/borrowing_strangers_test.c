@@ -2,7 +2,6 @@
 #include <string.h>
 #include "node/base/coin.h"
 #include "tests/world/actors/cheat.h"
-#include "tests/world/scenes/notifications/lasting.h"
 #include "tests/world/scenes/loans/loans.h"
 
 #define FAULTY    4
@@ -255,33 +254,19 @@ WORLD_TEST(upgrade_keeps_the_jobs_of_empty_blocks)
     assert_int_equal(shoal_logged(scene.node, "block received from peer"), 3);
 }
 
-// True if the miner's block has a share.
-static bool mines_for_pool(const struct scene *scene, struct rig *rig)
-{
-    int64_t links = node_height(scene->node);
-    assert_true(loans_find_block(scene, rig));
-    return node_height(scene->node) > links;
-}
-
-WORLD_TEST(solo_jobs_need_a_peer_that_accepts_a_block_without_a_share)
+WORLD_TEST(solo_jobs_end_a_minute_after_the_last_peer_that_could_submit_their_block)
 {
     struct scene scene = begin(scene_prepare(world));
     struct shoal *home = loans_add_newcomer(&scene, "home", scene.node);
-    struct cheat *cheat = cheat_new(home);
-    shoal_configure(home, "notify = http://hook/");
     loans_start(&scene, home, "ben");
     struct rig *rig = rig_start_with(home, "cat", RIG_ANY, "solo");
-    const struct lasting lasting = {home, inbox_new(world, "hook"), rig, .step_ms = 2 * MINUTE,
-                                    .span_ms = 4 * MINUTE};
-    cheat_hide_capability(cheat, true);
-    world_advance(world, 62 * SECOND);
-    assert_string_equal(text_at(shoal_ask(home, "status"), "banner.code"), "no_solo");
-    lasting_keep("no_solo", &lasting);
-    assert_true(mines_for_pool(&scene, rig));
-    cheat_hide_capability(cheat, false);
-    world_advance(world, 2 * SECOND);
-    assert_false(mines_for_pool(&scene, rig));
-    lasting_end("no_solo", &lasting);
+    int64_t links = node_height(scene.node);
+    assert_true(loans_find_block(&scene, rig));
+    assert_int_equal(node_height(scene.node), links); // the block has no share
+    shoal_stop(scene.node);
+    world_advance(world, 55 * SECOND);
+    assert_true(rig_is_connected(rig));
+    world_until(world, !rig_is_connected(rig), 10 * SECOND);
 }
 
 WORLD_TEST(empty_block_goes_at_once_to_an_own_daemon_that_has_returned)

@@ -179,23 +179,3 @@ WORLD_TEST_V1(block_on_a_control_pays_its_finder, "a standard channel gets no co
     rig_submit(rig, SHARE_BLOCK);
     assert_int_equal(coin_daemon_tip(scene.daemon).payouts, 21);
 }
-
-WORLD_TEST_V1(borrower_gives_no_control_whose_block_it_could_not_deliver,
-              "a standard channel gets no control")
-{
-    struct scene scene = scene_begin(world);
-    add_payees(&scene, 0, 20);
-    loans_set_lending(scene.node, true);
-    struct shoal *home = loans_add_newcomer(&scene, "home", scene.node);
-    struct cheat *cheat = cheat_new(home);
-    struct rig *rig = loans_start(&scene, home, "ben");
-    cheat_hide_capability(cheat, true);
-    world_advance(world, 62 * SECOND);
-    for (int i = 0; i < 20; i++) {
-        world_advance(world, 10 * SECOND);
-        assert_true(rig_coinbase_size(rig) > 500);
-    }
-    assert_string_not_equal(text_at(shoal_ask(home, "status"), "banner.code"), "no_solo");
-    cheat_hide_capability(cheat, false);
-    world_until(world, rig_coinbase_size(rig) < 500, 3 * MINUTE);
-}

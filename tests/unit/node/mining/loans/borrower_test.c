@@ -307,23 +307,6 @@ UNIT_TEST(late_template_of_a_lender_does_not_replace_that_of_a_daemon, set_up, t
     assert_int_equal(loan->new_blocks, 0);
 }
 
-UNIT_TEST(solo_needs_a_peer_that_takes_a_block_without_a_share, set_up, tear_down)
-{
-    struct loan *loan = *state;
-    struct loan_tip tip = {.prev =
-                               header_chain_best(sharechain_headers(loan->core.sharechain))->id};
-    loan->fixture.pool.genesis_time = clock_of(loan);
-    for (int step = 0; step < 4; step++) {
-        tip.takes_empty_blocks = step == 1;
-        loan->events.tips_seen(loan->events.context, &tip, 1);
-        advance(loan, 25000);
-        assert_true(block_template_is_empty_block(loan->seen[COIN_OWN]));
-        assert_int_equal(borrower_can_deliver_solo(loan->borrower), step == 1 || step == 2);
-    }
-    lend(loan, COIN_OWN, 1);
-    assert_true(borrower_can_deliver_solo(loan->borrower));
-}
-
 UNIT_TEST(auxiliary_template_ends_when_its_tip_is_twenty_minutes_old, set_up, tear_down)
 {
     struct loan *loan = *state;
