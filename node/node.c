@@ -22,6 +22,7 @@
 #include "node/mining/upgrade/takeover.h"
 #include "node/mining/upgrade/upgrade.h"
 #include "node/view/view.h"
+#include "sharechain/history/stored_pool.h"
 #include "sharechain/pool/built_in.h"
 #include "sharechain/store/copy.h"
 
@@ -215,8 +216,14 @@ static void make_mining(struct node *node)
 static bool load_chain(struct node *node, struct error *error)
 {
     const struct node_core *core = &node->core;
+    struct hash256 id;
+    bool is_new = stored_pool_read(core->store, &id) == FOUND_NO;
     if (!sharechain_load(core->sharechain, error))
         return false;
+    // A store without its pool file cannot be left for another pool. An old one gets the file from
+    // the intake. A new one needs it now, because its start may still fail.
+    if (is_new && !pool_kept_save_rules(core->store, core->pool))
+        return error_set(error, "the records of the pool" RECORD_UNREADABLE);
     struct sharechain_counts counts;
     struct link_view tip;
     sharechain_counts(core->sharechain, &counts);

@@ -150,6 +150,15 @@ static bool is_changed_in_settings(const struct config *config, const struct poo
 bool pool_earlier_check_change(const struct config *config, const struct pool *left,
                                const struct pool *next, struct error *error)
 {
+    // Stores of 0.1.0 lack their pool file, without which the intake cannot import their records.
+    if (left->chain == NULL)
+        return error_set(
+            error,
+            "pool: \"%.100s\" belongs to another pool, not to the configured %s. Its store lacks "
+            "that pool's file, so a change would leave its payments behind. Start the node once in "
+            "that pool, and then change the pool. If you no longer have its file, use another data "
+            "directory",
+            config->data, next->name);
     if (is_changed_in_settings(config, left, next))
         return true;
     if (!pool_earlier_may_leave(config, &left->id)) {
@@ -157,7 +166,7 @@ bool pool_earlier_check_change(const struct config *config, const struct pool *l
             error,
             "pool: \"%.100s\" belongs to another pool (%s), not to the configured %s. Correct "
             "the pool or the data directory. Or, to change the pool, ",
-            config->data, left->chain != NULL ? left->name : "name unknown", next->name);
+            config->data, left->name, next->name);
         pool_earlier_advise(config, &left->id, error);
         return false;
     }

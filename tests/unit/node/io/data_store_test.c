@@ -7,6 +7,7 @@
 #include <unistd.h>
 #include "node/config/table.h"
 #include "node/io/pool/earlier.h"
+#include "node/io/pool/kept.h"
 #include "sharechain/history/stored_pool.h"
 #include "sharechain/pool/built_in.h"
 #include "tests/support/test_folder.h"
@@ -18,6 +19,7 @@ struct test {
     struct net_loop *loop;
     struct log *log;
     bool fails_later; // a start fails after it has opened the store
+    bool is_of_0_1_0; // a start saves no pool file in the store
     enum found loss;  // whether the last start has found the record of a loss
 };
 
@@ -47,20 +49,29 @@ static void ignore_commit(void *context)
     (void)context;
 }
 
+static struct pool pool_of(uint8_t number)
+{
+    struct pool pool;
+    struct pool_error error;
+    const char name[] = {(char)('a' + number), '\0'};
+    assert_true(pool_built_in_find(pool_built_in_name(0), &pool));
+    assert_true(pool_set(&pool, "name", name, &error) && pool_finish(&pool, &error));
+    return pool;
+}
+
 // Starts and stops a node. Pools have numbers from 1; `left` is that of leave-pool, or 0.
 static bool start(struct test *test, uint8_t number, uint8_t left)
 {
     struct data_store data = {.store = NULL};
-    struct pool pool;
     struct error error;
-    assert_true(pool_built_in_find(pool_built_in_name(0), &pool));
-    pool.id = (struct hash256){{number}};
-    pool_earlier_id(&(struct hash256){{left}}, test->config.leave_pool);
+    const struct pool pool = pool_of(number), leaving = pool_of(left);
+    pool_earlier_id(&leaving.id, test->config.leave_pool);
     const struct data_store_options options = {test->loop, test->log, &test->config, &pool,
                                                .woken = ignore_commit};
     bool is_open = data_store_open(&data, &options, &error);
     if (is_open) {
         stored_pool_save(data.store, &pool.id);
+        assert_true(test->is_of_0_1_0 || pool_kept_save_rules(data.store, &pool));
         test->loss = record_any(data.store, RECORD_FORGOTTEN, RECORD_NO_KEY);
     }
     if (is_open && !test->fails_later)
@@ -77,6 +88,17 @@ UNIT_TEST(change_of_pool_needs_a_confirmation_and_so_does_the_return, set_up, te
     assert_true(start(test, 2, 1));
     assert_false(start(test, 1, 0));
     assert_true(start(test, 1, 2));
+}
+
+UNIT_TEST(store_without_its_pool_file_is_left_only_after_a_start_in_its_pool, set_up, tear_down)
+{
+    struct test *test = *state;
+    test->is_of_0_1_0 = true;
+    assert_true(start(test, 1, 0));
+    test->is_of_0_1_0 = false;
+    assert_false(start(test, 2, 1));
+    assert_true(start(test, 1, 0));
+    assert_true(start(test, 2, 1));
 }
 
 UNIT_TEST(failed_change_allows_only_a_return_without_a_confirmation, set_up, tear_down)

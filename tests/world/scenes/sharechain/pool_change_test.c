@@ -701,6 +701,19 @@ WORLD_TEST(old_settings_undo_a_change_whose_start_has_failed)
     assert_int_equal(node_height(node), 1);
 }
 
+WORLD_TEST(pool_in_which_the_first_start_has_failed_can_be_left)
+{
+    struct scene scene = scene_prepare(world);
+    const char *second = add_pool(world, scene.daemon, "second");
+    shoal_configure(scene.node, "first-node =");
+    assert_false(shoal_try_start(scene.node)); // it has no seed
+    shoal_configure(scene.node, "pool = %s", second);
+    assert_false(shoal_try_start(scene.node));
+    shoal_configure(scene.node, "%s", advised_line(world, shoal_log(scene.node)));
+    shoal_start(scene.node);
+    world_until(world, node_peers(scene.node) == 1, MINUTE);
+}
+
 // The start fails at a late step, and with a store that has a link.
 WORLD_TEST(failed_return_to_an_earlier_pool_can_be_undone_too)
 {
