@@ -64,6 +64,9 @@ if(SHOAL_TSAN)
   link_libraries($<TARGET_OBJECTS:visible_close>)
 endif()
 
+# Tests of every kind use the store in memory.
+shoal_library(store_memory SOURCES support/store_memory.c LINKS shoal_store)
+link_libraries(store_memory)
 shoal_library(scaffolding SOURCES support/test_folder.c support/test_log.c LINKS shoal_base)
 shoal_library(share_maker SOURCES support/share_maker.c LINKS shoal_sharechain)
 shoal_library(cheap_pow SOURCES support/cheap_pow.c LINKS shoal_pow)

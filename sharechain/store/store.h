@@ -1,6 +1,6 @@
 // The node's database: ordered tables of key -> value, in LMDB (lmdb.c, which also describes the
-// threads and files), or in memory for tests and the simulator. All functions belong to the event
-// loop's thread. Other code reads and writes through record.h.
+// threads and files). All functions belong to the event loop's thread. Other code reads and writes
+// through record.h.
 //
 // A write. A put or removal never fails or waits, and reads see it at once. Its states:
 //
@@ -280,8 +280,6 @@ bool store_hold(struct store *store, bool is_held);
 bool store_close(struct store *store);
 // Like store_close, and sets *error to the final store_health_text.
 bool store_close_with_reason(struct store *store, struct error *error);
-
-struct store *store_memory_new(void);
 
 struct store_lmdb_options {
     const char *path;        // directory; created with mode 0700 if missing

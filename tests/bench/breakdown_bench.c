@@ -10,6 +10,7 @@
 #include "tests/bench/bench.h"
 #include "tests/bench/default_pool.h"
 #include "tests/support/idle_node.h"
+#include "tests/support/store_memory.h"
 
 #define ADDRESSES       1000
 #define LINKS_PER_BLOCK 20

@@ -15,7 +15,9 @@
 #include "tests/bench/default_pool.h"
 #include "tests/bench/report_bench_farm.h"
 #include "tests/support/share_maker.h"
+#include "tests/support/store_memory.h"
 #include "tests/support/test_folder.h"
+#include "tests/support/work_days_add.h"
 
 #define GRAINS           BENCH_SIZE(340000, 5000) // the history of a default pool
 #define EARLY_LINKS      150                      // come faster, until a link is worth enough

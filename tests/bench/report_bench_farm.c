@@ -9,6 +9,7 @@
 #include "tests/support/idle_node.h"
 #include "tests/bench/default_pool.h"
 #include "tests/support/share_maker.h"
+#include "tests/support/store_memory.h"
 
 #define FEW         BENCH_SIZE(2000, 200)
 #define MANY        BENCH_SIZE(20000, 2000)

@@ -1,6 +1,7 @@
 // Any bytes as the saved figures of a block, which a backup brings from another machine.
 #include <assert.h>
 #include "node/books/payments/breakdowns.h"
+#include "tests/support/store_memory.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

@@ -5,6 +5,7 @@
 #include <string.h>
 #include "node/base/memory.h"
 #include "node/notify/detectors/paid_marks.h"
+#include "tests/support/store_memory.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

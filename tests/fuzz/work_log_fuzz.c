@@ -4,6 +4,7 @@
 #include <string.h>
 #include "node/books/miners/miner_book.h"
 #include "node/books/miners/work_chart.h"
+#include "tests/support/store_memory.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

@@ -10,6 +10,7 @@
 #include "tests/sim/node_watch.h"
 #include "tests/sim/work_model.h"
 #include "tests/support/raw_store.h"
+#include "tests/support/store_memory.h"
 
 #define STARTS_MS     200
 #define DAEMON_US     2000000 // all daemons have a new block within this time

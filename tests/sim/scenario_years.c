@@ -5,6 +5,7 @@
 #include "tests/sim/chain_compare.h"
 #include "tests/sim/miner.h"
 #include "tests/support/heap.h"
+#include "tests/support/store_memory.h"
 
 #define POOL_PART    0.02 // of the coin's hashrate: its window ends by work, not by blocks
 #define WINDOWS      10

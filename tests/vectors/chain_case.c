@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include "sharechain/sharechain.h"
+#include "tests/support/store_memory.h"
 #include "tests/vectors/vectors.h"
 
 #define OBJECTS_MAX 4096

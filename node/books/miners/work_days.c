@@ -255,13 +255,6 @@ void work_days_add_at(struct work_days *days, struct work_entry *entry,
     entry->address->is_of_owner |= !share->is_guest;
 }
 
-void work_days_add(struct work_days *days, const struct stratum_checked_share *share,
-                   struct now now)
-{
-    work_days_see_time(days, now);
-    work_days_add_at(days, NULL, share, now);
-}
-
 // A row names one reason for its rejected shares. A row for each change of the reason would let a
 // client fill the log without any work.
 static void add_share(struct work_days *days, struct work_sum *sum,

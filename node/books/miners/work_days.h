@@ -27,9 +27,6 @@ struct work_days;
 struct work_days *work_days_new(const struct env *env, struct store *store);
 // Saves all changes. Accepts NULL.
 void work_days_free(struct work_days *days);
-// An accepted share of an authorized miner.
-void work_days_add(struct work_days *days, const struct stratum_checked_share *share,
-                   struct now now);
 void work_days_save(struct work_days *days); // all changes at once
 // Adds changes to a commit that is starting anyway. Addresses take turns while the budget is low.
 void work_days_join_commit(struct work_days *days, struct now now);

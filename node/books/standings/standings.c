@@ -27,7 +27,6 @@ struct standings {
     struct hash256 followed;               // the tip when nothing was left to count
     size_t effort;                         // of this step so far
     struct counted_link *read[READ_COUNT]; // by height
-    uint64_t rebuilds;
 };
 
 const struct standings_state *standings_state(const struct standings *standings)
@@ -167,7 +166,6 @@ static bool rebuild(struct standings *standings, const struct link_view *tip)
                                                   : carry_over(standings, tip);
     if (!has_begun)
         return false;
-    standings->rebuilds++;
     log_event(standings->env->log, LOG_DEBUG, "standings", "counting continues",
               LOG_U64("height", at->height), LOG_U64("since", at->since),
               LOG_BOOL("was_kept", standings->settled.rows_count > 0));
@@ -200,10 +198,8 @@ static bool count_step(struct standings *standings, const struct link_view *tip)
     struct standings_state *current = &standings->current;
     uint32_t lag = known_links(standings, tip) / 4;
     uint32_t settled_height = tip->height - (lag < SETTLED_LINKS ? lag : SETTLED_LINKS);
-    if (current->at.is_known && !state_can_continue(current, standings->chain)) {
+    if (current->at.is_known && !state_can_continue(current, standings->chain))
         state_clear(current);
-        standings->rebuilds++;
-    }
     if (!standings->saved.is_saving) {
         if (current->at.height < settled_height) // far behind: count each link once
             settle_current(standings);
@@ -293,28 +289,4 @@ bool standings_milestone(const struct standings *standings, size_t i, struct mil
         return false;
     *milestone = state->milestones[state->milestones_count - 1 - i];
     return true;
-}
-
-static size_t state_bytes(const struct standings_state *state)
-{
-    return state->rows_count * sizeof(struct standings_row) +
-           state->rows_capacity * sizeof(struct standings_row *) +
-           state->milestones_capacity * sizeof(struct milestone);
-}
-
-void standings_stats(const struct standings *standings, struct standings_stats *stats)
-{
-    const struct standings_state *state = standings_state(standings);
-    *stats = (struct standings_stats){
-        .milestones = state->milestones_count,
-        .bytes = sizeof(*standings) + state_bytes(&standings->settled) +
-                 state_bytes(&standings->current),
-        .rebuilds = standings->rebuilds,
-    };
-    memcpy(stats->rows, state->counts, sizeof(stats->rows));
-    for (size_t i = 0; i < READ_COUNT; i++) {
-        const struct counted_link *link = standings->read[i];
-        if (link != NULL)
-            stats->bytes += sizeof(*link) + link->shares_capacity * sizeof(*link->shares);
-    }
 }

@@ -148,13 +148,4 @@ struct milestone {
 // The i-th stored milestone, the newest first; false past the end.
 bool standings_milestone(const struct standings *standings, size_t i, struct milestone *milestone);
 
-// Numbers of objects in memory, for tests.
-struct standings_stats {
-    size_t rows[STANDINGS_SUBJECTS_COUNT];
-    size_t milestones;
-    size_t bytes;
-    uint64_t rebuilds; // rollbacks to an older state, and restarts from scratch
-};
-void standings_stats(const struct standings *standings, struct standings_stats *stats);
-
 #endif

@@ -3,6 +3,7 @@
 #include "tests/sim/credit/trio.h"
 #include "tests/sim/search/search.h"
 #include "tests/support/raw_store.h"
+#include "tests/support/store_memory.h"
 
 #define MEETING_MS     (5 * MINUTE_MS)
 #define SETTLING_SLOTS 12 // then all samples of a mishap are ripe

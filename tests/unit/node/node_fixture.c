@@ -1,4 +1,5 @@
 #include "tests/support/unit.h"
+#include "tests/support/store_memory.h"
 #include "tests/unit/node/node_fixture.h"
 #include <stdatomic.h>
 #include <stdio.h>

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include "tests/support/raw_store.h"
+#include "tests/support/store_memory.h"
 
 struct killed_store {
     struct store base; // must be first

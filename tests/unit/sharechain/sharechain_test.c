@@ -5,6 +5,7 @@
 #include "node/base/limits.h"
 #include "tests/support/raw_store.h"
 #include "tests/support/share_maker.h"
+#include "tests/support/store_memory.h"
 #include "tests/support/test_log.h"
 #include "tests/support/unit.h"
 

@@ -7,6 +7,7 @@
 #include <string.h>
 #include "node/base/memory.h"
 #include "sharechain/store/store.h"
+#include "tests/support/store_memory.h"
 #include "tests/world/io/internal.h"
 #include "tests/world/shoal.h"
 

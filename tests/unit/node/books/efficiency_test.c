@@ -1,6 +1,7 @@
 #include <math.h>
 #include "node/books/efficiency.h"
 #include "sharechain/store/record.h"
+#include "tests/support/store_memory.h"
 #include "tests/support/unit.h"
 
 #define MINUTE INT64_C(60000)

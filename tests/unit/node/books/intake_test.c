@@ -12,6 +12,7 @@
 #include "node/books/payments/ledger.h"
 #include "node/io/pool/file.h"
 #include "tests/support/hanging_store.h"
+#include "tests/support/store_memory.h"
 #include "tests/support/test_folder.h"
 #include "tests/support/test_log.h"
 #include "tests/support/unit.h"

@@ -4,6 +4,7 @@
 #include "node/notify/receivers/outbox.h"
 #include "node/base/encoding/hex.h"
 #include "node/event.h"
+#include "tests/support/store_memory.h"
 #include "tests/support/unit.h"
 #include "tests/unit/node/notify/small_farm.h"
 

@@ -1,6 +1,7 @@
 #include "sharechain/chain/breakdown.h"
 #include "sharechain/state.h"
 #include "tests/support/share_maker.h"
+#include "tests/support/store_memory.h"
 #include "tests/support/unit.h"
 
 // A link of this miner, and then a block.

@@ -1,6 +1,7 @@
 // The list of loose shares, when the best link changes between branches of very different heights.
 #include "sharechain/sharechain.h"
 #include "tests/support/share_maker.h"
+#include "tests/support/store_memory.h"
 #include "tests/support/unit.h"
 
 #define SPACING_S  30

@@ -4,6 +4,7 @@
 #include "node/coin/pow/pow.h"
 #include "tests/support/raw_store.h"
 #include "tests/support/share_maker.h"
+#include "tests/support/store_memory.h"
 #include "tests/support/unit.h"
 
 struct scene {

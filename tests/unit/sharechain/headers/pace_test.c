@@ -1,5 +1,6 @@
 // Headers across the change to fast blocks: in memory, in the store, and from earlier releases.
 #include "sharechain/headers/state.h"
+#include "tests/support/store_memory.h"
 #include "tests/support/unit.h"
 #include "tests/unit/sharechain/headers/fixture.h"
 

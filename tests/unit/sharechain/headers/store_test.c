@@ -5,6 +5,7 @@
 #include "sharechain/headers/state.h"
 #include "tests/support/hanging_store.h"
 #include "tests/support/header_counts.h"
+#include "tests/support/store_memory.h"
 #include "tests/support/unit.h"
 #include "tests/unit/sharechain/headers/fixture.h"
 

@@ -1,6 +1,7 @@
 // When another chain replaces the own one, and what a kill leaves of both.
 #include "node/mining/chain_port/state.h"
 #include "sharechain/state.h"
+#include "tests/support/store_memory.h"
 #include "tests/support/unit.h"
 #include "tests/unit/sharechain/history_fixture.h"
 #include "tests/unit/sharechain/killed_store.h"

@@ -1,6 +1,7 @@
 // A second process continues with the share-chain of a running one: it reads the store while the
 // first still adds to it.
 #include "tests/support/unit.h"
+#include "tests/support/store_memory.h"
 #include "tests/unit/node/mining/chain_port/fixture.h"
 
 struct pair {

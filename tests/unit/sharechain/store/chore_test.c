@@ -14,6 +14,7 @@
 #include "sharechain/store/copy.h"
 #include "sharechain/store/lmdb_committer.h"
 #include "tests/support/raw_store.h"
+#include "tests/support/store_memory.h"
 #include "tests/support/unit.h"
 #include "tests/unit/sharechain/store/sample.h"
 

@@ -16,6 +16,7 @@
 #include <unistd.h>
 #include "sharechain/store/copy.h"
 #include "tests/support/count_entry.h"
+#include "tests/support/store_memory.h"
 #include "tests/support/test_folder.h"
 #include "tests/support/unit.h"
 

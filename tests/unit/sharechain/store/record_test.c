@@ -1,6 +1,7 @@
 // Records by their kind, on the memory store.
 #include <string.h>
 #include "sharechain/store/record.h"
+#include "tests/support/store_memory.h"
 #include "tests/support/unit.h"
 
 static struct bytes_view text(const char *string)

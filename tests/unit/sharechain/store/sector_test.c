@@ -13,6 +13,7 @@
 #include "sharechain/store/lmdb_committer.h"
 #include "sharechain/store/lmdb_library.h"
 #include "sharechain/store/lmdb_snapshot.h"
+#include "tests/support/store_memory.h"
 #include "tests/support/unit.h"
 #include "tests/unit/sharechain/store/fake_system.h"
 #include "tests/unit/sharechain/store/sample.h"

@@ -5,6 +5,7 @@
 #include <string.h>
 #include "tests/support/raw_store.h"
 #include "tests/support/settle.h"
+#include "tests/support/store_memory.h"
 #include "tests/support/test_folder.h"
 #include "tests/support/unit.h"
 

@@ -20,6 +20,7 @@
 #include "sharechain/store/lmdb_lock.h"
 #include "sharechain/store/lmdb_reader.h"
 #include "sharechain/store/lmdb_writer.h"
+#include "tests/support/store_memory.h"
 #include "tests/support/unit.h"
 #include "tests/unit/sharechain/store/fake_system.h"
 #include "tests/unit/sharechain/store/sample.h"

@@ -2,6 +2,7 @@
 #include <string.h>
 #include "node/coin/pow/target.h"
 #include "tests/support/share_maker.h"
+#include "tests/support/store_memory.h"
 #include "tests/support/unit.h"
 
 #define RUN 12

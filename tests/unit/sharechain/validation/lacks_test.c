@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include "tests/support/share_maker.h"
+#include "tests/support/store_memory.h"
 #include "tests/support/unit.h"
 
 #define PROVEN 1000 // sources from here on send a proven chain

@@ -7,6 +7,7 @@
 #include "node/coin/pow/sha256.h"
 #include "node/coin/pow/target.h"
 #include "tests/support/share_maker.h"
+#include "tests/support/store_memory.h"
 #include "tests/support/unit.h"
 
 #define MINTS           1500

@@ -14,6 +14,7 @@
 #include "sharechain/store/record.h"
 #include "tests/support/raw_store.h"
 #include "tests/support/settle.h"
+#include "tests/support/store_memory.h"
 #include "tests/support/test_folder.h"
 #include "tests/support/unit.h"
 #include "tests/unit/node/node_fixture.h"

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include "node/io/net/loop.h"
 #include "sharechain/store/store.h"
+#include "tests/support/store_memory.h"
 #include "tests/support/unit.h"
 
 #define REQUESTS_COUNT 20

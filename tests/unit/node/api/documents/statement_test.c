@@ -7,6 +7,7 @@
 #include "node/books/payments/statement.h"
 #include "tests/support/hanging_store.h"
 #include "tests/support/unit.h"
+#include "tests/support/work_days_add.h"
 #include "tests/unit/node/node_fixture.h"
 #include "tests/unit/node/api/documents/ask.h"
 

@@ -3,6 +3,7 @@
 #include <string.h>
 #include "tests/support/hanging_store.h"
 #include "tests/support/unit.h"
+#include "tests/support/work_days_add.h"
 #include "tests/unit/node/api/documents/ask.h"
 #include "tests/unit/node/node_fixture.h"
 

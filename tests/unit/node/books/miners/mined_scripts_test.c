@@ -2,6 +2,7 @@
 #include "node/books/miners/mined_scripts.h"
 #include "node/books/miners/work_days.h"
 #include "tests/support/unit.h"
+#include "tests/support/work_days_add.h"
 #include "tests/unit/node/books/miners/miner_book_fixture.h"
 
 #define GUESTS_PER_DAY 2000

@@ -8,6 +8,7 @@
 #include <string.h>
 #include "node/books/miners/miner_book.h"
 #include "tests/support/share_maker.h"
+#include "tests/support/store_memory.h"
 #include "tests/support/unit.h"
 
 #define BEGIN_S INT64_C(1700000400) // a multiple of ten minutes

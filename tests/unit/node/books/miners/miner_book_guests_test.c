@@ -1,6 +1,7 @@
 // The guests of a public node in the book of miners and in the days of work.
 #include "node/books/miners/work_days.h"
 #include "tests/support/unit.h"
+#include "tests/support/work_days_add.h"
 #include "tests/unit/node/books/miners/miner_book_fixture.h"
 
 static void mine_once(struct fixture *fixture, bool is_guest, uint32_t script, const char *name)

@@ -2,6 +2,7 @@
 #include <unistd.h>
 #include "node/books/miners/miner_book_parts.h"
 #include "tests/support/raw_store.h"
+#include "tests/support/store_memory.h"
 #include "tests/support/test_folder.h"
 #include "tests/support/unit.h"
 #include "tests/unit/node/books/miners/miner_book_fixture.h"

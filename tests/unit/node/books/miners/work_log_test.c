@@ -3,6 +3,7 @@
 #include "node/books/miners/miner_book_parts.h"
 #include "node/books/miners/merge.h"
 #include "tests/support/hanging_store.h"
+#include "tests/support/store_memory.h"
 #include "tests/support/unit.h"
 #include "tests/unit/node/books/miners/miner_book_fixture.h"
 

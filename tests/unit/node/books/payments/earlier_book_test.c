@@ -1,5 +1,6 @@
 // The miners that have mined at this node in any pool.
 #include "node/books/payments/earlier_book.h"
+#include "tests/support/store_memory.h"
 #include "tests/support/unit.h"
 #include "tests/unit/node/mining/chain_port/fixture.h"
 

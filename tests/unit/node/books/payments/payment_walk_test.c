@@ -4,6 +4,7 @@
 #include <string.h>
 #include "node/books/payments/coinbases.h"
 #include "tests/support/share_maker.h"
+#include "tests/support/store_memory.h"
 #include "tests/support/unit.h"
 #include "tests/unit/node/books/payments/late_read.h"
 

@@ -7,6 +7,7 @@
 #include "node/books/standings/state.h"
 #include "tests/support/hanging_store.h"
 #include "tests/support/raw_store.h"
+#include "tests/support/store_memory.h"
 #include "tests/support/unit.h"
 #include "tests/unit/node/mining/chain_port/fixture.h"
 #include "tests/unit/node/books/standings/naive.h"
@@ -16,6 +17,7 @@
 struct follower {
     struct port_node port;
     struct standings *standings;
+    unsigned reorganisations;
 };
 
 struct two_followers {
@@ -205,6 +207,13 @@ static void assert_as_of_chain(const struct follower *follower, const struct fol
     naive_clear(&naive);
 }
 
+static bool has_left(const struct follower *follower, const struct link_view *link)
+{
+    struct link_view best;
+    return !sharechain_link_at(follower->port.chain, link->height, &best) ||
+           !hash_equal(&best.id, &link->id);
+}
+
 // Both mine at once for a while, then the one with less work follows the other.
 static void race(struct two_followers *pair)
 {
@@ -217,8 +226,13 @@ static void race(struct two_followers *pair)
     pair->clock_s = clock_s;
     grow(pair, &pair->b, 1 + (uint32_t)env_random_below(env, 5), seconds);
     pair->clock_s = pair->clock_s > later ? pair->clock_s : later;
+    struct link_view tip_a, tip_b;
+    sharechain_tip(pair->a.port.chain, &tip_a);
+    sharechain_tip(pair->b.port.chain, &tip_b);
     while (learn(pair, &pair->a, &pair->b) || learn(pair, &pair->b, &pair->a)) {
     }
+    pair->a.reorganisations += has_left(&pair->a, &tip_a) ? 1 : 0;
+    pair->b.reorganisations += has_left(&pair->b, &tip_b) ? 1 : 0;
     if (seconds == SPACING)
         return;
     harden(pair);
@@ -229,7 +243,6 @@ UNIT_TEST(incremental_standings_are_those_of_the_whole_chain)
 {
     for (uint64_t seed = 1; seed <= 12; seed++) {
         struct two_followers pair;
-        struct standings_stats a, b;
         pair_open(&pair, seed);
         assert_true(learn(&pair, &pair.a, &pair.b));
         for (size_t i = 0; i < 40; i++) {
@@ -239,9 +252,7 @@ UNIT_TEST(incremental_standings_are_those_of_the_whole_chain)
             assert_as_of_chain(&pair.a, &pair.a);
             assert_as_of_chain(&pair.b, &pair.b);
         }
-        standings_stats(pair.a.standings, &a);
-        standings_stats(pair.b.standings, &b);
-        assert_true(a.rebuilds > 3 && b.rebuilds > 3); // there were reorganisations
+        assert_true(pair.a.reorganisations > 3 && pair.b.reorganisations > 3);
         pair_close(&pair);
     }
 }

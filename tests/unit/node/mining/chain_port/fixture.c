@@ -1,5 +1,6 @@
 #include "tests/support/count_entry.h"
 #include "tests/support/raw_store.h"
+#include "tests/support/store_memory.h"
 #include "tests/support/unit.h"
 #include "tests/unit/node/mining/chain_port/fixture.h"
 #include <stdio.h>

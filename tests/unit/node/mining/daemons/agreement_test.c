@@ -4,6 +4,7 @@
 #include "node/mining/work/daemon_mint.h"
 #include "sharechain/pool/built_in.h"
 #include "tests/support/share_maker.h"
+#include "tests/support/store_memory.h"
 #include "tests/support/unit.h"
 
 #define SLOW_SUBSIDY 312500000

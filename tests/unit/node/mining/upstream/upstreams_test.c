@@ -7,6 +7,7 @@
 #include "node/base/encoding/hex.h"
 #include "node/io/http/client_stream.h"
 #include "node/io/net/tcp.h"
+#include "tests/support/store_memory.h"
 #include "tests/support/test_log.h"
 #include "tests/support/test_loop.h"
 #include "tests/support/unit.h"

@@ -5,6 +5,7 @@
 #include "node/notify/messages/history.h"
 #include "node/view/problems/kinds.h"
 #include "tests/support/raw_store.h"
+#include "tests/support/store_memory.h"
 #include "tests/support/unit.h"
 #include "tests/unit/node/notify/small_farm.h"
 

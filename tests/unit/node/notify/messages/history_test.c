@@ -1,6 +1,7 @@
 // The latest notifications: whose they are, their limit, and damaged records.
 #include "node/notify/messages/history.h"
 #include "tests/support/hanging_store.h"
+#include "tests/support/store_memory.h"
 #include "tests/support/unit.h"
 #include "tests/unit/node/notify/small_farm.h"
 

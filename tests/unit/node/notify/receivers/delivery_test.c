@@ -1,5 +1,6 @@
 // Messages, log and state of one receiver. This file replaces sender.c, so nothing is sent.
 #include "node/notify/receivers/delivery.h"
+#include "tests/support/store_memory.h"
 #include "tests/support/test_log.h"
 #include "tests/support/unit.h"
 #include "tests/unit/node/notify/small_farm.h"

@@ -2,6 +2,7 @@
 #include "node/notify/receivers/outbox.h"
 #include <malloc.h>
 #include "node/notify/receivers/roster.h"
+#include "tests/support/store_memory.h"
 #include "tests/support/unit.h"
 #include "tests/unit/node/notify/small_farm.h"
 

@@ -1,4 +1,4 @@
-#include "sharechain/store/store.h"
+#include "tests/support/store_memory.h"
 
 #include <assert.h>
 #include <stdlib.h>
