@@ -151,6 +151,13 @@ static bool set_value(struct ini_source *source, const char *key, struct text_sp
         return fail_line(source, text, "config: cannot be set in the file itself");
     if (strcmp(row->name, "data") == 0 && source->reader->layer == CONFIG_LAYER_SETUP)
         return fail_line(source, text, "data: cannot be set in the data directory itself");
+    // Flags and variables may have any bytes, as paths do. A backup stores these in the setup file.
+    if (source->reader->layer != CONFIG_LAYER_SETUP && utf8_valid_size(value) < value.size) {
+        config_reader_fail(source->reader, "%s: the value (%s) is not UTF-8: " PLAIN_TEXT_REMEDY,
+                           row->name, where);
+        source->reader->error->code = ERROR_NOT_UTF8;
+        return false;
+    }
     // Ambiguous: a password or path may contain the same characters.
     if (value.size < text.size && !is_quoted && config_row_is_free_text(row))
         return fail_line(source, text,
@@ -170,8 +177,6 @@ static bool read_line(struct ini_source *source, struct text_span line)
     line = plain_text_trim(line);
     if (line.size == 0 || line.at[0] == ';' || line.at[0] == '#')
         return true;
-    if (memchr(line.at, '\0', line.size) != NULL)
-        return fail_line(source, line, "zero byte in the line: save the file as UTF-8 text");
     if (line.at[0] == '[') {
         const char *end = memchr(line.at, ']', line.size);
         if (end == NULL)
@@ -216,16 +221,16 @@ static bool read_lines(struct ini_source *source, const struct buffer *text)
 bool config_file_read(struct config_reader *reader, const char *path)
 {
     struct ini_source source = {.reader = reader, .path = path};
-    struct buffer file, text;
+    struct buffer text;
     struct error wrong;
-    buffer_init(&file, LIMIT_CONFIG_FILE_SIZE + 8192);
     buffer_init(&text, 2 * LIMIT_CONFIG_FILE_SIZE);
-    bool is_read = text_file_read(path, LIMIT_CONFIG_FILE_SIZE, &file, &wrong) ||
-                   config_reader_fail(reader, "config: cannot read \"%s\": %s", path, wrong.text);
-    if (is_read)
-        plain_text_decode(file.data, file.size, &text);
-    is_read = is_read && read_lines(&source, &text);
-    secret_clear(&file);
+    bool is_whole = text_file_read(path, LIMIT_CONFIG_FILE_SIZE, &text, &wrong);
+    // The lines before a damaged one are read in any case, because they may set the proxy.
+    bool is_read = read_lines(&source, &text);
+    if (is_read && !is_whole) {
+        is_read = config_reader_fail(reader, "config: cannot read \"%s\": %s", path, wrong.text);
+        reader->error->code = wrong.code;
+    }
     secret_clear(&text);
     if (source.has_secrets)
         config_file_warn_if_readable(reader, path);

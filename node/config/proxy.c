@@ -34,7 +34,7 @@ static bool read_copy(const char *path, struct config *config, struct error *wro
     char text[CONFIG_TEXT_SIZE] = "";
     struct buffer out;
     buffer_init_fixed(&out, text, sizeof(text) - 1);
-    bool is_read = text_file_read(path, sizeof(text), &out, wrong);
+    bool is_read = text_file_read_bytes(path, sizeof(text), &out, wrong);
     if (is_read && (!config_row_set(row, text, config, wrong) || config->proxy[0] == '\0'))
         is_read = error_set(wrong, "it is damaged");
     explicit_bzero(text, sizeof(text));

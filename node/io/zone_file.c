@@ -76,7 +76,8 @@ static bool read_named(const char *name, struct zone *zone)
     struct buffer file;
     struct error wrong;
     buffer_init(&file, FILE_SIZE_MAX);
-    bool is_read = find(name, &path) && text_file_read(path.text, FILE_SIZE_MAX, &file, &wrong) &&
+    bool is_read = find(name, &path) &&
+                   text_file_read_bytes(path.text, FILE_SIZE_MAX, &file, &wrong) &&
                    zone_decode(zone, file.data, file.size);
     if (is_read)
         memcpy(zone->name, path.text + path.name_at, strlen(name) + 1);

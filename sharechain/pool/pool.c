@@ -584,16 +584,11 @@ static bool parse_lines(struct text_span remainder, struct pool *pool, uint32_t 
 bool pool_parse(const char *text, size_t size, struct pool *pool, struct pool_error *error)
 {
     uint32_t seen = 0;
-    struct buffer plain;
     memset(error, 0, sizeof(*error));
     pool_defaults(pool);
     if (size > LIMIT_POOL_FILE_SIZE)
         return fail(error, "", "the file has %zu bytes; a pool file has at most %d", size,
                     LIMIT_POOL_FILE_SIZE);
-    buffer_init(&plain, 2 * LIMIT_POOL_FILE_SIZE);
-    plain_text_decode(text, size, &plain);
-    struct text_span lines = {(const char *)plain.data, plain.size};
-    bool is_good = parse_lines(lines, pool, &seen, error);
-    buffer_clear(&plain);
-    return is_good && check_keys(pool, seen, error) && pool_finish(pool, error);
+    return parse_lines((struct text_span){text, size}, pool, &seen, error) &&
+           check_keys(pool, seen, error) && pool_finish(pool, error);
 }

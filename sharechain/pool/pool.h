@@ -47,8 +47,7 @@ struct pool_error {
     struct error cause; // the fault, the given value and the valid values
 };
 
-// Parses a pool file in any text encoding of node/base/encoding/plain_text.h. Returns false and
-// sets *error if it is not valid.
+// Parses the text of a pool file, in UTF-8. Returns false and sets *error if it is not valid.
 bool pool_parse(const char *text, size_t size, struct pool *pool, struct pool_error *error);
 // Checks the ranges of a pool built in memory and computes its id. Used by `shoal pool new` and the
 // test vectors.

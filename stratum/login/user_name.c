@@ -31,17 +31,6 @@ static void write_hex(const char *text, size_t size, struct buffer *out)
         write_format(out, "=%02X", (unsigned char)text[i]);
 }
 
-static bool is_utf8(const char *text, size_t size)
-{
-    uint32_t code;
-    size_t at = 0, used = 1;
-    while (at < size && used > 0) {
-        used = utf8_read(text + at, size - at, &code);
-        at += used;
-    }
-    return at == size;
-}
-
 // Writes the first character of a text in visible form and returns its length in the text. *accents
 // counts the accents before it.
 static size_t write_safe(const char *text, size_t size, size_t *accents, struct buffer *out)
@@ -75,7 +64,7 @@ void user_name_write_safe(struct text_span typed, size_t size_max, struct buffer
         return;
     }
     size_t begin = out->size, whole = out->size, accents = 0;
-    bool is_readable = is_utf8(text, size);
+    bool is_readable = utf8_valid_size((struct text_span){text, size}) == size;
     for (size_t i = 0; i < size && out->size - begin <= size_max;) {
         if (out->size - begin + MARK_SIZE <= size_max)
             whole = out->size;

@@ -64,11 +64,11 @@ static bool is_filler(uint32_t code)
 }
 
 // False at a character that is neither a hex digit nor a filler.
-static bool collect_digits(const struct buffer *text, struct buffer *digits)
+static bool collect_digits(struct text_span text, struct buffer *digits)
 {
-    for (size_t at = 0, size; at < text->size; at += size) {
+    for (size_t at = 0, size; at < text.size; at += size) {
         uint32_t code;
-        size = utf8_read((const char *)text->data + at, text->size - at, &code);
+        size = utf8_read(text.at + at, text.size - at, &code);
         if (size == 1 && hex_digit((char)code) >= 0)
             write_u8(digits, (uint8_t)code);
         else if (size == 0 || !is_filler(code))
@@ -80,13 +80,14 @@ static bool collect_digits(const struct buffer *text, struct buffer *digits)
 bool v2_certificate_text_read(const void *data, size_t size,
                               struct v2_whole_certificate *certificate, struct error *wrong)
 {
-    uint8_t decoded[V2_CERTIFICATE_FILE_MAX], bytes[WHOLE_SIZE];
+    const struct text_span text = {data, size};
+    uint8_t bytes[WHOLE_SIZE];
     char collected[DIGITS];
-    struct buffer text, digits;
-    buffer_init_fixed(&text, decoded, sizeof decoded);
+    struct buffer digits;
     buffer_init_fixed(&digits, collected, sizeof collected);
-    plain_text_decode(data, size, &text);
-    if (text.failed || !collect_digits(&text, &digits) || digits.failed)
+    if (!plain_text_check(text, text, wrong))
+        return error_prefix(wrong, "cannot be read: ");
+    if (!collect_digits(text, &digits) || digits.failed)
         return error_set(wrong, "has other text than the %d lines of a certificate", LINES);
     if (!hex_decode(collected, digits.size, bytes, sizeof bytes))
         return error_set(wrong, "is incomplete: it has %zu of the %zu digits of a certificate",

@@ -31,7 +31,7 @@ bool v2_server_key_read(const char *text, struct curve_x *key);
 // Writes the fields in the order of the specification, as four lines of hex digits.
 void v2_certificate_text_write(const struct v2_whole_certificate *certificate,
                                char out[V2_CERTIFICATE_TEXT_SIZE]);
-// Reads the bytes of a file, and checks the signature but not the time. False with a reason that
+// Reads the text of a file, and checks the signature but not the time. False with a reason that
 // follows the name of the file: "is incomplete".
 bool v2_certificate_text_read(const void *data, size_t size,
                               struct v2_whole_certificate *certificate, struct error *wrong);

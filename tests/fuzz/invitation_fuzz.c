@@ -7,6 +7,7 @@
 #include "node/coin/bech32.h"
 #include "node/config/check.h"
 #include "node/config/values/invitation_text.h"
+#include "node/config/values/text_file.h"
 #include "sharechain/pool/canonical.h"
 
 #define FIELDS_SIZE_MAX 700 // more than an invitation holds
@@ -47,11 +48,22 @@ static void check_text(struct text_span text)
     check_pool(&invitation);
 }
 
+static void check_file(const uint8_t *data, size_t size)
+{
+    struct buffer text;
+    struct error wrong;
+    buffer_init(&text, 2 * size + 1);
+    assert(text_file_decode(data, size, &text, &wrong) || wrong.code == ERROR_NOT_UTF8);
+    assert(text.size == 0 || memchr(text.data, '\0', text.size) == NULL);
+    buffer_clear(&text);
+}
+
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
     uint8_t values[2 * FIELDS_SIZE_MAX];
     char text[2 * FIELDS_SIZE_MAX];
     check_text((struct text_span){(const char *)data, size});
+    check_file(data, size);
     char *message = memory_new(size + 1, 1);
     if (size > 0)
         memcpy(message, data, size);

@@ -2,7 +2,8 @@
 // the first share. tests/package/release prepares the machines, and runs this script.
 import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
-import { appendFileSync, cpSync, readFileSync, readdirSync, rmSync } from 'node:fs';
+import { appendFileSync, cpSync, readFileSync, readdirSync, rmSync,
+         writeFileSync } from 'node:fs';
 import { createServer } from 'node:tls';
 import { withBrowser } from '../e2e/lib/browser.mjs';
 import { makeCertificate } from '../e2e/lib/certificate.mjs';
@@ -17,6 +18,14 @@ const OWN = process.arch === 'x64' ? 'amd64' : 'arm64';
 const UNPACK = 'umask 077; mkdir "$0"; tar -xf /shoal.tar.gz -C "$0" --strip-components=1 ' +
                '--no-same-permissions';
 
+// glibc loads its converter for UTF-16 at run time, so no list of needed libraries shows it.
+async function judgeUtf16(machine, program) {
+    writeFileSync(machine.path('wide.conf'),
+                  '\ufeffpool = litecoin-regtest\r\nupstream-user = K\xf6ln\r\n', 'utf16le');
+    const { out, error } = await machine.run(program, 'config', '--config=/wide.conf');
+    check(`${machine.name}: ${program} reads UTF-16`, out.includes('user = K\xf6ln\n'), error);
+}
+
 async function judgeProgram(machine) {
     check(`${machine.name}: has no compiler`,
           !machine.has('usr/bin/cc') && !machine.has('usr/bin/gcc'));
@@ -24,6 +33,7 @@ async function judgeProgram(machine) {
     const commit = /^Commit: ([0-9a-f]{40})/m.exec(version)?.[1];
     const known = await runCommand('git', ['-C', TOP, 'cat-file', '-t', String(commit)]);
     check(`${machine.name}: the program names its commit`, known.out === 'commit\n', version);
+    await judgeUtf16(machine, 'shoal');
 }
 
 async function usePackage(owner, machine) {
@@ -137,6 +147,7 @@ async function useImage(owner, machine, architecture) {
         rmSync(machine.path(`${libraries}/${name}`));
     check(`archive-${architecture}: runs`,
           (await machine.run('/archive/bin/shoal', 'version')).code === 0);
+    await judgeUtf16(machine, '/archive/bin/shoal');
 }
 
 // The machine's systemd reads units only in /etc, so a link there leads to the installed one.

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include "node/base/limits.h"
+#include "node/config/values/text_file.h"
 #include "tests/vectors/vectors.h"
 
 static void check_text_reads_back(const struct vector_case *c, const struct pool *pool)
@@ -93,4 +94,22 @@ enum case_outcome vector_pool_text_case(const struct vector_case *c)
     bool accepted = pool_parse(copy, strlen(copy), &pool, &error);
     free(copy);
     return check_pool(c, accepted, &pool);
+}
+
+enum case_outcome vector_pool_file_case(const struct vector_case *c)
+{
+    struct pool pool;
+    struct pool_error error;
+    struct error wrong;
+    struct buffer file, text;
+    buffer_init(&file, LIMIT_POOL_FILE_SIZE);
+    buffer_init(&text, 2 * LIMIT_POOL_FILE_SIZE);
+    if (vector_read_blob(c, c->inputs, "file", &file)) {
+        bool accepted = text_file_decode(file.data, file.size, &text, &wrong) &&
+                        pool_parse((const char *)text.data, text.size, &pool, &error);
+        check_pool(c, accepted, &pool);
+    }
+    buffer_clear(&file);
+    buffer_clear(&text);
+    return vector_outcome(c);
 }

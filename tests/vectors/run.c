@@ -32,6 +32,7 @@ static const struct kind_row kind_rows[] = {
     {"aux_block", {"aux_header", "aux_coinbase"}, vector_aux_block_case},
     {"keys", {"pool"}, vector_pool_keys_case},
     {"text", {"text"}, vector_pool_text_case},
+    {"file", {"file"}, vector_pool_file_case},
     {"share", {"hex"}, vector_share_case},
     {"body", {"hex", "body_grains_max"}, vector_body_case},
     {"varint", {"hex"}, vector_varint_case},

@@ -51,6 +51,7 @@ vector_runner vector_grain_case;
 vector_runner vector_headers_case;
 vector_runner vector_parent_case;
 vector_runner vector_payout_case;
+vector_runner vector_pool_file_case;
 vector_runner vector_pool_keys_case;
 vector_runner vector_pool_text_case;
 vector_runner vector_retarget_case;

@@ -86,8 +86,9 @@ static bool is_identity(const struct unlisted_backup *backup, const struct buffe
 static bool is_authority(const struct unlisted_backup *backup, const struct buffer *text)
 {
     uint8_t secret[CURVE_SECRET_SIZE];
+    struct error ignored;
     (void)backup;
-    bool is_good = v2_keys_decode_secret(text, secret);
+    bool is_good = v2_keys_decode_secret(text, secret, &ignored);
     sodium_memzero(secret, sizeof(secret));
     return is_good;
 }

@@ -131,7 +131,7 @@ static bool read_pool(struct settings_change *change, struct pool_wish *wish)
     if (json_is_present(value) && !json_to_text(value, wish->text, sizeof(wish->text)))
         return settings_fail(change, member,
                              "This is not a text of at most 64 KiB. Give only the invitation or "
-                             "the pool file.");
+                             "the pool file, and " PLAIN_TEXT_REMEDY ".");
     struct error error;
     bool is_read = strcmp(member, "pool") == 0 ? read_any(change, wish)
                                                : read_invitation(change, member, wish);

@@ -13,52 +13,8 @@ struct text_span text_span_of(const char *text)
     return (struct text_span){text, strlen(text)};
 }
 
-// Half of a surrogate pair becomes a replacement character.
-static uint32_t read_utf16(struct reader *reader, bool is_big)
-{
-    uint16_t unit = read_u16(reader), low = 0;
-    unit = is_big ? __builtin_bswap16(unit) : unit;
-    if (unit < 0xd800 || unit > 0xdfff)
-        return unit;
-    struct reader next = *reader;
-    if (unit < 0xdc00 && next.left >= 2)
-        low = is_big ? __builtin_bswap16(read_u16(&next)) : read_u16(&next);
-    if (low < 0xdc00 || low > 0xdfff)
-        return REPLACEMENT;
-    *reader = next;
-    return 0x10000 + ((uint32_t)(unit - 0xd800) << 10) + (low - 0xdc00u);
-}
-
-static void decode_utf16(struct reader reader, bool is_big, struct buffer *out)
-{
-    while (reader.left >= 2) {
-        char bytes[4];
-        write_bytes(out, bytes, utf8_write(read_utf16(&reader, is_big), bytes));
-    }
-    // An odd byte at the end may be half of a line end
-    if (reader.left > 0 && read_u8(&reader) != 0)
-        write_u8(out, '?');
-}
-
-void plain_text_decode(const void *data, size_t size, struct buffer *out)
-{
-    struct reader reader = reader_init(data, size);
-    const uint8_t *bytes = data;
-    bool has_mark = size >= 2 && ((bytes[0] == 0xff && bytes[1] == 0xfe) ||
-                                  (bytes[0] == 0xfe && bytes[1] == 0xff));
-    bool is_wide = has_mark || (size >= 2 && (bytes[0] == 0) != (bytes[1] == 0));
-    if (size >= 3 && memcmp(bytes, "\xef\xbb\xbf", 3) == 0)
-        read_view(&reader, 3);
-    if (has_mark)
-        read_view(&reader, 2);
-    if (is_wide)
-        decode_utf16(reader, has_mark ? bytes[0] == 0xfe : bytes[0] == 0, out);
-    else
-        write_bytes(out, reader.at, reader.left);
-}
-
 struct character {
-    uint32_t code; // for invalid UTF-8, the byte itself; quote_of knows Windows-1252's quotes
+    uint32_t code; // REPLACEMENT for a byte that is not UTF-8
     size_t size;
 };
 
@@ -66,8 +22,7 @@ static struct character first_of(struct text_span text)
 {
     struct character character;
     character.size = utf8_read(text.at, text.size, &character.code);
-    character.size = character.size > 0 ? character.size : 1;
-    return character;
+    return character.size > 0 ? character : (struct character){REPLACEMENT, 1};
 }
 
 static struct character last_of(struct text_span text)
@@ -96,10 +51,8 @@ static bool is_blank(uint32_t code)
 // Returns '"' or '\'' for any kind of quote, 0 for other characters.
 static char quote_of(uint32_t code)
 {
-    static const uint32_t doubles[] = {'"',    0x84,   0x93,   0x94,   0xab,  0xbb,
-                                       0x201c, 0x201d, 0x201e, 0x201f, 0xff02};
-    static const uint32_t singles[] = {'\'',   0x82,   0x91,   0x92,  0x2018,
-                                       0x2019, 0x201a, 0x201b, 0xff07};
+    static const uint32_t doubles[] = {'"', 0xab, 0xbb, 0x201c, 0x201d, 0x201e, 0x201f, 0xff02};
+    static const uint32_t singles[] = {'\'', 0x2018, 0x2019, 0x201a, 0x201b, 0xff07};
     for (size_t i = 0; i < sizeof(doubles) / sizeof(doubles[0]); i++) {
         if (code == doubles[i])
             return '"';
@@ -139,6 +92,22 @@ struct text_span plain_text_line(struct text_span *remainder)
     bool has_two = size + 1 < remainder->size && memcmp(remainder->at + size, "\r\n", 2) == 0;
     *remainder = drop_first(*remainder, size + (has_two ? 2 : size < remainder->size ? 1 : 0));
     return line;
+}
+
+bool plain_text_refuse(struct text_span before, const char *problem, struct error *wrong)
+{
+    size_t line = 1;
+    for (size_t size; (size = before.size) > 0;)
+        line += plain_text_line(&before).size < size;
+    return error_set_code(wrong, ERROR_NOT_UTF8, "line %zu %s: " PLAIN_TEXT_REMEDY, line, problem);
+}
+
+bool plain_text_check(struct text_span text, struct text_span value, struct error *wrong)
+{
+    size_t valid = utf8_valid_size(value);
+    return valid == value.size ||
+           plain_text_refuse((struct text_span){text.at, (size_t)(value.at + valid - text.at)},
+                             "is not UTF-8", wrong);
 }
 
 struct text_span plain_text_trim(struct text_span text)
@@ -246,6 +215,8 @@ static const char *character_name(uint32_t code)
 {
     if (code == 0xa0 || code == 0x202f)
         return ", a no-break space";
+    if (code == REPLACEMENT) // from a browser, which has read the file
+        return ", in place of an invalid byte: " PLAIN_TEXT_REMEDY;
     if (is_invisible(code))
         return ", an invisible character";
     if (code >= 0x2010 && code <= 0x2015)
@@ -257,6 +228,8 @@ void plain_text_note(struct text_span text, char out[PLAIN_TEXT_NOTE_SIZE])
 {
     uint32_t code;
     out[0] = '\0';
+    if (utf8_valid_size(text) < text.size)
+        text = drop_first(text, utf8_valid_size(text));
     while (text.size > 0 && (unsigned char)text.at[0] < 0x80)
         text = drop_first(text, 1);
     if (text.size == 0)
@@ -265,7 +238,7 @@ void plain_text_note(struct text_span text, char out[PLAIN_TEXT_NOTE_SIZE])
         snprintf(out, PLAIN_TEXT_NOTE_SIZE, "; it contains U+%04X%s", (unsigned)code,
                  character_name(code));
     else
-        snprintf(out, PLAIN_TEXT_NOTE_SIZE, "; it contains the byte %02X: save the file as UTF-8",
+        snprintf(out, PLAIN_TEXT_NOTE_SIZE, "; it contains the byte %02X: " PLAIN_TEXT_REMEDY,
                  (unsigned)code);
 }
 
@@ -291,6 +264,15 @@ size_t utf8_read(const char *text, size_t left, uint32_t *code)
         return 0;
     *code = found;
     return size;
+}
+
+size_t utf8_valid_size(struct text_span text)
+{
+    size_t valid = 0, size;
+    uint32_t code;
+    while (valid < text.size && (size = utf8_read(text.at + valid, text.size - valid, &code)) > 0)
+        valid += size;
+    return valid;
 }
 
 size_t utf8_write(uint32_t code, char out[UTF8_SIZE_MAX])

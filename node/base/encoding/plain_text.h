@@ -1,7 +1,7 @@
 // Normalises text that people provide: saved by an editor, redirected by a shell, pasted from a web
-// page. Removes the encoding, line ends, blanks and quotes that these add. Used for the
-// configuration, pool files, cookies, certificates and passwords. No I/O; the caller interprets the
-// text.
+// page. Removes the line ends, blanks and quotes that these add. Used for the configuration, pool
+// files, cookies, certificates and passwords. No I/O: node/config/values/text_file.h turns a file
+// into UTF-8, and the caller interprets the text.
 //
 // This replaces an INI library: inih limits lines to 198 characters, which three daemons with
 // passwords exceed, cuts values at " ;" even inside quotes, and leaves the quotes in the value.
@@ -13,6 +13,7 @@
 #include <stddef.h>
 #include <stdint.h>
 #include "node/base/bytes.h"
+#include "node/base/error.h"
 
 // A part of a text, borrowed.
 struct text_span {
@@ -22,11 +23,14 @@ struct text_span {
 
 struct text_span text_span_of(const char *text);
 
-// Appends the text of a file as UTF-8 without a byte order mark. UTF-16 is recognised by its mark
-// or by the zero byte next to the first letter. Bytes in other encodings stay as they are.
-void plain_text_decode(const void *data, size_t size, struct buffer *out);
 // Removes the next line from *remainder and returns it without its end: LF, CRLF or CR.
 struct text_span plain_text_line(struct text_span *remainder);
+
+#define PLAIN_TEXT_REMEDY "save the file as UTF-8"
+// Sets ERROR_NOT_UTF8: "line 3 PROBLEM: REMEDY". `before` is all text before the fault.
+bool plain_text_refuse(struct text_span before, const char *problem, struct error *wrong);
+// Refuses a value that is not UTF-8. The value is empty, or a part of the text.
+bool plain_text_check(struct text_span text, struct text_span value, struct error *wrong);
 
 // Removes surrounding spaces, tabs and invisible characters (no-break spaces, direction marks).
 struct text_span plain_text_trim(struct text_span text);
@@ -51,8 +55,8 @@ void plain_text_name(const char *name, char out[64]);
 bool plain_text_is_same_name(const char *a, const char *b);
 
 #define PLAIN_TEXT_NOTE_SIZE 80
-// Describes the first character that is not ASCII, to append to a message: "; it contains U+00A0, a
-// no-break space". Empty if there is none.
+// Describes the first invalid byte, or else the first character that is not ASCII, to append to a
+// message: "; it contains U+00A0, a no-break space". Empty if there is none.
 void plain_text_note(struct text_span text, char out[PLAIN_TEXT_NOTE_SIZE]);
 
 // Single UTF-8 characters (RFC 3629: shortest form, no surrogates, up to U+10FFFF).
@@ -62,6 +66,8 @@ void plain_text_note(struct text_span text, char out[PLAIN_TEXT_NOTE_SIZE]);
 // Returns the size of the character at `text`, 0 if it is not valid. Reads at most `left` bytes and
 // none after a zero byte.
 size_t utf8_read(const char *text, size_t left, uint32_t *code);
+// The number of bytes before the first invalid one.
+size_t utf8_valid_size(struct text_span text);
 // Writes the character and returns its size. The code must be below 0x110000.
 size_t utf8_write(uint32_t code, char out[UTF8_SIZE_MAX]);
 

@@ -28,9 +28,7 @@ const char *currency_of_word(struct text_span word)
 
 const char *currency_of_sign(const char *text)
 {
-    // 0x80 and 0xa3 are the euro and pound signs in Windows-1252.
-    static const char *const signs[][2] = {
-        {"\u20ac", "EUR"}, {"\x80", "EUR"}, {"\u00a3", "GBP"}, {"\xa3", "GBP"}, {"US$", "USD"}};
+    static const char *const signs[][2] = {{"\u20ac", "EUR"}, {"\u00a3", "GBP"}, {"US$", "USD"}};
     for (size_t i = 0; i < sizeof(signs) / sizeof(signs[0]); i++) {
         if (text[0] == signs[i][0][0] && strncmp(text, signs[i][0], strlen(signs[i][0])) == 0)
             return signs[i][1];

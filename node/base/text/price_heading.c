@@ -91,10 +91,8 @@ static void fold_name(struct text_span cell, char name[NAME_SIZE])
     for (size_t i = 0, step; i < cell.size && size + UTF8_SIZE_MAX < NAME_SIZE; i += step) {
         uint32_t code;
         step = utf8_read(cell.at + i, cell.size - i, &code);
-        if (step == 0) { // Windows-1252
-            step = 1;
-            code = (uint8_t)cell.at[i];
-        }
+        if (step == 0)
+            break;
         code = fold_letter(code);
         if (code != 0)
             size += utf8_write(code, name + size);

@@ -393,8 +393,8 @@ static bool read_table(struct reading *reading, struct text_span lines)
     return settle_all(reading);
 }
 
-// Copies the text, ending each line with a zero byte. Unicode spaces and apostrophes become ASCII,
-// and invisible characters are dropped. The caller frees the copy.
+// Copies valid UTF-8, ending each line with a zero byte. Unicode spaces and apostrophes become
+// ASCII, and invisible characters are dropped. The caller frees the copy.
 static char *copy_lines(const char *text, size_t *size)
 {
     struct text_span remainder = plain_text_trim(text_span_of(text));
@@ -406,17 +406,13 @@ static char *copy_lines(const char *text, size_t *size)
         for (size_t i = 0, step; i < line.size; i += step) {
             uint32_t code;
             step = utf8_read(line.at + i, line.size - i, &code);
-            if (step == 0) { // Windows-1252
-                step = 1;
-                code = (uint8_t)line.at[i];
-            }
             if (code >= ' ' && code <= '~') {
                 lines[(*size)++] = (char)code;
             } else if (code == 0x2019) {
                 lines[(*size)++] = '\'';
             } else if (code != '\t' && utf8_is_blank(code)) {
                 lines[(*size)++] = ' ';
-            } else if (code == '\t' || code == 0x80 || !utf8_is_hidden(code)) {
+            } else if (code == '\t' || !utf8_is_hidden(code)) {
                 memcpy(lines + *size, line.at + i, step);
                 *size += step;
             }
@@ -459,6 +455,10 @@ static struct reading *read_in_any_order(struct reading readings[2], struct text
 bool prices_read(struct prices *prices, const char *text, struct error *error)
 {
     size_t size;
+    *prices = (struct prices){0};
+    // Headings and remarks count as values: they choose the column, and name coin and currency.
+    if (!plain_text_check(text_span_of(text), text_span_of(text), error))
+        return false;
     char *copy = copy_lines(text, &size);
     struct text_span lines = {copy, size}, only = find_only_line(lines);
     struct reading readings[2] = {

@@ -7,10 +7,9 @@
 
 size_t typed_price_currency_size(struct text_span text)
 {
-    // The dollar, the euro of Windows-1252, pound to yen, and Unicode's block of currency symbols.
-    // The cent is left out, because it changes the number.
-    static const struct utf8_range signs[] = {
-        {'$', '$'}, {0x80, 0x80}, {0xa3, 0xa5}, {0x20a0, 0x20cf}};
+    // The dollar, pound to yen, and Unicode's block of currency symbols. The cent is left out,
+    // because it changes the number.
+    static const struct utf8_range signs[] = {{'$', '$'}, {0xa3, 0xa5}, {0x20a0, 0x20cf}};
     struct text_span word = {text.at, 0};
     while (word.size < text.size && isalpha((unsigned char)text.at[word.size]))
         word.size++;
@@ -23,11 +22,7 @@ size_t typed_price_currency_size(struct text_span text)
         return letters == 3 ? letters : 0;
     uint32_t code;
     size_t size = utf8_read(text.at + letters, text.size - letters, &code);
-    if (size == 0) {
-        code = (uint8_t)text.at[letters];
-        size = 1;
-    }
-    bool is_sign = utf8_is_in(signs, sizeof(signs) / sizeof(signs[0]), code);
+    bool is_sign = size > 0 && utf8_is_in(signs, sizeof(signs) / sizeof(signs[0]), code);
     return is_sign && letters < 3 ? letters + size : 0; // with letters as in US$
 }
 
@@ -72,9 +67,5 @@ bool typed_price_currency(struct text_span text, char out[TYPED_CURRENCY_SIZE])
     const char *code = currency_code(out);
     if (code != NULL)
         snprintf(out, TYPED_CURRENCY_SIZE, "%s", code);
-    // Other signs of Windows-1252 are left out, because the result is shown as UTF-8.
-    uint32_t sign;
-    const char *remainder = out + strspn(out, "ABCDEFGHIJKLMNOPQRSTUVWXYZ");
-    return name.size > 0 &&
-           (*remainder == '\0' || utf8_read(remainder, strlen(remainder), &sign) > 0);
+    return name.size > 0;
 }

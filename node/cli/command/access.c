@@ -47,12 +47,17 @@ static bool read_new_password(char hash[PASSWORD_HASH_SIZE])
 {
     char first[PASSWORD_PROMPT_SIZE], second[PASSWORD_PROMPT_SIZE] = "";
     struct password_job job = {.is_right = false};
+    struct error unread;
     bool is_terminal = password_prompt_is_terminal();
     const char *wrong = "is missing; type it, or pass it as one line on standard input";
-    if (password_prompt_read("New password: ", first))
+    if (password_prompt_read("New password: ", first, &unread))
         wrong = password_wrong(first);
+    if (error_is_set(&unread)) {
+        error_prefix(&unread, "cannot be read from standard input: ");
+        wrong = unread.text;
+    }
     if (wrong == NULL && is_terminal &&
-        (!password_prompt_read("Repeat password: ", second) || strcmp(first, second) != 0))
+        (!password_prompt_read("Repeat password: ", second, &unread) || strcmp(first, second) != 0))
         wrong = "differs from the repeated one";
     if (wrong == NULL) {
         snprintf(job.fresh, sizeof(job.fresh), "%.128s", first);
@@ -132,8 +137,10 @@ static int account_totp(const struct command_line *line, struct access_client *c
            "code and scan it.\n",
            secret, uri);
     fflush(stdout);
-    if (!password_prompt_read("Current code of the app: ", code))
-        return command_fail(EXIT_FAILED, "no code entered; nothing has changed");
+    struct error unread;
+    if (!password_prompt_read("Current code of the app: ", code, &unread))
+        return command_fail(EXIT_FAILED, "%s; nothing has changed",
+                            error_is_set(&unread) ? unread.text : "no code entered");
     struct json_writer *request = access_client_request(client, "accounts/totp");
     json_write_text(request, "name", name);
     json_write_text(request, "code", code);

@@ -51,10 +51,10 @@ static bool read_key(const char *path, uint8_t secret[CURVE_SECRET_SIZE], struct
     struct buffer bytes;
     struct stat status;
     buffer_init(&bytes, FILE_MAX);
-    bool is_read = text_file_read(path, FILE_MAX, &bytes, error);
-    bool is_key = is_read && v2_keys_decode_secret(&bytes, secret);
+    bool is_read = text_file_read_bytes(path, FILE_MAX, &bytes, error);
+    bool is_key = is_read && v2_keys_decode_secret(&bytes, secret, error);
     secret_clear(&bytes);
-    if (!is_read)
+    if (!is_read || error->code == ERROR_NOT_UTF8)
         return error_prefix(error, "cannot read the authority key \"%.300s\": ", path);
     if (!is_key)
         return error_set(error,

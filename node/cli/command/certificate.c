@@ -7,6 +7,7 @@
 #include "node/base/text/calendar.h"
 #include "node/cli/command/line.h"
 #include "node/cli/command/operate.h"
+#include "node/config/values/text_file.h"
 #include "node/mining/miners/v2_keys.h"
 
 static int request(const struct command_line *line)
@@ -77,12 +78,16 @@ static bool save(const struct command_line *line, struct node_client *node,
 // /dev/stdin would not do: it cannot be opened for a socket, or for the terminal of another user.
 static bool read_input(struct v2_whole_certificate *certificate, struct error *error)
 {
-    uint8_t bytes[V2_CERTIFICATE_FILE_MAX];
+    uint8_t bytes[V2_CERTIFICATE_FILE_MAX], decoded[2 * sizeof(bytes)];
+    struct buffer text;
     size_t size = 0;
     ssize_t part;
     while ((part = read(STDIN_FILENO, bytes + size, sizeof(bytes) - size)) > 0)
         size += (size_t)part;
-    return v2_certificate_text_read(bytes, size, certificate, error) ||
+    buffer_init_fixed(&text, decoded, sizeof(decoded));
+    if (!text_file_decode(bytes, size, &text, error))
+        return error_prefix(error, "the input cannot be read: ");
+    return v2_certificate_text_read(decoded, text.size, certificate, error) ||
            error_set(error, "the input %s; copy the certificate again", error->text);
 }
 

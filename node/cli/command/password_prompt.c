@@ -5,6 +5,7 @@
 #include <termios.h>
 #include <unistd.h>
 #include "node/base/encoding/plain_text.h"
+#include "node/config/values/text_file.h"
 
 #define BREAK     '\x03'
 #define BYTES_MAX (2 * PASSWORD_PROMPT_SIZE)
@@ -29,34 +30,33 @@ static bool read_raw(char bytes[BYTES_MAX], size_t *size)
 }
 
 // PowerShell ends lines with CR LF and writes files as UTF-16.
-static bool read_line(char out[PASSWORD_PROMPT_SIZE])
+static bool read_line(char out[PASSWORD_PROMPT_SIZE], struct error *wrong)
 {
     char bytes[BYTES_MAX];
     size_t size;
     struct buffer plain;
     buffer_init_fixed(&plain, out, PASSWORD_PROMPT_SIZE - 1);
-    bool is_read = read_raw(bytes, &size);
-    if (is_read)
-        plain_text_decode(bytes, size, &plain);
+    bool is_read = read_raw(bytes, &size) && text_file_decode(bytes, size, &plain, wrong);
     explicit_bzero(bytes, sizeof(bytes));
-    struct text_span remainder = {out, plain.size};
-    out[plain_text_line(&remainder).size] = '\0';
-    return is_read && !plain.failed && strchr(out, BREAK) == NULL;
+    struct text_span remainder = {out, plain.size}, line = plain_text_line(&remainder);
+    out[line.size] = '\0';
+    return is_read && strchr(out, BREAK) == NULL && plain_text_check(line, line, wrong);
 }
 
-bool password_prompt_read(const char *text, char out[PASSWORD_PROMPT_SIZE])
+bool password_prompt_read(const char *text, char out[PASSWORD_PROMPT_SIZE], struct error *wrong)
 {
     struct termios old, silent;
+    error_clear(wrong);
     bool is_terminal = password_prompt_is_terminal() && tcgetattr(STDIN_FILENO, &old) == 0;
     if (!is_terminal)
-        return read_line(out);
+        return read_line(out, wrong);
     silent = old;
     // Read Ctrl-C as a character: a signal would leave the terminal without echo.
     silent.c_lflag &= ~(tcflag_t)(ECHO | ISIG);
     fprintf(stderr, "%s", text);
     if (tcsetattr(STDIN_FILENO, TCSAFLUSH, &silent) != 0)
         return false;
-    bool is_read = read_line(out);
+    bool is_read = read_line(out, wrong);
     tcsetattr(STDIN_FILENO, TCSAFLUSH, &old);
     fprintf(stderr, "\n");
     return is_read;

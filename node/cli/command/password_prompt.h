@@ -5,12 +5,13 @@
 
 #include <stdbool.h>
 #include <stddef.h>
+#include "node/base/error.h"
 
 #define PASSWORD_PROMPT_SIZE 256
 
 // Prompts with `text` ("Password: "). False without input, for a line that is too long, and after
-// Ctrl-C.
-bool password_prompt_read(const char *text, char out[PASSWORD_PROMPT_SIZE]);
+// Ctrl-C. *wrong has a reason only if the line is not valid text.
+bool password_prompt_read(const char *text, char out[PASSWORD_PROMPT_SIZE], struct error *wrong);
 // True if standard input is a terminal: new passwords are then asked for twice.
 bool password_prompt_is_terminal(void);
 

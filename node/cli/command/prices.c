@@ -100,21 +100,9 @@ static bool find_coin(const struct command_chains *chains, struct text_span name
 // Appends the text and a zero.
 static bool read_file(const char *path, struct buffer *text, struct error *error)
 {
-    struct buffer file;
-    struct error wrong;
-    buffer_init(&file, PRICES_SIZE_MAX);
-    bool is_read = text_file_read(path, PRICES_SIZE_MAX, &file, &wrong);
-    if (is_read)
-        plain_text_decode(file.data, file.size, text);
-    buffer_clear(&file);
+    bool is_read = text_file_read(path, PRICES_SIZE_MAX, text, error);
     write_u8(text, 0);
-    if (!is_read)
-        error_set(error, "cannot read the file: %s", wrong.text);
-    else if (strlen((const char *)text->data) + 1 < text->size)
-        error_set(error, "the file is not text: save the table as a CSV file");
-    else
-        return true;
-    return false;
+    return is_read || error_prefix(error, "cannot read the file: ");
 }
 
 static bool read_given(const char *given, const struct command_chains *chains, enum coin coin,
@@ -136,6 +124,8 @@ static bool read_given(const char *given, const struct command_chains *chains, e
     input.file_name = slash == NULL ? given : slash + 1;
     is_read = is_read && coin_prices_read(prices, &input, error);
     buffer_clear(&text);
+    if (!is_read && error->code == ERROR_NOT_UTF8) // it may be a workbook
+        error_set(error, "%.300s: %s, in the CSV format", given, error->text);
     return is_read;
 }
 

@@ -58,8 +58,8 @@ static struct squeezed_text squeeze(struct text_span text)
         uint32_t code = ' ';
         size = escape_size(text);
         size = size > 0 ? size : utf8_read(text.at, text.size, &code);
-        if (size == 0) { // of another encoding, such as a no-break space of Latin-1
-            code = (uint8_t)text.at[0];
+        if (size == 0) { // not UTF-8; the checksum shows whether a letter is missing
+            code = ' ';
             size = 1;
         }
         bool is_letter = code < 0x80 && isalnum((int)code);
@@ -217,17 +217,14 @@ static enum invitation_result read_file(const char *path, struct invitation *inv
                                         struct error *error)
 {
     static const char pool_key[] = "anchor_header"; // each pool file has it
-    struct buffer file, text;
+    struct buffer text;
     struct error ignored; // the reader of pool files reports it
     enum invitation_result result = INVITATION_ABSENT;
-    buffer_init(&file, LIMIT_POOL_FILE_SIZE + 8192);
     buffer_init(&text, 2 * LIMIT_POOL_FILE_SIZE);
-    if (text_file_read(path, LIMIT_POOL_FILE_SIZE, &file, &ignored))
-        plain_text_decode(file.data, file.size, &text);
-    if (text.size > 0 && memmem(text.data, text.size, pool_key, sizeof(pool_key) - 1) == NULL)
+    if (text_file_read(path, LIMIT_POOL_FILE_SIZE, &text, &ignored) && text.size > 0 &&
+        memmem(text.data, text.size, pool_key, sizeof(pool_key) - 1) == NULL)
         result = invitation_text_read((struct text_span){(const char *)text.data, text.size},
                                       invitation, error);
-    secret_clear(&file);
     secret_clear(&text);
     return result;
 }

@@ -6,6 +6,7 @@
 #include <string.h>
 #include <unistd.h>
 #include "node/base/memory.h"
+#include "node/config/values/text_file.h"
 #include "node/io/daemon/conf.h"
 #include "node/io/daemon/local.h"
 
@@ -39,30 +40,34 @@ void cookie_describe_unread(const struct chain_params *params, const char *path,
                             "above it");
 }
 
-static bool take(struct cookie *cookie, struct text_span user, struct text_span password)
+static bool take(struct cookie *cookie, struct text_span text, struct text_span user,
+                 struct text_span password, struct error *wrong)
 {
-    if (user.size >= HTTP_SECRET_SIZE || password.size >= HTTP_SECRET_SIZE)
+    if (user.size >= HTTP_SECRET_SIZE || password.size >= HTTP_SECRET_SIZE ||
+        !plain_text_check(text, user, wrong) || !plain_text_check(text, password, wrong))
         return false;
     snprintf(cookie->user, sizeof(cookie->user), "%.*s", (int)user.size, user.at);
     snprintf(cookie->password, sizeof(cookie->password), "%.*s", (int)password.size, password.at);
     return true;
 }
 
-static bool take_line(struct cookie *cookie, struct text_span text)
+static bool take_line(struct cookie *cookie, struct text_span text, struct error *wrong)
 {
-    struct text_span line = plain_text_trim(plain_text_line(&text));
+    struct text_span remainder = text, line = plain_text_trim(plain_text_line(&remainder));
     const char *colon = memchr(line.at, ':', line.size);
     if (colon == NULL)
         return false;
     struct text_span user = {line.at, (size_t)(colon - line.at)};
-    return take(cookie, user, (struct text_span){colon + 1, line.size - user.size - 1});
+    return take(cookie, text, user, (struct text_span){colon + 1, line.size - user.size - 1},
+                wrong);
 }
 
-static bool take_settings(struct cookie *cookie, struct text_span text)
+static bool take_settings(struct cookie *cookie, struct text_span text, struct error *wrong)
 {
     const char *network = cookie->params->rpc_chain_names[0];
     struct text_span password = daemon_conf_value(text, network, "rpcpassword");
-    return password.size > 0 && take(cookie, daemon_conf_value(text, network, "rpcuser"), password);
+    return password.size > 0 &&
+           take(cookie, text, daemon_conf_value(text, network, "rpcuser"), password, wrong);
 }
 
 static bool is_configuration(const char *path)
@@ -87,10 +92,15 @@ static void take_file(struct cookie *cookie, const char *bytes, size_t size)
     bool is_conf = is_configuration(cookie->path);
     char *text = memory_new(2 * size + 1, 1);
     struct buffer plain;
+    struct error wrong = {0};
     buffer_init_fixed(&plain, text, 2 * size + 1);
-    plain_text_decode(bytes, size, &plain);
-    struct text_span span = {text, plain.size};
-    if (!(is_conf ? take_settings(cookie, span) : take_line(cookie, span)))
+    bool is_taken =
+        text_file_decode(bytes, size, &plain, &wrong) &&
+        (is_conf ? take_settings : take_line)(cookie, (struct text_span){text, plain.size}, &wrong);
+    if (error_is_set(&wrong))
+        error_set_code(&cookie->error, wrong.code, "cookie file %.150s: %s", cookie->path,
+                       wrong.text);
+    else if (!is_taken)
         error_set(&cookie->error,
                   "cookie file %.150s does not contain %s: check that it is the one that %s %s",
                   cookie->path, is_conf ? "rpcpassword" : "user:password",
@@ -148,7 +158,8 @@ static void search(struct cookie *cookie)
             strcmp(other.user, cookie->user) != 0 || strcmp(other.password, cookie->password) != 0;
         if (!error_is_set(&other.error) && is_new)
             *cookie = other;
-        else if (reason == EACCES) // a daemon of another user
+        else if (reason == EACCES || // a daemon of another user
+                 other.error.code == ERROR_NOT_UTF8)
             cookie->error = other.error;
         explicit_bzero(&other, sizeof(other));
     }

@@ -1,14 +1,12 @@
 #include "node/io/net/tls.h"
-#include <errno.h>
 #include <gnutls/x509.h>
 #include <sodium.h>
 #include <stdatomic.h>
 #include <stdbool.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include "node/base/encoding/plain_text.h"
 #include "node/base/memory.h"
+#include "node/config/values/text_file.h"
 
 #define FILE_SIZE_MAX 65536
 
@@ -19,32 +17,12 @@ struct tls_identity {
     char key[FILE_SIZE_MAX + 1];
 };
 
-// Returns NULL, or the problem.
-static const char *read_raw(const char *path, char bytes[FILE_SIZE_MAX + 1], size_t *size)
+// Returns NULL, or the problem. PowerShell writes UTF-16 when it joins files.
+static const char *read_file(const char *path, char text[FILE_SIZE_MAX + 1], struct error *error)
 {
-    FILE *file = fopen(path, "re");
-    if (file == NULL)
-        return strerror(errno);
-    *size = fread(bytes, 1, FILE_SIZE_MAX + 1, file);
-    bool is_short = !ferror(file) && *size <= FILE_SIZE_MAX;
-    fclose(file);
-    return is_short ? NULL : "not readable or too large";
-}
-
-// PowerShell writes UTF-16 when it joins files.
-static const char *read_file(const char *path, char text[FILE_SIZE_MAX + 1])
-{
-    char *bytes = memory_new(FILE_SIZE_MAX + 1, 1);
-    size_t size = 0;
     struct buffer plain;
-    buffer_init_fixed(&plain, text, FILE_SIZE_MAX);
-    const char *wrong = read_raw(path, bytes, &size);
-    if (wrong == NULL)
-        plain_text_decode(bytes, size, &plain);
-    text[plain.size] = '\0';
-    sodium_memzero(bytes, FILE_SIZE_MAX + 1);
-    free(bytes);
-    return wrong;
+    buffer_init_fixed(&plain, text, FILE_SIZE_MAX); // a zero follows, since `text` is zeroed
+    return text_file_read(path, FILE_SIZE_MAX, &plain, error) ? NULL : error->text;
 }
 
 static gnutls_datum_t datum(char *text)
@@ -82,7 +60,7 @@ struct tls_identity *tls_identity_open(const char *certificate, const char *key,
 {
     struct tls_identity *identity = memory_new(1, sizeof(*identity));
     atomic_init(&identity->references, 1);
-    const char *wrong = read_file(certificate, identity->certificate);
+    const char *wrong = read_file(certificate, identity->certificate, error);
     if (wrong == NULL)
         wrong = check_certificate(identity);
     if (wrong != NULL) {
@@ -91,7 +69,7 @@ struct tls_identity *tls_identity_open(const char *certificate, const char *key,
         tls_identity_unref(identity);
         return NULL;
     }
-    wrong = read_file(key, identity->key);
+    wrong = read_file(key, identity->key, error);
     if (wrong == NULL)
         wrong = check_key(identity);
     if (wrong == NULL)

@@ -17,20 +17,16 @@ static bool fail(struct error *error, const char *what, const char *path)
     return error_set(error, "%s \"%.300s\": %s", what, path, strerror(errno));
 }
 
-static bool has_invitation(const struct buffer *file)
+static bool has_invitation(const struct buffer *text)
 {
     static const char beginning[] = INVITATION_PREFIX "1";
-    struct buffer text;
     bool is_found = false;
-    buffer_init(&text, 2 * LIMIT_POOL_FILE_SIZE);
-    plain_text_decode(file->data, file->size, &text);
-    for (struct text_span remainder = {(const char *)text.data, text.size};
+    for (struct text_span remainder = {(const char *)text->data, text->size};
          remainder.size > 0 && !is_found;) {
         struct text_span line = plain_text_trim(plain_text_line(&remainder));
         is_found = line.size >= strlen(beginning) &&
                    strncasecmp(line.at, beginning, strlen(beginning)) == 0;
     }
-    buffer_clear(&text);
     return is_found;
 }
 
@@ -58,10 +54,11 @@ bool pool_file_read(const char *path, struct pool *pool, struct error *error)
 {
     struct buffer text;
     struct error reason;
-    buffer_init(&text, LIMIT_POOL_FILE_SIZE + 8192);
-    bool is_good = text_file_read(path, LIMIT_POOL_FILE_SIZE, &text, &reason)
-                       ? parse(path, &text, pool, error)
-                       : error_set(error, "cannot read \"%.300s\": %s", path, reason.text);
+    buffer_init(&text, 2 * LIMIT_POOL_FILE_SIZE);
+    bool is_good =
+        text_file_read(path, LIMIT_POOL_FILE_SIZE, &text, &reason)
+            ? parse(path, &text, pool, error)
+            : error_set_code(error, reason.code, "cannot read \"%.300s\": %s", path, reason.text);
     buffer_clear(&text);
     return is_good;
 }

@@ -52,18 +52,20 @@ static struct curve_x public_of(const uint8_t secret[CURVE_SECRET_SIZE])
     return key;
 }
 
-bool v2_keys_decode_secret(const struct buffer *bytes, uint8_t secret[CURVE_SECRET_SIZE])
+bool v2_keys_decode_secret(const struct buffer *bytes, uint8_t secret[CURVE_SECRET_SIZE],
+                           struct error *wrong)
 {
     uint8_t decoded[FILE_SIZE_MAX];
     struct buffer text;
     struct curve_x key;
     buffer_init_fixed(&text, decoded, sizeof(decoded));
-    plain_text_decode(bytes->data, bytes->size, &text);
-    struct text_span remainder = {(const char *)decoded, text.size};
-    struct text_span line = {.size = 0};
+    error_clear(wrong);
+    bool is_text = text_file_decode(bytes->data, bytes->size, &text, wrong);
+    const struct text_span all = {(const char *)decoded, text.size};
+    struct text_span remainder = all, line = {.size = 0};
     while (line.size == 0 && remainder.size > 0)
         line = plain_text_trim_item(plain_text_line(&remainder));
-    bool is_good = !text.failed && line.size > 0 &&
+    bool is_good = is_text && line.size > 0 && plain_text_check(all, line, wrong) &&
                    base58check_decode(line.at, line.size, secret, CURVE_SECRET_SIZE) == BASE58_OK &&
                    curve_public(secret, &key);
     sodium_memzero(decoded, sizeof(decoded));
@@ -78,10 +80,14 @@ static bool read_secret(const char *data, const struct secret_file *file, struct
     struct buffer bytes;
     buffer_init_fixed(&bytes, content, sizeof(content));
     enum private_file result = private_file_read(path.text, file->holds, log, &bytes, error);
-    bool is_good = result == PRIVATE_FILE_READ && v2_keys_decode_secret(&bytes, secret);
+    bool is_good = result == PRIVATE_FILE_READ && v2_keys_decode_secret(&bytes, secret, error);
     sodium_memzero(content, sizeof(content));
     if (is_good || result == PRIVATE_FILE_FAILED)
         return is_good;
+    if (result == PRIVATE_FILE_READ && error->code == ERROR_NOT_UTF8)
+        return error_set(error,
+                         "\"%.300s\" is damaged (%s); restore a copy, or delete the file: %s",
+                         path.text, error->text, file->after_deletion);
     if (!has_file(data, file->name))
         return error_set(error, "\"%.300s\" is missing; restore a copy, or " RUN_REQUEST,
                          path.text);
@@ -110,7 +116,7 @@ bool v2_keys_read_certificate(const char *path, struct v2_whole_certificate *cer
                               struct error *error)
 {
     struct buffer bytes;
-    buffer_init(&bytes, V2_CERTIFICATE_FILE_MAX);
+    buffer_init(&bytes, 2 * V2_CERTIFICATE_FILE_MAX);
     bool is_read = text_file_read(path, V2_CERTIFICATE_FILE_MAX, &bytes, error);
     bool is_good = is_read && v2_certificate_text_read(bytes.data, bytes.size, certificate, error);
     buffer_clear(&bytes);

@@ -63,8 +63,9 @@ bool v2_keys_read_certificate(const char *path, struct v2_whole_certificate *cer
 // False with cause and remedy if miners would refuse the certificate at this time.
 bool v2_keys_check_time(const struct v2_certificate *certificate, struct wall_time now,
                         struct error *error);
-// Parses the content of a key file.
-bool v2_keys_decode_secret(const struct buffer *bytes, uint8_t secret[CURVE_SECRET_SIZE]);
+// Parses the content of a key file. *wrong has a reason only if that is not valid text.
+bool v2_keys_decode_secret(const struct buffer *bytes, uint8_t secret[CURVE_SECRET_SIZE],
+                           struct error *wrong);
 // Makes a secret, which the caller gets even if the key file cannot be written.
 bool v2_keys_create_secret(const char *path, const struct env *env,
                            uint8_t secret[CURVE_SECRET_SIZE], struct error *error);

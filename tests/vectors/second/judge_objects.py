@@ -46,7 +46,7 @@ from objects import (
     write_coinbase,
     write_share,
 )
-from pool import canonical, make_pool, pool_id, read_text
+from pool import canonical, decode, make_pool, pool_id, read_text
 from skeleton import (
     Skeleton,
     base,
@@ -161,7 +161,8 @@ def judge_header_bits(case: Fields) -> Fields:
 
 
 def judge_pool(case: Fields) -> Fields:
-    pool = pool_of(case["pool"]) if case["kind"] == "keys" else make_pool(read_text(case["text"]))
+    text = decode(bytes.fromhex(case["file"])) if case["kind"] == "file" else case.get("text", "")
+    pool = pool_of(case["pool"]) if case["kind"] == "keys" else make_pool(read_text(text))
     return {"canonical": canonical(pool).hex(), "pool_id": pool_id(pool).hex()}
 
 

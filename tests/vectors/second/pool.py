@@ -1,5 +1,6 @@
 """The pool file, its canonical form and the id of the pool (protocol section 1)."""
 
+import codecs
 import re
 from typing import Any, NamedTuple
 
@@ -39,6 +40,18 @@ KEYS = {
     "anchor_header": Key("[0-9a-f]{160}"),
     "aux_chain": Key("|".join(AUX_CHAINS), 0, "none"),
 }
+
+
+def decode(file: bytes) -> str:
+    """The text of a pool file. Bytes that are not UTF-8 become U+FFFD, which no value allows."""
+    is_utf16 = file.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE))
+    try:
+        text = (codecs.getincrementaldecoder("utf-16")().decode(file) if is_utf16
+                else file.decode("utf-8-sig", "replace"))
+    except UnicodeDecodeError as error:
+        raise Refused("invalid UTF-16") from error
+    require("\0" not in text, "U+0000")
+    return text
 
 
 def read_text(text: str) -> dict[str, str]:

@@ -45,13 +45,15 @@ function hintsOf(choice, isHidden) {
     return isHidden && isByName(choice) ? { ...HINTS, seeds: SEED_OF_PUBLIC } : HINTS;
 }
 
-// Windows saves text as UTF-16.
-/** @param {File} file */
-async function textOf(file) {
-    const bytes = new Uint8Array(await file.slice(0, 65536).arrayBuffer());
-    const encoding = bytes[0] === 0xff || bytes[1] === 0 ? 'utf-16le' :
-        bytes[0] === 0xfe || bytes[0] === 0 ? 'utf-16be' : 'utf-8';
-    return new TextDecoder(encoding).decode(bytes);
+// Windows saves text as UTF-16. Unlike Blob.text, readAsText follows the byte order mark.
+/** @param {File} file @returns {Promise<string>} */
+function textOf(file) {
+    return new Promise((resolve, reject) => {
+        const reader = new FileReader();
+        reader.onload = () => resolve(String(reader.result));
+        reader.onerror = () => reject(reader.error);
+        reader.readAsText(file.slice(0, 65536));
+    });
 }
 
 /**

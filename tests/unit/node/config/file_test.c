@@ -6,8 +6,10 @@
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
+#include "node/config/setup.h"
 #include "tests/support/test_folder.h"
 #include "tests/support/unit.h"
+#include "tests/support/utf16.h"
 #include "tests/unit/node/config/fixture.h"
 
 static void assert_file_fails(struct fixture *fixture, const char *text, const char *says)
@@ -252,22 +254,65 @@ UNIT_TEST(file_means_the_same_however_it_is_typed, set_up, tear_down)
     }
 }
 
-UNIT_TEST(file_in_utf16_is_read, set_up, tear_down)
+static void assert_not_utf8(struct fixture *fixture, const char *line)
+{
+    assert_false(READ(fixture, "--config", fixture->path));
+    assert_int_equal(fixture->error.code, ERROR_NOT_UTF8);
+    assert_says(fixture, fixture->path);
+    assert_says(fixture, line);
+}
+
+UNIT_TEST(file_in_utf16_needs_its_mark, set_up, tear_down)
 {
     struct fixture *fixture = *state;
-    static const char text[] = "pool = p\r\ndaemon = http://a\r\n";
-    for (int is_big = 0; is_big < 2; is_big++) {
-        FILE *file = fopen(fixture->path, "wb");
-        fputs(is_big ? "\xfe\xff" : "\xff\xfe", file);
-        for (size_t i = 0; i < sizeof(text) - 1; i++) {
-            fputc(is_big ? 0 : text[i], file);
-            fputc(is_big ? text[i] : 0, file);
+    for (enum utf16_form form = 0; form < UTF16_FORMS; form++) {
+        assert_true(utf16_write_file(fixture->path, "pool = p\r\ndaemon = http://a\r\n", form));
+        if (!utf16_has_mark(form)) {
+            assert_not_utf8(fixture, "line 1 ");
+            continue;
         }
-        fclose(file);
         assert_true(READ(fixture, "--config", fixture->path));
         assert_string_equal(fixture->config.pool, "p");
         assert_string_equal(fixture->config.daemon.urls.items[0], "http://a");
     }
+}
+
+UNIT_TEST(other_encodings_are_refused_only_in_values, set_up, tear_down)
+{
+    struct fixture *fixture = *state;
+    write_file(fixture,
+               "# K\xf6ln\npool = p\n[daemon] ; \x80\npassword = \"é\" # \x80\npoll = 9 ; \x80");
+    assert_true(READ(fixture, "--config", fixture->path));
+    assert_string_equal(fixture->config.daemon.password, "é");
+    write_file(fixture, "pool = p\ndaemon-password = hunter\xe9\n");
+    assert_not_utf8(fixture, ":2)");
+    assert_null(strstr(fixture->error.text, "hunter"));
+    write_file(fixture, "pool = \223p\224\n");
+    assert_not_utf8(fixture, ":1)");
+}
+
+UNIT_TEST(stored_setting_may_have_any_bytes_of_a_flag, set_up, tear_down)
+{
+    struct fixture *fixture = *state;
+    struct buffer text;
+    assert_true(READ(fixture, REQUIRED, "--daemon-cookie", "/home/j\xf6rg/.cookie"));
+    buffer_init(&text, 65536);
+    config_write_setup(&fixture->config, &text);
+    write_u8(&text, '\0');
+    write_file(fixture, (const char *)text.data);
+    buffer_clear(&text);
+    assert_true(config_setup_read(fixture->path, &fixture->config, &fixture->error));
+    assert_string_equal(fixture->config.daemon.cookie, "/home/j\xf6rg/.cookie");
+}
+
+UNIT_TEST(lines_before_zero_bytes_are_read, set_up, tear_down)
+{
+    struct fixture *fixture = *state;
+    write_file(fixture, "proxy = 127.0.0.1:9050\nnode-name = cut");
+    assert_int_equal(truncate(fixture->path, 4096), 0);
+    assert_false(config_setup_read(fixture->path, &fixture->config, &fixture->error));
+    assert_string_equal(fixture->config.proxy, "socks5://127.0.0.1:9050");
+    assert_string_equal(fixture->config.node_name, "");
 }
 
 UNIT_TEST(variables_and_flags_lose_their_quotes_too, set_up, tear_down)

@@ -130,7 +130,7 @@ UNIT_TEST(shortened_file_is_refused)
     struct zone zone;
     struct error wrong;
     buffer_init(&file, 100000);
-    assert_true(text_file_read(DATABASE "/Europe/London", 100000, &file, &wrong));
+    assert_true(text_file_read_bytes(DATABASE "/Europe/London", 100000, &file, &wrong));
     assert_true(zone_decode(&zone, file.data, file.size));
     for (size_t size = 0; size < file.size; size++)
         assert_false(zone_decode(&zone, file.data, size));

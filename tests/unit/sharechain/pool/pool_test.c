@@ -166,12 +166,6 @@ UNIT_TEST(overlong_keys_and_values_are_refused)
     }
 }
 
-static void append_utf16(struct buffer *out, const char *text, bool is_big)
-{
-    for (; *text != '\0'; text++)
-        write_u16(out, (uint16_t)(is_big ? *text << 8 : *text));
-}
-
 UNIT_TEST(file_saved_by_any_editor_is_the_same_pool)
 {
     static const char crlf[] = "name = dev\r\nchain = devchain\r\neasiest_bits = 207fffff\r\n"
@@ -184,17 +178,11 @@ UNIT_TEST(file_saved_by_any_editor_is_the_same_pool)
                   "easiest_bits = \"207fffff\"\rgenesis_time = 1700000000\u00a0\r"
                   "anchor_height = 0\t\ranchor_header = " HEADER_HEX "\r");
     assert_true(hash_equal(&pool.id, &plain.id));
-    for (int form = 0; form < 4; form++) { // with and without a byte order mark
-        struct pool_error error;
-        struct buffer text;
-        buffer_init(&text, 4096);
-        if (form < 2)
-            write_u16(&text, form == 1 ? 0xfffe : 0xfeff);
-        append_utf16(&text, crlf, form % 2 == 1);
-        assert_true(pool_parse((const char *)text.data, text.size, &pool, &error));
-        assert_true(hash_equal(&pool.id, &plain.id));
-        buffer_clear(&text);
-    }
+    pool = parsed(crlf);
+    assert_true(hash_equal(&pool.id, &plain.id));
+    pool = parsed("# K\xf6ln\n" REQUIRED);
+    assert_true(hash_equal(&pool.id, &plain.id));
+    assert_refused(REQUIRED "horizon = \22330\224\n", 7, "horizon");
 }
 
 UNIT_TEST(message_says_what_to_write_and_names_odd_characters)

@@ -4,45 +4,21 @@
 #include <string.h>
 #include "tests/support/unit.h"
 
-#define BYTES(text) text, sizeof(text) - 1
-
 static void assert_span(struct text_span span, const char *text)
 {
     assert_int_equal(span.size, strlen(text));
     assert_memory_equal(span.at, text, span.size);
 }
 
-static void assert_decoded(const char *bytes, size_t size, const char *text)
+UNIT_TEST(only_the_value_must_be_utf8)
 {
-    struct buffer out;
-    buffer_init(&out, 1000);
-    plain_text_decode(bytes, size, &out);
-    assert_span((struct text_span){(const char *)out.data, out.size}, text);
-    buffer_clear(&out);
-}
-
-UNIT_TEST(every_encoding_gives_the_same_text)
-{
-    assert_decoded(BYTES("a=\xc3\xa9\n"), "a=é\n");
-    assert_decoded(BYTES("\xef\xbb\xbf"
-                         "a=\xc3\xa9\n"),
-                   "a=é\n");
-    assert_decoded(BYTES("\xff\xfe"
-                         "a\0=\0\xe9\0\n\0"),
-                   "a=é\n");
-    assert_decoded(BYTES("\xfe\xff\0a\0=\0\xe9\0\n"), "a=é\n");
-    assert_decoded(BYTES("a\0=\0\xe9\0\n\0"), "a=é\n");
-    assert_decoded(BYTES("\0a\0=\0\xe9\0\n"), "a=é\n");
-    assert_decoded(BYTES("\xff\xfe\x3d\xd8\x00\xde"), "\xf0\x9f\x98\x80");
-    assert_decoded(BYTES("\xff\xfe\x3d\xd8"
-                         "a\0"),
-                   "\xef\xbf\xbd"
-                   "a");
-    assert_decoded(BYTES("a=\xe9\n"), "a=\xe9\n");
-    assert_decoded(BYTES(""), "");
-    assert_decoded(BYTES("\xff\xfe"
-                         "a\0b"),
-                   "a?");
+    const struct text_span text = text_span_of("# \xe9\r\nx = é\ry = \xe9\n");
+    struct error wrong;
+    assert_true(plain_text_check(text, (struct text_span){text.at + 9, 2}, &wrong));
+    assert_true(plain_text_check(text, text_span_of(""), &wrong));
+    assert_false(plain_text_check(text, (struct text_span){text.at + 9, 8}, &wrong));
+    assert_int_equal(wrong.code, ERROR_NOT_UTF8);
+    assert_non_null(strstr(wrong.text, "line 3 "));
 }
 
 UNIT_TEST(lines_end_with_lf_crlf_or_cr)
@@ -58,8 +34,8 @@ UNIT_TEST(blanks_around_text_are_dropped)
 {
     assert_span(plain_text_trim(text_span_of(" \t\u00a0a b\u202f\u200b \r")), "a b");
     assert_span(plain_text_trim(text_span_of("\ufeff\u202a/home/x\u202c")), "/home/x");
-    assert_span(plain_text_trim(text_span_of("\xa0x\xa0")), "x"); // Windows-1252
-    assert_span(plain_text_trim(text_span_of("à")), "à");         // ends with the byte A0
+    assert_span(plain_text_trim(text_span_of("\xa0x\xa0")), "\xa0x\xa0"); // not UTF-8
+    assert_span(plain_text_trim(text_span_of("à")), "à");                 // ends with the byte A0
     assert_span(plain_text_trim(text_span_of(" \u00a0 ")), "");
     assert_span(plain_text_trim_item(text_span_of(" “http://a” ")), "http://a");
 }
@@ -73,9 +49,9 @@ static void assert_value(const char *text, const char *value)
 
 UNIT_TEST(one_pair_of_quotes_is_not_part_of_a_value)
 {
-    static const char *const quoted[] = {"\"a b\"", "'a b'",      "“a b”", "„a b“",
-                                         "‘a b’",   "\"a b”",     "«a b»", "\u00a0\"a b\"\u00a0",
-                                         "a b\r",   "\223a b\224"};
+    static const char *const quoted[] = {"\"a b\"", "'a b'",  "“a b”", "„a b“",
+                                         "‘a b’",   "\"a b”", "«a b»", "\u00a0\"a b\"\u00a0",
+                                         "a b\r"};
     for (size_t i = 0; i < sizeof(quoted) / sizeof(quoted[0]); i++)
         assert_value(quoted[i], "a b");
     assert_value("\"\"a\"\"", "\"a\"");
@@ -88,6 +64,7 @@ UNIT_TEST(one_pair_of_quotes_is_not_part_of_a_value)
     assert_value("\"", "\"");
     assert_value("\"\"", "");
     assert_value("", "");
+    assert_value("\223a b\224", "\223a b\224"); // the quotes of Windows-1252
 }
 
 static void assert_cut(const char *text, const char *value, bool is_quoted)
@@ -134,6 +111,8 @@ UNIT_TEST(character_that_misleads_is_named)
     assert_note("a”", "; it contains U+201D, a curly quote");
     assert_note("a\u200b", "; it contains U+200B, an invisible character");
     assert_note("٦", "; it contains U+0666");
+    assert_note("é\xe9", "; it contains the byte E9: " PLAIN_TEXT_REMEDY);
+    assert_note("\ufffd", "; it contains U+FFFD, in place of an invalid byte: " PLAIN_TEXT_REMEDY);
     assert_note("\xe9", "; it contains the byte E9: save the file as UTF-8");
 }
 

@@ -91,7 +91,7 @@ UNIT_TEST(exports_give_the_price_of_each_day)
         "2026-12-25,85.125\nDec 26 2026,90.5\n",
         "Datum;Eröffnungskurs;Zuletzt;Kursänderung\n26.12.2026;1;90,5;2\n25.12.2026;1;85,125;2\n",
         "Ouv.;Date;CLÔTURE (EUR)\n1;26/12/2026;90,5\n1;25/12/2026;85,125\n",
-        "Apertura;Fecha;\xdaltimo\n1;26.12.2026;90,5\n1;25.12.2026;85,125\n",
+        "Apertura;Fecha;Último\n1;26.12.2026;90,5\n1;25.12.2026;85,125\n",
         "Data,Abertura,Fechamento\n2026-12-26,1,90.5\n2026-12-25,1,85.125\n",
         "Дата;Откр.;Цена\n26.12.2026;1;90,5\n25.12.2026;1;85,125\n",
         "日付,始値,終値\n2026年12月26日,1,90.5\n2026年12月25日,1,85.125\n",
@@ -110,6 +110,22 @@ UNIT_TEST(exports_give_the_price_of_each_day)
         assert_string_equal(price_of(&prices, "2026-12-25"), "85.125");
         assert_string_equal(price_in(&prices, 0, "2026-12-25", 23), "85.125");
         assert_string_equal(price_of(&prices, "2026-12-26"), "90.5");
+        prices_clear(&prices);
+    }
+}
+
+UNIT_TEST(table_that_is_not_utf8_is_refused_at_its_line)
+{
+    static const char *const cases[][2] = {
+        {"Apertura;Fecha;\xdaltimo\n1;26.12.2026;90,5\n", "line 1 "},
+        {"Datum;Kurs\r\n25.12.2026;85\r\n26.12.2026;90 \x80\r\n", "line 3 "},
+    };
+    for (size_t i = 0; i < COUNT(cases); i++) {
+        struct prices prices;
+        struct error error;
+        assert_false(prices_read(&prices, cases[i][0], &error));
+        assert_int_equal(error.code, ERROR_NOT_UTF8);
+        assert_non_null(strstr(error.text, cases[i][1]));
         prices_clear(&prices);
     }
 }

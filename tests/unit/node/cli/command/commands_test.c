@@ -186,6 +186,7 @@ UNIT_TEST(wrong_words_of_an_operator_are_named)
     assert_fails(&what, EXIT_FAILED, "/nowhere/at");
 }
 
+// password: NULL if the line is not valid text.
 static void assert_password(const char *bytes, size_t size, const char *password)
 {
     int ends[2], old = dup(STDIN_FILENO);
@@ -195,10 +196,14 @@ static void assert_password(const char *bytes, size_t size, const char *password
     close(ends[1]);
     dup2(ends[0], STDIN_FILENO);
     close(ends[0]);
-    assert_true(password_prompt_read("", out));
+    struct error wrong;
+    assert_int_equal(password_prompt_read("", out, &wrong), password != NULL);
     dup2(old, STDIN_FILENO);
     close(old);
-    assert_string_equal(out, password);
+    if (password != NULL)
+        assert_string_equal(out, password);
+    else
+        assert_int_equal(wrong.code, ERROR_NOT_UTF8);
 }
 
 UNIT_TEST(password_from_any_shell_is_the_same)
@@ -208,6 +213,9 @@ UNIT_TEST(password_from_any_shell_is_the_same)
     assert_password(" se\"\r\n", 6, " se\"");
     assert_password("\ufeff se\"", 7, " se\"");
     assert_password(wide, sizeof(wide), " se\"");
+    assert_password("\xfe\xff\0s\0\r\0\n", 8, "s");
+    assert_password(wide + 2, sizeof(wide) - 2, NULL);
+    assert_password("s\xe9\n", 3, NULL);
 }
 
 UNIT_TEST(pasted_words_are_taken_as_meant)

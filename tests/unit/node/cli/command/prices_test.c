@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include "tests/support/test_folder.h"
 #include "tests/support/unit.h"
+#include "tests/support/utf16.h"
 
 #define EARLIER ((enum coin)2) // Bitcoin, after a change to a pool on Bitcoin Cash
 
@@ -81,5 +82,17 @@ UNIT_TEST(file_of_a_foreign_coin_is_refused)
     const struct test_folder folder = test_folder_new();
     for (size_t i = 0; i < sizeof(files) / sizeof(files[0]); i++)
         assert_int_equal(coin_of_file(&folder, files[i].name, "", COIN_OWN), files[i].coin);
+    test_folder_remove(&folder);
+}
+
+UNIT_TEST(file_in_utf16_needs_its_mark)
+{
+    const struct test_folder folder = test_folder_new();
+    char path[TEST_PATH_SIZE];
+    test_folder_file(&folder, "a.csv", path);
+    for (enum utf16_form form = 0; form < UTF16_FORMS; form++) {
+        assert_true(utf16_write_file(path, "2026-01-01\t400\r\n", form));
+        assert_int_equal(coin_of(path, COIN_OWN), utf16_has_mark(form) ? COIN_OWN : -1);
+    }
     test_folder_remove(&folder);
 }

@@ -1,8 +1,12 @@
-// The advice about a cookie file that cannot be read names only options that the daemon has.
+// Cookie files that cannot be read. The advice names only options that the daemon has.
 #include <errno.h>
+#include <stdlib.h>
 #include <string.h>
 #include "node/io/daemon/cookie.h"
+#include "node/io/daemon/local.h"
+#include "tests/support/test_folder.h"
 #include "tests/support/unit.h"
+#include "tests/support/utf16.h"
 
 static bool advises(const struct chain_params *params, int reason, const char *text)
 {
@@ -44,4 +48,50 @@ UNIT_TEST(closed_folder_is_named_only_if_access_is_denied)
 {
     assert_true(advises(chain_params_by_name("bitcoin"), EACCES, "folder above"));
     assert_false(advises(chain_params_by_name("bitcoin"), ENOENT, "folder above"));
+}
+
+// text: NULL keeps the file.
+static struct cookie read_conf(const char *path, const char *text)
+{
+    struct cookie cookie = {.params = chain_params_by_name("litecoin")};
+    FILE *file = fopen(path, text == NULL ? "a" : "w");
+    assert_non_null(file);
+    fputs(text == NULL ? "" : text, file);
+    fclose(file);
+    snprintf(cookie.path, sizeof(cookie.path), "%s", path);
+    cookie_read(&cookie);
+    return cookie;
+}
+
+UNIT_TEST(login_in_the_configuration_of_a_daemon_must_be_text)
+{
+    const struct test_folder folder = test_folder_new();
+    char path[TEST_PATH_SIZE];
+    test_folder_file(&folder, "litecoin.conf", path);
+    struct cookie cookie = read_conf(path, "datadir=/j\xf6rg\nrpcpassword=x # \x80\n");
+    assert_string_equal(cookie.password, "x");
+    cookie = read_conf(path, "rpcuser=u\nrpcpassword=\xe9\n");
+    assert_int_equal(cookie.error.code, ERROR_NOT_UTF8);
+    assert_non_null(strstr(cookie.error.text, "litecoin.conf: line 2 "));
+    for (enum utf16_form form = 0; form < UTF16_FORMS; form++) {
+        assert_true(utf16_write_file(path, "rpcpassword=x\r\n", form));
+        cookie = read_conf(path, NULL);
+        assert_string_equal(cookie.password, utf16_has_mark(form) ? "x" : "");
+        assert_int_equal(cookie.error.code == ERROR_NOT_UTF8, !utf16_has_mark(form));
+    }
+    test_folder_remove(&folder);
+}
+
+UNIT_TEST(search_names_a_file_that_is_not_text)
+{
+    const struct test_folder folder = test_folder_new();
+    struct cookie cookie = {.params = chain_params_by_name("devchain"), .is_searched = true};
+    char path[COOKIE_PATH_SIZE];
+    setenv("HOME", folder.path, 1);
+    snprintf(cookie.data, sizeof(cookie.data), "%s", folder.path);
+    local_cookie_path(cookie.params, cookie.data, LOCAL_OWN_COOKIE, path, sizeof(path));
+    assert_true(utf16_write_file(path, "u:p", UTF16_LITTLE_UNMARKED));
+    cookie_read(&cookie);
+    assert_int_equal(cookie.error.code, ERROR_NOT_UTF8);
+    test_folder_remove(&folder);
 }

@@ -5,6 +5,7 @@
 #include <string.h>
 #include <unistd.h>
 #include "tests/support/unit.h"
+#include "tests/support/utf16.h"
 
 // openssl req -x509 -newkey ed25519 -nodes -subj /CN=x -days 36500
 static const char key_text[] =
@@ -25,14 +26,8 @@ static const char certificate_text[] =
 static void write_utf16(char path[32], const char *text)
 {
     snprintf(path, 32, "/tmp/shoal-tls-XXXXXX");
-    FILE *file = fdopen(mkstemp(path), "wb");
-    assert_non_null(file);
-    fputs("\xff\xfe", file);
-    for (; *text != '\0'; text++) {
-        fputc(*text, file);
-        fputc(0, file);
-    }
-    fclose(file);
+    close(mkstemp(path));
+    assert_true(utf16_write_file(path, text, UTF16_LITTLE));
 }
 
 UNIT_TEST(files_that_powershell_joined_are_read)
@@ -47,6 +42,9 @@ UNIT_TEST(files_that_powershell_joined_are_read)
     tls_identity_unref(identity);
     assert_null(tls_identity_open(key, key, &error));
     assert_non_null(strstr(error.text, "http-tls-cert"));
+    assert_true(utf16_write_file(key, key_text, UTF16_LITTLE_UNMARKED));
+    assert_null(tls_identity_open(certificate, key, &error));
+    assert_non_null(strstr(error.text, "line 1 "));
     unlink(certificate);
     unlink(key);
 }

@@ -8,6 +8,7 @@
 #include "sharechain/pool/built_in.h"
 #include "tests/support/test_folder.h"
 #include "tests/support/unit.h"
+#include "tests/support/utf16.h"
 
 #define LITECOIN_ID "272096428f1d5edbfb5d966e44f246ee635b41ebcff3ffc027f10cdb6a502a30"
 
@@ -97,4 +98,24 @@ int main(void)
     int failed = unit_run("tests", NULL);
     test_folder_remove(&folder);
     return failed;
+}
+
+UNIT_TEST(pool_file_in_utf16_needs_its_mark)
+{
+    const struct test_folder folder = test_folder_new();
+    struct pool pool = read_value("litecoin");
+    char path[TEST_PATH_SIZE], text[8192] = "";
+    struct buffer out;
+    struct error error;
+    buffer_init_fixed(&out, text, sizeof(text) - 1);
+    pool_write_text(&pool, &out);
+    for (enum utf16_form form = 0; form < UTF16_FORMS; form++) {
+        assert_true(utf16_write_file(test_folder_file(&folder, "pool", path), text, form));
+        assert_int_equal(pool_value_read(path, &pool, &error), utf16_has_mark(form));
+        if (utf16_has_mark(form))
+            assert_id(path, LITECOIN_ID);
+        else
+            assert_int_equal(error.code, ERROR_NOT_UTF8);
+    }
+    test_folder_remove(&folder);
 }

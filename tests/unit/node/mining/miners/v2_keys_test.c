@@ -11,6 +11,7 @@
 #include "tests/support/test_folder.h"
 #include "tests/support/test_log.h"
 #include "tests/support/unit.h"
+#include "tests/support/utf16.h"
 
 // The pair in the example configuration of SRI's pool.
 #define SECRET "mkDLTBBRxdBv998612qipDYoTK3YUrqLe8uWw7gu3iXbSrn2n"
@@ -95,6 +96,19 @@ UNIT_TEST(key_of_another_pool_is_accepted_as_people_paste_it, set_up, tear_down)
         assert_true(curve_public(fixture->keys.secret, &key));
         v2_url_write_key(&key, text);
         assert_string_equal(text, PUBLIC);
+    }
+}
+
+UNIT_TEST(key_in_another_encoding_is_read_or_refused_at_its_line, set_up, tear_down)
+{
+    struct fixture *fixture = *state;
+    write_file(fixture, "\n\223" SECRET "\224", sizeof(SECRET) + 2);
+    assert_false(open_file(fixture));
+    assert_non_null(strstr(fixture->error.text, "line 2 "));
+    for (enum utf16_form form = 0; form < UTF16_FORMS; form++) {
+        assert_true(utf16_write_file(fixture->path, SECRET "\r\n", form));
+        assert_int_equal(open_file(fixture), utf16_has_mark(form));
+        assert_true(utf16_has_mark(form) || strstr(fixture->error.text, "line 1 ") != NULL);
     }
 }
 
