@@ -13,7 +13,7 @@ add_subdirectory(web)
 
 shoal_layer(base PkgConfig::SODIUM Threads::Threads m)
 shoal_layer(coin shoal_base shoal_pow PkgConfig::SECP256K1)
-shoal_layer(config shoal_coin)
+shoal_layer(config shoal_coin PkgConfig::CURL)
 shoal_layer(io shoal_config shoal_sharechain PkgConfig::UV PkgConfig::CURL PkgConfig::OPENSSL
   PkgConfig::MINIUPNPC PkgConfig::MICROHTTPD PkgConfig::GNUTLS PkgConfig::ZLIB Threads::Threads)
 shoal_layer(books shoal_io shoal_stratum)

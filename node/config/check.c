@@ -8,6 +8,7 @@
 #include "node/base/addresses/home_network.h"
 #include "node/base/addresses/ip.h"
 #include "node/base/addresses/url.h"
+#include "node/config/values/http_url.h"
 #include "node/config/values/pool_url.h"
 #include "node/config/values/receiver.h"
 
@@ -204,7 +205,10 @@ bool config_check_receiver(const char *value, struct error *wrong)
     struct receiver receiver;
     if (!receiver_parse(value, &receiver, wrong))
         return false;
-    return receiver.kind == RECEIVER_MAIL || config_check_url(receiver.url, wrong);
+    if (receiver.kind != RECEIVER_MAIL && !config_check_url(receiver.url, wrong))
+        return false;
+    return http_url_check(receiver.url, 0, wrong) ||
+           error_set_code(wrong, ERROR_ONCE_ACCEPTED, "%s", wrong->text);
 }
 
 bool config_check_pool(const char *value, struct error *wrong)

@@ -3,7 +3,9 @@
 #include <string.h>
 #include "node/base/encoding/plain_text.h"
 #include "node/config/check.h"
-#include "node/config/table.h"
+#include "node/config/reader.h"
+#include "node/config/values/http_url.h"
+#include "node/config/values/pool_url.h"
 #include "node/config/values/receiver.h"
 
 // A check of node/config/check.h.
@@ -111,4 +113,34 @@ bool config_row_add_items(const struct config_row *row, const char *value, struc
             return true;
         value += size + 1;
     }
+}
+
+// libcurl also opens the connections to fall-back pools.
+static bool check_pool_host(const char *text, struct error *wrong)
+{
+    char url[sizeof("http://") + POOL_URL_NAME_SIZE] = "http://";
+    struct pool_url pool;
+    pool_url_name(text, url + strlen(url));
+    return (pool_url_parse(text, &pool, wrong) && pool.is_own_pool) ||
+           http_url_check(url, 0, wrong);
+}
+
+bool config_check_with_libcurl(const struct config_row *row, const struct config *config,
+                               struct error *wrong)
+{
+    if (row->kind == CONFIG_COLLECTOR)
+        return config->otlp_url[0] == '\0' || http_url_check(config->otlp_url, 0, wrong);
+    if (row->kind != CONFIG_URLS && row->kind != CONFIG_POOLS)
+        return true;
+    const struct config_list *list = (const void *)((const uint8_t *)config + row->offset);
+    for (size_t i = 0; i < list->count; i++) {
+        // The coin, and so the default port of a daemon, is not known yet. Any port must fit.
+        if (row->kind == CONFIG_URLS ? http_url_check(list->items[i], UINT16_MAX, wrong)
+                                     : check_pool_host(list->items[i], wrong))
+            continue;
+        if (list->count > 1)
+            error_prefix(wrong, "has an item, number %zu, that ", i + 1);
+        return false;
+    }
+    return true;
 }

@@ -1,17 +1,16 @@
 // Warns of onion addresses that the node cannot reach. They are no error, because the node works
 // with its other seeds, daemons, pools and receivers.
 #include <string.h>
-#include "node/base/addresses/url.h"
 #include "node/config/reader.h"
+#include "node/config/values/http_url.h"
 #include "node/config/values/proxy_url.h"
 #include "node/config/values/receiver.h"
 
 // A seed, HOST:PORT/KEY, splits like a URL without a scheme.
 static bool is_onion(const char *text)
 {
-    char host[URL_HOST_SIZE];
-    const struct url url = url_split(text);
-    return url_read_host(&url, host) && host_port_is_onion(host);
+    char host[HTTP_HOST_SIZE];
+    return http_url_read_host(text, host) && host_port_is_onion(host);
 }
 
 static bool has_onion(const struct config_list *list)

@@ -36,6 +36,12 @@ bool config_file_read(struct config_reader *reader, const char *path);
 // Warns if all users can read this file, which contains a secret.
 void config_file_warn_if_readable(struct config_reader *reader, const char *path);
 
+// list.c: checks the URLs of a key as their client will; check.h does that for receivers. False
+// with the reason, without the value. config_row_set omits this check, so that stored settings
+// still open.
+bool config_check_with_libcurl(const struct config_row *row, const struct config *config,
+                               struct error *wrong);
+
 // proxy.c: takes the proxy from its copy if the layers have lost it. False with *error.
 bool config_keep_proxy(struct config_reader *reader, const char *setup_path);
 // After all layers, switches off the keys that a proxy excludes. Always true.

@@ -30,7 +30,7 @@ bool config_setup_set(struct config *setup, const char *key, const char *value, 
     }
     config_setup_remove(setup, key);
     setup->given[config_row_index(row)] = CONFIG_LAYER_SETUP;
-    if (config_row_set(row, value, setup, wrong))
+    if (config_row_set(row, value, setup, wrong) && config_check_with_libcurl(row, setup, wrong))
         return true;
     if (config_row_is_ambiguous(row, value))
         return false; // do not append the range: both readings of the number are within it

@@ -3,22 +3,20 @@
 #include <stdlib.h>
 #include <string.h>
 #include "node/base/memory.h"
-#include "node/base/addresses/url.h"
-
-#define TARGET_SIZE 512
+#include "node/config/values/http_url.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
-static void check_target(const struct url *url)
+static void check_target(const char *text)
 {
-    char target[TARGET_SIZE], again[TARGET_SIZE], host[URL_HOST_SIZE], target_host[URL_HOST_SIZE];
-    if (!url_write_target(url, 0, target, sizeof(target)))
+    struct http_url target, again;
+    char host[HTTP_HOST_SIZE], target_host[HTTP_HOST_SIZE];
+    if (!http_url_parse(text, 0, &target))
         return;
-    const struct url written = url_split(target);
-    assert(!written.has_login);
-    assert(url_read_host(url, host) && url_read_host(&written, target_host));
+    assert(!url_split(target.url).has_login);
+    assert(http_url_read_host(text, host) && http_url_read_host(target.url, target_host));
     assert(strcmp(host, target_host) == 0);
-    assert(url_write_target(&written, 0, again, sizeof(again)) && strcmp(target, again) == 0);
+    assert(http_url_parse(target.url, 0, &again) && strcmp(target.url, again.url) == 0);
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
@@ -32,7 +30,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     assert(url.host.size + url.has_port + url.port.size == url.address.size);
     assert(url_may_have_secret((struct text_span){(const char *)data, size}, URL_SECRET_EXTRA) ||
            !url.has_login);
-    check_target(&url);
+    check_target(text);
     free(text);
     return 0;
 }

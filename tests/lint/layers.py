@@ -46,7 +46,7 @@ PURE = [*BELOW_ENGINES, *ENGINES]
 # Headers of libraries and the paths (prefixes) in the node and the testnet that may include them.
 LIBRARIES = {
     "uv.h": ["node/io/net/"],
-    "curl/": ["node/io/http/"],
+    "curl/": ["node/io/http/", "node/config/values/http_url"],
     "miniupnpc/": ["node/io/net/"],
     "openssl/": ["node/io/http/", "node/api/accounts/totp", "node/coin/pow/sha256_openssl"],
     "microhttpd.h": [f"node/io/http/{name}.c" for name in

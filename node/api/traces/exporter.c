@@ -171,8 +171,8 @@ void exporter_free(struct exporter *exporter)
     free(exporter);
 }
 
-// Parses otlp-url. The configuration accepts an overlong URL or a malformed host, because earlier
-// releases started with them and traces are no reason to stop mining. Such a URL fails here.
+// Parses otlp-url. A node that has run before only warns of an overlong URL or a malformed host,
+// because traces are no reason to stop mining. Such a URL fails here.
 static void read_url(struct exporter *exporter)
 {
     struct error problem;

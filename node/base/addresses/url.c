@@ -1,14 +1,12 @@
 #include "node/base/addresses/url.h"
 
 #include <ctype.h>
-#include <stdlib.h>
 #include <string.h>
 #include <strings.h>
 #include "node/base/encoding/decimal.h"
 #include "node/base/encoding/hex.h"
 #include "node/base/addresses/ip.h"
 
-#define ZONE_SIZE_MAX  15 // the name of a network interface
 #define TOKEN_SIZE_MIN 8
 
 static struct text_span between(const char *at, const char *end)
@@ -118,113 +116,6 @@ bool url_read_login(const struct url *url, char *user, char *password, size_t si
            hex_percent_decode(url->password.at, url->password.size, password, size);
 }
 
-// Bytes above ASCII belong to international names.
-static bool is_name(struct text_span text)
-{
-    for (size_t i = 0; i < text.size; i++) {
-        unsigned char c = (unsigned char)text.at[i];
-        if (!isalnum(c) && c < 0x80 && strchr("-._~", c) == NULL)
-            return false;
-    }
-    return text.size > 0;
-}
-
-// `text` stood in brackets. RFC 6874 puts %25 before a zone, and other programs only %.
-static bool read_ipv6(struct text_span text, char host[URL_HOST_SIZE], struct text_span *zone)
-{
-    struct text_span bare;
-    struct ip ip;
-    divide(text, find(text, "%"), &bare, zone);
-    if (zone->size > 2 && memcmp(zone->at, "25", 2) == 0)
-        *zone = between(zone->at + 2, end_of(*zone));
-    if (has(text, "%") && (!is_name(*zone) || zone->size > ZONE_SIZE_MAX))
-        return false;
-    if (!has(bare, ":") || !hex_percent_decode(bare.at, bare.size, host, URL_HOST_SIZE) ||
-        !ip_parse(host, &ip))
-        return false;
-    if (ip.family == IP_V6) // a mapped IPv4 address keeps its form
-        ip_to_text(&ip, host);
-    return true;
-}
-
-// As inet_aton(3) and libcurl: up to four numbers in the notation of C. The last one fills all
-// remaining bytes. Newer releases of libcurl ignore a final dot.
-static bool read_ipv4(const char *text, struct ip *ip)
-{
-    *ip = (struct ip){.family = IP_V4};
-    for (size_t i = 0; i < 4 && isdigit((unsigned char)*text); i++) {
-        char *end;
-        bool is_hex = strncasecmp(text, "0x", 2) == 0;
-        uint64_t number = strtoull(text, &end, is_hex ? 16 : text[0] == '0' ? 8 : 10);
-        end += strcmp(end, ".") == 0;
-        for (size_t n = *end == '.' ? i + 1 : 4; n > i; n--, number >>= 8)
-            ip->bytes[n - 1] = (uint8_t)number;
-        if (number != 0 || *end != '.')
-            return number == 0 && *end == '\0';
-        text = end + 1;
-    }
-    return false;
-}
-
-static bool read_host(struct text_span text, char host[URL_HOST_SIZE], struct text_span *zone)
-{
-    struct ip ip;
-    *zone = text_span_of("");
-    if (text.size > 2 && text.at[0] == '[' && text.at[text.size - 1] == ']')
-        return read_ipv6(between(text.at + 1, end_of(text) - 1), host, zone);
-    if (!hex_percent_decode(text.at, text.size, host, URL_HOST_SIZE) ||
-        !is_name(text_span_of(host)))
-        return false;
-    if (read_ipv4(host, &ip))
-        ip_to_text(&ip, host);
-    return true;
-}
-
-bool url_read_host(const struct url *url, char host[URL_HOST_SIZE])
-{
-    struct text_span zone;
-    if (!read_host(url->host, host, &zone))
-        host[0] = '\0';
-    return host[0] != '\0';
-}
-
-static bool has_blank(struct text_span text)
-{
-    for (size_t i = 0; i < text.size; i++) {
-        if ((unsigned char)text.at[i] <= ' ' || text.at[i] == 0x7f)
-            return true;
-    }
-    return false;
-}
-
-bool url_write_target(const struct url *url, uint16_t default_port, char *out, size_t size)
-{
-    char host[URL_HOST_SIZE];
-    struct text_span zone;
-    struct buffer target;
-    uint16_t port = default_port;
-    out[0] = '\0';
-    if (!is_name(url->scheme) || has_blank(url->remainder) || !read_host(url->host, host, &zone) ||
-        (url->port.size > 0 && !url_read_port(url, &port)))
-        return false;
-    buffer_init_fixed(&target, out, size);
-    for (size_t i = 0; i < url->scheme.size; i++)
-        write_u8(&target, (uint8_t)tolower((unsigned char)url->scheme.at[i]));
-    if (strchr(host, ':') == NULL)
-        write_format(&target, "://%s", host);
-    else
-        write_format(&target, "://[%s%s%.*s]", host, zone.size > 0 ? "%25" : "", (int)zone.size,
-                     zone.at);
-    if (port != 0)
-        write_format(&target, ":%u", (unsigned)port);
-    write_text(&target, url->path.size == 0 ? "/" : "");
-    write_bytes(&target, url->tail.at, url->tail.size);
-    write_u8(&target, '\0');
-    if (target.failed)
-        out[0] = '\0';
-    return !target.failed;
-}
-
 bool url_set_scheme(char *text, size_t size, const char *scheme)
 {
     struct text_span remainder = url_split(text).remainder;
@@ -247,12 +138,13 @@ bool url_may_have_secret(struct text_span text, enum url_secrets secrets)
     if (secrets != URL_SECRET_EXTRA)
         return false;
     const struct url url = url_split_at_last_login(text);
-    char host[URL_HOST_SIZE];
+    struct ip ip;
     for (size_t i = 0; i < url.port.size; i++) {
         if (!isdigit((unsigned char)url.port.at[i]))
             return true;
     }
-    return has(url.scheme, ":") || (has(url.host, ":") && !url_read_host(&url, host)) ||
+    return has(url.scheme, ":") ||
+           (has(url.host, ":") && !ip_parse_host(url.host.at, url.host.size, &ip)) ||
            (url.tail.size > 0 && !url_part_is(url.tail, "/"));
 }
 

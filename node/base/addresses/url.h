@@ -4,15 +4,11 @@
 //   https://ana:secret@example.org:8443/hook?token=1#top
 //   scheme  login      host        port path query   fragment
 //
-// Parsers disagree about odd hosts, and the host decides whether a connection uses the proxy or may
-// carry a password in plain text. libcurl therefore gets an HTTP or mail URL only from
-// url_write_target: with the host of url_read_host, in a form that all parsers read alike.
+// The host of a URL for libcurl comes from its own parser: see node/config/values/http_url.h.
 #ifndef SHOAL_NODE_BASE_ADDRESSES_URL_H
 #define SHOAL_NODE_BASE_ADDRESSES_URL_H
 
 #include "node/base/encoding/plain_text.h"
-
-#define URL_HOST_SIZE 256
 
 // All parts point into the text, and are not decoded. A missing part is empty.
 struct url {
@@ -42,13 +38,6 @@ bool url_read_port(const struct url *url, uint16_t *port);
 // Decodes user and password into `size` bytes each. False if one is too long, or has a control
 // character.
 bool url_read_login(const struct url *url, char *user, char *password, size_t size);
-// The host that a client connects to: a decoded name, or an IP address in its usual form, without
-// brackets and zone. 0x7f.1 is 127.0.0.1. False with "" if the host is not valid.
-bool url_read_host(const struct url *url, char host[URL_HOST_SIZE]);
-// Writes the URL for a client, without its login. default_port (0: none) stands in for a missing
-// port. False with "" if it does not fit, or has a blank, a control character or an invalid
-// address.
-bool url_write_target(const struct url *url, uint16_t default_port, char *out, size_t size);
 // Replaces or adds the scheme in a text of `size` bytes, and wipes the bytes behind the result.
 // False if that does not fit.
 bool url_set_scheme(char *text, size_t size, const char *scheme);

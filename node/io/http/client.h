@@ -9,6 +9,7 @@
 #include <stddef.h>
 #include <stdint.h>
 #include "node/base/bytes.h"
+#include "node/config/values/http_url.h"
 #include "node/io/net/tcp.h"
 
 struct http_client;
@@ -71,16 +72,5 @@ struct http_exchange *http_client_start(struct http_client *client,
                                         const struct http_call *request);
 // Ends the request without calling `answered`. Must not be called from inside `answered`.
 void http_exchange_cancel(struct http_exchange *exchange);
-
-#define HTTP_URL_SIZE    512
-#define HTTP_SECRET_SIZE 256
-struct http_url {
-    char url[HTTP_URL_SIZE];     // without user and password, for messages
-    char user[HTTP_SECRET_SIZE]; // empty if none
-    char password[HTTP_SECRET_SIZE];
-};
-// Splits http://user:password@host:port/path. default_port (0 = none) is inserted if the URL has no
-// port. False if it is not an http or https URL or is too long.
-bool http_url_parse(const char *text, uint16_t default_port, struct http_url *out);
 
 #endif

@@ -3,7 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 #include "node/base/encoding/hex.h"
-#include "node/base/addresses/url.h"
+#include "node/config/values/http_url.h"
 #include "node/io/net/socks.h"
 #include "node/io/net/uv_state.h"
 
@@ -27,9 +27,8 @@ static void write_proxy_url(const struct net_proxy *proxy, const char *host,
 void client_route_find(struct net_loop *loop, enum net_party party, const char *url,
                        struct client_route *route)
 {
-    char host[URL_HOST_SIZE];
-    const struct url parts = url_split(url);
-    (void)url_read_host(&parts, host); // an invalid host is empty, and so not private
+    char host[HTTP_HOST_SIZE];
+    (void)http_url_read_host(url, host); // an invalid host is empty, and so not private
     *route = (struct client_route){.way = CLIENT_WAY_DIRECT};
     if (net_proxy_is_lacking(loop, host))
         route->way = CLIENT_WAY_NONE;

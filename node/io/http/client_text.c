@@ -1,6 +1,4 @@
-// The texts of client.h: URLs, and results for messages.
-#include <string.h>
-#include "node/base/addresses/url.h"
+// The texts of client.h: results for messages.
 #include "node/io/http/client.h"
 
 const char *http_result_text(enum http_result result)
@@ -17,12 +15,4 @@ const char *http_result_text(enum http_result result)
         [HTTP_FAILED] = "request failed",
     };
     return texts[result];
-}
-
-bool http_url_parse(const char *text, uint16_t default_port, struct http_url *out)
-{
-    memset(out, 0, sizeof(*out));
-    const struct url url = url_split(text);
-    return url_is_http(&url) && url_read_login(&url, out->user, out->password, HTTP_SECRET_SIZE) &&
-           url_write_target(&url, default_port, out->url, sizeof(out->url));
 }

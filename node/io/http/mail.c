@@ -4,8 +4,8 @@
 #include <string.h>
 #include <strings.h>
 #include "node/base/addresses/ip.h"
-#include "node/base/addresses/url.h"
 #include "node/base/encoding/decimal.h"
+#include "node/config/values/http_url.h"
 #include "node/io/http/authorities.h"
 
 #define URL_SIZE 1024 // more than any receiver has
@@ -73,10 +73,9 @@ static int on_progress(void *context, curl_off_t down_all, curl_off_t down, curl
 
 static bool is_local(const char *text)
 {
-    const struct url url = url_split(text);
-    char host[URL_HOST_SIZE];
+    char host[HTTP_HOST_SIZE];
     struct ip ip;
-    return url_read_host(&url, host) &&
+    return http_url_read_host(text, host) &&
            (strcasecmp(host, "localhost") == 0 || (ip_parse(host, &ip) && ip_is_loopback(&ip)));
 }
 
@@ -104,10 +103,8 @@ static bool set_account(CURL *easy, const struct mail *mail)
 static bool set_url(CURL *easy, const struct mail *mail)
 {
     char target[URL_SIZE];
-    struct url url = url_split(mail->url);
-    if (mail->route.way == CLIENT_WAY_PROXY)
-        url.tail = url.path = text_span_of("/localhost");
-    (void)url_write_target(&url, 0, target, sizeof(target)); // libcurl reports "" as malformed
+    snprintf(target, sizeof(target), "%s/%s", mail->url,
+             mail->route.way == CLIENT_WAY_PROXY ? "localhost" : "");
     return curl_easy_setopt(easy, CURLOPT_URL, target) == CURLE_OK;
 }
 

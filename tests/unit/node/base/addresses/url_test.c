@@ -35,33 +35,6 @@ UNIT_TEST(text_is_split_into_its_parts)
                  "|u|a://#@?|tor|9050|/|");
 }
 
-UNIT_TEST(target_has_one_spelling_of_each_host_and_no_login)
-{
-    static const char *const cases[][2] = {
-        {"HTTP://u:p@Node.lan", "http://Node.lan:7/"},
-        {"http://010.0.0.1./", "http://8.0.0.1:7/"},
-        {"http://0x7f.1:080?a", "http://127.0.0.1:80/?a"},
-        {"http://%31%30.1:/a", "http://10.0.0.1:7/a"},
-        {"http://[FE80:0::1%eth0]:1", "http://[fe80::1%25eth0]:1/"},
-        {"http://[fe80::1%25eth0]", "http://[fe80::1%25eth0]:7/"},
-        {"http://far%2f@", ""},
-        {"http://far%2fnas", ""},
-        {"http://nas%00.far", ""},
-        {"http://::1:80", ""},
-        {"http://nas:65536", ""},
-        {"http://nas:4294967376", ""},
-        {"http://nas/a\r\nb", ""},
-        {"http://nas/a-path-that-does-not-fit-there", ""},
-        {"nas", ""},
-    };
-    for (size_t i = 0; i < COUNT(cases); i++) {
-        char target[40];
-        const struct url url = url_split(cases[i][0]);
-        assert_int_equal(url_write_target(&url, 7, target, sizeof(target)), cases[i][1][0] != '\0');
-        assert_string_equal(target, cases[i][1]);
-    }
-}
-
 UNIT_TEST(new_scheme_leaves_no_old_bytes)
 {
     char text[16] = "btcrpc://u:p@h";

@@ -1,12 +1,11 @@
-// Compares node/base/addresses/url.h with the installed libcurl, on seeded URLs. Nothing is
-// connected.
+// Compares the URL that libcurl gets, and the host that the rules get, with what libcurl makes of
+// the whole text, on seeded URLs. Nothing is connected.
 #include <stdio.h>
 #include <string.h>
 #include <curl/curl.h>
 #include <strings.h>
 #include "node/base/addresses/ip.h"
-#include "node/base/addresses/url.h"
-#include "node/io/http/client.h"
+#include "node/config/values/http_url.h"
 #include "tests/support/seeded.h"
 #include "tests/support/unit.h"
 
@@ -62,10 +61,9 @@ static bool ask_curl(const char *text, CURLUPart part, char out[TEXT_SIZE])
 
 static void assert_host(const char *text, const char *of_curl)
 {
-    const struct url url = url_split(text);
-    char host[URL_HOST_SIZE];
+    char host[HTTP_HOST_SIZE];
     struct ip ours, theirs;
-    assert_true(url_read_host(&url, host));
+    assert_true(http_url_read_host(text, host));
     if (ip_parse(host, &ours) && ip_parse_host(of_curl, strlen(of_curl), &theirs)
             ? !ip_equal(&ours, &theirs)
             : strcasecmp(host, of_curl) != 0)
@@ -82,8 +80,9 @@ UNIT_TEST(libcurl_gets_the_host_that_the_rules_have_seen)
         draw_valid(&rng, text);
         for (size_t n = 0; n < i % 4; n++)
             insert_piece(&rng, text);
-        if (!http_url_parse(text, 0, &target) || !ask_curl(target.url, CURLUPART_HOST, host))
+        if (!http_url_parse(text, 0, &target))
             continue;
+        assert_true(ask_curl(target.url, CURLUPART_HOST, host));
         assert_host(text, host);
         assert_host(target.url, host);
         compared++;
@@ -101,9 +100,9 @@ UNIT_TEST(valid_url_means_what_it_means_to_libcurl)
         char text[TEXT_SIZE], expected[TEXT_SIZE], found[TEXT_SIZE];
         struct http_url target;
         draw_valid(&rng, text);
-        assert_true(http_url_parse(text, 0, &target));
         if (!ask_curl(text, CURLUPART_HOST, expected))
             continue; // its versions differ about numbers that are no IP address
+        assert_true(http_url_parse(text, 0, &target));
         assert_host(text, expected);
         assert_true(ask_curl(text, CURLUPART_USER, expected));
         assert_string_equal(target.user, expected);
