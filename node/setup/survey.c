@@ -131,7 +131,8 @@ void setup_survey_write_pool(struct json_writer *writer, const struct pool *pool
     json_end_object(writer);
 }
 
-// The hashes for a block of today, at the coin's hashrate of the anchor's time.
+// The hashes for a block of today, at the coin's hashrate of the anchor's time, if fast blocks have
+// come as planned. The page prefers the figure of a daemon.
 static double estimate_block_work(const struct pool *pool, struct wall_time now)
 {
     struct header anchor;

@@ -10,7 +10,9 @@ const ALGORITHMS = { sha256d: { name: 'SHA-256', small: 1e12 }, scrypt: { name: 
 
 /** The odds are those of a miner alone: the pool may be empty. @param {Start} start @param {string} name */
 function optionOf(start, name) {
-    const { title, algorithm, block_work: work } = start.public.coins[name];
+    const { title, algorithm, block_work: estimate } = start.public.coins[name];
+    const daemon = start.found?.find(({ chain, is_accepted: isAccepted }) => isAccepted && chain === name);
+    const work = daemon?.block_work || estimate; // only a daemon shows whether blocks have become fast
     const { name: algorithmName, small } = ALGORITHMS[algorithm];
     const aux = start.public.aux[name];
     if (title === null)
@@ -18,8 +20,7 @@ function optionOf(start, name) {
     return { value: `pool ${name}`, words: aux ? `${title} and ${aux.aux_coin}` : title,
              note: (algorithmOf(start.device) === undefined ? `For ${algorithmName}. ` : '') +
                  `Alone, ${hashrate(small).replace(/\.0+/, '')} finds a block in about ${average(work / small)}.` +
-                 (start.found?.some(({ chain, is_accepted: isAccepted }) => isAccepted && chain === name) ?
-                     ' You have its full node.' : '') };
+                 (daemon === undefined ? '' : ' You have its full node.') };
 }
 
 /**
