@@ -268,9 +268,18 @@ enum template_result block_template_parse(const struct chain_params *params,
     return TEMPLATE_OK;
 }
 
-uint64_t block_template_subsidy(const struct block_template *block_template)
+// From the day of the change on, the subsidy must match exactly: after four halvings by height, the
+// usual one is below that of fast blocks. Until then, a surplus is a fee that the daemon has not
+// named, which BIP 22 allows.
+bool block_template_has_pace(const struct block_template *block_template,
+                             const struct chain_params *params, struct pace pace)
 {
-    return block_template->coinbase_value - block_template->memory->fees_sats;
+    if (params->fast_time == 0)
+        return true;
+    uint64_t subsidy = block_template->coinbase_value - block_template->memory->fees_sats;
+    uint64_t expected = chain_subsidy(params, pace, block_template->height);
+    bool is_due = block_template->min_time > params->fast_time; // prev's median time plus one
+    return is_due ? subsidy == expected : subsidy >= expected;
 }
 
 struct block_template *block_template_new_empty(const struct chain_params *params, struct pace pace,

@@ -91,8 +91,10 @@ enum template_result block_template_parse(const struct chain_params *params,
                                           const struct coinbase_needs *needs,
                                           struct block_template **block_template,
                                           const char **field);
-// The subsidy by the daemon's own rules: the value less the fees that the template names.
-uint64_t block_template_subsidy(const struct block_template *block_template);
+// True if the template's daemon has this pace, as its subsidy shows: the value less the named fees.
+// A daemon without PACE_USUAL has fast blocks. Always true on a chain that never gets them.
+bool block_template_has_pace(const struct block_template *block_template,
+                             const struct chain_params *params, struct pace pace);
 // Makes a provisional template without transactions, worth the subsidy. header: that of the block,
 // without merkle root and nonce. It has no witness commitment, which BIP 141 leaves optional here.
 // NULL if blocks of this chain need more than a coinbase (MWEB).

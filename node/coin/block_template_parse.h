@@ -20,7 +20,7 @@ struct template_memory {
 
 // A template without values, with its memory and one reference.
 struct block_template *block_template_new(void);
-// Call once the transactions are chosen. The sum is cached, because block_template_subsidy is
+// Call once the transactions are chosen. The sum is cached, because block_template_has_pace is
 // called in every turn of the event loop.
 void block_template_sum_fees(struct block_template *made);
 

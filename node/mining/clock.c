@@ -145,8 +145,7 @@ static void find_blocks(const struct node_clock *clock, const struct block_templ
     } else if (newest->has_min_time) {
         // Before the node has joined, its daemon has headers that the share-chain lacks.
         evidence->median_time = (int64_t)newest->min_time - 1;
-        evidence->stays_slow =
-            newest->coinbase_value >= chain_subsidy(evidence->chain, PACE_USUAL, newest->height);
+        evidence->stays_slow = block_template_has_pace(newest, evidence->chain, PACE_USUAL);
     }
 }
 

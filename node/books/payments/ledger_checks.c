@@ -28,7 +28,8 @@ void ledger_set_tip(struct ledger *ledger, enum coin coin, const struct chain_qu
 {
     struct coin_book *book = &ledger->books[coin];
     bool is_new = tip != NULL && (!book->has_tip || !hash_equal(&tip->id, &book->tip.id) ||
-                                  tip->pace != book->tip.pace);
+                                  tip->other_pace.fast_above != book->tip.other_pace.fast_above ||
+                                  tip->other_pace.stays_slow != book->tip.other_pace.stays_slow);
     book->has_tip = tip != NULL;
     if (!is_new)
         return;

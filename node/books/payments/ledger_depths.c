@@ -21,13 +21,8 @@ struct pace ledger_pace(const struct ledger *ledger, enum coin coin)
 
 struct pace ledger_depth_pace(const struct ledger *ledger, enum coin coin)
 {
-    enum chain_query_pace of_daemon =
-        coin == COIN_OWN ? ledger->books[coin].tip.pace : CHAIN_QUERY_PACE_OF_POOL;
-    // The daemon has switched to fast blocks early, at an unknown height. If all blocks count as
-    // fast, none matures too soon.
-    if (of_daemon == CHAIN_QUERY_PACE_ALREADY_FAST)
-        return (struct pace){.fast_above = 1};
-    return of_daemon == CHAIN_QUERY_PACE_STILL_SLOW ? PACE_USUAL : ledger_pace(ledger, coin);
+    struct pace of_daemon = ledger->books[coin].tip.other_pace;
+    return pace_is_set(of_daemon) ? of_daemon : ledger_pace(ledger, coin);
 }
 
 int64_t ledger_height_above(const struct ledger *ledger, enum coin coin, int64_t height,

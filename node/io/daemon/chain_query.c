@@ -24,22 +24,17 @@ const struct block_template *chain_query_template(const struct backend *backend)
     return backend->active == NO_DAEMON || templates->is_doubted ? NULL : templates->current;
 }
 
-// Derives the daemon's pace from the subsidy of its template. Blocks count as slow only if the
-// subsidy is exactly the usual one for the height. A comparison by size would fail: after four
-// halvings by height, the usual subsidy is below that of fast blocks.
-static enum chain_query_pace read_pace(const struct backend *backend,
-                                       const struct block_template *current)
+// A daemon that is fast by other rules has changed at an unknown height. If all its blocks count as
+// fast, none matures too soon.
+static struct pace read_other_pace(const struct backend *backend,
+                                   const struct block_template *current)
 {
     const struct chain_params *params = backend->config.params;
-    if (params->fast_time == 0)
-        return CHAIN_QUERY_PACE_OF_POOL;
-    uint64_t subsidy = block_template_subsidy(current);
-    uint64_t usual = chain_subsidy(params, PACE_USUAL, current->height);
-    bool disagrees = activation_disagrees(&backend->daemons[backend->active]);
+    bool is_slow = block_template_has_pace(current, params, PACE_USUAL);
     bool is_due = current->min_time > params->fast_time;
-    if (!disagrees && (is_due || subsidy >= usual))
-        return CHAIN_QUERY_PACE_OF_POOL;
-    return is_due && subsidy == usual ? CHAIN_QUERY_PACE_STILL_SLOW : CHAIN_QUERY_PACE_ALREADY_FAST;
+    if (!activation_disagrees(&backend->daemons[backend->active]) && (is_due || is_slow))
+        return PACE_USUAL;
+    return is_due && is_slow ? (struct pace){.stays_slow = true} : (struct pace){.fast_above = 1};
 }
 
 bool chain_query_tip(const struct backend *backend, struct chain_query_tip *tip)
@@ -49,7 +44,7 @@ bool chain_query_tip(const struct backend *backend, struct chain_query_tip *tip)
         return false;
     *tip = (struct chain_query_tip){current->prev, current->height - 1,
                                     current->min_time > 0 ? current->min_time - 1 : 0,
-                                    read_pace(backend, current)};
+                                    read_other_pace(backend, current)};
     return true;
 }
 

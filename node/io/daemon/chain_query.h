@@ -9,18 +9,11 @@
 
 #define CHAIN_QUERY_QUESTIONS_MAX 255
 
-// How a daemon's next block differs from the pool's rules for fast blocks.
-enum chain_query_pace {
-    CHAIN_QUERY_PACE_OF_POOL,
-    CHAIN_QUERY_PACE_ALREADY_FAST,
-    CHAIN_QUERY_PACE_STILL_SLOW
-};
-
 struct chain_query_tip {
     struct hash256 id;
     int64_t height;
-    uint32_t median_time; // an overestimate if the daemon does not report it
-    enum chain_query_pace pace;
+    uint32_t median_time;   // an overestimate if the daemon does not report it
+    struct pace other_pace; // set only if the daemon's pace differs from the pool's rules
 };
 
 // Which block has this height in the best chain? With `is_by_id`: does the daemon have this block,

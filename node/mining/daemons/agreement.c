@@ -2,15 +2,6 @@
 #include "node/io/net/loop.h"
 #include "node/mining/daemons/chain_behind.h"
 
-// True if the next block is a fast one by the pool's rules (time) or by the daemon's (lower
-// subsidy). A template's min_time follows the median time of its prev.
-static bool is_fast_for_either(const struct chain_params *chain,
-                               const struct block_template *newest)
-{
-    return newest->min_time > chain->fast_time ||
-           newest->coinbase_value < chain_subsidy(chain, PACE_USUAL, newest->height);
-}
-
 // True if the template has the bits and subsidy that the pool expects. A larger coinbase value also
 // passes, because the pool's blocks may have any value above the subsidy.
 static bool follows(const struct header_chain *headers, const struct header_node *prev,
@@ -48,7 +39,9 @@ void agreement_judge(struct agreement *agreement, const struct node_core *core,
         header_node_ancestor(best, prev->height) == prev &&
         (best->parent != prev || wall_seconds(net_loop_now(core->loop).wall) - best->time >= 60);
     agreement->slow_height = is_left ? best->height : 0;
-    bool differs = !is_same && is_fast_for_either(chain, newest);
+    bool is_fast_for_pool = newest->min_time > chain->fast_time; // prev's median time plus one
+    bool differs =
+        !is_same && (is_fast_for_pool || !block_template_has_pace(newest, chain, PACE_USUAL));
     agreement->state = differs ? AGREEMENT_DIFFERS : is_same ? AGREEMENT_SAME : AGREEMENT_UNKNOWN;
     if (backend != NULL)
         backend_set_disagreement(backend, newest, differs);

@@ -48,8 +48,7 @@ static bool are_rules_in_doubt(const struct coin_sources *sources, const struct 
     if (sources->agreement.state == AGREEMENT_DIFFERS || backend_has_other_activation(backend))
         return true;
     // Fees can hide a smaller subsidy, and a larger one may be halved sooner than the pool's.
-    if (block_template_subsidy(sources->own) !=
-        chain_subsidy(chain, tip->pace, sources->own->height))
+    if (!block_template_has_pace(sources->own, chain, tip->pace))
         return true;
     if (pace_is_fast(tip->pace, tip->height + 1))
         return !pace_is_fast(tip->pace, sources->own->height);

@@ -21,13 +21,21 @@ static struct source sorted(void)
     return source;
 }
 
+// On the day of the fast blocks, only the exact subsidy passes.
+static void assert_has_usual_subsidy(const struct block_template *made)
+{
+    struct chain_params chain = *chain_params_by_name("bitcoincash");
+    chain.fast_time = made->min_time - 1;
+    assert_true(chain.fast_time != 0 && block_template_has_pace(made, &chain, PACE_USUAL));
+}
+
 static void assert_mined(const struct source *source, size_t kept, size_t dropped)
 {
     struct block_template *made = parse_good(source);
     assert_int_equal(made->txs_count, kept);
     assert_int_equal(made->txs_dropped, dropped);
     assert_int_equal(made->coinbase_value, dropped > 0 ? SUBSIDY : SUBSIDY + 1000);
-    assert_int_equal(block_template_subsidy(made), SUBSIDY);
+    assert_has_usual_subsidy(made);
     assert_int_equal(made->branch.count == 0, kept == 0);
     assert_false(made->has_witness);
     block_template_release(made);
@@ -167,9 +175,35 @@ UNIT_TEST(subsidy_needs_no_walk_and_survives_an_upgrade)
     codec = codec_reader(CODEC_NAMED, saved.data, saved.size);
     struct block_template *again = block_template_restore(&codec);
     made->txs[0].fee = again->txs[0].fee = 0; // a walk would see this
-    assert_int_equal(block_template_subsidy(made), SUBSIDY);
-    assert_int_equal(block_template_subsidy(again), SUBSIDY);
+    assert_has_usual_subsidy(made);
+    assert_has_usual_subsidy(again);
     block_template_release(made);
     block_template_release(again);
     buffer_clear(&saved);
+}
+
+// The template has a fee of 1000, and `left` besides.
+static bool has_pace(uint64_t left, bool is_due, struct pace pace)
+{
+    struct chain_params chain = *chain_params_by_name("bitcoincash");
+    struct source source = sorted();
+    struct block_template *made = parse_good(&source);
+    chain.fast_time = made->min_time - is_due;
+    made->coinbase_value = left + 1000;
+    bool has_it = block_template_has_pace(made, &chain, pace);
+    block_template_release(made);
+    return has_it;
+}
+
+UNIT_TEST(subsidy_without_the_fees_shows_the_pace)
+{
+    const struct pace fast = {.fast_above = 1};
+    for (int is_due = 0; is_due <= 1; is_due++) {
+        assert_true(has_pace(SUBSIDY, is_due, PACE_USUAL));
+        assert_false(has_pace(SUBSIDY - 1, is_due, PACE_USUAL));
+        assert_true(has_pace(SUBSIDY / 10, is_due, fast));
+    }
+    assert_false(has_pace(SUBSIDY, true, fast));
+    assert_false(has_pace(SUBSIDY + 1, true, PACE_USUAL));
+    assert_true(has_pace(SUBSIDY + 1, false, PACE_USUAL)); // a fee that it has not named
 }

@@ -269,6 +269,17 @@ UNIT_TEST(branch_that_stays_slow_keeps_the_limits_of_slow_blocks)
     assert_true(judge(&test, -3061)->is_refused);
 }
 
+// Seconds from the median time to the estimated time of a block that the node lacks.
+static int64_t estimate_after_median(const struct node_fixture *fixture, struct pace pace,
+                                     int64_t height, uint32_t median_time)
+{
+    struct block_template *newest = block_template_new_empty(
+        fixture->pool.chain, pace, &(struct header){.prev = {{7}}}, height, median_time + 1);
+    int64_t time = clock_block_time(&fixture->node.mining.clock, newest);
+    block_template_release(newest);
+    return time - median_time;
+}
+
 UNIT_TEST(time_of_an_unknown_block_is_five_real_intervals_after_the_median)
 {
     struct node_fixture fixture;
@@ -276,12 +287,12 @@ UNIT_TEST(time_of_an_unknown_block_is_five_real_intervals_after_the_median)
     const struct chain_params *own = fixture.pool.chain;
     fixture.pool.chain = chain_params_by_name("bitcoincash");
     uint32_t fast_time = fixture.pool.chain->fast_time;
-    struct block_template newest = {.prev = {{7}}, .has_min_time = true, .min_time = fast_time};
-    assert_int_equal(clock_block_time(&fixture.node.mining.clock, &newest), fast_time - 1 + 3000);
-    newest.min_time++;
-    assert_int_equal(clock_block_time(&fixture.node.mining.clock, &newest), fast_time + 300);
-    newest.coinbase_value = chain_subsidy(fixture.pool.chain, PACE_USUAL, newest.height);
-    assert_int_equal(clock_block_time(&fixture.node.mining.clock, &newest), fast_time + 3000);
+    const struct pace fast = {.fast_above = 1004000};
+    assert_int_equal(estimate_after_median(&fixture, fast, 1004001, fast_time - 1), 3000);
+    assert_int_equal(estimate_after_median(&fixture, fast, 1004001, fast_time), 300);
+    assert_int_equal(estimate_after_median(&fixture, PACE_USUAL, 1004001, fast_time), 3000);
+    // From this height on, a fast block has a larger subsidy than a slow one would have.
+    assert_int_equal(estimate_after_median(&fixture, fast, 1890000, fast_time), 300);
     fixture.pool.chain = own;
     node_fixture_close(&fixture);
 }

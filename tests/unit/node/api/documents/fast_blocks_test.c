@@ -73,7 +73,7 @@ UNIT_TEST(tip_that_comes_before_its_headers_matures_nothing_early, node_fixture_
     reach(fixture, U - 20);
     for (uint8_t is_fast = 0; is_fast < 2; is_fast++) {
         const struct chain_query_tip tip = {
-            {{is_fast}}, U + 200, fixture->chain.fast_time - 1 + is_fast, CHAIN_QUERY_PACE_OF_POOL};
+            {{is_fast}}, U + 200, fixture->chain.fast_time - 1 + is_fast, PACE_USUAL};
         ledger_set_tip(ledger, COIN_OWN, &tip);
         assert_int_equal(ledger_maturity(ledger, COIN_OWN, U - 20), is_fast ? 991 : 100);
     }

@@ -372,8 +372,7 @@ UNIT_TEST(maturity_counts_fast_blocks_if_the_daemon_has_switched_early, set_up, 
     const struct test *test = *state;
     const int64_t levels = test->pool.chain->maturity;
     assert_int_equal(ledger_maturity(test->ledger, COIN_OWN, 1000), levels);
-    ledger_set_tip(test->ledger, COIN_OWN,
-                   &(struct chain_query_tip){.pace = CHAIN_QUERY_PACE_ALREADY_FAST});
+    ledger_set_tip(test->ledger, COIN_OWN, &(struct chain_query_tip){.other_pace.fast_above = 1});
     assert_int_equal(ledger_maturity(test->ledger, COIN_OWN, 1000), levels * 10);
 }
 
