@@ -45,7 +45,7 @@ static bool is_at_fork(const struct descent *walk)
 {
     const struct header_chain *chain = walk->chain;
     return is_best(walk) &&
-           (walk->at.height > chain->unmarked.height || walk->at.height <= chain->mixed_above);
+           (walk->at.height > chain->unmarked.height || walk->at.height <= chain->marks_valid_to);
 }
 
 // Marks `from` and its ancestors as the best chain in the index, down to the fork. If the walk
@@ -61,10 +61,10 @@ static void mark_down(struct header_chain *chain, struct header_ref from)
             header_index_set_best(chain->index, &ref);
     }
     if (found != FOUND_YES) {
-        if (chain->unmarked.height == 0 || walk.at.height < chain->mixed_above)
-            chain->mixed_above = walk.at.height;
+        if (chain->unmarked.height == 0 || walk.at.height < chain->marks_valid_to)
+            chain->marks_valid_to = walk.at.height;
         chain->unmarked = walk.at;
-        chain->can_mark_on = found == FOUND_LATER || walk.reads > READS_MAX;
+        chain->can_resume_marking = found == FOUND_LATER || walk.reads > READS_MAX;
     } else if (walk.at.height <= chain->unmarked.height) {
         chain->unmarked.height = 0;
     }

@@ -146,7 +146,7 @@ void header_cache_sweep(struct header_chain *chain, int64_t height)
 bool header_chain_has_upkeep(const struct header_chain *chain)
 {
     return chain->cache->reads >= HEADER_CHAIN_RECENT ||
-           (chain->unmarked.height != 0 && chain->can_mark_on);
+           (chain->unmarked.height != 0 && chain->can_resume_marking);
 }
 
 void header_chain_keep_from(struct header_chain *chain, int64_t height)

@@ -34,9 +34,10 @@ struct header_chain {
     struct pow_memory *pow_memory;
     struct header_cache *cache;
     struct header_index *index;
-    struct header_ref unmarked; // the best chain is not marked from here down; height 0: all marked
-    bool can_mark_on;           // marking can continue: it did not stop at a damaged header
-    int64_t mixed_above;        // marks above this height, up to `unmarked`, may be of any branch
+    // The index marks the best chain from the tip down, and that walk can stop early (branch.c).
+    struct header_ref unmarked; // where it has stopped; height 0: all marks are right
+    bool can_resume_marking;    // false if it has stopped at a damaged header
+    int64_t marks_valid_to;     // marks above this height, up to `unmarked`, may be of any branch
     struct map *waiting;        // id -> struct waiting_header
     struct map *children;       // parent's id -> first struct waiting_header in its ring
     struct hash_set invalid;

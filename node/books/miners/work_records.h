@@ -22,7 +22,8 @@ struct work_key {
     int64_t day;
     struct script payout;
 };
-// Sets *next to the key if that lies between *after and *next.
+// One step of the search for the first key above *after, whose candidates are in several places.
+// *next is the lowest candidate so far; `key` replaces it if it is lower, and above *after.
 void work_key_narrow(const struct work_key *after, const struct work_key *key,
                      struct work_key *next);
 // As above, with the first stored key of this kind after *after. False if the read is pending.

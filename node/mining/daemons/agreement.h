@@ -21,8 +21,10 @@ enum agreement_state { AGREEMENT_UNKNOWN, AGREEMENT_SAME, AGREEMENT_DIFFERS };
 // Starts zeroed.
 struct agreement {
     enum agreement_state state;
-    bool is_slow_on_u;   // the coin may prove it right, so the verdict ends with the template
-    int64_t slow_height; // of the best header, once that has happened; otherwise 0
+    // The template is for a slow block where the pool expects the first fast one. The coin may stay
+    // slow too, so this verdict is dropped when the daemon stops sending templates.
+    bool is_slow_on_u;
+    int64_t slow_height; // the best header's, once headers show that the coin stays slow; else 0
     struct hash256 refused_tip; // the last tip of a daemon with a header that the pool refuses
 };
 

@@ -378,7 +378,7 @@ static void fail(struct pool_connection *connection, enum upstream_end end, cons
         .had_job = connection->state != CONNECTION_CONNECTING,
         .is_steady = end == UPSTREAM_CLOSED &&
                      (has_worked_for(connection, STEADY_MS) || is_quiet_in_split(connection)),
-        .is_vain_redirect =
+        .is_failed_redirect =
             connection->redirects > 0 && !has_worked_for(connection, REDIRECT_CALM_MS),
         .is_brief = has_worked_for(connection, 0) && !has_worked_for(connection, BRIEF_MS),
         .has_lost_shares = has_lost_shares,
@@ -433,7 +433,7 @@ static void judge(struct pool_connection *connection, const struct upstream_answ
                                 : &pool_of(connection)->accepted) += 1;
     connection->accepted += answer->rejection == NULL;
     if (answer->rejection == NULL && !connection->is_guest && has_worked_for(connection, PROOF_MS))
-        pool_of(connection)->vain_rounds = 0;
+        pool_of(connection)->wasted_rounds = 0;
     if (connection->is_guest ||
         !pool_list_note_answer(logins->pools, connection->pool, answer, pool_logins_now(logins)) ||
         ballot->is_open)

@@ -4,10 +4,10 @@
 #include <stdio.h>
 #include <string.h>
 
-#define NODES_TRIED   4 // The own pool has failed only when so many of its nodes have.
-#define FRUITLESS_MAX 2 // A pool has failed when so many connections got no answer to shares.
-#define VAIN_MAX      3 // It is suspended after so many rounds of vain connections.
-#define STUCK_MS      120000
+#define NODES_TRIED 4 // The own pool has failed only when so many of its nodes have.
+#define SILENT_MAX  2 // A pool has failed when so many connections got no answer to shares.
+#define WASTED_MAX  3 // It is suspended after so many rounds of wasted connections.
+#define STUCK_MS    120000
 // Without a new job, the terms of a pool count as unknown after these times, and it is tried again.
 #define ROOM_KNOWN_MS 120000
 #define MASK_KNOWN_MS 600000
@@ -115,19 +115,19 @@ bool pool_list_judge_failure(struct pool_list *list, const struct pool_failure *
                              const char *reason, struct now now)
 {
     struct listed_pool *state = &list->items[failure->pool];
-    bool is_vain = failure->has_lost_shares || failure->is_brief;
-    if (!is_vain && failure->has_delivered)
-        state->vain_rounds = 0;
-    if (!is_vain || failure->serves_others || failure->opened_at.ms < state->vain_at.ms)
+    bool is_wasted = failure->has_lost_shares || failure->is_brief;
+    if (!is_wasted && failure->has_delivered)
+        state->wasted_rounds = 0;
+    if (!is_wasted || failure->serves_others || failure->opened_at.ms < state->wasted_at.ms)
         return false;
-    if (mono_is_due(mono_after(state->vain_at, CHOICE_LASTING_MS), now))
-        state->vain_rounds = 0;
-    state->vain_at = now.mono;
-    if (++state->vain_rounds < (state->url.is_own_pool ? NODES_TRIED : VAIN_MAX))
+    if (mono_is_due(mono_after(state->wasted_at, CHOICE_LASTING_MS), now))
+        state->wasted_rounds = 0;
+    state->wasted_at = now.mono;
+    if (++state->wasted_rounds < (state->url.is_own_pool ? NODES_TRIED : WASTED_MAX))
         return false;
     struct error error;
     if (state->url.is_own_pool) // Its next connections go to other nodes.
-        state->vain_rounds = 0;
+        state->wasted_rounds = 0;
     error_set(&error, "pool sends jobs, but %s: %s",
               failure->has_lost_shares ? "takes no shares" : "keeps closing connections", reason);
     warnings_failed(&state->warnings, UPSTREAM_REJECTING, error.text);
@@ -142,16 +142,16 @@ bool pool_list_note_failure(struct pool_list *list, const struct pool_failure *f
     // The own pool has other nodes, and the next connection is to one of them.
     bool may_retry =
         failure->is_steady || (state->url.is_own_pool && ++state->nodes_failed % NODES_TRIED != 0);
-    // Usually a pool has not failed while it serves other logins. But unanswered shares and useless
+    // Usually a pool has not failed while it serves other logins. But unanswered shares and failed
     // redirections hit one login after the other, so that some always have a job.
-    bool is_fruitless = failure->had_job && failure->end == UPSTREAM_SILENT;
-    bool is_useless =
-        (is_fruitless && ++state->fruitless >= FRUITLESS_MAX) || failure->is_vain_redirect;
+    bool is_silent = failure->had_job && failure->end == UPSTREAM_SILENT;
+    bool affects_all_logins =
+        (is_silent && ++state->silent_count >= SILENT_MAX) || failure->is_failed_redirect;
     if (failure->end == UPSTREAM_REFUSED && failure->is_test)
         choice_worked(&list->choice, failure->pool, now); // The pool works for other user names.
     if (failure->end == UPSTREAM_REFUSED || may_retry)
         return false;
-    if (state->connections == 0 || is_useless)
+    if (state->connections == 0 || affects_all_logins)
         choice_failed(&list->choice, failure->pool, failure->opened_at, now);
     return true;
 }
@@ -165,7 +165,7 @@ bool pool_list_note_answer(struct pool_list *list, size_t pool,
     if (is_rejected && answer->was_stale)
         return false;
     if (!is_rejected)
-        state->fruitless = 0;
+        state->silent_count = 0;
     state->was_suspended &= is_rejected || choice_is_suspended(&list->choice, pool, now);
     return answers_count(&state->answers, answer->miner, is_rejected, now);
 }

@@ -8,7 +8,7 @@
 //   shares unanswered, or when its redirection leads to no work. A refused user name and the close
 //   of a steady connection do not count. The node's own pool has failed only when four of its nodes
 //   have.
-// - A pool is suspended when it rejects most shares (answers.h), or after three rounds of *vain*
+// - A pool is suspended when it rejects most shares (answers.h), or after three rounds of *wasted*
 //   connections. These get a job, but end within seconds, or lose as many shares as they deliver.
 // - A login cannot use a pool that refuses its user name, or whose terms do not suit its miners.
 //   The version mask and the room for an extranonce in the pool's last job count for all logins.
@@ -32,12 +32,12 @@ struct listed_pool {
     bool was_suspended;          // it was suspended, and has accepted no share since
     struct pool_warnings warnings;
     struct mono_time deaf_until; // it ignored a difficulty floor; request none until then
-    unsigned vain_rounds;        // the caller clears it when a lasting connection delivers a share
+    unsigned wasted_rounds;      // the caller clears it when a lasting connection delivers a share
 
     // Internal from here on.
-    unsigned nodes_failed;    // nodes of the own pool that have failed in a row
-    unsigned fruitless;       // connections with unanswered shares, since it accepted one
-    struct mono_time vain_at; // the end of the last vain connection that counted
+    unsigned nodes_failed;      // nodes of the own pool that have failed in a row
+    unsigned silent_count;      // connections with unanswered shares, since it accepted one
+    struct mono_time wasted_at; // the end of the last wasted connection that counted
     struct mono_time mask_until, room_until;
     struct pool_answers answers;
     struct hash256 old_block; // the last block of a job that had two more on top
@@ -77,12 +77,12 @@ struct pool_failure {
     struct mono_time opened_at; // of the connection
     bool is_test;
     bool had_job;
-    bool is_steady;        // the pool has closed a connection that had worked for long enough
-    bool is_vain_redirect; // the pool redirected to this connection, which hardly worked
-    bool is_brief;         // it has failed within seconds of its first job
-    bool has_lost_shares;  // some are unanswered, and the pool has not accepted more than that
-    bool has_delivered;    // the pool has accepted one of its shares
-    bool serves_others;    // another connection of the owner does better, so the pool may work
+    bool is_steady;          // the pool has closed a connection that had worked for long enough
+    bool is_failed_redirect; // the pool redirected to this connection, which hardly worked
+    bool is_brief;           // it has failed within seconds of its first job
+    bool has_lost_shares;    // some are unanswered, and the pool has not accepted more than that
+    bool has_delivered;      // the pool has accepted one of its shares
+    bool serves_others;      // another connection of the owner does better, so the pool may work
 };
 // A connection has failed, and no longer counts in `connections`. Returns true if its login should
 // wait before it connects to this pool again.

@@ -121,11 +121,13 @@ void view_daemons(const struct view *view, enum coin coin, struct view_daemons *
         if (daemon->is_active)
             daemons->active = daemon->url;
         bool is_near = daemon->expiry_s - wall_seconds(view_now(view).wall) <= EXPIRY_REMINDER_S;
-        int64_t step_s = daemon->expiry_s - (is_near ? EXPIRY_REMINDER_S : DAEMON_EXPIRY_NOTICE_S);
-        if (daemons->warning == NULL ? error_is_set(&daemon->warning) : step_s > daemons->step_s) {
+        int64_t reminder_s =
+            daemon->expiry_s - (is_near ? EXPIRY_REMINDER_S : DAEMON_EXPIRY_NOTICE_S);
+        if (daemons->warning == NULL ? error_is_set(&daemon->warning)
+                                     : reminder_s > daemons->reminder_s) {
             daemons->warning = daemon->warning.text;
             daemons->expiry_s = daemon->expiry_s;
-            daemons->step_s = step_s;
+            daemons->reminder_s = reminder_s;
         }
         if (daemons->notice == NULL && error_is_set(&daemon->notice))
             daemons->notice = daemon->notice.text;

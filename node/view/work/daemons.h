@@ -9,7 +9,7 @@
 bool view_has_daemon(const struct view *view, enum coin coin);
 // True if a daemon of the coin has ever worked.
 bool view_has_had_daemon(const struct view *view, enum coin coin);
-// SYNC_NONE once one has.
+// The progress of a daemon's first sync. SYNC_NONE once a daemon of the coin has worked.
 enum sync_state view_first_sync(const struct view *view, enum coin coin);
 // True if the node has a daemon, or has had one and searches for it on this machine. Problem
 // finders use this: after a restart, nothing else shows that a daemon without a URL is down. A
@@ -35,7 +35,8 @@ struct view_daemons {
     const char *active;          // URL of the daemon whose templates are in use, or NULL
     const char *warning;         // of a daemon that is too old or expires, or NULL
     const char *notice;          // of the first daemon that reports another warning, or NULL
-    int64_t expiry_s, step_s;    // with `warning`: its expiry or 0, and when a notice was last due
+    int64_t expiry_s;            // with `warning`: the Unix time at which that daemon expires, or 0
+    int64_t reminder_s;          // with an expiry: the Unix time of the latest reminder that is due
 };
 void view_daemons(const struct view *view, enum coin coin, struct view_daemons *daemons);
 

@@ -32,7 +32,9 @@ export class Step {
         this.parts = this.fold ?? makeCard(kind.name, kind.name);
         this.card = this.parts.card;
         this.card.dataset.screens = kind.screens?.join(' ');
-        this.wasOpen = false; // by its state; the owner may fold it again
+        // The last value of content.isOpen. The fold follows only its changes, so that a redraw
+        // does not reopen a card that the owner has closed.
+        this.wasOpen = false;
         this.body = this.parts.body;
         this.outcome = makeOutcome();
         this.buttons = make('p', { class: 'buttons', hidden: '' });

@@ -196,7 +196,7 @@ static enum finding find_report(struct problem_search *search)
     calendar_write_day(calendar_day(daemons.expiry_s, 0), CALENDAR_DAY, day);
     write_format(&search->text, "A full node expires on %s (UTC).", day);
     write_text(&search->advice, report);
-    return problem_add(search, (struct view_problem){.happened_at = {1000 * daemons.step_s}});
+    return problem_add(search, (struct view_problem){.happened_at = {1000 * daemons.reminder_s}});
 }
 
 PROBLEM_ROW(daemon_version, "A full node is too old", "The full nodes are recent enough",

@@ -201,7 +201,7 @@ WORLD_TEST(pool_that_loses_most_shares_is_suspended)
     world_until(world, !rig_is_connected(stage.ana), 25 * SECOND);
 }
 
-WORLD_TEST(useless_redirection_of_one_login_fails_the_pool_for_all)
+WORLD_TEST(failed_redirection_of_one_login_fails_the_pool_for_all)
 {
     struct stage stage = begin(world, TWO_POOLS);
     stage.settings->reconnect = "[\"\",1]";
