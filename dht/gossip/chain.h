@@ -61,7 +61,7 @@ struct chain_block {
 // Result of checking a relayed block.
 enum chain_copy {
     CHAIN_COPY_WRONG,   // not the block of its share: a fault of the sender
-    CHAIN_COPY_ALTERED, // wrong only in a part that earlier releases relay unchecked: no fault
+    CHAIN_COPY_ALTERED, // wrong only in a part that no txid covers, which a relay may miss: no ban
     CHAIN_COPY_LIKELY,  // only a daemon can check some parts, so another copy may be the true one
     CHAIN_COPY_FINAL,   // no other copy is needed: this one is the true one, or the daemon has it
     CHAIN_COPY_LATER,   // the disk has not returned the share yet

@@ -1,5 +1,5 @@
 // Keeps what one connection sends below the limits of its receiver (docs/protocol/p2p.md, Limits).
-// Earlier releases penalise each message above these limits; later releases drop it.
+// The receiver drops each message above these limits, and penalises a flood.
 //
 // A rate alone is not enough: a connection can stall for a minute and then deliver everything at
 // once. So tokens come back only after the peer is known to have read their messages, which it

@@ -6,9 +6,8 @@
 // Limit for answers and for links: one object of the largest size.
 #define ARRIVING_BYTES_MAX (PEER_ANSWER_BYTES_MAX + 256)
 
-// Traffic above these rates is penalised. Earlier releases relay as fast as they can validate, and
-// a stalled connection delivers a minute's traffic at once, so gossip_allowed is high. It only
-// bounds the time that it takes to drop messages.
+// Traffic above these rates is penalised. A stalled connection delivers a minute's traffic at once,
+// so gossip_allowed is high. It only bounds the time that it takes to drop messages.
 static const struct token_limit messages_allowed = {.count = 2000, .per_ms = 1000, .burst = 4000};
 static const struct token_limit gossip_allowed = {.count = 10000, .per_ms = 1000, .burst = 100000};
 // Messages above these rates are dropped without a penalty. Links use the same bucket as shares,

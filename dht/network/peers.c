@@ -289,7 +289,7 @@ void network_receive_records(struct stream *stream, const struct peer_message *m
     struct bytes_view item;
     if (network_receive_twin(stream, message, now))
         return;
-    // Each record costs a signature check. Earlier releases may send more, so it is no fault.
+    // Each record costs a signature check. A stalled connection can cause an excess: no fault.
     if (!token_bucket_take(&stream->records, &records_allowed, 1, now.mono))
         return;
     if (message->items.size == 0) // a request

@@ -45,8 +45,8 @@ size_t sync_request_count(const struct sync_peer *peer, enum purpose first, enum
 }
 
 // Requests that timed out here may still be in the peer's queue. If that overflows, the peer drops
-// the oldest request, and earlier releases penalise this node. One request is always allowed,
-// because only its answer shows that the queue is empty.
+// the oldest request. One request is always allowed, because only its answer shows that the queue
+// is empty.
 bool sync_request_has_room(const struct sync_peer *peer)
 {
     return peer->requests_count == 0 ||

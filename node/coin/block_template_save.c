@@ -7,7 +7,8 @@
 static void tx_fields(struct codec *codec, struct template_tx *tx)
 {
     struct bytes_view data = {tx->data, tx->size};
-    // The released format has both ids. A template does not keep them, to save memory.
+    // No reader uses the ids, but the list is packed: without them, a hand-over from 0.8.0 fails.
+    // A template does not keep them, to save memory.
     struct tx_summary summary = {.size = 0};
     if (!codec_is_reading(codec)) {
         struct reader reader = reader_init(tx->data, tx->size);

@@ -380,8 +380,8 @@ static bool restore_plans(struct sharechain *chain, struct mint *mint)
 {
     struct link *link = find_link(chain, &mint->info.anchor);
     const struct header_node *prev = header_chain_find(chain->headers, &mint->prev);
-    // A release without fast blocks saves no pace. Once fast blocks have begun, its jobs yield no
-    // valid share or block.
+    // A release that follows another draft of the fast blocks may have saved another pace. Its jobs
+    // then yield no valid share or block.
     if (prev != NULL && prev->pace.fast_above != mint->pace.fast_above)
         return false;
     return mint->is_detached ||

@@ -8,7 +8,7 @@
 #define KEY_SIZE      32
 #define MALFORMED     "the invitation is malformed: "
 
-// Earlier releases skip an unknown type only if it is odd.
+// A reader skips an unknown type only if it is odd, so a new optional field needs an odd type.
 enum invitation_field { FIELD_POOL, FIELD_SEED, FIELD_SECRET, FIELD_RENDEZVOUS, FIELD_MAKER = 5 };
 
 // Seeds are written to logs and configuration files, where other characters have a meaning.

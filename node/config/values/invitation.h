@@ -26,7 +26,8 @@ struct invitation {
     size_t seeds_count;
     char secret[2 * INVITATION_SECRET_SIZE + 1]; // as the key `secret`; "" for none
     bool has_rendezvous;
-    char maker[65]; // the inviter's node id, as in the key `lender`; "" from earlier releases
+    // The inviter's node id, as in the key `lender`. "" if absent, as it can be in setup.conf.
+    char maker[65];
 };
 
 // Adds a seed. False if there are four already, or if `address` is not HOST:PORT.
