@@ -27,6 +27,7 @@ target_link_options(world_test PRIVATE
   -Wl,--wrap=detector_node_look -Wl,--wrap=detector_node_report -Wl,--wrap=miner_book_new)
 add_executable(world_search ${search_sources})
 target_link_libraries(world_search PRIVATE world)
+target_link_options(world_search PRIVATE -Wl,--wrap=stratum_new)
 set_target_properties(world_test world_search
   PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests/unit)
 # A scene spends its time in the world and the nodes, so its own code needs no optimisation.
@@ -237,6 +238,15 @@ add_story(early_blocks 10276040 e0806535e822000004 --store outdated)
 # It measures an address by a hashrate that lacks the work between a backup and its restore.
 #   rule_figures.c: lacks_yardstick without lacks_work
 add_story(restored_rate 10276039 a0f0006ece60040628 --store outdated)
+# It takes the last solo job of a node that has lost its work for a control.
+#   sources.c: update_work keeps may_be_alone if the status has no job
+add_story(last_solo_job 11310052 179812007dfa82020004 --devices real)
+# It blames the node for the headers that an unknown ASIC repeats for lack of a difficulty floor.
+#   floors.c: __wrap_stratum_new leaves bits_rule as it is
+add_story(unknown_asic 11310000 19dabe0007fe62004620 --devices real)
+# It expects fees at once from chips that lag behind their jobs.
+#   rule_waste.c: is_owed_fees ignores job_lag_s
+add_story(lagging_chips 15 1aa18002a7e2002002c --devices real)
 
 foreach(name 1 5 16 30 117 154 292 299 635 devices_11 failing fast)
   set_tests_properties(world_search_${name} PROPERTIES COST 100)

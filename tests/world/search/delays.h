@@ -41,8 +41,7 @@
 // choice-of-work.md, "Rejected shares"
 #define DELAY_SUSPENSION (10 * MINUTE)
 // devices.md, "The backup pool"
-#define DELAY_BACKUP       (4 * MINUTE)  // until a device without work mines there
-#define DELAY_DEVICE_RETRY (70 * SECOND) // between two probes of a Bitaxe, the slowest firmware
+#define DELAY_BACKUP (4 * MINUTE) // until a device without work mines there
 // upstream.md, "Diverted miners"
 #define DELAY_DIVERSION (10 * MINUTE) // a device that no pool has served is refused
 

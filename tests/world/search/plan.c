@@ -384,7 +384,7 @@ static void draw_pruning(struct seeded *rng, struct plan *plan, unsigned sites)
 }
 
 // Open firmware has the habits of its model. Only a known ASIC gets a mask or fails below
-// difficulty 1, because a story runs on a test chain.
+// difficulty 1.
 static void draw_habits(struct seeded *rng, struct plan_device *device)
 {
     static const unsigned masks[] = {32, 64, 256, 512}, silences_s[] = {0, 120, 300};

@@ -8,14 +8,15 @@ struct device_waste {
     // A loss in settled times. The next status may still show its cause, such as a longer coinbase.
     const char *check; // NULL: none
     int64_t lost_ms;
+    struct spell lacks_fees;
 };
 
-// A standard channel does not show whether its job has any, and lagging chips keep an empty job.
+// A standard channel does not show whether its job has any.
 static bool lacks_fees(const struct judge *judge, const struct device *device)
 {
     const struct coin_sources *own = &judge->sources.sites[device->site->number].coins[COIN_OWN];
     return judge_works_here(judge, device) && !rig_job(device->rig)->has_root &&
-           device->model.habits.job_lag_s == 0 && rig_job(device->rig)->branches_count == 0 &&
+           rig_job(device->rig)->branches_count == 0 &&
            spell_has_lasted(&own->has_fees, DELAY_SWITCH);
 }
 
@@ -56,11 +57,16 @@ static void check_device(struct judge *judge, const struct device *device,
                    (long long)(waste->wasted_ms / SECOND));
     // After a step that has taken too long, the judge looks while a new block is still under way.
     bool is_on_time = now % STAGE_STEP_MS == 0;
-    if (!is_settled(judge, device))
+    // Lagging chips keep an empty job for that long after the node has replaced it.
+    spell_set(&waste->lacks_fees, lacks_fees(judge, device), now);
+    bool is_owed_fees =
+        spell_has_lasted(&waste->lacks_fees, device->model.habits.job_lag_s * SECOND);
+    if (!is_settled(judge, device)) {
         waste->check = NULL;
-    else if (waste->check == NULL && is_on_time && (is_owed || lacks_fees(judge, device)))
-        *waste = (struct device_waste){waste->wasted_ms,
-                                       is_owed ? "steady waste" : "work without fees", now};
+    } else if (waste->check == NULL && is_on_time && (is_owed || is_owed_fees)) {
+        waste->check = is_owed ? "steady waste" : "work without fees";
+        waste->lost_ms = now;
+    }
     if (waste->check != NULL && now - waste->lost_ms > DELAY_LOOK)
         judge_fail(judge, waste->check, "device %s has had it %lld s ago", device->name,
                    (long long)((now - waste->lost_ms) / SECOND));

@@ -15,10 +15,10 @@ struct work_memory {
 };
 
 // Good time only pays off as much bad time, so that a moment of work hides no outage.
-static bool is_overdue(int64_t *debt_ms, bool is_owed, int64_t step_ms, int64_t further_ms)
+static bool is_overdue(int64_t *debt_ms, bool is_owed, int64_t step_ms)
 {
     *debt_ms += is_owed ? step_ms : *debt_ms > 0 ? -step_ms : 0;
-    return *debt_ms > DELAY_SWITCH + further_ms;
+    return *debt_ms > DELAY_SWITCH;
 }
 
 static void check_job(struct judge *judge, const struct device *device, int64_t *debt_ms)
@@ -27,8 +27,7 @@ static void check_job(struct judge *judge, const struct device *device, int64_t 
     enum judge_job job = judge->jobs[device->number];
     const struct device_sources *fit = &judge->sources.devices[device->number];
     bool has_own = own->has_work.is_on && !fit->may_not_fit.is_on;
-    if (is_overdue(debt_ms, judge_is_owed_work(judge, device), STAGE_STEP_MS,
-                   rig_is_switched_on(device->rig) ? DELAY_DEVICE_RETRY : 0))
+    if (is_overdue(debt_ms, judge_is_owed_work(judge, device), STAGE_STEP_MS))
         judge_fail(
             judge, job == JOB_NONE ? "no job" : "wasted job",
             "device %s earns nothing, although %s has work. Its error: \"%s\". The banner: \"%s\"",
@@ -44,7 +43,7 @@ static void check_aux_job(struct judge *judge, const struct device *device, int6
     (void)json_to_i64(value_at(judge->statuses[site->number], "job.aux.height"), &height);
     bool is_due = judge->jobs[device->number] == JOB_HERE && own->has_work.is_on &&
                   own->coins[COIN_AUX].is_good.is_on;
-    if (is_overdue(debt_ms, is_due && height != wanted, DELAY_LOOK, 0))
+    if (is_overdue(debt_ms, is_due && height != wanted, DELAY_LOOK))
         judge_fail(judge, "wasted Dogecoin job",
                    "device %s mines block %lld, although a source has %lld. The banner: \"%s\"",
                    device->name, (long long)height, (long long)wanted,
