@@ -6,29 +6,24 @@
 #include "node/view/problems/checklist.h"
 #include "node/view/problems/verdict.h"
 
-struct banner_row {
-    const char *code, *level, *text, *advice;
-    bool is_pause_cause, is_about_seeds;
-};
-
 static const struct column banner_columns[] = {
-    COLUMN("code", banner_row, code, TEXT, "Kind of the problem, as in notifications."),
-    COLUMN("level", banner_row, level, TEXT,
-           "\"error\" if miners or payouts are affected, otherwise \"warning\".",
+    COLUMN("code", view_alert, code, TEXT, "Kind of the problem, as in notifications."),
+    COLUMN("level", view_alert, level, TEXT,
+           "\"error\" for a loss, and if miners or payouts are affected; otherwise \"warning\".",
            .words = "warning error"),
-    COLUMN("text", banner_row, text, TEXT, "The problem, in one sentence."),
-    COLUMN("advice", banner_row, advice, TEXT, "What to do about it."),
-    COLUMN("is_pause_cause", banner_row, is_pause_cause, BOOL,
+    COLUMN("text", view_alert, text, TEXT, "The problem, in sentences."),
+    COLUMN("advice", view_alert, advice, TEXT, "What to do about it."),
+    COLUMN("is_pause_cause", view_alert, is_pause_cause, BOOL,
            "True if its text is the reason to give while `stratum.is_paused`."),
-    COLUMN("is_about_seeds", banner_row, is_about_seeds, BOOL,
+    COLUMN("is_about_seeds", view_alert, is_about_seeds, BOOL,
            "True for a problem of the network that the seeds cause."),
 };
 const struct schema document_banner_schema =
-    SCHEMA(banner_row, banner_columns, .name = "Banner", .doc = "A problem of the node.");
+    SCHEMA(view_alert, banner_columns, .name = "Banner", .doc = "A problem of the node.");
 
 static void put_problem(void *sink, const struct view_problem *problem)
 {
-    struct banner_row row = {.code = view_problem_code(problem->kind, problem->coin),
+    struct view_alert row = {.code = view_problem_code(problem->kind, problem->coin),
                              .level = problem->is_error ? "error" : "warning",
                              .text = problem->text,
                              .advice = problem->advice,
@@ -37,8 +32,8 @@ static void put_problem(void *sink, const struct view_problem *problem)
     SINK_PUT(sink, &row);
 }
 
-// Only operators get the name of the receiver. Returns false if none fails.
-static bool visit_receivers(const struct document_sources *sources, enum api_role role,
+// Only operators get the name of the receiver.
+static void visit_receivers(const struct document_sources *sources, enum api_role role,
                             view_problem_visit *visit, void *context)
 {
     struct notify_failure failure;
@@ -47,13 +42,12 @@ static bool visit_receivers(const struct document_sources *sources, enum api_rol
                                    .advice = "Mining is not affected. Operators see the receiver "
                                              "and the reason in Settings (\"shoal status\")."};
     if (sources->notify == NULL || !notify_find_failure(sources->notify, 0, &failure))
-        return false;
+        return;
     if (role >= API_OPERATOR) {
         problem.text = failure.text;
         problem.advice = failure.advice;
     }
     visit(context, &problem);
-    return true;
 }
 
 void document_each_problem(const struct document_sources *sources, view_problem_visit *visit,
@@ -65,25 +59,26 @@ void document_each_problem(const struct document_sources *sources, view_problem_
 
 struct banner_visit {
     struct sink *sink;
-    enum api_role role;
+    bool is_found;
 };
 
-// The problems of devices have their own list, so a failing receiver takes their place in the
-// banner.
-static void put_banner(void *context, const struct view_problem *problem)
+static void put_worst(void *context, const struct view_alert *alert)
 {
-    const struct banner_visit *visit = context;
-    bool is_listed = problem->kind == PROBLEM_DEVICE_FAILS || problem->kind == PROBLEM_DEVICE_LIMIT;
-    if (!is_listed || !visit_receivers(visit->sink->context, visit->role, put_problem, visit->sink))
-        put_problem(visit->sink, problem);
+    struct banner_visit *banner = context;
+    if (banner->is_found || strcmp(alert->severity, "info") == 0)
+        return;
+    banner->is_found = true;
+    SINK_PUT(banner->sink, alert);
 }
 
+// Without a loss or warning, the first problem says what a new or starting node waits for.
 void document_put_banner_for(struct sink *sink, enum api_role role)
 {
     const struct document_sources *sources = sink->context;
-    struct banner_visit visit = {sink, role};
-    if (!view_banner(sources->view, role >= API_VIEWER, put_banner, &visit))
-        visit_receivers(sources, role, put_problem, sink);
+    struct banner_visit banner = {.sink = sink};
+    document_each_alert(sources, role, put_worst, &banner);
+    if (!banner.is_found)
+        view_first_problem(sources->view, role >= API_VIEWER, put_problem, sink);
 }
 
 void document_put_banner(struct sink *sink, const void *parent)
@@ -96,14 +91,14 @@ void document_put_block_problems(struct sink *sink, const void *parent)
 {
     const struct document_sources *sources = sink->context;
     (void)parent;
-    view_each_block_problem(sources->view, put_problem, sink);
+    view_each_problem_in(sources->view, LIST_OF_BLOCKS, put_problem, sink);
 }
 
 void document_put_device_problems(struct sink *sink, const void *parent)
 {
     const struct document_sources *sources = sink->context;
     (void)parent;
-    view_each_device_problem(sources->view, put_problem, sink);
+    view_each_problem_in(sources->view, LIST_OF_DEVICES, put_problem, sink);
 }
 
 static const struct column action_columns[] = {
@@ -149,6 +144,7 @@ static void visit_receiver_alert(void *context, const struct view_problem *probl
     const struct problem_kind_row *row = view_problem_row(problem->kind);
     alerts->visit(alerts->context, &(struct view_alert){.code = row->code,
                                                         .severity = "warning",
+                                                        .level = "warning",
                                                         .action = row->action,
                                                         .title = row->title,
                                                         .text = problem->text,

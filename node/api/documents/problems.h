@@ -16,7 +16,7 @@ void document_each_alert(const struct document_sources *sources, enum api_role r
 
 // The row of a problem.
 extern const struct schema document_banner_schema;
-// Puts the most important problem, with the names that this role may see.
+// Puts the worst loss or warning that this role may see, or else the first problem.
 void document_put_banner_for(struct sink *sink, enum api_role role);
 // These put the banner for visitors, the problems of this node's blocks, and those of devices.
 column_source document_put_banner, document_put_block_problems, document_put_device_problems;

@@ -327,7 +327,8 @@ static const struct column status_columns[] = {
     COLUMN("uptime_s", status_page, node.uptime_s, COUNT, NULL),
     NESTED_BY("verdict", put_verdict, document_verdict_schema, NULL),
     NESTED_BY("banner", put_banner, document_banner_schema,
-              "The most important problem; null: none. Some kinds are only in `alerts`.",
+              "The worst loss or warning of `alerts`. Without one, a lesser problem, such as a "
+              "step of a new node; null: none.",
               .null = IF_UNSET),
     LIST("alerts", put_alerts, document_alert_schema,
          "One for each cause of problems, the most severe first. Open steps of `checklist` are "

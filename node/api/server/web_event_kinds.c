@@ -203,7 +203,7 @@ static const struct column status_columns[] = {
     COLUMN("template_height", status_event, template_height, COUNT,
            "Height of the block that miners work on; null: no work.", .null = IF_NEGATIVE),
     NESTED_BY("banner", document_put_banner, document_banner_schema,
-              "The most important problem; null: none.", .null = IF_UNSET),
+              "As in the status that a visitor gets; null: none.", .null = IF_UNSET),
 };
 static const struct schema status_schema = SCHEMA(
     status_event, status_columns, .name = "Event_status", .doc = "Key figures, every two seconds.");

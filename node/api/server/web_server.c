@@ -23,7 +23,6 @@
 #include "node/api/documents/parts.h"
 #include "stratum/stratum.h"
 #include "node/view/miners/stratum.h"
-#include "node/view/work/choice.h"
 
 struct web_server {
     struct node_dashboard *dashboard;
@@ -151,19 +150,30 @@ static void answer_ready(const struct node_dashboard *dashboard, struct http_rep
     }
 }
 
-// Writes only the problem's code: any client may read /healthz, and the texts contain addresses.
-static void write_problem(void *context, const struct view_problem *problem)
+struct health {
+    const char *reason; // NULL: the check passes
+    size_t count;
+    const char *codes[PROBLEM_KINDS_COUNT * COINS_COUNT];
+};
+
+// Takes only code and title: any client may read /healthz, and the texts contain addresses.
+static void see_problem(void *context, const struct view_problem *problem)
 {
-    if (!view_problem_row(problem->kind)->is_alert_only)
-        json_write_text(context, NULL, view_problem_code(problem->kind, problem->coin));
+    struct health *health = context;
+    const struct problem_kind_row *row = view_problem_row(problem->kind);
+    if (row->health != HEALTH_OMITS)
+        health->codes[health->count++] = view_problem_code(problem->kind, problem->coin);
+    if (problem->fails_health && health->reason == NULL)
+        health->reason = row->title;
 }
 
 static void answer_health(const struct node_dashboard *dashboard, struct http_reply *reply)
 {
     struct json_writer writer;
     struct view_readiness readiness = view_readiness(dashboard->sources->view);
-    const char *reason =
-        readiness.is_ready ? view_choice_waste(dashboard->sources->view) : readiness.reason;
+    struct health health = {0};
+    document_each_problem(dashboard->sources, see_problem, &health);
+    const char *reason = readiness.is_ready ? health.reason : readiness.reason;
     reply->status = reason == NULL ? 200 : 503;
     reply->content_type = "application/json";
     json_writer_init(&writer, reply->text);
@@ -176,7 +186,8 @@ static void answer_health(const struct node_dashboard *dashboard, struct http_re
         json_write_text(&writer, NULL, reason);
     json_end_array(&writer);
     json_begin_array(&writer, "problems");
-    document_each_problem(dashboard->sources, write_problem, &writer);
+    for (size_t i = 0; i < health.count; i++)
+        json_write_text(&writer, NULL, health.codes[i]);
     json_end_array(&writer);
     json_end_object(&writer);
 }

@@ -3,7 +3,6 @@
 #include "node/coin/chain_names.h"
 #include "node/io/pool/coins.h"
 #include "node/view/work/borrowing.h"
-#include "node/view/work/choice.h"
 #include "node/view/work/daemons.h"
 #include "node/view/problems/search.h"
 #include "node/view/node/proxy.h"
@@ -15,10 +14,9 @@
 enum severity { SEVERITY_LOSS, SEVERITY_WARNING, SEVERITY_INFO, SEVERITIES_COUNT };
 
 struct alert {
-    enum problem_kind kind;
-    enum coin coin;
+    struct view_problem problem; // the cause; its texts are no longer valid
     enum severity severity;
-    bool names_upstream, is_about_seeds, has_failed_daemon;
+    bool has_failed_daemon;
     struct buffer title, text, advice;
 };
 
@@ -33,7 +31,8 @@ struct alerts {
 static struct alert *find(struct alerts *alerts, enum problem_subject subject, enum coin coin)
 {
     for (struct alert *alert = alerts->items; alert < alerts->items + alerts->count; alert++) {
-        if (view_problem_row(alert->kind)->subject == subject && alert->coin == coin)
+        if (view_problem_row(alert->problem.kind)->subject == subject &&
+            alert->problem.coin == coin)
             return alert;
     }
     return NULL;
@@ -44,31 +43,6 @@ static enum own_daemon daemon_of(const struct view *view, enum coin coin)
     struct view_borrowing borrowing;
     view_borrowing(view, coin, &borrowing);
     return borrowing.own;
-}
-
-// Miners of this coin work for a fall-back pool, or are about to.
-static bool is_covered(const struct view *view, enum coin coin)
-{
-    enum stratum_group group = coin == COIN_AUX ? STRATUM_BOTH_COINS : STRATUM_ONE_COIN;
-    return view->mining->work.plan.supply[group] == SUPPLY_FALL_BACK ||
-           view_choice_is_in_reserve(view, coin);
-}
-
-static bool loses_money(const struct view *view, const struct view_problem *problem)
-{
-    const struct mining *mining = view->mining;
-    bool has_lost_aux = problem->coin == COIN_AUX && !mining->work.plan.coins[COIN_AUX].is_mined &&
-                        firsts_has(&mining->firsts, FIRST_AUX_TEMPLATE);
-    switch (view_problem_row(problem->kind)->cost) {
-    case COST_NONE:
-        break;
-    case COST_DIRECT:
-        return (problem->is_error || problem->idles_miner) && !problem->may_be_stranger;
-    case COST_WORK:
-        return (problem->is_error || has_lost_aux) && !problem->is_intended &&
-               view_has_miners(view) && !is_covered(view, problem->coin);
-    }
-    return false;
 }
 
 static const char *title_of(const struct view *view, const struct view_problem *problem)
@@ -89,20 +63,16 @@ static const char *title_of(const struct view *view, const struct view_problem *
 static void add(struct alerts *alerts, const struct view_problem *problem, const char *title)
 {
     const struct view *view = alerts->view;
-    bool is_calm = problem->kind == PROBLEM_BORROWING || problem->kind == PROBLEM_UPDATE_REMINDER ||
-                   problem->is_first_sync;
+    const struct problem_kind_row *row = view_problem_row(problem->kind);
+    bool is_calm = row->is_notice || problem->is_first_sync;
     if (alerts->count == ALERTS_MAX)
         return;
     struct alert *alert = &alerts->items[alerts->count++];
-    *alert = (struct alert){.kind = problem->kind,
-                            .coin = problem->coin,
-                            .is_about_seeds = problem->is_about_seeds,
-                            .names_upstream = problem->names_upstream,
-                            .has_failed_daemon =
-                                view_problem_row(problem->kind)->is_failed_daemon && !is_calm,
-                            .severity = loses_money(view, problem) ? SEVERITY_LOSS
-                                        : is_calm                  ? SEVERITY_INFO
-                                                                   : SEVERITY_WARNING};
+    *alert = (struct alert){.problem = *problem,
+                            .has_failed_daemon = row->is_failed_daemon && !is_calm,
+                            .severity = problem->is_loss ? SEVERITY_LOSS
+                                        : is_calm        ? SEVERITY_INFO
+                                                         : SEVERITY_WARNING};
     buffer_init(&alert->title, SIZE_MAX);
     buffer_init(&alert->text, SIZE_MAX);
     buffer_init(&alert->advice, SIZE_MAX);
@@ -146,7 +116,7 @@ static struct alert *find_cause(struct alerts *alerts, const struct view_problem
         pool->severity == SEVERITY_LOSS && !firsts_has(&alerts->view->mining->firsts, FIRST_POOL) &&
         !view_has_had_daemon(alerts->view, COIN_OWN))
         return pool;
-    if (subject == SUBJECT_OWN || view_problem_row(problem->kind)->is_about_block)
+    if (subject == SUBJECT_OWN || view_problem_row(problem->kind)->list == LIST_OF_BLOCKS)
         return NULL;
     if (problem->kind == PROBLEM_PAUSED && find_stop(alerts) == NULL) // of a new node
         return find(alerts, SUBJECT_FALL_BACK, COIN_OWN);
@@ -163,7 +133,7 @@ static struct alert *find_cause(struct alerts *alerts, const struct view_problem
     if (same != NULL || problem->kind != PROBLEM_NO_LENDER)
         return same;
     struct alert *own = find(alerts, SUBJECT_SOURCE, COIN_OWN);
-    if (own != NULL && own->kind == PROBLEM_NO_LENDER)
+    if (own != NULL && own->problem.kind == PROBLEM_NO_LENDER)
         return own;
     // Miners that go on without the auxiliary coin lose more than the alert about peers suggests.
     const struct mining *mining = alerts->view->mining;
@@ -174,17 +144,18 @@ static struct alert *find_cause(struct alerts *alerts, const struct view_problem
 static void add_effect(const struct view *view, struct alert *cause,
                        const struct view_problem *effect)
 {
-    if (effect->kind == PROBLEM_CUT_OFF && cause->kind == PROBLEM_NETWORK) {
+    if (effect->kind == PROBLEM_CUT_OFF && cause->problem.kind == PROBLEM_NETWORK) {
         buffer_reset(&cause->title);
         write_text(&cause->title, title_of(view, effect));
     }
-    if (loses_money(view, effect))
+    if (effect->is_loss)
         cause->severity = SEVERITY_LOSS;
     cause->has_failed_daemon |=
         view_problem_row(effect->kind)->is_failed_daemon && cause->severity != SEVERITY_INFO;
-    if (effect->kind == PROBLEM_PAUSED && cause->kind != PROBLEM_WORK_REFUSED)
+    if (effect->kind == PROBLEM_PAUSED && cause->problem.kind != PROBLEM_WORK_REFUSED)
         write_format(&cause->text, " Miners get no work. %s", effect->advice);
-    else if (effect->kind != PROBLEM_PAUSED && !(effect->names_upstream && cause->names_upstream))
+    else if (effect->kind != PROBLEM_PAUSED &&
+             !(effect->names_upstream && cause->problem.names_upstream))
         write_format(&cause->text, " %s", effect->text);
 }
 
@@ -253,30 +224,39 @@ static void find_failed_spare(struct alerts *alerts, enum coin coin)
     }
 }
 
-static const struct problem_action *action_of(const struct view *view, const struct alert *alert)
+static const struct problem_action *action_of(const struct view *view,
+                                              const struct view_problem *cause)
 {
     static const struct problem_action change_seeds = {"Change the seeds", "#/settings/seeds"};
     static const struct problem_action add_pool = {"Add a fall-back pool", "#/settings/fall-back"};
-    const struct problem_kind_row *row = view_problem_row(alert->kind);
+    const struct problem_kind_row *row = view_problem_row(cause->kind);
     struct view_upstream upstream;
     // A seed that has answered before is more likely off than wrong.
-    if (alert->is_about_seeds && swarm_problem(view->mining->swarm).first_advice == NULL)
+    if (cause->is_about_seeds && swarm_problem(view->mining->swarm).first_advice == NULL)
         return &change_seeds;
-    if (alert->kind == PROBLEM_PAUSED && !view_upstream(view, &upstream))
+    if (cause->kind == PROBLEM_PAUSED && !view_upstream(view, &upstream))
         return &add_pool;
-    return alert->coin == COIN_AUX && row->aux_action != NULL ? row->aux_action : row->action;
+    return cause->coin == COIN_AUX && row->aux_action != NULL ? row->aux_action : row->action;
 }
 
 static void visit_and_clear(const struct view *view, struct alert *alert, view_alert_visit *visit,
                             void *context)
 {
     static const char *const severities[SEVERITIES_COUNT] = {"loss", "warning", "info"};
-    visit(context, &(struct view_alert){.code = view_problem_code(alert->kind, alert->coin),
+    const struct view_problem *cause = &alert->problem;
+    char host[VIEW_HOST_SIZE];
+    bool is_loss = alert->severity == SEVERITY_LOSS;
+    // A stranger can cause errors that /healthz omits, so those count only as losses.
+    bool is_error = cause->is_error && view_problem_row(cause->kind)->health != HEALTH_OMITS &&
+                    (cause->names_upstream || !view_upstream_host(view, host));
+    visit(context, &(struct view_alert){.code = view_problem_code(cause->kind, cause->coin),
                                         .severity = severities[alert->severity],
-                                        .is_about_seeds = alert->is_about_seeds,
-                                        .is_loss = alert->severity == SEVERITY_LOSS,
+                                        .is_about_seeds = cause->is_about_seeds,
+                                        .is_pause_cause = cause->is_pause_cause,
+                                        .is_loss = is_loss,
+                                        .level = is_loss || is_error ? "error" : "warning",
                                         .has_failed_daemon = alert->has_failed_daemon,
-                                        .action = action_of(view, alert),
+                                        .action = action_of(view, cause),
                                         .title = problem_finish(&alert->title),
                                         .text = problem_finish(&alert->text),
                                         .advice = problem_finish(&alert->advice)});

@@ -13,9 +13,10 @@
 struct view_alert {
     const char *code;     // that of its problem, or "starting"
     const char *severity; // "loss" only while the owner loses money
+    const char *level;    // of a banner: "error" for a loss, or if its cause affects miners now
     const char *title, *text, *advice;
     const struct problem_action *action; // may be NULL
-    bool is_loss, is_about_seeds;
+    bool is_loss, is_about_seeds, is_pause_cause;
     bool has_failed_daemon; // a failed daemon is its cause or one of its effects
 };
 typedef void view_alert_visit(void *context, const struct view_alert *alert);

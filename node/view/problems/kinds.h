@@ -101,6 +101,17 @@ enum problem_cost {
     COST_DIRECT, // it is about a miner or a block
 };
 
+// How /healthz treats a problem. Scripts rely on its list of codes, so each new kind is omitted.
+enum problem_health {
+    HEALTH_LISTS,
+    HEALTH_OMITS,
+    HEALTH_FAILS,          // lists it, and fails while miners work on the templates of its daemon
+    HEALTH_FAILS_IF_STILL, // the same, once that daemon has had no new block for hours
+};
+
+// The list of the status that also has the problem. An error in that of blocks fails `--check`.
+enum problem_list { LIST_NONE, LIST_OF_BLOCKS, LIST_OF_DEVICES };
+
 // A link to the place in the dashboard that repairs a problem.
 struct problem_action {
     const char *words, *href;
@@ -116,13 +127,12 @@ struct problem_kind_row {
     const struct problem_action *action;     // NULL: the manual's list of messages
     const char *aux_code;                    // NULL: the same for both coins
     const struct problem_action *aux_action; // NULL: the same for both coins
-    bool is_about_block;                     // a block found here, or that of the self-check
+    enum problem_health health;
+    enum problem_list list;
+    bool is_notice;        // it is milder than a warning
     bool is_failed_daemon; // it fails the strict check, even if other work replaces the daemon's
-    // The problem appears neither in the banner nor in /healthz. Set this for each new kind,
-    // because scripts rely on the meaning of those two.
-    bool is_alert_only;
-    // Visitors see neither its alert nor its notifications. It needs is_alert_only, and its
-    // problems need is_urgent, so that they share no message with others.
+    // Visitors see neither its alert nor its notifications. It needs HEALTH_OMITS, and its problems
+    // need is_urgent, so that they share no message with others.
     bool is_private;
 };
 

@@ -33,8 +33,8 @@ bool view_has_miners(const struct view *view)
            (totals.has_seen_nearby || own.mining > 0 || own.stopped > own.rejected);
 }
 
-// Runs the finder of each wanted kind of problem. If is_wanted is NULL, all kinds are wanted.
-static struct findings run(struct problem_search search, bool (*is_wanted)(enum problem_kind))
+// Runs the finders of the kinds in this list, or of all kinds for LIST_NONE.
+static struct findings run(struct problem_search search, enum problem_list list)
 {
     struct mining *mining = search.mining = search.view->mining;
     view_backend(search.view, COIN_OWN, mining->coins[COIN_OWN].daemons.backend, &search.daemons);
@@ -44,8 +44,8 @@ static struct findings run(struct problem_search search, bool (*is_wanted)(enum 
     buffer_init(&search.text, SIZE_MAX);
     buffer_init(&search.advice, SIZE_MAX);
     for (enum problem_kind kind = 0; kind < PROBLEM_KINDS_COUNT; kind++) {
-        for (enum coin coin = 0; coin < COINS_COUNT && (is_wanted == NULL || is_wanted(kind));
-             coin++)
+        bool is_wanted = list == LIST_NONE || view_problem_row(kind)->list == list;
+        for (enum coin coin = 0; coin < COINS_COUNT && is_wanted; coin++)
             problem_find(&search, kind, coin);
     }
     buffer_clear(&search.text);
@@ -58,65 +58,50 @@ struct findings view_each_problem(const struct view *view, bool is_private,
 {
     return run(
         (struct problem_search){view, .is_private = is_private, .visit = visit, .context = context},
-        NULL);
+        LIST_NONE);
 }
 
-static bool is_about_block(enum problem_kind kind)
+void view_each_problem_in(const struct view *view, enum problem_list list,
+                          view_problem_visit *visit, void *context)
 {
-    return view_problem_row(kind)->is_about_block;
+    run((struct problem_search){view, .visit = visit, .context = context}, list);
 }
 
-void view_each_block_problem(const struct view *view, view_problem_visit *visit, void *context)
-{
-    run((struct problem_search){view, .visit = visit, .context = context}, is_about_block);
-}
-
-static bool is_about_device(enum problem_kind kind)
-{
-    return kind == PROBLEM_DEVICE_FAILS || kind == PROBLEM_DEVICE_LIMIT;
-}
-
-void view_each_device_problem(const struct view *view, view_problem_visit *visit, void *context)
-{
-    run((struct problem_search){view, .visit = visit, .context = context}, is_about_device);
-}
-
-struct banner {
+struct first_problem {
     const struct view *view;
     view_problem_visit *visit;
     void *context;
     bool is_private, is_found;
 };
 
-// Passes on the first problem that suits a banner, and adds where the miners work meanwhile. An
-// error becomes a warning while a fall-back pool pays them.
+// An error becomes a warning while a fall-back pool pays the miners.
 static void visit_first(void *context, const struct view_problem *problem)
 {
-    struct banner *banner = context;
+    struct first_problem *first = context;
     struct view_problem shown = *problem;
     struct buffer text;
     char host[VIEW_HOST_SIZE];
-    if (banner->is_found || view_problem_row(problem->kind)->is_alert_only)
+    if (first->is_found || view_problem_row(problem->kind)->health == HEALTH_OMITS)
         return;
-    banner->is_found = true;
+    first->is_found = true;
     buffer_init(&text, SIZE_MAX);
     write_text(&text, problem->text);
-    if (!problem->names_upstream && view_upstream_host(banner->view, host)) {
+    if (!problem->names_upstream && view_upstream_host(first->view, host)) {
         write_format(&text, " Miners work for %s.", host);
-        if (banner->is_private && problem->payee == NULL)
-            write_format(&text, " %s", view_upstream_payee(banner->view).text);
+        if (first->is_private && problem->payee == NULL)
+            write_format(&text, " %s", view_upstream_payee(first->view).text);
         shown.is_error = false;
-    } else if (problem->kind != PROBLEM_SOLO && view_is_mining_solo(banner->view)) {
+    } else if (problem->kind != PROBLEM_SOLO && view_is_mining_solo(first->view)) {
         write_text(&text, " " VIEW_SOLO_TEXT);
     }
     shown.text = problem_finish(&text);
-    banner->visit(banner->context, &shown);
+    first->visit(first->context, &shown);
     buffer_clear(&text);
 }
 
-bool view_banner(const struct view *view, bool is_private, view_problem_visit *visit, void *context)
+void view_first_problem(const struct view *view, bool is_private, view_problem_visit *visit,
+                        void *context)
 {
-    struct banner banner = {view, visit, context, .is_private = is_private};
-    view_each_problem(view, is_private, visit_first, &banner);
-    return banner.is_found;
+    struct first_problem first = {view, visit, context, .is_private = is_private};
+    view_each_problem(view, is_private, visit_first, &first);
 }

@@ -24,6 +24,8 @@ struct view_problem {
     bool may_be_stranger; // the miner is outside the node's network, so the owner loses nothing
     bool is_first_sync;   // a daemon is not ready yet, but nothing is wrong with it
     bool is_step;         // a setup step of a new node, not a fault (checklist.h)
+    bool is_loss;         // the owner loses money by it now, according to the row's `cost`
+    bool fails_health;    // according to the row's `health`
     const char *text;     // sentences; the first one names the problem
     const char *advice;   // what to do
     // The user at the fall-back pool, if the problem is about one; else NULL. Not for visitors, so
@@ -45,14 +47,12 @@ struct findings {
 // name the owner's payee.
 struct findings view_each_problem(const struct view *view, bool is_private,
                                   view_problem_visit *visit, void *context);
-// Visits only the problems about a block of this node.
-void view_each_block_problem(const struct view *view, view_problem_visit *visit, void *context);
-// Visits only the problems of devices for which the coinbase is too long.
-void view_each_device_problem(const struct view *view, view_problem_visit *visit, void *context);
-// Visits the most important problem, with a sentence on where miners work meanwhile. False if there
-// is none. is_private: the reader may see failing seeds, and the user at that pool.
-bool view_banner(const struct view *view, bool is_private, view_problem_visit *visit,
-                 void *context);
+void view_each_problem_in(const struct view *view, enum problem_list list,
+                          view_problem_visit *visit, void *context);
+// Visits the first problem that /healthz lists, if any, with a sentence on where miners work
+// meanwhile. is_private: the reader may see failing seeds, and the user at that pool.
+void view_first_problem(const struct view *view, bool is_private, view_problem_visit *visit,
+                        void *context);
 
 // Miners that work for a fall-back pool count as served.
 struct view_readiness {

@@ -4,6 +4,7 @@
 #include "node/io/pool/coins.h"
 #include "node/view/problems/checklist.h"
 #include "node/view/miners/own_miners.h"
+#include "node/view/work/choice.h"
 #include "node/view/work/daemons.h"
 #include "node/view/work/upstream.h"
 
@@ -62,6 +63,40 @@ bool problem_may_lack_service(const struct problem_search *search)
             search->mining->work.plan.supply[STRATUM_BOTH_COINS] != SUPPLY_OWN);
 }
 
+// Miners of this coin work for a fall-back pool, or are about to.
+static bool is_covered(const struct view *view, enum coin coin)
+{
+    enum stratum_group group = coin == COIN_AUX ? STRATUM_BOTH_COINS : STRATUM_ONE_COIN;
+    return view->mining->work.plan.supply[group] == SUPPLY_FALL_BACK ||
+           view_choice_is_in_reserve(view, coin);
+}
+
+static bool loses_money(const struct view *view, const struct view_problem *problem)
+{
+    const struct mining *mining = view->mining;
+    bool has_lost_aux = problem->coin == COIN_AUX && !mining->work.plan.coins[COIN_AUX].is_mined &&
+                        firsts_has(&mining->firsts, FIRST_AUX_TEMPLATE);
+    switch (view_problem_row(problem->kind)->cost) {
+    case COST_NONE:
+        break;
+    case COST_DIRECT:
+        return (problem->is_error || problem->idles_miner) && !problem->may_be_stranger;
+    case COST_WORK:
+        return (problem->is_error || has_lost_aux) && !problem->is_intended &&
+               view_has_miners(view) && !is_covered(view, problem->coin);
+    }
+    return false;
+}
+
+static bool fails_health(const struct view *view, const struct view_problem *problem)
+{
+    enum problem_health health = view_problem_row(problem->kind)->health;
+    if (health == HEALTH_FAILS_IF_STILL)
+        return view_choice_is_still(view);
+    return health == HEALTH_FAILS && !view_choice_is_elsewhere(view, problem->coin) &&
+           view->mining->work.plan.coins[problem->coin].source == WORK_SOURCE_DAEMON;
+}
+
 enum finding problem_add(struct problem_search *search, struct view_problem problem)
 {
     problem.kind = search->kind;
@@ -71,6 +106,8 @@ enum finding problem_add(struct problem_search *search, struct view_problem prob
                             view_first_sync(search->view, problem.coin) > SYNC_STALLED;
     problem.is_step = !(subject == SUBJECT_EFFECT && search->has_fault) &&
                       view_checklist_explains(search->view, &problem);
+    problem.is_loss = loses_money(search->view, &problem);
+    problem.fails_health = fails_health(search->view, &problem);
     search->has_fault |= !problem.is_step && subject != SUBJECT_OWN &&
                          (problem.coin == COIN_OWN || problem.is_error);
     problem_end_sentence(&search->text);

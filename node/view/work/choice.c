@@ -78,22 +78,6 @@ bool view_choice_is_still(const struct view *view)
            !view_choice_is_in_reserve(view, COIN_OWN);
 }
 
-const char *view_choice_waste(const struct view *view)
-{
-    const struct node_work *work = &view->mining->work;
-    if (work->plan.reason == REASON_DISAGREES && !view_choice_is_in_reserve(view, COIN_OWN))
-        return work->plan.text;
-    for (enum coin coin = COIN_OWN; coin < COINS_COUNT && work->plan.jobs != WORK_JOBS_NONE;
-         coin++) {
-        if (plan_is_behind(&work->facts, &work->plan, coin) &&
-            !view_choice_is_in_reserve(view, coin))
-            return plan_reason_text(coin == COIN_AUX ? REASON_AUX_BEHIND : REASON_BEHIND,
-                                    &work->facts);
-    }
-    return view_choice_is_still(view) ? plan_reason_text(REASON_FORKED_OR_STILL, &work->facts)
-                                      : NULL;
-}
-
 const char *view_choice_solo_end(const struct view *view)
 {
     static const char *const ends[REASONS_COUNT + 1] = {

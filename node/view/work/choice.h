@@ -22,8 +22,6 @@ bool view_choice_is_in_reserve(const struct view *view, enum coin coin);
 bool view_choice_is_elsewhere(const struct view *view, enum coin coin);
 // True if miners work on the template of a daemon that has had no new block for hours.
 bool view_choice_is_still(const struct view *view);
-// Why a block that a served miner finds now would be lost; NULL if no such reason is known.
-const char *view_choice_waste(const struct view *view);
 // What ends the solo jobs of a node that may not mint, as a clause after "until".
 const char *view_choice_solo_end(const struct view *view);
 

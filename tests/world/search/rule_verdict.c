@@ -1,6 +1,6 @@
-// The verdict, the gauge shoal_alert and `shoal status --check --strict` agree with the alerts of
-// the status. rule_problems.c compares those with the truth. A node is checked whenever its verdict
-// or its alerts have changed.
+// The verdict, the banner, the gauge shoal_alert and `shoal status --check --strict` agree with the
+// alerts of the status. rule_problems.c compares those with the truth. A node is checked whenever
+// its verdict or its alerts have changed.
 #include <string.h>
 #include "tests/world/client.h"
 #include "tests/world/command.h"
@@ -57,6 +57,10 @@ static bool check_site(struct judge *judge, const struct site *site, const char 
     bool is_loss = json_text_equals(value_at(status, "verdict.severity"), "loss");
     if (is_loss != (strstr(series, "\"loss\"") != NULL))
         judge_fail(judge, "verdict differs", "node %s has the verdict %s", site->name, summary);
+    if ((truth_at(status, "verdict.is_alert") &&
+         !json_text_equals(value_at(status, "banner.code"), code)) ||
+        (is_loss && !json_text_equals(value_at(status, "banner.level"), "error")))
+        judge_fail(judge, "banner differs", "node %s has the verdict %s", site->name, summary);
     if (!has_all_series(metrics.text, series) || !has_all_series(series, metrics.text))
         judge_fail(judge, "gauge differs", "node %s has other series than its alerts:%s",
                    site->name, series);

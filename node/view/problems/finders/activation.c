@@ -43,7 +43,7 @@ static enum finding find_disagreement(struct problem_search *search)
 PROBLEM_ROW(daemon_disagrees, "Update shoal and your full node",
             "The node no longer uses a full node with other rules", SUBJECT_SOURCE,
             .find = find_disagreement, .cost = COST_WORK, .action = READ_CHOICE,
-            .is_failed_daemon = true);
+            .is_failed_daemon = true, .health = HEALTH_FAILS);
 
 // Returns true if fast blocks are due, but no peer lends a template. A node without a daemon has no
 // other sign of a postponed upgrade. It may never get the header that activates the upgrade (U in
@@ -105,4 +105,4 @@ static enum finding find_update_reminder(struct problem_search *search)
 PROBLEM_ROW(update_reminder, "Check for a newer shoal", "The reminder to update has ended",
             SUBJECT_OWN, .find = find_update_reminder,
             .action = ACTION("Read what to do", "#/manual/coins?at=what-to-update"),
-            .is_alert_only = true);
+            .health = HEALTH_OMITS, .is_notice = true);

@@ -71,7 +71,7 @@ static enum finding find_daemon_behind(struct problem_search *search)
 
 PROBLEM_ROW(daemon_behind, "Your full node gets no blocks", "No full node is behind any more",
             SUBJECT_SOURCE, .find = find_daemon_behind, .cost = COST_WORK, .action = READ_CHOICE,
-            .aux_code = "aux_daemon_behind", .is_failed_daemon = true);
+            .aux_code = "aux_daemon_behind", .is_failed_daemon = true, .health = HEALTH_FAILS);
 
 // Only the owner can tell which side has the coin's true rules, so this is a warning.
 static enum finding find_daemon_fork(struct problem_search *search)
@@ -94,4 +94,5 @@ static enum finding find_daemon_fork(struct problem_search *search)
 
 PROBLEM_ROW(daemon_fork, "Your full node is on a fork",
             "The full node no longer refuses the chain of the pool", SUBJECT_OWN,
-            .find = find_daemon_fork, .action = READ_CHOICE, .is_failed_daemon = true);
+            .find = find_daemon_fork, .action = READ_CHOICE, .is_failed_daemon = true,
+            .health = HEALTH_FAILS_IF_STILL);

@@ -43,7 +43,7 @@ static enum finding find_refused_work(struct problem_search *search)
 PROBLEM_ROW(work_refused, "Your full node refuses the work",
             "The full node accepts the blocks of this node again", SUBJECT_SOURCE,
             .find = find_refused_work, .cost = COST_WORK, .aux_code = "aux_work_refused",
-            .is_about_block = true, .is_failed_daemon = true);
+            .list = LIST_OF_BLOCKS, .is_failed_daemon = true);
 
 // If a daemon refuses the node's own test block, which has no user, the work stops. This finder
 // reports the exception: another daemon has taken over.
@@ -65,7 +65,7 @@ static enum finding find_refusing_daemon(struct problem_search *search)
 
 PROBLEM_ROW(daemon_refuses, "A test block was refused", "The self-check passes again", SUBJECT_OWN,
             .find = find_refusing_daemon, .action = CHECK_DAEMON, .aux_code = "aux_daemon_refuses",
-            .aux_action = CHECK_AUX_DAEMON, .is_about_block = true);
+            .aux_action = CHECK_AUX_DAEMON, .list = LIST_OF_BLOCKS);
 
 // The user name is ADDRESS.WORKER, or an address alone.
 static const char *worker_or_address(const char *user)
@@ -97,4 +97,4 @@ static enum finding find_refused_share(struct problem_search *search)
 
 PROBLEM_ROW(share_refused, "A miner makes invalid blocks", "The self-check passes again",
             SUBJECT_OWN, .find = find_refused_share, .action = SHOW_WORKERS,
-            .aux_code = "aux_share_refused", .is_about_block = true);
+            .aux_code = "aux_share_refused", .list = LIST_OF_BLOCKS);

@@ -34,4 +34,4 @@ static enum finding find(struct problem_search *search)
 
 PROBLEM_ROW(device_hot, "A miner is too hot", "No connected miner is above its temperature limit",
             SUBJECT_OWN, .find = find, .action = ACTION("Show the temperatures", "#/"),
-            .is_alert_only = true, .is_private = true);
+            .health = HEALTH_OMITS, .is_private = true);

@@ -57,7 +57,7 @@ static enum finding find_borrowing(struct problem_search *search)
 
 PROBLEM_ROW(borrowing, "Mining through peers", "The node no longer borrows templates",
             SUBJECT_SOURCE, .find = find_borrowing, .aux_code = "aux_borrowing",
-            .aux_action = ADD_AUX_DAEMON);
+            .aux_action = ADD_AUX_DAEMON, .is_notice = true);
 
 static enum finding find_stranger(struct problem_search *search)
 {

@@ -67,7 +67,7 @@ static enum finding find_repair(struct problem_search *search)
 }
 
 PROBLEM_ROW(store_repaired, "The disk has damaged data", "A week has passed without damaged data",
-            SUBJECT_OWN, .find = find_repair, .action = OPEN_BACKUP, .is_alert_only = true);
+            SUBJECT_OWN, .find = find_repair, .action = OPEN_BACKUP, .health = HEALTH_OMITS);
 
 // A clock that is wrong enough to stop the work is the likely cause of failing daemons. A smaller
 // clock error is reported after the problem of the daemons.
@@ -107,7 +107,7 @@ static enum finding find_clocks_differ(struct problem_search *search)
 }
 
 PROBLEM_ROW(clocks_differ, "The members' clocks differ", "The members' clocks agree again",
-            SUBJECT_OWN, .find = find_clocks_differ, .is_alert_only = true);
+            SUBJECT_OWN, .find = find_clocks_differ, .health = HEALTH_OMITS);
 
 static struct view_certificate certificate_of(const struct problem_search *search)
 {

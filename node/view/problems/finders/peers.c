@@ -104,7 +104,7 @@ static enum finding find_cut_off(struct problem_search *search)
 }
 
 PROBLEM_ROW(cut_off, "Your work may earn no credit", "The wait for other nodes is over",
-            SUBJECT_PEERS, .find = find_cut_off, .action = SHOW_PEERS, .is_alert_only = true);
+            SUBJECT_PEERS, .find = find_cut_off, .action = SHOW_PEERS, .health = HEALTH_OMITS);
 
 static enum finding find_rule_change(struct problem_search *search)
 {

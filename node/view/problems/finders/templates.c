@@ -44,7 +44,7 @@ static enum finding find_old_tips(struct problem_search *search)
 }
 
 PROBLEM_ROW(old_tips, "New blocks look old", "New blocks have a current time again", SUBJECT_OWN,
-            .find = find_old_tips, .cost = COST_DIRECT, .is_alert_only = true);
+            .find = find_old_tips, .cost = COST_DIRECT, .health = HEALTH_OMITS);
 
 // The daemon's `blocksonly` setting shortens the first sync, and does no harm until the daemon
 // makes templates.
@@ -73,4 +73,4 @@ static enum finding find_blocks_only(struct problem_search *search)
 
 PROBLEM_ROW(blocks_only, "Your blocks earn no fees", "The full node receives transactions again",
             SUBJECT_OWN, .find = find_blocks_only, .aux_code = "aux_blocks_only",
-            .is_alert_only = true);
+            .health = HEALTH_OMITS);

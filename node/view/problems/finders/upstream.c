@@ -94,7 +94,7 @@ static enum finding find_unsuited(struct problem_search *search)
 
 PROBLEM_ROW(upstream_unsuited, "No fall-back pool suits a miner",
             "No miner lacks a suitable fall-back pool", SUBJECT_FALL_BACK, .find = find_unsuited,
-            .cost = COST_DIRECT, .action = CHECK_POOLS, .is_alert_only = true);
+            .cost = COST_DIRECT, .action = CHECK_POOLS, .health = HEALTH_OMITS);
 
 static enum finding find_upstream(struct problem_search *search)
 {

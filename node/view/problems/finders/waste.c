@@ -79,7 +79,7 @@ static enum finding find_late_daemon(struct problem_search *search)
 
 PROBLEM_ROW(daemon_late, "Your full node gets blocks late",
             "The full node is no longer seen to be late", SUBJECT_OWN, .find = find_late_daemon,
-            .action = READ_EFFICIENCY, .aux_code = "aux_daemon_late", .is_alert_only = true);
+            .action = READ_EFFICIENCY, .aux_code = "aux_daemon_late", .health = HEALTH_OMITS);
 
 static enum waste_cause main_cause(const struct efficiency_figures *figures)
 {
@@ -118,4 +118,4 @@ static enum finding find_waste(struct problem_search *search)
 
 PROBLEM_ROW(work_wasted, "Much of the work is wasted", "Little waste is measured now", SUBJECT_OWN,
             .find = find_waste, .cost = COST_DIRECT, .action = READ_EFFICIENCY,
-            .aux_code = "aux_work_wasted", .is_alert_only = true);
+            .aux_code = "aux_work_wasted", .health = HEALTH_OMITS);

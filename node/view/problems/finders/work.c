@@ -26,7 +26,7 @@ static bool is_pool_untried(const struct problem_search *search)
            search->feeds.is_waiting;
 }
 
-// With a working daemon, only the node of a site stops for these reasons. Otherwise it is empty.
+// Returns why a site's node pauses where any other node would mine solo, or "" for another pause.
 static const char *explain_site(const struct problem_search *search)
 {
     const struct node_work *work = &search->mining->work;
@@ -89,4 +89,4 @@ static enum finding find_unserved(struct problem_search *search)
 
 PROBLEM_ROW(miner_unserved, "A miner gets no work", "No miner is sent away without work",
             SUBJECT_OWN, .find = find_unserved, .cost = COST_DIRECT, .action = SHOW_WORKERS,
-            .is_alert_only = true);
+            .health = HEALTH_OMITS);

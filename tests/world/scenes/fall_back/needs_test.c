@@ -1,6 +1,7 @@
 // Fall-back and split give a device only terms that it can use.
 #include "tests/world/actors/foreign_pool.h"
 #include "tests/world/actors/scene.h"
+#include "tests/world/client.h"
 #include "tests/world/command.h"
 
 #define SPLIT   "upstream-share = 100"
@@ -127,7 +128,9 @@ WORLD_TEST(split_that_leaves_some_miners_out_is_a_problem_until_it_takes_them)
     for (int i = 0; i < 4; i++) { // also after the pool has been asked again
         world_advance(world, 65 * SECOND);
         struct json_value status = shoal_ask(stage.node, "status");
-        assert_string_equal(text_at(status, "banner.code"), "split");
+        assert_string_equal(text_at(status, "banner.code"), "upstream_unsuited");
+        struct json_value health = client_read(client_new(stage.node, "probe"), "/healthz");
+        assert_string_equal(text_at(health, "problems.0"), "split");
         assert_contains(text_at(status, "banner.text"), "2 miners");
         assert_int_equal(shoal_try(stage.node, "status --strict").status, 1);
     }

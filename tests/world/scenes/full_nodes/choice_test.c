@@ -68,6 +68,11 @@ static void stall(const struct site *site)
     world_until(world, is_behind(site), 20 * SECOND);
 }
 
+static int health_of(struct shoal *node)
+{
+    return client_get(client_new(node, "probe"), "/healthz").status;
+}
+
 static bool works_on(struct rig *rig, const struct coin_daemon *daemon)
 {
     return rig_works_on(rig, coin_daemon_tip(daemon).id);
@@ -143,14 +148,17 @@ WORLD_TEST(peers_come_before_a_fall_back_pool_and_both_before_a_daemon_that_is_b
         begin(scene_prepare(world), "borrow-templates = 1\nupstream-url = other:3333");
     stall(&site);
     world_until(world, works_on(site.rig, site.scene.daemon), 5 * SECOND);
+    assert_int_equal(health_of(site.node), 200);
     assert_int_equal(foreign_pool_counts(other).connections, 0);
     assert_true(loans_find_block(&site.scene, site.rig));
 
     shoal_configure(site.node, "borrow-templates = 0");
     shoal_reload(site.node);
     world_until(world, rig_works_on(site.rig, foreign_pool_tip(other)), 5 * SECOND);
+    assert_int_equal(health_of(site.node), 200);
     foreign_pool_stop(other);
     world_until(world, works_on(site.rig, site.daemon), 10 * SECOND);
+    assert_int_equal(health_of(site.node), 503);
     world_advance(world, 5 * MINUTE);
     foreign_pool_start(other);
     world_until(world, rig_works_on(site.rig, foreign_pool_tip(other)), 3 * MINUTE);
@@ -204,7 +212,7 @@ WORLD_TEST(node_without_peers_warns_when_a_main_chain_stands_still_for_three_hou
     assert_int_equal(inbox_count(hook, "no new block for three hours"), 1);
     const struct lasting lasting = {.node = scene.node, .hook = hook, .span_ms = 3 * MINUTE};
     lasting_keep("daemon_behind", &lasting);
-    assert_int_equal(client_get(client_new(scene.node, "browser"), "/healthz").status, 503);
+    assert_int_equal(health_of(scene.node), 503);
     assert_int_equal(shoal_try(scene.node, "status --check").status, 1);
     coin_daemon_mine(scene.daemon, 1);
     lasting_end("daemon_behind", &lasting);
@@ -223,6 +231,7 @@ WORLD_TEST(daemon_that_calls_the_longer_branch_invalid_is_not_behind)
     assert_true(has_reason(site.node, "daemon_dubious"));
     assert_false(is_behind(&site));
     assert_int_equal(inbox_count(site.hook, "daemon_fork"), 1);
+    assert_int_equal(health_of(site.node), 200);
 
     const struct lasting lasting = {.node = site.node, .hook = site.hook, .span_ms = 3 * MINUTE};
     lasting_keep("daemon_fork", &lasting);
@@ -346,6 +355,7 @@ WORLD_TEST(auxiliary_daemon_that_is_behind_earns_no_auxiliary_credit)
         assert_string_equal(text_at(status, "choice.merged_supply"), "own");
         assert_true(json_is_null(value_at(status, "job.aux.height")));
         assert_int_equal(shoal_try(site.node, "status --check").status, 1);
+        assert_int_equal(health_of(site.node), 503);
         assert_null(strstr(shoal_run(site.node, "status"), "counts as useful"));
         assert_null(strstr(shoal_run(site.node, "status"), "aux-daemon")); // that setting is right
 

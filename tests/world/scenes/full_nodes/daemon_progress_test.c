@@ -121,7 +121,12 @@ static void assert_recovers(const struct site *site)
     world_advance(world, BACK_MS);
     if (!rig_is_connected(site->scene.rig))
         assert_true(rig_connect(site->scene.rig));
-    assert_false(has_banner(site));
+    struct json_value daemons =
+        value_at(status_of(site), site->mined == DOGECOIN ? "aux_daemons" : "daemons");
+    if (site->second != NULL && integer_at(daemons, "ready") == 1) // the test has stopped the spare
+        assert_status_says(site, coin_daemon_url(site->second));
+    else
+        assert_false(has_banner(site));
     assert_true(truth_at(first_daemon(site), "is_active"));
     assert_true(truth_at(first_daemon(site), "has_longpoll"));
     for (int i = 0; i < 3; i++) {
@@ -365,7 +370,7 @@ WORLD_TEST(daemon_that_hangs_during_a_template_fails_in_the_end)
     struct site site = begin(world, LITECOIN, NO_SPARE);
     coin_daemon_break(site.first, FAULT_HANG, NULL);
     world_until(world, is_first(&site, "down"), 80 * SECOND);
-    assert_status_says(&site, "no answer from");
+    assert_status_says(&site, "No answer from");
     coin_daemon_break(site.first, FAULT_OFF, NULL);
     assert_recovers(&site);
 }

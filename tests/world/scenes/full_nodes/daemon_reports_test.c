@@ -222,7 +222,9 @@ WORLD_TEST(second_auxiliary_daemon_keeps_the_check_good)
     coin_daemon_stop(scene.aux_daemon);
     world_advance(world, 2 * SECOND);
     assert_contains(shoal_run(scene.node, "status --check"), "2 of 3 ready");
-    assert_false(has_banner(scene.node));
+    struct json_value status = shoal_ask(scene.node, "status");
+    assert_string_equal(text_at(status, "banner.code"), "aux_daemon");
+    assert_string_equal(text_at(status, "banner.level"), "warning");
 }
 
 WORLD_TEST(auxiliary_daemon_that_lacks_the_parent_gets_the_block_again)

@@ -42,8 +42,7 @@ static void assert_fault_is_handled(struct world *world, enum fault_kind fault, 
     assert_contains(error, problem);
     assert_contains(error, coin_daemon_url(scene.daemon));
     struct json_value banner = value_at(shoal_ask(scene.node, "status"), "banner");
-    assert_contains(world_text(world, "%s %s", text_at(banner, "text"), text_at(banner, "advice")),
-                    problem);
+    assert_non_null(strcasestr(text_at(banner, "advice"), problem));
 
     coin_daemon_break(scene.daemon, FAULT_OFF, NULL);
     assert_recovers(&scene);

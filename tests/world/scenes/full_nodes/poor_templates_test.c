@@ -125,7 +125,7 @@ WORLD_TEST(daemon_that_relays_no_transactions_is_a_warning_once_it_has_synced)
     world_until(world, inbox_count(hook, "blocks_only") == 1, 5 * MINUTE);
     assert_string_equal(severity_of(scene.node, "blocks_only"), "warning");
     assert_string_equal(severity_of(scene.node, "aux_blocks_only"), "");
-    assert_false(json_is_present(value_at(shoal_ask(scene.node, "status"), "banner")));
+    assert_string_equal(text_at(shoal_ask(scene.node, "status"), "banner.code"), "blocks_only");
     assert_int_equal(shoal_logged(scene.node, "blocksonly"), 1);
 
     const struct lasting lasting = {.node = scene.node, .hook = hook, .span_ms = 3 * MINUTE};

@@ -135,7 +135,8 @@ WORLD_TEST(wrong_proxy_is_the_reason_why_miners_mine_solo_or_wait)
     shoal_reload(node);
     world_until(world, truth_at(shoal_ask(node, "status"), "stratum.is_paused"), MINUTE);
     struct json_value banner = value_at(shoal_ask(node, "status"), "banner");
-    assert_string_equal(text_at(banner, "text"), "The proxy does not speak SOCKS5.");
+    assert_contains(text_at(banner, "text"),
+                    "The proxy does not speak SOCKS5. Miners get no work.");
     assert_true(truth_at(banner, "is_pause_cause"));
     *socks_proxy_settings(hideout.tor) = (struct socks_settings){.login = "ana:secret"};
     world_advance(world, 15 * SECOND);

@@ -690,6 +690,7 @@ WORLD_TEST_V1(only_the_owner_sees_the_problem, ONLY_V1)
     world_until(world, inbox_count(shed.hook, CODE) == 1, 2 * MINUTE);
     assert_string_equal(text_at(client_read(viewer, "status"), "verdict.code"), CODE);
     assert_string_equal(text_at(client_read(viewer, "status"), "alerts.0.code"), CODE);
+    assert_string_equal(text_at(client_read(viewer, "status"), "banner.code"), CODE);
     assert_string_equal(text_at(client_read(viewer, "notified"), "entries.0.code"), CODE);
     assert_string_equal(text_at(client_read(visitor, "status"), "verdict.code"), verdict);
     assert_hidden(visitor);
@@ -702,6 +703,7 @@ WORLD_TEST_V1(only_the_owner_sees_the_problem, ONLY_V1)
     pass(&shed, 3);
     assert_string_equal(told(&shed), "ps");
     assert_hidden(visitor);
+    assert_contains(stream_text(events), "\"banner\"");
     assert_null(strstr(stream_text(events), CODE));
     assert_null(strstr(
         client_get(visitor, world_text(world, "notified?address=%s", rig_address(garage->rig)))

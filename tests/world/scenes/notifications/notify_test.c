@@ -272,8 +272,8 @@ WORLD_TEST(lost_daemon_is_reported_with_the_advice_of_the_dashboard_and_a_drain_
     world_until(world, inbox_count(hook, "\"event\":\"problem\"") > 0, 2 * MINUTE);
     struct json_value message = only_message(hook, "");
     assert_string_equal(text_at(message, "body.code"), "daemon");
-    assert_contains(text_at(message, "body.text"),
-                    text_at(shoal_ask(scene.node, "status"), "banner.advice"));
+    assert_non_null(strcasestr(text_at(message, "body.text"),
+                               text_at(shoal_ask(scene.node, "status"), "banner.advice")));
     coin_daemon_start(scene.daemon);
     world_until(world, inbox_count(hook, "\"event\":\"solved\"") == 1, 2 * MINUTE);
     shoal_run(scene.node, "drain");

@@ -1,5 +1,5 @@
-// The verdict: status, terminal, gauge, strict check and notifications say the same, and a stranger
-// cannot make them report a loss.
+// The verdict: status, banner, terminal, gauge, strict check and notifications say the same, and a
+// stranger cannot make them report a loss.
 #include <string.h>
 #include "tests/world/actors/foreign_pool.h"
 #include "tests/world/actors/inbox.h"
@@ -16,12 +16,16 @@ static void assert_verdict(struct shoal *node, const char *expected)
 {
     struct world *world = shoal_world(node);
     world_advance(world, 2 * SECOND);
-    struct json_value verdict = value_at(shoal_ask(node, "status"), "verdict");
+    struct json_value status = shoal_ask(node, "status"), verdict = value_at(status, "verdict");
     const char *code = text_at(verdict, "code"), *severity = text_at(verdict, "severity");
     bool is_loss = strcmp(severity, "loss") == 0,
          has_failed = truth_at(verdict, "has_failed_daemon");
     assert_string_equal(world_text(world, "%s:%s%s", code, severity, has_failed ? " failed" : ""),
                         expected);
+    if (truth_at(verdict, "is_alert"))
+        assert_string_equal(text_at(status, "banner.code"), code);
+    if (is_loss)
+        assert_string_equal(text_at(status, "banner.level"), "error");
     struct command_output strict = shoal_try(node, "status --check --strict");
     assert_int_equal(strict.status, is_loss || has_failed);
     const char *line =
@@ -91,7 +95,6 @@ WORLD_TEST(refused_login_of_the_owner_is_one_loss_until_it_is_corrected)
     assert_verdict(scene.node, "login_refused:loss");
     struct json_value status = shoal_ask(scene.node, "status");
     assert_string_equal(text_at(status, "alerts.0.action.href"), "#/miners");
-    assert_true(json_is_null(value_at(status, "banner")));
     assert_int_equal(count_at(client_read(client_new(scene.node, "probe"), "/healthz"), "problems"),
                      0);
     shoal_run(scene.node, "status --check");
@@ -111,6 +114,26 @@ WORLD_TEST(refused_login_of_the_owner_is_one_loss_until_it_is_corrected)
     assert_true(rig_connect(rig_at(scene.node, "attic", NULL)));
     shoal_run(scene.node, "status --strict");
     world_until(world, inbox_count(hook, SOLVED) == 1, 17 * MINUTE);
+}
+
+WORLD_TEST(loss_takes_the_banner_from_a_warning_and_fails_only_the_strict_check)
+{
+    struct scene scene = scene_prepare_cash(world);
+    scene_start(&scene);
+    world_home_host(world, "attic");
+    struct client *visitor = client_new(scene.node, "visitor");
+    coin_daemon_set_warning(scene.daemon, "Disk space is low!");
+    world_until(world, count_at(shoal_ask(scene.node, "status"), "alerts") == 1, 2 * MINUTE);
+    assert_verdict(scene.node, "daemon_warning:warning");
+    assert_false(rig_connect(rig_at(scene.node, "attic", "typo")));
+    struct stream *events = client_stream(visitor, "events?kinds=status");
+    assert_verdict(scene.node, "login_refused:loss");
+    world_advance(world, 2 * SECOND);
+    assert_string_equal(text_at(stream_events(events, "status"), "0.banner.code"), "login_refused");
+    assert_string_equal(text_at(stream_events(events, "status"), "0.banner.level"), "error");
+    assert_string_equal(json_as_text(world, value_at(client_read(visitor, "/healthz"), "problems")),
+                        "[\"daemon_warning\"]");
+    shoal_run(scene.node, "status --check");
 }
 
 WORLD_TEST(login_that_is_corrected_at_once_is_not_notified)
@@ -151,6 +174,7 @@ WORLD_TEST(refused_login_from_the_internet_is_a_warning_even_after_a_share)
         rig_submit(scene.rig, SHARE_PLAIN);
         assert_verdict(scene.node, i == 0 ? "working:ok" : "login_refused:warning");
     }
+    assert_string_equal(text_at(shoal_ask(scene.node, "status"), "banner.level"), "warning");
     assert_int_equal(inbox_count(hook, "login_refused"), 1);
     assert_true(rig_connect(rig_at(scene.node, "rigs", NULL)));
     assert_verdict(scene.node, "working:ok");

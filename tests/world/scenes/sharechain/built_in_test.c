@@ -377,7 +377,7 @@ WORLD_TEST(lone_node_mines_solo_while_its_fall_back_pool_is_down)
     world_until(world, node_height(peer) == 1, 10 * SECOND);
 }
 
-WORLD_TEST(wrong_clock_of_a_seed_is_reported_and_stops_no_solo_work)
+static struct scene begin_with_wrong_seed(struct world *world)
 {
     struct scene scene = prepare(world, "regtest");
     struct shoal *seed = add_node(&scene, "seed");
@@ -388,10 +388,28 @@ WORLD_TEST(wrong_clock_of_a_seed_is_reported_and_stops_no_solo_work)
     shoal_seed(scene.node, seed);
     shoal_start(scene.node);
     world_advance(world, MINUTE);
+    return scene;
+}
+
+WORLD_TEST(wrong_clock_of_a_seed_is_reported_and_stops_no_solo_work)
+{
+    struct scene scene = begin_with_wrong_seed(world);
     assert_string_equal(text_at(shoal_ask(scene.node, "status"), "banner.code"), "clock");
     assert_int_equal(shoal_logged(scene.node, "not serving miners"), 0);
     scene.rig = rig_start(scene.node, "ana.rig");
     assert_mines_solo(&scene);
+}
+
+WORLD_TEST(failed_daemon_is_worse_than_a_clock_that_stops_no_work)
+{
+    struct scene scene = begin_with_wrong_seed(world);
+    coin_daemon_stop(scene.daemon);
+    world_advance(world, 10 * SECOND);
+    struct json_value status = shoal_ask(scene.node, "status");
+    assert_string_equal(text_at(status, "alerts.0.severity"), "warning"); // it has no miners
+    assert_string_equal(text_at(status, "banner.code"), "daemon");
+    assert_string_equal(text_at(status, "banner.level"), "error");
+    assert_string_equal(text_at(status, "alerts.1.code"), "clock");
 }
 
 WORLD_TEST(clock_of_one_stranger_causes_no_warning)

@@ -106,7 +106,10 @@ WORLD_TEST(first_strike_warns_and_the_second_begins_a_rest_until_rejoin)
     erase_work(&stage);
     assert_int_equal(warnings(&stage), 1);
     assert_true(has_pool_jobs(node));
-    assert_true(json_is_null(value_at(status_of(&stage), "banner")));
+    assert_string_equal(text_at(status_of(&stage), "banner.code"), "not_credited");
+    assert_string_equal(text_at(status_of(&stage), "banner.level"), "warning");
+    assert_int_equal(count_at(client_read(client_new(node, "probe"), "/healthz"), "problems"), 0);
+    shoal_run(node, "status --check --strict");
 
     erase_work(&stage);
     assert_int_equal(warnings(&stage), 2);

@@ -224,13 +224,15 @@ WORLD_TEST_V1(typed_entry_that_no_user_agent_can_match_is_refused, "it has no mi
     assert_string_equal(entries(&scene), "bmminer, 26 ;bos #1");
 }
 
-WORLD_TEST_V1(unfit_device_leaves_the_banner_to_any_other_problem, ONLY_V1)
+WORLD_TEST_V1(unfit_device_takes_the_banner_from_a_failing_receiver, ONLY_V1)
 {
     inbox_set(inbox_new(world, "hook"), INBOX_REFUSES);
     struct scene scene = begin_crowded(world, NOTIFIED);
     assert_false(rig_connect(device_of(&scene, S19)));
     world_advance(world, 10 * MINUTE);
-    assert_string_equal(text_at(shoal_ask(scene.node, "status"), "banner.code"), "notify");
+    struct json_value status = shoal_ask(scene.node, "status");
+    assert_string_equal(text_at(status, "banner.code"), "device_limit");
+    assert_string_equal(text_at(status, "alerts.1.code"), "notify");
     assert_int_equal(count_problems(&scene), 1);
 }
 

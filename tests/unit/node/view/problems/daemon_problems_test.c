@@ -46,6 +46,7 @@ struct seen {
     enum coin coin;
     enum severity level;
     bool has_cause; // its advice has the error of a daemon
+    bool fails_health;
 };
 
 static void see(void *context, const struct view_problem *problem)
@@ -54,6 +55,7 @@ static void see(void *context, const struct view_problem *problem)
     if (problem->kind != seen->kind || problem->coin != seen->coin)
         return;
     seen->level = problem->is_error ? ERROR : WARNING;
+    seen->fails_health = problem->fails_health;
     seen->has_cause = strstr(problem->advice, "the cause") != NULL;
     assert_true(strlen(problem->advice) > 1);
 }
@@ -224,6 +226,25 @@ UNIT_TEST(choice_tells_solo_jobs_from_jobs_of_the_pool, node_fixture_set_up, nod
     plan->jobs = WORK_JOBS_SOLO;
     const struct view_choice solo = view_choice(fixture->node.view);
     assert_string_not_equal(solo.reason.text, pool.reason.text);
+}
+
+UNIT_TEST(daemon_on_a_fork_fails_the_health_check_once_it_stands_still, node_fixture_set_up,
+          node_fixture_tear_down)
+{
+    struct node_fixture *fixture = *state;
+    struct mining *mining = &fixture->node.mining;
+    struct coin_mining *own = &mining->coins[COIN_OWN];
+    reset(COIN_OWN);
+    own->sources.own = &(struct block_template){0};
+    mining->work.plan.jobs = WORK_JOBS_SOLO;
+    mining->work.plan.coins[COIN_OWN].source = WORK_SOURCE_DAEMON;
+    for (int is_still = 0; is_still <= 1; is_still++) {
+        own->daemons.behind = (struct chain_behind){.is_on_fork = true, .is_still = is_still};
+        struct seen seen = find(fixture, PROBLEM_DAEMON_FORK, COIN_OWN);
+        assert_int_equal(seen.level, WARNING);
+        assert_int_equal(seen.fails_health, is_still);
+    }
+    own->sources.own = NULL;
 }
 
 static void begin_long_doubt(struct idle_node *node)
