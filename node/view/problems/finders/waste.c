@@ -112,6 +112,9 @@ static enum finding find_waste(struct problem_search *search)
                  problem_coin_title(search, coin), causes[cause].fate,
                  goes_on ? "" : " Little was wasted in the last hour.");
     write_text(&search->advice, causes[cause].advice);
+    // As a loss, this problem leads the message that it shares with PROBLEM_DAEMON_LATE.
+    if (cause == WASTE_LATE && plan_has_late_blocks(&work->facts.coins[coin]))
+        write_format(&search->advice, " %s", loan_advice(search, coin));
     return problem_add(search,
                        (struct view_problem){.is_error = goes_on, .may_be_stranger = is_of_remote});
 }

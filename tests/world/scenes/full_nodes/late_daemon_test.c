@@ -30,6 +30,12 @@ static struct seen watch(struct two_homes *homes, int64_t duration_ms)
     return seen;
 }
 
+// The waste is a loss, and so gives its code to a message that it shares with the late daemon.
+static size_t told_of_delay(const struct two_homes *homes)
+{
+    return inbox_count(homes->hook, "gets new blocks late");
+}
+
 static void assert_measured_then_bridged(struct world *world, enum homes_coin coin,
                                          int64_t delay_ms, int64_t period_ms)
 {
@@ -47,14 +53,15 @@ static void assert_measured_then_bridged(struct world *world, enum homes_coin co
         assert_string_equal(homes_alert(&homes, "work_wasted"), "loss");
         assert_int_not_equal(shoal_try(homes.own.node, "status --check --strict").status, 0);
     }
-    assert_int_equal(homes_told(&homes, "daemon_late"), 1);
+    assert_int_equal(told_of_delay(&homes), 1);
+    assert_true(inbox_count(homes.hook, "set borrow-templates = 1") > 0);
 
     // A restart forgets nothing, so the lender bridges the very next delay.
     shoal_stop(homes.own.node);
     shoal_configure(homes.own.node, "borrow-templates = 1");
     shoal_start(homes.own.node);
     assert_true(watch(&homes, HOUR).old < 0.03);
-    assert_int_equal(homes_told(&homes, "daemon_late"), 1);
+    assert_int_equal(told_of_delay(&homes), 1);
     assert_int_equal(homes_told(&homes, "borrowing"), 0);
 }
 
@@ -94,7 +101,9 @@ WORLD_TEST_V1(late_dogecoind_yields_to_the_lender_until_it_is_fast_again, OWN_PR
     coin_daemon_set_delay(homes.own.aux_daemon, 0);
     homes_run(&homes, 150 * MINUTE);
     assert_int_equal(count_at(shoal_ask(homes.own.node, "status"), "alerts"), 0);
-    assert_int_equal(homes_told(&homes, "aux_daemon_late"), 2);
+    assert_int_equal(homes_told(&homes, "aux_work_wasted"), 2);
+    assert_int_equal(homes_told(&homes, "aux_daemon_late"), 1); // its end
+    assert_int_equal(told_of_delay(&homes), 2);
     assert_int_equal(integer_at(shoal_ask(homes.peer.node, "status"), "lending.aux_borrowers"), 0);
 }
 
@@ -210,12 +219,14 @@ WORLD_TEST_V1(late_dogecoind_yields_to_no_stranger_and_stays_unsolved_without_pe
     homes_start(&homes);
     coin_daemon_set_delay(homes.own.aux_daemon, 2 * MINUTE);
     homes_run(&homes, 30 * MINUTE);
-    assert_int_equal(homes_told(&homes, "aux_daemon_late"), 1);
+    assert_int_equal(told_of_delay(&homes), 1);
+    assert_int_equal(homes_told(&homes, "aux_work_wasted"), 1);
     assert_int_equal(integer_at(shoal_ask(homes.peer.node, "status"), "lending.aux_borrowers"), 0);
     homes.miners[0].hashrate = 0;
     homes_run(&homes, 150 * MINUTE);
     assert_string_equal(homes_alert(&homes, "aux_daemon_late"), "");
-    assert_int_equal(homes_told(&homes, "aux_daemon_late"), 1);
+    assert_int_equal(told_of_delay(&homes), 1);
+    assert_int_equal(homes_told(&homes, "aux_daemon_late"), 0);
 }
 
 WORLD_TEST_V1(late_lender_withdraws_its_offer_only_for_a_real_delay, OWN_PROTOCOL)

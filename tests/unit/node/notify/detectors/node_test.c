@@ -116,6 +116,40 @@ UNIT_TEST(loss_leads_a_message_before_a_warning_of_an_earlier_kind)
     maker_env_clear(&farm.env);
 }
 
+UNIT_TEST(beginning_and_end_are_led_in_the_order_of_the_alerts)
+{
+    static const struct {
+        enum problem_kind earlier, later;
+        bool is_later_loss;
+        const char *alert_with_loss, *leader;
+    } cases[] = {
+        {PROBLEM_NETWORK, PROBLEM_LOGIN_REFUSED, false, NULL, "earlier"},
+        {PROBLEM_NETWORK, PROBLEM_LOGIN_REFUSED, true, NULL, "later"},
+        {PROBLEM_NETWORK, PROBLEM_PAUSED, true, "network", "earlier"}, // its effect
+        {PROBLEM_BORROWING, PROBLEM_DEVICE_LIMIT, false, NULL, "later"},
+    };
+    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+        struct farm farm;
+        struct detector_node detector = {.happened = farm_happened, .context = &farm};
+        const struct view_problem earlier = {cases[i].earlier, .text = "earlier", .advice = ""};
+        struct view_problem later = {cases[i].later, .is_loss = cases[i].is_later_loss,
+                                     .text = "later", .advice = ""};
+        farm_open(&farm, 1);
+        farm.problems[1] = &later;
+        farm.loss = cases[i].alert_with_loss;
+        pass_with(&farm, &detector, &earlier, HOUR_MS);
+        assert_string_equal(farm.events[0].text, cases[i].leader);
+        farm_expect(&farm, "problem", 1);
+        farm.loss = NULL;
+        later.is_loss = false;
+        pass(&farm, &detector, HOUR_MS);
+        pass_with(&farm, &detector, NULL, HOUR_MS);
+        assert_string_equal(farm.events[0].text, cases[i].leader);
+        farm_expect(&farm, "solved", 1);
+        maker_env_clear(&farm.env);
+    }
+}
+
 UNIT_TEST(restart_does_not_repeat_a_problem)
 {
     struct farm farm;
