@@ -152,7 +152,8 @@ async function testProxy() {
 
 async function readInvitation() {
     clearTimeout(typingTimer);
-    addFaults(await check('invitation', ['pool'], { invitation: typedIn('pool').invitation }));
+    addFaults(await check('invitation', ['pool'],
+                          { cards: { pool: { invitation: typedIn('pool').invitation } } }));
 }
 
 /** @param {boolean} isFinal - The field was left, so a text that is not a hashrate is an error. */
@@ -160,7 +161,7 @@ async function readHashrate(isFinal) {
     const { hashrate = '' } = typedIn('chances');
     if (hashrate.trim() === '')
         return;
-    const faults = await check('hashrate', ['chances'], { hashrate });
+    const faults = await check('hashrate', ['chances'], { cards: { pool: { hashrate } } });
     if (isFinal)
         addFaults(faults);
     // The odds need the difficulties, which the daemons report.
