@@ -453,8 +453,7 @@ static bool is_refusal(const struct work_plan *plan)
 {
     enum work_reason reason = plan->reason;
     return plan->jobs == WORK_JOBS_NONE &&
-           (reason == REASON_CLOCK || reason == REASON_REFUSED || reason == REASON_NOT_SYNCED ||
-            reason == REASON_OLD_TIPS || reason == REASON_IN_DOUBT);
+           (reason == REASON_CLOCK || reason == REASON_REFUSED || reason == REASON_NOT_SYNCED);
 }
 
 static void log_plan(struct node_work *work)
@@ -477,7 +476,7 @@ static void log_plan(struct node_work *work)
                   LOG_TEXT("reason", plan->text));
     bool is_dubious = plan->reason == REASON_FORKED_OR_STILL || plan->reason == REASON_OLD_TIPS ||
                       plan->reason == REASON_NO_WINDOW;
-    if (plan->jobs == WORK_JOBS_SOLO && (is_dubious || plan->reason == REASON_IN_DOUBT) && is_news)
+    if ((is_dubious || plan->reason == REASON_IN_DOUBT) && is_news)
         log_event(log, is_dubious ? LOG_WARN : LOG_INFO, "work", "own work is solo",
                   LOG_TEXT("reason", plan->text));
     if (plan->reason == REASON_NOT_CREDITED && is_news)

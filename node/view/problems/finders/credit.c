@@ -18,7 +18,6 @@ static void write_loss(struct problem_search *search, const struct credit_strike
 
 static void write_rest(struct problem_search *search)
 {
-    const struct work_plan *plan = &search->mining->work.plan;
     char day[CALENDAR_TEXT_SIZE];
     calendar_write_day(wall_seconds(view_credit(search->view).rest_until) / DAY_S, CALENDAR_DAY,
                        day);
@@ -26,11 +25,9 @@ static void write_rest(struct problem_search *search)
                  " This node rests from the pool until about %s: its miners do not work for it.",
                  day);
     write_text(&search->advice,
-               plan->supply[STRATUM_ONE_COIN] == SUPPLY_NONE && plan->reason == REASON_NOT_CREDITED
-                   ? "No peer would accept a solo block, so add a full node or a fall-back pool."
-                   : "On average, your miners earn the same outside this pool.");
-    write_text(&search->advice, " To pool with people you trust, start a club. If you have removed "
-                                "the cause, end the rest under Node control (\"shoal rejoin\").");
+               "On average, your miners earn the same outside this pool. To pool with people you "
+               "trust, start a club. If you have removed the cause, end the rest under Node "
+               "control (\"shoal rejoin\").");
 }
 
 static enum finding find_lost_credit(struct problem_search *search)
