@@ -52,8 +52,7 @@ static void finish(const struct peer_borrower *borrower, struct unanswered_block
     borrower->config.node.handed_over(borrower->config.node.context, &block, receipt);
 }
 
-// Sends the block if it is due, or dials its lender. A peer whose release lacks loans does not
-// count as connected, because it would ban the sender of a large block.
+// Sends the block if it is due, or dials its lender.
 static void attempt(const struct peer_borrower *borrower, struct unanswered_block *hand_over,
                     struct now now)
 {

@@ -266,8 +266,8 @@ static void begin_healing(struct mainline *mainline, size_t ties, struct now now
     mainline->probe.at = MONO_NEVER;
 }
 
-// Adds the results of a poll. The results of the last round stay, as they may be nodes of releases
-// that lack the fixed key. A new result that does not fit still gets one knock.
+// Adds the results of a poll. The results of the last round stay, because a poll asks for only one
+// of its keys. A new result that does not fit still gets one knock.
 static void add_polled(struct mainline *mainline, const struct mainline_result *polled,
                        size_t count, struct now now)
 {

@@ -15,7 +15,7 @@
 #define HEAD_START_MS 2000 // of an ordinary dial
 // From start to start, if attempts are refused at once. Between routers that answer with a reset,
 // the two SYNs must cross on their way. The sides have different gaps, so their offset takes every
-// value in 32 s, in steps of 8 ms. Against the 1,000 ms of release 0.5.0, that takes a minute.
+// value in 32 s, in steps of 8 ms.
 #define BEGINNER_GAP_MS 496
 #define ANSWERER_GAP_MS 504
 

@@ -5,7 +5,7 @@
 //   knock  = bytes(32) ephemeral key, bytes(16) tag
 //   answer = bytes(24) nonce, sealed(records, zeros, bytes(32) proof)
 //
-// A knock has the size of handshake message 1, so earlier releases treat it as a failed handshake.
+// A knock has the size of handshake message 1.
 #ifndef SHOAL_DHT_TRANSPORT_STREAM_KNOCK_H
 #define SHOAL_DHT_TRANSPORT_STREAM_KNOCK_H
 

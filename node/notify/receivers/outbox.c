@@ -141,9 +141,7 @@ static struct outbox_item *save(const struct outbox *outbox, struct waiting_mess
     buffer_init_fixed(&out, bytes, sizeof(bytes));
     struct codec codec = codec_writer(CODEC_PACKED, &out);
     message_fields(&codec, waiting);
-    // Earlier releases drop a longer record, so only that of a guest has this field.
-    if (waiting->message.is_guest)
-        codec_bool(&codec, "is_guest", &waiting->message.is_guest);
+    codec_bool(&codec, "is_guest", &waiting->message.is_guest);
     const struct bytes_view record = {bytes, out.size};
     struct outbox_item *item = item_new(waiting, record);
     item->sequence =
