@@ -1,6 +1,7 @@
 // Client of a running node's control socket. Sends one request at a time and either blocks until
-// the answer arrives (most commands) or calls back on the caller's event loop (`shoal top`). The
-// request "status" fails with ERROR_OLD_NODE if the node is too old for this program.
+// the answer arrives (most commands) or calls back on the caller's event loop (`shoal top`). If the
+// node is too old for this program, "status" fails with ERROR_OLD_NODE, and so does each later
+// request that blocks.
 #ifndef SHOAL_NODE_CLIENT_NODE_CLIENT_H
 #define SHOAL_NODE_CLIENT_NODE_CLIENT_H
 
