@@ -22,8 +22,13 @@ static bool read_raw(char bytes[BYTES_MAX], size_t *size)
         ssize_t got = read(STDIN_FILENO, bytes + *size, 1);
         if (got < 0 && errno == EINTR)
             continue;
-        if (got <= 0 || bytes[*size] == '\n')
-            return got > 0 || *size > 0;
+        if (got <= 0)
+            return *size > 0;
+        if (bytes[*size] == '\n') {
+            // In big-endian UTF-16, a zero byte is the first half of the line feed.
+            *size -= *size % 2 == 1 && bytes[*size - 1] == '\0';
+            return true;
+        }
         ++*size;
     }
     return false;

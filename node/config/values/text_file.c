@@ -14,8 +14,7 @@ static bool has_mark(const void *data, size_t size, const char *mark)
 }
 
 // Returns NULL, or the problem with the line in which the text ends. iconv takes the byte order
-// from the mark, and drops it. Half a character at the end (EINVAL) is no problem: a reader that
-// stops at the byte of a line feed leaves one.
+// from the mark, and drops it.
 static const char *convert_utf16(const void *data, size_t size, struct buffer *text)
 {
     iconv_t converter = iconv_open("UTF-8", "UTF-16");
@@ -23,7 +22,7 @@ static const char *convert_utf16(const void *data, size_t size, struct buffer *t
         return "is UTF-16, for which this system has no converter";
     size_t room = 2 * size;
     char *converted = memory_new(room, 1), *out = converted, *in = (char *)(uintptr_t)data;
-    bool is_valid = iconv(converter, &in, &size, &out, &room) != (size_t)-1 || errno == EINVAL;
+    bool is_valid = iconv(converter, &in, &size, &out, &room) != (size_t)-1;
     iconv_close(converter);
     write_bytes(text, converted, (size_t)(out - converted));
     explicit_bzero(converted, (size_t)(out - converted));

@@ -46,8 +46,7 @@ def decode(file: bytes) -> str:
     """The text of a pool file. Bytes that are not UTF-8 become U+FFFD, which no value allows."""
     is_utf16 = file.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE))
     try:
-        text = (codecs.getincrementaldecoder("utf-16")().decode(file) if is_utf16
-                else file.decode("utf-8-sig", "replace"))
+        text = file.decode("utf-16") if is_utf16 else file.decode("utf-8-sig", "replace")
     except UnicodeDecodeError as error:
         raise Refused("invalid UTF-16") from error
     require("\0" not in text, "U+0000")

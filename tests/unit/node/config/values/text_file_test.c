@@ -39,9 +39,9 @@ UNIT_TEST(invalid_utf8_is_left_to_the_reader)
     assert_decoded(BYTES("# \xe9\n"), "# \xe9\n", NULL);
 }
 
-UNIT_TEST(half_a_character_at_the_end_is_dropped)
+UNIT_TEST(half_a_character_at_the_end_is_refused)
 {
-    assert_decoded(BYTES("\xfe\xff\0x\0"), "x", NULL);
+    assert_decoded(BYTES("\xfe\xff\0x\0"), "", "line 1 ");
 }
 
 UNIT_TEST(utf16_without_a_mark_is_refused)
