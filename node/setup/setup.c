@@ -390,8 +390,10 @@ static bool check_pool(struct setup *setup)
         &setup->start.warning,
         "This node's data belongs to a pool (%s), but the setting \"pool\" is missing. To "
         "continue there, use an invitation to that pool, or restore \"pool\" and, in a private "
-        "pool, \"secret\". If you choose another pool, the node keeps this one's data.",
-        stored->chain != NULL ? stored->name : "name unknown");
+        "pool, \"secret\".%s",
+        stored->chain != NULL ? stored->name : "name unknown",
+        stored->chain != NULL ? " If you choose another pool, the node keeps this one's data."
+                              : "");
     log_event(setup->log, LOG_WARN, "setup", "pool setting lost",
               LOG_TEXT("what_to_do", setup->start.warning.text));
     return true;

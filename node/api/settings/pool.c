@@ -376,8 +376,7 @@ static bool test(struct settings_change *change)
     char daemon[SETTINGS_RESULT_SIZE];
     const struct pool *pool = &change->pool;
     if (change->is_first_start)
-        return test_first(change) && (!leaves_store(change) || change->stored.chain == NULL ||
-                                      keep_left(change, &change->stored));
+        return test_first(change) && (!leaves_store(change) || keep_left(change, &change->stored));
     bool may_search = swarm_wants_rendezvous(&change->fresh, pool);
     if (hash_equal(&pool->id, &change->left.id))
         return settings_has_changes(change) ? settings_seeds_test(change, !may_search)

@@ -154,10 +154,9 @@ bool pool_earlier_check_change(const struct config *config, const struct pool *l
     if (left->chain == NULL)
         return error_set(
             error,
-            "pool: \"%.100s\" belongs to another pool, not to the configured %s. Its store lacks "
-            "that pool's file, so a change would leave its payments behind. Start the node once in "
-            "that pool, and then change the pool. If you no longer have its file, use another data "
-            "directory",
+            "pool: \"%.100s\" belongs to another pool, not to the configured %s. Correct the pool "
+            "or the data directory. To change the pool, first start the node once in its present "
+            "one, or its payments would be left behind",
             config->data, next->name);
     if (is_changed_in_settings(config, left, next))
         return true;
