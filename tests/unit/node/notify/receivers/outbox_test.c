@@ -427,14 +427,14 @@ static bool copy_value(void *out, struct bytes_view key, struct bytes_view value
     return false;
 }
 
-// Of a record that ends with an empty coin, two times and an empty device, as each version reads
-// it.
+// Of a record that ends with an empty coin, two times, an empty device and is_guest, as each
+// version reads it.
 UNIT_TEST(only_whole_records_of_known_versions_are_loaded, set_up, tear_down)
 {
     static const struct {
         uint8_t version, key_size, cut, is_loaded;
-    } cases[] = {{3, 8, 0, true},  {3, 8, 17, true}, {2, 8, 18, true}, {0, 8, 18, false},
-                 {4, 8, 0, false}, {3, 8, 1, false}, {3, 9, 0, false}};
+    } cases[] = {{3, 8, 0, true},   {3, 8, 1, true},  {3, 8, 18, true}, {2, 8, 19, true},
+                 {0, 8, 19, false}, {4, 8, 0, false}, {3, 8, 2, false}, {3, 9, 0, false}};
     struct fixture *fixture = *state;
     const uint8_t key[9] = {[7] = 1};
     struct buffer value;
