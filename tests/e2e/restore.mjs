@@ -89,14 +89,14 @@ async function judgeEarlierStore() {
 
 async function judgeFirstRelease() {
     const data = fillData(folder('first')), backup = join(folder('first-backup'), 'saved');
-    const server = createServer((socket) =>
-        socket.on('data', () => socket.write(`${JSON.stringify(NO_SUCH_COMMAND)}\n`))
-            .on('error', () => {}));
+    const status = { document: 'status', version: '0.1.0' };
+    const server = createServer((socket) => socket.on('error', () => {}).on('data', (line) =>
+        socket.write(`${JSON.stringify(line.includes('"status"') ? status : NO_SUCH_COMMAND)}\n`)));
     await new Promise((done) => server.listen(join(data, 'control.sock'), () => done(null)));
     const { code, error } = await shoal('backup', backup, '--data', data);
     server.close();
     check('a backup of a running 7ad9790 says to stop it first',
-          code === 1 && error.includes('stop the node first') && !existsSync(backup), error);
+          code === 1 && error.includes('node is stopped') && !existsSync(backup), error);
 }
 
 // The data directory is a link to a mount point.
