@@ -43,7 +43,7 @@ async function setUp(scene) {
                     account: { account: 'admin', account_password: 'a long enough password' } };
     await ask('find', {});
     check('the invitation would turn on rendezvous',
-          (await ask('invitation', { invitation })).pool.becomes_public.includes('BitTorrent'));
+          (await ask('invitation', { cards })).pool.becomes_public.includes('BitTorrent'));
     checkEqual('the setup sends nothing before the owner has chosen',
                scene.capture.leaksOf(await scene.capture.take()).join('\n'), '');
     const { problems } = await ask('finish', { cards });
