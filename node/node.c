@@ -1,5 +1,4 @@
 #include "node/node.h"
-#include <stdio.h>
 #include <stdlib.h>
 #include "node/api/accounts/access.h"
 #include "node/api/actions/http_port.h"

@@ -116,7 +116,7 @@ struct peer_message {
     uint32_t request;      // of GET_, HAND_OVER and their answers: chosen by the requester
     uint32_t max;          // GET_LINKS, GET_HEADERS: 1..CHAIN_SKELETONS_MAX, CHAIN_HEADERS_MAX
     uint32_t version;      // of HELLO, like the next five
-    uint32_t capabilities; // PEER_CAN_...; 0.8.0 borrows only from a peer that sends both bits
+    uint32_t capabilities; // PEER_CAN_...; always sent, because release 0.8.0 reads them
     uint16_t port;         // the sender's listening port; 0: none
     uint32_t time;         // the sender's clock, see above
     uint32_t switch_level; // coin level of the sender's newest change of rules; 0: none

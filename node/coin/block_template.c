@@ -2,7 +2,6 @@
 
 #include <assert.h>
 #include <stdlib.h>
-#include <string.h>
 #include "node/base/limits.h"
 #include "node/base/memory.h"
 #include "node/coin/block_template_parse.h"

@@ -1,5 +1,4 @@
 // The keys whose value is a list.
-#include <stdio.h>
 #include <string.h>
 #include "node/base/encoding/plain_text.h"
 #include "node/config/check.h"

@@ -1,6 +1,5 @@
 #include "node/setup/survey.h"
 #include <stdio.h>
-#include <string.h>
 #include "node/api/settings/ports.h"
 #include "node/base/addresses/url.h"
 #include "node/coin/chain_names.h"

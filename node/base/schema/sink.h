@@ -41,8 +41,8 @@ struct sink_format {
 
 // `out` is a struct json_writer.
 extern const struct sink_format sink_json;
-// For clients: reads a column's cell from a JSON object. A member that an older node lacks reads as
-// 0 or "". Texts are copied to `text`.
+// For clients: reads a column's cell from a JSON object. A missing member reads as 0 or "". Texts
+// are copied to `text`.
 struct cell cell_from_json(const struct column *column, struct json_value object, char *text,
                            size_t text_size);
 // Reads a whole row, which must be zeroed, from JSON. Supports flags, 64-bit numbers, block ids and

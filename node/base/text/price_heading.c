@@ -90,9 +90,7 @@ static void fold_name(struct text_span cell, char name[NAME_SIZE])
     size_t size = 0;
     for (size_t i = 0, step; i < cell.size && size + UTF8_SIZE_MAX < NAME_SIZE; i += step) {
         uint32_t code;
-        step = utf8_read(cell.at + i, cell.size - i, &code);
-        if (step == 0)
-            break;
+        step = utf8_read(cell.at + i, cell.size - i, &code); // prices_read has checked the text
         code = fold_letter(code);
         if (code != 0)
             size += utf8_write(code, name + size);

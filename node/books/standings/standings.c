@@ -3,7 +3,6 @@
 // after a reorganisation. The links between them stay in memory.
 #include "node/books/standings/standings.h"
 #include <stdlib.h>
-#include <string.h>
 #include "node/base/telemetry/log.h"
 #include "node/base/memory.h"
 #include "node/books/standings/state.h"

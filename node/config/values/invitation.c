@@ -1,5 +1,4 @@
 #include "node/config/values/invitation.h"
-#include <stdio.h>
 #include <string.h>
 #include "node/base/encoding/hex.h"
 #include "node/coin/bech32.h"

@@ -1,7 +1,6 @@
 // The HTTP server on its own thread and loop. Runs libmicrohttpd when there is work and implements
 // its callbacks.
 #include <microhttpd.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include "node/base/memory.h"
