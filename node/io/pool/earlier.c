@@ -150,7 +150,7 @@ static bool is_changed_in_settings(const struct config *config, const struct poo
 bool pool_earlier_check_change(const struct config *config, const struct pool *left,
                                const struct pool *next, struct error *error)
 {
-    // Stores of 0.1.0 lack their pool file, without which the intake cannot import their records.
+    // The intake needs the pool's file, which a store of 0.1.0 or a damaged one lacks.
     if (left->chain == NULL)
         return error_set(
             error,

@@ -303,20 +303,39 @@ WORLD_TEST(store_that_loses_its_pool_file_at_a_change_of_pool_is_taken_in)
     assert_false(has_gap(&owner.scene, "\"not_taken\""));
 }
 
-// A store of 0.4.0 has no spare of its pool file. Here, the damage takes both copies.
-static void leave_aux_coin_and_lose_pool_file(struct owner *owner)
+WORLD_TEST(store_that_loses_both_copies_of_its_pool_file_is_left_only_after_a_start_in_its_pool)
+{
+    struct owner owner = begin(world);
+    struct shoal *node = owner.scene.node;
+    change_pool(&owner, "second");
+    damage(node, "name = ");
+    assert_false(shoal_try_start(node));
+    shoal_configure(node, "pool = %s.pool", shoal_data(node));
+    start(node);
+    change_pool(&owner, "second");
+    start(node);
+    assert_paid(&owner);
+}
+
+// The store is already put aside, but not yet taken in. One of 0.4.0 has no spare of its pool file.
+// Here, the damage takes both copies.
+static void leave_aux_coin_and_lose_pool_file(struct owner *owner, bool has_payments)
 {
     struct shoal *node = owner->scene.node;
     owner->scene.pool.aux_chain = NULL;
-    change_pool(owner, "last");
+    const char *kept = change_pool(owner, "last");
     shoal_configure(node, "aux-daemon =");
     damage(node, "name = ");
+    if (!has_payments)
+        damage(node, PAYMENT_KEY);
+    const char *used = world_text(owner->scene.world, "%s/chain/store.mdb", shoal_data(node));
+    assert_int_equal(rename(used, kept), 0);
 }
 
 WORLD_TEST(gap_of_a_store_without_its_pool_file_includes_unknown_coins)
 {
     struct owner owner = begin(world);
-    leave_aux_coin_and_lose_pool_file(&owner);
+    leave_aux_coin_and_lose_pool_file(&owner, true);
     start(owner.scene.node);
     const char *file = shoal_run(owner.scene.node, "payouts --csv");
     assert_null(strstr(file, owner.txids[1]));
@@ -330,9 +349,7 @@ WORLD_TEST(gap_of_a_store_without_its_pool_file_is_stated_for_each_known_coin)
         struct shoal *node = owner.scene.node;
         change_pool(&owner, "second");
         start(node);
-        leave_aux_coin_and_lose_pool_file(&owner);
-        if (!has_payments)
-            damage(node, PAYMENT_KEY);
+        leave_aux_coin_and_lose_pool_file(&owner, has_payments);
         start(node);
         struct json_value page =
             shoal_ask(node, "{\"command\":\"payees\",\"chain\":\"devchain-aux\"}");
