@@ -44,7 +44,7 @@ static size_t list_peers(void *context, struct loan_peer peers[PEER_BORROWER_PEE
     for (unsigned i = 0; i < PEERS; i++) {
         if (trial->numbers[i] != 0)
             peers[count++] =
-                (struct loan_peer){trial->numbers[i], is_outbound(i), {.id = id_of(i)}, i % 2 == 0};
+                (struct loan_peer){trial->numbers[i], is_outbound(i), {.id = id_of(i)}};
     }
     return count;
 }

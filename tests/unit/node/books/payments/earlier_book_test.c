@@ -11,7 +11,7 @@ UNIT_TEST(owners_are_only_the_miners_that_are_known_not_to_be_guests)
     struct earlier_book book = {.has_guests = false};
     struct pool pool;
     port_pool(&pool);
-    for (uint8_t i = GUEST; i < STRANGER; i++) {
+    for (uint8_t i = GUEST; i != STRANGER; i++) {
         const struct script payout = maker_script(i);
         record_put(store, RECORD_MINED_HERE, (struct bytes_view){payout.bytes, payout.size},
                    (struct bytes_view){&i, i == UNKNOWN ? 0 : 1});
