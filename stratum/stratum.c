@@ -405,7 +405,6 @@ void stratum_set_limits(struct stratum *stratum, const struct stratum_limits *li
     config->shares_per_minute = limits->shares_per_minute;
     config->version_mask = limits->version_mask;
     config->extranonce_max = limits->extranonce_max;
-    config->is_aux_optional = limits->is_aux_optional;
     config->devices_trusted = limits->devices_trusted;
     config->devices_trusted_count = limits->devices_trusted_count;
 }

@@ -300,6 +300,8 @@ struct stratum_events {
     // True if this script has done work for the pool's coin at this node. It is asked only for an
     // address in the old form (address.h).
     bool (*has_mined)(void *context, const struct script *payout);
+    // True if this script seems to have mined here without an address of the auxiliary chain.
+    bool (*has_mined_without_aux)(void *context, const struct script *payout, const char *worker);
     // This worker's hashrate in its last session, in hashes per second; 0 if unknown.
     double (*worker_rate_find)(void *context, struct channel_id id);
     // A new estimate of the hashrate: about every ten minutes and at the end of a session.
@@ -319,7 +321,6 @@ struct stratum_config {
     // Each miner then names an address of this chain, with doge=ADDRESS in its password, or gives
     // these coins up with doge=none. NULL: no merged mining.
     const struct aux_chain *aux_chain;
-    bool is_aux_optional;  // miners without the option are accepted, and give these coins up
     uint32_t version_mask; // offered for version rolling: 1fffe000, or 1fffffe0 (BIP 323)
     // The most extranonce bytes that a miner uses: twelve, or eight if it may also work for other
     // pools on the same connection, because most pools leave only eight.
@@ -543,7 +544,6 @@ struct stratum_limits {
     double shares_per_minute;
     uint32_t version_mask;              // for miners that negotiate it later
     uint8_t extranonce_max;             // as in stratum_config
-    bool is_aux_optional;               // as in stratum_config
     const char *const *devices_trusted; // borrowed as in stratum_config
     size_t devices_trusted_count;
 };
@@ -690,6 +690,15 @@ typedef void stratum_ban_visitor(void *context, const struct ip *address, struct
 // Visits all banned addresses in no particular order. The visitor must not call the engine.
 void stratum_each_ban(const struct stratum *stratum, struct now now, stratum_ban_visitor *visitor,
                       void *context);
+
+// The connected miners of a pool with merged mining.
+struct stratum_aux_miners {
+    uint32_t with_address;
+    uint32_t omitting, omitting_nearby; // have named no address and not `none`; without guests
+    // A miner with an address is connected, or has left so recently that it may try again.
+    bool is_wanted;
+};
+struct stratum_aux_miners stratum_aux_miners(const struct stratum *stratum, struct now now);
 
 #define STRATUM_REFUSING_MS 300000 // miners at their backup pool try again within this time
 struct stratum_totals {

@@ -52,6 +52,9 @@ static const struct chain_params chains[] = {
         .daemon_prune_mib = 10000,
         .daemon_disk_gb = 35,
         .daemon_download_gb = 850,
+        .daemon_version_rules = 210100, // 0.21.1 is the first release that activates Taproot
+        .daemon_version_min = 210100,
+        .daemon_subversion = "/Satoshi:",
         .daemon_has_cookie_perms = true,
         .daemon_rpc_option = "server=1",
         .rpc_port = 8332,
@@ -139,7 +142,9 @@ static const struct chain_params chains[] = {
         .daemon_rpc_option = "server=1",
         // Release 0.21.5.7 adds the MWEB rule that is active from block 3,172,640. Before 0.21.5.8,
         // a copy with altered MWEB data can make the daemon refuse the true block.
+        .daemon_version_rules = 210507,
         .daemon_version_min = 210508,
+        .daemon_subversion = "/LitecoinCore:",
         .rpc_port = 9332,
         .rpc_chain_names = {"main", "mainnet"},
     },
@@ -250,6 +255,7 @@ static const struct chain_params chains[] = {
         .daemon_download_gb = 250,
         .daemon_rpc_option = "server=1",
         // Release 28 expired with the upgrade of 2026-05-15.
+        .daemon_version_rules = 29000000,
         .daemon_version_min = 29000000,
         .daemon_subversion = "/Bitcoin Cash Node:",
         .other_subversion = "/bchd:",

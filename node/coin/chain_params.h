@@ -114,8 +114,9 @@ struct chain_params {
     const char *daemon_rpc_option; // option that enables RPC: "server=1"; NULL: always enabled
     bool daemon_has_cookie_perms;  // its newer releases have the option rpccookieperms
     bool daemon_has_one_prevblk;   // it also answers "bad-prevblk" if it lacks the parent block
-    // The oldest release that enforces all consensus rules, as "version" of getnetworkinfo; 0: any
-    uint32_t daemon_version_min;
+    // The oldest release that enforces all consensus rules, and the oldest that also has all fixes
+    // for lost blocks, as "version" of getnetworkinfo; 0: any
+    uint32_t daemon_version_rules, daemon_version_min;
     // If set, version numbers apply only to daemons whose "subversion" has this prefix. The setup
     // also uses it as a hint at the coin, never as proof.
     const char *daemon_subversion;

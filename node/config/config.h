@@ -92,7 +92,7 @@ struct config {
     bool upnp;
     enum config_choice rendezvous;      // auto: on in built-in pools
     struct config_list rendezvous_node; // "host:port"; replaces the bootstrap hosts
-    struct config_daemons daemon;       // without URLs, both daemons are sought on this machine
+    struct config_daemons daemon;       // without URLs, a daemon is sought on this machine
     struct config_daemons aux_daemon;
     // While the auxiliary chain is unavailable, miners with an address on it are disconnected.
     bool aux_required;

@@ -74,7 +74,7 @@ void firsts_follow(struct firsts *firsts, const struct node_work *work)
     unsigned reached = firsts->reached;
     for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++) {
         reached |= of_source[coin][work->plan.coins[coin].source];
-        struct backend *backend = daemons_probed(&work->coins[coin].daemons);
+        struct backend *backend = work->coins[coin].daemons.backend;
         unsigned sync = coin == COIN_AUX ? FIRST_AUX_SYNC : FIRST_SYNC;
         unsigned worked = coin == COIN_AUX ? FIRST_AUX_DAEMON : FIRST_DAEMON;
         if (stall_judge(backend) != SYNC_NONE)

@@ -1,5 +1,5 @@
 // Records what has worked at least once at this node. This distinguishes an unfinished setup step
-// from a failure, so it is stored and never reset. No choice of work depends on it.
+// from a failure, so it is stored and never reset.
 #ifndef SHOAL_NODE_MINING_FIRSTS_H
 #define SHOAL_NODE_MINING_FIRSTS_H
 

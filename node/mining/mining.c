@@ -200,7 +200,8 @@ void mining_init(struct mining *mining, struct node_core *core, struct books *bo
                                       .swarm = swarm,
                                       .coins = mining->coins,
                                       .merged = &mining->merged,
-                                      .clock = &mining->clock};
+                                      .clock = &mining->clock,
+                                      .firsts = &mining->firsts};
     work_open(&mining->work);
     for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++)
         mining->coins[coin].check = self_check_new(&mining->work, &mining->coins[coin].daemons,
@@ -215,7 +216,7 @@ bool mining_open_daemons(struct mining *mining, enum coin coin, struct error *er
         return false;
     if (coin == COIN_OWN)
         work_daemons_changed(&mining->work);
-    if (of->daemons.backend == NULL)
+    if (daemons_are_optional(&of->daemons))
         sources_drop_own(&of->sources);
     self_check_daemons_changed(of->check);
     blocks_resume(&of->blocks);
@@ -307,9 +308,6 @@ static void follow_line(struct mining *mining, struct now now)
 static void follow_plan(struct mining *mining, struct now now)
 {
     struct node_work *work = &mining->work;
-    struct coin_mining *aux = &mining->coins[COIN_AUX];
-    if (aux->sources.own != NULL && daemons_adopt(&aux->daemons))
-        blocks_resume(&aux->blocks);
     borrower_turn_ended(mining->borrower, now);
     work_follow_sources(work);
     for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++) {

@@ -3,6 +3,8 @@
 // 1. The source of each coin's template. The peers count only if the owner allows borrowing.
 //
 //   daemons               peers         source  seeks peers  may lend
+//   outdated              LEVEL, AHEAD  peers   yes          no
+//   outdated              other         below   yes          no
 //   lagging               AHEAD         peers   yes          as GOOD while that lead is new
 //   lagging               other         daemon  yes          as GOOD
 //   GOOD                  any           daemon  no           unless refusing, forked or still
@@ -15,6 +17,8 @@
 //   EXPIRED               UNTRIED       daemon  yes          no
 //   STARTING              other         none    no           no
 //   SLOW, NONE, EXPIRED   other         none    yes          no
+//
+// An *outdated* daemon lacks a consensus rule, and otherwise counts as one on a fork.
 //
 // A *lagging* daemon is GOOD or MAYBE_BEHIND, but steadily gets blocks late. The node then keeps a
 // loan open, which bridges the delay of each block. It goes on lending while the peers' lead is
@@ -32,6 +36,7 @@
 //   the daemon refuses the node's blocks    none          leave
 //   a club's site or borrower is not synced none          leave
 //   no source                               none          leave
+//   the source is a daemon that has stalled none          leave
 //   the disk is full, at a site             none          leave
 //   the template gives no jobs              none          leave
 //   the source is a daemon that is behind   solo          prefer a fall-back pool
@@ -47,16 +52,19 @@
 //
 // 3. With aux-required, the miners of both coins get the worse of that result and this one.
 //
-//   the auxiliary chain is not mined                      leave
+//   the auxiliary chain is not mined, but an own daemon
+//   of it has once worked                                 leave
+//   it is not mined                                       prefer a fall-back pool
 //   its source is a daemon that is behind                 prefer a fall-back pool
 //
 // Miners that *leave* get a fall-back pool, and are disconnected only if none works. Miners that
 // *prefer* one keep the own jobs until it serves them. Headers are no proof of valid blocks, so a
-// daemon that is behind sends no miner to a pool that the owner has not named. Its jobs are solo:
-// in a node that outweighs the others, links on its old block would push theirs off the best chain.
-// If the daemon is right after all, solo work earns the same. This also holds for a fork, for old
-// tips and for a doubt. In a doubt, miners stay: it ends within minutes if the line works, and
-// otherwise no fall-back pool can be reached.
+// daemon that is behind sends no miner to its backup pool until it has *stalled*: only the coin's
+// whole network can make such a lead. Until then its jobs are solo: in a node that outweighs the
+// others, links on its old block would push theirs off the best chain. If the daemon is right after
+// all, solo work earns the same. This also holds for a fork, for old tips and for a doubt. In a
+// doubt, miners stay: it ends within minutes if the line works, and otherwise no fall-back pool can
+// be reached.
 #include "node/mining/plan.h"
 
 static const struct {
@@ -86,7 +94,8 @@ static const struct {
     [REASON_LATE_BLOCKS] = {"daemon_late", "the full node gets new blocks late"},
     [REASON_BORROWING] = {"borrowing", "no full node provides work, so the node has borrowed it"},
     [REASON_DAEMON_FAILED] = {"daemon_failed", "the full node has just failed"},
-    [REASON_FORKED_OR_STILL] = {"daemon_dubious", "the full node may have left the coin's chain"},
+    [REASON_FORKED_OR_STILL] = {"daemon_dubious",
+                                "the full node is outdated, or may have left the coin's chain"},
     [REASON_DAEMON] = {"daemon", "the full node works"},
 };
 
@@ -100,9 +109,14 @@ static bool is_working(const struct coin_facts *facts)
     return facts->daemon == DAEMON_OFFER_GOOD || facts->daemon == DAEMON_OFFER_MAYBE_BEHIND;
 }
 
+static bool is_forked(const struct coin_facts *facts)
+{
+    return facts->is_forked || facts->is_outdated;
+}
+
 static bool is_forked_or_still(const struct coin_facts *facts)
 {
-    return facts->is_forked || facts->is_still;
+    return is_forked(facts) || facts->is_still;
 }
 
 bool plan_has_late_blocks(const struct coin_facts *facts)
@@ -113,6 +127,8 @@ bool plan_has_late_blocks(const struct coin_facts *facts)
 static enum work_source choose_source(const struct coin_facts *facts)
 {
     bool has_loan = facts->peers == PEERS_OFFER_LEVEL || facts->peers == PEERS_OFFER_AHEAD;
+    if (facts->is_outdated && has_loan)
+        return WORK_SOURCE_PEERS;
     switch (plan_has_late_blocks(facts) ? DAEMON_OFFER_MAYBE_BEHIND : facts->daemon) {
     case DAEMON_OFFER_GOOD:
         return WORK_SOURCE_DAEMON;
@@ -136,7 +152,7 @@ static enum work_source choose_source(const struct coin_facts *facts)
 static struct coin_plan choose_coin(const struct coin_facts *facts)
 {
     enum work_source source = choose_source(facts);
-    bool is_content = source == WORK_SOURCE_DAEMON && is_working(facts);
+    bool is_content = source == WORK_SOURCE_DAEMON && is_working(facts) && !facts->is_outdated;
     bool may_offer = is_content || (plan_has_late_blocks(facts) && facts->is_lead_new);
     bool is_starting = source == WORK_SOURCE_NONE && facts->daemon == DAEMON_OFFER_STARTING;
     return (struct coin_plan){
@@ -194,6 +210,9 @@ static enum work_reason find_stop(const struct work_facts *facts, const struct w
         return REASON_NO_LENDER;
     if (!own->is_mined)
         return is_awaited(&facts->coins[COIN_OWN]) ? REASON_STARTING : REASON_NO_DAEMON;
+    if (plan_is_behind(facts, plan, COIN_OWN) && facts->coins[COIN_OWN].is_stalled &&
+        !facts->coins[COIN_OWN].disagrees && !awaits_peers(&facts->coins[COIN_OWN]))
+        return REASON_BEHIND;
     if (facts->is_disk_full && facts->is_site)
         return REASON_DISK;
     return facts->no_jobs != NULL ? REASON_NO_JOBS : REASONS_COUNT;
@@ -211,7 +230,7 @@ static enum work_reason find_solo_reason(const struct work_facts *facts,
         return REASON_BEHIND;
     if (facts->coins[COIN_OWN].disagrees)
         return REASON_DISAGREES;
-    if (facts->coins[COIN_OWN].is_forked && plan->coins[COIN_OWN].source == WORK_SOURCE_DAEMON)
+    if (is_forked(&facts->coins[COIN_OWN]) && plan->coins[COIN_OWN].source == WORK_SOURCE_DAEMON)
         return REASON_FORKED_OR_STILL;
     if (facts->has_old_tips)
         return REASON_OLD_TIPS;
@@ -250,7 +269,8 @@ static enum work_supply choose_jobs(const struct work_facts *facts, struct work_
     const struct coin_plan *own = &plan->coins[COIN_OWN];
     plan->solo_reason = find_solo_reason(facts, plan);
     plan->reason = find_stop(facts, plan);
-    plan->is_lasting = plan->reason == REASON_REFUSED || facts->is_sync_long;
+    plan->is_lasting =
+        plan->reason == REASON_REFUSED || plan->reason == REASON_BEHIND || facts->is_sync_long;
     if (plan->reason != REASONS_COUNT)
         return leave(facts);
     plan->jobs = plan->solo_reason == REASONS_COUNT ? WORK_JOBS_POOL : WORK_JOBS_SOLO;
@@ -285,7 +305,8 @@ static void choose_for_both_coins(const struct work_facts *facts, struct work_pl
     if (!facts->is_aux_required || plan->jobs == WORK_JOBS_NONE ||
         (!is_missing && !plan_is_behind(facts, plan, COIN_AUX)))
         return;
-    plan->supply[STRATUM_BOTH_COINS] = is_missing ? leave(facts) : prefer_pool(facts);
+    plan->supply[STRATUM_BOTH_COINS] =
+        is_missing && facts->has_had_aux_daemon ? leave(facts) : prefer_pool(facts);
     if (plan->supply[STRATUM_ONE_COIN] != SUPPLY_OWN || has_dubious_tip(plan))
         return;
     plan->reason = is_missing ? REASON_NO_AUX : REASON_AUX_BEHIND;

@@ -39,8 +39,10 @@ enum pools_offer {
 struct coin_facts {
     enum daemon_offer daemon;
     enum peers_offer peers;
-    bool is_forked; // the daemon refuses a branch that is far ahead
-    bool is_still;  // it has had no new block for hours, but no better work is known
+    bool is_forked;   // the daemon refuses a branch that is far ahead
+    bool is_outdated; // its release lacks a consensus rule in force
+    bool is_stalled;  // with BEHIND: so far that its block cannot win (daemons/chain_behind.h)
+    bool is_still;    // it has had no new block for hours, but no better work is known
     // The daemon keeps getting new blocks after the node (node/books/efficiency.h).
     bool has_late_blocks;
     bool is_lead_new; // the peers have been ahead for a moment only
@@ -52,7 +54,8 @@ struct work_facts {
     struct coin_facts coins[COINS_COUNT];
     enum pools_offer pools;
     bool has_split;
-    bool is_aux_required; // aux-required is set, and the owner has a daemon of that chain
+    bool is_aux_required; // aux-required is set, and the node has a daemon or a miner of that chain
+    bool has_had_aux_daemon; // an own daemon of that chain has given a template, also in past runs
     bool is_drained;
     bool is_disk_full;
     bool is_resting;   // the node rests from a pool that drops its shares (credit_watch.h)

@@ -55,7 +55,7 @@ void channel_close(struct channel *channel, enum stratum_close reason)
         reason == STRATUM_CLOSE_INVALID_SHARES)
         screening_note_hang_up(channel);
     channel->is_closed = true;
-    stratum->channels_authorized -= channel->is_authorized ? 1 : 0;
+    channel_count(channel, -1);
     feed_leave(channel);
     views_report_rate(channel);
     views_fill_channel(channel, stratum->now, &view);
@@ -84,12 +84,34 @@ void channel_clear(struct channel *channel)
     channel->ignored_options = NULL;
 }
 
+void channel_count(const struct channel *channel, int step)
+{
+    struct stratum *stratum = channel->session->engine;
+    struct stratum_aux_miners *miners = &stratum->aux_miners;
+    if (!channel->is_authorized)
+        return;
+    stratum->channels_authorized += (uint32_t)step;
+    miners->omitting += channel->omits_aux ? (uint32_t)step : 0;
+    miners->omitting_nearby += channel->omits_aux_nearby ? (uint32_t)step : 0;
+    if (channel->payee.aux.size == 0)
+        return;
+    miners->with_address += (uint32_t)step;
+    stratum->aux_wanted_until = mono_after(stratum->now.mono, STRATUM_UNSERVED_MS);
+}
+
+struct stratum_aux_miners stratum_aux_miners(const struct stratum *stratum, struct now now)
+{
+    struct stratum_aux_miners miners = stratum->aux_miners;
+    miners.is_wanted = miners.with_address > 0 || !mono_is_due(stratum->aux_wanted_until, now);
+    return miners;
+}
+
 void channel_set_authorized(struct channel *channel, bool is_authorized)
 {
-    uint32_t *count = &channel->session->engine->channels_authorized;
-    if (!channel->is_closed && is_authorized != channel->is_authorized)
-        *count = is_authorized ? *count + 1 : *count - 1;
+    int step = channel->is_closed ? 0 : 1;
+    channel_count(channel, -step);
     channel->is_authorized = is_authorized;
+    channel_count(channel, step);
 }
 
 double channel_hashrate(const struct channel *channel)

@@ -94,8 +94,9 @@ struct channel {
     struct team team;
     uint8_t solo_percent;  // It mines solo for this part of the time.
     uint8_t split_percent; // Its assigned feed gets this part of the time; 0 means no split.
-    struct names users;    // These are all its authorized user names.
-    char *ignored_options; // These login options had no effect. It may be NULL.
+    bool omits_aux, omits_aux_nearby; // See struct stratum_aux_miners.
+    struct names users;               // These are all its authorized user names.
+    char *ignored_options;            // These login options had no effect. It may be NULL.
 
     struct sent_jobs jobs;
     struct difficulty_wishes wishes;
@@ -125,6 +126,8 @@ void channel_close(struct channel *channel, enum stratum_close reason);
 // Ends work with a miner: closes its channel if the connection has others, else the connection.
 void channel_end(struct channel *channel, enum stratum_close reason);
 void channel_clear(struct channel *channel); // Frees what the channel owns.
+// Adds `step` to the engine's counts, if the channel is authorized. Its login must not change then.
+void channel_count(const struct channel *channel, int step);
 void channel_set_authorized(struct channel *channel, bool is_authorized);
 double channel_hashrate(const struct channel *channel);
 // Returns the part of its time in which the miner works for another pool.

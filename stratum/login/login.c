@@ -68,7 +68,8 @@ static void record(struct channel *channel, const struct login_fields *fields, c
 }
 
 // Sets the miner's script on the auxiliary chain. Returns false and the reason if it has none and
-// did not give it up. Further workers of a connection need not repeat it.
+// did not give it up. Further workers of a connection need not repeat it. A miner that has mined
+// here without one is accepted, because that device may be unattended.
 static bool read_aux(const struct channel *channel, struct login *login, struct error *why)
 {
     const struct chain_params *params = aux_params(channel);
@@ -85,7 +86,11 @@ static bool read_aux(const struct channel *channel, struct login *login, struct 
                   "%s, or %s=none to give these coins up",
                   aux_key(channel), channel->v2 == NULL ? "password" : "user name",
                   params->address_beginnings, aux_key(channel));
-        return channel->session->engine->config.is_aux_optional;
+        const struct stratum_events *events = &channel->session->engine->events;
+        const struct user_name *name = &login->fields.name;
+        login->omits_aux = true;
+        return events->has_mined_without_aux(events->context, &login->payee.payout,
+                                             name->text + name->worker_at);
     }
     if (address_decode(params, text, strlen(text), &login->payee.aux) != ADDRESS_OK) {
         address_typed_explain(params, text, why);
@@ -245,6 +250,13 @@ bool login_accept(struct channel *channel, const struct login *login, const stru
         channel->is_resumed = false; // the rate of another miner is not useful here
     channel->user = login->fields.name;
     channel->payee = login->payee;
+    channel->omits_aux = login->omits_aux && !channel->session->peer.is_guest;
+    channel->omits_aux_nearby = login->omits_aux && turned_away_is_nearby(&channel->session->peer);
+    if (channel->omits_aux)
+        log_event(channel->session->engine->env->log, LOG_WARN, "stratum",
+                  "miner has no address of the auxiliary chain",
+                  LOG_TEXT("address", channel->session->peer.text),
+                  LOG_TEXT("user", channel->user.text));
     set_options(channel, &login->fields);
     turned_away_settle(channel, REBUFF_LOGIN);
     if (channel->session->is_subscribed && !device_check(channel, id))

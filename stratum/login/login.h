@@ -9,6 +9,7 @@
 struct login {
     struct login_fields fields;
     struct payee payee;
+    bool omits_aux; // It has neither an address of the auxiliary chain nor `none`.
 };
 
 // Returns false if the login has no valid payout address, or an option that may change the payee

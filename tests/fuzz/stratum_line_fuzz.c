@@ -118,7 +118,6 @@ static struct stratum *make_engine(const struct env *env, struct now now)
     events.worker_rate_changed = on_worker_rate_changed;
     struct stratum_config config = stratum_config_default(chain_params_by_name("regtest"));
     config.aux_chain = aux_chain_by_name("dogecoin");
-    config.is_aux_optional = true;
     struct stratum *stratum = stratum_new(env, &events, &config);
     struct stratum_work work = {
         .height = 5, .prefix = prefix, .prefix_size = sizeof(prefix), .is_clean = true};

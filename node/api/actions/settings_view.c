@@ -105,7 +105,7 @@ static void put_daemon(struct sink *sink, const struct settings_view *view,
                                       .has_password = login.password[0] != '\0',
                                       .cookie = login.user[0] == '\0' ? daemons->cookie : "",
                                       .count = daemons->urls.count};
-    row.is_sought = daemons->urls.count == 0 && view->config->daemon.urls.count == 0;
+    row.is_sought = daemons->urls.count == 0;
     if (chain->daemon_rpc_option != NULL)
         fill_configuration(view, chain, &row);
     SINK_PUT(sink, &row);

@@ -246,6 +246,10 @@ struct backend_view {
 };
 // Returns backend_view.is_failing without building the whole view.
 bool backend_is_failing(const struct backend *backend);
+// True if the node only looks for a daemon on its machine, and none has been usable there.
+bool backend_is_only_sought(const struct backend *backend);
+// True if the last template is from a release that lacks a consensus rule in force.
+bool backend_is_outdated(const struct backend *backend);
 // True if the template in use has come from the daemon in use since its last failure, and not from
 // an earlier process.
 bool backend_is_serving(const struct backend *backend);

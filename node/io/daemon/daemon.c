@@ -480,14 +480,6 @@ void daemon_write_rules(const struct daemon_client *client, struct json_writer *
     json_end_array(writer);
 }
 
-void daemon_describe_knots(const struct daemon_client *client, struct error *error)
-{
-    error_set(error,
-              "%s is not on Bitcoin's chain: it is Bitcoin Knots 29.3.knots20260508 or later, so "
-              "it will not catch up. Use Bitcoin Core",
-              client->shown);
-}
-
 void daemon_describe_rule(const struct daemon_client *client, const char *rule, struct error *error)
 {
     if (strcmp(rule, "blake2b") == 0)

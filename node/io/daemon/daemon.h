@@ -87,8 +87,6 @@ void daemon_call_cancel(struct daemon_call *call); // does nothing if no call is
 // Writes "rules", the consensus rules that the caller of getblocktemplate supports, on chains that
 // have this member.
 void daemon_write_rules(const struct daemon_client *client, struct json_writer *writer);
-// Describes a release of Bitcoin Knots that follows another chain, and what to do.
-void daemon_describe_knots(const struct daemon_client *client, struct error *error);
 // Describes an unsupported consensus rule of the daemon and what to do.
 void daemon_describe_rule(const struct daemon_client *client, const char *rule,
                           struct error *error);

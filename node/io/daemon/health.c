@@ -6,7 +6,8 @@
 //   READY        its last probe has passed
 //   SYNCING      it lags behind its own headers or the pool's anchor, or refuses templates
 //                until it has synced
-//   DOWN         a call has failed, or it has no peers after its initial download
+//   DOWN         a call has failed, it has no peers after its initial download, or it is a
+//                release that has left the coin's chain
 //   WRONG_CHAIN  it reports another chain, or has a refused block or one of another coin
 //
 // Transitions:
@@ -25,7 +26,8 @@
 //   slow       a template, or a small call made meanwhile, has taken request_timeout_ms. Daemons
 //              answer nothing else while they create a template. The mark is removed after a fast
 //              template, or after SLOW_FOR_MS.
-//   disagrees  its last template has other rules than the pool (activation.c)
+//   disagrees  its last template has other rules than the pool (activation.c), or its release
+//              lacks a consensus rule (version.c)
 //   behind     another daemon has had a better tip for behind_after_ms
 //   syncing    it reports an initial block download, which is normal on a test chain
 //
@@ -374,6 +376,10 @@ static void report_sync(struct coin_daemon *daemon, struct now now)
 
 void coin_daemon_probed(struct coin_daemon *daemon, struct now now)
 {
+    if (daemon->has_left_bitcoin) { // until the next answer about its version
+        version_refuse(daemon);
+        return;
+    }
     judge_backlog(daemon, now);
     if (daemon->backlog.is_too_long || is_below_anchor(daemon)) {
         report_sync(daemon, now);
@@ -395,7 +401,7 @@ enum daemon_rank coin_daemon_rank(const struct coin_daemon *daemon)
         return RANK_FAILED;
     if (daemon->is_syncing || daemon->is_behind)
         return RANK_BEHIND;
-    if (activation_disagrees(daemon))
+    if (activation_disagrees(daemon) || version_lacks_rules(daemon))
         return RANK_DISAGREES;
     return coin_daemon_is_slow(daemon) ? RANK_SLOW : RANK_GOOD;
 }

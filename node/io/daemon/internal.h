@@ -290,6 +290,9 @@ enum daemon_state coin_daemon_shown_state(const struct coin_daemon *daemon);
 
 // version.c
 void version_request(struct coin_daemon *daemon, struct now now); // after a successful probe
+bool version_lacks_rules(const struct coin_daemon *daemon);
+// Marks a daemon with has_left_bitcoin as down.
+void version_refuse(struct coin_daemon *daemon);
 // Empty unless the daemon is too old.
 void version_describe(const struct coin_daemon *daemon, struct error *warning);
 

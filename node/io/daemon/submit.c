@@ -104,12 +104,6 @@ static void settle(struct delivery *delivery, enum block_fate fate, const char *
     backend->events.block_result(backend->events.blocks_context, &report);
 }
 
-// True if the node only looks for a daemon on its machine, and none has ever been usable there.
-static bool is_only_sought(const struct backend *backend)
-{
-    return backend->daemons[0].client.is_local && !backend->daemons[0].is_found;
-}
-
 static void try_later(struct delivery *delivery, const char *error)
 {
     struct submission *submission = delivery->submission;
@@ -120,7 +114,7 @@ static void try_later(struct delivery *delivery, const char *error)
         hash_to_display(&submission->hash, hash);
         error_set(&delivery->error, "%s", error);
         // A borrower's blocks reach the coin's network through its peers.
-        bool is_expected = is_only_sought(backend) && backend->config.may_borrow;
+        bool is_expected = backend_is_only_sought(backend) && backend->config.may_borrow;
         log_event(backend->env->log, is_expected ? LOG_DEBUG : LOG_ERROR, "backend",
                   "found block not accepted yet, submitting it again", LOG_TEXT("hash", hash),
                   LOG_TEXT("daemon", backend->daemons[daemon_index(delivery)].client.shown),
@@ -296,7 +290,7 @@ static struct submission *add_submission(struct backend *backend, const struct h
 void backend_submit_block(struct backend *backend, const struct hash256 *hash, const uint8_t *block,
                           size_t size)
 {
-    if (backend->is_left && is_only_sought(backend)) // no miner has work from it
+    if (backend->is_left && backend_is_only_sought(backend)) // no miner has work from it
         return;
     struct submission *submission = add_submission(backend, hash, block, size);
     for (size_t i = 0; i < backend->config.daemons_count; i++)

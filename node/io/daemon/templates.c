@@ -362,11 +362,6 @@ static void receive_job(struct backend *backend, struct template_job *job)
     bool lacks_peers = job->reply.is_error && job->reply.code == RPC_NOT_CONNECTED;
     bool is_waiting = lacks_peers ? daemon->is_syncing
                                   : job->reply.is_error && job->reply.code == RPC_STILL_SYNCING;
-    // On a chain that has stopped, a restarted daemon reports a sync because its tip is old.
-    if (is_waiting && !lacks_peers && daemon->has_left_bitcoin) {
-        daemon_describe_knots(&daemon->client, &error);
-        is_waiting = false;
-    }
     coin_daemon_fail(daemon, is_waiting ? DAEMON_SYNCING : DAEMON_DOWN, error.text, true);
     daemon->error.code = lacks_peers ? ERROR_NO_PEERS : ERROR_OTHER;
 }

@@ -1,5 +1,5 @@
-// Requests the version of a daemon, and whether it accepts transactions from its peers. An old
-// daemon stays in use: its blocks are valid unless a transaction violates a rule that it lacks.
+// Requests the version of a daemon, and whether it accepts transactions from its peers. An unknown
+// version counts as recent enough.
 //
 // The request follows each probe, because the node does not notice every restart of a daemon. A
 // failed request does not count against the daemon.
@@ -29,6 +29,12 @@ static void write_version(const struct chain_params *params, uint32_t version,
         snprintf(out, VERSION_SIZE, "0.%u.%u.%u", first, second, third);
 }
 
+bool version_lacks_rules(const struct coin_daemon *daemon)
+{
+    return daemon->version != 0 &&
+           daemon->version < daemon->backend->config.params->daemon_version_rules;
+}
+
 void version_describe(const struct coin_daemon *daemon, struct error *warning)
 {
     const struct chain_params *params = daemon->backend->config.params;
@@ -39,9 +45,12 @@ void version_describe(const struct coin_daemon *daemon, struct error *warning)
     write_version(params, daemon->version, own);
     write_version(params, params->daemon_version_min, least);
     error_set(warning,
-              "%s at %s has version %s, which is too old for mainnet: it lacks consensus rules or "
-              "fixes, so blocks may be lost; upgrade to %s or later",
-              params->daemon_product, daemon->client.shown, own, least);
+              "%s at %s has version %s, which is too old for mainnet: it lacks %s; upgrade "
+              "to %s or later",
+              params->daemon_product, daemon->client.shown, own,
+              version_lacks_rules(daemon) ? "consensus rules, so its templates give only solo jobs"
+                                          : "fixes, so blocks may be lost",
+              least);
 }
 
 // Other programs for the same coin count their releases in their own way.
@@ -93,10 +102,22 @@ static void take_version(struct coin_daemon *daemon, uint32_t version)
     if (version == daemon->version)
         return;
     daemon->version = version;
+    backend_wake(daemon->backend); // its rank may have changed
     version_describe(daemon, &warning);
     if (error_is_set(&warning))
         log_event(backend->env->log, LOG_WARN, "backend", "coin daemon is too old",
                   LOG_TEXT("daemon", daemon->client.shown), LOG_TEXT("problem", warning.text));
+}
+
+void version_refuse(struct coin_daemon *daemon)
+{
+    struct error error;
+    error_set(&error,
+              "%s is not on Bitcoin's chain: it is Bitcoin Knots 29.3.knots20260508 or later. Use "
+              "Bitcoin Core",
+              daemon->client.shown);
+    templates_doubt(daemon);
+    coin_daemon_fail(daemon, DAEMON_DOWN, error.text, false);
 }
 
 static void on_version(void *context, const struct daemon_answer *answer)
@@ -115,6 +136,8 @@ static void on_version(void *context, const struct daemon_answer *answer)
     if (json_is_object(info) || daemon->relay != RELAY_BLOCKS_ONLY) // an error shows no change
         take_relay(daemon, info);
     json_free(json);
+    if (daemon->has_left_bitcoin)
+        version_refuse(daemon);
 }
 
 void version_request(struct coin_daemon *daemon, struct now now)

@@ -103,6 +103,17 @@ bool backend_is_serving(const struct backend *backend)
            templates->current != NULL && templates->daemon == backend->active;
 }
 
+bool backend_is_only_sought(const struct backend *backend)
+{
+    return backend->daemons[0].client.is_local && !backend->daemons[0].is_found;
+}
+
+bool backend_is_outdated(const struct backend *backend)
+{
+    size_t source = backend->templates.daemon;
+    return source != NO_DAEMON && version_lacks_rules(&backend->daemons[source]);
+}
+
 bool backend_is_submitting(const struct backend *backend)
 {
     return submit_pending_count(backend) > 0;

@@ -5,6 +5,8 @@
 #define LEAD_MS INT64_C(600000)
 // Miners that skip validation soon leave an invalid branch. This lead is that of the whole network.
 #define FORK_LEVELS 6
+// A daemon that is that far behind and has a younger block may be catching up.
+#define STALLED_MS INT64_C(1800000)
 // With a block every ten minutes, such a pause happens by chance once in 1200 years.
 #define STILL_MS INT64_C(10800000)
 // With a block a minute, such a pause happens by chance once in 900 years.
@@ -89,7 +91,7 @@ static enum behind_state judge_own(struct chain_behind *behind,
         behind->dead_end = best->id;
     behind->pool_height = best->height;
     bool was_on_fork = behind->is_on_fork;
-    behind->is_on_fork = false;
+    behind->is_on_fork = behind->is_stalled = false;
     // A tip that has left memory is weeks old.
     bool is_led = is_far_above(best, behind->height) &&
                   (tip == NULL || header_node_leads(best, tip, BEHIND_LEVELS));
@@ -107,7 +109,11 @@ static enum behind_state judge_own(struct chain_behind *behind,
         behind->since =
             mono_min(behind->since, mono_after(now.mono, -lead_age_ms(best, behind->height, now)));
     bool is_sure = refused != NULL && now.mono.ms - behind->since.ms >= LEAD_MS;
-    return is_sure || behind->state == BEHIND_PROVEN ? BEHIND_PROVEN : BEHIND_SUSPECTED;
+    if (!is_sure && behind->state != BEHIND_PROVEN)
+        return BEHIND_SUSPECTED;
+    behind->is_stalled = is_far_ahead && !is_test_chain(evidence) &&
+                         (tip == NULL || header_age_ms(tip, now) > STALLED_MS);
+    return BEHIND_PROVEN;
 }
 
 // A lower limit for the age of the auxiliary tip at start-up. A template's min_time is the time of

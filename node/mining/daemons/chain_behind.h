@@ -41,6 +41,8 @@ struct chain_behind {
     int64_t pool_height;
     bool is_on_fork; // the daemon refuses a branch that is far ahead; its rules may be wrong
     bool is_still;   // the daemon has had no new block for hours, but no header is ahead
+    // PROVEN on a main network, by the work of six levels, with a tip that is over 30 minutes old
+    bool is_stalled;
     struct mono_time tip_at; // when its last tip came from the coin's network
     struct hash256 dead_end; // a best header of a test chain that the daemon's peers do not follow
 };

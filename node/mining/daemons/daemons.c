@@ -104,33 +104,16 @@ bool daemons_open(struct node_daemons *daemons, struct error *error)
             "the full nodes were changed %d times within ten minutes; wait ten minutes and "
             "reload again",
             NODE_DAEMONS_LEFT_MAX);
-    const struct config *config = daemons->core->config;
-    bool is_needed = !is_aux || config->aux_daemon.urls.count > 0;
-    struct backend *opened = NULL;
-    if (is_needed || config->daemon.urls.count == 0) {
-        opened = is_aux ? open_aux(daemons, error) : open_own(daemons, error);
-        if (opened == NULL)
-            return false;
-    }
-    struct backend *backend = is_needed ? opened : NULL;
-    backend_free(daemons->sought);
-    daemons->sought = is_needed ? NULL : opened;
+    struct backend *backend = is_aux ? open_aux(daemons, error) : open_own(daemons, error);
+    if (backend == NULL)
+        return false;
     if (daemons->backend != NULL) {
         struct mono_time until = mono_after(net_loop_now(daemons->core->loop).mono, LEFT_FOR_MS);
-        backend_take_over(backend, daemons->backend);
+        backend_take_over(daemons_are_optional(daemons) ? NULL : backend, daemons->backend);
         daemons->left[daemons->left_count++] = (struct daemons_left){daemons->backend, until};
     }
     daemons->backend = backend;
-    daemons->has_had_url |= (is_aux ? &config->aux_daemon : &config->daemon)->urls.count > 0;
-    return true;
-}
-
-bool daemons_adopt(struct node_daemons *daemons)
-{
-    if (daemons->sought == NULL)
-        return false;
-    daemons->backend = daemons->sought;
-    daemons->sought = NULL;
+    daemons->has_had_url |= daemons_are_named(daemons);
     return true;
 }
 
@@ -139,22 +122,30 @@ void daemons_continue(struct node_daemons *daemons, const struct chain_behind *b
     daemons->behind = *behind;
 }
 
-size_t daemons_count(const struct node_daemons *daemons)
+static size_t urls_count(const struct node_daemons *daemons)
 {
     const struct config *config = daemons->core->config;
-    size_t count = (daemons->coin == COIN_AUX ? &config->aux_daemon : &config->daemon)->urls.count;
-    return count == 0 ? 1 : count;
+    return (daemons->coin == COIN_AUX ? &config->aux_daemon : &config->daemon)->urls.count;
 }
 
-struct backend *daemons_probed(const struct node_daemons *daemons)
+bool daemons_are_named(const struct node_daemons *daemons)
 {
-    return daemons->backend != NULL ? daemons->backend : daemons->sought;
+    return urls_count(daemons) > 0;
+}
+
+bool daemons_are_optional(const struct node_daemons *daemons)
+{
+    return daemons->coin == COIN_AUX && !daemons_are_named(daemons);
+}
+
+size_t daemons_count(const struct node_daemons *daemons)
+{
+    return daemons_are_named(daemons) ? urls_count(daemons) : 1;
 }
 
 bool daemons_fail(const struct node_daemons *daemons)
 {
-    const struct backend *backend = daemons_probed(daemons);
-    return backend == NULL || backend_is_failing(backend);
+    return daemons->backend == NULL || backend_is_failing(daemons->backend);
 }
 
 bool daemons_are_current(const struct node_daemons *daemons)
@@ -194,6 +185,5 @@ void daemons_close(struct node_daemons *daemons)
         backend_free(daemons->left[i].backend);
     daemons->left_count = 0;
     backend_free(daemons->backend);
-    backend_free(daemons->sought);
-    daemons->backend = daemons->sought = NULL;
+    daemons->backend = NULL;
 }

@@ -25,9 +25,7 @@ struct node_daemons {
     enum coin coin;
     struct backend_events events; // of each backend
     // State
-    struct backend *backend; // in use; NULL without a daemon of the auxiliary chain
-    // Polls the usual port for a daemon of the auxiliary chain, until daemons_adopt; else NULL
-    struct backend *sought;
+    struct backend *backend; // in use; NULL if the pool lacks this coin
     struct daemons_left {
         struct backend *backend;
         struct mono_time until;
@@ -37,18 +35,17 @@ struct node_daemons {
     struct chain_behind behind; // of the daemon with the newest template; updated by sources.c
 };
 
-// Opens the configured daemons, in place of those in use; if it fails, they stay. Without the key
-// `daemon`, it looks on this machine for each coin that has no configured daemon.
+// Opens the configured daemons, in place of those in use; if it fails, they stay. Without a
+// configured one, it looks on this machine.
 bool daemons_open(struct node_daemons *daemons, struct error *error);
-// The sought daemon has a template, and counts as a configured one from now on. False if none is
-// sought.
-bool daemons_adopt(struct node_daemons *daemons);
+bool daemons_are_named(const struct node_daemons *daemons);
+// True for the auxiliary chain without a configured daemon. The owner may have just removed one, so
+// nothing of the daemons before carries over.
+bool daemons_are_optional(const struct node_daemons *daemons);
 // Restores the lag that the previous process measured before a live upgrade.
 void daemons_continue(struct node_daemons *daemons, const struct chain_behind *behind);
 // The number of daemons in use. Without a configured one, it is the one on this machine.
 size_t daemons_count(const struct node_daemons *daemons);
-// The backend in use, or else the one that looks for a daemon on this machine. May be NULL.
-struct backend *daemons_probed(const struct node_daemons *daemons);
 // True if the coin has no daemon, or if all have failed or are syncing.
 bool daemons_fail(const struct node_daemons *daemons);
 // True if a daemon works, and follows the coin's chain as far as the node can tell.

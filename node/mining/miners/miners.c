@@ -491,8 +491,6 @@ void miners_set_limits(struct node_miners *miners)
         .version_mask = config->stratum_version_mask,
         // Most fall-back pools leave eight bytes of extranonce.
         .extranonce_max = config->upstream_url.count > 0 ? 8 : COINBASE_EXTRANONCE_SIZE,
-        // Without an auxiliary daemon, miners earn the pool's own coin only.
-        .is_aux_optional = config->aux_daemon.urls.count == 0,
         .devices_trusted = miners->device_overrides,
         .devices_trusted_count = config->stratum_device_override.count,
     };
@@ -609,7 +607,8 @@ bool miners_open(struct node_miners *miners, struct error *error)
     miners_set_limits(miners);
     if (!restore_bans(miners, error))
         return false;
-    if (chain_has_old_form(miners->core->pool->chain) &&
+    const struct pool *pool = miners->core->pool;
+    if ((chain_has_old_form(pool->chain) || pool->aux_chain != NULL) &&
         !mined_scripts_load(&miners->mined_scripts, miners->core->store))
         return error_set(error, "the work of miners" RECORD_UNREADABLE);
     miners_configure_devices(miners);
@@ -639,7 +638,7 @@ void miners_close(struct node_miners *miners)
     feeds_free(miners->feeds);
     stratum_free(miners->stratum);
     map_free(miners->sockets);
-    free(miners->mined_scripts.items);
+    mined_scripts_clear(&miners->mined_scripts);
     free(miners->addresses.items);
     net_timer_free(miners->timer);
     devices_free(miners->devices);

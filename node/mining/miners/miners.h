@@ -48,7 +48,7 @@ struct node_miners {
     struct heat heat;
     struct net_listener *listeners[2 * CONFIG_LIST_MAX];
     size_t listeners_count;
-    struct mined_scripts mined_scripts; // only on a chain with an old form of addresses
+    struct mined_scripts mined_scripts; // only with old forms of addresses, or merged mining
     struct home_address home;
     struct net_addresses addresses; // of this machine
     struct mono_time addresses_until;

@@ -92,9 +92,25 @@ static bool has_mined(void *context, const struct script *payout)
     const struct node_miners *miners = context;
     struct now now = net_loop_now(miners->core->loop);
     struct miner_view miner;
-    return mined_scripts_has(&miners->mined_scripts, payout) ||
+    return script_prefixes_have(&miners->mined_scripts.all, payout) ||
            (miner_book_find(miners->books->miner_book, payout, now, &miner) &&
             miner.figures.work_accepted > 0);
+}
+
+// The records show that an address has named an auxiliary one, but not which of its workers did. So
+// any worker that has mined may lack one, unless it is the only one, or has named one in this run.
+static bool has_mined_without_aux(void *context, const struct script *payout, const char *name)
+{
+    const struct node_miners *miners = context;
+    const struct miner_book *book = miners->books->miner_book;
+    struct now now = net_loop_now(miners->core->loop);
+    struct miner_view miner = {.workers_count = 0};
+    struct worker_view worker;
+    miner_book_find(book, payout, now, &miner);
+    if (!miner.has_named_aux && !script_prefixes_have(&miners->mined_scripts.paired, payout))
+        return has_mined(context, payout);
+    return miner.workers_count > 1 && miner_book_find_worker(book, payout, name, now, &worker) &&
+           worker.figures.work_accepted > 0 && !worker.has_named_aux;
 }
 
 static double on_worker_rate_find(void *context, struct channel_id channel)
@@ -116,6 +132,7 @@ void miners_fill_reports(struct stratum_events *events)
     events->session_closed = on_session_closed;
     events->device_refused = on_device_refused;
     events->has_mined = has_mined;
+    events->has_mined_without_aux = has_mined_without_aux;
     events->worker_rate_find = on_worker_rate_find;
     events->worker_rate_changed = on_worker_rate_changed;
 }

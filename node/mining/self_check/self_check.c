@@ -523,7 +523,7 @@ void self_check_soon(struct self_check *check, struct now now)
 void self_check_daemons_changed(struct self_check *check)
 {
     struct now now = net_loop_now(check->core->loop);
-    bool has_daemon = check->daemons->backend != NULL;
+    bool has_daemon = !daemons_are_optional(check->daemons);
     check->refusal_until = now.mono;
     check->suspicion.state = SELF_CHECK_NOT_YET;
     check->passed = (struct self_check_result){.state = SELF_CHECK_NOT_YET};

@@ -24,33 +24,11 @@ void merged_await(struct node_merged *merged)
 
 bool merged_open(struct node_merged *merged, struct error *error)
 {
-    bool has_daemon = merged->core->config->aux_daemon.urls.count > 0;
-    bool is_first = merged->daemons->backend == NULL;
-    if (merged->core->pool->aux_chain == NULL) {
-        error_set(
-            error,
-            "aux-daemon: this pool has no auxiliary chain; remove the setting, or use the pool "
-            "file of a pool with merged mining (aux_chain)");
-        return !has_daemon;
-    }
-    if (!daemons_open(merged->daemons, error))
-        return false;
-    if (has_daemon && is_first)
-        merged_await(merged);
-    if (!has_daemon && !block_template_is_borrowed(merged->block_template))
-        merged->awaited_until.ms = 0;
-    if (!has_daemon && !merged->core->config->borrow_templates) {
-        log_event(
-            merged->core->log, LOG_WARN, "merged",
-            "no daemon of the auxiliary chain: miners earn the pool's own coin only",
-            LOG_TEXT("aux_chain", merged->core->pool->aux_chain->params.name),
-            LOG_TEXT("what_to_do",
-                     merged->daemons->sought != NULL
-                         ? "start a daemon of that chain on this machine, or set aux-daemon; the "
-                           "node keeps looking"
-                         : "set aux-daemon to the RPC address of a daemon of that chain"));
-    }
-    return true;
+    if (merged->core->pool->aux_chain != NULL)
+        return daemons_open(merged->daemons, error);
+    return !daemons_are_named(merged->daemons) ||
+           error_set(error, "aux-daemon: this pool has no auxiliary chain; remove the setting, or "
+                            "use the pool file of a pool with merged mining (aux_chain)");
 }
 
 void merged_continue(struct node_merged *merged, struct block_template *block_template)
@@ -81,12 +59,6 @@ void merged_set_template(struct node_merged *merged, struct block_template *bloc
               LOG_I64("height", block_template->height), LOG_TEXT("prev", prev),
               LOG_U64("transactions", block_template->txs_count),
               LOG_U64("value_sats", block_template->coinbase_value));
-}
-
-bool merged_is_awaited(const struct node_merged *merged)
-{
-    return merged->block_template == NULL &&
-           !mono_is_due(merged->awaited_until, net_loop_now(merged->core->loop));
 }
 
 bool merged_work(struct node_merged *merged, struct aux_work *aux)
@@ -122,12 +94,6 @@ void merged_serve(struct node_merged *merged, const struct block_template *block
     assert(is_good); // every template has valid bits
     work->is_urgent = !hash_equal(&merged->served, &block_template->prev);
     merged->served = block_template->prev;
-}
-
-bool merged_is_required(const struct node_merged *merged)
-{
-    return merged->daemons->backend != NULL && merged->core->config->aux_required &&
-           mono_is_due(merged->awaited_until, net_loop_now(merged->core->loop));
 }
 
 void merged_log_refusal(struct node_merged *merged)

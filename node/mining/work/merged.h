@@ -21,15 +21,14 @@ struct node_merged {
     struct node_daemons *daemons; // of the auxiliary chain
     // State
     struct block_template *block_template; // the chosen one; NULL: none
-    // Until then no miner is refused, and the first work waits for the auxiliary daemon, because it
-    // may answer a little later than the other.
+    // Until then, a borrower's first work waits for the loan of this coin.
     struct mono_time awaited_until;
     struct hash256 served;   // tip of the auxiliary chain in the newest work
     uint64_t blocks_arrived; // from peers, submitted to our daemons
     struct mono_time log_again_at;
 };
 
-// Opens the configured daemons of the auxiliary chain, in place of those in use.
+// Opens the daemons of the auxiliary chain, in place of those in use.
 // Returns false if they make no sense in this pool.
 bool merged_open(struct node_merged *merged, struct error *error);
 // A step of work_continue.
@@ -47,17 +46,12 @@ void merged_block_arrived(struct node_merged *merged, const struct hash256 *shar
 
 // The first template of the auxiliary chain may arrive in the next seconds.
 void merged_await(struct node_merged *merged);
-// True while the first work should wait for the first template.
-bool merged_is_awaited(const struct node_merged *merged);
 // The auxiliary block's data for new shares. False without a template.
 bool merged_work(struct node_merged *merged, struct aux_work *aux);
 // Sets the auxiliary fields of the miners' work from this template, which may be NULL.
 void merged_serve(struct node_merged *merged, const struct block_template *block_template,
                   struct stratum_work *work);
-// True if miners with an address on the auxiliary chain need a template of it (aux-required).
-// That concerns only the owner's own daemon: a lender that leaves must not stop them.
-bool merged_is_required(const struct node_merged *merged);
-// Logs that such a miner is disconnected, once a minute at most.
+// Logs that a miner is disconnected for lack of a template, once a minute at most.
 void merged_log_refusal(struct node_merged *merged);
 
 #endif

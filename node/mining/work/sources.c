@@ -44,7 +44,7 @@ bool sources_continue(struct coin_sources *sources, struct block_template *block
         borrower_continue(sources->borrower, daemons->coin, block_template);
         return true;
     }
-    if (block_template == NULL || (daemons->backend == NULL && !daemons_adopt(daemons)))
+    if (block_template == NULL)
         return false;
     backend_continue(daemons->backend, block_template);
     sources_template_changed(sources, block_template, false);
@@ -113,6 +113,8 @@ struct coin_facts sources_look(struct coin_sources *sources, struct now now)
         .daemon = daemon,
         .peers = look_at_peers(sources, now),
         .is_forked = behind->is_on_fork,
+        .is_outdated = sources->own != NULL && backend_is_outdated(sources->daemons->backend),
+        .is_stalled = behind->is_stalled,
         .is_still = behind->is_still,
         .has_late_blocks = sources->books->efficiency.coins[sources->daemons->coin].is_daemon_late,
         .is_refused = sources->is_refused,

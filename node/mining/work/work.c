@@ -434,7 +434,7 @@ static struct node_workbase *try_plan(struct node_work *work)
     const struct work_plan plan = plan_choose(&hoped);
     struct node_workbase *base = NULL;
     struct mint *mint = NULL;
-    if (plan.jobs != WORK_JOBS_NONE && (work->mint != NULL || !merged_is_awaited(work->merged)))
+    if (plan.jobs != WORK_JOBS_NONE && (work->mint != NULL || !work_awaits_aux(work)))
         mint = make_mint(work, plan.coins[COIN_AUX].is_mined, &work->facts.lacks_window);
     if (mint != NULL && template_agrees(work, mint))
         base = work_new(work, mint);
@@ -452,8 +452,8 @@ static struct node_workbase *try_plan(struct node_work *work)
 static bool is_refusal(const struct work_plan *plan)
 {
     enum work_reason reason = plan->reason;
-    return plan->jobs == WORK_JOBS_NONE &&
-           (reason == REASON_CLOCK || reason == REASON_REFUSED || reason == REASON_NOT_SYNCED);
+    return plan->jobs == WORK_JOBS_NONE && (reason == REASON_CLOCK || reason == REASON_REFUSED ||
+                                            reason == REASON_NOT_SYNCED || reason == REASON_BEHIND);
 }
 
 static void log_plan(struct node_work *work)

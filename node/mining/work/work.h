@@ -21,6 +21,7 @@
 
 struct coin_mining;
 struct feeds;
+struct firsts;
 struct net_timer;
 struct node_clock;
 struct node_merged;
@@ -54,6 +55,7 @@ struct node_work {
     struct coin_mining *coins; // COINS_COUNT of them
     struct node_merged *merged;
     struct node_clock *clock;
+    const struct firsts *firsts;
     // State
     struct work_facts facts;
     struct work_plan plan; // chosen from `facts`
@@ -117,6 +119,9 @@ void work_fetch_lost_header(struct node_work *work, struct now now);
 
 // Renews the facts of the sources and the plan, and requests new work if miners need it.
 void work_follow_sources(struct node_work *work);
+// True in the first seconds, while the first work waits for a template of the auxiliary chain. That
+// may arrive a little later than the other.
+bool work_awaits_aux(const struct node_work *work);
 // Creates new work from the newest template and the best link, or logs why it cannot.
 void work_make(struct node_work *work);
 // Creates work as work_make does, without serving it, also while its blocks are refused. It has a

@@ -6,6 +6,7 @@
 #include "node/view/miners/own_miners.h"
 #include "node/view/state.h"
 #include "node/view/miners/stratum.h"
+#include "node/view/work/choice.h"
 #include "node/view/work/upstream.h"
 
 // A node behind a router lets another one in only after its next look-up in the DHT.
@@ -67,7 +68,8 @@ bool view_checklist_explains(const struct view *view, const struct view_problem 
     if (kind == PROBLEM_NO_DAEMON)
         return problem->coin == COIN_OWN && problem->is_first_sync;
     if (kind == PROBLEM_NO_LENDER)
-        return !expects_loan(view, problem->coin);
+        return !expects_loan(view, problem->coin) &&
+               !(problem->coin == COIN_AUX && view_misses_aux(view));
     // A club has a founder, so lasting solo work is no step of the setup there.
     bool is_overdue = !view->core->is_built_in && work_is_alone(&view->mining->work) &&
                       mono_is_due(mono_after(view->core->started.mono, JOINING_MS), view_now(view));

@@ -57,6 +57,7 @@
     X(BOOK_FULL, workers)                                                                          \
     X(MINER_UNSERVED, miner_unserved)                                                              \
     X(LOGIN_REFUSED, login_refused)                                                                \
+    X(NO_AUX_ADDRESS, no_aux_address)                                                              \
     X(MINER_BANNED, miner_banned)                                                                  \
     X(INVALID_SHARES, invalid_shares)                                                              \
     X(UNTRUSTED_LENDER, untrusted_lender)                                                          \

@@ -73,9 +73,8 @@ static bool is_covered(const struct view *view, enum coin coin)
 
 static bool loses_money(const struct view *view, const struct view_problem *problem)
 {
-    const struct mining *mining = view->mining;
-    bool has_lost_aux = problem->coin == COIN_AUX && !mining->work.plan.coins[COIN_AUX].is_mined &&
-                        firsts_has(&mining->firsts, FIRST_AUX_TEMPLATE);
+    bool has_lost_aux =
+        problem->coin == COIN_AUX && !problem->is_first_sync && view_misses_aux(view);
     switch (view_problem_row(problem->kind)->cost) {
     case COST_NONE:
         break;

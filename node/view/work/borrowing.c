@@ -37,7 +37,7 @@ static void find_own_daemon(const struct view *view, enum coin coin,
     const struct config_daemons *configured =
         coin == COIN_AUX ? &view->config->aux_daemon : &view->config->daemon;
     struct backend_view seen;
-    backend_get_view(daemons_probed(&view->mining->coins[coin].daemons), &seen);
+    backend_get_view(view->mining->coins[coin].daemons.backend, &seen);
     for (size_t i = 0; i < seen.daemons_count; i++) {
         const struct daemon_view *daemon = &seen.daemons[i];
         if (configured->urls.count == 0 && !view_daemon_has_appeared(view, coin, daemon)) {

@@ -16,8 +16,10 @@ static const char *effect_of(const struct view *view, enum work_supply supply)
         return "work for a fall-back pool";
     if (supply == SUPPLY_FALL_BACK)
         return "wait for a fall-back pool";
-    if (plan->reason == REASON_BEHIND || plan->reason == REASON_AUX_BEHIND)
-        return plan->reason == REASON_BEHIND ? "stay on an old block" : "mine only one";
+    if (plan->reason == REASON_BEHIND)
+        return "stay on an old block";
+    if (plan->reason == REASON_NO_AUX || plan->reason == REASON_AUX_BEHIND)
+        return "mine only one";
     if (plan->jobs == WORK_JOBS_SOLO)
         return "mine solo";
     if (plan->reason == REASON_FORKED_OR_STILL || plan->reason == REASON_DAEMON_FAILED)
@@ -63,6 +65,16 @@ bool view_choice_is_in_reserve(const struct view *view, enum coin coin)
     enum stratum_group group = coin == COIN_AUX ? STRATUM_BOTH_COINS : STRATUM_ONE_COIN;
     return view->mining->work.plan.supply[group] == SUPPLY_RESERVE && !pools.is_yielding &&
            view_upstream_host(view, host);
+}
+
+bool view_misses_aux(const struct view *view)
+{
+    const struct work_plan *plan = &view->mining->work.plan;
+    struct stratum_aux_miners miners =
+        stratum_aux_miners(view->mining->miners.stratum, view_now(view));
+    bool is_sent_away = plan->supply[STRATUM_BOTH_COINS] >= SUPPLY_FALL_BACK;
+    return plan->jobs != WORK_JOBS_NONE && !plan->coins[COIN_AUX].is_mined &&
+           (miners.with_address > 0 || (miners.is_wanted && is_sent_away));
 }
 
 bool view_choice_is_elsewhere(const struct view *view, enum coin coin)

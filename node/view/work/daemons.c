@@ -9,7 +9,7 @@
 
 static bool has_url(const struct view *view, enum coin coin)
 {
-    return (coin == COIN_AUX ? &view->config->aux_daemon : &view->config->daemon)->urls.count > 0;
+    return daemons_are_named(&view->mining->coins[coin].daemons);
 }
 
 static bool has_begun_sync(const struct view *view, enum coin coin)
@@ -24,7 +24,7 @@ bool view_has_had_daemon(const struct view *view, enum coin coin)
 
 enum sync_state view_first_sync(const struct view *view, enum coin coin)
 {
-    const struct backend *backend = daemons_probed(&view->mining->coins[coin].daemons);
+    const struct backend *backend = view->mining->coins[coin].daemons.backend;
     return view_has_had_daemon(view, coin) ? SYNC_NONE : stall_judge(backend);
 }
 
@@ -74,14 +74,13 @@ void view_backend(const struct view *view, enum coin coin, struct backend *backe
         error_append(&local->error, "; if the commands in Settings installed it, paste them again");
 }
 
-// Without a URL, the node looks for a daemon on its machine. A borrower need not have one, so that
-// daemon is no failure before it has appeared.
+// Without a URL, the node looks for a daemon on its machine. A borrower need not have one, and no
+// node needs that of the auxiliary chain, so that daemon is no failure before it has appeared.
 static struct backend *backend_of(const struct view *view, enum coin coin)
 {
-    const struct node_daemons *daemons = &view->mining->coins[coin].daemons;
-    if (!view->config->borrow_templates || has_url(view, coin))
-        return daemons->backend;
-    struct backend *local = daemons_probed(daemons);
+    struct backend *local = view->mining->coins[coin].daemons.backend;
+    if ((coin == COIN_OWN && !view->config->borrow_templates) || has_url(view, coin))
+        return local;
     struct backend_view seen;
     backend_get_view(local, &seen);
     return seen.daemons_count > 0 && view_daemon_has_appeared(view, coin, &seen.daemons[0]) ? local
@@ -97,8 +96,7 @@ bool view_expects_daemon(const struct view *view, enum coin coin)
 {
     const struct node_daemons *daemons = &view->mining->coins[coin].daemons;
     return view_has_daemon(view, coin) ||
-           (view_has_had_daemon(view, coin) && !daemons->has_had_url &&
-            (daemons->backend != NULL || daemons->sought != NULL));
+           (view_has_had_daemon(view, coin) && !daemons->has_had_url && daemons->backend != NULL);
 }
 
 bool view_awaits_daemon(const struct view *view, enum coin coin)

@@ -76,9 +76,11 @@ const char *view_aux_loss_effect(const struct view *view)
 {
     if (!view->config->aux_required)
         return "Miners earn the pool's own coin only.";
-    return view->mining->work.facts.pools == POOLS_OFFER_USABLE
-               ? "Miners with an address on that chain use a fall-back pool."
-               : "Miners with an address on that chain switch to their backup pool.";
+    if (view->mining->work.facts.pools == POOLS_OFFER_USABLE)
+        return "Miners with an address on that chain use a fall-back pool.";
+    return view->mining->work.facts.has_had_aux_daemon
+               ? "Miners with an address on that chain switch to their backup pool."
+               : "Miners earn the pool's own coin only.";
 }
 
 // The problem is the failure of the preferred pool. For the warning, the pool in use comes first.

@@ -446,9 +446,11 @@ int64_t coin_daemon_last_slow(const struct coin_daemon *daemon)
     return last_slow != NULL ? last_slow->height : 0;
 }
 
-void coin_daemon_set_version(struct coin_daemon *daemon, uint32_t version)
+void coin_daemon_set_version(struct coin_daemon *daemon, uint32_t version, const char *program)
 {
     daemon->core->options.version = version;
+    if (program != NULL)
+        daemon->core->options.subversion = program;
 }
 
 void coin_daemon_set_blocks_only(struct coin_daemon *daemon, bool is_on)

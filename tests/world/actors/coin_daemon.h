@@ -79,8 +79,8 @@ void coin_daemon_set_retarget(struct coin_daemon *daemon, int64_t height, uint32
 void coin_daemon_set_clock(struct coin_daemon *daemon, int64_t ahead_ms);
 // The height of the last slow block of its best chain (U); 0 before the activation.
 int64_t coin_daemon_last_slow(const struct coin_daemon *daemon);
-// The member "version" of its getnetworkinfo.
-void coin_daemon_set_version(struct coin_daemon *daemon, uint32_t version);
+// The member "version" of its getnetworkinfo, and "subversion" unless `program` is NULL.
+void coin_daemon_set_version(struct coin_daemon *daemon, uint32_t version, const char *program);
 // Its getnetworkinfo answers as with blocksonly=1.
 void coin_daemon_set_blocks_only(struct coin_daemon *daemon, bool is_on);
 // The member "warnings" of its getblockchaininfo; NULL: none. The text is borrowed.

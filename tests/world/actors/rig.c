@@ -429,7 +429,9 @@ struct rig *rig_new(struct shoal *node, const struct rig_options *options)
                   .count = 1},
         .users = {.items = {rig->user}, .count = 1},
         .password = options->has_vardiff ? "x" : password_for(world, options->password),
-        .doge = options->has_no_aux_address ? "none" : rig->aux_address,
+        .doge = options->omits_aux_address    ? NULL
+                : options->has_no_aux_address ? "none"
+                                              : rig->aux_address,
         .agent = options->agent != NULL ? options->agent : "shoal-miner/" SHOAL_VERSION,
         .pow = pool->chain->pow,
         .hashrate = options->hashrate,

@@ -33,6 +33,7 @@ struct rig_options {
     const char *aux_name;    // selects the address on the auxiliary chain; NULL: `name` does
     const char *aux_address; // as it is typed; NULL: that of `aux_name`
     bool has_no_aux_address; // logs in with "doge=none"
+    bool omits_aux_address;  // logs in without "doge="
     enum rig_protocol protocol;
     const char *password; // options such as "solo"; a fixed, tiny difficulty unless it has "d="
     bool has_vardiff;     // the node chooses the difficulty

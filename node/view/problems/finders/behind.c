@@ -17,6 +17,8 @@ static const char *lag_effect(const struct view *view, enum coin coin)
     const struct work_plan *plan = &view->mining->work.plan;
     if (plan->coins[coin].source == WORK_SOURCE_PEERS)
         return "Miners get their work from peers meanwhile.";
+    if (coin == COIN_OWN && plan->jobs == WORK_JOBS_NONE)
+        return "This node has no work for miners meanwhile.";
     if (plan->supply[coin == COIN_AUX ? STRATUM_BOTH_COINS : STRATUM_ONE_COIN] == SUPPLY_RESERVE)
         return "Miners use a fall-back pool meanwhile, if one serves them.";
     return coin == COIN_AUX

@@ -1,5 +1,6 @@
 // The problems of daemons that fail, are slow, or report trouble.
 #include "node/view/work/borrowing.h"
+#include "node/view/work/choice.h"
 #include "node/view/work/daemons.h"
 #include "node/view/problems/search.h"
 #include "node/view/work/upstream.h"
@@ -50,10 +51,8 @@ static void propose_borrowing(struct problem_search *search, enum coin coin)
 static enum finding await_template(const struct problem_search *search, bool is_failing)
 {
     bool has_worked = view_has_had_daemon(search->view, search->coin);
-    bool is_sought =
-        search->coin == COIN_OWN || search->mining->coins[COIN_AUX].daemons.sought != NULL;
     if (!view_has_daemon(search->view, search->coin)) // one that was given up does not "work again"
-        return problem_absent_unless(has_worked && is_sought);
+        return problem_absent_unless(has_worked);
     return problem_absent_unless((!is_failing || has_worked) &&
                                  view_awaits_daemon(search->view, search->coin));
 }
@@ -69,7 +68,8 @@ static enum finding find_own_daemons(struct problem_search *search)
         search, (struct view_problem){.is_error = !view_is_borrowing(search->view, COIN_OWN)});
 }
 
-// Daemons that are slow at the start count, too, once miners get work without their template.
+// Daemons that are slow at the start count, too, once miners get work without their template. One
+// that was never there, or may have been given up, counts only if a miner asks for its coin.
 static enum finding find_aux_daemons(struct problem_search *search)
 {
     const struct node_merged *merged = &search->mining->merged;
@@ -77,7 +77,12 @@ static enum finding find_aux_daemons(struct problem_search *search)
     if (!search->has_begun)
         return FINDING_UNKNOWN;
     view_backend(search->view, COIN_AUX, search->mining->coins[COIN_AUX].daemons.backend, &daemons);
-    bool is_late = daemons.daemons_count > 0 && !daemons.has_work && !merged_is_awaited(merged);
+    bool is_late = !daemons.has_work && !work_awaits_aux(&search->mining->work);
+    if (!view_has_daemon(search->view, COIN_AUX) && merged->block_template == NULL &&
+        !view_misses_aux(search->view))
+        return problem_absent_unless(
+            stratum_aux_miners(search->mining->miners.stratum, view_now(search->view)).is_wanted ||
+            view_has_had_daemon(search->view, COIN_AUX));
     bool is_borrowing = view_is_borrowing(search->view, COIN_AUX);
     if ((!daemons.is_failing && !is_late) || is_awaited(search, COIN_AUX))
         return await_template(search, daemons.is_failing);

@@ -1,4 +1,4 @@
-// The problems of a node that has reached a limit on its miners.
+// The problems of a node that has reached a limit on its miners, or has one that lacks an address.
 #include "node/mining/upstream/feeds.h"
 #include "node/view/miners/misfit.h"
 #include "node/view/miners/own_miners.h"
@@ -57,3 +57,32 @@ static enum finding find_full_book(struct problem_search *search)
 
 PROBLEM_ROW(workers, "Too many workers to list", "The node can list all workers again", SUBJECT_OWN,
             .find = find_full_book);
+
+// A miner that is away may return with the same login.
+static enum finding find_no_aux_address(struct problem_search *search)
+{
+    const struct aux_chain *aux = search->view->pool->aux_chain;
+    struct stratum_aux_miners miners =
+        stratum_aux_miners(search->mining->miners.stratum, view_now(search->view));
+    if (miners.omitting == 0)
+        return problem_absent_unless(aux != NULL && view_stratum_totals(search->view).admitting_ms <
+                                                        VIEW_REFUSAL_LASTS_MS);
+    const char *title = problem_coin_title(search, COIN_AUX);
+    if (miners.omitting == 1)
+        write_format(&search->text, "A miner earns no %s, because it has no address for it.",
+                     title);
+    else
+        write_format(&search->text, "%u miners earn no %s, because they have no address for it.",
+                     miners.omitting, title);
+    write_format(&search->advice,
+                 "Add %s=ADDRESS to the password of each, or %s=none to give these coins up. The "
+                 "log names the miners.",
+                 aux->password_key, aux->password_key);
+    return problem_add(
+        search,
+        (struct view_problem){.is_error = true, .may_be_stranger = miners.omitting_nearby == 0});
+}
+
+PROBLEM_ROW(no_aux_address, "A miner earns only one coin", "No miner lacks its second address",
+            SUBJECT_OWN, .find = find_no_aux_address, .cost = COST_DIRECT, .action = SHOW_WORKERS,
+            .health = HEALTH_OMITS);

@@ -2,7 +2,7 @@
 #include "node/mining/plan.h"
 #include "tests/support/unit.h"
 
-#define SIGNS      3 // none, a fork, or a daemon that stands still
+#define SIGNS      5 // none, or a daemon that is forked, outdated, stalled or still
 #define COIN_CASES ((DAEMON_OFFER_GOOD + 1) * (PEERS_OFFER_AHEAD + 1) * SIGNS * 16)
 #define STOPS      5 // any of these ends the jobs for the pool, so one at a time is enough
 #define NODE_CASES ((POOLS_OFFER_FAILED + 1) * STOPS * 64)
@@ -21,7 +21,8 @@ static struct coin_facts make_coin(unsigned n)
     enum daemon_offer daemon = take(&n, DAEMON_OFFER_GOOD + 1);
     enum peers_offer peers = take(&n, PEERS_OFFER_AHEAD + 1);
     unsigned sign = take(&n, SIGNS);
-    return (struct coin_facts){daemon, peers, sign == 1, sign == 2, n & 1, n & 2, n & 4, n & 8};
+    return (struct coin_facts){daemon,    peers, sign == 1, sign == 2, sign == 3,
+                               sign == 4, n & 1, n & 2,     n & 4,     n & 8};
 }
 
 static struct work_facts make_facts(unsigned n, unsigned own, unsigned aux)
@@ -33,6 +34,7 @@ static struct work_facts make_facts(unsigned n, unsigned own, unsigned aux)
                                pools,
                                n & 1,
                                n & 2,
+                               (own + aux) % 3 == 0,
                                stop == 1,
                                stop == 2,
                                n & 4,
@@ -50,14 +52,14 @@ static struct work_facts make_facts(unsigned n, unsigned own, unsigned aux)
 static void check_coin(const struct coin_facts *facts, const struct coin_plan *plan)
 {
     bool may_borrow = facts->peers != PEERS_OFFER_FORBIDDEN && !facts->disagrees;
-    bool is_good =
-        facts->daemon == DAEMON_OFFER_GOOD && (!facts->has_late_blocks || facts->is_refused);
+    bool is_good = !facts->is_outdated && facts->daemon == DAEMON_OFFER_GOOD &&
+                   (!facts->has_late_blocks || facts->is_refused);
     if (!may_borrow || is_good)
         assert_false(plan->seeks_peers || plan->source == WORK_SOURCE_PEERS);
     else if (facts->peers == PEERS_OFFER_AHEAD)
         assert_true(plan->seeks_peers && plan->source == WORK_SOURCE_PEERS && plan->is_mined);
     if (facts->is_refused || facts->is_forked || facts->is_still || facts->disagrees ||
-        facts->daemon < DAEMON_OFFER_MAYBE_BEHIND)
+        facts->is_outdated || facts->daemon < DAEMON_OFFER_MAYBE_BEHIND)
         assert_false(plan->may_lend);
 }
 
@@ -69,13 +71,16 @@ static void check_jobs(const struct work_facts *facts, const struct work_plan *p
     bool is_solo = facts->not_synced != NULL || facts->is_resting || own->disagrees ||
                    facts->is_in_doubt || facts->has_old_tips || facts->is_disk_full ||
                    facts->lacks_window ||
-                   ((own->daemon == DAEMON_OFFER_BEHIND || own->is_forked) && !is_borrowed);
+                   ((own->daemon == DAEMON_OFFER_BEHIND || own->is_forked || own->is_outdated) &&
+                    !is_borrowed);
     if (plan->jobs != WORK_JOBS_NONE)
         assert_int_equal(plan->jobs, is_solo ? WORK_JOBS_SOLO : WORK_JOBS_POOL);
     bool sends_away =
         facts->is_site && (facts->is_disk_full ||
                            (facts->not_synced != NULL && !facts->is_built_in && !own->disagrees));
-    bool must_stop = facts->is_drained || facts->wrong_clock != NULL || facts->no_jobs != NULL;
+    bool must_stop = facts->is_drained || facts->wrong_clock != NULL || facts->no_jobs != NULL ||
+                     (own->daemon == DAEMON_OFFER_BEHIND && own->is_stalled && !own->disagrees &&
+                      own->peers != PEERS_OFFER_UNTRIED);
     if (plan->coins[COIN_OWN].source == WORK_SOURCE_DAEMON && !own->is_refused)
         assert_int_equal(plan->jobs == WORK_JOBS_NONE, must_stop || sends_away);
 }
@@ -99,6 +104,10 @@ static void check(struct work_facts facts)
     enum work_supply one = plan.supply[STRATUM_ONE_COIN], both = plan.supply[STRATUM_BOTH_COINS];
     assert_true(plan.text != NULL && plan_reason_code(plan.reason) != NULL);
     assert_true(facts.is_aux_required ? both >= one : both == one);
+    if (!facts.has_had_aux_daemon && plan.jobs != WORK_JOBS_NONE)
+        assert_true(both <= SUPPLY_RESERVE);
+    if (facts.is_aux_required && !plan.coins[COIN_AUX].is_mined && facts.pools != POOLS_OFFER_NONE)
+        assert_int_not_equal(both, SUPPLY_OWN);
     check_jobs(&facts, &plan);
     if (plan_is_behind(&facts, &plan, COIN_AUX) && !facts.coins[COIN_AUX].is_refused)
         assert_int_equal(plan.coins[COIN_AUX].is_mined, plan.jobs != WORK_JOBS_POOL);
@@ -160,6 +169,20 @@ UNIT_TEST(lagging_daemon_yields_only_to_a_higher_template)
         assert_int_equal(own->seeks_peers, peers != PEERS_OFFER_FORBIDDEN);
         assert_int_equal(plan.reason, REASON_LATE_BLOCKS);
         assert_int_equal(plan.supply[STRATUM_ONE_COIN], SUPPLY_OWN);
+    }
+}
+
+UNIT_TEST(outdated_daemon_yields_to_any_loan_and_otherwise_counts_as_forked)
+{
+    for (enum peers_offer peers = 0; peers <= PEERS_OFFER_AHEAD; peers++) {
+        const struct work_facts facts = {
+            .coins = {{.daemon = DAEMON_OFFER_GOOD, .peers = peers, .is_outdated = true}},
+            .pools = POOLS_OFFER_USABLE};
+        const struct work_plan plan = plan_choose(&facts);
+        bool has_loan = peers >= PEERS_OFFER_LEVEL;
+        assert_int_equal(plan.reason, has_loan ? REASON_BORROWING : REASON_FORKED_OR_STILL);
+        assert_int_equal(plan.supply[STRATUM_ONE_COIN], has_loan ? SUPPLY_OWN : SUPPLY_RESERVE);
+        assert_int_equal(plan.coins[COIN_OWN].seeks_peers, peers != PEERS_OFFER_FORBIDDEN);
     }
 }
 

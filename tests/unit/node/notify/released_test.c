@@ -93,7 +93,7 @@ UNIT_TEST(codes_of_problems_stay)
                    "aux_share_refused certificate certificate_files authority_key "
                    "rule_change daemon_disagrees coin_upgrade "
                    "daemon_version template_size daemon_warning "
-                   "miners_refused login_refused miner_banned invalid_shares "
+                   "miners_refused login_refused no_aux_address miner_banned invalid_shares "
                    "workers device_fails device_limit "
                    "untrusted_lender aux_untrusted_lender "
                    "lender_lost borrowing aux_borrowing lending_off "

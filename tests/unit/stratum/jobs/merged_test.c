@@ -116,12 +116,12 @@ struct scene {
     uint64_t session;
 };
 
-static struct scene open_scene(bool is_aux_optional)
+static struct scene open_scene(bool has_mined_without_aux)
 {
     struct scene scene = {.rig = rig_new("litecoin")};
     struct script payout;
     scene.rig->config.aux_chain = aux_chain_by_name("dogecoin");
-    scene.rig->config.is_aux_optional = is_aux_optional;
+    scene.rig->has_mined_without_aux = has_mined_without_aux;
     scene.rig->config.difficulty_fixed = 1e-7;
     scene.own = scene.rig->config.chain;
     scene.aux = &scene.rig->config.aux_chain->params;
@@ -375,18 +375,15 @@ UNIT_TEST(resumed_session_of_another_auxiliary_address_begins_anew)
     rig_free(rig);
 }
 
-UNIT_TEST(address_can_be_optional)
+UNIT_TEST(miner_that_has_mined_without_an_address_needs_none)
 {
     static const struct script none = {0};
     struct scene scene = open_scene(true);
     assert_accepted(&scene, "%L", "x", &none);
+    assert_int_equal(stratum_aux_miners(scene.rig->stratum, scene.rig->now).omitting, 1);
     assert_accepted(&scene, "%L", "doge=%D", &scene.script);
     assert_refused(&scene, "%L", "doge=%Dx", "too long");
-    const struct stratum_limits limits = {.sessions_max = 10,
-                                          .sessions_per_address_max = 10,
-                                          .shares_per_minute = 15,
-                                          .extranonce_max = 12};
-    stratum_set_limits(scene.rig->stratum, &limits);
+    scene.rig->has_mined_without_aux = false;
     assert_refused(&scene, "%L", "x", MISSING);
     rig_free(scene.rig);
 }

@@ -35,7 +35,7 @@ static struct rig *open_rig(bool has_aux)
 {
     struct rig *rig = rig_new("regtest");
     rig->config.aux_chain = has_aux ? aux_chain_by_name("dogecoin") : NULL;
-    rig->config.is_aux_optional = true;
+    rig->has_mined_without_aux = true;
     rig_start(rig);
     rig_work(rig, 1, true);
     return rig;

@@ -266,7 +266,7 @@ WORLD_TEST(report_names_a_full_node_that_refuses_the_blocks)
 {
     struct scene scene = scene_prepare(world);
     coin_daemon_break(scene.daemon, FAULT_OVERPAY, NULL);
-    coin_daemon_set_version(scene.daemon, 270100);
+    coin_daemon_set_version(scene.daemon, 270100, NULL);
     scene_start(&scene);
     rig_submit(scene.rig, SHARE_PLAIN);
     world_advance(world, 3 * MINUTE);

@@ -376,6 +376,9 @@ WORLD_TEST(miners_of_both_coins_stay_at_the_fall_back_pool_until_both_daemons_wo
     struct foreign_pool *other = foreign_pool_new(world, "other");
     struct scene scene = scene_prepare_merged(world);
     shoal_configure(scene.node, "upstream-url = other:3333");
+    shoal_start(scene.node);
+    scene_await_work(scene.node);
+    shoal_stop(scene.node);
     coin_daemon_stop(scene.daemon);
     coin_daemon_stop(scene.aux_daemon);
     shoal_start(scene.node);

@@ -26,7 +26,7 @@ struct site {
 static struct scene prepare_litecoin(struct world *world)
 {
     struct scene scene = {.world = world, .daemon = coin_daemon_new(world, "daemon", "litecoin")};
-    coin_daemon_set_version(scene.daemon, 220000);
+    coin_daemon_set_version(scene.daemon, 220000, NULL);
     scene.pool = coin_daemon_pool(scene.daemon);
     scene.node = scene_add_node(&scene, "node");
     shoal_give_identity(scene.node);
@@ -47,7 +47,7 @@ static struct site prepare(struct world *world, enum mined mined, enum spare spa
     } else if (spare == SECOND_DAEMON) {
         const char *key = mined == DOGECOIN ? "aux-daemon" : "daemon";
         site.second = coin_daemon_new(world, "second", chains[mined]);
-        coin_daemon_set_version(site.second, 220000);
+        coin_daemon_set_version(site.second, 220000, NULL);
         shoal_configure(site.scene.node, "%s = %s\n%s = %s", key, coin_daemon_url(site.first), key,
                         coin_daemon_url(site.second));
     }

@@ -249,11 +249,11 @@ WORLD_TEST(auxiliary_daemon_that_lacks_the_parent_gets_the_block_again)
     assert_int_equal(shoal_logged(scene.node, "answered bad-prevblk"), 1);
 }
 
-WORLD_TEST(old_litecoind_is_reported_until_its_upgrade_and_mining_continues)
+WORLD_TEST(old_litecoind_is_reported_until_its_upgrade_and_miners_mine_solo)
 {
     struct inbox *hook = inbox_new(world, "hook");
     struct scene scene = {.world = world, .daemon = coin_daemon_new(world, "daemon", "litecoin")};
-    coin_daemon_set_version(scene.daemon, 210400);
+    coin_daemon_set_version(scene.daemon, 210400, "/LitecoinCore:0.21/");
     scene.pool = coin_daemon_pool(scene.daemon);
     scene.node = scene_add_node(&scene, "node");
     shoal_give_identity(scene.node);
@@ -275,7 +275,7 @@ WORLD_TEST(old_litecoind_is_reported_until_its_upgrade_and_mining_continues)
     lasting_keep("daemon_version", &lasting);
     restart_without(&scene, scene.daemon);
     world_advance(world, 20 * SECOND);
-    coin_daemon_set_version(scene.daemon, 210508);
+    coin_daemon_set_version(scene.daemon, 210508, "/LitecoinCore:0.21/");
     lasting_end("daemon_version", &lasting);
 }
 

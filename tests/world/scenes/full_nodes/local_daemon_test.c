@@ -333,12 +333,13 @@ WORLD_TEST(miners_earn_one_coin_until_the_auxiliary_daemon_is_found)
     scene_start(&scene);
     world_advance(world, 15 * MINUTE);
     assert_true(rig_is_connected(scene.rig)); // despite its address there, and aux-required
-    assert_true(json_is_null(value_at(shoal_ask(scene.node, "status"), "banner")));
-    assert_int_equal(shoal_logged(scene.node, "miners earn the pool's own coin only"), 1);
+    assert_string_equal(text_at(shoal_ask(scene.node, "status"), "banner.code"), "aux_daemon");
+    assert_int_equal(inbox_count(hook, "\"aux_daemon\""), 1);
     assert_int_equal(shoal_logged(scene.node, "(tried http://127.0.0.1:20643"), 1);
 
     struct coin_daemon *aux = add_local_daemon(world, "devchain-aux");
     world_until(world, mines_aux(scene.node), 10 * SECOND);
+    world_until(world, inbox_count(hook, "\"aux_daemon\"") == 2, 10 * MINUTE);
     assert_true(shoal_upgrade(scene.node));
     rig_submit(scene.rig, SHARE_AUX_BLOCK);
     assert_true(coin_daemon_paid(aux, 1, rig_aux_address(scene.rig)) > 0);
@@ -368,13 +369,13 @@ WORLD_TEST(one_click_adds_an_auxiliary_daemon_that_has_the_offered_login)
     assert_string_equal(text_at(shoal_ask(scene.node, "settings"), "daemons.1.cookie"), own.path);
 }
 
-WORLD_TEST(node_with_a_configured_daemon_looks_for_no_other)
+WORLD_TEST(node_with_a_configured_daemon_looks_for_the_other_one)
 {
     struct scene scene = prepare_merged(world);
     add_local_daemon(world, "devchain-aux");
     scene_start(&scene);
     world_advance(world, MINUTE);
-    assert_false(mines_aux(scene.node));
+    assert_true(mines_aux(scene.node));
 }
 
 static const char *test_local_daemon(struct world *world, struct client *admin)

@@ -339,7 +339,7 @@ static struct scene begin_fork(struct world *world, unsigned blocks)
 {
     struct scene scene = {.world = world,
                           .daemon = coin_daemon_new_bits(world, "daemon", "litecoin", EASY_BITS)};
-    coin_daemon_set_version(scene.daemon, 220000);
+    coin_daemon_set_version(scene.daemon, 220000, NULL);
     scene.pool = coin_daemon_pool(scene.daemon);
     scene.node = scene_add_node(&scene, "node");
     shoal_give_identity(scene.node);
@@ -348,7 +348,7 @@ static struct scene begin_fork(struct world *world, unsigned blocks)
     world_advance(world, 10 * SECOND);
     coin_daemon_stop(scene.daemon);
     scene.daemon = coin_daemon_new_bits(world, "daemon", "litecoin", EASY_BITS);
-    coin_daemon_set_version(scene.daemon, 220000);
+    coin_daemon_set_version(scene.daemon, 220000, NULL);
     world_advance(world, MINUTE);
     scene.rig = start_solo(scene.node);
     return scene;

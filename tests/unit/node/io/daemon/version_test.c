@@ -13,7 +13,9 @@ static const char debian[] =
     "\"relayfee\":0.00001000,\"incrementalfee\":0.00001000,\"localaddresses\":[],"
     "\"warnings\":\"\"},\"error\":null,\"id\":1}";
 
-#define ANSWER(version) "{\"result\":{\"version\":" #version "},\"error\":null,\"id\":1}"
+#define NAMED(version, name)                                                                       \
+    "{\"result\":{\"version\":" #version ",\"subversion\":\"" name "\"},\"error\":null,\"id\":1}"
+#define ANSWER(version) NAMED(version, "/LitecoinCore:0.21/")
 
 static struct fake_daemon_settings *answer_with(struct harness *harness, int status,
                                                 const char *body)
@@ -63,12 +65,14 @@ UNIT_TEST(only_releases_without_the_newest_rule_get_a_warning)
 {
     static const struct {
         const char *answer, *warning;
+        bool lacks_rules;
     } cases[] = {
-        {debian, "has version 0.21.2.1, which is too old"},
-        {ANSWER(210400), "has version 0.21.4, which"},
-        {ANSWER(210507), "upgrade to 0.21.5.8 or later"},
-        {ANSWER(210508), NULL},
-        {ANSWER(240001), NULL},
+        {debian, "has version 0.21.2.1, which is too old", true},
+        {ANSWER(210400), "has version 0.21.4, which", true},
+        {ANSWER(210506), "has version 0.21.5.6, which", true},
+        {ANSWER(210507), "upgrade to 0.21.5.8 or later", false},
+        {ANSWER(210508), NULL, false},
+        {ANSWER(240001), NULL, false},
     };
     struct harness harness;
     begin(&harness, "litecoin", 200, debian);
@@ -77,17 +81,15 @@ UNIT_TEST(only_releases_without_the_newest_rule_get_a_warning)
         harness_run_until(&harness, has_answered);
         struct daemon_view view = harness_daemon_view(&harness, 0);
         assert_int_equal(view.state, DAEMON_READY);
+        assert_int_equal(backend_is_outdated(harness.backend), cases[i].lacks_rules);
         if (cases[i].warning == NULL)
             assert_string_equal(view.warning.text, "");
         else
             assert_non_null(strstr(view.warning.text, cases[i].warning));
     }
-    assert_int_equal(test_log_count(&harness.lines, "coin daemon is too old"), 3);
+    assert_int_equal(test_log_count(&harness.lines, "coin daemon is too old"), 4);
     harness_clear(&harness);
 }
-
-#define NAMED(version, name)                                                                       \
-    "{\"result\":{\"version\":" #version ",\"subversion\":\"" name "\"},\"error\":null,\"id\":1}"
 
 UNIT_TEST(only_bitcoin_cash_node_is_compared_with_its_releases)
 {
@@ -97,13 +99,26 @@ UNIT_TEST(only_bitcoin_cash_node_is_compared_with_its_releases)
     struct daemon_view view = harness_daemon_view(&harness, 0);
     assert_non_null(strstr(view.warning.text, "has version 28.0.1, which"));
     assert_non_null(strstr(view.warning.text, "upgrade to 29.0.0 or later"));
+    assert_true(backend_is_outdated(harness.backend));
     answer_with(&harness, 200, NAMED(29000000, "/Bitcoin Cash Node:29.0.0(EB32.0)/"));
     harness_run_until(&harness, has_answered);
     assert_false(has_warning(&harness));
     answer_with(&harness, 200, NAMED(220200, "/bchd:0.22.2(EB32.0)/"));
     harness_run_for(&harness, 4 * harness.config.probe_ms);
     assert_int_equal(fake_daemon_settings(harness.daemons[0])->recorded_calls, 1);
-    assert_false(has_warning(&harness));
+    assert_false(has_warning(&harness) || backend_is_outdated(harness.backend));
+    harness_clear(&harness);
+}
+
+UNIT_TEST(bitcoin_core_without_taproot_is_outdated)
+{
+    struct harness harness;
+    begin(&harness, "bitcoin", 200, NAMED(210000, "/Satoshi:0.21.0/"));
+    harness_run_until(&harness, has_warning);
+    assert_true(backend_is_outdated(harness.backend));
+    answer_with(&harness, 200, NAMED(210100, "/Satoshi:0.21.1/"));
+    harness_run_until(&harness, has_answered);
+    assert_false(backend_is_outdated(harness.backend));
     harness_clear(&harness);
 }
 
@@ -112,33 +127,40 @@ static bool is_syncing(struct harness *harness)
     return harness_daemon_view(harness, 0).state == DAEMON_SYNCING;
 }
 
-static void begin_sync_of_new_knots(struct harness *harness, const char *chain)
+static bool is_serving(struct harness *harness)
 {
-    struct fake_daemon_settings *settings =
-        begin(harness, chain, 200, NAMED(290400, "/Satoshi:29.4.0/Knots:20260508/"));
-    harness_run_until(harness, has_answered);
-    settings->error_code = -10;
-    settings->error_method = "getblocktemplate";
-    settings->error_message = "in initial sync";
-    fake_daemon_mine(harness->daemons[0], 1, 0);
+    return backend_is_serving(harness->backend);
 }
+
+#define NEW_KNOTS NAMED(290400, "/Satoshi:29.4.0/Knots:20260508/")
+#define OLD_KNOTS NAMED(290300, "/Satoshi:29.3.0/Knots:20260507/")
 
 UNIT_TEST(knots_may_sync_a_test_chain)
 {
     struct harness harness;
-    begin_sync_of_new_knots(&harness, "testnet4");
+    struct fake_daemon_settings *settings = begin(&harness, "testnet4", 200, NEW_KNOTS);
+    harness_run_until(&harness, has_answered);
+    settings->error_code = -10;
+    settings->error_method = "getblocktemplate";
+    settings->error_message = "in initial sync";
+    fake_daemon_mine(harness.daemons[0], 1, 0);
     harness_run_until(&harness, is_syncing);
     harness_clear(&harness);
 }
 
-UNIT_TEST(knots_that_has_left_bitcoin_does_not_count_as_syncing)
+UNIT_TEST(knots_that_has_left_bitcoin_is_down_although_it_gives_templates)
 {
     struct harness harness;
-    begin_sync_of_new_knots(&harness, "bitcoin");
+    begin(&harness, "bitcoin", 200, OLD_KNOTS);
+    answer_with(&harness, 200, NEW_KNOTS);
     harness_run_until(&harness, is_down);
     assert_non_null(strstr(harness_daemon_view(&harness, 0).error.text, "Knots"));
-    answer_with(&harness, 200, NAMED(290300, "/Satoshi:29.3.0/Knots:20260507/"));
-    harness_run_until(&harness, is_syncing);
+    size_t asked = fake_daemon_calls(harness.daemons[0], "getblocktemplate");
+    harness_run_for(&harness, 4 * harness.config.probe_ms);
+    assert_true(is_down(&harness));
+    assert_int_equal(fake_daemon_calls(harness.daemons[0], "getblocktemplate"), asked);
+    answer_with(&harness, 200, OLD_KNOTS);
+    harness_run_until(&harness, is_serving);
     harness_clear(&harness);
 }
 

@@ -134,8 +134,8 @@ UNIT_TEST(miner_fails_over_without_a_template_unless_the_operator_forbids_it, se
     work_follow_sources(&node->mining.work);
     assert_true(node->mining.work.is_wanted);
     work_make(&node->mining.work);
-    assert_true(gets_job(node, &payee_of_both, &info)); // the node has just started
-    node->mining.merged.awaited_until.ms = 0;
+    assert_true(gets_job(node, &payee_of_both, &info)); // its daemon has never worked
+    node->mining.firsts.reached = FIRST_AUX_DAEMON;
     work_follow_sources(&node->mining.work);
     assert_int_equal(node->mining.work.mint->aux_work.height, 0);
     assert_int_equal(node->mining.work.mint->aux_work.value,
@@ -167,8 +167,8 @@ UNIT_TEST(pool_mines_without_an_auxiliary_daemon, set_up, node_fixture_tear_down
     bring_aux_template(fixture, 1, 0);
     fixture->config.aux_daemon.urls.count = 0;
     assert_true(mining_open_daemons(&node->mining, COIN_AUX, &fixture->error)); // a reload
+    node->mining.coins[COIN_AUX].sources.starting_until.ms = 0;
     work_follow_sources(&node->mining.work);
-    assert_null(node->mining.coins[COIN_AUX].daemons.backend);
     struct share_info info;
     work_make(&node->mining.work);
     assert_int_equal(node->mining.work.mint->aux_work.height, 0);
