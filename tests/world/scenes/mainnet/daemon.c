@@ -66,7 +66,7 @@ static void on_request(void *context, const struct http_request *request, struct
 static void end(void *context)
 {
     struct mainnet_daemon *daemon = context;
-    http_server_close(daemon->server);
+    mainnet_daemon_stop(daemon);
     mainnet_mempool_clear(&daemon->state.mempool);
     mainnet_chain_clear(&daemon->state.chain);
     free(daemon);
@@ -84,25 +84,39 @@ static void add_history(struct mainnet_chain *chain, int64_t count, int64_t end_
     }
 }
 
+void mainnet_daemon_stop(struct mainnet_daemon *daemon)
+{
+    if (daemon->server != NULL)
+        http_server_close(daemon->server);
+    daemon->server = NULL;
+    daemon->held_count = 0;
+}
+
+void mainnet_daemon_start(struct mainnet_daemon *daemon)
+{
+    struct error error;
+    const struct http_server_options options = {
+        .address = world_text(daemon->world, "0.0.0.0:%d", daemon->state.chain.coin->rpc_port),
+        .body_size_max = BODY_MAX,
+        .reply_size_max = BODY_MAX,
+        .held_ms = DAY,
+        .handler = on_request,
+        .context = daemon,
+        .log = world_env(daemon->world)->log};
+    daemon->server = http_server_open(daemon->loop, &options, &error);
+    assert_non_null(daemon->server);
+}
+
 static struct mainnet_daemon *open_daemon(struct world *world, const struct mainnet_coin *coin,
                                           const char *name)
 {
-    struct error error;
     struct mainnet_daemon *daemon = memory_new(1, sizeof(*daemon));
-    const struct http_server_options options = {.address =
-                                                    world_text(world, "0.0.0.0:%d", coin->rpc_port),
-                                                .body_size_max = BODY_MAX,
-                                                .reply_size_max = BODY_MAX,
-                                                .held_ms = DAY,
-                                                .handler = on_request,
-                                                .context = daemon,
-                                                .log = world_env(world)->log};
     daemon->world = world;
     daemon->host = world_host(world, name);
-    daemon->server = http_server_open(host_loop(daemon->host), &options, &error);
-    assert_non_null(daemon->server);
+    daemon->loop = host_loop(daemon->host);
     world_at_end(world, end, daemon);
     mainnet_chain_init(&daemon->state.chain, coin, world_env(world));
+    mainnet_daemon_start(daemon);
     return daemon;
 }
 

@@ -17,7 +17,8 @@ struct mainnet_daemon {
     struct mainnet_state state;
     struct world *world;
     struct host *host;
-    struct http_server *server;
+    struct net_loop *loop;
+    struct http_server *server; // NULL while it is stopped
     struct mainnet_held held[MAINNET_HELD_MAX];
     size_t held_count;
 };
@@ -31,6 +32,9 @@ struct mainnet_daemon *mainnet_daemon_new(struct world *world, enum mainnet_kind
 struct mainnet_daemon *mainnet_daemon_copy(const struct mainnet_daemon *daemon, const char *name);
 // As mainnet_chain_follow, without advancing.
 void mainnet_daemon_follow(struct mainnet_daemon *daemon, const struct mainnet_daemon *other);
+// Ends its connections, and refuses new ones until mainnet_daemon_start.
+void mainnet_daemon_stop(struct mainnet_daemon *daemon);
+void mainnet_daemon_start(struct mainnet_daemon *daemon);
 // Adds a block of another pool, without advancing.
 void mainnet_daemon_mine(struct mainnet_daemon *daemon);
 

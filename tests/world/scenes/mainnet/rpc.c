@@ -181,11 +181,13 @@ static int get_chain_info(const struct mainnet_chain *chain, struct json_writer 
     return 0;
 }
 
-static int get_network_info(const struct mainnet_coin *coin, struct json_writer *out)
+static int get_network_info(const struct mainnet_state *state, struct json_writer *out)
 {
+    const struct mainnet_coin *coin = state->chain.coin;
     json_begin_object(out, "result");
-    json_write_u64(out, "version", coin->version);
-    json_write_text(out, "subversion", coin->subversion);
+    json_write_u64(out, "version", state->version != 0 ? state->version : coin->version);
+    json_write_text(out, "subversion",
+                    state->subversion != NULL ? state->subversion : coin->subversion);
     json_write_bool(out, "localrelay", true);
     json_write_u64(out, "connections", 10);
     json_end_object(out);
@@ -268,7 +270,7 @@ static int dispatch(struct mainnet_state *state, struct json_value call, int64_t
     if (is_method(call, "getblockchaininfo"))
         return get_chain_info(chain, out);
     if (is_method(call, "getnetworkinfo"))
-        return get_network_info(chain->coin, out);
+        return get_network_info(state, out);
     if (is_method(call, "submitblock") || proposes(call))
         return receive_block(state, call, now, out);
     if (is_method(call, "getblocktemplate"))
