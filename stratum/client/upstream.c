@@ -91,7 +91,6 @@ struct upstream_old_job {
 struct upstream_pending {
     bool is_open; // it has no answer yet; pools may answer in any order
     bool was_stale;
-    uint64_t miner;
     struct mono_time sent;
 };
 
@@ -353,8 +352,8 @@ bool upstream_submit(struct upstream *upstream, const struct upstream_share *sha
     if (order->count == upstream->pending_capacity)
         upstream->pending = ring_grow(order, upstream->pending, &upstream->pending_capacity,
                                       sizeof(*upstream->pending));
-    upstream->pending[ring_push(order, upstream->pending_capacity)] = (struct upstream_pending){
-        .is_open = true, .was_stale = job->is_stale, .miner = share->miner, .sent = now.mono};
+    upstream->pending[ring_push(order, upstream->pending_capacity)] =
+        (struct upstream_pending){.is_open = true, .was_stale = job->is_stale, .sent = now.mono};
     write_submit(upstream, job, share);
     upstream->submits_count++;
     flush(upstream);
@@ -370,7 +369,7 @@ static void report_answer(struct upstream *upstream, uint64_t number, const char
     struct upstream_pending *pending = pending_at(upstream, (size_t)(number - oldest));
     if (!pending->is_open)
         return;
-    const struct upstream_answer answer = {pending->miner, pending->was_stale, rejection};
+    const struct upstream_answer answer = {pending->was_stale, rejection};
     pending->is_open = false;
     while (order->count > 0 && !pending_at(upstream, 0)->is_open)
         ring_pop(order, upstream->pending_capacity);

@@ -49,12 +49,10 @@ struct upstream_share {
     uint32_t time;
     uint32_t nonce;
     uint32_t version; // of the header
-    uint64_t miner;   // chosen by the caller; returned in upstream_answer
 };
 
 // The pool's answer to a share.
 struct upstream_answer {
-    uint64_t miner;
     bool was_stale;        // the pool had replaced the share's job before the share was sent
     const char *rejection; // the pool's reason, in printable ASCII; NULL: accepted
 };

@@ -101,6 +101,5 @@ struct upstream_share foreign_work_share(const struct stratum_share *share,
                                    .extranonce2 = extranonce2,
                                    .time = header.time,
                                    .nonce = header.nonce,
-                                   .version = header.version,
-                                   .miner = share->channel.number};
+                                   .version = header.version};
 }

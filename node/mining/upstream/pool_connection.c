@@ -13,14 +13,15 @@
 //
 // A failure affects only as much as it proves:
 //
-// - A connection closes after STEADY_MS, or in a split after QUIET_MS without a share: its login
-//   connects again at once.
+// - The pool closes a connection that has delivered a share, or that has lasted CALM_MS and has
+//   lost none: its login connects again at once.
 // - The pool refuses a user name, or its terms do not suit the miners: that login uses another.
 // - A new connection gets no job, but the pool serves other logins: that login prefers another.
 // - A connection fails in another way: its login waits RETRY_MS. At the node's own pool it first
 //   tries other nodes, without a wait.
 // - The pool has failed (pool_list.h): each login changes as soon as another pool has a job for it.
-// - The pool is suspended: all logins leave it at once.
+//
+// Lost shares and the waits after failures count in the login's measure of the pool (answers.h).
 #include <assert.h>
 #include <math.h>
 #include <stdlib.h>
@@ -32,19 +33,17 @@
 #include "node/mining/upstream/foreign_work.h"
 #include "node/mining/upstream/pool_logins_state.h"
 
-#define STEADY_MS  60000  // A connection that has lasted so long does not count as a failure.
-#define QUIET_MS   10000  // In a split, neither does one that has had no share for so long.
-#define BRIEF_MS   10000  // A pool that ends each connection sooner gets hardly any work.
-#define PROOF_MS   30000  // A connection that lasts so long has had its first shares answered.
-#define REFUSED_MS 120000 // Refusals expire: a pool without its daemon refuses all names.
-#define AVOIDED_MS 300000 // For so long, a login avoids a pool that served only other logins.
+#define CALM_MS                                                                                    \
+    10000 // A pool that closes or redirects a connection after this time causes no loop.
+#define REOPEN_MS   1000   // the least time between two connections of a login that delivers shares
+#define RETARGET_MS 60000  // A difficulty that falls after this time is not the pool's first one.
+#define AVOIDED_MS  300000 // For so long, a login avoids a pool that served only other logins.
 
 // A pool that has ignored the chips' difficulty floor is not asked for it for this long.
 #define DEAF_MS      300000
 #define FADED_FACTOR 8 // A pool's difficulty that is so far below that of the miners is too low.
 
 #define REDIRECTS_MAX    5     // More requests to reconnect in quick succession are a loop.
-#define REDIRECT_CALM_MS 10000 // After so much work, the next request begins a new count.
 #define REDIRECT_WAIT_MS 30000 // The pool may ask for more, but miners may have no work.
 
 // A retired connection may have no pool any more: see pool_logins_remove_all.
@@ -75,11 +74,24 @@ static void count_fate(const struct pool_connection *connection, uint64_t count,
                                  connection->terms.difficulty, is_lost);
 }
 
+// Adds a share to the login's measure. The timer acts on it, because the engine may be running.
+static void measure(const struct pool_connection *connection, bool is_lost)
+{
+    if (connection->sender == NULL)
+        return;
+    struct answers *answers = &connection->sender->answers[connection->pool];
+    answers_count(answers, is_lost, pool_logins_now(connection->logins));
+    if (answers_fail(answers))
+        pool_logins_schedule(connection->logins);
+}
+
 static void count_lost(const struct pool_connection *connection, uint64_t count)
 {
     struct pool_logins *logins = connection->logins;
     logins->shares->lost += count;
     count_fate(connection, count, true);
+    for (uint64_t i = 0; i < count; i++)
+        measure(connection, true);
     if (count > 0)
         warnings_lost(&logins->pools->warnings, &connection->url, logins->shares->lost,
                       pool_logins_now(logins));
@@ -206,7 +218,7 @@ bool pool_connection_check_terms(struct pool_connection *connection,
     if (lack == STRATUM_LACKS_NOTHING)
         return true;
     // A new connection asks for the minimum again, and some pools heed only the first request.
-    if (lack != STRATUM_LACKS_DIFFICULTY || !has_worked_for(connection, STEADY_MS)) {
+    if (lack != STRATUM_LACKS_DIFFICULTY || !has_worked_for(connection, RETARGET_MS)) {
         warnings_terms(&pool_of(connection)->warnings, login->profile.credentials.user, lack,
                        reason.text, now);
         login->unsuited_until = mono_after(now.mono, REFUSED_MS);
@@ -263,7 +275,8 @@ static void begin_work(struct pool_connection *connection, const struct upstream
     login->next = NULL;
     logins->connecting--;
     pool->connections++;
-    connection->job_since = connection->quiet_since = pool_logins_now(logins).mono;
+    connection->sender = login;
+    connection->job_since = pool_logins_now(logins).mono;
     log_event(logins->options->env->log, LOG_INFO, "upstream", "connected to fall-back pool",
               LOG_TEXT("pool", pool->text), LOG_TEXT("user", login->profile.credentials.user),
               LOG_NUMBER("difficulty", job->difficulty),
@@ -330,36 +343,28 @@ static void on_job(void *context, const struct upstream_job *job)
     pool_logins_schedule(logins);
 }
 
-static bool is_quiet_in_split(const struct pool_connection *connection)
+// The pool's words may quote the owner's account, and visitors read them.
+static void note_loss(const struct pool_connection *connection, const char *kind, const char *words)
 {
-    const struct pool_logins *logins = connection->logins;
-    return is_in_split(connection) && connection->state != CONNECTION_CONNECTING &&
-           mono_is_due(mono_after(connection->quiet_since, QUIET_MS), pool_logins_now(logins));
+    struct error *loss = &connection->sender->loss;
+    error_set(loss, "pool %s: %s", kind, words);
+    credentials_hide_account(&connection->logins->pools->patterns, strchr(loss->text, ':'));
 }
 
-// A pool may limit the connections from one host, or dislike one user name.
-static bool serves_others(const struct pool_connection *failed, bool needs_shares)
+// The login of a failed connection waits, and may prefer another pool.
+static void wait_after_failure(struct pool_logins *logins, struct pool_login *login, size_t pool,
+                               bool had_job)
 {
-    const struct pool_logins *logins = failed->logins;
-    for (size_t i = 0; i < logins->count; i++) {
-        const struct pool_connection *other = logins->items[i]->current;
-        if (other != NULL && other != failed && other->pool == failed->pool && !other->is_guest &&
-            has_worked_for(other, BRIEF_MS) &&
-            (!needs_shares || other->accepted > other->unanswered))
-            return true;
-    }
-    return false;
-}
-
-static void leave_pool(struct pool_logins *logins, size_t pool)
-{
-    pool_connection_drop(logins->tests[pool]);
-    for (size_t i = 0; i < logins->count; i++) {
-        struct pool_login *login = logins->items[i];
-        if (login->next != NULL && login->next->pool == pool)
-            pool_connection_drop(login->next);
-        if (login->current != NULL && login->current->pool == pool)
-            pool_connection_drop(login->current);
+    struct now now = pool_logins_now(logins);
+    const struct listed_pool *listed = &logins->pools->items[pool];
+    pool_login_delay(login, pool, mono_after(now.mono, RETRY_MS));
+    if (had_job) {
+        // A pool that has accepted nothing since its suspension gets no further attempts.
+        answers_count_outage(&login->answers[pool],
+                             listed->was_suspended ? CHOICE_SUSPEND_MS : RETRY_MS, now);
+    } else if (listed->connections > 0) {
+        login->avoided |= 1u << pool;
+        login->avoided_until = mono_after(now.mono, AVOIDED_MS);
     }
 }
 
@@ -368,79 +373,38 @@ static void fail(struct pool_connection *connection, enum upstream_end end, cons
     struct pool_logins *logins = connection->logins;
     struct pool_login *login = connection->login;
     struct now now = pool_logins_now(logins);
-    bool has_lost_shares =
-        connection->unanswered > 0 && connection->unanswered >= connection->accepted;
-    const struct pool_failure failure = {
-        .pool = connection->pool,
-        .end = end,
-        .opened_at = connection->opened_at,
-        .is_test = login == NULL,
-        .had_job = connection->state != CONNECTION_CONNECTING,
-        .is_steady = end == UPSTREAM_CLOSED &&
-                     (has_worked_for(connection, STEADY_MS) || is_quiet_in_split(connection)),
-        .is_failed_redirect =
-            connection->redirects > 0 && !has_worked_for(connection, REDIRECT_CALM_MS),
-        .is_brief = has_worked_for(connection, 0) && !has_worked_for(connection, BRIEF_MS),
-        .has_lost_shares = has_lost_shares,
-        .has_delivered = connection->accepted > 0,
-        .serves_others =
-            has_worked_for(connection, 0) && serves_others(connection, has_lost_shares)};
-    bool is_guest = connection->is_guest;
+    size_t pool = connection->pool;
+    struct mono_time opened_at = connection->opened_at;
+    bool had_job = connection->state != CONNECTION_CONNECTING;
+    bool is_calm = has_worked_for(connection, CALM_MS);
+    bool is_failed_redirect = connection->redirects > 0 && !is_calm;
+    bool is_harmless = end == UPSTREAM_CLOSED &&
+                       (connection->has_delivered || (is_calm && connection->unanswered == 0));
     struct error shown;
     error_set(&shown, "%s", reason);
     if (end == UPSTREAM_REFUSED) // the pool's words follow the colon
         credentials_hide_account(&logins->pools->patterns, shown.text + strcspn(shown.text, ":"));
     // Pools close idle connections, and a split leaves each one idle for a part of the time.
-    if (!failure.is_steady || !is_in_split(connection))
+    if (!is_harmless || !is_in_split(connection))
         warnings_failed(&pool_of(connection)->warnings, end, shown.text);
-    if (login != NULL && login->current == connection)
-        login->wait_until = now.mono;
+    if (had_job) {
+        note_loss(connection, "sends jobs, but loses most work", reason);
+        pool_login_delay(login, pool, mono_after(opened_at, REOPEN_MS));
+    }
     pool_connection_drop(connection);
+    if (is_harmless)
+        return;
+    // A guest's failure must not take the pool from the owner's miners.
     bool is_ignored =
         login != NULL && login->profile.is_guest && pool_logins_find_owner(logins) < logins->count;
-    bool must_wait =
-        is_ignored ? !failure.is_steady : pool_list_note_failure(logins->pools, &failure, now);
-    if (login != NULL && must_wait)
-        pool_login_delay(login, failure.pool, mono_after(now.mono, RETRY_MS));
-    if (login != NULL && must_wait && !failure.had_job &&
-        logins->pools->items[failure.pool].connections > 0) {
-        login->avoided |= 1u << failure.pool;
-        login->avoided_until = mono_after(now.mono, AVOIDED_MS);
-    }
-    if (login != NULL && end == UPSTREAM_REFUSED) {
-        login->refusing |= 1u << failure.pool;
-        login->refusing_until = mono_after(now.mono, REFUSED_MS);
-    }
-    if (!is_guest && pool_list_judge_failure(logins->pools, &failure, shown.text, now))
-        leave_pool(logins, failure.pool);
-}
-
-void pool_connection_continue_ballot(struct pool_logins *logins, size_t pool)
-{
-    if (ballot_continue(&logins->ballots[pool], logins->pools, logins->options->stratum,
-                        pool_logins_pool_of, pool_logins_now(logins)))
-        leave_pool(logins, pool);
-    else if (logins->ballots[pool].is_open)
-        pool_logins_schedule(logins);
-}
-
-// Counts a share for or against the connection's pool.
-static void judge(struct pool_connection *connection, const struct upstream_answer *answer)
-{
-    struct pool_logins *logins = connection->logins;
-    struct ballot *ballot = &logins->ballots[connection->pool];
-    *(answer->rejection != NULL ? &pool_of(connection)->rejected
-                                : &pool_of(connection)->accepted) += 1;
-    connection->accepted += answer->rejection == NULL;
-    if (answer->rejection == NULL && !connection->is_guest && has_worked_for(connection, PROOF_MS))
-        pool_of(connection)->wasted_rounds = 0;
-    if (connection->is_guest ||
-        !pool_list_note_answer(logins->pools, connection->pool, answer, pool_logins_now(logins)) ||
-        ballot->is_open)
-        return;
-    ballot_open(ballot, connection->pool, answer);
-    credentials_hide_account(&logins->pools->patterns, ballot->rejection.text);
-    pool_connection_continue_ballot(logins, connection->pool);
+    if (end == UPSTREAM_REFUSED && login == NULL)
+        choice_worked(&logins->pools->choice, pool, now); // The pool works for other user names.
+    else if (end == UPSTREAM_REFUSED)
+        pool_login_refuse(login, pool, now);
+    else if ((is_ignored ||
+              pool_list_note_failure(logins->pools, pool, opened_at, is_failed_redirect, now)) &&
+             login != NULL)
+        wait_after_failure(logins, login, pool, had_job);
 }
 
 static uint64_t on_share_found(void *context, const struct stratum_share *share)
@@ -459,7 +423,7 @@ static uint64_t on_share_found(void *context, const struct stratum_share *share)
         count_lost(connection, 1);
         return 0;
     }
-    connection->quiet_since = pool_logins_now(connection->logins).mono;
+    connection->share_at = pool_logins_now(connection->logins).mono;
     connection->unanswered++;
     connection->logins->shares->unanswered++;
     connection->logins->shares->sent++;
@@ -469,14 +433,26 @@ static uint64_t on_share_found(void *context, const struct stratum_share *share)
 static void on_answered(void *context, const struct upstream_answer *answer)
 {
     struct pool_connection *connection = context;
+    bool is_rejected = answer->rejection != NULL;
     connection->unanswered--;
     connection->logins->shares->unanswered--;
-    count_fate(connection, 1, answer->rejection != NULL);
-    if (answer->rejection != NULL)
+    count_fate(connection, 1, is_rejected);
+    if (is_rejected)
         warnings_rejected(&connection->logins->pools->warnings, answer->rejection,
                           pool_logins_now(connection->logins));
-    if (connection->pool != CHOICE_NONE)
-        judge(connection, answer);
+    if (connection->pool == CHOICE_NONE)
+        return;
+    struct listed_pool *pool = pool_of(connection);
+    *(is_rejected ? &pool->rejected : &pool->accepted) += 1;
+    connection->has_delivered |= !is_rejected;
+    if (!is_rejected && !connection->is_guest && connection->state != CONNECTION_RETIRED)
+        pool->was_suspended = false;
+    // A good pool rejects a stale share, too, so that answer says nothing about the pool.
+    if (is_rejected && answer->was_stale)
+        return;
+    if (is_rejected && connection->sender != NULL)
+        note_loss(connection, "rejects most shares", answer->rejection);
+    measure(connection, is_rejected);
 }
 
 // A pool without the auxiliary chain refuses its address, and some pools accept only "x". So a
@@ -528,7 +504,7 @@ static void on_reconnect(void *context, uint16_t port, int64_t wait_ms)
     if (connection->state == CONNECTION_LEAVING || connection->state == CONNECTION_RETIRED)
         return;
     const struct listed_pool *pool = pool_of(connection);
-    unsigned before = has_worked_for(connection, REDIRECT_CALM_MS) ? 0 : connection->redirects;
+    unsigned before = has_worked_for(connection, CALM_MS) ? 0 : connection->redirects;
     struct pool_route route = {connection->pool, connection->url, before + 1};
     if (before == REDIRECTS_MAX) {
         fail(connection, UPSTREAM_RECONNECT, "pool asks to connect again in a loop");

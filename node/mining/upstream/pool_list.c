@@ -5,8 +5,6 @@
 #include <string.h>
 
 #define NODES_TRIED 4 // The own pool has failed only when so many of its nodes have.
-#define SILENT_MAX  2 // A pool has failed when so many connections got no answer to shares.
-#define WASTED_MAX  3 // It is suspended after so many rounds of wasted connections.
 #define STUCK_MS    120000
 // Without a new job, the terms of a pool count as unknown after these times, and it is tried again.
 #define ROOM_KNOWN_MS 120000
@@ -43,18 +41,11 @@ bool pool_list_matches(const struct pool_list *list, const struct config *config
            names_workers(config) == list->names_workers;
 }
 
-void pool_list_clear(struct pool_list *list)
+void pool_list_read(struct pool_list *list, const struct config *config, struct now now)
 {
-    for (size_t i = 0; i < list->count; i++)
-        answers_clear(&list->items[i].answers);
     memset(list->items, 0, sizeof(list->items));
     list->count = 0;
     list->has_own_pool = false;
-}
-
-void pool_list_read(struct pool_list *list, const struct config *config, struct now now)
-{
-    pool_list_clear(list);
     for (size_t i = 0; i < config->upstream_url.count; i++) {
         struct pool_url url;
         if (!read_url(list, config->upstream_url.items[i], &url))
@@ -101,89 +92,27 @@ bool pool_list_note_block(struct listed_pool *pool, const struct hash256 *block,
            mono_is_due(pool->stuck_at, now);
 }
 
+bool pool_list_note_failure(struct pool_list *list, size_t pool, struct mono_time opened_at,
+                            bool is_failed_redirect, struct now now)
+{
+    struct listed_pool *state = &list->items[pool];
+    // The own pool has other nodes, and the next connection is to one of them.
+    if (state->url.is_own_pool && ++state->nodes_failed % NODES_TRIED != 0)
+        return false;
+    // Usually a pool has not failed while it serves other logins. But failed redirections hit one
+    // login after the other, so that some always have a job.
+    if (state->connections == 0 || is_failed_redirect)
+        choice_failed(&list->choice, pool, opened_at, now);
+    return true;
+}
+
 // A pool that takes no shares still sends jobs, so a test would find that it works: only the
 // suspension keeps the miners away.
-static void suspend(struct pool_list *list, size_t pool, struct now now)
+void pool_list_suspend(struct pool_list *list, size_t pool, const char *reason, struct now now)
 {
+    warnings_failed(&list->items[pool].warnings, UPSTREAM_REJECTING, reason);
     choice_suspend(&list->choice, pool, now);
     list->items[pool].was_suspended = true;
-    answers_clear(&list->items[pool].answers);
-}
-
-// One outage ends the connections of all logins, so a round counts only one of them.
-bool pool_list_judge_failure(struct pool_list *list, const struct pool_failure *failure,
-                             const char *reason, struct now now)
-{
-    struct listed_pool *state = &list->items[failure->pool];
-    bool is_wasted = failure->has_lost_shares || failure->is_brief;
-    if (!is_wasted && failure->has_delivered)
-        state->wasted_rounds = 0;
-    if (!is_wasted || failure->serves_others || failure->opened_at.ms < state->wasted_at.ms)
-        return false;
-    if (mono_is_due(mono_after(state->wasted_at, CHOICE_LASTING_MS), now))
-        state->wasted_rounds = 0;
-    state->wasted_at = now.mono;
-    if (++state->wasted_rounds < (state->url.is_own_pool ? NODES_TRIED : WASTED_MAX))
-        return false;
-    struct error error;
-    if (state->url.is_own_pool) // Its next connections go to other nodes.
-        state->wasted_rounds = 0;
-    error_set(&error, "pool sends jobs, but %s: %s",
-              failure->has_lost_shares ? "takes no shares" : "keeps closing connections", reason);
-    warnings_failed(&state->warnings, UPSTREAM_REJECTING, error.text);
-    suspend(list, failure->pool, now);
-    return true;
-}
-
-bool pool_list_note_failure(struct pool_list *list, const struct pool_failure *failure,
-                            struct now now)
-{
-    struct listed_pool *state = &list->items[failure->pool];
-    // The own pool has other nodes, and the next connection is to one of them.
-    bool may_retry =
-        failure->is_steady || (state->url.is_own_pool && ++state->nodes_failed % NODES_TRIED != 0);
-    // Usually a pool has not failed while it serves other logins. But unanswered shares and failed
-    // redirections hit one login after the other, so that some always have a job.
-    bool is_silent = failure->had_job && failure->end == UPSTREAM_SILENT;
-    bool affects_all_logins =
-        (is_silent && ++state->silent_count >= SILENT_MAX) || failure->is_failed_redirect;
-    if (failure->end == UPSTREAM_REFUSED && failure->is_test)
-        choice_worked(&list->choice, failure->pool, now); // The pool works for other user names.
-    if (failure->end == UPSTREAM_REFUSED || may_retry)
-        return false;
-    if (state->connections == 0 || affects_all_logins)
-        choice_failed(&list->choice, failure->pool, failure->opened_at, now);
-    return true;
-}
-
-bool pool_list_note_answer(struct pool_list *list, size_t pool,
-                           const struct upstream_answer *answer, struct now now)
-{
-    struct listed_pool *state = &list->items[pool];
-    bool is_rejected = answer->rejection != NULL;
-    // A good pool rejects a stale share, too, so that answer says nothing about the pool.
-    if (is_rejected && answer->was_stale)
-        return false;
-    if (!is_rejected)
-        state->silent_count = 0;
-    state->was_suspended &= is_rejected || choice_is_suspended(&list->choice, pool, now);
-    return answers_count(&state->answers, answer->miner, is_rejected, now);
-}
-
-bool pool_list_judge(struct pool_list *list, size_t pool, const struct upstream_answer *answer,
-                     const struct pool_witnesses *witnesses, struct now now)
-{
-    struct listed_pool *state = &list->items[pool];
-    if (!answers_blame_pool(&state->answers, &witnesses->votes)) {
-        if (answers_suspect_miner(&state->answers, answer->miner))
-            warnings_suspect(&state->warnings, witnesses->suspect, answer->rejection, now);
-        return false;
-    }
-    struct error error;
-    error_set(&error, "pool rejects most shares: %s", answer->rejection);
-    warnings_failed(&state->warnings, UPSTREAM_REJECTING, error.text);
-    suspend(list, pool, now);
-    return true;
 }
 
 // Unknown terms are assumed to suit, so that the login tries the pool.

@@ -1,16 +1,13 @@
 // The configured fall-back pools, and the track record of each. No I/O: pool_connection.c reports
-// jobs, answers and failures, and pool_logins.c asks which pool a login should use.
+// jobs and failures, and pool_logins.c asks which pool a login should use.
 //
 // choice.h has the states of a pool, and chooses the one for all logins. This part decides when a
 // pool has failed, and finds another one for a login that cannot use the chosen pool:
 //
-// - A pool has failed when a connection fails and it has no other one, when it has twice left
-//   shares unanswered, or when its redirection leads to no work. A refused user name and the close
-//   of a steady connection do not count. The node's own pool has failed only when four of its nodes
-//   have.
-// - A pool is suspended when it rejects most shares (answers.h), or after three rounds of *wasted*
-//   connections. These get a job, but end within seconds, or lose as many shares as they deliver.
-// - A login cannot use a pool that refuses its user name, or whose terms do not suit its miners.
+// - A pool has failed when a connection fails and it has no other one, or when its redirection
+//   leads to no work. The node's own pool has failed only when four of its nodes have.
+// - A pool is suspended when it loses the work of all its logins (pool_logins.c).
+// - A login cannot use a pool that refuses it, or whose terms do not suit its miners.
 //   The version mask and the room for an extranonce in the pool's last job count for all logins.
 //   Coinbase and difficulty differ between them, so each login finds those out by itself.
 //
@@ -18,7 +15,6 @@
 #ifndef SHOAL_NODE_MINING_UPSTREAM_POOL_LIST_H
 #define SHOAL_NODE_MINING_UPSTREAM_POOL_LIST_H
 
-#include "node/mining/upstream/answers.h"
 #include "node/mining/upstream/choice.h"
 #include "node/mining/upstream/terms.h"
 #include "node/mining/upstream/warnings.h"
@@ -32,14 +28,10 @@ struct listed_pool {
     bool was_suspended;          // it was suspended, and has accepted no share since
     struct pool_warnings warnings;
     struct mono_time deaf_until; // it ignored a difficulty floor; request none until then
-    unsigned wasted_rounds;      // the caller clears it when a lasting connection delivers a share
 
     // Internal from here on.
-    unsigned nodes_failed;      // nodes of the own pool that have failed in a row
-    unsigned silent_count;      // connections with unanswered shares, since it accepted one
-    struct mono_time wasted_at; // the end of the last wasted connection that counted
+    unsigned nodes_failed; // nodes of the own pool that have failed in a row
     struct mono_time mask_until, room_until;
-    struct pool_answers answers;
     struct hash256 old_block; // the last block of a job that had two more on top
     struct mono_time stuck_at;
 };
@@ -60,8 +52,6 @@ struct pool_list {
 bool pool_list_matches(const struct pool_list *list, const struct config *config);
 // Replaces the pools by those of the configuration, with empty track records.
 void pool_list_read(struct pool_list *list, const struct config *config, struct now now);
-// Removes all pools, and frees their memory.
-void pool_list_clear(struct pool_list *list);
 
 // Takes the pool's terms from a job. The first job of a connection proves that the pool works.
 void pool_list_note_job(struct pool_list *list, size_t pool, const struct upstream_job *job,
@@ -71,46 +61,18 @@ void pool_list_note_job(struct pool_list *list, size_t pool, const struct upstre
 bool pool_list_note_block(struct listed_pool *pool, const struct hash256 *block, bool is_old,
                           struct now now);
 
-struct pool_failure {
-    size_t pool;
-    enum upstream_end end;
-    struct mono_time opened_at; // of the connection
-    bool is_test;
-    bool had_job;
-    bool is_steady;          // the pool has closed a connection that had worked for long enough
-    bool is_failed_redirect; // the pool redirected to this connection, which hardly worked
-    bool is_brief;           // it has failed within seconds of its first job
-    bool has_lost_shares;    // some are unanswered, and the pool has not accepted more than that
-    bool has_delivered;      // the pool has accepted one of its shares
-    bool serves_others;      // another connection of the owner does better, so the pool may work
-};
-// A connection has failed, and no longer counts in `connections`. Returns true if its login should
-// wait before it connects to this pool again.
-bool pool_list_note_failure(struct pool_list *list, const struct pool_failure *failure,
-                            struct now now);
-// Call it next, unless the connection was a guest's. Returns true if the pool is now suspended; the
-// caller then ends all its connections.
-bool pool_list_judge_failure(struct pool_list *list, const struct pool_failure *failure,
-                             const char *reason, struct now now);
-
-// The answer to a share of this miner. Returns true if pool_list_judge is due.
-bool pool_list_note_answer(struct pool_list *list, size_t pool,
-                           const struct upstream_answer *answer, struct now now);
-// The votes of the miners of a pool, and the name of the one whose share it has rejected.
-struct pool_witnesses {
-    struct pool_votes votes;
-    const char *suspect;
-};
-// Decides whether the pool or the miner is to blame for that rejection. Returns true if the pool is
-// now suspended; the caller then ends all its connections.
-bool pool_list_judge(struct pool_list *list, size_t pool, const struct upstream_answer *answer,
-                     const struct pool_witnesses *witnesses, struct now now);
+// A connection that was opened at this time has failed, and no longer counts in `connections`.
+// Returns true if its login should wait before it connects to this pool again.
+bool pool_list_note_failure(struct pool_list *list, size_t pool, struct mono_time opened_at,
+                            bool is_failed_redirect, struct now now);
+// The pool loses most work, for this reason. The caller ends all its connections.
+void pool_list_suspend(struct pool_list *list, size_t pool, const char *reason, struct now now);
 
 // What a login requires of a pool, and its current pool.
 struct pool_needs {
     struct stratum_needs miners;
     uint32_t rolled;   // version bits that its miners roll even if a pool forbids it
-    uint32_t refusing; // bit mask of the pools that refuse its user name, or do not suit it
+    uint32_t refusing; // bit mask of the pools that refuse it, or do not suit it
     size_t present;    // the pool of its connection; CHOICE_NONE: it has none
 };
 // The need that the pool is known not to meet for any login. `reason` is as in terms_find_lack.

@@ -2,10 +2,14 @@
 //
 // One timer does all that is due (on_timer). Events change the state and wake the timer, which
 // opens the connections of logins.
+//
+// A login leaves a pool that loses most of its work (answers.h), for 10 to 80 minutes. The other
+// logins stay. Only if the pool loses the work of those, too, is it suspended for all.
 #include "node/mining/upstream/pool_logins.h"
 #include <stdlib.h>
 #include <string.h>
 #include "node/base/memory.h"
+#include "node/base/pacing/backoff.h"
 #include "node/mining/upstream/pool_logins_state.h"
 #include "sharechain/store/record.h"
 
@@ -17,6 +21,24 @@
 #define OUTAGE_MS      300000 // A pool that is down for longer is not expected back.
 #define AWAITED_MS     75000  // A device at its backup pool tries again within this time.
 #define UNUSED_MS      1000 // No event tells when a feed expects no more shares, so a timer looks.
+
+static bool is_refused(const struct pool_login *login, struct now now)
+{
+    return login->current == NULL && login->refusing != 0 &&
+           !mono_is_due(login->refusing_until, now);
+}
+
+// True if each pool is suspended or refuses the login, so that its miners have nothing to wait for.
+static bool is_hopeless(const struct pool_logins *logins, const struct pool_login *login)
+{
+    struct now now = pool_logins_now(logins);
+    uint32_t closed = is_refused(login, now) ? login->refusing : 0;
+    for (size_t i = 0; i < logins->pools->count; i++) {
+        if ((closed >> i & 1) == 0 && !choice_is_suspended(&logins->pools->choice, i, now))
+            return false;
+    }
+    return true;
+}
 
 // When the login's miners get the node's own jobs because no pool serves them. They first wait for
 // a new connection to a pool, because a change of feed may disconnect them. If no pool suits them,
@@ -37,12 +59,6 @@ static void update_yield(const struct pool_logins *logins, struct pool_login *lo
     login->has_yielded |= yields && login->is_unsuited;
     login->is_new &= !yields;
     stratum_feed_yield(logins->options->stratum, login->waiting, yields, pool_logins_now(logins));
-}
-
-static bool is_refused(const struct pool_login *login, struct now now)
-{
-    return login->current == NULL && login->refusing != 0 &&
-           !mono_is_due(login->refusing_until, now);
 }
 
 // Miners that no pool suits stay only if the node has jobs for them. Otherwise they are refused.
@@ -67,13 +83,14 @@ static void remove_login(struct pool_logins *logins, size_t i)
     pool_connection_drop(login->next);
     pool_connection_drop(login->current);
     stratum_feed_close(logins->options->stratum, login->waiting, pool_logins_now(logins));
+    for (struct pool_connection *each = logins->retired; each != NULL; each = each->next_retired)
+        each->sender = each->sender != login ? each->sender : NULL;
     logins->items[i] = logins->items[--logins->count];
     free(login);
 }
 
 void pool_logins_remove_all(struct pool_logins *logins)
 {
-    memset(logins->ballots, 0, sizeof(logins->ballots));
     for (size_t i = 0; i < logins->pools->count; i++)
         pool_connection_drop(logins->tests[i]);
     while (logins->count > 0)
@@ -187,15 +204,12 @@ static void handle_unserved(struct pool_logins *logins, struct pool_login *login
                             now);
 }
 
-// When miners without work have waited long enough. If the chosen pool is suspended, no other one
-// works, and miners have nothing to wait for.
+// When miners without work have waited long enough.
 static struct mono_time idle_at(const struct pool_logins *logins, const struct pool_login *login)
 {
-    const struct pool_choice *choice = &logins->pools->choice;
     if (login->current != NULL)
         return MONO_NEVER;
-    bool is_hopeless = choice_is_suspended(choice, choice->current, pool_logins_now(logins));
-    return mono_after(login->idle_since, is_hopeless ? 0 : IDLE_MAX_MS);
+    return mono_after(login->idle_since, is_hopeless(logins, login) ? 0 : IDLE_MAX_MS);
 }
 
 static void serve_login(struct pool_logins *logins, struct pool_login *login, struct now now)
@@ -250,14 +264,59 @@ static void tick_choice(struct pool_logins *logins, struct now now)
     }
 }
 
+static void leave_pool(struct pool_login *login, size_t pool)
+{
+    login->answers[pool] = (struct answers){.bad = 0};
+    if (login->next != NULL && login->next->pool == pool)
+        pool_connection_drop(login->next);
+    if (login->current != NULL && login->current->pool == pool)
+        pool_connection_drop(login->current);
+}
+
+// True if the pool has a connection of the owner's miners whose last shares it has not lost.
+static bool serves_owner(const struct pool_logins *logins, size_t pool)
+{
+    for (size_t i = 0; i < logins->count; i++) {
+        const struct pool_login *login = logins->items[i];
+        if (!login->profile.is_guest && login->current != NULL && login->current->pool == pool &&
+            !answers_are_losing(&login->answers[pool]))
+            return true;
+    }
+    return false;
+}
+
+static void give_up_pool(struct pool_logins *logins, struct pool_login *login, size_t pool,
+                         struct now now)
+{
+    leave_pool(login, pool);
+    pool_logins_wake(logins);
+    if (!login->profile.is_guest && !serves_owner(logins, pool)) {
+        pool_list_suspend(logins->pools, pool, login->loss.text, now);
+        pool_connection_drop(logins->tests[pool]);
+        for (size_t i = 0; i < logins->count; i++)
+            leave_pool(logins->items[i], pool);
+        return;
+    }
+    if (mono_is_due(mono_after(login->suspended_until, CHOICE_LASTING_MS), now))
+        login->suspensions = 0;
+    login->suspended_until = mono_after(
+        now.mono, backoff_after(++login->suspensions, CHOICE_SUSPEND_MS, CHOICE_SUSPEND_MAX_MS));
+    pool_login_refuse(login, pool, now);
+    if (!login->profile.is_guest)
+        warnings_login_left(&logins->pools->items[pool].warnings, login->profile.credentials.user,
+                            login->loss.text, login->suspended_until);
+}
+
 static void on_timer(void *context, struct now now)
 {
     struct pool_logins *logins = context;
     struct mono_time next = MONO_NEVER, soon = mono_after(now.mono, UNUSED_MS);
     logins->is_woken = false;
-    for (size_t i = 0; i < logins->pools->count; i++) {
-        if (logins->ballots[i].is_open)
-            pool_connection_continue_ballot(logins, i);
+    for (size_t i = 0; i < logins->count; i++) {
+        for (size_t pool = 0; pool < logins->pools->count; pool++) {
+            if (answers_fail(&logins->items[i]->answers[pool]))
+                give_up_pool(logins, logins->items[i], pool, now);
+        }
     }
     if (logins->count > 0) {
         tick_choice(logins, now);
@@ -287,12 +346,10 @@ size_t pool_logins_count(const struct pool_logins *logins)
     return logins->count;
 }
 
-// The time of the login's last share; the earliest time if it has sent none.
+// The time of the login's last share; 0 if it has sent none.
 static int64_t last_share_ms(const struct pool_login *login)
 {
-    const struct pool_connection *current = login->current;
-    bool has_share = current != NULL && current->quiet_since.ms != current->job_since.ms;
-    return has_share ? current->quiet_since.ms : INT64_MIN;
+    return login->current != NULL ? login->current->share_at.ms : 0;
 }
 
 static bool make_room(struct pool_logins *logins, bool is_guest)
@@ -322,6 +379,7 @@ bool pool_logins_add(struct pool_logins *logins, const struct login_profile *pro
     struct pool_login *login = memory_new(1, sizeof(*login));
     login->profile = *profile;
     login->is_new = true;
+    error_set(&login->loss, "pool loses most shares");
     login->waiting = stratum_feed_open(
         &(struct stratum_feed_events){.context = logins, .miner_left = on_waiting_miner_left});
     login->idle_since = pool_logins_now(logins).mono;
@@ -379,6 +437,8 @@ const char *pool_logins_obstacle(const struct pool_logins *logins, const struct 
             continue;
         if (error_is_set(&login->obstacle))
             return login->obstacle.text;
+        if (!mono_is_due(login->suspended_until, pool_logins_now(logins)))
+            return STRATUM_STAYS "the fall-back pool has lost most of its work.";
         return login->refusing != 0 ? STRATUM_STAYS
                    "the fall-back pool refuses its user name or password."
                                     : STRATUM_STAYS "no fall-back pool has work for it at present.";

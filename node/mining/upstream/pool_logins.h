@@ -56,7 +56,7 @@ struct login_view {
     enum stratum_group group;
     size_t miners;
     bool yields;     // its miners have the node's own jobs until a pool serves it
-    bool is_refused; // it has no work, and a pool has refused its user name lately
+    bool is_refused; // it has no work, and a pool has lately refused its name or lost its work
     bool is_diverted;
     bool is_unsuited; // no pool suits its miners, so they have or will get the node's own jobs
     bool has_work;

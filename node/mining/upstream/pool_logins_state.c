@@ -59,6 +59,14 @@ void pool_logins_store_room(struct pool_logins *logins, size_t room)
                (struct bytes_view){&logins->stored_room, 1});
 }
 
+void pool_login_refuse(struct pool_login *login, size_t pool, struct now now)
+{
+    login->refusing |= 1u << pool;
+    login->refusing_until = mono_after(now.mono, REFUSED_MS);
+    if (login->refusing_until.ms < login->suspended_until.ms)
+        login->refusing_until = login->suspended_until;
+}
+
 void pool_login_delay(struct pool_login *login, size_t pool, struct mono_time until)
 {
     login->wait_pool = pool;

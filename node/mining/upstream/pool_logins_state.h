@@ -15,12 +15,13 @@
 #ifndef SHOAL_NODE_MINING_UPSTREAM_POOL_LOGINS_STATE_H
 #define SHOAL_NODE_MINING_UPSTREAM_POOL_LOGINS_STATE_H
 
-#include "node/mining/upstream/ballot.h"
+#include "node/mining/upstream/answers.h"
 #include "node/mining/upstream/pool_client.h"
 #include "node/mining/upstream/pool_logins.h"
 
-#define RETRY_MS  15000 // wait before a login retries the pool after a failed connection
-#define CHANGE_MS 5000  // how long miners wait for a new connection, even if own work is back
+#define REFUSED_MS 120000 // Refusals expire: a pool without its daemon refuses all names.
+#define RETRY_MS   15000  // wait before a login retries the pool after a failed connection
+#define CHANGE_MS  5000   // how long miners wait for a new connection, even if own work is back
 
 enum pool_connection_state {
     CONNECTION_CONNECTING,
@@ -33,21 +34,23 @@ struct pool_connection {
     struct pool_logins *logins;
     enum pool_connection_state state;
     struct pool_login *login;   // NULL: a test of a better pool, or retired
+    struct pool_login *sender;  // of its shares, also after it has retired; NULL: that has ended
     size_t pool;                // CHOICE_NONE: retired, and the configuration has changed since
     struct pool_client *client; // NULL: retired, and it has failed
     struct stratum_feed *feed;  // NULL while it is connecting
     struct pool_url url;
     struct mono_time opened_at;
     struct mono_time job_since;
-    struct mono_time quiet_since;  // time of its last share, or else of its first job
-    unsigned redirects;            // reconnect requests in quick succession that led to it
-    struct pool_terms terms;       // of its last job
-    struct mono_time renew_at;     // when to reconnect (hold_difficulty); MONO_NEVER: not due
-    double floor_asked;            // requested difficulty_floor (struct stratum_demand); 0: none
-    bool has_wished;               // a difficulty was suggested to the pool (pass_wish)
-    bool has_paid;                 // the coinbase of one of its jobs has the address of its login
-    bool is_guest;                 // it uses a guest's credentials
-    uint64_t accepted, unanswered; // shares
+    struct mono_time share_at; // of its last share; 0: none
+    unsigned redirects;        // reconnect requests in quick succession that led to it
+    struct pool_terms terms;   // of its last job
+    struct mono_time renew_at; // when to reconnect (hold_difficulty); MONO_NEVER: not due
+    double floor_asked;        // requested difficulty_floor (struct stratum_demand); 0: none
+    bool has_wished;           // a difficulty was suggested to the pool (pass_wish)
+    bool has_paid;             // the coinbase of one of its jobs has the address of its login
+    bool is_guest;             // it uses a guest's credentials
+    bool has_delivered;        // the pool has accepted one of its shares
+    uint64_t unanswered;       // shares
     struct pool_connection *next_retired;
 };
 
@@ -75,8 +78,12 @@ struct pool_login {
     struct pool_connection *next;    // replaces `current` with its first job
     struct pool_route redirect;      // for the next connection; none if `redirects` is 0
     uint32_t reduced;                // bit mask of the pools that get `miner.mode` as password
-    uint32_t refusing;               // bit mask of the pools that refuse the user name
+    uint32_t refusing;               // bit mask of the pools that refuse its name, or lose its work
     struct mono_time refusing_until; // when those pools are retried, unless the login has work
+    struct answers answers[CONFIG_LIST_MAX]; // by the number of the pool
+    struct error loss;                       // how a pool has last lost work of the login
+    unsigned suspensions;                    // in a row, at pools that serve other logins
+    struct mono_time suspended_until;        // `refusing` lasts at least so long
     uint32_t unsuitable; // bit mask of the pools with an unusable coinbase or difficulty
     struct pool_terms unsuitable_terms; // terms of the latest such pool
     struct mono_time unsuited_until;    // as refusing_until
@@ -106,8 +113,7 @@ struct pool_logins {
     size_t count;
     struct pool_connection *tests[CONFIG_LIST_MAX]; // of better pools, by number; NULL: none runs
     struct pool_connection *retired;
-    struct ballot ballots[CONFIG_LIST_MAX]; // by the number of the pool
-    uint32_t connections_count;             // since the start
+    uint32_t connections_count; // since the start
     size_t connecting;
     uint8_t stored_room; // the value of RECORD_UPSTREAM_ROOM, which has no key; 0: none
 };
@@ -128,6 +134,8 @@ struct stratum_demand pool_login_update_needs(struct pool_login *login, struct n
 // A pool reports its extranonce2 size (room) only after a miner has logged in, and that miner has
 // its extranonce by then. So the latest size is stored for the first miners after the next start.
 void pool_logins_store_room(struct pool_logins *logins, size_t room);
+// The login avoids the pool for two minutes, and for as long as it is suspended.
+void pool_login_refuse(struct pool_login *login, size_t pool, struct now now);
 void pool_login_delay(struct pool_login *login, size_t pool, struct mono_time until);
 // The number of the first login of the owner's miners; the count if there is none.
 size_t pool_logins_find_owner(const struct pool_logins *logins);
@@ -144,7 +152,6 @@ bool pool_connection_check_terms(struct pool_connection *connection,
                                  const struct stratum_needs *needs, uint32_t rolled);
 // True if the pool should pay the login's address, and no job of the connection has done so.
 bool pool_connection_lacks_payment(const struct pool_connection *connection);
-void pool_connection_continue_ballot(struct pool_logins *logins, size_t pool);
 // A test needs a user name, and borrows that of the first login which the pool has not refused.
 void pool_connection_open_test(struct pool_logins *logins, const struct pool_route *route);
 // Connects with the credentials of the login `names`. NULL if that is not possible now: the pool

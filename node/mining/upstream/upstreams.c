@@ -63,7 +63,6 @@ void upstreams_free(struct upstreams *upstreams)
     // The miners return to the own feed, and must get no job there.
     stratum_hold(upstreams->options.stratum, "stopping", now_of(upstreams));
     pool_logins_free(upstreams->logins);
-    pool_list_clear(&upstreams->pools);
     free(upstreams);
 }
 
@@ -384,7 +383,9 @@ void upstreams_view(const struct upstreams *upstreams, struct upstreams_view *vi
                                     .is_own_pool = pool->url.is_own_pool,
                                     .error = pool->warnings.failure.text,
                                     .is_in_use = pool->connections > 0,
-                                    .is_suspended = choice_is_suspended(&pools->choice, i, now),
+                                    .loss = choice_is_suspended(&pools->choice, i, now)
+                                                ? pool->warnings.failure.text
+                                                : warnings_loss_text(&pool->warnings, now),
                                     .warning = warnings_text(&pool->warnings, now),
                                     .doubt = warnings_doubt_text(&doubts[i]),
                                     .accepted = pool->accepted,

@@ -3,7 +3,7 @@
 //
 // Miners with the same user name at the pool share a login. A login has one connection with work at
 // a time: if its pool fails, the next one of the configuration takes over. All logins use the same
-// pool, unless that refuses their user name or does not suit their miners.
+// pool, unless that refuses their user name, loses their work or does not suit their miners.
 #ifndef SHOAL_NODE_MINING_UPSTREAM_UPSTREAMS_H
 #define SHOAL_NODE_MINING_UPSTREAM_UPSTREAMS_H
 
@@ -106,11 +106,11 @@ void upstreams_continue(struct upstreams *upstreams, const struct upstreams_shar
 struct upstreams_pool {
     const char *url;
     bool is_current, is_own_pool;
-    bool is_in_use;              // a login has work from it
-    bool is_suspended;           // because it takes too few shares; `error` has the reason
-    const char *error;           // of the last failure since it worked; "" if none
-    const char *warning;         // why it does not suit some miners; "" if it suits all
-    const char *doubt;           // a lesser warning; "" if none
+    bool is_in_use;      // a login has work from it
+    const char *loss;    // why it is suspended, or a login has left it; "" if it loses no work
+    const char *error;   // of the last failure since it worked; "" if none
+    const char *warning; // why it does not suit some miners; "" if it suits all
+    const char *doubt;   // a lesser warning; "" if none
     uint64_t accepted, rejected; // shares, since the start or the last change of the configuration
     double difficulty;           // of its last job; 0: none
 };

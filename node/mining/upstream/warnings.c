@@ -2,8 +2,8 @@
 #include <string.h>
 #include "node/base/telemetry/log_limit.h"
 
-#define SUSPICION_MS 600000 // The warning about a single rejected miner is shown this long.
-#define TERMS_MS     660000 // longer than a miner waits before it tries an unsuitable pool again
+#define RETRIAL_MS 600000 // The report that a login has left lasts through its next attempt.
+#define TERMS_MS   660000 // longer than a miner waits before it tries an unsuitable pool again
 
 void warnings_rejected(struct warnings *all, const char *reason, struct now now)
 {
@@ -27,8 +27,6 @@ void warnings_failed(struct pool_warnings *pool, enum upstream_end end, const ch
 {
     bool is_news = strcmp(pool->failure.text, reason) != 0;
     error_set(&pool->failure, "%s", reason);
-    if (end == UPSTREAM_REJECTING) // The pool was to blame, and not the miner.
-        pool->suspicion_until = (struct mono_time){0};
     log_event(pool->all->log, is_news ? LOG_WARN : LOG_DEBUG, "upstream", "fall-back pool failed",
               LOG_TEXT("pool", pool->url), LOG_TEXT("kind", upstream_end_text(end)),
               LOG_TEXT("reason", reason));
@@ -84,17 +82,20 @@ void warnings_options(struct pool_warnings *pool, const char *user,
 }
 
 // The status has no name of the miner, because visitors see it, too.
-void warnings_suspect(struct pool_warnings *pool, const char *miner, const char *rejection,
-                      struct now now)
+void warnings_login_left(struct pool_warnings *pool, const char *user, const char *reason,
+                         struct mono_time until)
 {
-    error_set(&pool->suspicion, "pool rejects most shares of a miner, which the log names: %s",
-              rejection);
-    pool->suspicion_until = mono_after(now.mono, SUSPICION_MS);
-    if (log_take_turn(&pool->all->suspect_log_again_at, now))
-        log_event(pool->all->log, LOG_WARN, "upstream",
-                  "fall-back pool rejects most shares of one miner", LOG_TEXT("pool", pool->url),
-                  LOG_TEXT("miner", miner), LOG_TEXT("reason", rejection),
-                  LOG_TEXT("what_to_do", "restart that miner, and check its firmware"));
+    error_set(&pool->loss, "for a login that the log names, the %s", reason);
+    until = mono_after(until, RETRIAL_MS);
+    pool->loss_until = until.ms > pool->loss_until.ms ? until : pool->loss_until;
+    log_event(pool->all->log, LOG_WARN, "upstream", "fall-back pool loses the work of one login",
+              LOG_TEXT("pool", pool->url), LOG_TEXT("user", user), LOG_TEXT("reason", reason),
+              LOG_TEXT("what_to_do", "check that the pool accepts this user and its devices"));
+}
+
+const char *warnings_loss_text(const struct pool_warnings *pool, struct now now)
+{
+    return mono_is_due(pool->loss_until, now) ? "" : pool->loss.text;
 }
 
 void warnings_shared_name(struct warnings *all, const char *user, size_t limit)
@@ -111,8 +112,8 @@ const char *warnings_text(const struct pool_warnings *pool, struct now now)
 {
     if (has_unsuitable_terms(pool, now))
         return pool->terms.text;
-    if (!mono_is_due(pool->suspicion_until, now))
-        return pool->suspicion.text;
+    if (!mono_is_due(pool->loss_until, now))
+        return pool->loss.text;
     return pool->refuses_options
                ? "pool refuses options, so miners work there without second address, team and d="
                : "";

@@ -14,7 +14,6 @@ struct warnings {
     uint64_t rejected; // shares since the last log line about them
     struct mono_time rejected_log_again_at;
     struct mono_time lost_log_again_at;
-    struct mono_time suspect_log_again_at;
     bool is_sharing_logged;
 };
 
@@ -33,8 +32,8 @@ struct pool_warnings {
     struct error failure; // the last one; the caller clears it when the pool works again
     struct error terms;   // why the pool's terms do not suit a miner
     struct mono_time terms_until, terms_log_again_at;
-    struct error suspicion; // warning that the pool rejects a single miner's shares
-    struct mono_time suspicion_until;
+    struct error loss; // why a login has left the pool, which serves others
+    struct mono_time loss_until;
     bool is_payment_logged;
     bool refuses_options;
 };
@@ -50,9 +49,10 @@ void warnings_payment(struct pool_warnings *pool, const char *user);
 // The pool has accepted this user only with fewer options than the miner has.
 void warnings_options(struct pool_warnings *pool, const char *user,
                       const struct credentials_miner *miner);
-// The pool rejects most shares of the miner with this name, and accepts those of others.
-void warnings_suspect(struct pool_warnings *pool, const char *miner, const char *rejection,
-                      struct now now);
+// The login of this user stays away until that time, because the pool has lost most of its work.
+void warnings_login_left(struct pool_warnings *pool, const char *user, const char *reason,
+                         struct mono_time until);
+const char *warnings_loss_text(const struct pool_warnings *pool, struct now now); // "" if none left
 // The most important reason why the pool does not suit some miners; "" if it suits all.
 const char *warnings_text(const struct pool_warnings *pool, struct now now);
 

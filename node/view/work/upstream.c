@@ -54,9 +54,9 @@ bool view_upstream_rejecting(const struct view *view, char host[VIEW_HOST_SIZE],
     struct upstreams_view upstreams;
     upstreams_view(feeds_upstreams(view->mining->miners.feeds), &upstreams);
     for (size_t i = 0; i < upstreams.pools_count; i++) {
-        if (upstreams.pools[i].is_suspended) {
+        if (upstreams.pools[i].loss[0] != '\0') {
             pool_url_name(upstreams.pools[i].url, host);
-            *reason = upstreams.pools[i].error;
+            *reason = upstreams.pools[i].loss;
             return true;
         }
     }

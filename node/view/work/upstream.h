@@ -46,7 +46,7 @@ struct error view_upstream_user(const struct view *view);
 struct error view_upstream_payee(const struct view *view);
 // Removes what visitors may not see.
 void view_upstream_hide_users(struct view_upstream *upstream);
-// The first fall-back pool that miners cannot use now because it has rejected most shares. False if
+// The first fall-back pool that miners have left because it has lost most of their work. False if
 // there is none. The reason is printable ASCII, and short.
 bool view_upstream_rejecting(const struct view *view, char host[VIEW_HOST_SIZE],
                              const char **reason);

@@ -65,7 +65,7 @@ static enum finding find_rejecting_upstream(struct problem_search *search)
     write_text(&search->advice,
                "Miners use the next fall-back pool, the node's own work or their backup pool, and "
                "try this one again later. If it keeps failing, replace it (upstream-url).");
-    return problem_add(search, (struct view_problem){0});
+    return problem_add(search, (struct view_problem){.idles_miner = search->feeds.is_name_refused});
 }
 
 PROBLEM_ROW(upstream_rejects, "A fall-back pool refuses work",

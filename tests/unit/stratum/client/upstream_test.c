@@ -160,8 +160,7 @@ static bool submit(struct rig *rig)
                                          .time = 0x504e86ba,
                                          .nonce = 0xb2957c02,
                                          .version =
-                                             rig->job.version | (0x4000 & rig->job.version_mask),
-                                         .miner = rig->job.id};
+                                             rig->job.version | (0x4000 & rig->job.version_mask)};
     return upstream_submit(rig->upstream, &share, rig->now);
 }
 
@@ -576,9 +575,9 @@ UNIT_TEST(share_under_way_at_a_new_block_is_submitted, set_up, tear_down)
     rig->job.id = first + 1;
     assert_true(submit(rig));
     receive(rig, "{\"id\":101,\"result\":true}");
-    assert_true(rig->answer.miner == first + 1 && !rig->answer.was_stale);
+    assert_false(rig->answer.was_stale);
     receive(rig, "{\"id\":100,\"result\":false}");
-    assert_true(rig->answer.miner == first && rig->answer.was_stale);
+    assert_true(rig->answer.was_stale);
     rig->job.id = first + 2;
     assert_false(submit(rig));
 }

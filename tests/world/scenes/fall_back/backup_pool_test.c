@@ -6,6 +6,7 @@
 #include "tests/world/actors/scene.h"
 #include "tests/world/command.h"
 #include "tests/world/scale.h"
+#include "tests/world/scenes/fall_back/alerts.h"
 
 #define OWN_PROTOCOL "each model has its own protocol"
 #define LINK_BITS    0x1f5dd332u // the easiest link of the pool `bitcoin`, scaled
@@ -133,14 +134,6 @@ static int64_t percent_at_backup(struct home *home, int64_t duration_ms)
     return 100 * seconds * SECOND / duration_ms;
 }
 
-static bool has_alert(const struct home *home, const char *code)
-{
-    struct json_value alert = json_first(json_get(shoal_ask(home->scene.node, "status"), "alerts"));
-    while (json_exists(alert) && !json_text_equals(json_get(alert, "code"), code))
-        alert = json_next(alert);
-    return json_exists(alert);
-}
-
 static void restart_pool(const struct home *home)
 {
     foreign_pool_stop(home->pool);
@@ -191,7 +184,7 @@ static void play_cell(struct world *world, const struct cause *cause, const char
     int64_t percent = percent_at_backup(&home, STAY_MS), back_s = -1;
     if (percent < KEPT_PERCENT)
         fail_msg("%s keeps %lld %% of its work", model, (long long)percent);
-    assert_true(cause->alert == NULL || has_alert(&home, cause->alert));
+    assert_true(cause->alert == NULL || alert_severity(home.scene.node, cause->alert)[0] != '\0');
     if (cause->address == NULL) {
         set_cause(&home, cause, false);
         if (cause->has_pool)

@@ -137,10 +137,12 @@ WORLD_TEST(only_the_miner_without_a_pool_returns_early)
     struct foreign_pool *other = add_fall_back(&scene);
     start_without_work(&scene);
     struct rig *refused = rig_new(scene.node, &(struct rig_options){.name = "ben.rig"});
-    foreign_pool_settings(other)->refused_user = rig_user(refused);
     assert_true(rig_connect(refused));
-    assert_mines_for(world, scene.rig, other);
+    assert_mines_for(world, refused, other);
     coin_daemon_start(scene.daemon);
+    scene_await_work(scene.node);
+    foreign_pool_settings(other)->refused_user = rig_user(refused);
+    foreign_pool_hang_up(other, rig_user(refused), 0);
     world_until(world, rig_works_on(refused, coin_daemon_tip(scene.daemon).id), 40 * SECOND);
     assert_mines_for(world, scene.rig, other);
 }

@@ -1,8 +1,11 @@
-// When a fall-back pool that ends connections is suspended, and when it is not.
+// A fall-back pool that ends connections loses only the logins whose work it loses.
 #include "tests/world/actors/foreign_pool.h"
 #include "tests/world/actors/scene.h"
+#include "tests/world/scenes/fall_back/alerts.h"
 
-#define SUSPENDED "kind=rejecting"
+#define SUSPENDED  "kind=rejecting"
+#define ALERT      "upstream_rejects"
+#define DIFFICULTY (256 / 4294967296.0)
 
 struct stage {
     struct world *world;
@@ -19,6 +22,13 @@ static struct stage begin(struct world *world)
     shoal_configure(stage.node, "stratum-public = 1\nupstream-url = %s",
                     foreign_pool_url(stage.pool));
     shoal_start(stage.node);
+    return stage;
+}
+
+static struct stage begin_with_many_shares(struct world *world)
+{
+    const struct stage stage = begin(world);
+    foreign_pool_settings(stage.pool)->difficulty = DIFFICULTY;
     return stage;
 }
 
@@ -52,7 +62,8 @@ WORLD_TEST(pool_that_hangs_up_on_one_login_keeps_the_others)
     const struct stage stage = begin(world);
     struct rig *ana = add_rig(&stage, (struct rig_options){.name = "ana.rig"});
     struct rig *ben = add_rig(&stage, (struct rig_options){.name = "ben.rig"});
-    assert_true(hang_up_for_minutes(&stage, rig_user(ben)) > 5);
+    assert_int_equal(hang_up_for_minutes(&stage, rig_user(ben)), 3);
+    assert_false(rig_is_connected(ben));
     assert_int_equal(shoal_logged(stage.node, SUSPENDED), 0);
     send_share(ana);
 }
@@ -76,7 +87,9 @@ WORLD_TEST(guest_cannot_have_the_pool_suspended)
     const struct stage stage = begin(world);
     struct rig *guest =
         add_rig(&stage, (struct rig_options){.name = "cat.rig", .port = SHOAL_PEER_PORT});
-    assert_true(hang_up_for_minutes(&stage, rig_user(guest)) > 3);
+    assert_int_equal(hang_up_for_minutes(&stage, rig_user(guest)), 3);
+    assert_false(rig_is_connected(guest));
+    assert_string_equal(alert_severity(stage.node, ALERT), "");
     assert_int_equal(shoal_logged(stage.node, SUSPENDED), 0);
 }
 
@@ -96,4 +109,107 @@ WORLD_TEST(useful_connection_between_brief_ones_prevents_a_suspension)
             rig = add_rig(&stage, (struct rig_options){.name = "ana.rig"});
     }
     assert_int_equal(shoal_logged(stage.node, SUSPENDED), 0);
+}
+
+// Each miner with a job sends a share at these intervals, and the others dial again.
+static void mine(const struct stage *stage, struct rig *const rigs[2], int64_t step_ms,
+                 int64_t span_ms)
+{
+    for (int64_t ms = 0; ms < span_ms; ms += step_ms) {
+        for (size_t i = 0; i < 2 && rigs[i] != NULL; i++) {
+            if (rig_has_job(rigs[i])) {
+                const struct rig_share share = rig_find_difficulty(rigs[i], DIFFICULTY);
+                (void)rig_send(rigs[i], &share);
+            } else if (!rig_is_connected(rigs[i])) {
+                rig_dial(rigs[i]);
+            }
+        }
+        world_advance(stage->world, step_ms);
+    }
+}
+
+WORLD_TEST(login_whose_shares_the_pool_drops_moves_to_the_next_pool)
+{
+    const struct stage stage = begin_with_many_shares(world);
+    struct foreign_pool *next = foreign_pool_new(world, "next");
+    foreign_pool_settings(next)->difficulty = DIFFICULTY;
+    shoal_configure(stage.node, "upstream-url = other:3333, next:3333");
+    shoal_reload(stage.node);
+    struct rig *rigs[] = {add_rig(&stage, (struct rig_options){.name = "ana.rig"}),
+                          add_rig(&stage, (struct rig_options){.name = "ben.rig"})};
+    foreign_pool_settings(stage.pool)->dropped_user = rig_user(rigs[1]);
+    mine(&stage, rigs, 2 * SECOND, MINUTE);
+    assert_true(rig_works_on(rigs[1], foreign_pool_tip(next)));
+    assert_string_equal(alert_severity(stage.node, ALERT), "warning");
+
+    size_t before = foreign_pool_counts(next).accepted;
+    mine(&stage, rigs, 10 * SECOND, 30 * MINUTE);
+    assert_int_equal(foreign_pool_counts(next).accepted - before, 180);
+    assert_int_equal(foreign_pool_credited(stage.pool, rig_user(rigs[0])), 30 + 180);
+    assert_string_equal(alert_severity(stage.node, ALERT), "");
+}
+
+WORLD_TEST(miner_whose_shares_the_only_pool_drops_is_released_for_ever_longer)
+{
+    const struct stage stage = begin_with_many_shares(world);
+    struct rig *rigs[] = {add_rig(&stage, (struct rig_options){.name = "ana.rig"}),
+                          add_rig(&stage, (struct rig_options){.name = "ben.rig"})};
+    foreign_pool_settings(stage.pool)->dropped_user = rig_user(rigs[1]);
+    for (int64_t away_ms = 10 * MINUTE; away_ms <= 20 * MINUTE; away_ms *= 2) {
+        mine(&stage, rigs, 2 * SECOND, 2 * MINUTE);
+        assert_false(rig_has_job(rigs[1]));
+        assert_string_equal(alert_severity(stage.node, ALERT), "loss");
+        size_t before = foreign_pool_counts(stage.pool).connections;
+        mine(&stage, rigs, 10 * SECOND, away_ms - 2 * MINUTE);
+        assert_int_equal(foreign_pool_counts(stage.pool).connections, before);
+    }
+    foreign_pool_settings(stage.pool)->dropped_user = NULL;
+    mine(&stage, rigs, 10 * SECOND, 4 * MINUTE);
+    assert_true(foreign_pool_credited(stage.pool, rig_user(rigs[1])) > 0);
+    assert_int_equal(shoal_logged(stage.node, SUSPENDED), 0);
+}
+
+// The slow miner sends no share on most connections.
+WORLD_TEST(pool_that_hangs_up_every_few_seconds_gets_the_work)
+{
+    static const struct {
+        int64_t lifetime_ms, share_ms;
+    } cases[] = {{12 * SECOND, 1700}, {12 * SECOND, 31 * SECOND}, {4 * SECOND, 1700}};
+    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+        const struct stage stage = begin_with_many_shares(world = world_begin_again(world));
+        foreign_pool_settings(stage.pool)->lifetime_ms = cases[i].lifetime_ms;
+        struct rig *rigs[] = {add_rig(&stage, (struct rig_options){.name = "ana.rig"}), NULL};
+        mine(&stage, rigs, cases[i].share_ms, 100 * cases[i].share_ms);
+        assert_in_range(foreign_pool_counts(stage.pool).accepted, 95, 100);
+        assert_true(foreign_pool_counts(stage.pool).connections > 10);
+        assert_string_equal(alert_severity(stage.node, ALERT), "");
+    }
+}
+
+WORLD_TEST(pool_that_hangs_up_after_each_share_gets_one_connection_a_second)
+{
+    const struct stage stage = begin_with_many_shares(world);
+    struct rig *rigs[] = {add_rig(&stage, (struct rig_options){.name = "ana.rig"}), NULL};
+    int64_t began_ms = world_elapsed(world);
+    while (world_elapsed(world) - began_ms < 20 * SECOND) {
+        size_t before = foreign_pool_counts(stage.pool).accepted;
+        mine(&stage, rigs, 100, 100);
+        if (foreign_pool_counts(stage.pool).accepted > before)
+            foreign_pool_hang_up(stage.pool, NULL, 0);
+    }
+    assert_in_range(foreign_pool_counts(stage.pool).connections, 15, 22);
+}
+
+// Its connections are replaced before they fail.
+WORLD_TEST(pool_that_redirects_in_place_of_an_answer_is_suspended)
+{
+    const struct stage stage = begin_with_many_shares(world);
+    struct rig *rigs[] = {add_rig(&stage, (struct rig_options){.name = "ana.rig"}), NULL};
+    foreign_pool_settings(stage.pool)->fault = FOREIGN_MUTE;
+    for (int i = 0; i < 14; i++) {
+        mine(&stage, rigs, 12 * SECOND, 12 * SECOND);
+        foreign_pool_send_reconnect(stage.pool, "[]");
+        world_advance(world, SECOND);
+    }
+    assert_int_equal(shoal_logged(stage.node, SUSPENDED), 1);
 }

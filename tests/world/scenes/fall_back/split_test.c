@@ -540,7 +540,7 @@ WORLD_TEST(pool_may_close_the_idle_connection)
     assert_int_equal(percent_there(&stage, rig), 10);
 }
 
-WORLD_TEST(early_close_is_a_failure_only_if_the_connection_was_in_use)
+WORLD_TEST(early_close_is_a_failure_only_if_it_loses_work)
 {
     struct stage stage = begin(world, "upstream-share = 10");
     struct rig *rig = stage.scene.rig;
@@ -553,6 +553,7 @@ WORLD_TEST(early_close_is_a_failure_only_if_the_connection_was_in_use)
         world_advance(world, 15 * SECOND);
     }
     struct rig_share share = rig_find_difficulty(rig, 2 * DIFFICULTY);
+    foreign_pool_settings(stage.pool)->fault = FOREIGN_MUTE;
     assert_string_equal(rig_send(rig, &share), "accepted");
     close_connections(&stage);
     assert_int_equal(shoal_logged(stage.node, FAILED), 1);

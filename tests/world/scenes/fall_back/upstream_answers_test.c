@@ -4,6 +4,7 @@
 #include "tests/world/actors/scene.h"
 #include "tests/world/client.h"
 #include "tests/world/command.h"
+#include "tests/world/scenes/fall_back/alerts.h"
 #include "tests/world/scenes/notifications/lasting.h"
 
 #define DIFFICULTY (256 / 4294967296.0) // of both pools: these tests need many shares
@@ -113,14 +114,18 @@ WORLD_TEST(rejecting_pool_gets_the_slow_miner_back_only_after_its_suspension)
     assert_int_equal(shoal_logged(stage.node, FAILED), 1);
 }
 
-// The idle miner is too small for the pool's difficulty, so it never shows whether the pool works.
+// The slow miner has sent too few shares for a verdict of its own.
 WORLD_TEST(miners_reach_their_backup_pool_if_the_only_pool_rejects)
 {
     struct inbox *hook = inbox_new(world, "hook");
     struct stage stage = begin(world, ONE_POOL "\nnotify = http://hook/shoal");
-    struct rig *idle = add_miner(&stage, "ben.idle");
+    struct rig *slow = add_miner(&stage, "ben.slow");
+    for (int i = 0; i < 2; i++) {
+        world_advance(world, MINUTE);
+        send_share(&stage, slow, true);
+    }
     reject_four_of_five_until_it_fails(&stage, 10 * SECOND);
-    world_until(world, !rig_is_connected(stage.rig) && !rig_is_connected(idle), 70 * SECOND);
+    world_until(world, !rig_is_connected(stage.rig) && !rig_is_connected(slow), 70 * SECOND);
     world_advance(world, 8 * MINUTE);
     assert_false(rig_connect(stage.rig));
     assert_string_equal(text_at(status_of(&stage), "upstream.problem"), "first:3333: " REJECTS);
@@ -174,33 +179,38 @@ WORLD_TEST(bursts_of_stale_shares_do_not_fail_a_pool)
     assert_first_has_not_failed(&stage);
 }
 
+WORLD_TEST(login_whose_shares_are_rejected_leaves_the_pool_alone)
+{
+    struct stage stage = begin(world, TWO_POOLS);
+    struct rig *broken = add_miner(&stage, "ben.broken");
+    for (int i = 0; i < 12; i++) {
+        assert_first_has_not_failed(&stage);
+        world_advance(world, 5 * SECOND);
+        send_share(&stage, stage.rig, i == 11); // one rejection is chance
+        send_share(&stage, broken, true);
+    }
+    world_until(world, rig_works_on(broken, foreign_pool_tip(stage.second)), SECOND);
+    assert_true(rig_works_on(stage.rig, foreign_pool_tip(stage.first)));
+    assert_int_equal(shoal_logged(stage.node, FAILED), 0);
+    assert_string_equal(alert_severity(stage.node, "upstream_rejects"), "warning");
+    assert_contains(text_at(status_of(&stage), "upstream.warning"), REJECTS);
+    const char *named = world_text(world, "user=%s reason=", rig_user(broken));
+    assert_int_equal(shoal_logged(stage.node, named), 1);
+}
+
 // With an account, both miners use one connection to the pool.
-WORLD_TEST(one_miner_whose_shares_are_rejected_does_not_fail_a_pool)
+WORLD_TEST(login_stays_while_the_pool_accepts_most_of_its_shares)
 {
     struct stage stage = begin(world, TWO_POOLS "\nupstream-user = account");
     struct rig *broken = add_miner(&stage, "ben.broken");
-    for (int i = 1; i <= 120; i++) {
+    for (int i = 0; i < 40; i++) {
         send_share(&stage, broken, true);
-        if (i % 30 == 0)
-            send_share(&stage, stage.rig, false);
+        send_share(&stage, stage.rig, false);
+        send_share(&stage, stage.rig, false);
         world_advance(world, 5 * SECOND);
     }
     assert_first_has_not_failed(&stage);
     assert_int_equal(foreign_pool_counts(stage.first).connections, 1);
-    assert_true(shoal_logged(stage.node, rig_user(broken)) > 0);
-    assert_contains(text_at(status_of(&stage), "upstream.warning"), "most shares of a miner");
-}
-
-WORLD_TEST(miner_with_one_rejection_is_not_named_in_place_of_a_broken_one)
-{
-    struct stage stage = begin(world, TWO_POOLS);
-    struct rig *broken = add_miner(&stage, "ben.broken");
-    for (int i = 0; i < 13; i++) {
-        send_share(&stage, i == 11 ? stage.rig : broken, true);
-        world_advance(world, 5 * SECOND);
-        assert_int_equal(shoal_logged(stage.node, "most shares of one miner"), i == 12);
-    }
-    assert_int_equal(shoal_logged(stage.node, world_text(world, "miner=%s", rig_user(broken))), 1);
 }
 
 WORLD_TEST(suspension_ends_all_connections_to_its_pool_and_no_other)

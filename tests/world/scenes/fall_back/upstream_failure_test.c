@@ -167,9 +167,9 @@ WORLD_TEST(pool_that_hangs_up_on_further_logins_only_is_not_suspended)
 {
     struct stage stage = begin(world, "upstream-url = first:3333");
     stage.settings->fault = FOREIGN_CLOSES;
-    connect_miner(&stage, "ben.rig", NULL);
+    struct rig *ben = connect_miner(&stage, "ben.rig", NULL);
     world_advance(world, 10 * MINUTE);
-    assert_true(foreign_pool_counts(stage.first).connections > 10);
+    assert_true(works_for(stage.ana, stage.first) && !rig_is_connected(ben));
     assert_false(is_suspended(&stage));
 }
 

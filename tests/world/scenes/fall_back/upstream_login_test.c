@@ -88,15 +88,16 @@ WORLD_TEST(one_silence_counts_once_for_many_miners)
 WORLD_TEST(pool_that_answers_no_share_is_left_also_with_many_miners)
 {
     struct stage stage = begin(world);
-    struct rig *idle = connect_rig(stage.node, (struct rig_options){.name = "ben.idle"});
-    struct rig *rig = connect_plain(&stage);
+    struct rig *rigs[] = {connect_plain(&stage),
+                          connect_rig(stage.node, (struct rig_options){.name = "ben.rig"})};
     stage.settings->fault = FOREIGN_MUTE;
-    for (int i = 0; i < 2; i++) {
-        assert_mines_for(world, rig, stage.first);
-        world_advance(world, 40 * SECOND);
+    for (int i = 0; i < 5; i++) {
+        assert_mines_for(world, rigs[i % 2], stage.first);
+        world_advance(world, 19 * SECOND);
     }
-    assert_mines_for(world, rig, stage.second);
-    assert_mines_for(world, idle, stage.second);
+    world_advance(world, 2 * SECOND);
+    assert_mines_for(world, rigs[0], stage.second);
+    assert_mines_for(world, rigs[1], stage.second);
 }
 
 WORLD_TEST(many_miners_move_in_groups_and_connect_sixteen_at_a_time)

@@ -102,12 +102,14 @@ WORLD_TEST(rejected_shares_of_a_guest_do_not_take_the_fall_back_pool_from_the_ow
     assert_true(rig_connect(guest));
     coin_daemon_stop(scene.daemon);
     world_advance(world, 3 * MINUTE);
-    for (int i = 0; i < 60; i++) {
+    for (int i = 0; i < 12; i++) {
         struct rig_share share = rig_find_difficulty(guest, 1.001e-9);
         assert_string_equal(rig_send(guest, &share), "accepted");
         world_advance(world, 10 * SECOND);
     }
-    assert_int_equal(foreign_pool_counts(pool).rejected, 60);
+    assert_int_equal(foreign_pool_counts(pool).rejected, 12);
+    world_advance(world, 8 * MINUTE);
+    assert_false(rig_is_connected(guest));
     assert_true(rig_is_connected(scene.rig));
     assert_int_equal(inbox_count(hook, "upstream_rejects"), 0);
 }
