@@ -87,6 +87,11 @@ void credentials_write(const struct credentials *patterns, const struct credenti
         snprintf(login->password, sizeof(login->password), "x");
 }
 
+bool credentials_pay_miner(const struct credentials *patterns)
+{
+    return strncmp(patterns->user, UPSTREAM_ADDRESS, strlen(UPSTREAM_ADDRESS)) == 0;
+}
+
 // is_prefix: a value follows the name without a separator.
 static void hide_name(const char *name, size_t size, bool is_prefix, char *words)
 {

@@ -61,6 +61,13 @@ size_t pool_logins_pool_of(const struct stratum_feed *feed, struct now now)
     return view.has_work ? ((const struct pool_connection *)view.context)->pool : CHOICE_NONE;
 }
 
+// True if the pool gets the password that the owner has configured, in place of the options.
+static bool has_owners_password(const struct pool_connection *connection)
+{
+    return !connection->is_guest && !pool_of(connection)->url.is_own_pool &&
+           connection->logins->pools->patterns.password[0] != '\0';
+}
+
 static bool is_in_split(const struct pool_connection *connection)
 {
     return connection->login != NULL &&
@@ -170,7 +177,7 @@ static bool pays(const struct upstream_job *job, const struct script *payout)
 bool pool_connection_lacks_payment(const struct pool_connection *connection)
 {
     return !connection->has_paid && !pool_of(connection)->url.is_own_pool &&
-           strstr(connection->logins->pools->patterns.user, UPSTREAM_ADDRESS) != NULL;
+           credentials_pay_miner(&connection->logins->pools->patterns);
 }
 
 static void on_miner_left(void *context)
@@ -460,10 +467,8 @@ static void on_answered(void *context, const struct upstream_answer *answer)
 // Returns false if there is no such attempt; the next one then has all options again.
 static bool reduce_options(const struct pool_connection *connection)
 {
-    const struct pool_logins *logins = connection->logins;
     struct pool_login *login = connection->login;
-    if (login == NULL || pool_of(connection)->url.is_own_pool ||
-        logins->pools->patterns.password[0] != '\0' ||
+    if (login == NULL || pool_of(connection)->url.is_own_pool || has_owners_password(connection) ||
         strcmp(login->profile.miner.options, login->profile.miner.mode) == 0)
         return false;
     login->reduced ^= 1u << connection->pool;
@@ -488,7 +493,7 @@ void pool_connection_open_test(struct pool_logins *logins, const struct pool_rou
     size_t first = pool_logins_find_owner(logins);
     for (size_t i = 0; i < logins->count && logins->tests[route->pool] == NULL; i++) {
         struct pool_login *login = logins->items[(first + i) % logins->count];
-        if ((login->refusing >> route->pool & 1) != 0)
+        if (((login->refusing | pool_login_forbidden(logins, login)) >> route->pool & 1) != 0)
             continue;
         logins->tests[route->pool] = pool_connection_open(logins, route, login);
         return;
@@ -574,7 +579,7 @@ struct pool_connection *pool_connection_open(struct pool_logins *logins,
         .pool = url,
         .user = credentials.user,
         .password = is_reduced ? names->profile.miner.mode : credentials.password,
-        .is_password_secret = !url->is_own_pool && logins->pools->patterns.password[0] != '\0',
+        .is_password_secret = has_owners_password(connection),
         .difficulty_min = names->profile.needs.difficulty_min,
         .difficulty_asked = fmax(names->profile.needs.difficulty_min, connection->floor_asked),
         .number = logins->connections_count};

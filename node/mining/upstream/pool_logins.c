@@ -28,11 +28,12 @@ static bool is_refused(const struct pool_login *login, struct now now)
            !mono_is_due(login->refusing_until, now);
 }
 
-// True if each pool is suspended or refuses the login, so that its miners have nothing to wait for.
+// True if each pool is suspended or closed to the login, so that its miners need not wait.
 static bool is_hopeless(const struct pool_logins *logins, const struct pool_login *login)
 {
     struct now now = pool_logins_now(logins);
-    uint32_t closed = is_refused(login, now) ? login->refusing : 0;
+    uint32_t closed =
+        pool_login_forbidden(logins, login) | (is_refused(login, now) ? login->refusing : 0);
     for (size_t i = 0; i < logins->pools->count; i++) {
         if ((closed >> i & 1) == 0 && !choice_is_suspended(&logins->pools->choice, i, now))
             return false;
@@ -45,12 +46,14 @@ static bool is_hopeless(const struct pool_logins *logins, const struct pool_logi
 // they will mine solo for good, so the wait lasts until the owner has been notified.
 static struct mono_time yield_at(const struct pool_logins *logins, const struct pool_login *login)
 {
-    bool has_reserve =
-        login->current == NULL && pool_login_use(logins, login) == UPSTREAMS_PREFERRED;
+    if (login->current != NULL || pool_login_use(logins, login) != UPSTREAMS_PREFERRED)
+        return MONO_NEVER;
+    if (is_hopeless(logins, login))
+        return login->idle_since;
     int64_t wait_ms = login->is_new                               ? FIRST_MS
                       : login->is_unsuited && !login->has_yielded ? NOTICE_MS
                                                                   : CHANGE_MS;
-    return has_reserve ? mono_after(login->idle_since, wait_ms) : MONO_NEVER;
+    return mono_after(login->idle_since, wait_ms);
 }
 
 static void update_yield(const struct pool_logins *logins, struct pool_login *login)

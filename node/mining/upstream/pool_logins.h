@@ -34,7 +34,8 @@ struct login_profile {
     struct credentials_miner miner;
     struct script payout;
     enum stratum_group group;
-    // From the configured patterns; other nodes of the own pool get the miner's own names instead.
+    // From the configured patterns. Guests have their own names instead, as have all miners at
+    // other nodes of the own pool.
     struct credentials credentials;
     bool is_guest;              // guests share no login with the owner's miners
     bool is_diverted;           // its miners cannot use the node's own work

@@ -28,9 +28,19 @@ enum upstreams_use pool_login_use(const struct pool_logins *logins, const struct
     return login->profile.is_diverted ? UPSTREAMS_FALL_BACK : logins->uses[login->profile.group];
 }
 
+uint32_t pool_login_forbidden(const struct pool_logins *logins, const struct pool_login *login)
+{
+    uint32_t mask = 0;
+    if (!login->profile.is_guest || credentials_pay_miner(&logins->pools->patterns))
+        return mask;
+    for (size_t i = 0; i < logins->pools->count; i++)
+        mask |= logins->pools->items[i].url.is_own_pool ? 0 : 1u << i;
+    return mask;
+}
+
 struct pool_needs pool_login_needs(const struct pool_logins *logins, const struct pool_login *login)
 {
-    struct pool_needs needs = {.refusing = login->refusing,
+    struct pool_needs needs = {.refusing = login->refusing | pool_login_forbidden(logins, login),
                                .present =
                                    login->current != NULL ? login->current->pool : CHOICE_NONE};
     if (logins->is_probing &&

@@ -126,6 +126,8 @@ void pool_logins_schedule(struct pool_logins *logins);
 // Lets the timer act on a change in the next turn of the loop, and calls `changed`.
 void pool_logins_wake(struct pool_logins *logins);
 enum upstreams_use pool_login_use(const struct pool_logins *logins, const struct pool_login *login);
+// Bit mask of the pools that the login must never use: for a guest, those that pay an account.
+uint32_t pool_login_forbidden(const struct pool_logins *logins, const struct pool_login *login);
 // The login that probes the pools asks on behalf of all miners, so it accepts any terms.
 struct pool_needs pool_login_needs(const struct pool_logins *logins,
                                    const struct pool_login *login);

@@ -11,6 +11,7 @@
 //
 // Invariants:
 // - The miners of a login are paid in the same way, and the same pools suit them.
+// - A guest logs in under its own names, and only at pools that pay addresses.
 // - Miners share a login only if they have its credentials or its payout address.
 #include "node/mining/upstream/upstreams.h"
 #include <math.h>
@@ -169,7 +170,9 @@ static bool log_in(struct upstreams *upstreams, const struct stratum_session_vie
                                    .is_diverted = miner->is_diverted,
                                    .needs = miner->needs};
     credentials_read_miner(&wanted.miner, miner, upstreams->options.aux_chain);
-    credentials_write(&upstreams->pools.patterns, &wanted.miner, &wanted.credentials);
+    // Even beside {address}, the owner's patterns may name a payee, such as an address in doge=.
+    credentials_write(miner->is_guest ? NULL : &upstreams->pools.patterns, &wanted.miner,
+                      &wanted.credentials);
     size_t number = find_shared(upstreams, miner->channel, &wanted);
     if (number == pool_logins_count(logins)) {
         if (!pool_logins_add(logins, &wanted))

@@ -129,3 +129,66 @@ WORLD_TEST(failed_connections_of_a_guest_do_not_take_the_fall_back_pool_from_the
     assert_true(foreign_pool_counts(first).connections > before);
     assert_true(rig_works_on(scene.rig, foreign_pool_tip(first)));
 }
+
+#define ACCOUNT "upstream-url = old:3333\nupstream-user = owner"
+
+WORLD_TEST(guest_leaves_a_node_whose_fall_back_pool_pays_an_account)
+{
+    static const char *const endings[] = {"", ".{worker}", ".{address}", "\nupstream-share = 100"};
+    for (size_t i = 0; i < sizeof(endings) / sizeof(endings[0]); i++) {
+        inbox_new(world = world_begin_again(world), "hook");
+        struct foreign_pool *pool = foreign_pool_new(world, "old");
+        struct scene scene = begin(world, world_text(world, ACCOUNT "%s", endings[i]));
+        struct rig *guest = new_guest(&scene, "ana.rig"); // even with the owner's own name
+        assert_true(rig_connect(guest));
+        coin_daemon_stop(scene.daemon);
+        world_until(world, !rig_is_connected(guest), MINUTE);
+        for (int second = 0; second < 200; second++) {
+            if (!rig_is_connected(guest))
+                rig_dial(guest);
+            world_advance(world, SECOND);
+            assert_false(rig_has_job(guest));
+        }
+        assert_true(rig_works_on(scene.rig, foreign_pool_tip(pool)));
+        assert_int_equal(foreign_pool_counts(pool).connections, 1);
+    }
+}
+
+WORLD_TEST(guest_of_a_node_that_is_alone_mines_solo_rather_than_for_an_account)
+{
+    struct foreign_pool *pool = foreign_pool_new(world, "old");
+    struct scene scene = scene_prepare(world);
+    shoal_configure(scene.node, "stratum-public = 1\nfirst-node = 0\nseed = 203.0.113.9\n"
+                                "upstream-url = old:3333");
+    shoal_start(scene.node);
+    struct rig *guest = new_guest(&scene, "ben.visitor");
+    world_advance(world, 5 * MINUTE);
+    assert_true(rig_connect(guest));
+    world_until(world, rig_works_on(guest, foreign_pool_tip(pool)), SECOND);
+    shoal_configure(scene.node, ACCOUNT);
+    shoal_reload(scene.node);
+    for (int is_upgraded = 0; is_upgraded < 2; is_upgraded++) {
+        world_until(world, rig_works_on(guest, coin_daemon_tip(scene.daemon).id), SECOND);
+        assert_true(shoal_upgrade(scene.node));
+        world_advance(world, 5 * MINUTE);
+    }
+    assert_int_equal(foreign_pool_counts(pool).connections, 1);
+}
+
+WORLD_TEST(guest_logs_in_without_the_payees_in_the_patterns_of_the_owner)
+{
+    inbox_new(world, "hook");
+    struct foreign_pool *pool = foreign_pool_new(world, "old");
+    struct scene scene = begin(world, "upstream-url = old:3333\nupstream-user = {address}-DOwner\n"
+                                      "upstream-password = doge=DOwner");
+    struct rig *guest = rig_new(
+        scene.node,
+        &(struct rig_options){.name = "ben.rig", .port = SHOAL_PEER_PORT, .has_vardiff = true});
+    assert_true(rig_connect(guest));
+    coin_daemon_stop(scene.daemon);
+    world_until(world, rig_works_on(guest, foreign_pool_tip(pool)), MINUTE);
+    const struct rig_share share = rig_find(guest, SHARE_FOREIGN);
+    assert_string_equal(rig_send(guest, &share), "accepted");
+    assert_int_equal(foreign_pool_credited(pool, rig_user(guest)), 1);
+    assert_string_equal(foreign_pool_password_of(pool, &share.hit.hash), "x");
+}
