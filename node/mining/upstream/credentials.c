@@ -6,10 +6,10 @@
 #include "node/coin/address.h"
 
 static void write_options(const struct miner_options *options, const struct aux_chain *chain,
-                          char *text, size_t capacity)
+                          char text[MINER_OPTIONS_TEXT_SIZE])
 {
     struct buffer out;
-    buffer_init_fixed(&out, text, capacity - 1);
+    buffer_init_fixed(&out, text, MINER_OPTIONS_TEXT_SIZE - 1);
     miner_options_write(options, chain, &out);
     text[out.size] = '\0';
 }
@@ -30,9 +30,10 @@ void credentials_read_miner(struct credentials_miner *out, const struct stratum_
     snprintf(out->address, sizeof(out->address), "%.*s", (int)size, miner->user);
     snprintf(out->worker, sizeof(out->worker), "%s", miner->worker);
     snprintf(out->aux_address, sizeof(out->aux_address), "%s", has_address ? address : "");
-    write_options(&passed, chain, out->options, sizeof(out->options));
-    write_options(&(struct miner_options){.solo_percent = passed.solo_percent}, NULL, out->mode,
-                  sizeof(out->mode));
+    const struct miner_options payees = {.aux = passed.aux, .solo_percent = passed.solo_percent};
+    write_options(&passed, chain, out->options[PASSED_ALL]);
+    write_options(&payees, has_address ? chain : NULL, out->options[PASSED_PAYEES]);
+    write_options(&payees, NULL, out->options[PASSED_SOLO]);
 }
 
 // The value of the placeholder with which the pattern begins; NULL if it begins with none.
@@ -43,7 +44,7 @@ static const char *find_value(const char *pattern, const struct credentials_mine
     } values[] = {{UPSTREAM_ADDRESS, miner->address},
                   {UPSTREAM_WORKER, miner->worker},
                   {UPSTREAM_AUX_ADDRESS, miner->aux_address},
-                  {UPSTREAM_OPTIONS, miner->options}};
+                  {UPSTREAM_OPTIONS, miner->options[PASSED_ALL]}};
     for (size_t i = 0; i < sizeof(values) / sizeof(values[0]); i++) {
         if (strncmp(pattern, values[i].name, strlen(values[i].name)) == 0)
             return values[i].value;

@@ -8,13 +8,20 @@
 
 #define CREDENTIALS_PART_SIZE 128
 
+// Which of a miner's options a pool gets. A refused login is tried again with fewer.
+enum passed_options {
+    PASSED_ALL,    // those that other pools know, such as d=
+    PASSED_PAYEES, // the address on the auxiliary chain, and solo
+    PASSED_SOLO,
+    PASSED_COUNT
+};
+
 // The values of the placeholders; each may be "".
 struct credentials_miner {
     char address[CREDENTIALS_PART_SIZE];
     char worker[CREDENTIALS_PART_SIZE];
     char aux_address[CREDENTIALS_PART_SIZE];
-    char options[MINER_OPTIONS_TEXT_SIZE]; // miner options that other pools know, such as d=
-    char mode[sizeof("solo=100")];         // only the solo option
+    char options[PASSED_COUNT][MINER_OPTIONS_TEXT_SIZE];
 };
 
 struct credentials {

@@ -291,6 +291,8 @@ void feeds_follow(struct feeds *feeds, const struct work_plan *plan)
         else if (plan->is_lasting)
             fallback_expect_none(fallback, now.mono);
     }
+    upstreams_set_aux_jobs(feeds->upstreams, has_own_jobs(plan, STRATUM_BOTH_COINS) &&
+                                                 plan->coins[COIN_AUX].is_mined);
     if (!has_only_pools(feeds, STRATUM_BOTH_COINS))
         feeds->have_pools_failed = false;
     if (plan->supply[STRATUM_ONE_COIN] == SUPPLY_NONE)
@@ -396,6 +398,7 @@ void feeds_view(const struct feeds *feeds, struct feeds_view *view)
         .is_name_refused = !fallback->has_work && pools.is_owner_refused,
         .has_waiting_login = pools.is_waiting,
         .unsuited = pools.unsuited,
+        .without_aux = pools.without_aux,
         .split_percent = feeds->split_configured,
         .shares = pools.shares,
         .back_ms = back.ms == MONO_NEVER.ms ? -1 : back.ms - now_of(feeds).mono.ms,

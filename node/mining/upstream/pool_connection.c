@@ -180,6 +180,19 @@ bool pool_connection_lacks_payment(const struct pool_connection *connection)
            credentials_pay_miner(&connection->logins->pools->patterns);
 }
 
+// An account with a password of the owner's choice needs no address: the pool pays it both coins.
+bool pool_connection_lacks_aux(const struct pool_connection *connection)
+{
+    const struct login_profile *profile = &connection->login->profile;
+    const char *address = profile->miner.aux_address;
+    if (address[0] == '\0' || strstr(profile->credentials.user, address) != NULL)
+        return false;
+    if (!has_owners_password(connection))
+        return connection->login->passed[connection->pool] == PASSED_SOLO;
+    return strstr(profile->credentials.password, address) == NULL &&
+           credentials_pay_miner(&connection->logins->pools->patterns);
+}
+
 static void on_miner_left(void *context)
 {
     const struct pool_connection *connection = context;
@@ -290,8 +303,9 @@ static void begin_work(struct pool_connection *connection, const struct upstream
               LOG_BOOL("pays_miner_directly", connection->has_paid));
     if (pool_connection_lacks_payment(connection))
         warnings_payment(&pool->warnings, login->profile.credentials.user);
-    if ((login->reduced >> connection->pool & 1) != 0)
-        warnings_options(&pool->warnings, login->profile.credentials.user, &login->profile.miner);
+    if (login->passed[connection->pool] != PASSED_ALL)
+        warnings_options(&pool->warnings, login->profile.credentials.user, &login->profile.miner,
+                         login->passed[connection->pool]);
     connection->state = CONNECTION_SERVING;
     connection->feed = open_feed(connection);
     if (stratum_feed_move(logins->options->stratum, login->waiting, connection->feed, SIZE_MAX,
@@ -463,16 +477,23 @@ static void on_answered(void *context, const struct upstream_answer *answer)
 }
 
 // A pool without the auxiliary chain refuses its address, and some pools accept only "x". So a
-// refused login is tried once more with fewer options. It keeps solo, which decides the payee.
+// refused login is tried again with fewer options. It keeps solo, which decides the payee, and it
+// keeps that address while the node's own jobs would earn both coins.
 // Returns false if there is no such attempt; the next one then has all options again.
 static bool reduce_options(const struct pool_connection *connection)
 {
     struct pool_login *login = connection->login;
-    if (login == NULL || pool_of(connection)->url.is_own_pool || has_owners_password(connection) ||
-        strcmp(login->profile.miner.options, login->profile.miner.mode) == 0)
+    if (login == NULL || pool_of(connection)->url.is_own_pool || has_owners_password(connection))
         return false;
-    login->reduced ^= 1u << connection->pool;
-    return (login->reduced >> connection->pool & 1) != 0;
+    enum passed_options *passed = &login->passed[connection->pool];
+    enum passed_options fewest = connection->logins->has_aux_jobs ? PASSED_PAYEES : PASSED_SOLO;
+    const char *refused = login->profile.miner.options[*passed];
+    while (++*passed <= fewest) {
+        if (strcmp(login->profile.miner.options[*passed], refused) != 0)
+            return true;
+    }
+    *passed = PASSED_ALL;
+    return false;
 }
 
 static void on_ended(void *context, enum upstream_end end, const struct error *error)
@@ -567,7 +588,7 @@ struct pool_connection *pool_connection_open(struct pool_logins *logins,
             address_encode(whole->chain, &names->profile.payout, miner.address);
         credentials_write(NULL, &miner, &credentials);
     }
-    bool is_reduced = (names->reduced >> route->pool & 1) != 0;
+    enum passed_options passed = names->passed[route->pool];
     double floor = pool_login_update_needs(names, pool_logins_now(logins)).difficulty_floor;
     connection->floor_asked =
         names->profile.is_guest || !mono_is_due(pool->deaf_until, pool_logins_now(logins)) ? 0
@@ -578,7 +599,8 @@ struct pool_connection *pool_connection_open(struct pool_logins *logins,
         .log = whole->env->log,
         .pool = url,
         .user = credentials.user,
-        .password = is_reduced ? names->profile.miner.mode : credentials.password,
+        .password =
+            passed == PASSED_ALL ? credentials.password : names->profile.miner.options[passed],
         .is_password_secret = has_owners_password(connection),
         .difficulty_min = names->profile.needs.difficulty_min,
         .difficulty_asked = fmax(names->profile.needs.difficulty_min, connection->floor_asked),

@@ -427,6 +427,7 @@ struct login_view pool_logins_view(const struct pool_logins *logins, size_t numb
     view.pool = view.has_work ? login->current->pool : CHOICE_NONE;
     view.doubts.shares_name = login->shares_name;
     view.doubts.lacks_payment = view.has_work && pool_connection_lacks_payment(login->current);
+    view.lacks_aux = view.has_work && pool_connection_lacks_aux(login->current);
     view.is_served = view.has_work || !mono_is_due(login->served_until, now);
     view.is_idle = view.miners > 0 && mono_is_due(idle_at(logins, login), now);
     return view;
@@ -471,6 +472,29 @@ void pool_logins_set_probing(struct pool_logins *logins, bool is_probing)
         logins->items[0] = logins->items[owner];
         logins->items[owner] = first;
     }
+}
+
+void pool_logins_set_aux_jobs(struct pool_logins *logins, bool has_aux_jobs)
+{
+    if (logins->has_aux_jobs == has_aux_jobs)
+        return;
+    logins->has_aux_jobs = has_aux_jobs;
+    for (size_t i = 0; i < logins->count; i++) {
+        struct pool_login *login = logins->items[i];
+        for (size_t pool = 0; has_aux_jobs && pool < logins->pools->count; pool++) {
+            if (login->passed[pool] == PASSED_SOLO) {
+                login->passed[pool] = PASSED_ALL;
+                leave_pool(login, pool);
+            }
+        }
+        // A pool that has refused the login may accept it without the address.
+        if (!has_aux_jobs && login->profile.group == STRATUM_BOTH_COINS &&
+            is_refused(login, pool_logins_now(logins))) {
+            login->refusing_until = login->suspended_until;
+            login->idle_since = pool_logins_now(logins).mono;
+        }
+    }
+    pool_logins_wake(logins);
 }
 
 bool pool_logins_is_split(const struct pool_logins *logins, enum stratum_group group)

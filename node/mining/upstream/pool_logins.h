@@ -24,6 +24,7 @@ void pool_logins_load(struct pool_logins *logins);
 void pool_logins_set_use(struct pool_logins *logins, enum stratum_group group,
                          enum upstreams_use use);
 void pool_logins_set_probing(struct pool_logins *logins, bool is_probing);
+void pool_logins_set_aux_jobs(struct pool_logins *logins, bool has_aux_jobs);
 bool pool_logins_is_split(const struct pool_logins *logins, enum stratum_group group);
 // Removes all logins and tests; their miners return to the node's own feed. Call it before the list
 // of pools changes.
@@ -63,6 +64,7 @@ struct login_view {
     bool has_work;
     size_t pool; // the pool that supplies the work
     struct login_doubts doubts;
+    bool lacks_aux; // that pool has not received its address on the auxiliary chain
     bool is_served; // it has work, or has had some a moment ago
     bool is_idle;   // it has miners, and has had no work for a minute
 };

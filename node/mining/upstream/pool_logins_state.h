@@ -10,6 +10,7 @@
 // - `connecting` counts the connections in CONNECTING, and a pool's `connections` those in SERVING
 //   and LEAVING.
 // - The engine gets only jobs whose terms suit all miners of their login.
+// - While the node has jobs of both coins, no login has PASSED_SOLO.
 // - A suspended pool has only retired connections.
 // - Guests cannot take a pool from the owner's miners, by rejected shares or by failed connections.
 #ifndef SHOAL_NODE_MINING_UPSTREAM_POOL_LOGINS_STATE_H
@@ -77,7 +78,7 @@ struct pool_login {
     struct mono_time served_until;   // without `current`, it expects a new one until then
     struct pool_connection *next;    // replaces `current` with its first job
     struct pool_route redirect;      // for the next connection; none if `redirects` is 0
-    uint32_t reduced;                // bit mask of the pools that get `miner.mode` as password
+    enum passed_options passed[CONFIG_LIST_MAX]; // by the number of the pool
     uint32_t refusing;               // bit mask of the pools that refuse its name, or lose its work
     struct mono_time refusing_until; // when those pools are retried, unless the login has work
     struct answers answers[CONFIG_LIST_MAX]; // by the number of the pool
@@ -108,6 +109,7 @@ struct pool_logins {
     bool is_woken; // the timer is set to the next turn
     enum upstreams_use uses[STRATUM_GROUPS_COUNT];
     bool is_probing;
+    bool has_aux_jobs; // see upstreams_set_aux_jobs
 
     struct pool_login *items[POOL_LOGINS_MAX];
     size_t count;
@@ -154,6 +156,8 @@ bool pool_connection_check_terms(struct pool_connection *connection,
                                  const struct stratum_needs *needs, uint32_t rolled);
 // True if the pool should pay the login's address, and no job of the connection has done so.
 bool pool_connection_lacks_payment(const struct pool_connection *connection);
+// True if the login's miners have an address on the auxiliary chain that the pool has not received.
+bool pool_connection_lacks_aux(const struct pool_connection *connection);
 // A test needs a user name, and borrows that of the first login which the pool has not refused.
 void pool_connection_open_test(struct pool_logins *logins, const struct pool_route *route);
 // Connects with the credentials of the login `names`. NULL if that is not possible now: the pool

@@ -98,6 +98,11 @@ void upstreams_set_probing(struct upstreams *upstreams, bool is_probing)
     pool_logins_set_probing(upstreams->logins, is_probing);
 }
 
+void upstreams_set_aux_jobs(struct upstreams *upstreams, bool has_aux_jobs)
+{
+    pool_logins_set_aux_jobs(upstreams->logins, has_aux_jobs);
+}
+
 static enum stratum_group group_of(const struct stratum_session_view *miner)
 {
     return miner->aux_payout != NULL ? STRATUM_BOTH_COINS : STRATUM_ONE_COIN;
@@ -116,8 +121,8 @@ static bool needs_the_same(const struct stratum_needs *a, const struct stratum_n
 // True if the same pools suit both, and pay both in the same way.
 static bool is_alike(const struct login_profile *a, const struct login_profile *b)
 {
-    return strcmp(a->miner.options, b->miner.options) == 0 && a->group == b->group &&
-           a->is_guest == b->is_guest && a->is_diverted == b->is_diverted &&
+    return strcmp(a->miner.options[PASSED_ALL], b->miner.options[PASSED_ALL]) == 0 &&
+           a->group == b->group && a->is_guest == b->is_guest && a->is_diverted == b->is_diverted &&
            needs_the_same(&a->needs, &b->needs);
 }
 
@@ -370,6 +375,7 @@ void upstreams_view(const struct upstreams *upstreams, struct upstreams_view *vi
         view->is_yielding |= is_owners && login.yields && login.miners > 0;
         view->is_owner_refused |= is_owners && login.is_refused;
         view->unsuited += is_owners && login.is_unsuited ? login.miners : 0;
+        view->without_aux += is_owners && login.lacks_aux ? login.miners : 0;
         if (is_owners && login.has_work) {
             doubts[login.pool].shares_name |= login.doubts.shares_name;
             doubts[login.pool].lacks_payment |= login.doubts.lacks_payment;

@@ -90,6 +90,9 @@ enum upstreams_use {
 };
 void upstreams_set_use(struct upstreams *upstreams, enum stratum_group group,
                        enum upstreams_use use);
+// While the node has jobs of both coins, a refused login keeps its address on the auxiliary chain.
+// Logins that have dropped it connect again with it.
+void upstreams_set_aux_jobs(struct upstreams *upstreams, bool has_aux_jobs);
 // While this is set, one login stays without miners, to find out when a pool works again.
 void upstreams_set_probing(struct upstreams *upstreams, bool is_probing);
 
@@ -116,9 +119,10 @@ struct upstreams_pool {
 };
 struct upstreams_view {
     size_t group_miners[STRATUM_GROUPS_COUNT]; // miners whose login does not yield to own work
-    size_t unsuited;  // the owner's miners that stay with the node because no pool suits them
-    bool is_yielding; // a miner of the owner has the node's own jobs, because no pool serves it
-    bool is_refusing; // a login has no work, and a pool has refused its user name lately
+    size_t unsuited;    // the owner's miners that stay with the node because no pool suits them
+    size_t without_aux; // the owner's miners at a pool that lacks their auxiliary address
+    bool is_yielding;   // a miner of the owner has the node's own jobs, because no pool serves it
+    bool is_refusing;   // a login has no work, and a pool has refused its user name lately
     bool is_owner_refused; // such a login belongs to the owner's miners
     bool is_serving;       // a login has work, or has had some a moment ago
     bool is_waiting;       // a login has no connection with work

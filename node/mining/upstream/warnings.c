@@ -66,18 +66,16 @@ void warnings_payment(struct pool_warnings *pool, const char *user)
 }
 
 void warnings_options(struct pool_warnings *pool, const char *user,
-                      const struct credentials_miner *miner)
+                      const struct credentials_miner *miner, enum passed_options passed)
 {
     if (pool->refuses_options)
         return;
     pool->refuses_options = true;
     log_event(
         pool->all->log, LOG_WARN, "upstream",
-        strncmp(miner->options, "d=", 2) == 0
-            ? "fall-back pool accepts a miner only without d="
-            : "fall-back pool accepts a miner only without its second address and team",
-        LOG_TEXT("pool", pool->url), LOG_TEXT("user", user), LOG_TEXT("refused", miner->options),
-        LOG_TEXT("accepted", miner->mode),
+        "fall-back pool accepts a miner only with fewer options", LOG_TEXT("pool", pool->url),
+        LOG_TEXT("user", user), LOG_TEXT("refused", miner->options[PASSED_ALL]),
+        LOG_TEXT("accepted", miner->options[passed]),
         LOG_TEXT("what_to_do", "if the pool has another form for them, set upstream-password"));
 }
 
@@ -115,7 +113,7 @@ const char *warnings_text(const struct pool_warnings *pool, struct now now)
     if (!mono_is_due(pool->loss_until, now))
         return pool->loss.text;
     return pool->refuses_options
-               ? "pool refuses options, so miners work there without second address, team and d="
+               ? "pool refuses options, so miners work there without some, such as team and d="
                : "";
 }
 

@@ -48,7 +48,7 @@ void warnings_terms(struct pool_warnings *pool, const char *user, enum stratum_l
 void warnings_payment(struct pool_warnings *pool, const char *user);
 // The pool has accepted this user only with fewer options than the miner has.
 void warnings_options(struct pool_warnings *pool, const char *user,
-                      const struct credentials_miner *miner);
+                      const struct credentials_miner *miner, enum passed_options passed);
 // The login of this user stays away until that time, because the pool has lost most of its work.
 void warnings_login_left(struct pool_warnings *pool, const char *user, const char *reason,
                          struct mono_time until);

@@ -28,6 +28,7 @@
     X(NOT_CREDITED, not_credited)                                                                  \
     X(UPSTREAM_REJECTS, upstream_rejects)                                                          \
     X(UPSTREAM_UNSUITED, upstream_unsuited)                                                        \
+    X(UPSTREAM_NO_AUX, upstream_no_aux)                                                            \
     X(UPSTREAM, upstream)                                                                          \
     X(SPLIT, split)                                                                                \
     X(SOLO, solo)                                                                                  \

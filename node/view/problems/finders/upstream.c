@@ -96,6 +96,29 @@ PROBLEM_ROW(upstream_unsuited, "No fall-back pool suits a miner",
             "No miner lacks a suitable fall-back pool", SUBJECT_FALL_BACK, .find = find_unsuited,
             .cost = COST_DIRECT, .action = CHECK_POOLS, .health = HEALTH_OMITS);
 
+static enum finding find_missing_aux(struct problem_search *search)
+{
+    size_t count = search->feeds.without_aux;
+    if (count == 0)
+        return problem_absent_unless(may_lack_pool(search) || problem_may_lack_service(search));
+    write_format(
+        &search->text,
+        "%zu %s at a fall-back pool without %s Dogecoin address, and may earn no Dogecoin there.",
+        count, count == 1 ? "miner works" : "miners work", count == 1 ? "its" : "their");
+    write_text(
+        &search->advice,
+        "That pool refuses doge= in the password, or upstream-password lacks {doge}. Set the "
+        "password in the form that the pool expects, or choose a pool that pays Dogecoin "
+        "(upstream-url).");
+    return problem_add(
+        search,
+        (struct view_problem){.is_error = true, .may_be_stranger = !view_has_miners(search->view)});
+}
+
+PROBLEM_ROW(upstream_no_aux, "A fall-back pool gets no Dogecoin address",
+            "No miner works without its Dogecoin address", SUBJECT_OWN, .find = find_missing_aux,
+            .cost = COST_DIRECT, .action = CHECK_POOLS, .health = HEALTH_OMITS);
+
 static enum finding find_upstream(struct problem_search *search)
 {
     char host[VIEW_HOST_SIZE];

@@ -356,7 +356,7 @@ WORLD_TEST(pool_that_refuses_the_options_of_several_miners_is_named_once)
     connect_miner(&stage, "cho.rig", "team=reef");
     world_advance(world, SECOND);
     assert_int_equal(foreign_pool_counts(stage.first).open, 3);
-    assert_int_equal(shoal_logged(stage.node, "only without its second address and team"), 1);
+    assert_int_equal(shoal_logged(stage.node, "only with fewer options"), 1);
 }
 
 WORLD_TEST(new_login_takes_the_next_pool_if_the_first_keeps_only_its_old_connections)

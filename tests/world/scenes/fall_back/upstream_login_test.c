@@ -488,7 +488,7 @@ WORLD_TEST(pool_that_refuses_the_options_gets_fewer_but_always_solo)
                         "solo=100,team=reef,d=0.000000001");
     world_advance(world, 10 * MINUTE);
     assert_int_equal(foreign_pool_counts(stage.first).connections, 4);
-    assert_int_equal(shoal_logged(stage.node, "only without its second address and team"), 1);
+    assert_int_equal(shoal_logged(stage.node, "only with fewer options"), 1);
 }
 
 WORLD_TEST(miner_of_two_coins_works_for_a_pool_of_one_coin)
