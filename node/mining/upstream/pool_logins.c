@@ -329,10 +329,11 @@ static void on_timer(void *context, struct now now)
     for (size_t i = logins->count; i-- > 0;) {
         struct pool_login *login = logins->items[i];
         struct stratum_feed_view feed = stratum_feed_view(pool_login_feed(login), now);
-        if (feed.miners > 0 || is_refused(login, now) || (logins->is_probing && i == 0)) {
+        if (feed.miners > 0 || is_refused(login, now) || !mono_is_due(login->awaited_until, now) ||
+            (logins->is_probing && i == 0)) {
             serve_login(logins, login, now);
             next = mono_min(next, login_deadline(logins, login, now));
-        } else if (!feed.expects_shares && mono_is_due(login->awaited_until, now) &&
+        } else if (!feed.expects_shares &&
                    (login->current != NULL || mono_is_due(login->unsuited_until, now))) {
             remove_login(logins, i);
         }
@@ -395,8 +396,10 @@ void pool_logins_join(struct pool_logins *logins, size_t number, struct channel_
 {
     struct pool_login *login = logins->items[number];
     struct now now = pool_logins_now(logins);
+    // A miner that no pool suits is refused without a wait, and proves no failure of the pools.
+    bool is_retry = !mono_is_due(login->awaited_until, now) && !error_is_set(&login->obstacle);
     if (stratum_feed_view(pool_login_feed(login), now).miners == 0 && !is_refused(login, now) &&
-        !stays_unsuited(logins, login) && !login->is_new)
+        !stays_unsuited(logins, login) && !login->is_new && !is_retry)
         login->idle_since = now.mono;
     login->shares_name |= shares_name;
     stratum_needs_add(&login->profile.needs, needs);

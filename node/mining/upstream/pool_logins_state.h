@@ -92,8 +92,10 @@ struct pool_login {
     size_t suggested_pool;
     uint32_t avoided; // bit mask of the pools that serve others, and gave it no job
     struct mono_time avoided_until;
-    // The login outlasts a miner that has left before its first job, until this time. Otherwise
-    // each probe of a Bitaxe, which waits five seconds, would restart the wait for a slow pool.
+    // Until this time, the login goes on connecting for a miner that has left before its first job,
+    // and that miner's next attempt continues its wait. Otherwise each probe of a Bitaxe, which
+    // lasts five seconds, would restart the wait for a slow pool. And ckproxy, which leaves its
+    // backup pool for the length of each attempt, would never be turned away at once.
     struct mono_time awaited_until;
     size_t wait_pool; // a pool that the login must not connect to before wait_until
     struct mono_time wait_until;
