@@ -426,6 +426,8 @@ struct login_view pool_logins_view(const struct pool_logins *logins, size_t numb
     view.is_diverted = login->profile.is_diverted;
     view.yields = mono_is_due(yield_at(logins, login), now);
     view.is_refused = is_refused(login, now);
+    view.is_unproven = login->suspensions > 0 && !login->profile.is_guest &&
+                       !(view.has_work && login->current->has_delivered);
     view.is_unsuited = stays_unsuited(logins, login);
     view.pool = view.has_work ? login->current->pool : CHOICE_NONE;
     view.doubts.shares_name = login->shares_name;

@@ -57,8 +57,9 @@ struct login_view {
     struct stratum_feed *feed; // the feed that its miners are on
     enum stratum_group group;
     size_t miners;
-    bool yields;     // its miners have the node's own jobs until a pool serves it
-    bool is_refused; // it has no work, and a pool has lately refused its name or lost its work
+    bool yields;      // its miners have the node's own jobs until a pool serves it
+    bool is_refused;  // it has no work, and a pool has lately refused its name or lost its work
+    bool is_unproven; // it has left a pool that lost its work, and now has no accepted share
     bool is_diverted;
     bool is_unsuited; // no pool suits its miners, so they have or will get the node's own jobs
     bool has_work;

@@ -353,6 +353,10 @@ bool upstreams_lack_proof(const struct upstreams *upstreams)
             (pool->was_suspended && pool_logins_count(upstreams->logins) > 0))
             return true;
     }
+    for (size_t i = 0; i < pool_logins_count(upstreams->logins); i++) {
+        if (pool_logins_view(upstreams->logins, i).is_unproven)
+            return true;
+    }
     return false;
 }
 

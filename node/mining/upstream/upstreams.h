@@ -134,7 +134,7 @@ void upstreams_view(const struct upstreams *upstreams, struct upstreams_view *vi
 // True if the pool in use is the node's own, at another of its nodes.
 bool upstreams_is_own_pool(const struct upstreams *upstreams);
 // True if miners use a pool that has accepted no share yet, or need one that has accepted none
-// since it was suspended.
+// since it was suspended or their login left it.
 bool upstreams_lack_proof(const struct upstreams *upstreams);
 // True if one of the owner's miners was lately disconnected because no further login is allowed.
 bool upstreams_is_full(const struct upstreams *upstreams);

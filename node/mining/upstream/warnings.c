@@ -2,8 +2,7 @@
 #include <string.h>
 #include "node/base/telemetry/log_limit.h"
 
-#define RETRIAL_MS 600000 // The report that a login has left lasts through its next attempt.
-#define TERMS_MS   660000 // longer than a miner waits before it tries an unsuitable pool again
+#define TERMS_MS 660000 // longer than a miner waits before it tries an unsuitable pool again
 
 void warnings_rejected(struct warnings *all, const char *reason, struct now now)
 {
@@ -84,7 +83,6 @@ void warnings_login_left(struct pool_warnings *pool, const char *user, const cha
                          struct mono_time until)
 {
     error_set(&pool->loss, "for a login that the log names, the %s", reason);
-    until = mono_after(until, RETRIAL_MS);
     pool->loss_until = until.ms > pool->loss_until.ms ? until : pool->loss_until;
     log_event(pool->all->log, LOG_WARN, "upstream", "fall-back pool loses the work of one login",
               LOG_TEXT("pool", pool->url), LOG_TEXT("user", user), LOG_TEXT("reason", reason),

@@ -1,5 +1,6 @@
 // A fall-back pool that ends connections loses only the logins whose work it loses.
 #include "tests/world/actors/foreign_pool.h"
+#include "tests/world/actors/inbox.h"
 #include "tests/world/actors/scene.h"
 #include "tests/world/scenes/fall_back/alerts.h"
 
@@ -149,9 +150,12 @@ WORLD_TEST(login_whose_shares_the_pool_drops_moves_to_the_next_pool)
     assert_string_equal(alert_severity(stage.node, ALERT), "");
 }
 
-WORLD_TEST(miner_whose_shares_the_only_pool_drops_is_released_for_ever_longer)
+WORLD_TEST(miner_whose_shares_the_only_pool_drops_is_released_for_longer_each_time)
 {
     const struct stage stage = begin_with_many_shares(world);
+    struct inbox *hook = inbox_new(world, "hook");
+    shoal_configure(stage.node, "notify = http://hook/");
+    shoal_reload(stage.node);
     struct rig *rigs[] = {add_rig(&stage, (struct rig_options){.name = "ana.rig"}),
                           add_rig(&stage, (struct rig_options){.name = "ben.rig"})};
     foreign_pool_settings(stage.pool)->dropped_user = rig_user(rigs[1]);
@@ -163,6 +167,7 @@ WORLD_TEST(miner_whose_shares_the_only_pool_drops_is_released_for_ever_longer)
         mine(&stage, rigs, 10 * SECOND, away_ms - 2 * MINUTE);
         assert_int_equal(foreign_pool_counts(stage.pool).connections, before);
     }
+    assert_int_equal(inbox_count(hook, "\"solved\""), 0);
     foreign_pool_settings(stage.pool)->dropped_user = NULL;
     mine(&stage, rigs, 10 * SECOND, 4 * MINUTE);
     assert_true(foreign_pool_credited(stage.pool, rig_user(rigs[1])) > 0);
