@@ -81,7 +81,8 @@ static int64_t count_suspensions(const struct subject *subject)
 {
     int64_t count = 0;
     for (size_t i = 0; i < subject->stage->sites_count; i++)
-        count += count_logged(&subject->stage->sites[i], "kind=rejecting");
+        count += count_logged(&subject->stage->sites[i], "kind=rejecting") +
+                 count_logged(&subject->stage->sites[i], "loses the work of one login");
     return count;
 }
 

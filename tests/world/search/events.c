@@ -428,10 +428,15 @@ static void fail_fall_back(struct stage *stage, struct site *site, const struct 
 
 static void take_no_shares(struct stage *stage, struct site *site, const struct plan_event *event)
 {
-    static const enum foreign_fault faults[] = {FOREIGN_MUTE, FOREIGN_CLOSES};
-    (void)site;
     struct foreign_pool *pool = stage->fall_backs[event->part];
-    foreign_pool_settings(pool)->fault = lasts(stage, event) ? faults[event->way] : FOREIGN_WORKS;
+    struct foreign_settings *settings = foreign_pool_settings(pool);
+    unsigned way = lasts(stage, event) ? event->way : EVENT_WAYS_MAX;
+    settings->fault = way == LOSS_OF_ANSWERS       ? FOREIGN_MUTE
+                      : way == LOSS_OF_CONNECTIONS ? FOREIGN_CLOSES
+                                                   : FOREIGN_WORKS;
+    settings->dropped_user = way == LOSS_OF_ONE_LOGIN ? rig_user(stage->devices[0].rig) : NULL;
+    settings->lifetime_ms = way == LOSS_OF_OLD_CONNECTIONS ? 12 * SECOND : 0;
+    (void)site;
     foreign_pool_stop(pool);
     foreign_pool_start(pool);
 }
@@ -708,7 +713,12 @@ static const struct event_type types[PLAN_EVENT_KINDS] = {
                                    .lasts_max_ms = 10 * MINUTE,
                                    .begin = take_no_shares,
                                    .end = take_no_shares,
-                                   .ways = {"answers no shares", "hangs up after the first job"}},
+                                   .ways = {[LOSS_OF_ANSWERS] = "answers no shares",
+                                            [LOSS_OF_CONNECTIONS] = "hangs up after the first job",
+                                            [LOSS_OF_ONE_LOGIN] =
+                                                "hangs up at each share of the first device",
+                                            [LOSS_OF_OLD_CONNECTIONS] =
+                                                "hangs up every 12 seconds"}},
 };
 
 const struct event_type *event_type(enum plan_event_kind kind)

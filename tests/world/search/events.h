@@ -37,6 +37,7 @@ enum {
     FALL_BACK_HAS_NO_JOB,
     FALL_BACK_IS_STUCK
 };
+enum { LOSS_OF_ANSWERS, LOSS_OF_CONNECTIONS, LOSS_OF_ONE_LOGIN, LOSS_OF_OLD_CONNECTIONS };
 enum { FAILURE_STOPS, FAILURE_HANGS, FAILURE_WARMS_UP, FAILURE_GARBAGE, FAILURE_LEAVES_RULES };
 
 typedef void event_action(struct stage *stage, struct site *site, const struct plan_event *event);

@@ -1,10 +1,12 @@
 // A device with Stratum V1 that gets no job of its node mines at its backup pool, and stays there.
 // No device spends long at a fall-back pool that takes no shares. rule_work.c checks the return.
+#include <string.h>
 #include "tests/world/search/delays.h"
+#include "tests/world/search/events.h"
 #include "tests/world/search/judge.h"
 
 #define IDLE_PERCENT 6
-#define ROUNDS       3             // of vain connections, which suspend a pool
+#define ROUNDS       3             // of connections that lose their shares, until a login leaves
 #define ROUND_MS     (35 * SECOND) // beside the wait for a share
 
 struct device_memory {
@@ -43,6 +45,8 @@ static void check_losses(struct judge *judge, const struct device *device,
     if (stage_now(stage) - judge->changed_ms <= STAGE_STEP_MS)
         memory->losing_ms = 0;
     if (!judge->sources.takes_no_shares[event->part].is_on || rig_is_silent(device->rig) ||
+        (event->way == LOSS_OF_ONE_LOGIN &&
+         strcmp(rig_user(device->rig), rig_user(stage->devices[0].rig)) != 0) ||
         !rig_works_on(device->rig, foreign_pool_tip(pool)) ||
         stage_find_event(stage, DEVICE_PAUSES, device->site->number, device->part) != NULL)
         return;

@@ -32,6 +32,8 @@ enum incident {
     INCIDENT_RECONNECT,
     INCIDENT_OTHER_PORT,
     INCIDENT_VERSION_MASK,
+    INCIDENT_DROPS_LOGIN,
+    INCIDENT_HANGS_UP_OFTEN,
     // These harm no connection.
     INCIDENT_DIFFICULTY,
     INCIDENT_EXTRANONCE,
@@ -81,6 +83,7 @@ struct trial {
     struct found_share accepted[SHARES_MAX]; // in this round
     size_t accepted_count;
     int64_t lost; // the node's count before this round
+    bool has_account;
     bool has_met[INCIDENTS_COUNT];
     bool has_seen[SIGHTS_COUNT];
 };
@@ -232,6 +235,8 @@ static void heal_pool(const struct trial *trial, struct trial_pool *pool)
         return;
     settings->fault = FOREIGN_WORKS;
     settings->version_mask = 0x1fffe000;
+    settings->dropped_user = NULL;
+    settings->lifetime_ms = 0;
     if (pool->is_stopped)
         foreign_pool_start(pool->actor);
     foreign_pool_change_version_mask(pool->actor);
@@ -296,6 +301,12 @@ static void cause(struct trial *trial, size_t incident, struct trial_pool *pool)
     } else if (incident == INCIDENT_VERSION_MASK) {
         settings->version_mask = roll(trial, 2) == 0 ? 0 : 0x1fff0000;
         foreign_pool_change_version_mask(pool->actor);
+    } else if (incident == INCIDENT_DROPS_LOGIN) {
+        settings->dropped_user =
+            trial->has_account ? "account" : rig_user(trial->miners[roll(trial, MINERS)].rig);
+    } else if (incident == INCIDENT_HANGS_UP_OFTEN) {
+        settings->lifetime_ms = 12 * SECOND;
+        foreign_pool_hang_up(pool->actor, NULL, 0);
     } else if (incident == INCIDENT_DIFFICULTY) {
         settings->difficulty = POOL_DIFFICULTY * (1 << roll(trial, DOUBLINGS + 1));
         foreign_pool_send_job(pool->actor, false);
@@ -360,10 +371,11 @@ static void begin(struct trial *trial, struct world *world)
         foreign_pool_settings(trial->pools[i].actor)->difficulty = POOL_DIFFICULTY;
     }
     // With one account, miners share connections.
+    trial->has_account = roll(trial, 2) == 0;
     shoal_configure(trial->scene.node,
                     "upstream-url = first:3333\nupstream-url = second:3333\nupstream-back = 15\n"
                     "upstream-user = %s",
-                    roll(trial, 2) == 0 ? "account" : "{address}.{worker}");
+                    trial->has_account ? "account" : "{address}.{worker}");
     shoal_start(trial->scene.node);
     scene_await_work(trial->scene.node);
     for (size_t i = 0; i < MINERS; i++) {
