@@ -33,8 +33,7 @@
 #include "node/mining/upstream/foreign_work.h"
 #include "node/mining/upstream/pool_logins_state.h"
 
-#define CALM_MS                                                                                    \
-    10000 // A pool that closes or redirects a connection after this time causes no loop.
+#define CALM_MS     10000  // A connection that lasts so long is no part of a loop.
 #define REOPEN_MS   1000   // the least time between two connections of a login that delivers shares
 #define RETARGET_MS 60000  // A difficulty that falls after this time is not the pool's first one.
 #define AVOIDED_MS  300000 // For so long, a login avoids a pool that served only other logins.
@@ -372,18 +371,19 @@ static void note_loss(const struct pool_connection *connection, const char *kind
     credentials_hide_account(&connection->logins->pools->patterns, strchr(loss->text, ':'));
 }
 
-// The login of a failed connection waits, and may prefer another pool.
-static void wait_after_failure(struct pool_logins *logins, struct pool_login *login, size_t pool,
-                               bool had_job)
+// The login of a failed connection may have to wait, and may prefer another pool.
+static void note_failure(struct pool_logins *logins, struct pool_login *login, size_t pool,
+                         bool had_job, bool must_wait)
 {
     struct now now = pool_logins_now(logins);
     const struct listed_pool *listed = &logins->pools->items[pool];
-    pool_login_delay(login, pool, mono_after(now.mono, RETRY_MS));
-    if (had_job) {
-        // A pool that has accepted nothing since its suspension gets no further attempts.
-        answers_count_outage(&login->answers[pool],
-                             listed->was_suspended ? CHOICE_SUSPEND_MS : RETRY_MS, now);
-    } else if (listed->connections > 0) {
+    // One failure is enough if the same host has accepted nothing since its suspension.
+    bool is_relapse = listed->was_suspended && !listed->url.is_own_pool;
+    if (had_job)
+        answers_count_outage(&login->answers[pool], is_relapse ? CHOICE_SUSPEND_MS : RETRY_MS, now);
+    if (must_wait)
+        pool_login_delay(login, pool, mono_after(now.mono, RETRY_MS));
+    if (must_wait && !had_job && listed->connections > 0) {
         login->avoided |= 1u << pool;
         login->avoided_until = mono_after(now.mono, AVOIDED_MS);
     }
@@ -410,22 +410,25 @@ static void fail(struct pool_connection *connection, enum upstream_end end, cons
         warnings_failed(&pool_of(connection)->warnings, end, shown.text);
     if (had_job) {
         note_loss(connection, "sends jobs, but loses most work", reason);
-        pool_login_delay(login, pool, mono_after(opened_at, REOPEN_MS));
+        pool_login_delay(login, pool, is_harmless ? mono_after(opened_at, REOPEN_MS) : now.mono);
     }
     pool_connection_drop(connection);
     if (is_harmless)
         return;
+    if (end == UPSTREAM_REFUSED) {
+        if (login != NULL)
+            pool_login_refuse(login, pool, now);
+        else // The pool works for other user names than that of the test.
+            choice_worked(&logins->pools->choice, pool, now);
+        return;
+    }
     // A guest's failure must not take the pool from the owner's miners.
-    bool is_ignored =
-        login != NULL && login->profile.is_guest && pool_logins_find_owner(logins) < logins->count;
-    if (end == UPSTREAM_REFUSED && login == NULL)
-        choice_worked(&logins->pools->choice, pool, now); // The pool works for other user names.
-    else if (end == UPSTREAM_REFUSED)
-        pool_login_refuse(login, pool, now);
-    else if ((is_ignored ||
-              pool_list_note_failure(logins->pools, pool, opened_at, is_failed_redirect, now)) &&
-             login != NULL)
-        wait_after_failure(logins, login, pool, had_job);
+    bool must_wait =
+        (login != NULL && login->profile.is_guest &&
+         pool_logins_find_owner(logins) < logins->count) ||
+        pool_list_note_failure(logins->pools, pool, opened_at, is_failed_redirect, now);
+    if (login != NULL)
+        note_failure(logins, login, pool, had_job, must_wait);
 }
 
 static uint64_t on_share_found(void *context, const struct stratum_share *share)

@@ -578,6 +578,17 @@ UNIT_TEST(own_pool_has_failed_when_four_of_its_nodes_have, set_up, tear_down)
     assert_int_equal(site->nodes_away, 10 - 4);
 }
 
+// Each job clears the count of failed nodes, and the next node is tried without the usual wait.
+UNIT_TEST(own_pool_is_left_when_four_of_its_nodes_hang_up_after_a_job, set_up, tear_down)
+{
+    struct site *site = *state;
+    site->has_node = true;
+    site->mocks[2].trailer = LINE("nonsense");
+    prefer_own_pool(site);
+    await_work(site, open_miner(site, ANA ".rig"), 1);
+    assert_int_equal(site->mocks[2].count, 4);
+}
+
 UNIT_TEST(miners_of_an_account_share_a_login_only_with_the_same_password, set_up, tear_down)
 {
     struct site *site = *state;
