@@ -187,7 +187,7 @@ bool pool_connection_lacks_aux(const struct pool_connection *connection)
     if (address[0] == '\0' || strstr(profile->credentials.user, address) != NULL)
         return false;
     if (!has_owners_password(connection))
-        return connection->login->passed[connection->pool] == PASSED_SOLO;
+        return connection->passed == PASSED_SOLO;
     return strstr(profile->credentials.password, address) == NULL &&
            credentials_pay_miner(&connection->logins->pools->patterns);
 }
@@ -302,9 +302,9 @@ static void begin_work(struct pool_connection *connection, const struct upstream
               LOG_BOOL("pays_miner_directly", connection->has_paid));
     if (pool_connection_lacks_payment(connection))
         warnings_payment(&pool->warnings, login->profile.credentials.user);
-    if (login->passed[connection->pool] != PASSED_ALL)
+    if (connection->passed != PASSED_ALL)
         warnings_options(&pool->warnings, login->profile.credentials.user, &login->profile.miner,
-                         login->passed[connection->pool]);
+                         connection->passed);
     connection->state = CONNECTION_SERVING;
     connection->feed = open_feed(connection);
     if (stratum_feed_move(logins->options->stratum, login->waiting, connection->feed, SIZE_MAX,
@@ -591,7 +591,7 @@ struct pool_connection *pool_connection_open(struct pool_logins *logins,
             address_encode(whole->chain, &names->profile.payout, miner.address);
         credentials_write(NULL, &miner, &credentials);
     }
-    enum passed_options passed = names->passed[route->pool];
+    enum passed_options passed = connection->passed = names->passed[route->pool];
     double floor = pool_login_update_needs(names, pool_logins_now(logins)).difficulty_floor;
     connection->floor_asked =
         names->profile.is_guest || !mono_is_due(pool->deaf_until, pool_logins_now(logins)) ? 0

@@ -479,6 +479,16 @@ void pool_logins_set_probing(struct pool_logins *logins, bool is_probing)
     }
 }
 
+static void restore_aux_address(const struct pool_logins *logins, struct pool_login *login)
+{
+    for (size_t i = 0; i < logins->pools->count; i++)
+        login->passed[i] = login->passed[i] == PASSED_SOLO ? PASSED_ALL : login->passed[i];
+    if (login->next != NULL && login->next->passed == PASSED_SOLO)
+        pool_connection_drop(login->next);
+    if (login->current != NULL && login->current->passed == PASSED_SOLO)
+        pool_connection_drop(login->current);
+}
+
 void pool_logins_set_aux_jobs(struct pool_logins *logins, bool has_aux_jobs)
 {
     if (logins->has_aux_jobs == has_aux_jobs)
@@ -486,12 +496,8 @@ void pool_logins_set_aux_jobs(struct pool_logins *logins, bool has_aux_jobs)
     logins->has_aux_jobs = has_aux_jobs;
     for (size_t i = 0; i < logins->count; i++) {
         struct pool_login *login = logins->items[i];
-        for (size_t pool = 0; has_aux_jobs && pool < logins->pools->count; pool++) {
-            if (login->passed[pool] == PASSED_SOLO) {
-                login->passed[pool] = PASSED_ALL;
-                leave_pool(login, pool);
-            }
-        }
+        if (has_aux_jobs)
+            restore_aux_address(logins, login);
         // A pool that has refused the login may accept it without the address.
         if (!has_aux_jobs && login->profile.group == STRATUM_BOTH_COINS &&
             is_refused(login, pool_logins_now(logins))) {

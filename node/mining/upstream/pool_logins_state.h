@@ -10,7 +10,7 @@
 // - `connecting` counts the connections in CONNECTING, and a pool's `connections` those in SERVING
 //   and LEAVING.
 // - The engine gets only jobs whose terms suit all miners of their login.
-// - While the node has jobs of both coins, no login has PASSED_SOLO.
+// - While the node has jobs of both coins, no login or connection of one has PASSED_SOLO.
 // - A suspended pool has only retired connections.
 // - Guests cannot take a pool from the owner's miners, by rejected shares or by failed connections.
 #ifndef SHOAL_NODE_MINING_UPSTREAM_POOL_LOGINS_STATE_H
@@ -42,16 +42,17 @@ struct pool_connection {
     struct pool_url url;
     struct mono_time opened_at;
     struct mono_time job_since;
-    struct mono_time share_at; // of its last share; 0: none
-    unsigned redirects;        // reconnect requests in quick succession that led to it
-    struct pool_terms terms;   // of its last job
-    struct mono_time renew_at; // when to reconnect (hold_difficulty); MONO_NEVER: not due
-    double floor_asked;        // requested difficulty_floor (struct stratum_demand); 0: none
-    bool has_wished;           // a difficulty was suggested to the pool (pass_wish)
-    bool has_paid;             // the coinbase of one of its jobs has the address of its login
-    bool is_guest;             // it uses a guest's credentials
-    bool has_delivered;        // the pool has accepted one of its shares
-    uint64_t unanswered;       // shares
+    struct mono_time share_at;  // of its last share; 0: none
+    unsigned redirects;         // reconnect requests in quick succession that led to it
+    struct pool_terms terms;    // of its last job
+    struct mono_time renew_at;  // when to reconnect (hold_difficulty); MONO_NEVER: not due
+    double floor_asked;         // requested difficulty_floor (struct stratum_demand); 0: none
+    enum passed_options passed; // in its password
+    bool has_wished;            // a difficulty was suggested to the pool (pass_wish)
+    bool has_paid;              // the coinbase of one of its jobs has the address of its login
+    bool is_guest;              // it uses a guest's credentials
+    bool has_delivered;         // the pool has accepted one of its shares
+    uint64_t unanswered;        // shares
     struct pool_connection *next_retired;
 };
 
@@ -78,7 +79,7 @@ struct pool_login {
     struct mono_time served_until;   // without `current`, it expects a new one until then
     struct pool_connection *next;    // replaces `current` with its first job
     struct pool_route redirect;      // for the next connection; none if `redirects` is 0
-    enum passed_options passed[CONFIG_LIST_MAX]; // by the number of the pool
+    enum passed_options passed[CONFIG_LIST_MAX]; // for the next connection to each pool
     uint32_t refusing;               // bit mask of the pools that refuse its name, or lose its work
     struct mono_time refusing_until; // when those pools are retried, unless the login has work
     struct answers answers[CONFIG_LIST_MAX]; // by the number of the pool

@@ -78,6 +78,21 @@ WORLD_TEST(login_has_its_dogecoin_address_whenever_the_node_has_jobs_with_dogeco
     }
 }
 
+// The old connection serves on, because the pool refuses the new one with any password.
+WORLD_TEST(connection_without_the_address_is_reported_and_ended_after_a_failed_renewal)
+{
+    struct stage stage = prepare(world, "", NULL);
+    coin_daemon_stop(stage.scene.daemon);
+    start(&stage);
+    world_until(world, is_at_pool(&stage), SECOND);
+    foreign_pool_settings(stage.pool)->fault = FOREIGN_REFUSES;
+    foreign_pool_send_reconnect(stage.pool, "[]");
+    world_advance(world, 10 * SECOND);
+    assert_string_equal(severity(&stage), "loss");
+    coin_daemon_start(stage.scene.daemon);
+    world_until(world, !is_at_pool(&stage), 40 * SECOND);
+}
+
 WORLD_TEST(miner_prefers_the_next_pool_that_accepts_its_dogecoin_address)
 {
     struct stage stage = prepare(world, ALONE "\nupstream-url = next:3333", NULL);
