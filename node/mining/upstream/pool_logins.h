@@ -2,7 +2,7 @@
 // its miners. A *login* is the group of miners that share one user name at a pool. upstreams.c adds
 // the logins, and decides which miners share one. A login ends by itself, a moment after its last
 // miner has left. The first login stays while the pools are probed. A refused or unsuited one stays
-// until that state expires, so that its miners do not wait in vain each time they reconnect.
+// until that state expires, so that its miners need not wait each time they reconnect.
 #ifndef SHOAL_NODE_MINING_UPSTREAM_POOL_LOGINS_H
 #define SHOAL_NODE_MINING_UPSTREAM_POOL_LOGINS_H
 

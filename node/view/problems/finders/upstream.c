@@ -105,11 +105,10 @@ static enum finding find_missing_aux(struct problem_search *search)
         &search->text,
         "%zu %s at a fall-back pool without %s Dogecoin address, and may earn no Dogecoin there.",
         count, count == 1 ? "miner works" : "miners work", count == 1 ? "its" : "their");
-    write_text(
-        &search->advice,
-        "That pool refuses doge= in the password, or upstream-password lacks {doge}. Set the "
-        "password in the form that the pool expects, or choose a pool that pays Dogecoin "
-        "(upstream-url).");
+    write_text(&search->advice,
+               "That pool refuses doge=, or the configured password lacks {doge}. Enter the "
+               "password in the form that the pool expects (upstream-password), or choose a pool "
+               "that pays Dogecoin (upstream-url).");
     return problem_add(
         search,
         (struct view_problem){.is_error = true, .may_be_stranger = !view_has_miners(search->view)});
