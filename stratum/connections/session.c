@@ -244,13 +244,11 @@ void session_flush(struct stratum *stratum)
         send_out(stratum);
 }
 
-struct buffer *session_out(struct session *session)
+struct buffer *session_out_ahead(struct session *session)
 {
     struct stratum *stratum = session->engine;
     if (session->state != SESSION_OPEN)
         return &stratum->nowhere;
-    if (session->withheld != NULL)
-        return &session->withheld->answers;
     if (stratum->out_session != session) {
         session_flush(stratum);
         if (session->state == SESSION_CLOSED)
@@ -258,6 +256,12 @@ struct buffer *session_out(struct session *session)
         stratum->out_session = session;
     }
     return &stratum->out;
+}
+
+struct buffer *session_out(struct session *session)
+{
+    bool is_withheld = session->withheld != NULL && session->state == SESSION_OPEN;
+    return is_withheld ? &session->withheld->answers : session_out_ahead(session);
 }
 
 // The queues of all proxies can drain in one turn, so most of their jobs are left to the ticks.

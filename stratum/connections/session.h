@@ -129,6 +129,7 @@ bool session_is_expelled(const struct session *session);
 walk_visitor session_expel_some;
 // Returns the buffer for the session's output. Write only complete lines or frames.
 struct buffer *session_out(struct session *session);
+struct buffer *session_out_ahead(struct session *session); // It overtakes withheld answers.
 void session_flush(struct stratum *stratum);
 void session_drained(struct session *session);
 // Closes the session if it has exceeded a time limit. Else sets the next deadline.

@@ -162,9 +162,9 @@ static const struct miner_kind kinds[] = {
     {"cgminer",            MINER_PREFIX,   "cgminer",       READ(6200),      READ(3),     8,
      0, LATE, ASIC, DROPS_LONG_JOBS, CGMINER, .ignores_ids = true,
      .devices = "Avalon, and others that report `cgminer`"},
-    // A proxy for many miners.
+    // ckproxy, which is ckpool in proxy mode.
     {"ckpool",             MINER_PREFIX,   "ckpool",        PRESUMED(0),     PRESUMED(4), 8,
-     0, LATE, PROXY, .reads_late = true},
+     0, LATE, PROXY, .reads_late = true, .stalls_at_reconnect = true},
     {"bfgminer",           MINER_PREFIX,   "bfgminer",      PRESUMED(0),     PRESUMED(3), 8,
      0, LATE},
     {"cpuminer",           MINER_PREFIX,   "cpuminer",      READ(0),         READ(1),     8,

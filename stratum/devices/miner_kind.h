@@ -67,12 +67,13 @@ struct miner_kind {
     // NerdMiner firmware: its extranonce2 must have 2, 4 or 8 bytes, and it disconnects if
     // extranonce1 is empty.
     bool is_nerdminer;
-    // It reads lines that arrive together with the answer to mining.authorize only when more data
-    // follows, half a minute later.
+    // It reads the lines before the answer to mining.authorize at once, and later ones only after
+    // seconds. Meanwhile it gives its devices the extranonce1 of its last connection.
     bool reads_late;
     // It logs in right after mining.extranonce.subscribe, and takes the next answer for the result.
     bool ignores_ids;
-    // If the attempt after client.reconnect fails, it can wait 90 s for input from its terminal.
+    // It must not get client.reconnect. If the next attempt fails, cgminer can wait 90 s for input
+    // from its terminal. ckproxy can crash.
     bool stalls_at_reconnect;
     bool awaits_difficulty; // it logs in only after mining.set_difficulty
     // The least difficulty that its chips report. 0: not above the floor of all ASICs.

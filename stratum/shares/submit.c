@@ -80,7 +80,8 @@ static struct duplicates_key key_of(const struct submit *submit)
 }
 
 // Reacts to a miner that sends only rejected shares: a new job after one minute, in case it works
-// on an old one; client.reconnect after two; disconnect after three.
+// on an old one; client.reconnect after two, or a disconnect if that message harms the miner;
+// disconnect after three.
 static void count_reject(struct channel *channel)
 {
     int64_t now = channel->session->engine->now.mono.ms;
@@ -94,7 +95,9 @@ static void count_reject(struct channel *channel)
         channel_end(channel, STRATUM_CLOSE_INVALID_SHARES);
     } else if (passed >= REJECTS_RECONNECT_MS && channel->reject_tier < 2) {
         channel->reject_tier = 2;
-        if (channel->session->channels_count <= 1) // the other miners of the connection go on
+        if (channel->session->kind->stalls_at_reconnect)
+            channel_end(channel, STRATUM_CLOSE_INVALID_SHARES);
+        else if (channel->session->channels_count <= 1) // the other miners of the connection go on
             channel->session->dialect->reconnect(channel->session);
     } else if (passed >= REJECTS_RESEND_MS && channel->reject_tier < 1) {
         channel->reject_tier = 1;

@@ -205,8 +205,9 @@ static void write_difficulty(struct buffer *out, double difficulty)
 static void write_job(struct channel *channel, struct sent_job *sent, bool is_clean)
 {
     struct session *session = channel->session;
-    failover_release(session);
-    struct buffer *out = session_out(session);
+    if (!session->kind->reads_late)
+        failover_release(session);
+    struct buffer *out = session_out_ahead(session);
     uint32_t rollable = session->version_mask & ~sent->job->work->version_fixed;
     if (rollable != session->version_sent) // BIP 310: valid at once, so send it with the job
         write_format(out,
@@ -217,6 +218,7 @@ static void write_job(struct channel *channel, struct sent_job *sent, bool is_cl
     if (sent->difficulty != channel->difficulty_sent)
         write_difficulty(out, sent->difficulty);
     job_write_notify(sent, channel->number, is_clean, out);
+    failover_release(session);
 }
 
 static bool write_extranonce(struct channel *channel)
@@ -341,6 +343,9 @@ static void method_subscribe(struct session *session, const struct line *line)
     size_t size;
     if (line->params_count > 0 && line_to_text(device, text, sizeof(text), &size))
         session_set_device(session, text, size);
+    // After one unanswered subscription, as in a drain, ckproxy omits its user agent for good.
+    if (line->params_count == 0 && line->id.size == 1 && line->id.text[0] == '0')
+        session_set_device(session, "ckpool", strlen("ckpool"));
     if (!session->is_subscribed) {
         // The place of the extranonce in this pool's coinbase stays the same for the whole session.
         const struct miner_kind *kind = session->kind;

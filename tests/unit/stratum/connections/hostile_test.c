@@ -257,6 +257,23 @@ UNIT_TEST(nothing_but_invalid_shares_is_answered_in_three_steps)
     rig_free(rig);
 }
 
+UNIT_TEST(miner_that_fails_on_a_reconnect_is_disconnected_in_its_place)
+{
+    struct rig *rig = rig_new("regtest");
+    rig->config.difficulty_fixed = 1e-3;
+    rig->grain_target = rig_target(rig, 1);
+    rig_start(rig);
+    struct rig_miner miner = rig_miner_open(rig, "ckpool/1.1.1");
+    for (int64_t passed = 0; passed <= 120000; passed += 5000) {
+        rig_assert_open(rig, miner.session);
+        low_share(&miner);
+        assert_null(strstr(rig_miner_read(&miner), "client.reconnect"));
+        rig_pass_ms(rig, 5000);
+    }
+    rig_assert_closed(rig, miner.session, STRATUM_CLOSE_INVALID_SHARES);
+    rig_free(rig);
+}
+
 UNIT_TEST(good_share_between_invalid_ones_wipes_the_slate)
 {
     struct rig *rig = rig_calm();

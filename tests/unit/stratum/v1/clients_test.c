@@ -266,15 +266,40 @@ UNIT_TEST(bfgminer)
     rig_free(rig);
 }
 
+// The job precedes the answer to the login, or the proxy's devices keep their old extranonce1.
 UNIT_TEST(ckpool_as_a_proxy)
 {
     struct rig *rig = small_pool();
-    // The client ignores a job that arrives together with an answer.
     PLAY(rig, "> {\"id\": 0, \"method\": \"mining.subscribe\", \"params\": [\"ckpool\\/0.9.4\"]}",
          SUBSCRIBED("0"),
          "> {\"id\": 42, \"method\": \"mining.authorize\", \"params\": [\"" USER "\", \"x\"]}",
-         TRUE("42"), //
-         "~ 1", DIFFICULTY("*"), NOTIFY("true"));
+         DIFFICULTY("*"), NOTIFY("true"), TRUE("42"), "~ 1", "#",
+         // After one unanswered subscription, it omits its user agent.
+         "> {\"id\":0,\"method\":\"mining.subscribe\",\"params\":[]}", SUBSCRIBED("0"),
+         "> {\"id\":42,\"method\":\"mining.authorize\",\"params\":[\"" USER "\",\"x\"]}",
+         DIFFICULTY("*"), NOTIFY("true"), TRUE("42"),
+         "> {\"params\":[\"" USER "\",\"$JOB\",\"$EN2\",\"$TIME\",\"$NONCE\"],\"id\":0,"
+         "\"method\":\"mining.submit\"}",
+         TRUE("0"));
+    rig_free(rig);
+}
+
+UNIT_TEST(ckproxy_without_its_user_agent_keeps_its_needs_and_gets_no_reconnect)
+{
+    struct rig *rig = small_pool();
+    struct rig_miner named = rig_miner_open(rig, "ckpool/1.1.1");
+    uint64_t proxy = rig_connect(rig, "192.0.2.44"), other = rig_connect(rig, "192.0.2.45");
+    rig_send(rig, proxy, "{\"id\":0,\"method\":\"mining.subscribe\",\"params\":[]}");
+    rig_send(rig, other, "{\"id\":1,\"method\":\"mining.subscribe\",\"params\":[]}");
+    size_t room = rig_view(rig, named.session).needs.room_min;
+    assert_int_equal(rig_view(rig, proxy).needs.room_min, room);
+    assert_true(rig_view(rig, other).needs.room_min > room);
+
+    stratum_drain(rig->stratum, rig->now);
+    rig_assert_closed(rig, proxy, STRATUM_CLOSE_DRAINED);
+    assert_null(strstr(rig_take(rig, named.session), "client.reconnect"));
+    assert_null(strstr(rig_take(rig, proxy), "client.reconnect"));
+    assert_non_null(strstr(rig_take(rig, other), "client.reconnect"));
     rig_free(rig);
 }
 
