@@ -166,7 +166,7 @@ static const struct miner_kind kinds[] = {
     {"ckpool",             MINER_PREFIX,   "ckpool",        PRESUMED(0),     PRESUMED(4), 8,
      0, LATE, PROXY, .reads_late = true, .stalls_at_reconnect = true},
     {"bfgminer",           MINER_PREFIX,   "bfgminer",      PRESUMED(0),     PRESUMED(3), 8,
-     0, LATE},
+     0, LATE, .misreads_low_scrypt = true},
     {"cpuminer",           MINER_PREFIX,   "cpuminer",      READ(0),         READ(1),     8,
      20e6, LATE, PROCESSOR},
     {"minerd",             MINER_PREFIX,   "minerd",        READ(0),         READ(1),     8,

@@ -75,6 +75,8 @@ struct miner_kind {
     // It must not get client.reconnect. If the next attempt fails, cgminer can wait 90 s for input
     // from its terminal. ckproxy can crash.
     bool stalls_at_reconnect;
+    // It reads a scrypt difficulty below 16 on the scale of SHA-256, which is 65,536 times harder.
+    bool misreads_low_scrypt;
     bool awaits_difficulty; // it logs in only after mining.set_difficulty
     // The least difficulty that its chips report. 0: not above the floor of all ASICs.
     uint16_t ticket_mask;

@@ -194,8 +194,11 @@ static void method_submit(struct session *session, const struct line *line)
         submit_reject(&session->channel, &submit, verdict);
 }
 
-static void write_difficulty(struct buffer *out, double difficulty)
+static void write_difficulty(const struct session *session, struct buffer *out, double difficulty)
 {
+    if (session->kind->misreads_low_scrypt && session->engine->algorithm->kind == POW_SCRYPT &&
+        difficulty < 16)
+        difficulty /= 65536;
     write_text(out, "{\"id\":null,\"method\":\"mining.set_difficulty\",\"params\":[");
     // From 1 on, write an integer, because some firmware stops reading at the decimal point.
     write_format(out, difficulty >= 1 ? "%.0f" : "%.12g", difficulty);
@@ -216,7 +219,7 @@ static void write_job(struct channel *channel, struct sent_job *sent, bool is_cl
     session->version_sent = rollable;
     // Miners apply one difficulty to the next notify, so send exactly one before it.
     if (sent->difficulty != channel->difficulty_sent)
-        write_difficulty(out, sent->difficulty);
+        write_difficulty(session, out, sent->difficulty);
     job_write_notify(sent, channel->number, is_clean, out);
     failover_release(session);
 }
@@ -361,7 +364,7 @@ static void method_subscribe(struct session *session, const struct line *line)
     }
     reply_subscribe(session, &line->id);
     if (session->kind->awaits_difficulty && !channel->is_authorized)
-        write_difficulty(session_out(session),
+        write_difficulty(session, session_out(session),
                          fmax(session->engine->config.difficulty_start, assign_minimum(channel)));
     if (channel->is_authorized && !channel->is_mining && device_check(channel, NULL))
         assign_begin(channel);

@@ -4,6 +4,7 @@
 // text. $JOB $EN2 $TIME $NONCE are those of a share mined on the latest job, $SHORT is the nonce
 // without leading zeros, $BITS rolled version bits, $NAME the name of the previous session. "~ n"
 // lets n seconds pass, "#" reconnects.
+#include <math.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -264,6 +265,32 @@ UNIT_TEST(bfgminer)
          "\", \"$JOB\", \"$EN2\", \"$TIME\", \"$NONCE\"]}",
          TRUE("12"));
     rig_free(rig);
+}
+
+static double difficulty_sent(const char *chain, const char *agent, double difficulty)
+{
+    struct rig *rig = rig_new(chain);
+    rig->config.difficulty_fixed = difficulty;
+    rig->grain_target = rig->link_target = rig_target(rig, 1000);
+    rig_start(rig);
+    struct rig_miner miner = {.rig = rig, .session = rig_connect(rig, "192.0.2.44")};
+    rig_miner_begin(&miner, agent, RIG_OTHER_ADDRESS ".rig", NULL);
+    assert_true(rig_view(rig, miner.session).difficulty == difficulty);
+    rig_free(rig);
+    return miner.difficulty;
+}
+
+// bfgminer divides a scrypt difficulty by 65,536 only from 16 on. Other miners always do.
+UNIT_TEST(bfgminer_reads_each_scrypt_difficulty_as_other_miners_do)
+{
+    static const double difficulties[] = {0.25, 1, 8, 15, 16, 512};
+    for (size_t i = 0; i < sizeof(difficulties) / sizeof(difficulties[0]); i++) {
+        double meant = difficulties[i];
+        double sent = difficulty_sent("litecoin-regtest", "bfgminer/5.5.0", meant);
+        assert_true(fabs((sent >= 16 ? sent : sent * 65536) / meant - 1) < 1e-9);
+        assert_true(difficulty_sent("litecoin-regtest", "cgminer/4.9.0", meant) == meant);
+        assert_true(difficulty_sent("regtest", "bfgminer/5.5.0", meant) == meant);
+    }
 }
 
 // The job precedes the answer to the login, or the proxy's devices keep their old extranonce1.
