@@ -15,7 +15,8 @@ void receive_unread(struct session *session);
 void protocol_refuse(struct session *session, enum v2_detected detected);
 // Works like protocol_refuse if the first line is HTTP or a PROXY header. Otherwise returns false.
 bool protocol_refuse_line(struct session *session, const char *text, size_t size);
-// Handles an unknown method. If it came first on the connection, logs the probable cause.
+// Handles an unknown method. If it shows a proxy that cannot work here, refuses that and closes the
+// session. If another one came first on the connection, logs the probable cause.
 void protocol_report_method(struct session *session, const struct line_value *method);
 
 // resume.c

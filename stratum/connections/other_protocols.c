@@ -91,8 +91,27 @@ bool protocol_refuse_line(struct session *session, const char *text, size_t size
     return true;
 }
 
+// These proxies need a private protocol of their own pool. Their requests may have no id, so the
+// reason goes out as a message, which they log.
+static const char *find_unusable_proxy(const struct line_value *method)
+{
+    if (line_text_is(method, "agent.get_capabilities"))
+        return "btcagent is not supported: connect the devices directly";
+    if (line_text_is(method, "mining.passthrough") || line_text_is(method, "mining.node"))
+        return "ckpool as a passthrough or node is not supported: connect the devices directly";
+    return NULL;
+}
+
 void protocol_report_method(struct session *session, const struct line_value *method)
 {
+    const char *reason = find_unusable_proxy(method);
+    if (reason != NULL) {
+        device_report(&session->channel, reason);
+        turned_away_add(&session->channel, REBUFF_LOGIN);
+        session->dialect->message(session, reason);
+        session_close(session, STRATUM_CLOSE_DEVICE_REFUSED);
+        return;
+    }
     if (!session->is_subscribed && !session->channel.is_authorized &&
         !begins_with(method->text, method->size, "mining.", 7) &&
         !begins_with(method->text, method->size, "client.", 7))

@@ -152,6 +152,31 @@ UNIT_TEST(other_protocols_are_named_and_ban_nobody)
     rig_free(rig);
 }
 
+UNIT_TEST(proxy_with_a_private_protocol_is_refused_with_the_reason)
+{
+    static const char *const openings[] = {
+        "{\"method\":\"mining.passthrough\",\"params\":[\"ckpool/1.1.1\"]}",
+        "{\"method\":\"mining.node\",\"params\":[\"ckpool/1.1.1\"]}",
+        "{\"id\":\"caps\",\"method\":\"agent.get_capabilities\",\"params\":[[\"verrol\"]]}",
+        "{\"id\":1,\"method\":\"mining.subscribe\",\"params\":[\"btccom-agent/1.0.0-su\"]}\n"
+        "{\"id\":2,\"method\":\"agent.get_capabilities\",\"params\":[[\"verrol\"]]}"};
+    for (size_t i = 0; i < sizeof(openings) / sizeof(openings[0]); i++) {
+        struct test_log logged;
+        struct rig *rig = rig_with_log(&logged);
+        uint64_t proxy = rig_connect(rig, "192.168.1.7");
+        rig_send(rig, proxy, openings[i]);
+        rig_assert_closed(rig, proxy, STRATUM_CLOSE_DEVICE_REFUSED);
+        struct list list = list_of(rig);
+        assert_int_equal(list.count, 1);
+        assert_true(list.newest.is_nearby);
+        assert_non_null(strstr(rig_take(rig, proxy), list.newest.reason));
+        assert_non_null(strstr(logged.text, list.newest.reason));
+        assert_int_equal(stratum_turned_away(rig->stratum, rig->now).nearby.refused, 1);
+        assert_int_equal(rig_totals(rig).bans, 0);
+        rig_free(rig);
+    }
+}
+
 UNIT_TEST(silence_and_junk_ban_nobody)
 {
     static char line[5000];
