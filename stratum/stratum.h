@@ -672,7 +672,12 @@ struct stratum_rebuffs {
     size_t recent_bans;         // bans within STRATUM_BANNED_MS
     const char *banned_worker;  // a banned worker, else one not back since its ban, else NULL
     const char *ban_text;       // a sentence with the reason for that ban; static
+    bool invalid_lacks_rolling, banned_lacks_rolling; // STRATUM_ROLLING_ADVICE suits that worker
 };
+// ckproxy lets its devices roll the version, but neither negotiates nor forwards these bits.
+#define STRATUM_ROLLING_ADVICE                                                                     \
+    "It has not negotiated version rolling (AsicBoost): if it is a proxy, connect the ASICs "      \
+    "directly"
 struct stratum_turned_away {
     struct stratum_rebuffs nearby; // in the node's own network, and so the owner's
     struct stratum_rebuffs all;    // with the remote ones, which may be strangers

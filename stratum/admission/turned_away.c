@@ -1,6 +1,6 @@
 #include "stratum/admission/turned_away.h"
 #include <string.h>
-#include "stratum/engine.h"
+#include "stratum/devices/devices.h"
 
 // A sound miner can begin with a burst of invalid shares, and a slow one with a few.
 #define INVALID_SHARES_MIN 10
@@ -83,7 +83,8 @@ static struct rebuffed *note(const struct channel *channel, enum rebuff rebuff, 
                                 .ip = session->peer.ip,
                                 .group = stratum_group_of(&channel->payee),
                                 .user = channel->user,
-                                .payout = channel->payee.payout};
+                                .payout = channel->payee.payout,
+                                .lacks_rolling = device_lacks_rolling(channel)};
     return unused;
 }
 
@@ -165,8 +166,10 @@ static void add_counts(struct stratum_rebuffs *counts, const struct rebuffed_lis
         const struct rebuffed *entry = &lists->of[REBUFF_INVALID_SHARE][i];
         if (!mono_is_due(entry->until, now) && entry->count >= INVALID_SHARES_MIN &&
             now.mono.ms - entry->since.ms >= INVALID_MS_MIN) {
-            if (counts->invalid++ == 0)
-                counts->invalid_worker = entry->user.text + entry->user.worker_at;
+            if (counts->invalid++ > 0)
+                continue;
+            counts->invalid_worker = entry->user.text + entry->user.worker_at;
+            counts->invalid_lacks_rolling = entry->lacks_rolling;
         }
     }
 }
@@ -198,6 +201,8 @@ static void add_bans(struct stratum_rebuffs *counts, const struct stratum *strat
     if (named != NULL) {
         counts->banned_worker = named->user.text + named->user.worker_at;
         counts->ban_text = ban_text(named);
+        counts->banned_lacks_rolling =
+            named->lacks_rolling && named->ban_reason != STRATUM_CLOSE_FLOOD;
     }
 }
 

@@ -28,7 +28,8 @@ struct rebuffed {
     struct script payout;
     enum stratum_close ban_reason; // of the last ban
     struct wall_time banned_at;
-    bool has_mined; // it has mined since banned_at
+    bool has_mined;     // it has mined since banned_at
+    bool lacks_rolling; // see device_lacks_rolling
 };
 
 struct turned_away {

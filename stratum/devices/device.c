@@ -378,13 +378,21 @@ void device_report_too_easy(struct channel *channel, double difficulty)
               LOG_NUMBER("difficulty", difficulty), LOG_TEXT("why", error.text));
 }
 
+bool device_lacks_rolling(const struct channel *channel)
+{
+    const struct session *session = channel->session;
+    return session->kind->may_be_proxy && session->version_mask == 0 &&
+           !session->engine->algorithm->is_slow;
+}
+
 void device_refuse_broken(struct channel *channel, const struct job *control)
 {
     struct error error;
     error_set(&error,
               "Device refused by pool %s: all its shares are invalid, even with a coinbase of only "
-              "%zu bytes. Check its mining algorithm and its hardware",
-              channel->session->engine->config.pool_name, job_coinbase_size(control));
+              "%zu bytes. Check its mining algorithm and its hardware%s",
+              channel->session->engine->config.pool_name, job_coinbase_size(control),
+              device_lacks_rolling(channel) ? ". " STRATUM_ROLLING_ADVICE : "");
     device_report(channel, error.text);
     device_refuse(channel, NULL, error.text, "all-shares-invalid");
 }

@@ -26,6 +26,8 @@ bool device_fits_work(const struct channel *channel, const struct workbase *work
 // is refused; a request with this id is then answered with the reason. Returns false if the login
 // has failed, or the job must not be sent.
 bool device_check(struct channel *channel, const struct request_id *id);
+// Returns true if the miner may be a proxy whose shares are invalid for lack of their version bits.
+bool device_lacks_rolling(const struct channel *channel);
 // Refuses a device whose shares are all invalid, even on this short job.
 void device_refuse_broken(struct channel *channel, const struct job *control);
 // Lists a verdict that may concern another device with the same name, and leaves this one mining.

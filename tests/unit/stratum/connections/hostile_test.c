@@ -305,6 +305,7 @@ UNIT_TEST(flood_of_invalid_shares_is_a_ban)
     }
     rig_assert_closed(rig, miner.session, STRATUM_CLOSE_INVALID_SHARES);
     assert_int_equal(sent, 100);
+    assert_non_null(strstr(rig_take(rig, miner.session), STRATUM_ROLLING_ADVICE));
     uint64_t session;
     assert_int_equal(rig_try_connect(rig, "192.0.2.7", &session), STRATUM_REFUSED_BANNED);
     assert_int_equal(rig_try_connect(rig, "192.0.2.8", &session), STRATUM_CONNECTED);

@@ -1,5 +1,6 @@
 // The bans that a node sets by itself, and what the owner of a faulty device learns of them.
 #include <string.h>
+#include "stratum/stratum.h"
 #include "tests/world/actors/scene.h"
 #include "tests/world/command.h"
 #include "tests/world/scenes/notifications/lasting.h"
@@ -88,6 +89,31 @@ WORLD_TEST(same_device_at_a_public_address_is_banned_and_the_alert_omits_its_nam
     assert_true(rig_connect(home.device));
 }
 
+// ckproxy drops the version bits of its devices, so that their shares miss the target.
+WORLD_TEST_V1(invalid_shares_of_a_proxy_without_version_rolling_are_explained, "ckproxy has no V2")
+{
+    struct home home = begin(world, "attic");
+    struct rig *proxy = rig_new(home.scene.node, &(struct rig_options){.name = "ben.hall",
+                                                                       .host = "attic",
+                                                                       .agent = "ckpool/1.1.1",
+                                                                       .has_fixed_version = true});
+    for (int i = 0; i < 14; i++) {
+        assert_true(rig_is_connected(proxy) || rig_connect(proxy));
+        world_advance(world, 10 * SECOND);
+        struct rig_share share = rig_find(proxy, SHARE_TOO_EASY);
+        rig_send(proxy, &share);
+    }
+    assert_string_equal(text_at(status_of(&home), "alerts.0.code"), "invalid_shares");
+    assert_contains(text_at(status_of(&home), "alerts.0.advice"), STRATUM_ROLLING_ADVICE);
+
+    assert_true(rig_is_connected(proxy) || rig_connect(proxy));
+    world_until(world, rig_has_job(proxy), SECOND);
+    provoke_ban(proxy, SHARE_TOO_EASY);
+    assert_true(shoal_upgrade(home.scene.node));
+    assert_string_equal(text_at(status_of(&home), "alerts.0.code"), "miner_banned");
+    assert_contains(text_at(status_of(&home), "alerts.0.advice"), STRATUM_ROLLING_ADVICE);
+}
+
 WORLD_TEST(ban_of_a_home_device_is_told_with_its_reason_and_the_worker)
 {
     struct home home = begin(world, "attic");
@@ -96,6 +122,7 @@ WORLD_TEST(ban_of_a_home_device_is_told_with_its_reason_and_the_worker)
     struct json_value status = status_of(&home);
     assert_string_equal(text_at(status, "verdict.code"), "miner_banned");
     assert_string_equal(text_at(status, "verdict.severity"), "loss");
+    assert_null(strstr(text_at(status, "alerts.0.advice"), STRATUM_ROLLING_ADVICE));
     const char *texts[] = {shoal_run(home.scene.node, "status"), NULL};
     world_until(world, inbox_count(home.hook, BANNED) == 1, 2 * MINUTE);
     texts[1] = text_at(inbox_messages(home.hook, BANNED), "0.body.text");
