@@ -220,6 +220,7 @@ struct stratum_checked_share {
     bool is_guest;           // as in struct stratum_peer
     bool is_nearby;          // the miner is in the node's own network
     bool is_own;             // the work was the node's own
+    uint8_t solo_percent;    // as in struct stratum_session_view
     uint8_t split_percent;   // as in struct stratum_session_view
     uint8_t foreign_percent; // as in struct stratum_session_view
     bool is_grain;
@@ -251,6 +252,7 @@ struct stratum_refused_device {
     enum stratum_symptom symptom; // NONE unless a test (devices/screening.h) showed the failure
     bool is_presumed;             // it is refused only because of a presumed coinbase_max
     bool is_diverted; // it gets the fall-back pool instead; `time` is then renewed with its jobs
+    bool is_solo;     // it gets solo jobs instead, and `time` is renewed in the same way
     bool is_guest;
     bool is_nearby;   // in the node's own network (admission/turned_away.h)
     char reason[320]; // the message sent to the device
@@ -487,7 +489,8 @@ void stratum_feed_refuse(struct stratum *stratum, struct stratum_feed *feed,
 typedef bool stratum_diverter(void *context);
 // With NULL, the default, no miner is diverted.
 void stratum_set_diverter(struct stratum *stratum, stratum_diverter *diverter, void *context);
-// No pool serves the diverted miners of this feed. They return, and are not diverted for a while.
+// No pool serves the diverted miners of this feed. They mine solo, and are not diverted for a
+// while.
 void stratum_feed_end_diversion(struct stratum *stratum, struct stratum_feed *feed, struct now now);
 // A shoal node that connects as a miner gets no work of other pools: that work could be its own.
 #define STRATUM_NODE_AGENT "shoal/"

@@ -122,6 +122,11 @@ double channel_hashrate(const struct channel *channel)
     return vardiff_estimate(&channel->vardiff, stratum->now.mono) * stratum->hashes_per_difficulty;
 }
 
+uint8_t channel_solo_percent(const struct channel *channel)
+{
+    return channel->is_outgrown ? 100 : channel->solo_percent;
+}
+
 uint8_t channel_foreign_percent(const struct channel *channel)
 {
     bool alternates = channel->switch_at.ms != MONO_NEVER.ms;

@@ -76,6 +76,7 @@ struct channel {
     bool is_job_due;     // A job waits until the transport's queue is empty.
     bool is_job_clean;   // The next job tells the miner to drop its earlier jobs.
     bool is_diverted;    // See stratum_diverter.
+    bool is_outgrown;    // It gets solo jobs, because the pool's coinbase is too long for it.
     bool must_reconnect; // It reconnects at switch_at for an extranonce that fits the split.
     uint8_t reject_tier;
     uint32_t answers_held;
@@ -132,6 +133,8 @@ void channel_set_authorized(struct channel *channel, bool is_authorized);
 double channel_hashrate(const struct channel *channel);
 // Returns the part of its time in which the miner works for another pool.
 uint8_t channel_foreign_percent(const struct channel *channel);
+// Returns the part of its time here in which it mines solo, by choice or as an outgrown device.
+uint8_t channel_solo_percent(const struct channel *channel);
 // Sends a job or another difficulty if that is due, and sets the next deadline.
 void channel_tick(struct channel *channel);
 void channel_reschedule(struct channel *channel);

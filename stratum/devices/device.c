@@ -1,7 +1,7 @@
 // Keeps the pool's work from devices that cannot process a coinbase as large as the present one, by
-// the table of miner_kind.c or by a verdict of screening.c. They get the fall-back pool. Without
-// one they are refused, and receive the reason and a remedy that the firmware offers. They are
-// accepted while the coinbase is small enough.
+// the table of miner_kind.c or by a verdict of screening.c. They get the fall-back pool, or
+// solo jobs while none serves them, and are listed with a remedy that the firmware offers. They get
+// the pool's work while the coinbase is small enough.
 #include <stdio.h>
 #include <string.h>
 #include "node/base/error.h"
@@ -13,8 +13,8 @@
 
 #define V2_COINBASE_MAX 65000  // its messages have 16-bit lengths
 #define REPEAT_MS       600000 // before the same refusal is logged again
-#define RELIST_MS       60000  // between updates of a diverted device's list entry
-// A diverted device returns once the coinbase has fitted it for this long. A single fitting job is
+#define RELIST_MS       60000  // between updates of an unfit device's list entry
+// An unfit device returns once the coinbase has fitted it for this long. A single fitting job is
 // not enough, because an empty job is shorter.
 #define RECALL_MS 120000
 
@@ -128,38 +128,20 @@ bool device_fits(const struct channel *channel)
 }
 
 // What the owner of a device can do about a coinbase that is too large for it.
-struct remedy {
-    const char *text;
-    const char *code; // of Stratum V2
-};
-
-static struct remedy find_remedy(const struct channel *channel, size_t size)
+static const char *find_remedy(const struct channel *channel, size_t size)
 {
     const struct session *session = channel->session;
     // The same firmware with the other protocol.
     const struct miner_kind *other = miner_kind_find(session->user_agent, session->v2 == NULL);
     if (session->v2 == NULL && other->is_v2 && !other->is_extended_only)
-        return (struct remedy){.text =
-                                   "Use Stratum V2 with a standard channel (from firmware 2.14)"};
+        return "Use Stratum V2 with a standard channel (from firmware 2.14)";
     if (session->v2 == NULL)
-        return (struct remedy){.text = "Use other firmware, or a pool with fewer outputs"};
+        return "Use other firmware, or a pool with fewer outputs";
     if (!session->kind->is_extended_only)
-        return (struct remedy){"Choose a standard channel in its settings",
-                               "coinbase-too-long-choose-standard-channel"};
+        return "Choose a standard channel in its settings";
     if (size <= miner_kind_coinbase_max(other, channel->is_early))
-        return (struct remedy){"Use Stratum V1", "coinbase-too-long-use-stratum-v1"};
-    return (struct remedy){"Use a pool with fewer outputs",
-                           "coinbase-too-long-use-pool-with-fewer-outputs"};
-}
-
-// The coinbase of a solo job pays one address.
-static const char *solo_remedy(const struct channel *channel, const struct workbase *work)
-{
-    const struct session *session = channel->session;
-    if (work->feed != session->engine->own)
-        return "";
-    return session->v2 != NULL ? ", or mine solo: add +solo to the user name"
-                               : ", or mine solo: add +solo to the password";
+        return "Use Stratum V1";
+    return "Use a pool with fewer outputs";
 }
 
 static void report(const struct channel *channel, struct stratum_refused_device device,
@@ -252,12 +234,16 @@ static void set_reason(struct stratum_refused_device *device, const struct error
 }
 
 static struct stratum_refused_device describe_unfit(const struct channel *channel,
-                                                    const struct workbase *work, bool is_diverted)
+                                                    const struct workbase *work)
 {
     struct stratum_refused_device device = device_describe(channel, "");
     struct error text;
-    device.is_diverted = is_diverted;
-    if (is_diverted)
+    bool is_own = work->feed == channel->session->engine->own;
+    device.is_solo = channel->is_outgrown;
+    device.is_diverted = is_own && channel->is_diverted && !device.is_solo;
+    if (device.is_solo)
+        error_set(&text, "Device mines solo: ");
+    else if (device.is_diverted)
         error_set(&text, "Device moved to the fall-back pool: ");
     else
         error_set(&text, "Device refused by pool %s: ", channel->session->engine->config.pool_name);
@@ -265,8 +251,10 @@ static struct stratum_refused_device describe_unfit(const struct channel *channe
         explain_table(channel, work, &device, &text);
     else
         explain_verdict(channel, &channel->screening.verdict, &device, &text);
-    error_append(&text, ". %s%s", find_remedy(channel, device.coinbase_size).text,
-                 solo_remedy(channel, work));
+    error_append(&text, ". %s", find_remedy(channel, device.coinbase_size));
+    if (is_own)
+        error_append(&text, ", or choose solo mining: add +solo to the %s",
+                     channel->session->v2 != NULL ? "user name" : "password");
     set_reason(&device, &text);
     return device;
 }
@@ -293,14 +281,15 @@ static void note_override(struct channel *channel, const struct workbase *work)
         (was_overridden || !fits_table(channel, work)) && is_trusted(channel);
     if (was_overridden || !channel->is_device_overridden)
         return;
-    struct stratum_refused_device device = describe_unfit(channel, work, false);
+    struct stratum_refused_device device = describe_unfit(channel, work);
     log_event(session->engine->env->log, session_log_level(session, LOG_WARN), "stratum",
               "device accepted despite its coinbase limit", LOG_TEXT("address", session->peer.text),
               LOG_TEXT("user_agent", session->user_agent), LOG_TEXT("why", device.reason));
 }
 
-// Keeps a device at the fall-back pool in the list. Returns true if it can have own work again.
-static bool review_diverted(struct channel *channel)
+// Keeps a diverted or outgrown device in the list. Returns true if it can have the pool's work
+// again.
+static bool review_unfit(struct channel *channel)
 {
     const struct stratum *stratum = channel->session->engine;
     const struct workbase *work = stratum->own->work;
@@ -311,7 +300,7 @@ static bool review_diverted(struct channel *channel)
         return now_ms - channel->unfit_at.ms >= RECALL_MS ||
                (is_trusted(channel) && screening_coinbase_max(channel) == 0);
     if (now_ms / RELIST_MS != channel->unfit_at.ms / RELIST_MS) {
-        struct stratum_refused_device device = describe_unfit(channel, work, true);
+        struct stratum_refused_device device = describe_unfit(channel, work);
         record(channel, &device);
     }
     channel->unfit_at.ms = now_ms;
@@ -323,9 +312,10 @@ bool device_check(struct channel *channel, const struct request_id *id)
     const struct stratum *stratum = channel->session->engine;
     const struct workbase *work = channel->feed->work;
     bool is_own = channel->feed == stratum->own;
+    channel->is_outgrown &= is_own;
     if (!channel->is_mining) {
         screening_begin(channel);
-    } else if (channel->is_diverted && review_diverted(channel)) {
+    } else if ((channel->is_diverted || channel->is_outgrown) && review_unfit(channel)) {
         channel->screening.has_worked = false;
         split_recall(channel);
         return false;
@@ -340,12 +330,18 @@ bool device_check(struct channel *channel, const struct request_id *id)
         return true;
     }
     bool is_diverted = is_own && split_divert(channel);
-    struct stratum_refused_device device = describe_unfit(channel, work, is_diverted);
+    // Solo mining begins with the first job, so that its message follows the answer to the login.
+    if (channel->is_outgrown || (is_own && !is_diverted && !channel->is_mining))
+        return true;
+    channel->is_outgrown = is_own && !is_diverted;
+    struct stratum_refused_device device = describe_unfit(channel, work);
     channel->unfit_at = stratum->now.mono;
     record(channel, &device);
-    if (!is_diverted)
-        device_refuse(channel, id, device.reason, find_remedy(channel, device.coinbase_size).code);
-    return is_diverted && !channel->is_mining;
+    if (channel->is_outgrown)
+        channel->session->dialect->message(channel->session, device.reason);
+    if (!is_own)
+        device_refuse(channel, id, device.reason, "coinbase-too-long");
+    return channel->is_outgrown || (is_diverted && !channel->is_mining);
 }
 
 // NiceHash leaves a pool without a message if jobs are below its minimum difficulty, and reconnects
@@ -506,7 +502,7 @@ bool refused_ring_add(struct refused_ring *ring, const struct stratum_refused_de
         entry != NULL && !entry->is_settled && strcmp(entry->device.user, device->user) != 0;
     if (entry == NULL)
         entry = add(ring, now);
-    else if (entry->device.symptom != device->symptom)
+    else if (entry->device.symptom != device->symptom || entry->device.is_solo != device->is_solo)
         entry->logged_at.ms = now.ms - REPEAT_MS;
     entry->device = *device;
     entry->device.refused_at = now;

@@ -22,9 +22,10 @@ void device_refuse(struct channel *channel, const struct request_id *id, const c
 // shares.
 bool device_fits(const struct channel *channel);
 bool device_fits_work(const struct channel *channel, const struct workbase *work);
-// Call it at the login and before each job. A device that does not fit gets the fall-back pool, or
-// is refused; a request with this id is then answered with the reason. Returns false if the login
-// has failed, or the job must not be sent.
+// Call it at the login and before each job. A device that does not fit the node's work gets the
+// fall-back pool or solo jobs. One that does not fit another pool's is refused; a request with this
+// id is then answered with the reason. Returns false if the login has failed, or the job must not
+// be sent.
 bool device_check(struct channel *channel, const struct request_id *id);
 // Returns true if the miner may be a proxy whose shares are invalid for lack of their version bits.
 bool device_lacks_rolling(const struct channel *channel);
@@ -43,8 +44,9 @@ uint32_t device_lower_limit(uint32_t a, uint32_t b); // A limit of 0 means none.
 // Reports that jobs of this difficulty are below the miner's minimum.
 void device_report_too_easy(struct channel *channel, double difficulty);
 
-// Adds a refused miner. Returns true if it should be logged: it is new, has another symptom, or was
-// last logged ten minutes ago. The log gets at most 20 lines at once, and then one per minute.
+// Adds a refused miner. Returns true if it should be logged: it is new, has another symptom, has
+// begun or ended solo mining, or was last logged ten minutes ago. The log gets at most 20 lines at
+// once, and then one per minute.
 bool refused_ring_add(struct refused_ring *ring, const struct stratum_refused_device *device,
                       struct mono_time now);
 

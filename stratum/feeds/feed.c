@@ -223,7 +223,10 @@ static void set_work(struct stratum *stratum, struct stratum_feed *feed, struct 
         stratum->feeds_working--;
     if (room_of(feed) > 0)
         stratum->foreign_room = room_of(feed);
-    if (stratum->split_percent > 0)
+    // Diverted miners have feeds of their own, and may be mining solo until its first work.
+    bool is_awaited =
+        before == NULL && feed->miners->count > 0 && feed->miners->items[0]->is_diverted;
+    if (stratum->split_percent > 0 || is_awaited)
         walk_feed(stratum, WALK_CHOOSE, feed->miners, WALK_LOOK);
     if (feed == stratum->own && (before == NULL) != (work == NULL) && stratum->split_percent > 0)
         walk_begin(stratum, WALK_CHOOSE);

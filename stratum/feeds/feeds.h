@@ -132,7 +132,7 @@ void split_tick(struct channel *channel);
 // Diverts a miner that cannot use the node's own work (see stratum_diverter), and sends nothing.
 // Returns false if that is not possible.
 bool split_divert(struct channel *channel);
-// Gives a diverted miner the node's own work again, with a clean job.
+// Gives a diverted or outgrown miner the pool's work again, with a clean job.
 void split_recall(struct channel *channel);
 // Returns true if the miner's feed has work, and its route lets it have that work.
 bool split_has_work(const struct channel *channel);

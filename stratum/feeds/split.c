@@ -11,7 +11,8 @@
 //   the node has no work of its own      the assigned feed
 //   both have work                       each in turn, by the miner's slices (slice.c)
 //
-// A diverted miner has STRATUM_ROUTE_HELD, whatever the route of its group is.
+// A diverted miner has STRATUM_ROUTE_HELD, whatever the route of its group is. If it has been
+// mining solo as an outgrown device, it goes on with that until its assigned feed has work.
 //
 // Invariants:
 // - A miner's `feed` is its assigned one or the node's own.
@@ -59,10 +60,16 @@ static bool is_split(const struct channel *channel)
     return channel->session->engine->split_percent > 0 && route_of(channel) == STRATUM_ROUTE_HERE;
 }
 
+static bool awaits_pool_solo(const struct channel *channel)
+{
+    return channel->is_diverted && channel->is_outgrown;
+}
+
 bool split_has_work(const struct channel *channel)
 {
-    return channel->feed->work != NULL && (route_of(channel) != STRATUM_ROUTE_HELD ||
-                                           channel->assigned != channel->session->engine->own);
+    return channel->feed->work != NULL &&
+           (route_of(channel) != STRATUM_ROUTE_HELD || awaits_pool_solo(channel) ||
+            channel->assigned != channel->session->engine->own);
 }
 
 static enum obstacle find_obstacle(const struct channel *channel)
@@ -128,6 +135,8 @@ static struct stratum_feed *find_feed(struct channel *channel)
     else if (!channel->must_reconnect)
         channel->switch_at = take_reconnect_turn(stratum);
     channel->must_reconnect = obstacle == OBSTACLE_EXTRANONCE;
+    if (awaits_pool_solo(channel) && assigned->work == NULL)
+        return stratum->own;
     if (!is_split(channel) || assigned == stratum->own)
         return assigned->yields ? stratum->own : assigned;
     if (assigned->work == NULL || obstacle != OBSTACLE_NONE)
@@ -249,9 +258,9 @@ bool split_divert(struct channel *channel)
 void split_recall(struct channel *channel)
 {
     struct stratum_feed *own = channel->session->engine->own;
-    if (!channel->is_diverted)
-        return;
-    if (channel->assigned != own) {
+    channel->is_outgrown = false;
+    split_choose(channel);
+    if (channel->is_diverted && channel->assigned != own) {
         feed_move(channel, own);
         return;
     }

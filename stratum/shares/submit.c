@@ -119,6 +119,7 @@ static void count(struct stratum *stratum, struct channel *channel, const struct
         checked->worker = user->text + user->worker_at;
         checked->ignored_options = channel->ignored_options;
         checked->split_percent = channel->split_percent;
+        checked->solo_percent = channel_solo_percent(channel);
         checked->foreign_percent = channel_foreign_percent(channel);
         checked->payout = channel->is_authorized ? &channel->payee.payout : NULL;
         checked->channel = channel->id;

@@ -67,12 +67,12 @@ void v2_group_leave(struct channel *channel)
 }
 
 // True if this member cannot share the group's job. It may be on another feed, while the members
-// change feeds. It may need a control job, which is for one miner only. Or it may have a screening
-// verdict, which must be checked before each job.
+// change feeds. It may need a control job, which is for one miner only. Or it may be outgrown or
+// have a screening verdict, which must be checked before each job.
 static bool is_apart(const struct channel *member, const struct stratum_feed *feed)
 {
-    return member->feed != feed || member->is_diverted || screening_wants_control(member) ||
-           screening_coinbase_max(member) > 0;
+    return member->feed != feed || member->is_diverted || member->is_outgrown ||
+           screening_wants_control(member) || screening_coinbase_max(member) > 0;
 }
 
 // While a member is apart, each of the others asks for its own job. The search begins where the

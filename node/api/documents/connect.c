@@ -18,6 +18,7 @@ static const struct column refusal_columns[] = {
            "True if only a presumed limit of its coinbase keeps it out."),
     COLUMN("is_diverted", view_refusal, device.is_diverted, BOOL,
            "True if it mines for a fall-back pool instead."),
+    COLUMN("is_solo", view_refusal, device.is_solo, BOOL, "True if it mines solo instead."),
     COLUMN("reason", view_refusal, device.reason, TEXT, "Message that the miner received."),
 };
 static const struct schema refusal_schema = SCHEMA(view_refusal, refusal_columns);

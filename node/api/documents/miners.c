@@ -143,6 +143,7 @@ static const struct column refusal_columns[] = {
            .null = IF_ZERO),
     COLUMN("is_diverted", refusal_row, device.is_diverted, BOOL,
            "True if it mines for a fall-back pool instead."),
+    COLUMN("is_solo", refusal_row, device.is_solo, BOOL, "True if it mines solo instead."),
     COLUMN("is_overridden", refusal_row, misfit.is_overridden, BOOL,
            "True if the operator has lifted the limit of its kind since."),
     COLUMN("reason", refusal_row, device.reason, TEXT, "Message that the miner received."),

@@ -77,7 +77,7 @@ static const struct fault_section {
     {"Kinds of connected devices", "kinds", "device protocol connections user_agent shares"},
     {"Refused devices", "miners.refused",
      "device user_agent peer user aux_address cause coinbase_size coinbase_max coinbase_good "
-     "is_diverted reason"},
+     "is_diverted is_solo reason"},
     {"Workers, problems first (up to 20)", "workers.workers",
      "address name device state connections solo_percent fall_back_percent shares"},
     {"Latest warnings", "warnings",

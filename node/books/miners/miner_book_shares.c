@@ -100,16 +100,17 @@ static void note_facts(struct miner_book *book, const struct session_owner *owne
     const struct worker *own = owner->worker;
     const struct worker_facts *known = worker->facts;
     if (worker == own && !known->is_sent_away && checked->ignored_options == NULL &&
+        known->solo_percent == checked->solo_percent &&
         known->split_percent == checked->split_percent &&
         worker->foreign_percent == (float)checked->foreign_percent)
         return;
     struct worker_facts facts = *worker->facts;
     if (worker != own) {
         facts.team = owner->team;
-        facts.solo_percent = own == NULL ? 0 : own->facts->solo_percent;
         if (facts.device[0] == '\0' && own != NULL)
             memcpy(facts.device, own->facts->device, sizeof(facts.device));
     }
+    facts.solo_percent = checked->solo_percent;
     facts.split_percent = checked->split_percent;
     // The logins of further workers behind a proxy can add ignored options.
     worker_facts_set_text(facts.ignored_options, sizeof(facts.ignored_options),

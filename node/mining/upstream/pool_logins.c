@@ -212,7 +212,8 @@ static struct mono_time idle_at(const struct pool_logins *logins, const struct p
 {
     if (login->current != NULL)
         return MONO_NEVER;
-    return mono_after(login->idle_since, is_hopeless(logins, login) ? 0 : IDLE_MAX_MS);
+    int64_t wait_ms = login->profile.is_diverted ? FIRST_MS : IDLE_MAX_MS; // these can mine solo
+    return mono_after(login->idle_since, is_hopeless(logins, login) ? 0 : wait_ms);
 }
 
 static void serve_login(struct pool_logins *logins, struct pool_login *login, struct now now)

@@ -159,7 +159,8 @@ static void add_session(void *context, const struct stratum_session_line *sessio
         return;
     for (size_t i = 0; i < page->refusals_count; i++) {
         struct view_refusal *refusal = &page->refusals[i];
-        if (refusal->device.is_diverted || session->connected_at.ms < refusal->device.time.ms ||
+        if (refusal->device.is_diverted || refusal->device.is_solo ||
+            session->connected_at.ms < refusal->device.time.ms ||
             strcmp(session->user_agent, refusal->device.user_agent) != 0)
             continue;
         struct ip ip = ip_of(session->peer->text);

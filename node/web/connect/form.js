@@ -75,7 +75,8 @@ function* settingChildren({ label, value, note, isChoice }) {
 function refusalStep({ has_address: hasAddress, device, user, peer, reason, ...coinbase }) {
     const facts = [device === 'unknown' ? '' : device, peer?.replace(/:\d+$/, ''),
                    user && `user name ${user}`].filter(Boolean).join(', ');
-    const outcome = coinbase.is_diverted ? 'works for the fall-back pool' : 'was refused';
+    const outcome = coinbase.is_diverted ? 'works for the fall-back pool' :
+        coinbase.is_solo ? 'cannot mine for the pool' : 'was refused';
     const offer = coinbase.is_presumed ? ' To try it anyway, see “Refused miners” under Workers.' : '';
     return { tone: 'bad', note: facts,
              text: `${hasAddress ? 'Your' : 'A'} miner ${outcome}. ${sentence(reason)}${offer} ` +

@@ -136,7 +136,8 @@ const refusedColumns = [
         main: device.user_agent || device.device, note: device.user || (device.peer ?? '') }) },
     { label: 'When', kind: 'text', cell: (device) => ({
         main: ago(device.at, device.now), time: device.at,
-        note: device.is_diverted && !device.is_overridden ? 'moved to the fall-back pool' : '' }) },
+        note: device.is_overridden ? '' : device.is_diverted ? 'moved to the fall-back pool' :
+            device.is_solo ? 'mines solo' : '' }) },
     { label: 'Why', kind: 'wide', cell: reasonCell },
 ];
 

@@ -1,5 +1,5 @@
-// "Try it anyway" on a phone: a presumed limit refuses a stock S19, an admin admits it, and undoes
-// that in Settings.
+// "Try it anyway" on a phone: a presumed limit gives a stock S19 solo jobs, an admin admits it to
+// the pool, and undoes that in Settings.
 import { addressOf } from '../lib/addresses.mjs';
 import { shoalWithInput } from '../lib/api_client.mjs';
 import { WatchedPage, withBrowser } from '../lib/browser.mjs';
@@ -11,6 +11,7 @@ import { judgeLook } from '../lib/setup.mjs';
 const PASSWORD = 'a long enough password';
 const AGENT = 'Antminer S19 XP/Fri Apr 12 <b>2024</b>';
 const PAYEES = 16;
+const SOLO_SIZE_MAX = 255; // bytes of a coinbase
 
 async function beginCrowded() {
     const scene = await Scene.begin('tried');
@@ -22,15 +23,16 @@ async function beginCrowded() {
     return scene;
 }
 
-function isAdmitted(scene) {
-    return scene.connect('attic', 'p2wpkh', { agent: AGENT }).then(() => true, () => false);
+async function isAdmitted(scene) {
+    const { job } = await scene.connect('attic', 'p2wpkh', { agent: AGENT });
+    return (job.coinbase1 + job.coinbase2).length / 2 > SOLO_SIZE_MAX;
 }
 
 await script('tried_device', () => withBrowser(async (browser) => {
     const scene = await beginCrowded();
     shoalWithInput(`${PASSWORD}\n`, 'account', 'add', 'ada', '--role', 'admin', '--data',
                    scene.node.data);
-    check('the S19 is refused', !await isAdmitted(scene));
+    check('the S19 mines solo', !await isAdmitted(scene));
     const watched = await WatchedPage.open(browser, scene.url);
     const button = (place) => watched.page.locator(place).getByRole('button', { name: 'Try it' });
     await watched.goTo('miners');
@@ -56,6 +58,6 @@ await script('tried_device', () => withBrowser(async (browser) => {
         await watched.page.locator('[name="agents"]').inputValue() === 'Antminer S19 XP');
     await judgeLook(watched, 'the card');
     await submitCard(watched, 'tried-devices', { agents: '' }, 'Save');
-    check('without that line it is refused again', !await isAdmitted(scene));
+    check('without that line it mines solo again', !await isAdmitted(scene));
     watched.judgeQuiet('the trial');
 }));

@@ -76,9 +76,11 @@ static enum finding find(struct problem_search *search)
         write_limit(&search->text, &misfits.newest);
     else
         write_failure(&search->text, &misfits.newest);
-    write_text(&search->text, misfits.newest.is_diverted
-                                  ? " The device mines for a fall-back pool instead."
-                                  : " The device earns nothing here.");
+    write_text(&search->text,
+               misfits.newest.is_diverted ? " The device mines for a fall-back pool instead."
+               : misfits.newest.is_solo
+                   ? " The device mines solo instead, and is paid only if it finds a block."
+                   : " The device earns nothing here.");
     if (misfits.count > 1)
         write_text(&search->text, " Other devices are affected, too.");
     write_text(&search->advice, "See the Workers page (\"shoal miners\") for the remedy.");

@@ -132,34 +132,28 @@ static bool bitaxe_returns(struct device *device)
     return returns;
 }
 
-UNIT_TEST(bitaxe_fails_over_while_the_coinbase_is_too_large)
+UNIT_TEST(bitaxe_stays_and_mines_solo_while_the_coinbase_is_too_large)
 {
     static const char *const agents[] = {BITAXE_2_14, "bitaxe/BM1370/v2.15.0", BITAXE_2_16};
     for (size_t i = 0; i < sizeof(agents) / sizeof(agents[0]); i++) {
         struct device device = {pool_with(TOO_LARGE), agents[i], RIG_ADDRESS, 0, 0};
-        assert_true(bitaxe_fails_over(&device, "Use Stratum V2 with a standard channel"));
-        assert_false(bitaxe_returns(&device));
+        assert_true(bitaxe_returns(&device));
+        assert_false(bitaxe_fails_over(&device, ""));
+        assert_true(has_job(rig_take(device.rig, device.session)));
+        assert_true(device.rig->asked_solo);
         assert_listed(device.rig, "Use Stratum V2 with a standard channel");
         assert_int_equal(device.rig->refused_count, 1);
-        rig_work_sized(device.rig, 0x22, true, 2000, FULL_BLOCK);
-        assert_true(bitaxe_returns(&device));
         rig_free(device.rig);
     }
 }
 
-// The node cannot tell a solo miner from others before its login.
-UNIT_TEST(bitaxe_that_mines_solo_is_served_beside_a_large_coinbase)
+UNIT_TEST(bitaxe_that_mines_solo_by_choice_is_not_listed)
 {
     struct device device = {pool_with(TOO_LARGE), BITAXE_2_16, RIG_ADDRESS "+solo", 0, 0};
     assert_true(bitaxe_returns(&device));
-    device.user = RIG_ADDRESS;
-    assert_true(bitaxe_fails_over(&device, "add +solo to the password"));
-    for (size_t minute = 0; minute < 5; minute++)
-        assert_false(bitaxe_returns(&device));
-    device.user = RIG_ADDRESS "+solo";
-    assert_true(bitaxe_returns(&device));
     assert_false(bitaxe_fails_over(&device, ""));
     assert_true(has_job(rig_take(device.rig, device.session)));
+    assert_int_equal(device.rig->refused_count, 0);
     rig_free(device.rig);
 }
 
@@ -177,6 +171,18 @@ UNIT_TEST(bitaxe_fails_over_while_its_user_name_is_wrong)
     }
 }
 
+// The node loses its work, and no fall-back pool suits the miner.
+static void refuse_while_mining(struct rig *rig, uint64_t session)
+{
+    const struct stratum_mismatch mismatch = {STRATUM_LACKS_ROOM, .reason = "pool leaves 2"};
+    struct rig_feed pool;
+    stratum_hold(rig->stratum, "no template", rig->now);
+    rig_feed_open(&pool, rig, 2);
+    rig_feed_assign(&(struct rig_miner){.rig = rig, .session = session}, &pool);
+    stratum_feed_refuse(rig->stratum, pool.feed, &mismatch, rig->now);
+    stratum_feed_close(rig->stratum, pool.feed, rig->now);
+}
+
 // Each refusal of a name doubles the time for which its connection stays open.
 UNIT_TEST(miner_that_is_refused_after_its_login_is_closed_within_seconds)
 {
@@ -187,7 +193,7 @@ UNIT_TEST(miner_that_is_refused_after_its_login_is_closed_within_seconds)
         subscribe(&device);
         authorize(&device);
         assert_true(has_job(rig_take(device.rig, device.session)));
-        rig_work_sized(device.rig, block + 1, true, TOO_LARGE, FULL_BLOCK);
+        refuse_while_mining(device.rig, device.session);
         rig_run_ms(device.rig, 3000);
         assert_true(is_closed_soon(&device));
     }
@@ -202,7 +208,7 @@ UNIT_TEST(slow_hashes_of_a_refused_miner_are_bounded)
     rig_start(rig);
     struct rig_miner miner = {.rig = rig, .session = rig_connect(rig, "192.0.2.7")};
     rig_miner_begin(&miner, "Antminer S19/x", "rltc1qw508d6qejxtdg4y5r3zarvary0c5xw7k693xs3", NULL);
-    rig_work_sized(rig, 0x22, true, TOO_LARGE, FULL_BLOCK);
+    refuse_while_mining(rig, miner.session);
     for (uint32_t nonce = 0; nonce < 5; nonce++)
         rig_miner_submit(&miner, &(struct rig_solution){.time = miner.job.time, .nonce = nonce});
     assert_int_equal(rig->hashes_wanted, 2);
@@ -235,22 +241,20 @@ UNIT_TEST(nerdqaxe_fails_over_while_it_is_refused)
 {
     static const char *const agents[] = {NERDQAXE, "Q1370/BM1370/v1.0.38", "Q1373/BM1373/v1.1"};
     for (size_t i = 0; i < sizeof(agents) / sizeof(agents[0]); i++) {
-        struct device device = {pool_with(3000), agents[i], RIG_ADDRESS, 0, 0};
-        assert_true(nerdqaxe_fails_over(&device, "add +solo to the password"));
-        assert_listed(device.rig, "NerdAxe family is presumed to accept at most 2250");
-        device.user = RIG_ADDRESS "+solo";
+        struct device device = {pool_with(3000), agents[i], TYPING_ERROR, 0, 0};
+        assert_true(nerdqaxe_fails_over(&device, "Invalid user name"));
+        device.user = RIG_ADDRESS;
         assert_false(nerdqaxe_fails_over(&device, ""));
         assert_true(has_job(rig_take(device.rig, device.session)));
+        assert_true(device.rig->refused.is_solo);
+        assert_int_equal(device.rig->refused.coinbase_max, 2250);
         rig_free(device.rig);
     }
-    struct device device = {pool_with(200), NERDQAXE, TYPING_ERROR, 0, 0};
-    assert_true(nerdqaxe_fails_over(&device, "Invalid user name"));
-    rig_free(device.rig);
 }
 
 UNIT_TEST(client_that_waits_for_each_answer_receives_it)
 {
-    struct device device = {pool_with(3000), NERDQAXE, RIG_ADDRESS, 0, 0};
+    struct device device = {pool_with(3000), NERDQAXE, TYPING_ERROR, 0, 0};
     begin(&device);
     subscribe(&device);
     assert_false(is_closed_soon(&device));
@@ -481,10 +485,10 @@ UNIT_TEST(line_for_a_bitaxe_fits_its_buffer)
         for (size_t size = 7300; rig->refused_count == 0; size += 10) {
             rig_work_sized(rig, 0x22, true, size, branches);
             const char *text = rig_take(rig, device.session);
-            longest = has_job(text) ? strlen(text) : longest;
-            assert_true(longest <= 16384);
+            assert_true(has_job(text) && strlen(text) <= 16384);
+            longest = rig->asked_solo ? longest : strlen(text);
         }
-        assert_true(is_closed_soon(&device));
+        assert_true(rig->asked_solo);
         assert_true(longest > 16384 - 100);
         rig_free(rig);
     }
@@ -501,12 +505,6 @@ static struct rig_v2 *request_extended(struct rig *rig, const char *agent, uint1
     return v2;
 }
 
-static void assert_code(const struct v2_bytes *code, const char *expected)
-{
-    assert_int_equal(code->size, strlen(expected));
-    assert_memory_equal(code->data, expected, code->size);
-}
-
 static size_t payload_size(const struct v2_message *message)
 {
     struct buffer payload;
@@ -521,48 +519,45 @@ static const struct v2_device {
     const char *agent;
     uint16_t extranonce_size;
     size_t payload_max;
-    const char *code;
     const char *remedy;
 } v2_devices[] = {
-    {"bitaxe/BM1370", 6, 2048, "coinbase-too-long-choose-standard-channel", "a standard channel"},
-    {"bitaxe/BM1370", 2, 8192, "coinbase-too-long-choose-standard-channel", "a standard channel"},
-    {"bitaxe/BM1397", 6, 2048, "coinbase-too-long-use-stratum-v1", "Use Stratum V1"},
-    {"bitaxe/BM1397", 2, 8192, "coinbase-too-long-use-pool-with-fewer-outputs", "+solo"},
-    {"NerdQAxe++/BM1370", 6, 2048, "coinbase-too-long-use-stratum-v1", "Use Stratum V1"},
-    {"Q1370/BM1370", 6, 2048, "coinbase-too-long-use-stratum-v1", "Use Stratum V1"},
+    {"bitaxe/BM1370", 6, 2048, "a standard channel"},
+    {"bitaxe/BM1370", 2, 8192, "a standard channel"},
+    {"bitaxe/BM1397", 6, 2048, "Use Stratum V1"},
+    {"bitaxe/BM1397", 2, 8192, "fewer outputs"},
+    {"NerdQAxe++/BM1370", 6, 2048, "Use Stratum V1"},
+    {"Q1370/BM1370", 6, 2048, "Use Stratum V1"},
 };
 
-// The coinbase grows byte by byte. The firmware counts only failures before a channel is open, so
-// each new request must be refused, also while the job of a new block is still empty.
+// The coinbase grows byte by byte. Once it is too long, a new channel gets solo jobs too, also
+// while the job of a new block is still empty.
 static void assert_served_up_to_its_buffer(const struct v2_device *device, size_t branches)
 {
     size_t size = device->payload_max - 32 * branches - 80;
     struct rig *rig = pool_with(size);
     struct rig_v2 *v2 = request_extended(rig, device->agent, device->extranonce_size);
-    const struct v2_message *message;
     size_t largest = 0;
     rig_v2_expect(v2, V2_OPEN_EXTENDED_CHANNEL_SUCCESS);
     rig_v2_expect(v2, V2_NEW_EXTENDED_JOB);
     rig_v2_expect(v2, V2_SET_NEW_PREV_HASH);
     for (;; size++) {
         rig_work_sized(rig, 0x11, false, size, branches);
-        if ((message = rig_v2_next(v2))->type != V2_NEW_EXTENDED_JOB)
+        const struct v2_message *message = rig_v2_expect(v2, V2_NEW_EXTENDED_JOB);
+        if (rig->asked_solo)
             break;
         largest = payload_size(message);
         assert_true(largest <= device->payload_max);
     }
     assert_int_equal(largest, device->payload_max);
-    assert_int_equal(message->type, V2_CLOSE_CHANNEL);
-    assert_code(&message->channel_reason.reason_code, device->code);
-    rig_assert_closed(rig, v2->session, STRATUM_CLOSE_DEVICE_REFUSED);
+    rig_assert_open(rig, v2->session);
     assert_listed(rig, device->remedy);
     if (branches == FULL_BLOCK)
         rig_work_sized(rig, 0x22, true, size, 0);
     for (size_t i = 0; i < ATTEMPTS; i++) {
         rig_v2_free(v2);
         v2 = request_extended(rig, device->agent, device->extranonce_size);
-        assert_code(&rig_v2_expect(v2, V2_OPEN_CHANNEL_ERROR)->open_channel_error.error_code,
-                    device->code);
+        rig_v2_expect(v2, V2_OPEN_EXTENDED_CHANNEL_SUCCESS);
+        assert_true(payload_size(rig_v2_expect(v2, V2_NEW_EXTENDED_JOB)) < 1000);
     }
     assert_int_equal(rig->refused_count, 1);
     rig_v2_free(v2);
@@ -577,14 +572,14 @@ UNIT_TEST(extended_channel_is_served_while_its_jobs_fit)
     }
 }
 
-UNIT_TEST(channel_that_waits_for_work_is_refused_with_the_remedy)
+UNIT_TEST(channel_that_waits_for_work_is_listed_with_its_first_solo_job)
 {
     struct rig *rig = pool_with(200);
     stratum_hold(rig->stratum, "no template", rig->now);
     struct rig_v2 *v2 = request_extended(rig, "bitaxe/BM1370", 6);
     rig_work_sized(rig, 0x22, true, 2000, FULL_BLOCK);
-    assert_code(&rig_v2_expect(v2, V2_OPEN_CHANNEL_ERROR)->open_channel_error.error_code,
-                "coinbase-too-long-choose-standard-channel");
+    rig_v2_expect(v2, V2_OPEN_EXTENDED_CHANNEL_SUCCESS);
+    assert_true(rig->asked_solo);
     assert_listed(rig, "bitaxe (2.14) accepts at most 1653");
     rig_v2_free(v2);
     rig_free(rig);

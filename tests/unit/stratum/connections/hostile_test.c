@@ -13,12 +13,6 @@ static struct rig *large_pool(void)
     return rig;
 }
 
-#define DEVICE_TEXT                                                                                \
-    "Device refused by pool shoal: the coinbase has 2274 bytes, Antminer (stock) is presumed to "  \
-    "accept at most 758. Use other firmware, or a pool with fewer outputs, or "                    \
-    "mine solo: add +solo to the password"
-#define SHOWN "{\"id\":null,\"method\":\"client.show_message\",\"params\":[\"" DEVICE_TEXT "\"]}\n"
-
 static void count_listed(void *context, const struct stratum_refused_device *device)
 {
     size_t *count = context;
@@ -26,7 +20,7 @@ static void count_listed(void *context, const struct stratum_refused_device *dev
     assert_true(device->reason[0] != '\0');
 }
 
-UNIT_TEST(device_that_would_spoil_shares_is_told_and_refused)
+UNIT_TEST(device_that_would_spoil_shares_is_told_and_mines_solo)
 {
     struct rig *rig = large_pool();
     rig_start(rig);
@@ -36,91 +30,87 @@ UNIT_TEST(device_that_would_spoil_shares_is_told_and_refused)
     rig_take(rig, session);
     rig_send(rig, session,
              "{\"id\":\"a\",\"method\":\"mining.authorize\",\"params\":[\"" RIG_ADDRESS ".s19\"]}");
-    rig_expect(rig, session,
-               "{\"id\":\"a\",\"result\":false,\"error\":[24,\"" DEVICE_TEXT "\",null]}\n" SHOWN);
+    const char *text = rig_take(rig, session);
+    assert_ptr_equal(strstr(text, "{\"id\":\"a\",\"result\":true"), text);
+    assert_int_equal(rig_count(text, "mining.notify"), 1);
+    assert_true(rig->asked_solo);
     assert_int_equal(rig->refused_count, 1);
+    assert_int_equal(rig_count(text, rig->refused.reason), 1);
     assert_string_equal(rig->refused.kind, "Antminer (stock)");
     assert_string_equal(rig->refused.user, RIG_ADDRESS ".s19");
-    assert_string_equal(rig->refused.reason, DEVICE_TEXT);
+    assert_true(rig->refused.is_solo && !rig->refused.is_diverted);
+    assert_int_equal(rig->refused.coinbase_size, 2274);
     assert_int_equal(rig->refused.coinbase_max, 758);
-    rig_run_ms(rig, 2999);
+    rig_run_ms(rig, 120000);
     rig_assert_open(rig, session);
-    rig_run_ms(rig, 1);
-    rig_assert_closed(rig, session, STRATUM_CLOSE_DEVICE_REFUSED);
-    rig_expect(rig, session, "");
+    assert_null(strstr(rig_take(rig, session), "client.show_message"));
     size_t listed = 0;
     stratum_each_refused(rig->stratum, count_listed, &listed);
     assert_int_equal(listed, 1);
     rig_free(rig);
 }
 
-UNIT_TEST(device_that_authorizes_first_is_refused_when_it_says_what_it_is)
+UNIT_TEST(device_that_authorizes_first_is_checked_when_it_says_what_it_is)
 {
     struct rig *rig = large_pool();
     rig_start(rig);
     uint64_t session = rig_connect(rig, "192.0.2.1");
     rig_send(rig, session,
              "{\"id\":1,\"method\":\"mining.authorize\",\"params\":[\"" RIG_ADDRESS ".s19\"]}");
-    rig_take(rig, session);
     rig_send(rig, session,
              "{\"id\":2,\"method\":\"mining.subscribe\",\"params\":[\"Antminer S19/x\"]}");
-    const char *text = rig_take(rig, session);
-    assert_non_null(strstr(text, SHOWN));
-    assert_null(strstr(text, "mining.notify\",[")); // no job
-    assert_int_equal(rig_count(text, "\n"), 2);
-    rig_run_ms(rig, 3000);
-    rig_assert_closed(rig, session, STRATUM_CLOSE_DEVICE_REFUSED);
+    assert_int_equal(rig->commitments_count, 1);
+    assert_true(rig->asked_solo && rig->refused.is_solo);
     rig_free(rig);
 }
 
-#define LONG_JOB_TEXT                                                                              \
-    "Device refused by pool shoal: the coinbase has 1041 bytes, bitaxe (from 2.16) accepts at "    \
-    "most 1040 and would ignore all jobs. Use Stratum V2 with a standard channel (from firmware "  \
-    "2.14), or mine solo: add +solo to the password"
-#define LONG_JOB_SHOWN                                                                             \
-    "{\"id\":null,\"method\":\"client.show_message\",\"params\":[\"" LONG_JOB_TEXT "\"]}\n"
+static size_t count_open(const struct rig *rig)
+{
+    size_t listed = 0;
+    stratum_each_refused(rig->stratum, count_listed, &listed);
+    return listed;
+}
 
-UNIT_TEST(device_mines_while_few_are_paid)
+static void assert_mines(struct rig_miner *miner, unsigned solo_percent)
+{
+    rig_miner_read(miner);
+    assert_non_null(strstr(rig_miner_share(miner), "true"));
+    assert_int_equal(miner->rig->asked_solo, solo_percent > 0);
+    assert_int_equal(miner->rig->judged.solo_percent, solo_percent);
+    assert_int_equal(rig_view(miner->rig, miner->session).solo_percent, solo_percent);
+    assert_int_equal(rig_view(miner->rig, miner->session).options.solo_percent, 0);
+    assert_int_equal(count_open(miner->rig), solo_percent > 0);
+}
+
+UNIT_TEST(device_mines_for_the_pool_while_few_are_paid_and_else_solo)
 {
     struct rig *rig = rig_calm();
     struct rig_miner miner = rig_miner_open(rig, "Antminer S19/x");
     rig_work_sized(rig, 0x22, true, 758 - 48, 3);
-    rig_miner_read(&miner);
-    assert_non_null(strstr(rig_miner_share(&miner), "true"));
+    assert_mines(&miner, 0);
     rig_work_sized(rig, 0x33, true, 758 - 47, 3);
-    assert_non_null(strstr(rig_take(rig, miner.session), "has 759 bytes"));
-    rig_run_ms(rig, 3000);
-    rig_assert_closed(rig, miner.session, STRATUM_CLOSE_DEVICE_REFUSED);
-    rig_work_sized(rig, 0x44, true, 758 - 48, 3);
-    rig_miner_open(rig, "Antminer S19/x");
+    assert_mines(&miner, 100);
+    assert_int_equal(rig->refused.coinbase_size, 759);
+    rig_pass_on(rig, NULL);
+    rig_work_sized(rig, 0x44, true, 758 - 47, 3);
+    assert_mines(&miner, 100);
+    rig_work_sized(rig, 0x55, true, 758 - 48, 3); // as the empty job of a new block
+    assert_mines(&miner, 100);
+    rig_run_ms(rig, 160000);
+    assert_mines(&miner, 0);
     rig_free(rig);
 }
 
-UNIT_TEST(device_that_ignores_long_jobs_mines_while_they_are_short)
+UNIT_TEST(device_that_ignores_long_jobs_mines_solo_while_they_are_long)
 {
     struct rig *rig = rig_calm_version_1();
     struct rig_miner miner = rig_miner_open(rig, "bitaxe/BM1370/v2.16.0");
     rig_work_sized(rig, 0x22, true, 1024 - 32, 3);
-    rig_miner_read(&miner);
+    assert_mines(&miner, 0);
     assert_int_equal(miner.job.coinbase1_size, 1024);
-    assert_non_null(strstr(rig_miner_share(&miner), "true"));
     rig_work_sized(rig, 0x33, true, 1024 - 31, 3);
-    rig_expect(rig, miner.session, LONG_JOB_SHOWN);
-    rig_run_ms(rig, 500);
-    rig_assert_closed(rig, miner.session, STRATUM_CLOSE_DEVICE_REFUSED);
-    // From here on it asks every minute, and takes any result as success.
-    for (size_t i = 0; i < 3; i++) {
-        uint64_t session = rig_connect(rig, "192.0.2.7");
-        rig_send(
-            rig, session,
-            "{\"id\":1,\"method\":\"mining.subscribe\",\"params\":[\"bitaxe/BM1370/v2.16.0\"]}");
-        rig_send(rig, session,
-                 "{\"id\":2,\"method\":\"mining.authorize\",\"params\":[\"" RIG_ADDRESS "\"]}");
-        rig_expect(rig, session, LONG_JOB_SHOWN);
-        rig_run_ms(rig, 500);
-        rig_assert_closed(rig, session, STRATUM_CLOSE_DEVICE_REFUSED);
-    }
-    assert_int_equal(rig->refused_count, 1);
+    assert_mines(&miner, 100);
+    assert_true(miner.job.coinbase1_size < 255);
     rig_free(rig);
 }
 

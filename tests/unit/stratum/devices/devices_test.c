@@ -140,12 +140,7 @@ UNIT_TEST(device_that_decodes_the_coinbase_finds_its_payout)
     }
 }
 
-#define REFUSED_S19                                                                                \
-    "Device refused by pool shoal: the coinbase has 1796 bytes, Antminer (stock) is presumed to "  \
-    "accept at most 758. Use other firmware, or a pool with fewer outputs, or "                    \
-    "mine solo: add +solo to the password"
-
-static void assert_refused(uint8_t version, const char *agent, const char *reason)
+static void assert_outgrown(uint8_t version, const char *agent, uint32_t coinbase_max)
 {
     char line[128];
     struct rig *rig = large_pool(version);
@@ -155,24 +150,23 @@ static void assert_refused(uint8_t version, const char *agent, const char *reaso
     rig_send(rig, session, line);
     rig_send(rig, session,
              "{\"id\":2,\"method\":\"mining.authorize\",\"params\":[\"" RIG_ADDRESS "\"]}");
-    assert_non_null(strstr(rig_take(rig, session), reason));
     assert_int_equal(rig->refused_count, 1);
-    assert_string_equal(rig->refused.reason, reason);
+    assert_non_null(strstr(rig_take(rig, session), rig->refused.reason));
+    assert_true(rig->asked_solo);
+    assert_int_equal(rig->refused.coinbase_size, 1796);
+    assert_int_equal(rig->refused.coinbase_max, coinbase_max);
     rig_free(rig);
 }
 
-UNIT_TEST(device_with_a_limit_for_the_whole_coinbase_is_refused)
+UNIT_TEST(device_with_a_limit_for_the_whole_coinbase_is_outgrown)
 {
-    assert_refused(1, "Antminer S19/x", REFUSED_S19);
-    assert_refused(2, "Antminer S19/x", REFUSED_S19);
+    assert_outgrown(1, "Antminer S19/x", 758);
+    assert_outgrown(2, "Antminer S19/x", 758);
 }
 
 UNIT_TEST(pool_of_version_1_keeps_the_extranonce_in_the_last_output)
 {
-    assert_refused(1, "bitaxe/BM1370/v2.16.0",
-                   "Device refused by pool shoal: the coinbase has 1796 bytes, bitaxe (from 2.16) "
-                   "accepts at most 1040 and would ignore all jobs. Use Stratum V2 with a standard "
-                   "channel (from firmware 2.14), or mine solo: add +solo to the password");
+    assert_outgrown(1, "bitaxe/BM1370/v2.16.0", 1040);
     struct rig *rig = large_pool(1);
     struct rig_miner miner = rig_miner_open(rig, "bitaxe/BM1370/v2.14.2");
     assert_int_equal(miner.job.coinbase2_size, 5);

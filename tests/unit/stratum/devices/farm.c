@@ -84,10 +84,8 @@ static void read_line(struct farm *farm, struct farm_device *device, const char 
                       const char *end)
 {
     const char *method = skip(line, end, "{\"id\":null,\"method\":\""), *at;
-    if (method == NULL) {
-        device->subscriptions += memmem(line, (size_t)(end - line), "mining.notify", 13) != NULL;
+    if (method == NULL)
         return;
-    }
     if ((at = skip(method, end, "mining.set_difficulty\",\"params\":[")) != NULL)
         device->difficulty = strtod(at, NULL);
     device->refusals += skip(method, end, "client.show_message\",\"params\":[\"Device") != NULL;

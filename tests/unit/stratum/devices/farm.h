@@ -61,8 +61,7 @@ struct farm_device {
     unsigned jobs, connections;
     double work, solo_work; // difficulties of its valid shares
     uint64_t shares, solo_shares;
-    unsigned refusals;      // refusals received
-    unsigned subscriptions; // answers to mining.subscribe
+    unsigned refusals; // messages that it is kept from the pool's jobs
 };
 
 struct farm {

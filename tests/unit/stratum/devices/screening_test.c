@@ -60,6 +60,24 @@ static void assert_mines_for_the_pool(struct farm *farm, const struct farm_devic
     assert_true(device->shares - device->solo_shares > before);
 }
 
+static uint64_t pool_shares(const struct farm_device *device)
+{
+    return device->shares - device->solo_shares;
+}
+
+// The device keeps its connection, so it has had no job that is too long.
+static void assert_mines_solo(struct farm *farm, const struct farm_device *device, int64_t ms)
+{
+    const struct farm_device before = *device;
+    for (int64_t passed = 0; passed < ms; passed += SECOND) {
+        farm_run(farm, SECOND);
+        assert_int_equal(device->job.size, FARM_COINBASE(1));
+    }
+    assert_int_equal(device->connections, before.connections);
+    assert_int_equal(pool_shares(device), pool_shares(&before));
+    assert_true(device->solo_shares > before.solo_shares);
+}
+
 static int64_t time_in_growing_pool(uint64_t seed, enum farm_fault fault)
 {
     struct farm *farm = farm_new(seed, 5);
@@ -270,17 +288,15 @@ UNIT_TEST(verdict_meets_each_login_until_it_expires_and_then_lasts_longer)
     struct farm *farm = with_refused(faulty(FARM_STOPS));
     struct farm_device *device = farm->devices;
     for (int hours = 1; hours <= 2; hours++) {
-        unsigned jobs = device->jobs;
-        farm_run(farm, hours * HOUR - MINUTE);
-        assert_int_equal(device->jobs, jobs);
-        farm_run(farm, MINUTE);
         farm_hang_up(farm, device);
+        farm_run(farm, 15 * SECOND);
+        assert_mines_solo(farm, device, hours * HOUR - MINUTE);
+        farm_run(farm, 3 * MINUTE);
         // The log has repeated the verdict, so only the device shows when it is given again.
         for (unsigned before = device->refusals, s = 0; device->refusals == before; s++) {
             assert_true(s * SECOND < NAMED_MS);
             farm_run(farm, SECOND);
         }
-        assert_true(device->jobs > jobs);
     }
     farm_free(farm);
 }
@@ -290,6 +306,7 @@ UNIT_TEST(verdict_ends_with_other_firmware)
     struct farm *farm = with_refused(faulty(FARM_STOPS));
     farm->devices->model.agent = "Antminer S21 Pro/2";
     farm->devices->model.coinbase_max = 0;
+    farm_hang_up(farm, farm->devices);
     assert_mines_for_the_pool(farm, farm->devices);
     farm_free(farm);
 }
@@ -297,12 +314,11 @@ UNIT_TEST(verdict_ends_with_other_firmware)
 UNIT_TEST(verdict_ends_when_the_coinbase_is_clearly_shorter)
 {
     struct farm *farm = with_refused(faulty(FARM_STOPS));
-    unsigned jobs = farm->devices->jobs;
     farm_set_payouts(farm, 46);
-    farm_run(farm, MINUTE);
-    assert_int_equal(farm->devices->jobs, jobs);
+    assert_mines_solo(farm, farm->devices, NAMED_MS);
     assert_int_equal(farm_listed(farm), 1);
     farm_set_payouts(farm, FITTING);
+    farm_run(farm, MINUTE);
     assert_mines_for_the_pool(farm, farm->devices);
     assert_int_equal(farm_listed(farm), 0);
     farm_set_payouts(farm, 48);
@@ -326,7 +342,7 @@ UNIT_TEST(healthy_namesake_is_never_refused)
     }
 }
 
-UNIT_TEST(site_of_faulty_namesakes_is_refused_and_not_banned)
+UNIT_TEST(site_of_faulty_namesakes_is_listed_and_not_banned)
 {
     for (enum farm_fault fault = 0; fault < FARM_FAULTS; fault++) {
         struct farm *farm = farm_new(1, 48);
@@ -365,13 +381,14 @@ UNIT_TEST(evidence_is_bounded_and_guests_displace_none_of_the_owner)
     struct farm *farm = with_refused(faulty(FARM_STOPS));
     struct farm_device *guest = farm_add(
         farm, (struct farm_model){.is_guest = true, .coinbase_max = 600, .fault = FARM_HANGS_UP});
-    unsigned jobs = farm->devices->jobs;
     farm->config.sessions_max = 20;
     farm_upgrade(farm);
     for (; guest->connections < 100; guest->model.worker++)
         farm_run(farm, 10 * SECOND);
     assert_in_range(map_count(farm->stratum->guests.entrance.suspects.by_key), 1, 20);
-    assert_int_equal(farm->devices->jobs, jobs);
+    farm_hang_up(farm, farm->devices);
+    farm_run(farm, 15 * SECOND);
+    assert_mines_solo(farm, farm->devices, MINUTE);
     guest->model.coinbase_max = 0;
     farm_run(farm, 25 * HOUR);
     assert_null(farm->stratum->guests.entrance.suspects.by_key);
@@ -419,23 +436,20 @@ UNIT_TEST(node_without_solo_jobs_blames_only_invalid_shares)
     farm_free(farm);
 }
 
-// This firmware leaves its backup pool as soon as a subscribe succeeds.
-UNIT_TEST(probe_meets_the_verdict_before_any_answer)
+UNIT_TEST(device_with_each_fault_mines_solo_after_its_verdict_and_stays_listed)
 {
-    struct farm *farm = farm_new(1, 48);
-    struct farm_model model = faulty(FARM_STOPS);
-    model.agent = BITAXE;
-    const struct farm_device *device = farm_add(farm, model);
-    farm_run(farm, NAMED_MS);
-    assert_int_equal(farm->report.symptom, STRATUM_SYMPTOM_SILENT);
-    unsigned subscriptions = device->subscriptions, refusals = device->refusals;
-    farm_run(farm, 10 * MINUTE);
-    assert_true(device->refusals > refusals);
-    assert_int_equal(device->subscriptions, subscriptions);
-    farm_set_payouts(farm, 5);
-    assert_mines_for_the_pool(farm, device);
-    assert_int_equal(device->subscriptions, subscriptions + 1);
-    farm_free(farm);
+    for (enum farm_fault fault = 0; fault < FARM_FAULTS; fault++) {
+        struct farm_model model = faulty(fault);
+        model.agent = BITAXE;
+        struct farm *farm = with_refused(model);
+        assert_true(farm->report.is_solo);
+        assert_mines_solo(farm, farm->devices, 30 * MINUTE);
+        assert_int_equal(farm_listed(farm), 1);
+        farm_set_payouts(farm, 5);
+        farm_run(farm, MINUTE);
+        assert_mines_for_the_pool(farm, farm->devices);
+        farm_free(farm);
+    }
 }
 
 UNIT_TEST(test_continues_through_live_upgrades)

@@ -188,7 +188,7 @@ UNIT_TEST(solo_miner_on_a_test_chain_keeps_its_difficulty)
     rig_free(rig);
 }
 
-UNIT_TEST(device_refused_for_the_coinbase_can_mine_solo)
+UNIT_TEST(only_a_device_that_always_mines_solo_needs_no_short_coinbase)
 {
     struct rig *rig = rig_calm();
     rig_work_sized(rig, 0x22, true, 2226, 3);
@@ -206,7 +206,8 @@ UNIT_TEST(device_refused_for_the_coinbase_can_mine_solo)
     rig_send(rig, session,
              "{\"id\":2,\"method\":\"mining.authorize\",\"params\":[\"" RIG_ADDRESS
              "\",\"solo=20\"]}");
-    assert_non_null(strstr(rig_take(rig, session), "or mine solo: add +solo to the password"));
+    assert_int_equal(rig->refused_count, 1);
+    assert_int_equal(rig_view(rig, session).solo_percent, 100);
     rig_free(rig);
 }
 

@@ -213,19 +213,34 @@ UNIT_TEST(miner_with_only_invalid_shares_loses_its_channel)
     free_scene(&scene);
 }
 
-UNIT_TEST(growing_coinbase_ends_extended_channels_only)
+static unsigned solo_percent_of_share(struct scene *scene, struct rig_v2_channel *channel)
 {
-    struct rig *rig = rig_calm();
-    struct scene scene = {.rig = rig, .v2 = rig_v2_open(rig, "bitaxe", 0)};
-    scene.first = rig_v2_channel(scene.v2, STANDARD, RIG_ADDRESS);
-    scene.second = rig_v2_channel(scene.v2, EXTENDED, RIG_ADDRESS);
-    rig_work_sized(rig, 0x22, true, 8000, 3);
-    rig_v2_read_job(scene.v2, &scene.first, true);
-    expect_closed(scene.v2, scene.second.id, "coinbase-too-long-choose-standard-channel");
-    rig_v2_expect_refused(scene.v2, EXTENDED, RIG_ADDRESS,
-                          "coinbase-too-long-choose-standard-channel");
-    send_share(&scene, &scene.first);
-    free_scene(&scene);
+    for (const struct v2_message *message; (message = rig_v2_next(scene->v2)) != NULL;) {
+        rig_v2_apply(&scene->first, message);
+        rig_v2_apply(&scene->second, message);
+    }
+    send_share(scene, channel);
+    const struct rig *rig = scene->rig;
+    assert_true(rig->judged.solo_percent == 0 || rig->refused.is_solo);
+    return rig->judged.solo_percent;
+}
+
+UNIT_TEST(growing_coinbase_makes_only_extended_channels_mine_solo_until_it_shrinks)
+{
+    for (int is_group = 0; is_group < 2; is_group++) {
+        struct rig *rig = rig_calm();
+        struct scene scene = {.rig = rig, .v2 = rig_v2_open(rig, "bitaxe", 0)};
+        scene.first = rig_v2_channel(scene.v2, is_group ? EXTENDED : STANDARD, RIG_ADDRESS);
+        scene.second = rig_v2_channel(scene.v2, EXTENDED, RIG_ADDRESS);
+        rig_work_sized(rig, 0x22, true, 8000, 3);
+        assert_int_equal(solo_percent_of_share(&scene, &scene.first), is_group ? 100 : 0);
+        assert_int_equal(solo_percent_of_share(&scene, &scene.second), 100);
+        rig_work_sized(rig, 0x33, true, 1000, 3);
+        rig_run_ms(rig, 160000);
+        assert_int_equal(solo_percent_of_share(&scene, &scene.first), 0);
+        assert_int_equal(solo_percent_of_share(&scene, &scene.second), 0);
+        free_scene(&scene);
+    }
 }
 
 static void apply_all(struct scene *scene)

@@ -246,13 +246,13 @@ UNIT_TEST(large_coinbase_needs_a_standard_channel)
     rig->config.difficulty_fixed = NUMBER;
     rig_start(rig);
     struct rig_v2 *v2 = rig_v2_open(rig, "bitaxe", 0);
-    rig_v2_expect_refused(v2, EXTENDED, RIG_ADDRESS, "coinbase-too-long-choose-standard-channel");
+    rig_v2_channel(v2, EXTENDED, RIG_ADDRESS);
+    assert_true(rig->asked_solo);
     assert_int_equal(rig->refused_count, 1);
-    rig_run_ms(rig, 500);
-    rig_assert_closed(rig, v2->session, STRATUM_CLOSE_DEVICE_REFUSED);
     rig_v2_free(v2);
     v2 = rig_v2_open(rig, "bitaxe", 0);
     struct rig_v2_channel channel = rig_v2_channel(v2, STANDARD, RIG_ADDRESS);
+    assert_false(rig->asked_solo);
     struct v2_message share = rig_v2_mine(&channel, NUMBER);
     rig_v2_send(v2, &share);
     rig_v2_expect_acknowledged(v2, channel.id, 0, 1);

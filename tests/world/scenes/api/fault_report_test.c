@@ -213,7 +213,7 @@ WORLD_TEST_V1(report_names_a_refused_coinbase, "stock firmware has no Stratum V2
         rig_submit(rig_start(scene.node, world_text(world, "payee%d", i)), SHARE_GRAIN);
     rig_submit(scene.rig, SHARE_LINK);
     scene_share_payouts(&scene);
-    assert_false(rig_connect(
+    assert_true(rig_connect(
         rig_new(scene.node,
                 &(struct rig_options){.name = "ben.attic",
                                       .agent = "Antminer S19 XP/Fri Apr 12 14:53:57 CST 2024"})));
@@ -222,6 +222,7 @@ WORLD_TEST_V1(report_names_a_refused_coinbase, "stock firmware has no Stratum V2
     assert_contains(report, "user_agent: Antminer S19 XP/");
     assert_contains(report, "cause: presumed_limit");
     assert_contains(report, "coinbase_max: 758");
+    assert_contains(report, "is_solo: true");
     assert_contains(strstr(report, "## Kinds"), "connections: 25");
 }
 

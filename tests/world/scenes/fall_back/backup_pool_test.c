@@ -307,15 +307,9 @@ WORLD_TEST_V1(address_is_missing, OWN_PROTOCOL)
     play_row(world, (struct cause){.address = "attic", .is_only_at_start = true});
 }
 
-// The node can serve the device again once it has a fall-back pool.
-static void crowd_coinbase(struct home *home, bool is_on)
+static void crowd_coinbase(struct home *home)
 {
     struct scene *scene = &home->scene;
-    if (!is_on) {
-        add_pool(home);
-        shoal_reload(scene->node);
-        return;
-    }
     scene->rig = rig_start(scene->node, "ben.rig");
     scene_wake_pool(scene);
     for (int i = 0; i < PAYEES; i++) {
@@ -328,10 +322,24 @@ static void crowd_coinbase(struct home *home, bool is_on)
     scene_share_payouts(scene);
 }
 
-WORLD_TEST_V1(coinbase_is_too_long, OWN_PROTOCOL)
+// Without a fall-back pool, and with one that refuses every login.
+WORLD_TEST_V1(too_long_coinbase_keeps_each_model_at_the_node_on_solo_jobs, OWN_PROTOCOL)
 {
-    play_row(world,
-             (struct cause){crowd_coinbase, .is_only_at_start = true, .alert = "device_limit"});
+    for (size_t i = 0; i < 2 * MODELS_COUNT; i++) {
+        struct home home = prepare(world = world_begin_again(world), models[i / 2], NULL);
+        if (i % 2 == 1) {
+            add_pool(&home);
+            foreign_pool_settings(home.pool)->fault = FOREIGN_REFUSES;
+        }
+        shoal_start(home.scene.node);
+        scene_await_work(home.scene.node);
+        crowd_coinbase(&home);
+        rig_switch_on(home.device, true);
+        mine_until(&home, is_at_node, 30 * SECOND, "mining");
+        assert_int_equal(percent_at_backup(&home, 12 * MINUTE), 0);
+        assert_null(rig_unusable(home.device));
+        assert_true(has_alert(&home, "device_limit"));
+    }
 }
 
 static void stop_pool(struct home *home, bool is_on)
@@ -471,10 +479,9 @@ static size_t count_lines_in_an_hour(struct home *home)
 // An L3+ that has never logged in tries again every five seconds.
 WORLD_TEST_V1(refused_antminer_does_not_flood_the_log, OWN_PROTOCOL)
 {
-    struct home home = prepare(world, "L3+", NULL);
+    struct home home = prepare(world, "L3+", "attic");
     shoal_start(home.scene.node);
     scene_await_work(home.scene.node);
-    crowd_coinbase(&home, true);
     assert_in_range(count_lines_in_an_hour(&home), 1, 6);
     for (int is_unsuitable = 0; is_unsuitable < 2; is_unsuitable++) {
         home = prepare(world = world_begin_again(world), "L3+", NULL);

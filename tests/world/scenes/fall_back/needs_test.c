@@ -344,7 +344,8 @@ WORLD_TEST_V1(presumed_limit_keeps_only_a_diverted_device_from_the_fall_back_poo
     struct rig *diverted =
         rig_new(stage.node, &(struct rig_options){.name = "ben.rig", .agent = "SparkMiner/2.9"});
     rig_connect(diverted);
-    world_until(world, !rig_is_connected(diverted), 5 * SECOND);
+    world_until(world, rig_works_on(diverted, coin_daemon_tip(stage.scene.daemon).id), 5 * SECOND);
+    assert_true(rig_coinbase_size(diverted) <= 255);
     struct rig *rig =
         add_miner(&stage, (struct rig_options){.agent = "SparkMiner/2.8", .password = "solo"});
     coin_daemon_stop(stage.scene.daemon);
@@ -411,34 +412,31 @@ WORLD_TEST_V1(diverted_device_keeps_its_connection_over_a_live_upgrade, BY_KIND)
     assert_int_equal(foreign_pool_counts(stage.pool).accepted, 1);
 }
 
-static void assert_refused_within(const struct stage *stage, struct rig *rig, int64_t ms)
+static void assert_solo_within(const struct stage *stage, struct rig *rig, int64_t ms)
 {
-    world_until(stage->world, !rig_is_connected(rig), ms);
-    assert_false(rig_connect(rig));
+    world_until(stage->world, rig_works_on(rig, coin_daemon_tip(stage->scene.daemon).id), ms);
     assert_null(rig_unusable(rig));
-    assert_contains(text_at(shoal_ask(stage->node, "miners"), "refused.0.reason"),
-                    "Device refused");
+    assert_true(truth_at(shoal_ask(stage->node, "miners"), "refused.0.is_solo"));
 }
 
-WORLD_TEST_V1(diverted_device_is_refused_when_its_pool_fails_changes_or_is_removed, BY_KIND)
+WORLD_TEST_V1(diverted_device_mines_solo_when_its_pool_fails_changes_or_is_removed, BY_KIND)
 {
     struct stage stage = begin(world, "");
     grow_pool(&stage);
     struct rig *rig = add_device(&stage, "NerdMiner");
     foreign_pool_stop(stage.pool);
-    assert_refused_within(&stage, rig, 70 * SECOND);
+    assert_solo_within(&stage, rig, 25 * SECOND);
     foreign_pool_start(stage.pool);
-    world_advance(world, 10 * MINUTE);
-    assert_int_equal(run(&stage, rig, 5), 1);
+    assert_int_equal(run(&stage, rig, 11 * 60), 0);
     assert_true(works_for(rig, stage.pool));
 
     stage.settings->padding = 200;
-    assert_refused_within(&stage, rig, MINUTE);
+    assert_solo_within(&stage, rig, MINUTE);
     stage.settings->padding = 0;
-    world_advance(world, 10 * MINUTE);
-    assert_int_equal(run(&stage, rig, 5), 1);
+    assert_int_equal(run(&stage, rig, 11 * 60), 0);
     assert_true(works_for(rig, stage.pool));
 
     reload(&stage, "upstream-url =");
-    assert_refused_within(&stage, rig, 5 * SECOND);
+    run(&stage, rig, 5);
+    assert_solo_within(&stage, rig, SECOND);
 }

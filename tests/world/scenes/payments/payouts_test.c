@@ -70,8 +70,8 @@ WORLD_TEST(small_miners_take_turns_when_there_are_more_than_outputs)
     assert_true(paid_count > scene.pool.outputs);
 }
 
-WORLD_TEST_V1(long_coinbase_suits_a_bitaxe_and_an_old_antminer_is_told_why_not,
-              "V2 carries only the code of a refusal")
+WORLD_TEST_V1(long_coinbase_suits_a_bitaxe_and_an_old_antminer_mines_solo,
+              "stock firmware has no Stratum V2")
 {
     struct scene scene = begin_crowded(world);
     struct rig *bitaxe =
@@ -84,8 +84,11 @@ WORLD_TEST_V1(long_coinbase_suits_a_bitaxe_and_an_old_antminer_is_told_why_not,
 
     struct rig *antminer =
         rig_new(scene.node, &(struct rig_options){.name = "ben", .agent = "Antminer S19/x"});
-    assert_false(rig_connect(antminer));
-    assert_contains(rig_error(antminer), "Antminer (stock) is presumed to accept at most 758");
+    assert_true(rig_connect(antminer));
+    world_until(world, rig_has_job(antminer), SECOND);
+    assert_true(rig_coinbase_size(antminer) <= 758);
+    rig_submit(antminer, SHARE_BLOCK);
+    assert_int_equal(coin_daemon_tip(scene.daemon).payouts, 1);
 }
 
 static void assert_solo_payment(const struct scene *scene, const struct rig *rig, int index,

@@ -99,13 +99,19 @@ static void outgrow_devices(struct site *site, const char *outcome)
     }
 }
 
-WORLD_TEST_V1(failing_devices_are_named_and_refused, "it chooses its protocols")
+WORLD_TEST_V1(failing_devices_are_named_and_mine_solo, "it chooses its protocols")
 {
     struct site site = {.scene = scene_prepare(world)};
-    outgrow_devices(&site, "Device refused");
+    outgrow_devices(&site, "Device mines solo");
     for (size_t i = 0; i < 2 * DEVICE_OVERFLOWS; i++) {
         rig_disconnect(site.rigs[i]);
-        assert_false(rig_connect(site.rigs[i]));
+        assert_true(rig_connect(site.rigs[i]));
+        world_until(world, rig_has_job(site.rigs[i]), SECOND);
+        rig_submit(site.rigs[i], SHARE_BLOCK);
+        struct coin_block block = coin_daemon_tip(site.scene.daemon);
+        assert_int_equal(
+            coin_daemon_paid(site.scene.daemon, block.height, rig_address(site.rigs[i])),
+            block.value_sats);
     }
 }
 

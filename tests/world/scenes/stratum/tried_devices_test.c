@@ -29,6 +29,20 @@ static struct rig *device_of(const struct scene *scene, const char *agent)
     return rig_new(scene->node, &(struct rig_options){.name = "ben.attic", .agent = agent});
 }
 
+static bool has_solo_job(struct rig *rig)
+{
+    return rig_has_job(rig) && rig_job(rig)->bits != FOREIGN_POOL_BITS &&
+           rig_coinbase_size(rig) <= 255;
+}
+
+// The device then leaves, so that its entry in the list ages.
+static void assert_gets_solo_job(const struct scene *scene, struct rig *rig)
+{
+    assert_true(rig_connect(rig));
+    world_until(scene->world, has_solo_job(rig), SECOND);
+    rig_disconnect(rig);
+}
+
 static struct answer change(const struct scene *scene, const char *member, const char *value)
 {
     return client_post(client_with_role(scene->node, "admin"), "settings/tried-devices",
@@ -76,7 +90,7 @@ WORLD_TEST_V1(presumed_limit_is_told_with_both_sizes_and_outlasts_a_restart, ONL
 {
     struct inbox *hook = inbox_new(world, "hook");
     struct scene scene = begin_crowded(world, NOTIFIED);
-    assert_false(rig_connect(device_of(&scene, S19)));
+    assert_gets_solo_job(&scene, device_of(&scene, S19));
     assert_string_equal(text_at(refusal(&scene), "cause"), "presumed_limit");
     const char *sizes =
         world_text(world, "presumed to accept at most 758 bytes, and the coinbase has %d",
@@ -100,14 +114,15 @@ WORLD_TEST_V1(presumed_limit_is_told_with_both_sizes_and_outlasts_a_restart, ONL
 WORLD_TEST_V1(read_limit_offers_no_trial_and_a_guest_is_no_problem, ONLY_V1)
 {
     struct scene scene = begin_crowded(world, "stratum-public = 1");
-    assert_false(rig_connect(rig_new(
-        scene.node, &(struct rig_options){.name = "eve", .agent = S19, .port = SHOAL_PEER_PORT})));
+    assert_gets_solo_job(
+        &scene, rig_new(scene.node, &(struct rig_options){
+                                        .name = "eve", .agent = S19, .port = SHOAL_PEER_PORT}));
     assert_false(
         rig_connect(rig_new(scene.node, &(struct rig_options){.name = "ben", .address = "typo"})));
     assert_false(json_is_present(value_at(refusal(&scene), "cause")));
     assert_int_equal(count_problems(&scene), 0);
 
-    assert_false(rig_connect(device_of(&scene, "NerdMinerV2/V1.7.0")));
+    assert_gets_solo_job(&scene, device_of(&scene, "NerdMinerV2/V1.7.0"));
     assert_string_equal(text_at(refusal(&scene), "cause"), "known_limit");
     assert_null(strstr(problem(&scene, "advice"), "Try it anyway"));
     world_advance(world, 16 * MINUTE);
@@ -118,16 +133,16 @@ WORLD_TEST_V1(trial_needs_an_admin_begins_at_once_persists_and_can_be_undone, ON
 {
     struct scene scene = begin_crowded(world, "");
     struct rig *rig = device_of(&scene, S19);
-    assert_false(rig_connect(rig));
+    assert_gets_solo_job(&scene, rig);
     struct client *staff = client_with_role(scene.node, "operator");
     assert_int_equal(client_post(staff, "settings/tried-devices", "{'add':'" S19 "'}").status, 403);
-    assert_false(rig_connect(rig));
+    assert_gets_solo_job(&scene, rig);
 
     assert_false(truth_at(change(&scene, "add", S19).json, "restarts"));
     assert_true(truth_at(refusal(&scene), "is_overridden"));
     assert_int_equal(count_problems(&scene), 0);
     assert_true(rig_connect(rig));
-    assert_false(rig_connect(device_of(&scene, "Antminer S19k Pro/Tue Jun 24")));
+    assert_gets_solo_job(&scene, device_of(&scene, "Antminer S19k Pro/Tue Jun 24"));
 
     shoal_stop(scene.node);
     shoal_start(scene.node);
@@ -137,7 +152,7 @@ WORLD_TEST_V1(trial_needs_an_admin_begins_at_once_persists_and_can_be_undone, ON
     assert_true(rig_coinbase_size(rig) > 758);
 
     assert_int_equal(change(&scene, "agents", "").status, 200);
-    world_until(world, !rig_is_connected(rig), MINUTE);
+    world_until(world, has_solo_job(rig), MINUTE);
     assert_string_equal(problem(&scene, "code"), "device_limit");
 }
 
@@ -176,6 +191,101 @@ WORLD_TEST_V1(tried_device_leaves_the_fall_back_pool_and_returns_there_if_it_fai
     world_advance(world, 20 * MINUTE);
     assert_contains(problem(&scene, "text"), told);
 }
+
+static int64_t solo_percent_of(const struct scene *scene, const struct rig *rig)
+{
+    return integer_at(
+        shoal_ask(scene->node, "{\"command\":\"workers\",\"address\":\"%s\"}", rig_address(rig)),
+        "workers.0.solo_percent");
+}
+
+// The device has a solo job in each second, on one connection, and the owner is told.
+static void assert_mines_solo(const struct scene *scene, struct rig *rig, int64_t ms)
+{
+    for (int64_t passed = 0; passed < ms; passed += SECOND) {
+        assert_true(rig_is_connected(rig) && has_solo_job(rig));
+        if (passed % MINUTE == 0) {
+            coin_daemon_mine(scene->daemon, 1);
+            world_advance(scene->world, SECOND);
+            rig_submit(rig, SHARE_PLAIN);
+            rig_submit(scene->rig, SHARE_LINK);
+        }
+        world_advance(scene->world, SECOND);
+    }
+    assert_string_equal(problem(scene, "code"), "device_limit");
+    assert_true(truth_at(refusal(scene), "is_solo"));
+    assert_false(truth_at(refusal(scene), "is_diverted"));
+}
+
+WORLD_TEST_V1(outgrown_device_without_a_fall_back_pool_mines_solo_and_its_alert_stays, ONLY_V1)
+{
+    struct scene scene = begin_crowded(world, "");
+    struct rig *rig = device_of(&scene, S19);
+    assert_true(rig_connect(rig));
+    world_until(world, rig_has_job(rig), SECOND);
+    assert_mines_solo(&scene, rig, 20 * MINUTE);
+    assert_true(truth_at(shoal_ask(scene.node, "connect"), "refused.0.is_solo"));
+    assert_int_equal(solo_percent_of(&scene, rig), 100);
+    assert_true(shoal_upgrade(scene.node));
+    assert_mines_solo(&scene, rig, 2 * MINUTE);
+
+    assert_int_equal(change(&scene, "add", S19).status, 200);
+    world_until(world, rig_coinbase_size(rig) > 758, MINUTE);
+    rig_submit(rig, SHARE_GRAIN);
+    assert_int_equal(count_problems(&scene), 0);
+    assert_int_equal(solo_percent_of(&scene, rig), 0);
+}
+
+enum failure { IS_DOWN, REFUSES_NAME, SENDS_NO_JOB };
+
+static void set_failure(struct foreign_pool *pool, const struct rig *rig, enum failure failure,
+                        bool is_on)
+{
+    struct foreign_settings *settings = foreign_pool_settings(pool);
+    settings->refused_user = is_on && failure == REFUSES_NAME ? rig_user(rig) : NULL;
+    settings->fault = is_on && failure == SENDS_NO_JOB ? FOREIGN_SILENT : FOREIGN_WORKS;
+    if (is_on)
+        foreign_pool_stop(pool);
+    if (is_on != (failure == IS_DOWN))
+        foreign_pool_start(pool);
+}
+
+// The pool fails at the login, through two further attempts, and again while the device mines
+// there.
+static void mine_beside_failing_pool(struct world *world, enum failure failure,
+                                     enum rig_protocol protocol)
+{
+    struct foreign_pool *other = foreign_pool_new(world, "old");
+    struct scene scene = begin_crowded(world, "upstream-url = old:3333");
+    struct rig *rig = rig_new(
+        scene.node, &(struct rig_options){.name = "ben.attic", .agent = S19, .protocol = protocol});
+    set_failure(other, rig, failure, true);
+    rig_dial(rig);
+    world_until(world, has_solo_job(rig), 25 * SECOND);
+    assert_mines_solo(&scene, rig, 22 * MINUTE);
+
+    set_failure(other, rig, failure, false);
+    world_until(world, rig_works_on(rig, foreign_pool_tip(other)), 12 * MINUTE);
+    world_advance(world, 2 * MINUTE);
+    assert_true(truth_at(refusal(&scene), "is_diverted"));
+    assert_false(truth_at(refusal(&scene), "is_solo"));
+
+    set_failure(other, rig, failure, true);
+    world_until(world, has_solo_job(rig), 25 * SECOND);
+    assert_mines_solo(&scene, rig, MINUTE);
+}
+
+#define BESIDE_FAILING_POOL(name, failure, protocol)                                               \
+    WORLD_TEST_V1(outgrown_device_mines_solo_while_its_fall_back_pool_##name,                      \
+                  "it sets its protocol")                                                          \
+    {                                                                                              \
+        mine_beside_failing_pool(world, failure, protocol);                                        \
+    }
+BESIDE_FAILING_POOL(is_down, IS_DOWN, RIG_V1)
+BESIDE_FAILING_POOL(refuses_it, REFUSES_NAME, RIG_V1)
+BESIDE_FAILING_POOL(sends_no_job, SENDS_NO_JOB, RIG_V1)
+BESIDE_FAILING_POOL(is_down_with_v2, IS_DOWN, RIG_V2_EXTENDED)
+BESIDE_FAILING_POOL(refuses_it_with_v2, REFUSES_NAME, RIG_V2_EXTENDED)
 
 WORLD_TEST_V1(any_user_agent_gives_one_entry_or_the_reason_why_not, "it has no miner")
 {
@@ -228,7 +338,7 @@ WORLD_TEST_V1(unfit_device_takes_the_banner_from_a_failing_receiver, ONLY_V1)
 {
     inbox_set(inbox_new(world, "hook"), INBOX_REFUSES);
     struct scene scene = begin_crowded(world, NOTIFIED);
-    assert_false(rig_connect(device_of(&scene, S19)));
+    assert_gets_solo_job(&scene, device_of(&scene, S19));
     world_advance(world, 10 * MINUTE);
     struct json_value status = shoal_ask(scene.node, "status");
     assert_string_equal(text_at(status, "banner.code"), "device_limit");
@@ -248,7 +358,7 @@ WORLD_TEST_V1(further_unfit_device_is_notified_once, ONLY_V1)
             shoal_start(scene.node);
             scene_await_work(scene.node);
         }
-        assert_false(rig_connect(rigs[i % 2]));
+        assert_gets_solo_job(&scene, rigs[i % 2]);
         world_advance(world, 5 * MINUTE);
         assert_int_equal(inbox_count(hook, "device_limit"), i == 0 ? 1 : 2);
     }
@@ -258,11 +368,11 @@ WORLD_TEST_V1(further_unfit_device_is_notified_once, ONLY_V1)
 WORLD_TEST_V1(problem_of_a_refusal_neither_ends_nor_returns_when_the_clock_is_set, ONLY_V1)
 {
     struct scene scene = begin_crowded(world, "");
-    assert_false(rig_connect(device_of(&scene, S19)));
+    assert_gets_solo_job(&scene, device_of(&scene, S19));
     host_set_clock(shoal_host(scene.node), 20 * MINUTE);
     world_advance(world, MINUTE);
     assert_int_equal(count_problems(&scene), 1);
-    assert_false(rig_connect(device_of(&scene, S19)));
+    assert_gets_solo_job(&scene, device_of(&scene, S19));
     world_advance(world, 16 * MINUTE);
     assert_int_equal(count_problems(&scene), 0);
     host_set_clock(shoal_host(scene.node), 0);
@@ -273,7 +383,7 @@ WORLD_TEST_V1(problem_of_a_refusal_neither_ends_nor_returns_when_the_clock_is_se
 WORLD_TEST_V1(problem_ends_when_the_device_follows_the_advice_to_mine_solo, ONLY_V1)
 {
     struct scene scene = begin_crowded(world, "");
-    assert_false(rig_connect(device_of(&scene, S19)));
+    assert_gets_solo_job(&scene, device_of(&scene, S19));
     assert_true(rig_connect(rig_new(
         scene.node, &(struct rig_options){.name = "ben.attic", .agent = S19, .password = "solo"})));
     assert_int_equal(count_problems(&scene), 0);

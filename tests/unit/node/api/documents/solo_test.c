@@ -30,8 +30,11 @@ static void mine(struct idle_node *node, const char *name, unsigned solo_percent
                                               .team = "",
                                               .payout = &payout,
                                               .solo_percent = solo_percent};
-    const struct stratum_checked_share checked = {
-        .channel = {session}, .worker = name, .verdict = STRATUM_ACCEPTED, .difficulty = 1};
+    const struct stratum_checked_share checked = {.channel = {session},
+                                                  .worker = name,
+                                                  .verdict = STRATUM_ACCEPTED,
+                                                  .difficulty = 1,
+                                                  .solo_percent = (uint8_t)solo_percent};
     miner_book_connected(node->books.miner_book, &view, now);
     for (int i = 0; i < 60; i++) {
         now.mono.ms += 60000;
