@@ -43,7 +43,9 @@
 // devices.md, "The backup pool"
 #define DELAY_BACKUP (4 * MINUTE) // until a device without work mines there
 // upstream.md, "Diverted miners"
-#define DELAY_DIVERSION (10 * MINUTE) // a device that no pool has served is refused
+#define DELAY_DIVERSION (10 * MINUTE) // a device that no pool has served mines solo
+// stratum/devices/device.c: from the last entry of an outgrown device to its first job of the pool
+#define DELAY_RECALL (4 * MINUTE)
 
 // The slowest switch to the next source: a lender's daemon stops answering, its last template
 // expires, and the miners wait before they leave.

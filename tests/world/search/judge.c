@@ -239,9 +239,7 @@ bool judge_is_owed_work(const struct judge *judge, const struct device *device)
     enum judge_job job = judge->jobs[device->number];
     const struct device_sources *fit = &judge->sources.devices[device->number];
     bool has_fall_back = sources_have_fall_back(&judge->sources, device, DELAY_FALL_BACK_RETRY);
-    bool has_source = fit->may_not_fit.is_on
-                          ? has_fall_back && !spell_is_recent(&fit->is_unserved, DELAY_DIVERSION)
-                          : has_fall_back || own->has_work.is_on;
+    bool has_source = has_fall_back || own->has_work.is_on;
     bool is_lost =
         job == JOB_NONE || (job == JOB_WASTED && !own->coins[COIN_OWN].is_deceived.is_on);
     // rule_needs.c limits the time that a device loses by a long coinbase.
