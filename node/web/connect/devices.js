@@ -154,14 +154,14 @@ const DEVICES = [
     { id: 'bitaxe', name: 'Bitaxe', algorithm: 'sha256d', protocols: ['v1', 'tls', 'v2'],
       secondPool: 'Fallback Pool', settings: bitaxeSettings },
     { id: 'nerdaxe', name: 'NerdAxe, NerdQAxe', algorithm: 'sha256d', protocols: ['v1', 'tls', 'v2'],
-      limit: { subject: 'With Stratum V2, this device is', protocol: 'v2', withSegwit: 34,
+      limit: { subject: 'With Stratum V2, this device', protocol: 'v2', withSegwit: 34,
                withoutSegwit: 44 },
       needsAuthority: true, secondPool: 'Fallback Stratum Pool', settings: nerdAxeSettings },
     { id: 'nerdminer', name: 'NerdMiner', algorithm: 'sha256d', protocols: ['v1'], userMax: 79,
-      limit: { subject: 'A NerdMiner is', withSegwit: 2, withoutSegwit: 3 },
+      limit: { subject: 'A NerdMiner', withSegwit: 2, withoutSegwit: 3 },
       secondPool: null, settings: nerdMinerSettings },
     { id: 'antminer', name: 'Antminer S', algorithm: 'sha256d', protocols: ['v1'],
-      limit: { subject: 'An S11 to S19 with stock firmware is', withSegwit: 13, withoutSegwit: 18,
+      limit: { subject: 'An S11 to S19 with stock firmware', withSegwit: 13, withoutSegwit: 18,
                isPresumed: true },
       settings: urlSettings },
     { id: 'antminer-l', name: 'Antminer L', algorithm: 'scrypt', protocols: ['v1'],
@@ -213,10 +213,10 @@ export function algorithmOf(id) {
 export function limitAdvice({ limit }, protocol, hasSegwit) {
     if (limit === undefined || (limit.protocol ?? protocol) !== protocol)
         return [];
-    return [`${limit.subject} refused while the pool pays more than about ` +
-                `${hasSegwit ? limit.withSegwit : limit.withoutSegwit} addresses.`,
+    return [`${limit.subject} mines for a fall-back pool, or else solo, while the pool pays ` +
+                `more than about ${hasSegwit ? limit.withSegwit : limit.withoutSegwit} addresses.`,
             ...(limit.isPresumed ? ['That limit is only presumed, so you can try it anyway.'] : []),
-            limit.protocol === undefined ? 'Solo always works.' : 'Stratum V1 fits more.'];
+            ...(limit.protocol === undefined ? [] : ['Stratum V1 fits more.'])];
 }
 
 /** @param {Device} device @param {boolean} isSelfSigned - About the node's certificate. */
