@@ -51,7 +51,8 @@ UNIT_TEST(address_without_work_in_the_window_learns_the_cause, node_fixture_set_
     assert_true(explains(fixture, 9, "no recent recorded share"));
     assert_false(explains(fixture, 9, "counts after"));
     struct now now = net_loop_now(node->loop);
-    const struct stratum_checked_share share = {.channel = {1}, .worker = "rig", .difficulty = 1};
+    const struct stratum_checked_share share = {
+        .channel = {1}, .worker = "rig", .difficulty = 1, .solo_percent = 100};
     now.mono.ms -= 600000;
     now.wall.ms -= 600000;
     miner_book_connected(node->books.miner_book, &session, now);
@@ -119,7 +120,8 @@ UNIT_TEST(income_counts_only_connected_addresses_with_shares, node_fixture_set_u
     const struct script payout = maker_script(9), unknown = maker_script(10);
     const struct stratum_session_view session = {
         .channel = {1}, .worker = "rig", .kind = "bitaxe", .team = "", .payout = &payout};
-    const struct stratum_checked_share share = {.channel = {1}, .worker = "rig", .difficulty = 1};
+    const struct stratum_checked_share share = {
+        .channel = {1}, .worker = "rig", .difficulty = 1, .solo_percent = 100};
     node_fixture_grow(fixture, 3, 3);
     node_fixture_mint(fixture);
     struct now now = net_loop_now(node->loop);
