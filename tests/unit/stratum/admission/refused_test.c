@@ -158,8 +158,8 @@ UNIT_TEST(proxy_with_a_private_protocol_is_refused_with_the_reason)
         "{\"method\":\"mining.passthrough\",\"params\":[\"ckpool/1.1.1\"]}",
         "{\"method\":\"mining.node\",\"params\":[\"ckpool/1.1.1\"]}",
         "{\"id\":\"caps\",\"method\":\"agent.get_capabilities\",\"params\":[[\"verrol\"]]}",
-        "{\"id\":1,\"method\":\"mining.subscribe\",\"params\":[\"btccom-agent/1.0.0-su\"]}\n"
-        "{\"id\":2,\"method\":\"agent.get_capabilities\",\"params\":[[\"verrol\"]]}"};
+        ("{\"id\":1,\"method\":\"mining.subscribe\",\"params\":[\"btccom-agent/1.0.0-su\"]}\n"
+         "{\"id\":2,\"method\":\"agent.get_capabilities\",\"params\":[[\"verrol\"]]}")};
     for (size_t i = 0; i < sizeof(openings) / sizeof(openings[0]); i++) {
         struct test_log logged;
         struct rig *rig = rig_with_log(&logged);
