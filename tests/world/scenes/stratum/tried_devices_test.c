@@ -199,14 +199,15 @@ static int64_t solo_percent_of(const struct scene *scene, const struct rig *rig)
         "workers.0.solo_percent");
 }
 
-// The device has a solo job in each second, on one connection, and the owner is told.
+// The device gets a solo job for each block, on one connection, and the owner is told.
 static void assert_mines_solo(const struct scene *scene, struct rig *rig, int64_t ms)
 {
     for (int64_t passed = 0; passed < ms; passed += SECOND) {
         assert_true(rig_is_connected(rig) && has_solo_job(rig));
-        if (passed % MINUTE == 0) {
+        if (passed % (15 * SECOND) == 0) {
             coin_daemon_mine(scene->daemon, 1);
             world_advance(scene->world, SECOND);
+            assert_true(rig_works_on(rig, coin_daemon_tip(scene->daemon).id));
             rig_submit(rig, SHARE_PLAIN);
             rig_submit(scene->rig, SHARE_LINK);
         }
