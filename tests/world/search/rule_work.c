@@ -25,8 +25,7 @@ static void check_job(struct judge *judge, const struct device *device, int64_t 
 {
     const struct site_sources *own = &judge->sources.sites[device->site->number];
     enum judge_job job = judge->jobs[device->number];
-    const struct device_sources *fit = &judge->sources.devices[device->number];
-    bool has_own = own->has_work.is_on && !fit->may_not_fit.is_on;
+    bool has_own = own->has_work.is_on;
     if (is_overdue(debt_ms, judge_is_owed_work(judge, device), STAGE_STEP_MS))
         judge_fail(
             judge, job == JOB_NONE ? "no job" : "wasted job",
