@@ -28,10 +28,10 @@ set(LONG_WORLD_TESTS world_activity world_borrowing world_built_in world_cash_wo
   world_day_miner world_fallback world_first_sync world_guests_news world_healing world_late
   world_lending world_merged world_miner_facts world_miner_problems world_needs world_newcomer
   world_notify world_paid_once world_partition world_pausing world_public world_rule_change
-  world_scope world_screening world_search_154 world_search_160 world_search_292 world_search_30
+  world_scope world_screening world_search_154 world_search_292 world_search_30
   world_search_193411 world_search_57374 world_search_635 world_search_9530178 world_search_9530196
   world_search_early_block world_search_grains world_search_lost_marks world_search_old_lead
-  world_search_short_coinbase
+  world_search_late world_search_short_coinbase
   world_search_long_absence world_search_old_backup world_search_outage world_split world_surge
   world_tcp_join world_upgrade)
 
@@ -47,7 +47,7 @@ set(SLOW_TESTS dht_test dht_mend_test dht_network_mend_test dht_gossip_mesh_test
   world_upgrade.standard world_upgrade.extended world_late_daemon
   world_guests_logins world_ledger world_lending_window world_search_1 world_search_16
   world_search_devices_11 world_search_failing world_search_rest
-  world_search_doubled_bar world_search_lone_loss world_search_missed_shares
+  world_search_lone_loss world_search_missed_shares
   world_search_117 world_search_fast world_cash_crossing world_two_coins world_firmware
   world_old_pool world_doubt world_reach world_backup_pool world_dogecoin_ways world_bad_daemons)
 

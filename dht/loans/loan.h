@@ -39,23 +39,23 @@
 // the lender's warning must not clear between two requests.
 #define LOAN_REFUSAL_KEPT_MS 3600000
 
-// How the node uses the templates of untrusted peers.
-enum loan_strangers {
-    LOAN_STRANGERS_LEND,   // templates of outbound peers are mined
-    LOAN_STRANGERS_SCOUT,  // they only show the tips of the peers' daemons; own coin only
-    LOAN_STRANGERS_UNUSED, // they are not mined, and only reveal a lender that is stuck
-};
-
-// A trusted peer may lend, whichever side has dialled.
+// Only a trusted peer may lend, whichever side has dialled.
 struct loan_trust {
     bool trusts_all;
     struct node_id named[LOAN_NAMED_MAX]; // trusted, and dialled when a lender is needed
     size_t named_count;
-    enum loan_strangers strangers[COINS_COUNT];
+    bool allows_empty_blocks; // the pool's own coin can be mined on the tips of other peers
     // Nodes that may not lend. When a node leaves this list, its faults are forgotten.
     struct node_id barred[COINS_COUNT][LOAN_BARRED_MAX];
     size_t barred_count[COINS_COUNT];
 };
+
+// False if no peer could supply work of this coin, whichever peers connect.
+static inline bool loan_trust_has_source(const struct loan_trust *trust, enum coin coin)
+{
+    return trust->trusts_all || trust->named_count > 0 ||
+           (coin == COIN_OWN && trust->allows_empty_blocks);
+}
 
 static inline bool loan_trust_names(const struct loan_trust *trust, const struct hash256 *id)
 {
@@ -151,7 +151,7 @@ struct loan_borrower_events {
                         enum loan_end end, bool is_lost);
     // Called once per network_hand_over; `block` has no bytes. The receipt is not verified.
     void (*handed_over)(void *context, const struct loan_block *block, enum loan_receipt receipt);
-    // With LOAN_STRANGERS_SCOUT, while there is no lender: the headers on which the usable
+    // With allows_empty_blocks, while there is no lender: the headers on which the usable
     // templates of all peers that may not lend build. Called after each change, and every second.
     void (*tips_seen)(void *context, const struct hash256 *tips, size_t count);
 };

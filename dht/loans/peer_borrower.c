@@ -106,11 +106,6 @@ static void avoid(struct standing *standing, enum loan_end end, struct now now)
     standing->barred_until = standing->avoided_until;
 }
 
-static bool needs_outbound(const struct loan_trust *trust, enum coin coin)
-{
-    return !trust->trusts_all && trust->strangers[coin] == LOAN_STRANGERS_LEND;
-}
-
 static bool has_lasting_bar(const struct loan_trust *trust, enum coin coin,
                             const struct node_id *id)
 {
@@ -125,8 +120,7 @@ static bool is_allowed(const struct loan_trust *trust, enum coin coin, const str
 {
     if (has_lasting_bar(trust, coin, &peer->lender.id))
         return false;
-    return trust->trusts_all || loan_trust_names(trust, &peer->lender.id.hash) ||
-           (needs_outbound(trust, coin) && peer->is_outbound);
+    return trust->trusts_all || loan_trust_names(trust, &peer->lender.id.hash);
 }
 
 bool peer_borrower_may_lend(const struct peer_borrower *borrower, enum coin coin,
@@ -329,18 +323,6 @@ static void deliver(const struct peer_borrower *borrower, struct coin_loans *bor
                                   &(struct bytes_view){loan->bytes, loan->size});
 }
 
-// The height of an auxiliary template cannot be verified, so an untrusted lender could keep its
-// loan by stating a false one. Therefore a candidate with a lower height wins too, if its height
-// has grown since it was last refused. The height of a stuck daemon does not grow.
-static bool has_growing_tip(const struct peer_borrower *borrower,
-                            const struct coin_loans *borrowing, const struct loan *candidate,
-                            const struct standing *standing)
-{
-    return borrowing->coin == COIN_AUX && needs_outbound(&borrower->trust, COIN_AUX) &&
-           !u256_is_zero(&standing->refused_rank) &&
-           u256_compare(&candidate->check.rank, &standing->refused_rank) > 0;
-}
-
 static void consider(struct peer_borrower *borrower, struct coin_loans *borrowing,
                      struct loan *candidate, struct now now)
 {
@@ -356,11 +338,7 @@ static void consider(struct peer_borrower *borrower, struct coin_loans *borrowin
     if (present != NULL && loan_is_usable(present) && candidate->check.verdict != LOAN_CURRENT &&
         u256_compare(&candidate->check.rank, &present->check.rank) == 0)
         present->is_excused = true;
-    struct standing *standing = get_standing(borrowing, &candidate->peer.lender);
-    bool is_taken = is_better(borrowing, candidate, now) ||
-                    has_growing_tip(borrower, borrowing, candidate, standing);
-    standing->refused_rank = is_taken ? u256_from_u64(0) : candidate->check.rank;
-    if (!is_taken) {
+    if (!is_better(borrowing, candidate, now)) {
         end_loan(borrower, borrowing, candidate, LOAN_END_ROTATED, now);
         return;
     }
@@ -446,11 +424,9 @@ static void search(struct peer_borrower *borrower, struct coin_loans *borrowing,
     borrowing->want_peers_at = mono_min(borrowing->want_peers_at, later);
     if (mono_is_due(borrowing->want_peers_at, now)) {
         recall_lender(borrower, borrowing, now);
-        const struct peers_wish wish = {.needs_outbound = needs_outbound(trust, borrowing->coin),
-                                        .needs_seeds = borrowing->present == NULL &&
-                                                       (!has_tips || trust->named_count > 0)};
+        bool needs_seeds = borrowing->present == NULL && (!has_tips || trust->named_count > 0);
         borrowing->want_peers_at = later;
-        borrower->config.peers_wanted(borrower->config.context, wish, now);
+        borrower->config.peers_wanted(borrower->config.context, needs_seeds, now);
     }
     size_t slot = slot_of(borrowing, NULL);
     if (!mono_is_due(borrowing->ask_at, now) || slot == LOANS_MAX)
@@ -468,11 +444,8 @@ static void search(struct peer_borrower *borrower, struct coin_loans *borrowing,
 static bool wants_scouts(const struct peer_borrower *borrower, struct now now)
 {
     const struct coin_loans *own = &borrower->coins[COIN_OWN];
-    enum loan_strangers strangers = borrower->trust.strangers[COIN_OWN];
-    if (!own->is_wanted || strangers == LOAN_STRANGERS_LEND)
-        return false;
-    return own->present == NULL ? strangers == LOAN_STRANGERS_SCOUT
-                                : has_passed(own->tip_at, STILL_MS, now);
+    return own->is_wanted && (own->present == NULL ? borrower->trust.allows_empty_blocks
+                                                   : has_passed(own->tip_at, STILL_MS, now));
 }
 
 static void leave_accused(struct peer_borrower *borrower, struct coin_loans *borrowing,
@@ -521,7 +494,7 @@ static void step_coin(struct peer_borrower *borrower, struct coin_loans *borrowi
     deliver(borrower, borrowing, now);
     bool has_tips = borrowing->coin == COIN_OWN &&
                     peer_borrower_step_scouts(borrower, wants_scouts(borrower, now), now);
-    if (is_searching(borrowing, now)) {
+    if (is_searching(borrowing, now) && loan_trust_has_source(&borrower->trust, borrowing->coin)) {
         search(borrower, borrowing, has_tips, now);
     } else {
         borrowing->want_peers_at = MONO_NEVER;

@@ -21,11 +21,6 @@ struct loan_peer {
     struct loan_lender lender;
 };
 
-struct peers_wish {
-    bool needs_outbound; // an inbound peer could lend if this node dialled it
-    bool needs_seeds;    // there is no lender, and a seed that has failed may be one
-};
-
 struct peer_borrower_config {
     const struct network_chain *chain; // borrowed, must outlive the engine
     struct loan_borrower_events node;
@@ -39,8 +34,9 @@ struct peer_borrower_config {
     void (*hold)(void *context, uint32_t peer, struct mono_time until);
     // Requests a connection to a named lender, or to a lender for which a found block waits.
     void (*dial)(void *context, const struct node_id *id, struct now now);
-    // No connected peer is a suitable lender. Repeated while this lasts.
-    void (*peers_wanted)(void *context, struct peers_wish wish, struct now now);
+    // No connected peer is a suitable lender. Repeated while this lasts. needs_seeds: there is no
+    // lender, and a seed that has failed may be one.
+    void (*peers_wanted)(void *context, bool needs_seeds, struct now now);
 };
 
 // env is borrowed.

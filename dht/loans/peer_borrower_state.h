@@ -46,9 +46,8 @@ struct standing {
     struct mono_time avoided_until;
     struct mono_time barred_until; // not asked until then, even if there is no other lender
     enum loan_end barred_for;
-    struct u256 refused_rank; // rank of its last template if refused as no better; else zero
-    int64_t avoided_ms;       // how long it was avoided after its last fault
-    bool is_accused;          // peer_borrower_leave named it since the last step
+    int64_t avoided_ms; // how long it was avoided after its last fault
+    bool is_accused;    // peer_borrower_leave named it since the last step
 };
 
 struct unanswered_block {

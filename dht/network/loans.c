@@ -54,22 +54,12 @@ static void retry_seeds(struct network *network, struct now now)
     peers_retry_fixed(network->peers, now);
 }
 
-static void find_more_peers(void *context, struct peers_wish wish, struct now now)
+static void find_more_peers(void *context, bool needs_seeds, struct now now)
 {
     struct network *network = context;
-    struct peers_dial dial;
     peers_add_more(network->peers, now);
-    if (wish.needs_seeds)
+    if (needs_seeds)
         retry_seeds(network, now);
-    if (!wish.needs_outbound)
-        return;
-    // In a small pool, every lender may have dialled this node first.
-    for (size_t i = 0; i < network->streams_count; i++) {
-        const struct stream *stream = network->summaries[i].stream;
-        if (stream->phase == STREAM_OPEN && stream->end.reason == NULL &&
-            peers_dial_inbound(network->peers, stream->number, now, &dial))
-            network_begin_dial(network, &dial, now);
-    }
 }
 
 void network_make_loans(struct network *network)

@@ -194,7 +194,7 @@ void network_set_mapping(struct network *network, const struct endpoint *endpoin
 // Borrowed templates (loans/loan.h). These functions may be called at any time, also by handlers:
 // they copy their arguments, and take effect like network_share_became_valid.
 //
-// Sets which peers may lend, from the borrower's next step on. At first all outbound peers may.
+// Sets which peers may lend, from the borrower's next step on. At first none may.
 void network_trust(struct network *network, const struct loan_trust *trust);
 // Offers an empty block to all present and later peers, until it is withdrawn.
 void network_offer_block(struct network *network, const struct loan_offer *offer);

@@ -403,36 +403,6 @@ bool peers_dial_node(struct peers *peers, const struct node_id *id, struct now n
     return true;
 }
 
-// The peer is dialled only if it would also be dialled without its inbound connection, so it gains
-// nothing by connecting first.
-bool peers_dial_inbound(struct peers *peers, uint32_t peer, struct now now, struct peers_dial *dial)
-{
-    struct connected_peer *connection = peers_find_connection(peers, peer);
-    if (connection == NULL || connection->role != PEER_ROLE_NONE ||
-        is_dialled(peers, &connection->connection.key))
-        return false;
-    struct fixed_peer *fixed = find_fixed(peers, &connection->connection.key);
-    bool is_first = !connection->was_dialled_back;
-    if (fixed != NULL && (is_first || mono_is_due(fixed->next_dial, now))) {
-        connection->was_dialled_back = true;
-        dial_seed(peers, fixed, dial);
-        return true;
-    }
-    const struct outbound_counts counts = outbound_count(peers, now);
-    const struct book_node *node = book_find(peers, &connection->connection.id);
-    if (node == NULL || !(is_first || mono_is_due(node->next_dial, now)) ||
-        counts.chosen >= counts.slots ||
-        peers_is_network_taken(peers, &book_endpoint(node)->address, NULL))
-        return false;
-    struct dial_choice others;
-    outbound_find(peers, WISH_RANDOM, NULL, now, &others);
-    if (others.best != BOOK_NONE)
-        return false;
-    connection->was_dialled_back = true;
-    dial_node(peers, node, WISH_RANDOM, dial);
-    return true;
-}
-
 void peers_retry_node(struct peers *peers, const struct node_id *id, struct now now)
 {
     struct book_node *node = book_find(peers, id);

@@ -134,11 +134,6 @@ bool peers_next_dial(struct peers *peers, struct now now, struct peers_dial *dia
 // it is held for a minute. False if the node is connected, being dialled, or not in the book.
 bool peers_dial_node(struct peers *peers, const struct node_id *id, struct now now,
                      struct peers_dial *dial);
-// A dial to an inbound peer, if an outbound slot is free and no other node can fill it. When it
-// succeeds, one of the two connections stays, and fills that slot. The first dial for each
-// connection ignores earlier failures, since the node has evidently returned.
-bool peers_dial_inbound(struct peers *peers, uint32_t peer, struct now now,
-                        struct peers_dial *dial);
 // The node has answered a knock. While there is no peer, that ends its back-off.
 void peers_retry_node(struct peers *peers, const struct node_id *id, struct now now);
 // Ends the back-off of the fixed peers.

@@ -83,7 +83,6 @@ struct connected_peer {
     struct mono_time held_until;
     bool is_banned;
     bool is_redialled_soon;
-    bool was_dialled_back; // by peers_dial_inbound
 };
 
 struct peer_dial {

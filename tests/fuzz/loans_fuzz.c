@@ -78,9 +78,9 @@ static void dial(void *context, const struct node_id *id, struct now now)
     assert(((struct trial *)context)->numbers[id->hash.bytes[0] - 1] == 0);
 }
 
-static void ignore_wish(void *context, struct peers_wish wish, struct now now)
+static void ignore_wish(void *context, bool needs_seeds, struct now now)
 {
-    (void)wish;
+    (void)needs_seeds;
     (void)context;
     (void)now;
 }
@@ -101,8 +101,7 @@ static void on_template(void *context, enum coin coin, const struct loan_lender 
     unsigned place = lender->id.hash.bytes[0] - 1u;
     assert(check(trial, coin, bytes).verdict <= LOAN_BEHIND);
     assert(trial->numbers[place] != 0);
-    assert(loan_trust_names(&trial->trust, &lender->id.hash) ||
-           (is_outbound(place) && trial->trust.strangers[coin] == LOAN_STRANGERS_LEND));
+    assert(trial->trust.trusts_all || loan_trust_names(&trial->trust, &lender->id.hash));
     trial->lenders[coin] = lender->id.hash.bytes[0];
 }
 
@@ -211,7 +210,8 @@ static void perform(struct trial *trial, enum operation operation, unsigned plac
     case WANT:
         trial->trust = (struct loan_trust){.named = {id},
                                            .named_count = argument / 4 % 2,
-                                           .strangers = {[COIN_OWN] = argument / 8 % 3}};
+                                           .trusts_all = argument / 8 % 3 == 0,
+                                           .allows_empty_blocks = argument / 8 % 3 == 1};
         peer_borrower_trust(trial->borrower, &trial->trust);
         peer_borrower_want(trial->borrower, coin, argument >= 2);
         return;

@@ -96,6 +96,8 @@ static void borrow(struct network_toynet *toynet, size_t index)
     struct toy_party *borrower = toy_party(toynet, index);
     lender->height = 1;
     toy_lend(lender, COIN_OWN, (struct toy_template){.height = 1});
+    const struct loan_trust trust = {.named = {lender->node->identity.id}, .named_count = 1};
+    network_trust(borrower->node->network, &trust);
     network_borrow(borrower->node->network, COIN_OWN, true);
     net_run(toynet, 2000);
     toy_hand_over(borrower, &lender->node->identity.id, BLOCK_SIZE);

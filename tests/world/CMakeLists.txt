@@ -95,7 +95,7 @@ add_story(5 5 ${no_move})
 add_story(30 30 ${no_move})
 # Miners stay with a daemon that gets each block late, although a lender has it.
 #   plan.c: choose_source ignores PEERS_OFFER_AHEAD if the daemon has late blocks
-add_story(160 160 6fbfffffffe00000000)
+add_story(late 4 6fbfffffffe00000000)
 # A node finds links on the tip of a daemon that is behind.
 #   plan.c: find_solo_reason without REASON_BEHIND
 add_story(46 46 6f0001bfffe60024628)

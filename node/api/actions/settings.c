@@ -214,7 +214,7 @@ static void apply(struct operation *operation, struct sink *answer)
 // clang-format off
 #define MODE \
     {"mode", API_WORD, .words = "save test", .meaning = "`test` only tests; `save` tests first."}, \
-    SWITCH("strangers", "0 refuses a change that begins borrowing from untrusted lenders.")
+    SWITCH("strangers", "Has no effect.")
 #define TEXT(name, sentence) {name, API_TEXT, .max = SETTINGS_TEXT_MAX, .meaning = (sentence)}
 #define LOGIN \
     TEXT("url", "URL of the full node's RPC port."), TEXT("user", "RPC user."), \
@@ -243,9 +243,7 @@ static const struct api_parameter daemon_parameters[] = {
                 "`none`: no full node yet; it turns on borrow-templates."},
     LOGIN};
 static const struct api_parameter templates_parameters[] = {
-    MODE, SWITCH("borrow", "Value of borrow-templates."),
-    TEXT("lenders",
-         "Values of lender. Without one, a public Litecoin node borrows from strangers."),
+    MODE, SWITCH("borrow", "Value of borrow-templates."), TEXT("lenders", "Values of lender."),
     SWITCH("lend", "Value of lend-templates.")};
 static const struct api_parameter pool_parameters[] = {
     MODE,

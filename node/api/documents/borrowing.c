@@ -14,7 +14,7 @@
                                    "1 for the state of borrowing, 0 for the others.")), \
     COLUMN("source", view_borrowing, source, TEXT, \
            "While `active`, else `none`. `trusted`: a node in the key `lender`, or a member of " \
-           "a private pool. `empty`: empty blocks, without fees. `stranger`: any peer.", \
+           "a private pool. `empty`: empty blocks, without fees. `stranger` never occurs.", \
            .words = VIEW_BORROW_SOURCES, \
            .metric = METRIC_SERIES(prefix "borrowing_source", "source", NULL, \
                                    "1 for the source of borrowed work, 0 for the others.")), \

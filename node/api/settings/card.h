@@ -69,9 +69,6 @@ void settings_daemon_replace(struct config *setup, const struct config *from, bo
 // Adds the maker of an invitation to the trusted lenders, if the member trust asks for that.
 bool settings_loans_trust_maker(struct settings_change *change,
                                 const struct invitation *invitation);
-// Refuses a change after which the node would begin to borrow the transactions of strangers, if
-// the member `strangers` forbids that.
-bool settings_loans_check(struct settings_change *change);
 // Describes what change->fresh mines without a daemon, in words that follow "the node".
 const char *settings_loans_describe(const struct settings_change *change);
 

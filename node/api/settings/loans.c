@@ -1,5 +1,4 @@
-// The card of borrowed and lent templates, and the rule for all cards that no change in a browser
-// makes the node mine on the transactions of strangers.
+// The card of borrowed and lent templates.
 #include <stdio.h>
 #include <string.h>
 #include "node/api/settings/card.h"
@@ -7,39 +6,9 @@
 #include "node/config/check.h"
 #include "sharechain/pool/built_in.h"
 
-#define ONLY_TRUSTED "On %s, a stranger's template can spoil a found block. "
-
 bool settings_needs_lender(const struct pool *pool)
 {
     return !chain_allows_empty_blocks(pool->chain) || pool->aux_chain != NULL;
-}
-
-static bool borrows_from_strangers(const struct config *config, const struct pool *pool)
-{
-    return config->borrow_templates && settings_needs_lender(pool) &&
-           !config_has_trusted_lenders(config);
-}
-
-// True if the request has strangers=0, which the dashboard always sends. An API client written for
-// an earlier release omits it; its change is accepted, and the node shows a permanent warning.
-static bool forbids_strangers(struct settings_change *change)
-{
-    return settings_member_switch(change, "strangers") == CONFIG_OFF;
-}
-
-// A node that borrows from strangers already, as earlier releases did, can still save any card.
-bool settings_loans_check(struct settings_change *change)
-{
-    const struct pool *earlier = change->left.chain != NULL ? &change->left : &change->pool;
-    if (change->is_first_start || !forbids_strangers(change) ||
-        !borrows_from_strangers(&change->fresh, &change->pool) ||
-        borrows_from_strangers(&change->before, earlier))
-        return true;
-    return settings_refuse(change, 400, change->cards[0] == &settings_templates ? "lenders" : NULL,
-                           ONLY_TRUSTED "To borrow, first set lender to a node that you trust. "
-                                        "Otherwise keep borrowing off, and enter a pool in "
-                                        "upstream-url.",
-                           chain_title(change->pool.chain));
 }
 
 // Sets the key to `lenders` and the nodes in the text.
@@ -84,16 +53,15 @@ static bool settle_first_start(struct settings_change *change)
 {
     bool has_lender = settings_holder(change, "lender")->lender.count > 0 ||
                       settings_holder(change, "secret")->secret[0] != '\0';
-    if (change->problems_count > 0 || !forbids_strangers(change) ||
-        !change->setup.borrow_templates || has_lender || !settings_needs_lender(&change->pool))
+    if (change->problems_count > 0 || !change->setup.borrow_templates || has_lender ||
+        !settings_needs_lender(&change->pool))
         return true;
     if (settings_holder(change, "daemon")->daemon.urls.count > 0 ||
         settings_holder(change, "upstream-url")->upstream_url.count > 0)
         return settings_set(change, "lenders", "borrow-templates", "0");
     return settings_refuse(change, 400, "lenders",
-                           ONLY_TRUSTED
-                           "Without a full node, the node needs a lender that you trust, "
-                           "or a fall-back pool.",
+                           "On %s, a node without a full node needs a lender that you trust, or a "
+                           "fall-back pool.",
                            chain_title(change->pool.chain));
 }
 
@@ -129,7 +97,7 @@ const char *settings_loans_describe(const struct settings_change *change)
                    ? "can borrow only if one of your trusted lenders is in that pool too"
                    : "borrows its templates from a trusted lender";
     return settings_needs_lender(&change->pool)
-               ? "borrows its templates from strangers, which can spoil a found block"
+               ? "cannot borrow until you name a lender that you trust"
                : "mines empty blocks, which earn no fees";
 }
 

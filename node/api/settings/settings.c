@@ -419,8 +419,8 @@ void settings_change_run(struct settings_change *change)
 {
     if (!settings_change_edit(change) || !prepare(change, change->path, &change->setup))
         return;
-    if (!read_again(change) || !keep_found_daemon(change) || !settings_loans_check(change) ||
-        !test_cards(change) || change->is_test || !keep_way_back(change))
+    if (!read_again(change) || !keep_found_daemon(change) || !test_cards(change) ||
+        change->is_test || !keep_way_back(change))
         private_file_abandon(change->path);
 }
 

@@ -15,14 +15,14 @@ enum borrow_state {
 };
 
 enum borrow_source {
-    BORROW_FROM_TRUSTED,  // a lender that the owner has named, or a member of a private pool
-    BORROW_EMPTY_BLOCKS,  // peers supply only the headers
-    BORROW_FROM_STRANGER, // the coin allows no empty blocks, and the owner has named no lender
+    BORROW_FROM_TRUSTED, // a lender that the owner has named, or a member of a private pool
+    BORROW_EMPTY_BLOCKS, // peers supply only the headers
 };
 
 // Why the node has no lender.
 enum borrow_lack {
     BORROW_LACKS_OFFER,      // no peer that may lend offers a usable template
+    BORROW_LACKS_TRUST,      // the coin allows no empty blocks, and no peer is trusted
     BORROW_LACKS_CONNECTION, // lenders are named, and none of them is connected
     BORROW_LACKS_NEW_BLOCK,  // the peers' tip is too old: 2 hours, or 20 minutes with COIN_AUX
 };

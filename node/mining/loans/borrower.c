@@ -88,20 +88,10 @@ static void read_trust(struct node_borrower *borrower)
     trust->named_count = core->config->lender.count;
     for (size_t i = 0; i < trust->named_count; i++)
         (void)hash_from_hex(&trust->named[i].hash, core->config->lender.items[i]);
-    for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++)
-        trust->strangers[coin] =
-            trust->named_count > 0 ? LOAN_STRANGERS_UNUSED : LOAN_STRANGERS_LEND;
-    if (chain_allows_empty_blocks(core->pool->chain))
-        trust->strangers[COIN_OWN] = LOAN_STRANGERS_SCOUT;
+    trust->allows_empty_blocks = chain_allows_empty_blocks(core->pool->chain);
     for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++)
         borrower_bars_review(&borrower->coins[coin].handed.bars, trust, now_of(borrower));
     swarm_trust(borrower->swarm, trust);
-}
-
-static enum borrow_source source_of(const struct loan_trust *trust, const struct hash256 *lender)
-{
-    return trust->trusts_all || loan_trust_names(trust, lender) ? BORROW_FROM_TRUSTED
-                                                                : BORROW_FROM_STRANGER;
 }
 
 static void set_state(struct node_borrower *borrower, struct coin_borrowing *of,
@@ -234,9 +224,8 @@ static void take(struct node_borrower *borrower, struct coin_borrowing *of,
     of->expires_at = MONO_NEVER;
     borrower_handed_note_tip(&of->handed, next, now);
     set_state(borrower, of, BORROW_ACTIVE);
-    status->source = block_template_is_empty_block(next)
-                         ? BORROW_EMPTY_BLOCKS
-                         : source_of(&borrower->trust, &next->lender);
+    status->source =
+        block_template_is_empty_block(next) ? BORROW_EMPTY_BLOCKS : BORROW_FROM_TRUSTED;
     status->lender = lender->id.hash;
     status->lender_endpoint = lender->endpoint;
     status->template_at = now.mono;
@@ -429,7 +418,7 @@ static void resume_blocks(struct node_borrower *borrower, struct coin_borrowing 
         bool is_recent = wall_seconds(now.wall) - find->found_at < RESUMED_S;
         if (block->state != BLOCK_PENDING || block_is_refused(block) || find->found_ns != 0)
             continue;
-        if (find->is_kept && borrower->trust.strangers[of->coin] == LOAN_STRANGERS_SCOUT)
+        if (find->is_kept && of->coin == COIN_OWN && borrower->trust.allows_empty_blocks)
             borrower_offers_add(&borrower->offers, &block->id, block->height,
                                 (struct bytes_view){NULL, 0});
         if (!find->is_kept && (!find->has_fate || (is_recent && block_is_taken(block))))
@@ -447,12 +436,12 @@ static void update_status(const struct node_borrower *borrower, const struct coi
     const struct loan_trust *trust = &borrower->trust;
     const struct loan_stats stats = swarm_loans(borrower->swarm, of->coin);
     struct borrow_status *status = of->parts.status;
-    if (status->source != BORROW_EMPTY_BLOCKS)
-        status->source = source_of(trust, &status->lender);
     status->lack =
         trust->named_count > 0 && stats.named == 0 ? BORROW_LACKS_CONNECTION : BORROW_LACKS_OFFER;
     if (of->has_old_tip)
         status->lack = BORROW_LACKS_NEW_BLOCK;
+    if (!loan_trust_has_source(trust, of->coin))
+        status->lack = BORROW_LACKS_TRUST;
     status->barred_until = stats.barred_until;
     status->barred = stats.barred.id.hash;
     status->has_spoiled_block = stats.barred_for == LOAN_END_UNDELIVERED;

@@ -61,7 +61,6 @@
     X(NO_AUX_ADDRESS, no_aux_address)                                                              \
     X(MINER_BANNED, miner_banned)                                                                  \
     X(INVALID_SHARES, invalid_shares)                                                              \
-    X(UNTRUSTED_LENDER, untrusted_lender)                                                          \
     X(BORROWING, borrowing)                                                                        \
     X(LENDER_LOST, lender_lost)                                                                    \
     X(LENDING_OFF, lending_off)                                                                    \

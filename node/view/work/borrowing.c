@@ -109,10 +109,9 @@ static void explain_source(enum borrow_source source, const char *title, bool is
                 : "Miners earn credit as usual. But the pool gives up the fees of these blocks");
     else
         error_set(text,
-                  "This node borrows its %s templates%s %s chooses the transactions and can spoil "
-                  "or withhold a block, and payments stay unconfirmed.",
-                  title, is_resting ? ":" : ". Miners earn credit as usual. But",
-                  source == BORROW_FROM_TRUSTED ? "the trusted lender" : "a stranger");
+                  "This node borrows its %s templates%s the trusted lender chooses the "
+                  "transactions and can spoil or withhold a block, and payments stay unconfirmed.",
+                  title, is_resting ? ":" : ". Miners earn credit as usual. But");
 }
 
 // The last template of a lost lender stays in use for a short time.
@@ -121,6 +120,7 @@ static void explain_lack(enum borrow_lack lack, const char *title, bool has_last
 {
     static const char *const causes[] = {
         [BORROW_LACKS_OFFER] = "no peer lends it a template",
+        [BORROW_LACKS_TRUST] = "no trusted lender is named",
         [BORROW_LACKS_CONNECTION] = "no trusted lender is connected",
         [BORROW_LACKS_NEW_BLOCK] = "the newest block of its lenders is too old"};
     error_set(text, "This node %s %s work: %s.", has_last ? "is about to lose its" : "has no",
@@ -145,7 +145,9 @@ static void explain_bar(const struct borrow_status *status, int64_t left_ms, str
 static void advise_loan(const struct view *view, const struct borrow_status *status,
                         struct error *advice)
 {
-    if (status->lack == BORROW_LACKS_CONNECTION)
+    if (status->lack == BORROW_LACKS_TRUST)
+        error_append(advice, " To borrow, name a lender that you trust (set lender).");
+    else if (status->lack == BORROW_LACKS_CONNECTION)
         error_append(advice, " To borrow, check that your lender runs and can be reached, and "
                              "compare the node id that you entered (lender).");
     else if (status->lack == BORROW_LACKS_NEW_BLOCK)
@@ -187,7 +189,8 @@ static void explain(const struct view *view, enum coin coin, struct view_borrowi
         error_append(&borrowing->advice,
                      " To replace the barred lender, name a lender that you trust (set lender). To "
                      "use it again, turn borrowing off and on.");
-    if (!is_active && coin == COIN_OWN && view->config->upstream_url.count == 0)
+    if (!is_active && (coin == COIN_OWN || view->config->aux_required) &&
+        view->config->upstream_url.count == 0)
         error_append(&borrowing->advice,
                      " To mine elsewhere meanwhile, add a fall-back pool (upstream-url).");
 }
@@ -198,9 +201,8 @@ void view_borrowing(const struct view *view, enum coin coin, struct view_borrowi
                                          [BORROW_STANDBY] = "standby",
                                          [BORROW_SEEKING] = "seeking",
                                          [BORROW_ACTIVE] = "active"};
-    static const char *const sources[] = {[BORROW_FROM_TRUSTED] = "trusted",
-                                          [BORROW_EMPTY_BLOCKS] = "empty",
-                                          [BORROW_FROM_STRANGER] = "stranger"};
+    static const char *const sources[] = {
+        [BORROW_FROM_TRUSTED] = "trusted", [BORROW_EMPTY_BLOCKS] = "empty"};
     static const char *const daemons[] = {[OWN_DAEMON_NONE] = "none",
                                           [OWN_DAEMON_FAILING] = "failing",
                                           [OWN_DAEMON_SYNCING] = "syncing",

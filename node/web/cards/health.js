@@ -84,9 +84,7 @@ function borrowedRow(label, { source, lender, template_age_ms: ageMs }) {
         return { label, tone: 'bad', words: 'no new template from a full node or a peer' };
     if (source === 'empty')
         return { label, tone: 'ok', words: 'empty blocks', note: 'without fees, until a full node works' };
-    const isTrusted = source === 'trusted';
-    return { label, tone: isTrusted ? 'ok' : 'warn',
-             words: `borrowed template of a ${isTrusted ? 'trusted lender' : 'stranger'}`,
+    return { label, tone: 'ok', words: 'borrowed template of a trusted lender',
              note: `received ${since(ageMs)}${lender === null ? '' : ` from ${lender}`}` };
 }
 

@@ -105,7 +105,7 @@ export class SettingsCard {
         setText(this.outcome, 'Testing…');
         const moved = movedPage(typed, this.stored);
         const { document, problem } = await send('POST', `settings/${name}`,
-            { mode, strangers: '0', ...await body(typed) }, this.context.csrf());
+            { mode, ...await body(typed) }, this.context.csrf());
         this.isBusy = false;
         if (problem) {
             this.showProblem(problem);

@@ -83,7 +83,7 @@ async function bodyOf(names) {
     for (const { name, sentAs = name, body } of names.map((each) => steps[each].kind)) {
         const { typed } = state.steps[name];
         if (sentAs !== null)
-            cards[sentAs] = { strangers: '0', ...cards[sentAs], ...await (body?.(typed, state.start) ?? typed) };
+            cards[sentAs] = { ...cards[sentAs], ...await (body?.(typed, state.start) ?? typed) };
     }
     return { cards };
 }

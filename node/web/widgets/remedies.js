@@ -16,7 +16,6 @@ const REMEDIES = [
     // Daemons
     ['set aux-daemon', 'add that full node', '#/settings/aux-daemon'],
     ['set borrow-templates = 1', 'borrow templates', '#/settings/templates'],
-    ['set lender to a node that you trust', 'name a lender that you trust', '#/settings/lender'],
 
     // Other nodes
     [' and by "shoal dht"', ''],

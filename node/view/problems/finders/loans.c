@@ -59,28 +59,6 @@ PROBLEM_ROW(borrowing, "Mining through peers", "The node no longer borrows templ
             SUBJECT_SOURCE, .find = find_borrowing, .aux_code = "aux_borrowing",
             .aux_action = ADD_AUX_DAEMON, .is_notice = true);
 
-static enum finding find_stranger(struct problem_search *search)
-{
-    enum coin coin = search->coin;
-    const struct config *config = search->view->config;
-    bool has_followed_advice = !config->borrow_templates || config->lender.count > 0;
-    if (!borrows_steadily(search) ||
-        search->mining->coins[coin].borrowing.source != BORROW_FROM_STRANGER)
-        return problem_absent_unless(!has_followed_advice && lacks_templates(search));
-    write_format(&search->text, "Any peer can spoil the %s blocks that this node finds.",
-                 problem_coin_title(search, coin));
-    write_text(
-        &search->advice,
-        "The node borrows from strangers, and a spoiled block costs the whole pool. Until "
-        "your own full node works, name a lender that you trust (set lender). Otherwise turn "
-        "borrowing off, and add a fall-back pool (upstream-url).");
-    return problem_add(search, (struct view_problem){0});
-}
-
-PROBLEM_ROW(untrusted_lender, "A stranger builds your blocks",
-            "The node no longer mines on templates of strangers", SUBJECT_OWN,
-            .find = find_stranger, .action = CHOOSE_LENDER, .aux_code = "aux_untrusted_lender");
-
 // PROBLEM_BORROWING outlasts the change to empty blocks, and so does not notify it.
 static enum finding find_lost_lender(struct problem_search *search)
 {

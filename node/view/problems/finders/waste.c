@@ -40,13 +40,13 @@ static const char *loan_advice(const struct problem_search *search, enum coin co
 {
     static const char *const of_source[] = {
         [BORROW_FROM_TRUSTED] = "While it lacks a block, miners get the templates of your lender.",
-        [BORROW_EMPTY_BLOCKS] = "While it lacks a block, miners mine empty blocks.",
-        [BORROW_FROM_STRANGER] =
-            "While it lacks a block, a stranger lends templates, and could spoil a block."};
+        [BORROW_EMPTY_BLOCKS] = "While it lacks a block, miners mine empty blocks."};
+    const struct borrow_status *borrowing = &search->mining->coins[coin].borrowing;
     enum peers_offer peers = search->mining->work.facts.coins[coin].peers;
     if (peers == PEERS_OFFER_LEVEL || peers == PEERS_OFFER_AHEAD)
-        return of_source[search->mining->coins[coin].borrowing.source];
-    return search->mining->work.plan.coins[coin].seeks_peers
+        return of_source[borrowing->source];
+    return search->mining->work.plan.coins[coin].seeks_peers &&
+                   borrowing->lack != BORROW_LACKS_TRUST
                ? "No peer lends templates to bridge the delay."
                : "To bridge the delay, borrow templates (set borrow-templates = 1) from a lender "
                  "that you trust (set lender).";

@@ -17,7 +17,13 @@ struct loans {
     struct toy_borrowed *own; // the borrower's loans of the pool's own coin
 };
 
-// Each lender has a template on header 0. The borrower is connected, but does not borrow yet.
+static inline void loans_trust_all(const struct loans *loans)
+{
+    network_trust(loans->borrower->node->network, &(struct loan_trust){.trusts_all = true});
+}
+
+// Each lender has a template on header 0. The borrower is connected and trusts all peers, but does
+// not borrow yet.
 // outbound_max: of the borrower; 0 for the default.
 static inline struct loans loans_open(size_t lenders, size_t outbound_max)
 {
@@ -34,6 +40,7 @@ static inline struct loans loans_open(size_t lenders, size_t outbound_max)
     loans.borrower->node->is_closed_in = true;
     loans.borrower->node->config.outbound_max = outbound_max;
     net_start(loans.borrower->node);
+    loans_trust_all(&loans);
     net_run(loans.toynet, 30000);
     return loans;
 }

@@ -6,7 +6,7 @@
 // named: NULL for no lender.
 static void scout(const struct loans *loans, const struct toy_party *named)
 {
-    struct loan_trust trust = {.strangers = {[COIN_OWN] = LOAN_STRANGERS_SCOUT}};
+    struct loan_trust trust = {.allows_empty_blocks = true};
     if (named != NULL)
         trust.named[trust.named_count++] = named->node->identity.id;
     network_trust(loans->borrower->node->network, &trust);
@@ -103,6 +103,7 @@ UNIT_TEST(later_peer_gets_each_block_and_its_share_only_once)
     const struct bytes_view some = {bytes, sizeof bytes};
     struct loans loans = loans_open(0, 0);
     struct network *network = loans.borrower->node->network;
+    scout(&loans, NULL);
     network_offer_block(network, &(struct loan_offer){.id = {{1}}, .block = some});
     network_offer_block(network, &(struct loan_offer){.id = {{2}}, .block = some, .share = some});
     loans_borrow(&loans, 60000);

@@ -271,11 +271,11 @@ UNIT_TEST(flood_of_templates_makes_few_jobs_and_ends_with_the_newest)
     loans_close(&loans);
 }
 
-UNIT_TEST(inbound_peer_is_not_asked_and_its_templates_are_ignored)
+UNIT_TEST(stranger_is_not_asked_and_its_templates_are_ignored)
 {
     static const struct toy_template bait;
     struct loans loans = loans_open(1, 0);
-    network_lend(loans.toynet->nodes[0].network, COIN_OWN, NULL);
+    network_trust(loans.borrower->node->network, &(struct loan_trust){.trusts_all = false});
     struct net_attacker *attacker = greeted(loans.borrower->node);
     loans_borrow(&loans, 3 * LOAN_PAUSE_MS);
     for (uint32_t coin = 0; coin <= COINS_COUNT; coin++)
@@ -284,36 +284,9 @@ UNIT_TEST(inbound_peer_is_not_asked_and_its_templates_are_ignored)
                                        .coin = coin,
                                        .block_template = {(const uint8_t *)&bait, sizeof bait}});
     net_run(loans.toynet, SOON_MS);
-    assert_int_equal(attacker->messages[PEER_BORROW], 0);
+    assert_int_equal(sent_by(loans.borrower, PEER_BORROW), 0);
     assert_int_equal(loans.own->checks, 0);
     loans_close(&loans);
-}
-
-// The seeds differ in which of the two connections stays.
-UNIT_TEST(lender_that_dialled_first_is_dialled_back)
-{
-    for (uint64_t seed = 0; seed < 6; seed++) {
-        struct loans loans = {.toynet = toy_loans_new(seed)};
-        loans.borrower = toy_party_add(loans.toynet);
-        loans.own = &loans.borrower->borrowed[COIN_OWN];
-        struct toy_party *lender = toy_party_add(loans.toynet);
-        lender->node->config.public_ipv4 = lender->node->endpoint;
-        net_start(loans.borrower->node);
-        net_start(lender->node);
-        loans_move(lender, 0);
-        lender->node->is_closed_in = true;
-        net_run(loans.toynet, 2 * PEERS_RETRY_MIN_MS);
-        lender->node->is_closed_in = false;
-        loans_borrow(&loans, SOON_MS);
-        assert_int_equal(loans.own->lender, TOY_NO_LENDER);
-        net_run(loans.toynet, 10000);
-        assert_int_equal(loans.own->lender, 1);
-        net_run(loans.toynet, 2 * LOAN_ROTATE_MS);
-        assert_int_equal(loans.own->losses, 0);
-        assert_in_range(lender->node->opened, 1, 2);
-        assert_false(network_has_twin(loans.borrower->node->network, loans.toynet->now));
-        loans_close(&loans);
-    }
 }
 
 UNIT_TEST(borrower_dials_more_peers_if_none_lends)

@@ -50,6 +50,7 @@ UNIT_TEST(other_peers_cannot_take_all_loans)
     loans.borrower = toy_party_add(loans.toynet);
     loans.own = &loans.borrower->borrowed[COIN_OWN];
     net_start(loans.borrower->node);
+    loans_trust_all(&loans);
     loans_borrow(&loans, 3 * LOAN_PAUSE_MS);
     assert_int_equal(loan_stats_of(lender).borrowers, PEERS_INBOUND + 1);
     assert_int_equal(loans.own->lender, 0);

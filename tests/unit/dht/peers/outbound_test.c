@@ -363,39 +363,6 @@ UNIT_TEST(held_peers_are_dropped_only_after_their_time)
     pool_close(&pool);
 }
 
-// Returns the number of its connection.
-static uint32_t connect_inbound(struct pool *pool, unsigned n, struct endpoint endpoint)
-{
-    uint32_t evicted;
-    assert_int_equal(call_us(pool, n, endpoint, &evicted), PEERS_ADMITTED);
-    assert_true(hear(pool, n, 1, endpoint));
-    return pool->last_peer;
-}
-
-UNIT_TEST(inbound_peer_is_dialled_only_as_any_known_node_would_be)
-{
-    struct pool pool;
-    struct peers_dial dial;
-    pool_open(&pool, NULL);
-    uint32_t inbound = connect_inbound(&pool, 100, apart(100));
-    uint32_t neighbour = connect_inbound(&pool, 101, host(20, 0, 9, 9));
-    uint32_t late = connect_inbound(&pool, 102, apart(102));
-    hear_many(&pool, 0, 1);
-    assert_false(peers_dial_inbound(pool.peers, inbound, pool.now, &dial)); // node 0 comes first
-    settle(&pool);
-    assert_false(peers_dial_inbound(pool.peers, neighbour, pool.now, &dial)); // of node 0
-    assert_true(peers_dial_inbound(pool.peers, inbound, pool.now, &dial));
-    assert_int_equal(number_of(&dial.key), 100);
-    assert_false(peers_dial_inbound(pool.peers, inbound, pool.now, &dial));
-    peers_failed(pool.peers, &dial.key, pool.now);
-    assert_false(peers_dial_inbound(pool.peers, inbound, pool.now, &dial));
-    assert_int_equal(role_of(&pool, inbound), PEER_ROLE_NONE);
-    hear_many(&pool, 1, PEERS_OUTBOUND - 1);
-    settle(&pool);
-    assert_false(peers_dial_inbound(pool.peers, late, pool.now, &dial)); // no slot is free
-    pool_close(&pool);
-}
-
 // Of twelve peers, eight stay: those that are near or delivered most in the meantime.
 UNIT_TEST(silence_adds_random_ones_of_which_the_best_stay)
 {

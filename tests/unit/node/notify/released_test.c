@@ -95,7 +95,6 @@ UNIT_TEST(codes_of_problems_stay)
                    "daemon_version template_size daemon_warning "
                    "miners_refused login_refused no_aux_address miner_banned invalid_shares "
                    "workers device_fails device_limit "
-                   "untrusted_lender aux_untrusted_lender "
                    "lender_lost borrowing aux_borrowing lending_off "
                    "daemon_late aux_daemon_late "
                    "work_wasted aux_work_wasted miner_unserved old_tips clocks_differ "

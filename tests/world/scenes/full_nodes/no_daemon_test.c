@@ -193,30 +193,31 @@ WORLD_TEST(owner_of_empty_blocks_is_told_of_the_fees_until_a_lender_is_trusted)
     world_until(world, has(&owner, "borrowing.source", "trusted"), MINUTE);
 }
 
-WORLD_TEST(configuration_without_a_lender_borrows_from_strangers_with_a_warning)
+WORLD_TEST(node_that_needs_a_lender_never_borrows_from_strangers)
 {
     struct owner owner = join(scene_prepare_merged(world));
     set_lending(&owner, true);
     shoal_configure(owner.node, "borrow-templates = 1");
     shoal_ask(owner.node, "config/reload");
-    world_until(world, inbox_count(owner.hook, "Any peer can spoil") > 0, 5 * MINUTE);
-    assert_true(has(&owner, "borrowing.source", "stranger"));
-    assert_true(has(&owner, "banner.code", "untrusted_lender"));
-    assert_contains(problems_of(&owner), "aux_untrusted_lender");
-    assert_int_equal(client_get(owner.admin, "/healthz").status, 200);
-    save(&owner, owner.admin, "prices", "'currency':'EUR'"); // other cards still work
-    const struct lasting lasting = lasting_of(&owner);
-    lasting_keep("untrusted_lender", &lasting);
-    owner.admin = client_with_role(owner.node, "admin");
+    world_advance(world, 5 * MINUTE);
+    assert_true(has(&owner, "borrowing.state", "seeking"));
+    assert_true(has(&owner, "aux_borrowing.state", "seeking"));
+    assert_int_equal(integer_at(shoal_ask(owner.scene.node, "status"), "lending.borrowers"), 0);
+    assert_true(has(&owner, "banner.code", "no_lender"));
+    assert_contains(problems_of(&owner), "aux_no_lender");
+    const char *advice = text_at(status_of(&owner), "banner.advice");
+    assert_contains(advice, "(set daemon)");
+    assert_contains(advice, "(set lender)");
+    assert_contains(advice, "(upstream-url)");
+    assert_contains(text_at(status_of(&owner), "aux_borrowing.advice"), "(set lender)");
 
     // The key of the seed line has the same form, but is not the id of any node.
     trust(&owner, text_at(shoal_ask(owner.scene.node, "dht"), "own.dht_key"));
-    world_until(world, has(&owner, "banner.code", "no_lender"), MINUTE);
+    world_advance(world, MINUTE);
     assert_contains(text_at(status_of(&owner), "banner.text"), "no trusted lender is connected");
     trust(&owner, id_of(owner.scene.node));
     world_until(world, has(&owner, "aux_borrowing.source", "trusted"), MINUTE);
-    assert_null(strstr(problems_of(&owner), "untrusted_lender"));
-    lasting_end("untrusted_lender", &lasting);
+    world_until(world, strstr(problems_of(&owner), "no_lender") == NULL, MINUTE);
 }
 
 WORLD_TEST(search_for_a_lender_ends_when_the_owner_gives_up_merged_mining)
@@ -296,28 +297,16 @@ WORLD_TEST(barred_lender_is_named_with_cause_and_time_left)
     assert_string_not_equal(text_at(status_of(&owner), "aux_borrowing.text"), text);
 }
 
-static void assert_refused(const struct owner *owner, const char *path, const char *body)
-{
-    world_advance(owner->scene.world, SECOND);
-    struct answer answer = client_post(owner->admin, path, body);
-    assert_int_equal(answer.status, 400);
-    assert_contains(answer.text, "set lender to a node that you trust");
-    assert_contains(answer.text, "upstream-url");
-}
-
-WORLD_TEST(pages_never_begin_to_borrow_the_transactions_of_strangers)
+WORLD_TEST(parameter_strangers_has_no_effect)
 {
     struct owner owner = join(scene_prepare_merged(world));
-    assert_refused(&owner, "settings/daemon", "{'mode':'save','strangers':'0','place':'none'}");
-    assert_refused(&owner, "settings/aux-daemon", "{'mode':'save','strangers':'0','place':'none'}");
-    assert_refused(&owner, "settings/templates", "{'mode':'save','strangers':'0','borrow':'1'}");
-    assert_true(has(&owner, "borrowing.state", "off"));
-    lend(&owner);
-    assert_contains(save(&owner, owner.admin, "templates", "'borrow':'1'"), "a trusted lender");
-    assert_refused(&owner, "settings/templates", "{'mode':'save','strangers':'0','lenders':''}");
-    save(&owner, owner.admin, "templates", "'borrow':'0','lenders':''");
-    // The request of a program that was written for an earlier release
-    assert_contains(save(&owner, owner.admin, "templates", "'borrow':'1'"), "from strangers");
+    set_lending(&owner, true);
+    for (int value = 0; value <= 1; value++) {
+        save(&owner, owner.admin, "templates",
+             world_text(world, "'borrow':'1','strangers':'%d'", value));
+        world_advance(world, MINUTE);
+        assert_true(has(&owner, "borrowing.state", "seeking"));
+    }
 }
 
 WORLD_TEST(borrower_starts_without_an_error_unless_its_configured_daemon_fails)

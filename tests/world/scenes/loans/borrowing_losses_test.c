@@ -87,23 +87,6 @@ WORLD_TEST(bar_ends_when_its_lender_is_removed_but_not_when_another_is_added)
     }
 }
 
-WORLD_TEST(stranger_that_is_named_while_it_withholds_a_block_gets_the_lasting_bar)
-{
-    struct deal deal = begin(scene_prepare_merged(world));
-    shoal_configure(deal.home, "lender =");
-    shoal_reload(deal.home);
-    world_advance(world, MINUTE);
-    cheat_keep_blocks(deal.cheat, COIN_OWN);
-    rig_submit(deal.scene.rig, SHARE_BLOCK);
-    world_advance(world, 20 * SECOND);
-    shoal_configure(deal.home, "lender = %s", loans_key(deal.scene.node));
-    shoal_reload(deal.home);
-    world_advance(world, LOAN_AVOID_MS + 5 * MINUTE);
-    assert_false(has_loan(&deal, COIN_OWN));
-    loans_lift_bars(deal.home);
-    world_until(world, has_loan(&deal, COIN_OWN), 5 * SECOND);
-}
-
 WORLD_TEST(dogecoin_bar_ends_after_a_week)
 {
     struct deal deal = begin(scene_prepare_merged(world));

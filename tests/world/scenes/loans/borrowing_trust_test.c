@@ -13,6 +13,12 @@ static void start_lender(struct shoal *node)
     scene_await_work(node);
 }
 
+static void make_private(struct shoal *a, struct shoal *b)
+{
+    shoal_configure(a, SECRET);
+    shoal_configure(b, SECRET);
+}
+
 // Finds a block, which must reach the chain. True if it has transactions of the lender.
 static bool earns_fees(const struct scene *scene, struct rig *rig)
 {
@@ -43,10 +49,8 @@ WORLD_TEST(lender_behind_a_router_lends_if_it_is_named_or_knows_the_secret)
         struct scene scene = scene_prepare_merged(world);
         struct shoal *home = scene_add_node(&scene, "home");
         shoal_configure(home, "daemon =\naux-daemon =\nborrow-templates = 1");
-        if (!is_named) {
-            shoal_configure(home, SECRET);
-            shoal_configure(scene.node, SECRET);
-        }
+        if (!is_named)
+            make_private(home, scene.node);
         shoal_start(home);
         world_advance(world, 10 * SECOND);
         host_add_router(shoal_host(scene.node), false);
@@ -70,6 +74,8 @@ static void await_return(struct world *world, bool is_named, bool has_router)
     struct scene scene = scene_prepare_merged(world);
     struct shoal *member = scene_add_node(&scene, "member");
     shoal_configure(member, "lend-templates = %d", is_named);
+    if (!is_named)
+        make_private(member, scene.node);
     shoal_start(member);
     scene_await_work(member);
     shoal_seed(scene.node, member);
@@ -77,6 +83,8 @@ static void await_return(struct world *world, bool is_named, bool has_router)
     struct shoal *home = loans_add_newcomer(&scene, "home", member);
     if (is_named)
         shoal_configure(home, "lender = %s", loans_key(scene.node));
+    else
+        shoal_configure(home, SECRET);
     if (has_router)
         host_add_router(shoal_host(home), false);
     shoal_start(home);
@@ -105,11 +113,13 @@ WORLD_TEST(upgrade_of_an_unnamed_lender_does_not_interrupt_the_work)
     struct scene scene = scene_prepare_merged(world);
     struct shoal *member = scene_add_node(&scene, "member");
     shoal_configure(member, "lend-templates = 0");
+    make_private(member, scene.node);
     shoal_start(member);
     scene_await_work(member);
     shoal_seed(scene.node, member);
     start_lender(scene.node);
     struct shoal *home = loans_add_newcomer(&scene, "home", member);
+    shoal_configure(home, SECRET);
     host_add_router(shoal_host(home), false);
     shoal_start(home);
     world_advance(world, 5 * MINUTE);
@@ -205,10 +215,12 @@ WORLD_TEST(rotation_never_goes_to_a_stuck_dogecoin_tip)
 {
     struct scene scene = scene_prepare_merged(world);
     coin_daemon_mine(scene.aux_daemon, 1);
+    struct shoal *stalled = scene_add_node(&scene, "stalled");
+    make_private(stalled, scene.node);
     start_lender(scene.node);
     struct shoal *home = loans_add_newcomer(&scene, "home", scene.node);
+    shoal_configure(home, SECRET);
     loans_start(&scene, home, "ben");
-    struct shoal *stalled = scene_add_node(&scene, "stalled");
     shoal_configure(stalled, "aux-daemon = %s",
                     coin_daemon_url(coin_daemon_new(world, "stuck", "devchain-aux")));
     shoal_seed(stalled, scene.node);
@@ -217,29 +229,6 @@ WORLD_TEST(rotation_never_goes_to_a_stuck_dogecoin_tip)
         world_advance(world, MINUTE);
         assert_true(loans_is_current(&scene, home));
     }
-}
-
-static void far_higher(struct block_template *lent)
-{
-    lent->height += 1000;
-}
-
-WORLD_TEST(stranger_cannot_keep_its_dogecoin_loan_with_a_false_height)
-{
-    struct scene scene = scene_prepare_merged(world);
-    struct cheat *cheat = cheat_new(scene.node);
-    start_lender(scene.node);
-    struct shoal *home = loans_add_newcomer(&scene, "home", scene.node);
-    loans_start(&scene, home, "ben");
-    cheat_lend_edited(cheat, COIN_AUX, far_higher);
-    struct shoal *honest = scene_add_node(&scene, "honest");
-    shoal_seed(honest, scene.node);
-    start_lender(honest);
-    coin_daemon_mine(scene.aux_daemon, 1);
-    world_advance(world, LOAN_ROTATE_MS + MINUTE);
-    assert_false(loans_is_current(&scene, home));
-    coin_daemon_mine(scene.aux_daemon, 1);
-    world_until(world, loans_is_current(&scene, home), 15 * SECOND);
 }
 
 WORLD_TEST(templates_of_strangers_expose_a_named_lender_whose_daemon_is_stuck)

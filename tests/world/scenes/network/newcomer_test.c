@@ -105,6 +105,8 @@ WORLD_TEST(node_without_a_daemon_mines_in_each_public_pool)
             scene.aux_daemon = coin_daemon_new_bits(world, "aux", scene.pool.aux_chain->params.name,
                                                     scene.pool.easiest_bits);
         struct shoal *node = prepare(&scene);
+        if (scene.pool.aux_chain != NULL) // its coins allow no empty blocks
+            shoal_configure(node, "lender = %s", loans_key(scene.node));
         shoal_start(node);
         assert_mines_in_the_pool(&scene, node);
     }
