@@ -26,10 +26,8 @@ static void explain(struct json_value document, bool has_new_secret)
                 "Each pastes it in place of the old one: in Settings, or in the setting pool.\n"
                 "Members who follow within four blocks lose no credit.\n");
     else
-        fprintf(
-            stderr,
-            "\nPaste this invitation into the other node's setup page, or pass it to --pool.\nWith "
-            "--pool, a node that has no full node also needs --borrow-templates 1.\n");
+        fprintf(stderr, "\nPaste this invitation into the other node's setup page, or into the "
+                        "setting pool\nof its configuration file.\n");
     if (json_to_text(json_get(document, "seed"), seed, sizeof(seed)))
         fprintf(stderr, "That node connects to this node at %s.%s\n", seed,
                 is_true(document, "is_seed_local")

@@ -272,7 +272,7 @@ const struct command command_table[] = {
      .keys = COMMAND_KEYS_DATA, .options = json_option, .run = command_query},
     {"invite", COMMAND_GROUP_ASK, "", "print an invitation to your pool",
      .description =
-         "Your friend pastes the invitation into the setup page, or passes it to --pool. It "
+         "Your friend pastes the invitation into the setup page, or into the setting pool. It "
          "contains the pool's rules and how to find its nodes. An invitation to a private pool "
          "also contains the pool's secret, so treat it like a password.\n\nThe exit status is 1 if "
          "this node is not reachable and rendezvous is off. A node without peers may not know its "
