@@ -119,10 +119,6 @@ struct coin_facts sources_look(struct coin_sources *sources, struct now now)
         .has_late_blocks = sources->books->efficiency.coins[sources->daemons->coin].is_daemon_late,
         .is_refused = sources->is_refused,
         .disagrees = sources->agreement.state == AGREEMENT_DIFFERS};
-    // Nothing proves an auxiliary height, so a stranger could stay ahead of a working daemon.
-    if (sources->daemons->coin == COIN_AUX && plan_has_late_blocks(&facts) &&
-        !config_has_trusted_lenders(sources->daemons->core->config))
-        facts.peers = PEERS_OFFER_FORBIDDEN;
     if (facts.peers != PEERS_OFFER_AHEAD)
         sources->level_at = now.mono;
     facts.is_lead_new = !mono_is_due(mono_after(sources->level_at, NEW_LEAD_MS), now);

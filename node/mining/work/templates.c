@@ -81,13 +81,10 @@ static void log_loss(const struct node_work *work, enum coin coin,
             LOG_TEXT("reason", reason));
 }
 
-// A lender sends an empty block for a new tip, and its daemon's template a moment later. On chains
-// without empty blocks it may be a stranger, which could cause jobs at will.
-static bool ends_empty_loan(const struct node_work *work, const struct block_template *before,
-                            const struct block_template *next)
+// A lender sends an empty block for a new tip, and its daemon's template a moment later.
+static bool ends_empty_loan(const struct block_template *before, const struct block_template *next)
 {
-    return chain_allows_empty_blocks(work->core->pool->chain) && block_template_is_borrowed(next) &&
-           before->branch.count == 0 && next->branch.count > 0;
+    return block_template_is_borrowed(next) && before->branch.count == 0 && next->branch.count > 0;
 }
 
 // Returns true if the coin has another template than before.
@@ -114,7 +111,7 @@ static bool follow_coin(struct node_work *work, enum coin coin, struct now now)
     // Blocks on the jobs of a former source may not be delivered. Any other template only has more
     // fees, and the next job includes them.
     if (is_new_block || !is_same_source || before->bits != next->bits || work->is_loan_broken ||
-        ends_empty_loan(work, before, next))
+        ends_empty_loan(before, next))
         work_want(work);
     if (coin == COIN_AUX)
         merged_set_template(work->merged, next, is_new_block);
