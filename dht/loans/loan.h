@@ -97,8 +97,8 @@ enum loan_end {
     LOAN_END_WITHDRAWN, // the lender has no template at present
     LOAN_END_UNUSABLE,  // its template was unusable for LOAN_BEHIND_MS
     LOAN_END_UNTRUSTED, // the owner has changed the trusted lenders
+    LOAN_END_SILENT,    // no fault, because the outage may be that of the borrower's own line
     // Faults: the lender is avoided for a time. It gets no penalty points and stays a peer.
-    LOAN_END_SILENT,
     LOAN_END_BEHIND,
     LOAN_END_INVALID,
     LOAN_END_UNDELIVERED,
@@ -106,7 +106,7 @@ enum loan_end {
 
 static inline bool loan_end_is_fault(enum loan_end end)
 {
-    return end >= LOAN_END_SILENT;
+    return end >= LOAN_END_BEHIND;
 }
 
 // The lender's answer to a found block. The numbers are those of docs/protocol/wire.md.

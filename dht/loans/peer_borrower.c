@@ -92,8 +92,8 @@ static struct standing *get_standing(struct coin_loans *borrowing, const struct 
 }
 
 // Avoids a lender after a fault. Only an invalid template or an undelivered block also bars it.
-// Silence may be the fault of our own connection, and a lender that was behind may have caught up,
-// so such lenders are still asked if there is no other.
+// A lender that was behind is still asked, because only its template may show that the present
+// lender has stalled.
 static void avoid(struct standing *standing, enum loan_end end, struct now now)
 {
     bool is_barred = end == LOAN_END_INVALID || end == LOAN_END_UNDELIVERED;
@@ -280,16 +280,26 @@ static bool is_searching(const struct coin_loans *borrowing, struct now now)
            (needs_lender(borrowing, now) || mono_is_due(borrowing->rotate_at, now));
 }
 
+static bool is_avoided(const struct coin_loans *borrowing, const struct node_id *id, struct now now)
+{
+    const struct standing *standing = find_standing(borrowing, id);
+    return standing != NULL && !mono_is_due(standing->avoided_until, now);
+}
+
 // Whether the candidate, whose template must be usable, should replace the present loan.
 static bool is_better(const struct coin_loans *borrowing, const struct loan *candidate,
                       struct now now)
 {
     const struct loan *present = borrowing->present;
-    if (present == NULL || candidate->check.verdict == LOAN_CURRENT || is_failing(present, now))
+    if (present == NULL || is_failing(present, now))
         return true;
-    if (present->check.verdict == LOAN_CURRENT || !loan_is_usable(present))
-        return false;
+    if (!loan_is_usable(present))
+        return candidate->check.verdict == LOAN_CURRENT;
     int order = u256_compare(&candidate->check.rank, &present->check.rank);
+    if (is_avoided(borrowing, &candidate->peer.lender.id, now))
+        return order > 0;
+    if (candidate->check.verdict == LOAN_CURRENT || present->check.verdict == LOAN_CURRENT)
+        return candidate->check.verdict == LOAN_CURRENT;
     return order > 0 || (order == 0 && mono_is_due(borrowing->rotate_at, now));
 }
 
@@ -349,40 +359,26 @@ static void consider(struct peer_borrower *borrower, struct coin_loans *borrowin
         end_loan(borrower, borrowing, present, why_replaced(present, now), now);
 }
 
-enum choice { CHOICE_NEVER, CHOICE_AVOIDED, CHOICE_GOOD };
-
-static enum choice choice_of(const struct peer_borrower *borrower,
-                             const struct coin_loans *borrowing, const struct loan_peer *peer,
-                             struct now now)
+static bool may_ask(const struct peer_borrower *borrower, const struct coin_loans *borrowing,
+                    const struct loan_peer *peer, struct now now)
 {
-    if (!peer_borrower_may_lend(borrower, borrowing->coin, peer, now) ||
-        peer_borrower_find_loan(borrower, borrowing->coin, peer->number) != NULL)
-        return CHOICE_NEVER;
     const struct standing *standing = find_standing(borrowing, &peer->lender.id);
-    if (standing == NULL)
-        return CHOICE_GOOD;
-    if (!mono_is_due(standing->paused_until, now))
-        return CHOICE_NEVER;
-    if (mono_is_due(standing->avoided_until, now))
-        return CHOICE_GOOD;
-    return needs_lender(borrowing, now) ? CHOICE_AVOIDED : CHOICE_NEVER;
+    return peer_borrower_may_lend(borrower, borrowing->coin, peer, now) &&
+           peer_borrower_find_loan(borrower, borrowing->coin, peer->number) == NULL &&
+           (standing == NULL || mono_is_due(standing->paused_until, now));
 }
 
-// Draws one of the best peers to ask. NULL if there is none.
+// Draws a peer to ask. NULL if there is none.
 static const struct loan_peer *draw(const struct peer_borrower *borrower,
                                     const struct coin_loans *borrowing, struct now now)
 {
-    const struct loan_peer *best[PEER_BORROWER_PEERS_MAX];
-    for (enum choice wanted = CHOICE_GOOD; wanted != CHOICE_NEVER; wanted--) {
-        size_t found = 0;
-        for (size_t i = 0; i < borrower->peers_count; i++) {
-            if (choice_of(borrower, borrowing, &borrower->peers[i], now) == wanted)
-                best[found++] = &borrower->peers[i];
-        }
-        if (found > 0)
-            return best[env_random_below(borrower->env, found)];
+    const struct loan_peer *peers[PEER_BORROWER_PEERS_MAX];
+    size_t count = 0;
+    for (size_t i = 0; i < borrower->peers_count; i++) {
+        if (may_ask(borrower, borrowing, &borrower->peers[i], now))
+            peers[count++] = &borrower->peers[i];
     }
-    return NULL;
+    return count == 0 ? NULL : peers[env_random_below(borrower->env, count)];
 }
 
 // Keeps the connected named lenders as peers, even while they have nothing to lend, and dials the
@@ -456,7 +452,10 @@ static void leave_accused(struct peer_borrower *borrower, struct coin_loans *bor
     for (size_t i = 0; i < LOANS_MAX; i++) {
         struct loan *loan = borrowing->loans[i];
         if (loan != NULL && hash_equal(&loan->peer.lender.id.hash, &standing->lender.id.hash)) {
-            end_loan(borrower, borrowing, loan, LOAN_END_UNDELIVERED, now);
+            // A lender that answers nothing may never have received the block.
+            bool is_silent = mono_is_due(loan->silent_at, now);
+            end_loan(borrower, borrowing, loan, is_silent ? LOAN_END_SILENT : LOAN_END_UNDELIVERED,
+                     now);
             return;
         }
     }
@@ -630,11 +629,10 @@ void peer_borrower_stats(const struct peer_borrower *borrower, enum coin coin, s
     struct loan_peer peers[PEER_BORROWER_PEERS_MAX];
     size_t count = borrower->config.list_peers(borrower->config.context, peers);
     for (size_t i = 0; i < count; i++) {
-        const struct standing *standing = find_standing(borrowing, &peers[i].lender.id);
-        bool is_avoided = standing != NULL && !mono_is_due(standing->avoided_until, now);
+        bool avoids = is_avoided(borrowing, &peers[i].lender.id, now);
         bool could_lend = is_allowed(&borrower->trust, coin, &peers[i]);
-        stats->avoided += could_lend && is_avoided;
-        stats->candidates += could_lend && !is_avoided;
+        stats->avoided += could_lend && avoids;
+        stats->candidates += could_lend && !avoids;
         stats->named += loan_trust_names(&borrower->trust, &peers[i].lender.id.hash);
     }
     for (size_t i = 0; borrowing->standings != NULL && i < STANDINGS_MAX; i++) {

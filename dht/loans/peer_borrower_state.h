@@ -42,7 +42,7 @@ struct loan {
 struct standing {
     struct loan_lender lender;
     struct mono_time paused_until;
-    // After a fault: until then, it is asked only if a lender is needed and no other peer is left.
+    // After a fault: until then, it replaces a working lender only with a higher tip.
     struct mono_time avoided_until;
     struct mono_time barred_until; // not asked until then, even if there is no other lender
     enum loan_end barred_for;

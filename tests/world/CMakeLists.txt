@@ -196,12 +196,6 @@ add_story(fast 29 ${by_seed} --fast-blocks during)
 # It expects old_tips to end with a wrong clock, although blocks still come late.
 #   sources.c: may_get_old_blocks is always false
 add_story(500050 500050 6d0000000002202022c)
-# It expects a short bar for a stranger that is named while it withholds a block.
-#   sources.c: extend_bar sets verdict_ms to now + 1
-add_story(9420463 9420463 6e0207ff37e40024400)
-# It expects a single bar for a lender that was silent in an outage, and later spoils a block.
-#   sources.c: extend_bar ignores was_silent
-add_story(doubled_bar 10100031 ${no_habits})
 # It counts the lead over a stalled daemon in blocks, across an easier retarget.
 #   sources.c: is_above ignores is_retarget_easier
 add_story(9530196 9530196 6d00000fff082060620)

@@ -72,6 +72,8 @@ void borrower_handed_note_receipt(struct borrower_handed *handed, const struct h
         if (!hash_equal(&block->id, id))
             continue;
         block->is_acknowledged = failure_of(receipt) == NULL;
+        // An outage of this node may have delayed the block.
+        block->is_excused |= mono_is_due(mono_after(block->at, LOAN_SILENT_MS), now);
         if (block->is_acknowledged || (block->is_on_newest && receipt < LOAN_RECEIPT_NONE))
             block->answered_at = now.mono;
     }

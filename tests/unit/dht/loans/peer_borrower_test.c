@@ -125,13 +125,20 @@ UNIT_TEST(silent_candidates_delay_the_search_by_a_second_each)
     }
 }
 
-UNIT_TEST(silent_candidate_is_avoided)
+UNIT_TEST(own_outage_blames_no_lender)
 {
-    struct loans loans = loans_open(1, 0);
-    loans.toynet->nodes[0].side = 1;
-    loans_borrow(&loans, LOAN_SILENT_MS + TRIP_MS);
-    assert_int_equal(loans.own->ends[0][LOAN_END_SILENT], 1);
-    assert_int_equal(loan_stats_of(loans.borrower).avoided, 1);
+    struct loans loans = loans_open(2, 0);
+    loans_borrow(&loans, TRIP_MS);
+    const struct node_id *lender = &loans_present(&loans)->node->identity.id;
+    loans.borrower->node->side = 1;
+    net_run(loans.toynet, LOAN_RENEW_MS + LOAN_SILENT_MS + SOON_MS);
+    network_leave_lender(loans.borrower->node->network, COIN_OWN, lender); // a block is lost
+    net_run(loans.toynet, LOAN_SILENT_MS + SOON_MS);
+    assert_int_equal(loans.own->lender, TOY_NO_LENDER);
+    loans.borrower->node->side = 0;
+    net_run(loans.toynet, 60000);
+    assert_int_equal(loans.own->faults, 0);
+    assert_int_equal(loan_stats_of(loans.borrower).candidates, 2);
     loans_close(&loans);
 }
 
@@ -166,9 +173,25 @@ UNIT_TEST(lender_that_stays_behind_is_left_and_avoided)
     loans_move(slow, 1);
     net_run(loans.toynet, LOAN_AVOID_MS - 2 * SOON_MS);
     assert_int_equal(loans.own->loans[first], 1);
-    net_run(loans.toynet, 3 * SOON_MS);
+    net_run(loans.toynet, LOAN_PAUSE_MS + 3 * SOON_MS);
     assert_int_equal(loans.own->lender, first);
     assert_int_equal(loans.own->losses, 0);
+    loans_close(&loans);
+}
+
+// No share brings the new header, so the stalled lender's template still looks current.
+UNIT_TEST(avoided_lender_replaces_a_stalled_one)
+{
+    struct loans loans = loans_open(2, 0);
+    loans_borrow(&loans, TRIP_MS);
+    struct toy_party *avoided = loans_present(&loans);
+    loans.borrower->height = 1;
+    loans_move(toy_party(loans.toynet, 1 - avoided->node->index), 1);
+    net_run(loans.toynet, LOAN_BEHIND_MS + SOON_MS);
+    assert_int_equal(loan_stats_of(loans.borrower).avoided, 1);
+    loans_move(avoided, 2);
+    net_run(loans.toynet, LOAN_ROTATE_MS + SOON_MS);
+    assert_ptr_equal(loans_present(&loans), avoided);
     loans_close(&loans);
 }
 

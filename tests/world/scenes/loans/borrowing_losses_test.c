@@ -87,6 +87,24 @@ WORLD_TEST(bar_ends_when_its_lender_is_removed_but_not_when_another_is_added)
     }
 }
 
+WORLD_TEST(block_that_is_lost_in_an_outage_of_the_borrower_bars_no_lender)
+{
+    for (int64_t outage_ms = 20 * SECOND; outage_ms <= 50 * SECOND; outage_ms += 30 * SECOND) {
+        struct deal deal = begin(scene_prepare_merged(world));
+        world_advance(world, 10 * SECOND);
+        world_cut(world, shoal_host(deal.home), shoal_host(deal.scene.node));
+        rig_submit(deal.scene.rig, SHARE_BLOCK);
+        world_advance(world, 16 * SECOND); // too late for a lost race
+        coin_daemon_mine(deal.scene.daemon, 1);
+        world_advance(world, outage_ms - 16 * SECOND);
+        world_heal(world);
+        world_advance(world, 2 * MINUTE);
+        assert_true(has_loan(&deal, COIN_OWN));
+        assert_int_equal(integer_at(shoal_ask(deal.home, "status"), "borrowing.lenders_left"), 0);
+        world = world_begin_again(world);
+    }
+}
+
 WORLD_TEST(dogecoin_bar_ends_after_a_week)
 {
     struct deal deal = begin(scene_prepare_merged(world));
