@@ -14,9 +14,9 @@
 #define LIMIT_DAEMONS        8
 // A block must fit into the message BLOCK, in which peers get it.
 #define LIMIT_TEMPLATE_BLOCK_SIZE ((8u << 20) - 1792)
-// Exceeds the JSON size of any transaction list within LIMIT_TEMPLATE_TXS and
-// LIMIT_TEMPLATE_BLOCK_SIZE, in hex and with 230 bytes of other members per transaction.
-#define LIMIT_TEMPLATE_TEXT_SIZE 32000000u
+// Of sorted transactions: holds 32 MB in hex, and 200 bytes of other members for each transaction
+// that LIMIT_RPC_TOKENS allows, about 180,000.
+#define LIMIT_TEMPLATE_TEXT_SIZE 100000000u
 
 // Share-chain.
 #define LIMIT_PENDING_BYTES        (64u << 20) // objects with missing references, all sources

@@ -5,6 +5,7 @@
 #include "node/base/limits.h"
 #include "node/base/memory.h"
 #include "node/coin/block_template_parse.h"
+#include "node/coin/block_template_sorted.h"
 #include "node/coin/pow/sha256.h"
 
 #define WITNESS_SCALE     4u
@@ -66,7 +67,7 @@ static enum template_result keep_marked(struct template_parse *parse, const bool
 {
     struct block_template *made = parse->made;
     struct template_txs *txs = &made->memory->txs;
-    assert(parse->params->fast_time == 0); // chains with fast blocks use keep_all_or_none
+    assert(parse->params->fast_time == 0); // chains with fast blocks use choose_sorted
     uint64_t subsidy = chain_subsidy(parse->params, PACE_USUAL, made->height);
     made->txs = txs->txs;
     for (size_t i = 0; i < txs->count; i++) {
@@ -98,11 +99,12 @@ static enum template_result trim(struct template_parse *parse, const struct coin
     return result;
 }
 
-static enum template_result read_txs(struct template_parse *parse)
+static enum template_result read_txs(struct template_parse *parse, const bool *is_kept)
 {
     struct block_template *made = parse->made;
-    enum template_result result = template_txs_read(
-        json_get(parse->source, "transactions"), parse->params, &made->memory->txs, &parse->field);
+    enum template_result result =
+        template_txs_read(json_get(parse->source, "transactions"), is_kept, parse->params,
+                          &made->memory->txs, &parse->field);
     // The extension block needs its HogEx, the last transaction.
     if (result == TEMPLATE_OK && made->mweb != NULL && made->memory->txs.count == 0) {
         parse->field = "mweb";
@@ -118,53 +120,55 @@ static uint64_t frame_size(const struct coinbase_needs *needs, uint64_t txs_coun
     return HEADER_SIZE + varint_size(txs_count + 1) + needs->weight / WITNESS_SCALE;
 }
 
-static enum template_result subtract_fee(struct json_value entry, uint64_t *value)
+// What remains without any fees is the subsidy by the daemon's own rules, which may differ from the
+// pool's.
+static enum template_result subtract_fees(struct template_parse *parse, uint64_t sats)
 {
-    uint64_t fee;
-    if (!json_to_u64(json_get(entry, "fee"), &fee))
-        return TEMPLATE_MALFORMED;
-    if (fee > *value)
+    parse->field = "transactions[].fee";
+    if (sats > parse->made->coinbase_value)
         return TEMPLATE_COINBASE_LOW;
-    *value -= fee;
+    parse->made->coinbase_value -= sats;
     return TEMPLATE_OK;
 }
 
-// Subtracts all fees from *value. What remains is the subsidy by the daemon's own rules, which may
-// differ from the pool's.
-static enum template_result subtract_fees(struct json_value list, uint64_t *value)
+// Reads the transactions that fit into `room` bytes.
+static enum template_result trim_sorted(struct template_parse *parse, struct json_value list,
+                                        uint64_t room)
 {
-    if (json_is_object(list))
-        return subtract_fee(list, value);
-    enum template_result result = TEMPLATE_OK;
-    for (struct json_value tx = json_first(list); json_exists(tx) && result == TEMPLATE_OK;
-         tx = json_next(tx))
-        result = subtract_fee(tx, value);
-    return result;
+    bool *is_kept = memory_new(json_size(list), sizeof *is_kept);
+    uint64_t dropped_sats = 0;
+    enum template_result result = TEMPLATE_MALFORMED;
+    parse->field = "transactions";
+    if (template_sorted_choose(list, room, is_kept, &dropped_sats))
+        result = read_txs(parse, is_kept);
+    free(is_kept);
+    return result == TEMPLATE_OK ? subtract_fees(parse, dropped_sats) : result;
 }
 
-// The template does not say which of its sorted transactions spend from which, so none can be
-// dropped alone.
-static enum template_result keep_all_or_none(struct template_parse *parse,
-                                             const struct coinbase_needs *needs)
+static enum template_result choose_sorted(struct template_parse *parse,
+                                          const struct coinbase_needs *needs)
 {
     struct block_template *made = parse->made;
     struct json_value list = json_get(parse->source, "transactions");
     uint64_t size_max = parse->size_limit < LIMIT_TEMPLATE_BLOCK_SIZE ? parse->size_limit
                                                                       : LIMIT_TEMPLATE_BLOCK_SIZE;
+    uint64_t count = json_size(list), sats;
+    uint64_t frame = frame_size(needs, count);
     parse->field = "sizelimit";
-    if (frame_size(needs, 0) > size_max)
+    if (frame > size_max)
         return TEMPLATE_TOO_LARGE;
-    uint64_t count = json_size(list);
-    bool is_sifted = json_to_u64(json_get(list, "count"), &count); // see block_template_sieve.h
-    if (is_sifted || count > LIMIT_TEMPLATE_TXS ||
-        frame_size(needs, count) + template_txs_size(list) > size_max) {
+    if (json_to_u64(json_get(list, "count"), &count)) { // see block_template_sieve.h
         made->txs_dropped = (size_t)count;
         parse->field = "transactions[].fee";
-        return subtract_fees(list, &made->coinbase_value);
+        return json_to_u64(json_get(list, "fee"), &sats) ? subtract_fees(parse, sats)
+                                                         : TEMPLATE_MALFORMED;
     }
-    enum template_result result = read_txs(parse);
+    bool fits = count <= LIMIT_TEMPLATE_TXS && template_txs_size(list, NULL) <= size_max - frame;
+    enum template_result result =
+        fits ? read_txs(parse, NULL) : trim_sorted(parse, list, size_max - frame);
     made->txs = made->memory->txs.txs;
     made->txs_count = made->memory->txs.count;
+    made->txs_dropped = (size_t)count - made->txs_count;
     return result;
 }
 
@@ -172,8 +176,8 @@ static enum template_result choose_txs(struct template_parse *parse,
                                        const struct coinbase_needs *needs)
 {
     if (parse->params->has_sorted_txs)
-        return keep_all_or_none(parse, needs);
-    enum template_result result = read_txs(parse);
+        return choose_sorted(parse, needs);
+    enum template_result result = read_txs(parse, NULL);
     return result == TEMPLATE_OK ? trim(parse, needs) : result;
 }
 

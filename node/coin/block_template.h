@@ -74,8 +74,8 @@ struct coinbase_needs {
 // the template's limits (the consensus limits if it has none), and their fees are subtracted from
 // coinbase_value. Litecoin's last transaction and its ancestors are never dropped.
 //
-// Sorted transactions (has_sorted_txs) are all kept, or all dropped if the block would exceed the
-// template's sizelimit, LIMIT_TEMPLATE_BLOCK_SIZE or LIMIT_TEMPLATE_TXS. Their fees are subtracted.
+// Sorted transactions (has_sorted_txs) are chosen by their fee rates, to fit the template's
+// sizelimit, LIMIT_TEMPLATE_BLOCK_SIZE and LIMIT_TEMPLATE_TXS. They keep their order.
 //
 // On a chain with fast blocks, only the header of prev determines the subsidy. There, the caller
 // must compare coinbase_value with the subsidy.

@@ -33,7 +33,7 @@ static size_t skip_text(struct template_sieve *sieve, const char *text, size_t s
 static void copy(struct template_sieve *sieve, const char *text, size_t size, struct buffer *body)
 {
     if (sieve->depth >= MEMBER_DEPTH &&
-        (body->size + size > LIMIT_TEMPLATE_TEXT_SIZE || sieve->count > LIMIT_TEMPLATE_TXS)) {
+        (body->size + size > LIMIT_TEMPLATE_TEXT_SIZE || sieve->tokens > SIEVE_TOKENS_MAX)) {
         sieve->is_dropped = true;
         body->size = sieve->offset;
     }
@@ -99,7 +99,7 @@ void template_sieve_write(struct template_sieve *sieve, const char *text, size_t
             copy(sieve, text + copied, at - 1 - copied, body);
             copied = at - 1;
             sieve->offset = body->size;
-            sieve->count = sieve->fees_count = sieve->fees_sats = 0;
+            sieve->count = sieve->tokens = sieve->fees_count = sieve->fees_sats = 0;
         } else if (closes && sieve->depth == MEMBER_DEPTH) {
             copy(sieve, text + copied, at - copied, body);
             copied = at;
@@ -108,6 +108,7 @@ void template_sieve_write(struct template_sieve *sieve, const char *text, size_t
             sieve->is_dropped = false;
         }
         sieve->count += opens && sieve->depth == MEMBER_DEPTH;
+        sieve->tokens += opens || c == ',' || c == ':'; // one of them precedes each token
         sieve->depth += opens - closes;
         sieve->is_in_text = c == '"';
     }

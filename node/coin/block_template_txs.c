@@ -16,14 +16,15 @@ void template_txs_clear(struct template_txs *txs)
     *txs = (struct template_txs){0};
 }
 
-uint64_t template_txs_size(struct json_value array)
+uint64_t template_txs_size(struct json_value array, const bool *is_kept)
 {
     uint64_t size = 0;
     for (struct json_value tx = json_first(array); json_exists(tx); tx = json_next(tx)) {
         const char *hex;
         size_t hex_size;
         json_raw(json_get(tx, "data"), &hex, &hex_size);
-        size += hex_size / 2;
+        if (is_kept == NULL || *is_kept++)
+            size += hex_size / 2;
     }
     return size;
 }
@@ -115,12 +116,15 @@ static bool read_sigops(struct json_value entry, struct template_tx *tx)
     return true;
 }
 
-static enum template_result read_all(struct json_value array, const struct chain_params *params,
-                                     struct template_txs *out, const char **field)
+static enum template_result read_all(struct json_value array, const bool *is_kept,
+                                     const struct chain_params *params, struct template_txs *out,
+                                     const char **field)
 {
     uint32_t parents_used = 0;
     struct json_value entry = json_first(array);
     for (size_t i = 0; i < out->count; i++, entry = json_next(entry)) {
+        while (is_kept != NULL && !*is_kept++)
+            entry = json_next(entry);
         struct template_tx *tx = &out->txs[i];
         enum template_result result = read_data(entry, i, params->has_mweb, out, field);
         if (result != TEMPLATE_OK)
@@ -146,15 +150,18 @@ static enum template_result read_all(struct json_value array, const struct chain
     return TEMPLATE_OK;
 }
 
-enum template_result template_txs_read(struct json_value array, const struct chain_params *params,
-                                       struct template_txs *out, const char **field)
+enum template_result template_txs_read(struct json_value array, const bool *is_kept,
+                                       const struct chain_params *params, struct template_txs *out,
+                                       const char **field)
 {
     *out = (struct template_txs){0};
     *field = "transactions";
     size_t count = json_size(array);
     if (!json_is_array(array))
         return TEMPLATE_MALFORMED;
-    uint64_t size = template_txs_size(array);
+    for (size_t i = count; is_kept != NULL && i-- > 0;)
+        count -= !is_kept[i];
+    uint64_t size = template_txs_size(array, is_kept);
     if (count > LIMIT_TEMPLATE_TXS || size > LIMIT_RPC_REPLY_SIZE)
         return TEMPLATE_TOO_LARGE;
     *field = "transactions[].data";
@@ -171,7 +178,7 @@ enum template_result template_txs_read(struct json_value array, const struct cha
     out->parents = memory_new(parents_count, sizeof *out->parents);
     out->parents_end = memory_new(count, sizeof *out->parents_end);
     out->count = count;
-    enum template_result result = read_all(array, params, out, field);
+    enum template_result result = read_all(array, is_kept, params, out, field);
     if (result != TEMPLATE_OK)
         template_txs_clear(out);
     return result;

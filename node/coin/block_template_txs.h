@@ -29,11 +29,13 @@ struct template_txs {
 
 // Reads and checks all transactions: ids, order of dependencies, no trailing bytes. On failure
 // `out` is empty and *field (static text) is the name of the wrong field. A HogEx is refused on a
-// chain without MWEB. Sorted transactions get no parents and no sigops.
-enum template_result template_txs_read(struct json_value array, const struct chain_params *params,
-                                       struct template_txs *out, const char **field);
-// The bytes of all transactions, without reading them.
-uint64_t template_txs_size(struct json_value array);
+// chain without MWEB. Sorted transactions get no parents and no sigops, and only they may
+// be filtered by is_kept, which has an element for each; NULL keeps all.
+enum template_result template_txs_read(struct json_value array, const bool *is_kept,
+                                       const struct chain_params *params, struct template_txs *out,
+                                       const char **field);
+// The bytes of the kept transactions, without reading them.
+uint64_t template_txs_size(struct json_value array, const bool *is_kept);
 // Accepts a zeroed struct.
 void template_txs_clear(struct template_txs *txs);
 

@@ -101,7 +101,6 @@ void setup_survey_write_daemon(struct json_writer *writer, const char *name,
     write_product(writer, known);
     json_write_text(writer, "usual_product",
                     found->chain == NULL ? NULL : found->chain->daemon_product);
-    json_write_text(writer, "size_option", known == NULL ? NULL : known->daemon_size_option);
     json_write_bool(writer, "is_accepted", found->state.is_accepted);
     json_write_i64(writer, "height", found->state.height);
     json_write_bool(writer, "is_syncing", found->state.is_syncing);

@@ -17,18 +17,20 @@ import { Node } from '../e2e/lib/shoal.mjs';
 import { benchSize } from './sizes.mjs';
 
 const MEMORY_MB = 200; // as in the README
+const LARGEST_MB = 220; // with twice the daemon's default size, as in daemon-rpc.md
 const BLOCKS = benchSize(12, 2); // more than a miner has jobs
 const ADDRESS = 'bchreg:qz693kls2hz9clfx9fxwfkn8359qwxdejqcxmmndfh';
 const CASES = [
-    { mb: 4, txSize: 220, fits: true },
-    { mb: 4, txSize: 65, fits: true },
-    { mb: 4, txSize: 65, fits: true, hasLongpoll: true },
-    { mb: 8.3, txSize: 127, fits: true }, // the most that fits
-    { mb: 8.3, txSize: 127, fits: true, hasLongpoll: true },
-    { mb: 6.5, txSize: 65, fits: false },
-    { mb: 8.4, txSize: 129, fits: false }, // the most that is parsed
-    { mb: 16, txSize: 220, fits: false },
-    { mb: 32, txSize: 65, fits: false },
+    { mb: 4, txSize: 220, mined: 'whole' },
+    { mb: 4, txSize: 65, mined: 'whole' },
+    { mb: 4, txSize: 65, mined: 'whole', hasLongpoll: true },
+    { mb: 8.3, txSize: 127, mined: 'whole' }, // the most that fits
+    { mb: 8.3, txSize: 127, mined: 'whole', hasLongpoll: true },
+    { mb: 6.5, txSize: 65, mined: 'trimmed' },
+    { mb: 16, txSize: 220, mined: 'trimmed' },
+    { mb: 32, txSize: 220, mined: 'trimmed', memoryMb: LARGEST_MB },
+    { mb: 32, txSize: 185, mined: 'trimmed', memoryMb: LARGEST_MB }, // the most that is parsed
+    { mb: 32, txSize: 65, mined: 'empty' },
 ];
 
 /** The entries as Bitcoin Cash Node writes them. */
@@ -68,7 +70,8 @@ async function longestTurnMs(port) {
     return 1000 * buckets.find(([, , count]) => count === buckets.at(-1)[2])[1];
 }
 
-async function measure(daemon, pool, { mb, txSize, fits, hasLongpoll = false }) {
+async function measure(daemon, pool,
+                       { mb, txSize, mined, hasLongpoll = false, memoryMb = MEMORY_MB }) {
     const name = `${mb}-${txSize}${hasLongpoll ? '-longpoll' : ''}`;
     const count = Math.floor(1e6 * mb / txSize);
     const relay = await FillingRelay.open(daemon.port);
@@ -99,10 +102,11 @@ async function measure(daemon, pool, { mb, txSize, fits, hasLongpoll = false }) 
     const peak = Number(/VmHWM:\s*(\d+)/.exec(proc('status'))[1]) * 1024 / 1e6;
     const row = `| ${mb} MB${hasLongpoll ? ', long-poll' : ''} | ${count} | ` +
         `${(relay.list.length / 1e6).toFixed()} MB | ` +
-        `${fits ? 'whole' : 'empty'} | ${peak.toFixed()} MB | ` +
+        `${mined} | ${peak.toFixed()} MB | ` +
         `${((loopMs() - before) / BLOCKS).toFixed()} ms | ${await longestTurnMs(port)} ms |`;
-    checkEqual(`${name}: transactions that are mined`, template.transactions, fits ? count : 0);
-    check(`${name}: memory`, peak <= MEMORY_MB, `${peak} MB`);
+    checkEqual(`${name}: transactions that are mined`,
+               { 0: 'empty', [count]: 'whole' }[template.transactions] ?? 'trimmed', mined);
+    check(`${name}: memory`, peak <= memoryMb, `${peak} MB`);
     await node.process.stop();
     relay.close();
     return row;

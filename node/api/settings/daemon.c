@@ -272,9 +272,6 @@ static void write_answered(struct settings_change *change, const struct chain_pa
         write_format(&out,
                      " Remove blocksonly from its configuration%s, or its blocks earn no fees.",
                      state->is_syncing ? " after the sync" : "");
-    if (chain->daemon_size_option != NULL)
-        write_format(&out, " If its configuration lacks %s, add that line.",
-                     chain->daemon_size_option);
     change->result[out.size] = '\0';
 }
 

@@ -248,6 +248,8 @@ static bool send_call(struct daemon_call *call)
     struct now now = net_loop_now(http_client_loop(client->http));
     call->has_login = (user[0] != '\0' || password[0] != '\0' || client->cookies_count > 0) &&
                       mono_is_due(client->login_at[client->file], now);
+    // Answers to other calls than getblocktemplate have no member that the sieve would drop.
+    bool is_sifted = client->params->has_sorted_txs && call->cut_size == 0;
     if (client->skips_keys) {
         user = daemon_conf_skip_key(user, "rpcuser");
         password = daemon_conf_skip_key(password, "rpcpassword");
@@ -261,10 +263,9 @@ static bool send_call(struct daemon_call *call)
         .body_size = call->body_size,
         .timeout_ms = call->timeout_ms,
         .connect_timeout_ms = client->connect_timeout_ms,
-        .reply_size_max = call->cut_size,
+        .reply_size_max = is_sifted ? SIEVE_REPLY_SIZE : call->cut_size,
         .cuts_reply = call->cut_size > 0,
-        // Answers to other calls than getblocktemplate have no member that the sieve would drop.
-        .sift = client->params->has_sorted_txs && call->cut_size == 0 ? sift : NULL,
+        .sift = is_sifted ? sift : NULL,
         .answered = on_answer,
         .context = call,
     };

@@ -216,7 +216,7 @@ void templates_describe_oversized(const struct backend *backend, struct error *w
     if (!templates->is_oversized || templates->current == NULL || templates->daemon == NO_DAEMON)
         return;
     error_set(warning,
-              "%s at %s offers more transactions than a block of this pool can hold, so blocks are "
+              "%s at %s offers more transactions than the node can process, so blocks are "
               "empty and earn no fees: add %s to its configuration and restart it",
               params->daemon_product, backend->daemons[templates->daemon].client.shown,
               params->daemon_size_option);
@@ -227,7 +227,8 @@ static void note_size(struct backend *backend, const struct block_template *fres
     struct templates_state *templates = &backend->templates;
     const char *daemon = backend_active(backend)->client.shown;
     bool was_oversized = templates->is_oversized;
-    templates->is_oversized = backend->config.params->has_sorted_txs && fresh->txs_dropped > 0;
+    templates->is_oversized =
+        backend->config.params->has_sorted_txs && fresh->txs_dropped > 0 && fresh->txs_count == 0;
     struct error warning;
     templates_describe_oversized(backend, &warning);
     if (templates->is_oversized && !was_oversized)

@@ -20,7 +20,6 @@ import { auxCoinOf, chainOf, chosenDaemon, describeDaemon, offeredAuxDaemons, of
  * @property {string | null} program
  * @property {string | null} product - The name under which it is published.
  * @property {string | null} usual_product - `product`, or a guess from the daemon's port.
- * @property {string | null} size_option - A line that its configuration file needs.
  * @property {boolean} is_accepted - It needs no other user and password.
  * @property {number} height
  * @property {boolean} is_syncing

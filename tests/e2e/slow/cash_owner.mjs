@@ -64,8 +64,6 @@ async function joinPublicPool(watched) {
     await toScreen(watched, 'work');
     await watched.waitForText('#found .option:has(:checked)',
                               `Your Bitcoin Cash Node answers: ${CHAIN}`);
-    check('the setup names the option that the daemon needs',
-          (await watched.text('#found')).includes('has blockmaxsize=4000000'));
     await judgeLook(watched, 'cash-setup', ['dark', 'light']);
     await startNode(watched);
 }

@@ -277,6 +277,7 @@ struct coin_daemon *coin_daemon_new_cash(struct world *world, const char *name, 
 {
     struct daemon_options options = options_for(world, COIN_DAEMON_CASH);
     options.size_limit = size_limit;
+    options.transactions = 0;
     return make(world, name, &options);
 }
 

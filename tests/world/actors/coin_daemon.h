@@ -40,7 +40,8 @@ struct coin_daemon *coin_daemon_new(struct world *world, const char *name, const
 // The same with only block 0, as before its first sync.
 struct coin_daemon *coin_daemon_new_unsynced(struct world *world, const char *name,
                                              const char *chain);
-// A daemon of COIN_DAEMON_CASH with this `sizelimit`, which its templates fill up to 16 MB.
+// A daemon of COIN_DAEMON_CASH with this `sizelimit`, which its templates fill up to 16 MB. It gets
+// no transactions over time.
 struct coin_daemon *coin_daemon_new_cash(struct world *world, const char *name,
                                          uint64_t size_limit);
 // The coins whose daemons report the chain "main" and Bitcoin's block 0.

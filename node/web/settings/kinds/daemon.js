@@ -30,11 +30,9 @@ function loginHint(program) {
 }
 
 /** @param {Daemon} daemon */
-export function describeDaemon(
-    { product, chain, height, is_syncing: isSyncing, size_option: option, problem }) {
+export function describeDaemon({ product, chain, height, is_syncing: isSyncing, problem }) {
     return problem ?? `Your ${product ?? 'full node'} answers: ${chain}, block ${count(height)}` +
-        (isSyncing ? '; it still downloads the chain' : '') +
-        (option === null ? '' : `. Check that its configuration has ${option}`);
+        (isSyncing ? '; it still downloads the chain' : '');
 }
 
 /** @param {Api['SettingsDaemon']} daemon @param {boolean} borrows */

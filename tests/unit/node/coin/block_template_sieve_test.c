@@ -40,19 +40,19 @@ UNIT_TEST(overlong_list_becomes_its_summary_however_the_answer_is_split)
     }
 }
 
-// The parser's tokens for such a list would take more memory than its text.
-UNIT_TEST(list_of_too_many_transactions_becomes_its_count)
+// The parser would refuse the whole answer.
+UNIT_TEST(list_of_too_many_tokens_becomes_its_count)
 {
-    for (uint32_t count = LIMIT_TEMPLATE_TXS; count <= LIMIT_TEMPLATE_TXS + 1; count++) {
+    for (uint32_t count = SIEVE_TOKENS_MAX / 2; count <= SIEVE_TOKENS_MAX / 2 + 1; count++) {
         struct template_sieve sieve = {0};
         struct buffer body;
-        buffer_init(&body, LIMIT_RPC_REPLY_SIZE);
+        buffer_init(&body, SIEVE_REPLY_SIZE);
         template_sieve_write(&sieve, HEAD "[{}", strlen(HEAD "[{}"), &body);
         for (uint32_t i = 1; i < count; i++)
             template_sieve_write(&sieve, ",{}", 3, &body);
         template_sieve_write(&sieve, "]" TAIL, sizeof("]" TAIL), &body);
-        if (count > LIMIT_TEMPLATE_TXS)
-            assert_string_equal((const char *)body.data, HEAD "{\"count\":65536}" TAIL);
+        if (count > SIEVE_TOKENS_MAX / 2)
+            assert_string_equal((const char *)body.data, HEAD "{\"count\":995001}" TAIL);
         else
             assert_int_equal(body.size, strlen(HEAD) + 3 * count + sizeof("]" TAIL));
         buffer_clear(&body);

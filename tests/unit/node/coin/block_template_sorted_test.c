@@ -1,12 +1,16 @@
-// Templates with sorted transactions: all are mined, or none.
+// Templates with sorted transactions, and the choice among them if they exceed a block.
 #include <stdio.h>
+#include <string.h>
 #include "node/base/limits.h"
+#include "node/coin/pow/sha256.h"
 #include "tests/support/unit.h"
 #include "tests/unit/node/coin/template_source.h"
 
-#define COINBASE_SIZE 2000
-#define PAYMENT_SIZE  275 // of FIRST_PAYMENT
-#define SUBSIDY       5000000000
+#define COINBASE_SIZE    2000
+#define PAYMENT_SIZE     275 // of FIRST_PAYMENT
+#define SUBSIDY          5000000000
+#define SMALL_SIZE       60
+#define PAYMENT(members) FIRST("'hash':'" FIRST_PAYMENT_TXID "'," members)
 
 // With the members of Bitcoin Cash Node 28.
 static struct source sorted(void)
@@ -16,7 +20,7 @@ static struct source sorted(void)
     source.rules = source.default_witness_commitment = source.weightlimit = NULL;
     source.sigoplimit = "226950";
     source.sizelimit = "32000000";
-    source.transactions = LIST_1(FIRST("'fee':1000,'sigops':1"));
+    source.transactions = LIST_1(PAYMENT("'fee':1000,'sigops':1"));
     source.coinbase = (struct coinbase_needs){.weight = 4 * COINBASE_SIZE, .sigops = 240};
     return source;
 }
@@ -41,32 +45,60 @@ static void assert_mined(const struct source *source, size_t kept, size_t droppe
     block_template_release(made);
 }
 
-// A transaction of 60 bytes, or of `size` bytes from 65,600 on. `number` makes its id.
-static void write_entry(struct buffer *list, uint32_t number, size_t size)
+struct made_tx {
+    struct buffer entry;
+    struct hash256 txid;
+};
+
+// A transaction of SMALL_SIZE, or of `size` bytes from 65,600 on, with one input.
+static struct made_tx make_tx(struct hash256 spent, size_t size, unsigned fee)
 {
-    size_t script_size = size > 60 ? size - 64 : 0;
-    write_format(list, "%s{'data':'0200000001%064x0000000000ffffffff010000000000000000",
-                 list->size == 0 ? "[" : ",", number);
-    if (script_size == 0)
-        write_text(list, "00");
-    else
-        write_format(list, "fe%02zx%02zx%02zx00", script_size & 255, script_size >> 8 & 255,
-                     script_size >> 16);
+    struct made_tx made;
+    struct buffer tx;
+    char display[65];
+    size_t script_size = size > SMALL_SIZE ? size - SMALL_SIZE - 4 : 0;
+    buffer_init(&tx, SIZE_MAX);
+    write_bytes(&tx, "\2\0\0\0\1", 5);
+    write_bytes(&tx, spent.bytes, sizeof spent.bytes);
+    write_bytes(&tx, "\0\0\0\0\0\xff\xff\xff\xff\1", 10);
+    write_u64(&tx, 0);
+    write_varint(&tx, script_size);
     for (size_t i = 0; i < script_size; i++)
-        write_bytes(list, "6a", 2);
-    write_format(list, "00000000','fee':%d}", number == 0 ? 1000 : 0);
+        write_u8(&tx, 0x6a);
+    write_u32(&tx, 0);
+    sha256d(tx.data, tx.size, &made.txid);
+    hash_to_display(&made.txid, display);
+    buffer_init(&made.entry, SIZE_MAX);
+    write_format(&made.entry, "{'hash':'%s','fee':%u,'data':'", display, fee);
+    for (size_t i = 0; i < 2 * tx.size; i++)
+        write_u8(&made.entry, (uint8_t)"0123456789abcdef"[tx.data[i / 2] >> (i % 2 ? 0 : 4) & 15]);
+    write_text(&made.entry, "'}");
+    buffer_clear(&tx);
+    return made;
 }
 
-static void assert_list_mined(size_t count, size_t size, bool fits)
+// Consumes the entry.
+static void append(struct buffer *list, struct made_tx *tx)
+{
+    write_text(list, list->size == 0 ? "[" : ",");
+    write_bytes(list, tx->entry.data, tx->entry.size);
+    buffer_clear(&tx->entry);
+}
+
+// Each transaction spends the one before it. Only the last has a fee, so it is considered first.
+static void assert_chain_mined(size_t count, size_t size, size_t kept)
 {
     struct source source = sorted();
+    struct made_tx tx = {.txid = {{1}}};
     struct buffer list;
     buffer_init(&list, SIZE_MAX);
-    for (uint32_t i = 0; i < count; i++)
-        write_entry(&list, i, size);
+    for (size_t i = 0; i < count; i++) {
+        tx = make_tx(tx.txid, size, i == count - 1 ? 1000 : 0);
+        append(&list, &tx);
+    }
     write_bytes(&list, "]", 2);
     source.transactions = (const char *)list.data;
-    assert_mined(&source, fits ? count : 0, fits ? 0 : count);
+    assert_mined(&source, kept, count - kept);
     buffer_clear(&list);
 }
 
@@ -89,7 +121,56 @@ UNIT_TEST(dependencies_sigops_and_weights_are_ignored)
     block_template_release(made);
 }
 
-UNIT_TEST(block_beyond_the_daemons_limit_is_empty)
+// The order of the list, with the fees: a child 500, its parent 10, 300, 190, a grandchild 0.
+UNIT_TEST(best_fee_rates_stay_in_their_order_and_with_their_parents)
+{
+    static const char *const kept_of_room[] = {"", "1", "01", "012", "0123", "01234"};
+    struct made_tx txs[5];
+    struct buffer list;
+    txs[1] = make_tx((struct hash256){{1}}, SMALL_SIZE, 10);
+    txs[0] = make_tx(txs[1].txid, SMALL_SIZE, 500);
+    txs[2] = make_tx((struct hash256){{2}}, SMALL_SIZE, 300);
+    txs[3] = make_tx((struct hash256){{3}}, SMALL_SIZE, 190);
+    txs[4] = make_tx(txs[0].txid, SMALL_SIZE, 0);
+    buffer_init(&list, SIZE_MAX);
+    for (size_t i = 0; i < 5; i++)
+        append(&list, &txs[i]);
+    write_bytes(&list, "]", 2);
+    for (int room = 0; room <= 5; room++) {
+        char limit[16];
+        struct source source = sorted();
+        snprintf(limit, sizeof limit, "%d", HEADER_SIZE + 1 + COINBASE_SIZE + room * SMALL_SIZE);
+        source.sizelimit = limit;
+        source.transactions = (const char *)list.data;
+        struct block_template *made = parse_good(&source);
+        assert_int_equal(made->txs_count, room);
+        for (int i = 0; i < room; i++)
+            assert_txid(&made->txs[i], &txs[kept_of_room[room][i] - '0'].txid);
+        assert_has_usual_subsidy(made);
+        block_template_release(made);
+    }
+    buffer_clear(&list);
+}
+
+UNIT_TEST(child_is_dropped_with_a_parent_that_does_not_fit)
+{
+    struct made_tx parent = make_tx((struct hash256){{1}}, 70000, 100);
+    struct made_tx child = make_tx(parent.txid, SMALL_SIZE, 900);
+    struct made_tx other = make_tx((struct hash256){{2}}, SMALL_SIZE, 0);
+    struct source source = sorted();
+    struct buffer list;
+    buffer_init(&list, SIZE_MAX);
+    append(&list, &child);
+    append(&list, &other);
+    append(&list, &parent);
+    write_bytes(&list, "]", 2);
+    source.sizelimit = "60000";
+    source.transactions = (const char *)list.data;
+    assert_mined(&source, 1, 2);
+    buffer_clear(&list);
+}
+
+UNIT_TEST(transaction_beyond_the_daemons_limit_is_dropped)
 {
     char limit[16];
     struct source source = sorted();
@@ -128,24 +209,26 @@ static void assert_bad_fee(struct source source, enum template_result result)
 
 UNIT_TEST(empty_block_pays_at_most_the_value_without_the_fees)
 {
-    assert_empty_value(oversized(LIST_1(FIRST("'fee':4500001000"))), SUBSIDY / 10);
+    assert_empty_value(oversized(LIST_1(PAYMENT("'fee':4500001000"))), SUBSIDY / 10);
     assert_empty_value(oversized("{'count':9,'fee':4750001000}"), SUBSIDY / 20);
     assert_bad_fee(oversized("{'count':9}"), TEMPLATE_MALFORMED);
-    assert_bad_fee(oversized(LIST_1(FIRST("'fee':-1"))), TEMPLATE_MALFORMED);
-    assert_bad_fee(oversized(LIST_1(FIRST("'fee':9000000000"))), TEMPLATE_COINBASE_LOW);
+    const struct source negative = oversized(LIST_1(PAYMENT("'fee':-1")));
+    assert_refused(&negative, TEMPLATE_MALFORMED, "transactions");
+    assert_bad_fee(oversized(LIST_1(PAYMENT("'fee':9000000000"))), TEMPLATE_COINBASE_LOW);
 }
 
-UNIT_TEST(block_that_peers_could_not_receive_is_empty)
+UNIT_TEST(block_is_trimmed_so_that_peers_can_receive_it)
 {
     size_t room = LIMIT_TEMPLATE_BLOCK_SIZE - HEADER_SIZE - 1 - COINBASE_SIZE;
-    assert_list_mined(1, room, true);
-    assert_list_mined(1, room + 1, false);
+    assert_chain_mined(1, room, 1);
+    assert_chain_mined(1, room + 1, 0);
+    assert_chain_mined(9, 1000000, 8);
 }
 
-UNIT_TEST(block_with_too_many_transactions_is_empty)
+UNIT_TEST(block_with_too_many_transactions_is_trimmed)
 {
-    assert_list_mined(LIMIT_TEMPLATE_TXS, 60, true);
-    assert_list_mined(LIMIT_TEMPLATE_TXS + 1, 60, false);
+    assert_chain_mined(LIMIT_TEMPLATE_TXS, SMALL_SIZE, LIMIT_TEMPLATE_TXS);
+    assert_chain_mined(LIMIT_TEMPLATE_TXS + 1, SMALL_SIZE, LIMIT_TEMPLATE_TXS);
 }
 
 UNIT_TEST(list_that_the_sieve_has_replaced_gives_an_empty_block)

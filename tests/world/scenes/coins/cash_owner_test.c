@@ -79,9 +79,7 @@ WORLD_TEST(owner_changes_from_bitcoin_and_back)
     assert_int_equal(post(&owner, "prices", "{'coin_price':'60000'}").status, 200);
     assert_true(truth_at(client_read(owner.admin, "connect"), "has_segwit"));
 
-    assert_contains(change(&owner, "bitcoincash", with_daemon(world, cash)),
-                    "lacks blockmaxsize=4000000, add that line. "
-                    "Anyone can list");
+    assert_contains(change(&owner, "bitcoincash", with_daemon(world, cash)), "Anyone can list");
     scene_await_work(owner.scene.node);
     assert_string_equal(status_at(&owner, "pool.coin"), "BCH");
     assert_string_equal(status_at(&owner, "pool.coin_name"), "Bitcoin Cash");

@@ -120,7 +120,7 @@ WORLD_TEST(daemon_with_another_subsidy_gets_no_provisional_job_and_accepts_all_b
     assert_int_equal(shoal_logged(scene.node, PROVISIONAL), 0);
 }
 
-WORLD_TEST(oversized_template_pays_the_subsidy_of_its_level)
+WORLD_TEST(trimmed_template_pays_the_subsidy_of_its_level_and_the_remaining_fees)
 {
     struct scene scene = prepare(world, T + 3600);
     scene.daemon = coin_daemon_new_cash(world, "small", 200000);
@@ -128,8 +128,9 @@ WORLD_TEST(oversized_template_pays_the_subsidy_of_its_level)
     coin_daemon_fill(scene.daemon, 18, 1000);
     shoal_configure(scene.node, "daemon = %s", coin_daemon_url(scene.daemon));
     scene_start(&scene);
-    assert_contains(shoal_run(scene.node, "status --check"), "add blockmaxsize=4000000");
+    assert_true(integer_at(shoal_ask(scene.node, "template"), "template.transactions_dropped") > 0);
     assert_int_equal(find_block(world, scene.daemon, scene.rig), FAST_SUBSIDY);
+    assert_true(coin_daemon_tip(scene.daemon).value_sats > FAST_SUBSIDY);
 }
 
 WORLD_TEST(borrowed_and_empty_fast_blocks_are_valid)

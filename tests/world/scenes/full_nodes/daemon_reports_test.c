@@ -338,7 +338,8 @@ WORLD_TEST(template_that_is_too_large_is_reported_across_blocks_until_one_fits)
     struct scene scene = scene_prepare_cash(world);
     struct coin_daemon *daemon = coin_daemon_new_cash(world, "small", 20000);
     coin_daemon_mine(daemon, 1);
-    coin_daemon_fill(daemon, 3 * 18, 1000); // leaves 2,000 bytes for the coinbase
+    coin_daemon_fill(daemon, 4, 18000); // each leaves 2,000 bytes for the coinbase
+    coin_daemon_mine(daemon, 1);        // with the small transactions
     shoal_configure(scene.node, "notify-away = 1\nnotify = http://hook/\ndaemon = %s",
                     coin_daemon_url(daemon));
     scene_start(&scene);
@@ -347,7 +348,7 @@ WORLD_TEST(template_that_is_too_large_is_reported_across_blocks_until_one_fits)
     struct rig_share share = rig_find_difficulty(scene.rig, rig_difficulty(scene.rig));
     assert_string_equal(rig_send(scene.rig, &share), "accepted");
     world_advance(world, SECOND);
-    assert_int_equal(coin_daemon_height(daemon), HISTORY + 2);
+    assert_int_equal(coin_daemon_height(daemon), HISTORY + 3);
     assert_int_equal(coin_daemon_tip(daemon).transactions, 1);
     assert_int_equal(shoal_logged(scene.node, "block template is too large"), 1);
 

@@ -142,9 +142,7 @@ struct mainnet_judged mainnet_judge(const struct mainnet_chain *chain,
     assert_true(hash_equal(&root, &header.merkle_root));
     assert_int_equal(judged.subsidy, mainnet_next_subsidy(chain));
     assert_in_range(judged.weight, 0, mainnet_weight_limit(chain));
-    if (kind == MAINNET_CASH) // its template does not say which transactions depend on others
-        assert_true(judged.txs == 0 || judged.txs_dropped == 0);
-    else
+    if (kind != MAINNET_CASH)
         assert_in_range(judged.sigops, 0, MAINNET_SIGOPS_MAX);
     const char *rest = kind == MAINNET_LITECOIN ? "\x01" MAINNET_MWEB : "";
     assert_int_equal(reader.left, strlen(rest));

@@ -144,8 +144,8 @@ WORLD_TEST_V1(full_bitcoin_blocks_have_room_for_the_largest_coinbase, EACH_PROTO
     mine_full_blocks(&net, MEGABYTE, 48, 0);
 }
 
-// The manual sets blockmaxsize to 4 MB, and promises 8 MB. The daemon's default is 16 MB.
-WORLD_TEST_V1(full_cash_blocks_keep_all_transactions_up_to_8_megabytes, EACH_PROTOCOL)
+// The setup proposes a blockmaxsize of 4 MB. The daemon's default is 16 MB.
+WORLD_TEST_V1(full_cash_blocks_keep_8_megabytes_of_transactions, EACH_PROTOCOL)
 {
     const struct mainnet net = begin_crowded_pool(world, MAINNET_CASH, 60);
     mine_full_blocks(&net, 4 * MEGABYTE, 60, 0);
@@ -158,11 +158,12 @@ WORLD_TEST_V1(full_cash_blocks_keep_all_transactions_up_to_8_megabytes, EACH_PRO
     assert_true(largest.txs_dropped == 0 && largest.weight > 4 * 8 * MEGABYTE);
     assert_largest_coinbase(net.daemon, 60);
 
-    assert_true(mainnet_reports(net.node, "alerts.0.code", "template_size"));
+    assert_false(mainnet_reports(net.node, "alerts.0.code", "template_size"));
     net.daemon->state.block_size = 0;
-    assert_int_equal(mainnet_find_pool_block(&net, own).txs, 0);
+    const struct mainnet_judged trimmed = mainnet_find_pool_block(&net, own);
+    assert_true(trimmed.txs_dropped > 0);
+    assert_in_range(trimmed.weight / 4, 8 * MEGABYTE, 8 << 20);
     assert_largest_coinbase(net.daemon, 60);
-    assert_true(mainnet_find_pool_block(&net, own).txs > 0);
 }
 
 WORLD_TEST_V1(full_merged_blocks_have_room_for_the_largest_coinbases, EACH_PROTOCOL)

@@ -1,6 +1,7 @@
 // Templates and blocks of Bitcoin Cash whose text is longer than any answer that the node keeps.
 #include <string.h>
 #include "node/coin/block_payouts.h"
+#include "node/coin/block_template_sieve.h"
 #include "node/io/daemon/chain_query.h"
 #include "tests/support/unit.h"
 #include "tests/unit/node/io/daemon/harness.h"
@@ -14,9 +15,9 @@ static void begin(struct harness *harness, struct buffer *body, const char *meth
     harness_init(harness, 1);
     buffer_init(body, SIZE_MAX);
     write_text(body, head);
-    assert_true(buffer_reserve(body, LIMIT_RPC_REPLY_SIZE + strlen(tail) + 1));
-    memset(body->data + body->size, '0', LIMIT_RPC_REPLY_SIZE);
-    body->size += LIMIT_RPC_REPLY_SIZE;
+    assert_true(buffer_reserve(body, SIEVE_REPLY_SIZE + strlen(tail) + 1));
+    memset(body->data + body->size, '0', SIEVE_REPLY_SIZE);
+    body->size += SIEVE_REPLY_SIZE;
     write_bytes(body, tail, strlen(tail) + 1);
     struct fake_daemon_settings *settings = fake_daemon_settings(harness->daemons[0]);
     settings->recorded_method = method;
