@@ -6,9 +6,12 @@
 #include "node/base/bytes.h"
 #include "node/base/encoding/plain_text.h"
 #include "node/coin/address.h"
+#include "node/coin/address_factory.h"
 #include "node/coin/base58.h"
 #include "node/coin/cashaddr.h"
 #include "node/coin/chain_names.h"
+
+#define FACTORY_REASON "this is " ADDRESS_FACTORY_WORDS "; use an address of your own wallet"
 
 #define SHORTEST_ADDRESS 25 // in characters
 // Longer than any payable address, but shorter than an extended key that follows a prefix and was
@@ -341,6 +344,10 @@ static void explain(const struct chain_params *params, const char *text, struct 
     struct script script;
     address_typed_read(NULL, text, strlen(text), &typed);
     address_typed_read(params, text, strlen(text), &with_scheme);
+    if (address_factory_is_in(typed.text)) {
+        write_text(out, FACTORY_REASON);
+        return;
+    }
     struct text_span address = without_prefix(params, &typed);
     enum address_result result = address_decode(params, typed.text, typed.size, &script);
     enum address_result bare = address_decode(params, address.at, address.size, &script);
@@ -394,7 +401,7 @@ bool address_typed_decode_new(const struct chain_params *params, const char *tex
 {
     struct address_typed typed;
     address_typed_read(params, text, strlen(text), &typed);
-    if (!address_is_old_form(params, typed.text, typed.size))
+    if (!address_is_old_form(params, typed.text, typed.size) && !address_factory_is_in(typed.text))
         return address_typed_decode(params, text, script, why);
     address_typed_explain(params, text, why);
     return false;
@@ -406,6 +413,8 @@ bool address_typed_check_aux(const struct chain_params *params, const struct scr
                              const struct script *aux, struct error *why)
 {
     size_t payout_size, aux_size;
+    if (address_factory_matches(aux))
+        return error_set(why, FACTORY_REASON);
     const uint8_t *payout_hash = script_payload(payout, &payout_size);
     const uint8_t *aux_hash = script_payload(aux, &aux_size);
     if (script_kind(aux->bytes, aux->size) != SCRIPT_P2SH || aux_size != payout_size ||

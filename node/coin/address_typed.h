@@ -39,11 +39,12 @@ void address_typed_explain(const struct chain_params *params, const char *text, 
 // paid.
 bool address_typed_decode(const struct chain_params *params, const char *text,
                           struct script *script, struct error *why);
-// Like address_typed_decode, for a new mining address: also refuses address_is_old_form.
+// Like address_typed_decode, for a new mining address: also refuses address_is_old_form, and the
+// addresses of address_factory.h.
 bool address_typed_decode_new(const struct chain_params *params, const char *text,
                               struct script *script, struct error *why);
-// False with the reason if `aux`, a script of the auxiliary chain `params`, is P2SH with the hash
-// of the payout script. Others could spend the coins of such a converted address.
+// False with the reason if `aux`, a script of the auxiliary chain `params`, is a factory address,
+// or P2SH with the hash of the payout script. Others could spend the coins of a converted address.
 bool address_typed_check_aux(const struct chain_params *params, const struct script *payout,
                              const struct script *aux, struct error *why);
 // True if the text is a private key typed by mistake. It must not be logged or displayed.

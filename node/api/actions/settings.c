@@ -278,7 +278,8 @@ static const struct api_parameter proxy_parameters[] = {
     TEXT("seeds", "As in settings/seeds. A new proxy needs one that answers."), TRUST};
 static const struct api_parameter fall_back_parameters[] = {
     MODE, TEXT("urls", "Values of upstream-url, separated by blanks or commas."),
-    TEXT("user", "Value of upstream-user."), TEXT("share", "Value of upstream-share."),
+    TEXT("user", "Value of upstream-user; not empty with a new pool."),
+    TEXT("share", "Value of upstream-share."),
     TEXT("password", "Value of upstream-password. Required for a new pool if one is stored.")};
 static const struct api_parameter prices_parameters[] = {
     MODE,

@@ -7,6 +7,7 @@
 #include "node/api/settings/card.h"
 #include "node/base/text/currency.h"
 #include "node/base/text/typed_price.h"
+#include "node/coin/address_factory.h"
 #include "node/config/check.h"
 #include "node/config/values/pool_url.h"
 #include "node/config/typed.h"
@@ -57,14 +58,17 @@ static bool edit_pools(struct settings_change *change)
     return settings_set_list(change, "urls", "upstream-url", &pools);
 }
 
-// Requires a user name for the fall-back pool. The pool where the owner mines today may have
-// accounts, or mine another coin. The default user, the miner's payout address at this node, would
-// then be refused or never be paid.
-static bool check_old_user(struct settings_change *change)
+// A new pool may have accounts, or mine another coin. The default user, the miner's payout address
+// at this node, would then be refused or never be paid. So an empty field does not choose it.
+static bool check_user(struct settings_change *change)
 {
     char user[SETTINGS_TEXT_SIZE];
-    return settings_member_switch(change, "has_pool") != CONFIG_ON ||
-           !settings_member_plain(change, "user", user) || user[0] != '\0' ||
+    if (!settings_member_plain(change, "user", user))
+        return true;
+    if (address_factory_is_in(user))
+        return settings_fail(change, "user",
+                             "This is " ADDRESS_FACTORY_WORDS ". Use your own address or account.");
+    return user[0] != '\0' || !has_new_pool(change) ||
            settings_fail(change, "user", "Enter the user name that your miner has at this pool.");
 }
 
@@ -72,7 +76,7 @@ static bool edit_fall_back(struct settings_change *change)
 {
     bool keeps_password = change->before.upstream_password[0] != '\0' &&
                           !json_is_present(settings_value(change, "password"));
-    if (!edit_pools(change) || !check_old_user(change))
+    if (!edit_pools(change) || !check_user(change))
         return false;
     if (keeps_password && json_is_present(settings_value(change, "urls")) && has_new_pool(change))
         return settings_fail(change, "password",

@@ -1,7 +1,6 @@
 // "Node details": a row for each part of the node. The card is one line while all is well, and
 // unfolds when an alert begins, unless a banner already says that all work has stopped.
 import { isStarting, verdictOf } from '../frame/banners.js';
-import { factoryWarning } from '../connect/factory_users.js';
 import { fillFacts, makeFacts, makeFold, troubleOf } from '../widgets/parts.js';
 import { ago, AUX_MONEY, bytes, count, counted, duration, hashrate, latency, OWN_MONEY, percent,
          sentence, since } from '../figures/units.js';
@@ -195,9 +194,8 @@ function fallBackRows({ upstream }) {
         if (!isInUse && problem === '' && accepted + rejected === 0)
             return [];
         const user = pool.user === '{address}.{worker}' ? 'each miner’s own address' : pool.user;
-        const warning = problem || factoryWarning(user ?? '');
-        return [{ label: 'Fall-back pool', tone: warning !== '' ? 'warn' : isInUse ? 'ok' : 'idle',
-                  words: problem !== '' ? 'not working' : isInUse ? 'in use' : 'not in use', problem: warning,
+        return [{ label: 'Fall-back pool', tone: problem !== '' ? 'warn' : isInUse ? 'ok' : 'idle',
+                  words: problem !== '' ? 'not working' : isInUse ? 'in use' : 'not in use', problem,
                   note: `${url}: ${counted(accepted, 'share')} accepted, ${count(rejected)} rejected` +
                         (user ? `; login: ${user}` : '') }];
     });

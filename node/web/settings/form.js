@@ -20,7 +20,6 @@ import { makeField } from '../widgets/forms.js';
  * @property {Record<string, string>} values - By the names of the fields; "0" or "1" for a switch.
  * @property {Record<string, string>} [labels] - That depend on the node.
  * @property {Record<string, string>} [hints]
- * @property {Record<string, string>} [warnings] - Replace the hints unless they are empty.
  * @property {Record<string, Option[]>} [options] - Of choices.
  */
 /**
@@ -105,12 +104,12 @@ function fillChoice(entry, options, usual) {
  * @param {CardField} field
  * @param {CardState} state
  */
-function fillEntry(entry, { name, label }, { values, labels, hints, warnings, options }) {
+function fillEntry(entry, { name, label }, { values, labels, hints, options }) {
     entry.place.hidden = values[name] === undefined;
     if (entry.place.hidden)
         return;
     setText(entry.label, labels?.[name] ?? label);
-    setFieldHint(entry.input, hints?.[name] ?? '', warnings?.[name]);
+    setFieldHint(entry.input, hints?.[name] ?? '');
     if (options?.[name] !== undefined)
         fillChoice(entry, options[name], values[name]);
     else if (entry.stored !== values[name] && valueOf(entry) !== values[name])

@@ -1,5 +1,5 @@
 // Hints and errors below the fields of a form. Screen readers read them with the field.
-import { make, setText, setTone } from './dom.js';
+import { make, setText } from './dom.js';
 import { setMessage } from './remedies.js';
 
 /** @param {HTMLElement} input @param {string} kind @returns {HTMLElement} Made at the first call. */
@@ -14,15 +14,9 @@ function noteOf(input, kind) {
     return field.appendChild(make('span', { id, class: `field-${kind}`, 'aria-live': 'polite' }));
 }
 
-/**
- * @param {HTMLElement} input - Inside a ".field".
- * @param {string} text
- * @param {string} [warning] - About a valid but harmful value; it replaces the text.
- */
-export function setFieldHint(input, text, warning = '') {
-    const note = noteOf(input, 'hint');
-    setText(note, warning || text);
-    setTone(note, warning ? 'warn' : 'none');
+/** @param {HTMLElement} input - Inside a ".field". @param {string} text */
+export function setFieldHint(input, text) {
+    setText(noteOf(input, 'hint'), text);
 }
 
 /** @param {HTMLElement} input - Inside a ".field". @param {string} text - Empty: it is valid. */

@@ -8,7 +8,6 @@ export const ADMIN_PASSWORD = 'a long enough password';
 export const SETUP_CODE = 'SETUPCODE';
 // Of both pools of a new Bitaxe.
 export const FACTORY_USER = 'bc1qnp980s5fpp8l94p5cvttmtdqy8rvrq74qly2yrfmzkdsntqzlc5qkc4rkq.bitaxe';
-export const USER_WARNING = '#upstream-user-hint[data-tone="warn"]';
 
 /** @param {() => string} log returns the node's log so far */
 export function codeInLog(log) {

@@ -11,7 +11,7 @@ import { startDht } from '../lib/mainline.mjs';
 import { MockPool } from '../lib/mock_pool.mjs';
 import { TOP } from '../lib/processes.mjs';
 import { enterInternet, ip } from '../lib/routers.mjs';
-import { FACTORY_USER, USER_WARNING, choosePool, enterOldPool, judgeLook, startNode }
+import { FACTORY_USER, choosePool, enterOldPool, judgeLook, startNode }
     from '../lib/setup.mjs';
 import { StratumMiner } from '../lib/stratum.mjs';
 import { Systemd } from '../lib/systemd.mjs';
@@ -86,7 +86,8 @@ async function setUp({ watched, oldPool }) {
     check('the program on port 8332 is neither chosen nor called Bitcoin Cash Node',
           await page.isChecked('#found [value="none"]') &&
           !(await watched.text('#found .option:has([value*="8332"])')).includes('Cash'));
-    check('the user copied from a new device brings a warning', await page.isVisible(USER_WARNING));
+    await page.click('#finish');
+    await watched.waitForText('#upstream-user-problem', 'factory address');
     await judgeLook(watched, 'month-1-factory', ['dark', 'light']);
     await page.fill('#upstream-user', bitcoinAddress);
     await startNode(watched);

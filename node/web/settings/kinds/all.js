@@ -3,7 +3,6 @@
 // (setup/page.js). The cards of daemons, loans, proxy, pool and public node have files of their own.
 import { isReadable } from '../../connect/card.js';
 import { devicesFor } from '../../connect/devices.js';
-import { factoryWarning } from '../../connect/factory_users.js';
 import { auxDaemon, daemon } from './daemon.js';
 import { needsLender, templates } from './loans.js';
 import { odds, pool, seeds } from './pool.js';
@@ -124,7 +123,7 @@ const account = {
 };
 
 /** @param {Start} start @param {Values} typed @returns {CardState | null} */
-function oldPoolState(start, { has_pool: hasPool, user }) {
+function oldPoolState(start, { has_pool: hasPool }) {
     const isInvited = !start.isFounder && start.publicName === null &&
         (start.isPrivate || start.trustsMaker);
     if (!(start.hasNoDaemon || start.known?.is_syncing) || (isInvited && start.wouldBorrow) ||
@@ -143,9 +142,10 @@ function oldPoolState(start, { has_pool: hasPool, user }) {
         labels: { urls: 'Pool host or URL', user: 'User', password: 'Password (optional)' },
         hints: { has_pool: hasPool === '0' ? without :
                      'Copy these from your miner’s settings, even if they are for another coin.',
-                 user: 'It must be yours: the pool pays this user for all your miners.' },
-        warnings: { user: factoryWarning(user) } };
+                 user: 'It must be yours: the pool pays this user for all your miners.' } };
 }
+
+const MINERS_USER = '{address}.{worker}';
 
 /** @type {CardKind} */
 const fallBack = {
@@ -154,22 +154,28 @@ const fallBack = {
     fields: [{ name: 'has_pool', label: 'Where you mine today', type: 'choice' },
              { key: 'upstream-url', name: 'urls', label: 'Pools, one in each line', type: 'lines' },
              { name: 'port', id: 'upstream-port', label: 'Port' },
+             { name: 'payee', label: 'Who is paid there', type: 'choice' },
              { key: 'upstream-user', name: 'user', id: 'upstream-user',
                label: 'User name at these pools' },
              { key: 'upstream-password', name: 'password', id: 'upstream-password', label: 'Password',
                ...PASSWORD },
              { key: 'upstream-share', name: 'share', label: 'Split: percent of the time for these pools' }],
-    state({ config }, typed) {
+    state({ config, settings }, typed) {
         const urls = valueOf(config, 'upstream-url');
         const user = valueOf(config, 'upstream-user');
         const share = valueOf(config, 'upstream-share');
+        // The node cannot tell whether a pool needs an account, so the first one has no default.
+        const asks = user === MINERS_USER && ['', 'pool'].includes(urls) &&
+            !settings.locked.some(({ key }) => key === 'upstream-user');
+        const payee = { payee: 'user', ...(typed.payee === 'miner' ? {} : { user: '' }) };
         return {
             title: 'Fall-back pools', note: urls === '' ? 'none' : String(urls.split(', ').length),
             lead: 'While the node has no work of its own, its miners work for ' +
                 (urls === '' ? 'a fall-back pool. None is set.' : `${urls}, as the user ${user}.`) +
                 (share === '0' ? '' : ` Otherwise they do so for ${share} % of their time.`),
-            values: { urls: lines(urls), user, password: '', share },
-            warnings: { user: factoryWarning(typed.user ?? user) },
+            values: { urls: lines(urls), ...(asks ? payee : { user }), password: '', share },
+            options: { payee: [{ value: 'user', words: 'My account or address' },
+                               { value: 'miner', words: 'Each miner’s own address' }] },
             hints: {
                 urls: 'For example stratum+tcp://solo.example.org:3333. The first is preferred.',
                 user: '{address} and {worker} stand for those of each miner.',
@@ -179,8 +185,9 @@ const fallBack = {
                     'Empty keeps the stored password, unless you add a pool.' } };
     },
     first: oldPoolState,
-    body({ password, ...others }) {
-        return password ? { ...others, password } : others;
+    body({ password, payee, ...others }) {
+        return { ...others, ...(payee === 'miner' ? { user: MINERS_USER } : {}),
+                 ...(password ? { password } : {}) };
     },
 };
 

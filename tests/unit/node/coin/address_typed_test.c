@@ -285,3 +285,14 @@ UNIT_TEST(each_chain_accepts_only_the_uri_scheme_of_its_coin)
     for (size_t i = 0; aux_chain_row(i) != NULL; i++)
         check_schemes(&aux_chain_row(i)->params, "dogecoin");
 }
+
+UNIT_TEST(factory_address_is_no_new_mining_address)
+{
+    static const char factory[] = "bc1q7n70rumyv6lvu8avpml0c3uggvssfu52egum3q.axe";
+    const struct chain_params *bitcoin = chain_params_by_name("bitcoin");
+    struct script script;
+    struct error why;
+    assert_true(address_typed_decode(bitcoin, factory, &script, &why)); // for its records
+    assert_false(address_typed_decode_new(bitcoin, factory, &script, &why));
+    assert_true(address_typed_decode_new(bitcoin, SEGWIT, &script, &why));
+}

@@ -147,6 +147,22 @@ UNIT_TEST(number_with_three_decimals_is_refused_unless_the_node_has_run_before, 
         strstr(fixture->config.warnings.items[0].text, "is ignored, because it is ambiguous"));
 }
 
+UNIT_TEST(factory_address_is_never_the_user_at_a_fall_back_pool, set_up, tear_down)
+{
+    static const char user[] = "bc1q7n70rumyv6lvu8avpml0c3uggvssfu52egum3q.{worker}";
+    struct fixture *fixture = *state;
+    char store[TEST_PATH_SIZE];
+    assert_false(READ(fixture, REQUIRED, "--upstream-user", user));
+    assert_says(fixture, "upstream-user: ");
+    const struct test_folder folder = test_folder_new();
+    assert_int_equal(mkdir(test_folder_file(&folder, "chain", store), 0700), 0);
+    bool is_read = READ(fixture, REQUIRED, "--data", folder.path, "--upstream-user", user);
+    test_folder_remove(&folder);
+    assert_true(is_read);
+    assert_string_equal(fixture->config.upstream_user, "{address}.{worker}");
+    assert_int_equal(fixture->config.warnings.count, 1);
+}
+
 UNIT_TEST(new_node_refuses_a_mail_address, set_up, tear_down)
 {
     struct fixture *fixture = *state;

@@ -308,6 +308,18 @@ WORLD_TEST(fall_back_pool_must_accept_a_subscription)
     world_until(world, rig_works_on(rig, foreign_pool_tip(pool)), MINUTE);
 }
 
+WORLD_TEST(new_fall_back_pool_needs_a_user_that_is_no_factory_address)
+{
+    static const char *const users[] = {"", " ", "BC1Q7N70RUMYV6LVU8AVPML0C3UGGVSSFU52EGUM3Q.axe"};
+    struct owner owner = begin(scene_prepare(world));
+    foreign_pool_new(world, "pool");
+    for (size_t i = 0; i < sizeof(users) / sizeof(users[0]); i++)
+        assert_refused(post(&owner, "fall-back", "{'urls':'pool:3333','user':'%s'}", users[i]), 400,
+                       "\"parameter\":\"user\"");
+    assert_saved(post(&owner, "fall-back", "{'urls':'pool:3333','user':'ben'}"));
+    assert_saved(post(&owner, "fall-back", "{'urls':'pool:3333','user':''}"));
+}
+
 WORLD_TEST(split_needs_a_pool_and_applies_at_once)
 {
     struct owner owner = begin(scene_prepare(world));
