@@ -5,6 +5,7 @@
 #include <strings.h>
 #include "node/base/telemetry/log.h"
 #include "node/base/memory.h"
+#include "node/coin/address_factory.h"
 #include "stratum/admission/admission.h"
 #include "stratum/devices/devices.h"
 #include "stratum/jobs/jobs.h"
@@ -39,7 +40,7 @@ static bool may_be_paid(const struct channel *channel, const struct user_name *n
                         struct script *payout)
 {
     const struct stratum *stratum = channel->session->engine;
-    return has_address(channel, name, payout) &&
+    return has_address(channel, name, payout) && !address_factory_matches(payout) &&
            (!address_is_old_form(stratum->config.chain, name->text, name->address_size) ||
             stratum->events.has_mined(stratum->events.context, payout));
 }

@@ -6,7 +6,6 @@ import { devicesFor, limitAdvice, PROTOCOLS, protocolsOf, settingsOf, userOf } f
 import { copy } from '../widgets/copy.js';
 import { send } from '../data/documents.js';
 import { make, partOf, rebuild, setText } from '../widgets/dom.js';
-import { factoryWarning } from './factory_users.js';
 import { setFieldHint, setFieldProblem } from '../widgets/field_notes.js';
 import { makeField } from '../widgets/forms.js';
 import { keepAddress, keptAddress, minerLink } from '../widgets/parts.js';
@@ -79,8 +78,7 @@ function refusalStep({ has_address: hasAddress, device, user, peer, reason, ...c
         coinbase.is_solo ? 'cannot mine for the pool' : 'was refused';
     const offer = coinbase.is_presumed ? ' To try it anyway, see “Refused miners” under Workers.' : '';
     return { tone: 'bad', note: facts,
-             text: `${hasAddress ? 'Your' : 'A'} miner ${outcome}. ${sentence(reason)}${offer} ` +
-                 factoryWarning(user ?? '') };
+             text: `${hasAddress ? 'Your' : 'A'} miner ${outcome}. ${sentence(reason)}${offer}` };
 }
 
 /**
@@ -284,8 +282,7 @@ export class ConnectForm {
             'this is too long for an address' : problem);
         setFieldHint(partOf(this.root, '[name="address"]'),
                      `It begins with ${answer.address_beginnings}. ` +
-                     'Use your own wallet, not an exchange.',
-                     factoryWarning(this.text('address')));
+                     'Use your own wallet, not an exchange.');
         check('address', answer.address_problem);
         check('aux_address', answer.aux_problem ?? null);
         const aux = isGivenUp ? 'none' : answer.aux_address;
