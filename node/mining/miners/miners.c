@@ -461,6 +461,8 @@ bool miners_take_over(struct node_miners *miners, const struct miners_connection
                          socket);
     if (session.has_accepted_share && !session.is_guest)
         net_connection_prefer(connection);
+    if (session.has_factory_address)
+        net_connection_reset(connection);
     return true;
 }
 

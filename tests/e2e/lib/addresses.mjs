@@ -134,6 +134,11 @@ export function addressesOfAllKinds(chain, seed) {
     return Object.keys(KINDS).map((kind) => addressOf(chain, kind, seed));
 }
 
+/** The factory address of a NerdQAxe, converted for this chain. */
+export function factoryAddress(chain) {
+    return segwit(FORMS[chain].prefix, 0, Buffer.from('f4fcf1f36466bece1fac0efefc4788432104f28a', 'hex'));
+}
+
 export function addressOf(chain, kind, seed) {
     const [address, script] = KINDS[kind](FORMS[chain], `${seed} ${kind}`);
     return { kind, address, script };
