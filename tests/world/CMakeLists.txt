@@ -27,7 +27,8 @@ target_link_options(world_test PRIVATE
   -Wl,--wrap=detector_node_look -Wl,--wrap=detector_node_report -Wl,--wrap=miner_book_new)
 add_executable(world_search ${search_sources})
 target_link_libraries(world_search PRIVATE world)
-target_link_options(world_search PRIVATE -Wl,--wrap=stratum_new)
+target_link_options(world_search PRIVATE -Wl,--wrap=stratum_new -Wl,--wrap=backend_new
+  -Wl,--wrap=chain_behind_judge -Wl,--wrap=chain_has_cheap_blocks)
 set_target_properties(world_test world_search
   PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests/unit)
 # A scene spends its time in the world and the nodes, so its own code needs no optimisation.

@@ -12,10 +12,11 @@
 #define DELAY_DAEMON_SILENT  MINUTE // until the work ends, or until the next call gets through
 #define DELAY_DAEMON_SYNCING MINUTE // two levels behind its own headers
 // choice-of-work.md, "A full node that is behind"; for the polls, p2p.md, "Borrowed templates"
-#define DELAY_DAEMON_BEHIND (10 * MINUTE) // two levels behind the node's headers
-#define DELAY_DAEMON_STILL  (10 * MINUTE) // without a new tip, until the node asks its peers
-#define DELAY_HEADERS_POLL  MINUTE
-#define DELAY_AUX_BEHIND    (20 * MINUTE) // without a new tip
+#define DELAY_DAEMON_BEHIND  (10 * MINUTE) // two levels behind the node's headers
+#define DELAY_DAEMON_STILL   (10 * MINUTE) // without a new tip, until the node asks its peers
+#define DELAY_DAEMON_STALLED (30 * MINUTE) // age of its tip, if it is six levels behind
+#define DELAY_HEADERS_POLL   MINUTE
+#define DELAY_AUX_BEHIND     (20 * MINUTE) // without a new tip
 // choice-of-work.md, "The alert": a tenth of the period, with ten-minute and with faster blocks
 #define DELAY_WASTE_SLOW (36 * MINUTE)
 #define DELAY_WASTE_FAST (12 * MINUTE)

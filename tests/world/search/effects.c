@@ -244,6 +244,8 @@ static const struct {
     [STORE_IS_DAMAGED] = {"a damaged page", .line = STAGE_REPAIR_LINE, .after_ms = 30 * MINUTE},
     [LINE_IS_DOWN] = {"a line is down", .read = doubts_line},
     [DAEMON_SYNCS] = {"a daemon syncs", .read = waits_for_flush},
+    [DAEMON_IS_OUTDATED] = {"a daemon is outdated", .alert = "daemon_version"},
+    [LOGIN_LACKS_DOGECOIN] = {"a login lacks Dogecoin", .line = "user name refused"},
     [DISK_IS_SLOW] = {"a slow disk", .read = has_slow_commit},
     [FALL_BACK_TAKES_NO_SHARES] = {"a fall-back pool takes no shares", .read = count_suspensions},
 };

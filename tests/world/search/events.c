@@ -9,6 +9,7 @@
 #include "tests/world/search/delays.h"
 #include "tests/world/search/hashing.h"
 #include "tests/world/search/holdings.h"
+#include "tests/world/search/main_rules.h"
 #include "tests/world/search/pruning.h"
 #include "tests/world/search/rest.h"
 
@@ -477,6 +478,23 @@ static void cheat(struct stage *stage, struct site *site, const struct plan_even
 }
 
 // Guests log in at the port for peers, never hash, and take each place that becomes free.
+static void set_release(struct stage *stage, struct site *site, const struct plan_event *event)
+{
+    coin_daemon_set_version(site->daemons[COIN_OWN],
+                            lasts(stage, event) ? MAIN_RULES_OLD_VERSION : 0, NULL);
+}
+
+static void send_stray(struct stage *stage, struct site *site, const struct plan_event *event)
+{
+    (void)event;
+    const struct rig_options options = {
+        .name = "stray", .host = site->name, .omits_aux_address = true};
+    if (site->stray == NULL)
+        site->stray = rig_new(site->node, &options);
+    if (!rig_is_connected(site->stray) && stage_now(stage) % MINUTE < STAGE_STEP_MS)
+        rig_dial(site->stray);
+}
+
 static void send_guests(struct stage *stage, struct site *site, const struct plan_event *event)
 {
     for (size_t i = 0; i < STAGE_PLACES; i++) {
@@ -623,6 +641,13 @@ static const struct event_type types[PLAN_EVENT_KINDS] = {
                        .ways = {"is lent with a value that is too high",
                                 "is lent, and borrowers' blocks are withheld",
                                 "is lent with an invented tip"}},
+    [DAEMON_IS_OUTDATED] = {.lasts_max_ms = 35 * MINUTE,
+                            .begin = set_release,
+                            .end = set_release,
+                            .ways = {"has a full node that lacks a consensus rule"}},
+    [LOGIN_LACKS_DOGECOIN] = {.lasts_max_ms = 10 * MINUTE,
+                              .each_step = send_stray,
+                              .ways = {"has a new miner without a Dogecoin address"}},
     [GUESTS_IDLE] = {.weight = 1,
                      .lasts_max_ms = 20 * MINUTE,
                      .each_step = send_guests,

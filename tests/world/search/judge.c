@@ -14,7 +14,8 @@
 // - Only the operator's receiver is judged, and not after a change of pool and a stop on one full
 //   disk: a real node refuses that change.
 // - Nothing is required about a late Dogecoin daemon.
-// - The dashboard's scripts and the rules that apply only to main chains do not run.
+// - The dashboard's scripts do not run, and of the rules for main chains only those of
+// main_rules.h.
 #include "tests/world/search/judge.h"
 #include <stdio.h>
 #include <stdlib.h>
@@ -25,9 +26,10 @@
 #define DOUBLINGS_MAX 4
 
 static const struct judge_rule *const rules[] = {
-    &rule_needs,   &rule_work,   &rule_blocks, &rule_credit,  &rule_problems, &rule_figures,
-    &rule_tax,     &rule_backup, &rule_news,   &rule_absence, &rule_waste,    &rule_payouts,
-    &rule_verdict, &rule_rest,   &rule_solo,   &rule_outage,  &rule_reach,    &rule_backup_pool};
+    &rule_needs,   &rule_work,    &rule_blocks,      &rule_credit, &rule_problems,
+    &rule_figures, &rule_tax,     &rule_backup,      &rule_news,   &rule_absence,
+    &rule_waste,   &rule_payouts, &rule_verdict,     &rule_rest,   &rule_solo,
+    &rule_outage,  &rule_reach,   &rule_backup_pool, &rule_main,   &rule_dogecoin};
 #define RULES_COUNT (sizeof(rules) / sizeof(rules[0]))
 
 struct judge *judge_new(const struct stage *stage, struct judge_verdict *verdict)
@@ -66,7 +68,7 @@ static unsigned supports_of(const struct judge *judge, size_t site)
     for (const struct coin_sources *coin = own->coins; coin < own->coins + COINS_COUNT; coin++)
         bits =
             bits << 1 | (coin->is_current.is_on || coin->has_loan.is_on || coin->is_deceived.is_on);
-    bits = bits << 1 | !own->may_have_old_tips.is_on;
+    bits = bits << 1 | !own->may_prefer_pool.is_on;
     return bits << 1 | own->has_work.is_on;
 }
 
@@ -76,7 +78,7 @@ static void count_outage(struct judge *judge, size_t number, bool is_new)
     const struct site_sources *own = &judge->sources.sites[number];
     struct outage_count *outages = &judge->outages[number];
     int64_t now = stage_now(judge->stage);
-    if (is_new || !own->has_work.is_on || !own->may_pool.is_on || own->may_have_old_tips.is_on)
+    if (is_new || !own->has_work.is_on || !own->may_pool.is_on || own->may_prefer_pool.is_on)
         outages->last_ms = now;
     outages->count += is_new;
     if (now - outages->last_ms > HOUR + (DELAY_FALL_BACK_RETURN << doublings_of(outages)))

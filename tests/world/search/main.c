@@ -16,7 +16,7 @@
 struct wishes {
     uint64_t seed, last_seed, jobs;
     const char *cuts, *activation, *devices, *store;
-    bool has_rest, needs_effects, shrinks;
+    bool has_rest, has_main_rules, needs_effects, shrinks;
 };
 
 static const struct option options[] = {
@@ -33,6 +33,8 @@ static const struct option options[] = {
      "off around an outage of its node."},
     {"rest", OPTION_FLAG, offsetof(struct wishes, has_rest), 0, 0, NULL, NULL, NULL,
      "Stories in a public pool, which drops the shares of a node until that rests."},
+    {"main-rules", OPTION_FLAG, offsetof(struct wishes, has_main_rules), 0, 0, NULL, NULL, NULL,
+     "Full nodes are judged as on a main network. One stalls for long, and one is outdated."},
     {"store", OPTION_CHOICE, offsetof(struct wishes, store), 0, 0, "usual",
      "usual|outdated|damaged", NULL,
      "One node returns with a store that is older than its peers' pruning, or loses a page of it."},
@@ -61,13 +63,15 @@ static struct plan_origin origin_of(const struct wishes *wishes, uint64_t seed)
                                                {.activation = ACTIVATION_DURING},
                                                {.has_rest = true},
                                                {.store = PLAN_STORE_OUTDATED},
-                                               {.store = PLAN_STORE_DAMAGED}};
+                                               {.store = PLAN_STORE_DAMAGED},
+                                               {.has_main_rules = true}};
     struct plan_origin origin =
         turns[wishes->needs_effects ? seed % (sizeof(turns) / sizeof(turns[0])) : 0];
     origin.seed = seed;
     origin.has_real_devices |= strcmp(wishes->devices, "real") == 0;
     origin.has_failing_device |= strcmp(wishes->devices, "failing") == 0;
     origin.has_rest |= wishes->has_rest;
+    origin.has_main_rules |= wishes->has_main_rules;
     if (strcmp(wishes->activation, "during") == 0)
         origin.activation = ACTIVATION_DURING;
     if (strcmp(wishes->activation, "before") == 0)
@@ -95,10 +99,11 @@ static void report(const struct wishes *wishes, uint64_t seed, u128 cuts,
     if (!wishes->shrinks)
         return;
     const struct plan plan = shrink_apply(origin_of(wishes, seed), cuts);
-    printf("  world_search --fast-blocks %s --devices %s --store %s%s%s --seed %" PRIu64
+    printf("  world_search --fast-blocks %s --devices %s --store %s%s%s%s --seed %" PRIu64
            " --cuts %x%016" PRIx64 "\n",
            wishes->activation, wishes->devices, wishes->store, wishes->has_rest ? " --rest" : "",
-           wishes->needs_effects ? " --effects" : "", seed, (unsigned)(cuts >> 64), (uint64_t)cuts);
+           wishes->has_main_rules ? " --main-rules" : "", wishes->needs_effects ? " --effects" : "",
+           seed, (unsigned)(cuts >> 64), (uint64_t)cuts);
     story_print(&plan);
 }
 
@@ -142,10 +147,12 @@ int main(int argc, char **argv)
     if (result != OPTIONS_OK)
         return options_end(&option_set, result, error.text);
     if ((strcmp(wishes.activation, "never") != 0) + (strcmp(wishes.devices, "plain") != 0) +
-            (strcmp(wishes.store, "usual") != 0) + wishes.has_rest + wishes.needs_effects >
+            (strcmp(wishes.store, "usual") != 0) + wishes.has_rest + wishes.has_main_rules +
+            wishes.needs_effects >
         1)
         return options_end(&option_set, OPTIONS_BAD,
-                           "choose one of --fast-blocks, --devices, --store, --rest and --effects");
+                           "choose one of --fast-blocks, --devices, --store, --rest, --main-rules "
+                           "and --effects");
     uint64_t cores = (uint64_t)sysconf(_SC_NPROCESSORS_ONLN);
     if (wishes.jobs == 0)
         wishes.jobs = cores < JOBS_MAX ? cores : JOBS_MAX;

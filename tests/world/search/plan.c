@@ -296,6 +296,24 @@ static void draw_failing_device(struct seeded *rng, struct plan *plan, unsigned 
     plan->events[EVENTS_MAX - 1] = off;
 }
 
+// These events take the places of the last ones before the move. The stall is long enough for its
+// daemon's tip to become half an hour old.
+static void draw_main_rules(struct seeded *rng, struct plan *plan, unsigned sites)
+{
+    static const enum plan_event_kind kinds[] = {DAEMON_STALLS, DAEMON_IS_OUTDATED,
+                                                 LOGIN_LACKS_DOGECOIN};
+    for (size_t i = 0; i < (plan_coins(plan) == 2 ? 3 : 2); i++) {
+        struct plan_event event = {.is_present = true, .kind = kinds[i], .site = below(rng, sites)};
+        int64_t most_ms = event_type(event.kind)->lasts_max_ms;
+        event.at_ms = draw_start(rng, plan, EVENTS_MIN);
+        event.lasts_ms = event.kind == DAEMON_STALLS ? most_ms : draw_length(rng, most_ms);
+        plan->sites[event.site].settings.has_daemon[COIN_OWN] |= event.kind != LOGIN_LACKS_DOGECOIN;
+        for (struct plan_event *at = plan->events; at < plan->events + EVENTS_MAX; at++)
+            at->is_present &= !events_exclude(at, &event);
+        plan->events[EVENTS_MAX - 1 - i] = event;
+    }
+}
+
 // It takes the place of the last event before the move.
 static void draw_rest(struct seeded *rng, struct plan *plan, unsigned sites)
 {
@@ -554,6 +572,7 @@ struct plan plan_draw(struct plan_origin origin)
     struct seeded rng = {origin.seed};
     struct plan plan = {.seed = origin.seed,
                         .activation = origin.activation,
+                        .has_main_rules = origin.has_main_rules,
                         .has_grains = origin.has_real_devices,
                         .store = origin.store,
                         .terms = {{8, .difficulty_factor = 1}, {8, .difficulty_factor = 1}}};
@@ -562,6 +581,8 @@ struct plan plan_draw(struct plan_origin origin)
         plan.coin = PLAN_CASH;
     if (origin.has_real_devices || (plan.store == PLAN_STORE_OUTDATED && plan.coin == PLAN_CASH))
         plan.coin = PLAN_BITCOIN;
+    if (origin.has_main_rules && plan.coin == PLAN_CASH)
+        plan.coin = PLAN_LITECOIN;
     plan.pool = PICK(&rng, pools);
     if (chance(&rng, 50))
         plan.age_ms = chance(&rng, 96) ? 25 * MINUTE : 9 * HOUR;
@@ -577,6 +598,8 @@ struct plan plan_draw(struct plan_origin origin)
         draw_activation(&rng, &plan, sites);
     if (origin.has_real_devices)
         draw_real_devices(&rng, &plan, sites);
+    if (origin.has_main_rules)
+        draw_main_rules(&rng, &plan, sites);
     if (origin.has_failing_device)
         draw_failing_device(&rng, &plan, sites);
     for (unsigned i = 0; i < sites * PLAN_DEVICES_MAX; i++)

@@ -54,7 +54,8 @@ struct plan_origin {
     enum plan_activation activation;
     bool has_real_devices;
     bool has_failing_device;
-    bool has_rest; // in a public pool
+    bool has_rest;       // in a public pool
+    bool has_main_rules; // see main_rules.h
     enum plan_store store;
 };
 
@@ -138,6 +139,8 @@ enum plan_event_kind {
     DAEMON_SYNCS,
     DISK_IS_SLOW,
     FALL_BACK_TAKES_NO_SHARES,
+    DAEMON_IS_OUTDATED,
+    LOGIN_LACKS_DOGECOIN,
     PLAN_EVENT_KINDS
 };
 
@@ -160,6 +163,7 @@ struct plan {
     enum plan_activation activation;
     int64_t activation_ms; // the world's time at CASH_ACTIVATION_TIME
     bool has_real_devices;
+    bool has_main_rules;
     bool has_grains; // only real devices can find shares that are easier than a link
     enum plan_store store;
     bool has_rendezvous;     // the nodes have no seed, and meet in the world's DHT

@@ -46,7 +46,8 @@ static void look(struct judge *judge, void *context)
             continue;
         check_reason(judge, site, "in_doubt", &own->doubt.is_allowed);
         check_reason(judge, site, "old_tips", &own->may_have_old_tips);
-        check_reason(judge, site, "daemon_dubious", &own->coins[COIN_OWN].is_astray);
+        if (!spell_is_recent(&own->coins[COIN_OWN].is_outdated, DELAY_SWITCH))
+            check_reason(judge, site, "daemon_dubious", &own->coins[COIN_OWN].is_astray);
     }
     for (; memory->finds_count < stage->finds_count; memory->finds_count++)
         check_find(judge, &stage->finds[memory->finds_count], memory);

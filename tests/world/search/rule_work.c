@@ -3,6 +3,7 @@
 // nothing either. Work on the tip of a daemon that is behind stays out of the share-chain.
 #include <math.h>
 #include "tests/world/search/delays.h"
+#include "tests/world/search/events.h"
 #include "tests/world/search/judge.h"
 
 // The part of its work that a device may repeat; of an hour, in the first one.
@@ -50,7 +51,7 @@ static void check_aux_job(struct judge *judge, const struct device *device, int6
 }
 
 // A node that rests or is not synced prefers the fall-back pool, except for its part of
-// a split. With old tips, it prefers that pool for all of its work.
+// a split. For other reasons, it prefers that pool for all of its work.
 static void check_return(struct judge *judge, const struct device *device,
                          struct spell *is_kept_away)
 {
@@ -61,7 +62,7 @@ static void check_return(struct judge *judge, const struct device *device,
                                       judge->stage->plan->pool == PLAN_PUBLIC ? DELAY_ALONE : 0);
     spell_set(is_kept_away,
               judge->jobs[device->number] == JOB_ELSEWHERE && own->has_work.is_on && split < 100 &&
-                  (split > 0 || !is_alone) && !own->may_have_old_tips.is_on &&
+                  (split > 0 || !is_alone) && !own->may_prefer_pool.is_on &&
                   !judge->sources.devices[device->number].may_not_fit.is_on,
               stage_now(judge->stage));
     if (spell_has_lasted(is_kept_away, judge_return_ms(judge, site) + DELAY_SWITCH +
@@ -89,7 +90,12 @@ static void check_repeats(struct judge *judge, const struct device *device)
     const struct plan_device *drawn =
         &judge->stage->plan->sites[device->site->number].devices[device->part];
     bool may_rise = drawn->has_vardiff && drawn->habits.rolled_s > 0 && device->disturbed_ms > 0;
-    if (time.repeated_ms - (may_rise ? DELAY_VARDIFF_RISE : 0) >
+    // A clock that is set back passes its times again. If solo jobs have lasted exactly so long,
+    // and the tip has stayed, one job for the pool can equal an earlier one.
+    const struct plan_event *clock = &judge->stage->plan->events[PLAN_SLOT_CLOCK];
+    bool may_recur = judge->stage->plan->has_main_rules && clock->is_present &&
+                     clock->site == device->site->number && clock->way >= CLOCK_FAR_AHEAD;
+    if (time.repeated_ms - (may_rise ? DELAY_VARDIFF_RISE : 0) - (may_recur ? DELAY_LOOK : 0) >
         REPEATED_MAX * fmax(time.all_ms, HOUR))
         judge_fail(judge, "repeated headers", "device %s has wasted %.0f of %.0f s on them",
                    device->name, time.repeated_ms / SECOND, time.all_ms / SECOND);

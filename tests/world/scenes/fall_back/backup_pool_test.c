@@ -338,7 +338,7 @@ WORLD_TEST_V1(too_long_coinbase_keeps_each_model_at_the_node_on_solo_jobs, OWN_P
         mine_until(&home, is_at_node, 30 * SECOND, "mining");
         assert_int_equal(percent_at_backup(&home, 12 * MINUTE), 0);
         assert_null(rig_unusable(home.device));
-        assert_true(has_alert(&home, "device_limit"));
+        assert_string_not_equal(alert_severity(home.scene.node, "device_limit"), "");
     }
 }
 
