@@ -93,7 +93,11 @@ static void advise(const struct view *view, struct view_borrowing *borrowing, en
                          : ". The node changes to its templates by itself.");
         break;
     case OWN_DAEMON_READY:
-        error_append(advice, "The node waits for a current template of your %s.", program);
+        error_append(advice,
+                     view->mining->work.facts.coins[coin].is_outdated
+                         ? "Upgrade your %s."
+                         : "The node waits for a current template of your %s.",
+                     program);
         break;
     }
 }
