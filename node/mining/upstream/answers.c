@@ -18,6 +18,8 @@ void answers_count(struct answers *answers, bool is_lost, struct now now)
 
 void answers_count_outage(struct answers *answers, int64_t ms, struct now now)
 {
+    if (ms < SAMPLE_MS)
+        return;
     // A small miner may send no share for days, and its rare outages must not add up.
     if (mono_is_due(mono_after(answers->ends_at, FORGET_MS), now))
         answers->bad = 0;

@@ -23,6 +23,7 @@
 //
 // Lost shares and the waits after failures count in the login's measure of the pool (answers.h).
 #include <assert.h>
+#include <ctype.h>
 #include <math.h>
 #include <stdlib.h>
 #include <string.h>
@@ -179,17 +180,32 @@ bool pool_connection_lacks_payment(const struct pool_connection *connection)
            credentials_pay_miner(&connection->logins->pools->patterns);
 }
 
+// True if a word of the text is an address of this chain.
+static bool has_address(const struct chain_params *chain, const char *text)
+{
+    struct script script;
+    for (size_t size; *text != '\0'; text += size > 0 ? size : 1) {
+        for (size = 0; isalnum((unsigned char)text[size]);)
+            size++;
+        if (address_decode(chain, text, size, &script) == ADDRESS_OK)
+            return true;
+    }
+    return false;
+}
+
 // An account with a password of the owner's choice needs no address: the pool pays it both coins.
 bool pool_connection_lacks_aux(const struct pool_connection *connection)
 {
+    const struct upstreams_options *options = connection->logins->options;
     const struct login_profile *profile = &connection->login->profile;
-    const char *address = profile->miner.aux_address;
-    if (address[0] == '\0' || strstr(profile->credentials.user, address) != NULL)
+    const struct credentials *login = &profile->credentials;
+    if (profile->miner.aux_address[0] == '\0' ||
+        has_address(&options->aux_chain->params, login->user))
         return false;
     if (!has_owners_password(connection))
         return connection->passed == PASSED_SOLO;
-    return strstr(profile->credentials.password, address) == NULL &&
-           credentials_pay_miner(&connection->logins->pools->patterns);
+    return has_address(options->chain, login->user) &&
+           !has_address(&options->aux_chain->params, login->password);
 }
 
 static void on_miner_left(void *context)
@@ -280,6 +296,17 @@ static struct stratum_feed *open_feed(struct pool_connection *connection)
 }
 
 // The connection replaces the login's present one.
+// A pool may hang up harmlessly, and still be so slow with its next job that most work is lost. A
+// longer gap has another cause, such as a login without miners.
+static void count_gap(struct pool_login *login, size_t pool, struct now now)
+{
+    int64_t gap_ms = now.mono.ms - login->closed.at.ms;
+    if (login->closed.worked_ms > 0 && login->closed.pool == pool &&
+        gap_ms > login->closed.worked_ms && gap_ms < IDLE_MAX_MS)
+        answers_count_outage(&login->answers[pool], gap_ms, now);
+    login->closed.worked_ms = 0;
+}
+
 static void begin_work(struct pool_connection *connection, const struct upstream_job *job)
 {
     struct pool_logins *logins = connection->logins;
@@ -296,6 +323,7 @@ static void begin_work(struct pool_connection *connection, const struct upstream
     pool->connections++;
     connection->sender = login;
     connection->job_since = pool_logins_now(logins).mono;
+    count_gap(login, connection->pool, pool_logins_now(logins));
     log_event(logins->options->env->log, LOG_INFO, "upstream", "connected to fall-back pool",
               LOG_TEXT("pool", pool->text), LOG_TEXT("user", login->profile.credentials.user),
               LOG_NUMBER("difficulty", job->difficulty),
@@ -412,6 +440,9 @@ static void fail(struct pool_connection *connection, enum upstream_end end, cons
         note_loss(connection, "sends jobs, but loses most work", reason);
         pool_login_delay(login, pool, is_harmless ? mono_after(opened_at, REOPEN_MS) : now.mono);
     }
+    if (is_harmless && !is_in_split(connection))
+        login->closed =
+            (struct closed_connection){pool, now.mono, now.mono.ms - connection->job_since.ms};
     pool_connection_drop(connection);
     if (is_harmless)
         return;

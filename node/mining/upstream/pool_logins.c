@@ -15,7 +15,6 @@
 
 #define CONNECTING_MAX 16     // Each connection needs a thread until it is established.
 #define SPREAD_MS      30000  // Logins return to a better pool within this time, not all at once.
-#define IDLE_MAX_MS    60000  // Miners without work for so long are disconnected.
 #define FIRST_MS       20000  // A new login waits so long to learn whether a pool suits it.
 #define NOTICE_MS      35000  // The notifications find a problem within this time.
 #define OUTAGE_MS      300000 // A pool that is down for longer is not expected back.
@@ -24,16 +23,17 @@
 
 static bool is_refused(const struct pool_login *login, struct now now)
 {
-    return login->current == NULL && login->refusing != 0 &&
-           !mono_is_due(login->refusing_until, now);
+    return login->current == NULL &&
+           ((login->refusing != 0 && !mono_is_due(login->refusing_until, now)) ||
+            !mono_is_due(login->suspended_until, now));
 }
 
 // True if each pool is suspended or closed to the login, so that its miners need not wait.
 static bool is_hopeless(const struct pool_logins *logins, const struct pool_login *login)
 {
     struct now now = pool_logins_now(logins);
-    uint32_t closed =
-        pool_login_forbidden(logins, login) | (is_refused(login, now) ? login->refusing : 0);
+    uint32_t closed = pool_login_forbidden(logins, login) |
+                      (mono_is_due(login->refusing_until, now) ? 0 : login->refusing);
     for (size_t i = 0; i < logins->pools->count; i++) {
         if ((closed >> i & 1) == 0 && !choice_is_suspended(&logins->pools->choice, i, now))
             return false;
@@ -117,6 +117,8 @@ static bool connect_login(struct pool_logins *logins, struct pool_login *login, 
 {
     if (login->current == NULL && mono_is_due(login->refusing_until, now))
         login->refusing = 0;
+    if (login->current == NULL && mono_is_due(login->suspended_until, now))
+        login->suspended = 0;
     if (login->current == NULL && mono_is_due(login->unsuited_until, now))
         login->unsuitable = 0;
     if (mono_is_due(login->avoided_until, now))
@@ -234,7 +236,7 @@ static struct mono_time login_deadline(const struct pool_logins *logins,
                                        const struct pool_login *login, struct now now)
 {
     const struct mono_time times[] = {
-        login->wait_until, yield_at(logins, login), idle_at(logins, login),
+        login->wait_until, login->suspended_until, yield_at(logins, login), idle_at(logins, login),
         login->current != NULL ? login->current->renew_at : login->unsuited_until};
     struct mono_time next = MONO_NEVER;
     for (size_t i = 0; i < sizeof(times) / sizeof(times[0]); i++)
@@ -303,12 +305,20 @@ static void give_up_pool(struct pool_logins *logins, struct pool_login *login, s
     }
     if (mono_is_due(mono_after(login->suspended_until, CHOICE_LASTING_MS), now))
         login->suspensions = 0;
+    login->suspended |= 1u << pool;
     login->suspended_until = mono_after(
         now.mono, backoff_after(++login->suspensions, CHOICE_SUSPEND_MS, CHOICE_SUSPEND_MAX_MS));
-    pool_login_refuse(login, pool, now);
     if (!login->profile.is_guest)
         warnings_login_left(&logins->pools->items[pool].warnings, login->profile.credentials.user,
                             login->loss.text, login->suspended_until);
+}
+
+// A login outlasts a pause of its miners while the pool loses its shares. Otherwise a slow miner
+// might never send enough of them for a verdict.
+static bool is_on_trial(const struct pool_login *login, struct now now)
+{
+    return login->current != NULL && answers_are_losing(&login->answers[login->current->pool]) &&
+           !mono_is_due(mono_after(login->current->share_at, CHOICE_SUSPEND_MS), now);
 }
 
 static void on_timer(void *context, struct now now)
@@ -330,8 +340,8 @@ static void on_timer(void *context, struct now now)
     for (size_t i = logins->count; i-- > 0;) {
         struct pool_login *login = logins->items[i];
         struct stratum_feed_view feed = stratum_feed_view(pool_login_feed(login), now);
-        if (feed.miners > 0 || is_refused(login, now) || !mono_is_due(login->awaited_until, now) ||
-            (logins->is_probing && i == 0)) {
+        if (feed.miners > 0 || is_refused(login, now) || is_on_trial(login, now) ||
+            !mono_is_due(login->awaited_until, now) || (logins->is_probing && i == 0)) {
             serve_login(logins, login, now);
             next = mono_min(next, login_deadline(logins, login, now));
         } else if (!feed.expects_shares &&
@@ -502,7 +512,7 @@ void pool_logins_set_aux_jobs(struct pool_logins *logins, bool has_aux_jobs)
         // A pool that has refused the login may accept it without the address.
         if (!has_aux_jobs && login->profile.group == STRATUM_BOTH_COINS &&
             is_refused(login, pool_logins_now(logins))) {
-            login->refusing_until = login->suspended_until;
+            login->refusing_until.ms = 0;
             login->idle_since = pool_logins_now(logins).mono;
         }
     }

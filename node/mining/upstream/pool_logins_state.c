@@ -30,7 +30,7 @@ enum upstreams_use pool_login_use(const struct pool_logins *logins, const struct
 
 uint32_t pool_login_forbidden(const struct pool_logins *logins, const struct pool_login *login)
 {
-    uint32_t mask = 0;
+    uint32_t mask = login->suspended;
     if (!login->profile.is_guest || credentials_pay_miner(&logins->pools->patterns))
         return mask;
     for (size_t i = 0; i < logins->pools->count; i++)
@@ -73,8 +73,6 @@ void pool_login_refuse(struct pool_login *login, size_t pool, struct now now)
 {
     login->refusing |= 1u << pool;
     login->refusing_until = mono_after(now.mono, REFUSED_MS);
-    if (login->refusing_until.ms < login->suspended_until.ms)
-        login->refusing_until = login->suspended_until;
 }
 
 void pool_login_delay(struct pool_login *login, size_t pool, struct mono_time until)

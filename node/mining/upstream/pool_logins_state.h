@@ -20,9 +20,10 @@
 #include "node/mining/upstream/pool_client.h"
 #include "node/mining/upstream/pool_logins.h"
 
-#define REFUSED_MS 120000 // Refusals expire: a pool without its daemon refuses all names.
-#define RETRY_MS   15000  // wait before a login retries the pool after a failed connection
-#define CHANGE_MS  5000   // how long miners wait for a new connection, even if own work is back
+#define REFUSED_MS  120000 // Refusals expire: a pool without its daemon refuses all names.
+#define RETRY_MS    15000  // wait before a login retries the pool after a failed connection
+#define CHANGE_MS   5000   // how long miners wait for a new connection, even if own work is back
+#define IDLE_MAX_MS 60000  // Miners without work for so long are disconnected.
 
 enum pool_connection_state {
     CONNECTION_CONNECTING,
@@ -80,12 +81,18 @@ struct pool_login {
     struct pool_connection *next;    // replaces `current` with its first job
     struct pool_route redirect;      // for the next connection; none if `redirects` is 0
     enum passed_options passed[CONFIG_LIST_MAX]; // for the next connection to each pool
-    uint32_t refusing;               // bit mask of the pools that refuse its name, or lose its work
+    uint32_t refusing;                           // bit mask of the pools that refuse its name
     struct mono_time refusing_until; // when those pools are retried, unless the login has work
     struct answers answers[CONFIG_LIST_MAX]; // by the number of the pool
-    struct error loss;                       // how a pool has last lost work of the login
-    unsigned suspensions;                    // in a row, at pools that serve other logins
-    struct mono_time suspended_until;        // `refusing` lasts at least so long
+    struct closed_connection { // the last one, if the pool has closed it without a loss
+        size_t pool;
+        struct mono_time at;
+        int64_t worked_ms; // 0: none
+    } closed;
+    struct error loss;                // how a pool has last lost work of the login
+    unsigned suspensions;             // in a row, at pools that serve other logins
+    struct mono_time suspended_until; // as refusing_until, for `suspended`
+    uint32_t suspended;               // bit mask of the pools that have lost its work
     uint32_t unsuitable; // bit mask of the pools with an unusable coinbase or difficulty
     struct pool_terms unsuitable_terms; // terms of the latest such pool
     struct mono_time unsuited_until;    // as refusing_until
@@ -131,7 +138,8 @@ void pool_logins_schedule(struct pool_logins *logins);
 // Lets the timer act on a change in the next turn of the loop, and calls `changed`.
 void pool_logins_wake(struct pool_logins *logins);
 enum upstreams_use pool_login_use(const struct pool_logins *logins, const struct pool_login *login);
-// Bit mask of the pools that the login must never use: for a guest, those that pay an account.
+// Bit mask of the pools that the login must not use now: those that have lost its work and, for a
+// guest, those that pay an account.
 uint32_t pool_login_forbidden(const struct pool_logins *logins, const struct pool_login *login);
 // The login that probes the pools asks on behalf of all miners, so it accepts any terms.
 struct pool_needs pool_login_needs(const struct pool_logins *logins,

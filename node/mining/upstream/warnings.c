@@ -85,7 +85,7 @@ void warnings_login_left(struct pool_warnings *pool, const char *user, const cha
     error_set(&pool->loss, "for a login that the log names, the %s", reason);
     pool->loss_until = until.ms > pool->loss_until.ms ? until : pool->loss_until;
     log_event(pool->all->log, LOG_WARN, "upstream", "fall-back pool loses the work of one login",
-              LOG_TEXT("pool", pool->url), LOG_TEXT("user", user), LOG_TEXT("reason", reason),
+              LOG_TEXT("pool", pool->url), LOG_TEXT("miner", user), LOG_TEXT("reason", reason),
               LOG_TEXT("what_to_do", "check that the pool accepts this user and its devices"));
 }
 

@@ -194,7 +194,7 @@ WORLD_TEST(login_whose_shares_are_rejected_leaves_the_pool_alone)
     assert_int_equal(shoal_logged(stage.node, FAILED), 0);
     assert_string_equal(alert_severity(stage.node, "upstream_rejects"), "warning");
     assert_contains(text_at(status_of(&stage), "upstream.warning"), REJECTS);
-    const char *named = world_text(world, "user=%s reason=", rig_user(broken));
+    const char *named = world_text(world, "miner=%s reason=", rig_user(broken));
     assert_int_equal(shoal_logged(stage.node, named), 1);
 }
 
