@@ -302,8 +302,8 @@ struct stratum_events {
     // True if this script has done work for the pool's coin at this node. It is asked only for an
     // address in the old form (address.h).
     bool (*has_mined)(void *context, const struct script *payout);
-    // True if this script seems to have mined here without an address of the auxiliary chain.
-    bool (*has_mined_without_aux)(void *context, const struct script *payout, const char *worker);
+    // True if this script may have mined here without an address of the auxiliary chain.
+    bool (*has_mined_without_aux)(void *context, const struct script *payout);
     // This worker's hashrate in its last session, in hashes per second; 0 if unknown.
     double (*worker_rate_find)(void *context, struct channel_id id);
     // A new estimate of the hashrate: about every ten minutes and at the end of a session.
@@ -699,10 +699,10 @@ typedef void stratum_ban_visitor(void *context, const struct ip *address, struct
 void stratum_each_ban(const struct stratum *stratum, struct now now, stratum_ban_visitor *visitor,
                       void *context);
 
-// The connected miners of a pool with merged mining.
+// The connected miners of a pool with merged mining, without guests.
 struct stratum_aux_miners {
     uint32_t with_address;
-    uint32_t omitting, omitting_nearby; // have named no address and not `none`; without guests
+    uint32_t omitting, omitting_nearby; // have named no address and not `none`
     // A miner with an address is connected, or has left so recently that it may try again.
     bool is_wanted;
 };

@@ -200,8 +200,7 @@ void mining_init(struct mining *mining, struct node_core *core, struct books *bo
                                       .swarm = swarm,
                                       .coins = mining->coins,
                                       .merged = &mining->merged,
-                                      .clock = &mining->clock,
-                                      .firsts = &mining->firsts};
+                                      .clock = &mining->clock};
     work_open(&mining->work);
     for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++)
         mining->coins[coin].check = self_check_new(&mining->work, &mining->coins[coin].daemons,
@@ -216,7 +215,7 @@ bool mining_open_daemons(struct mining *mining, enum coin coin, struct error *er
         return false;
     if (coin == COIN_OWN)
         work_daemons_changed(&mining->work);
-    if (daemons_are_optional(&of->daemons))
+    if (of->daemons.is_removed)
         sources_drop_own(&of->sources);
     self_check_daemons_changed(of->check);
     blocks_resume(&of->blocks);
@@ -309,6 +308,7 @@ static void follow_plan(struct mining *mining, struct now now)
 {
     struct node_work *work = &mining->work;
     borrower_turn_ended(mining->borrower, now);
+    work->facts.has_had_aux_daemon = (mining->firsts.reached & FIRST_AUX_DAEMON) != 0;
     work_follow_sources(work);
     for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++) {
         struct coin_mining *of = &mining->coins[coin];

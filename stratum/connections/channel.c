@@ -91,9 +91,9 @@ void channel_count(const struct channel *channel, int step)
     if (!channel->is_authorized)
         return;
     stratum->channels_authorized += (uint32_t)step;
-    miners->omitting += channel->omits_aux ? (uint32_t)step : 0;
-    miners->omitting_nearby += channel->omits_aux_nearby ? (uint32_t)step : 0;
-    if (channel->payee.aux.size == 0)
+    miners->omitting += channel->aux_wish >= AUX_OMITTED ? (uint32_t)step : 0;
+    miners->omitting_nearby += channel->aux_wish == AUX_OMITTED_NEARBY ? (uint32_t)step : 0;
+    if (channel->payee.aux.size == 0 || channel->session->peer.is_guest)
         return;
     miners->with_address += (uint32_t)step;
     stratum->aux_wanted_until = mono_after(stratum->now.mono, STRATUM_UNSERVED_MS);

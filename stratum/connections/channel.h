@@ -50,6 +50,9 @@ struct v2_channel {
     double difficulty; // This sums their difficulties and the fraction not yet acknowledged.
 };
 
+// What a login has said about the auxiliary coin. An address and `none` are statements.
+enum aux_wish { AUX_UNKNOWN, AUX_STATED, AUX_OMITTED, AUX_OMITTED_NEARBY };
+
 // The order of the members keeps cache misses low.
 struct channel {
     struct schedule_node node; // It must be first, because the schedule returns its address.
@@ -95,9 +98,9 @@ struct channel {
     struct team team;
     uint8_t solo_percent;  // It mines solo for this part of the time.
     uint8_t split_percent; // Its assigned feed gets this part of the time; 0 means no split.
-    bool omits_aux, omits_aux_nearby; // See struct stratum_aux_miners.
-    struct names users;               // These are all its authorized user names.
-    char *ignored_options;            // These login options had no effect. It may be NULL.
+    uint8_t aux_wish;      // This is an enum aux_wish.
+    struct names users;    // These are all its authorized user names.
+    char *ignored_options; // These login options had no effect. It may be NULL.
 
     struct sent_jobs jobs;
     struct difficulty_wishes wishes;

@@ -36,8 +36,8 @@ struct stratum_restored {
     struct ip ip;
     bool is_guest;
     bool has_accepted_share;
-    bool has_factory_address; // the previous process has accepted a login that this one refuses
-    bool may_begin_tls;       // no protocol has begun; a frame of Stratum V2 can look like TLS
+    bool must_log_in_again; // this process might refuse its login, or report it
+    bool may_begin_tls;     // no protocol has begun; a frame of Stratum V2 can look like TLS
 };
 struct stratum_restored stratum_find_restored(const struct stratum *stratum, uint64_t id);
 // Sets is_neighbor of a restored session's peer, which is not saved.

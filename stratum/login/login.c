@@ -88,10 +88,8 @@ static bool read_aux(const struct channel *channel, struct login *login, struct 
                   aux_key(channel), channel->v2 == NULL ? "password" : "user name",
                   params->address_beginnings, aux_key(channel));
         const struct stratum_events *events = &channel->session->engine->events;
-        const struct user_name *name = &login->fields.name;
         login->omits_aux = true;
-        return events->has_mined_without_aux(events->context, &login->payee.payout,
-                                             name->text + name->worker_at);
+        return events->has_mined_without_aux(events->context, &login->payee.payout);
     }
     if (address_decode(params, text, strlen(text), &login->payee.aux) != ADDRESS_OK) {
         address_typed_explain(params, text, why);
@@ -251,9 +249,11 @@ bool login_accept(struct channel *channel, const struct login *login, const stru
         channel->is_resumed = false; // the rate of another miner is not useful here
     channel->user = login->fields.name;
     channel->payee = login->payee;
-    channel->omits_aux = login->omits_aux && !channel->session->peer.is_guest;
-    channel->omits_aux_nearby = login->omits_aux && turned_away_is_nearby(&channel->session->peer);
-    if (channel->omits_aux)
+    const struct stratum_peer *peer = &channel->session->peer;
+    channel->aux_wish = !login->omits_aux || peer->is_guest ? AUX_STATED
+                        : turned_away_is_nearby(peer)       ? AUX_OMITTED_NEARBY
+                                                            : AUX_OMITTED;
+    if (channel->aux_wish != AUX_STATED && !turned_away_has(channel, REBUFF_NO_WORK))
         log_event(channel->session->engine->env->log, LOG_WARN, "stratum",
                   "miner has no address of the auxiliary chain",
                   LOG_TEXT("address", channel->session->peer.text),

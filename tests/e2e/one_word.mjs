@@ -68,7 +68,7 @@ async function judgeSolo(user, daemon) {
     check('the status says so', (await user.run('status')).out.includes('Miners mine solo'));
     const { address } = addressOf(POOL, 'p2wpkh', 'ana');
     const miner = new StratumMiner(3333, { algorithm: 'scrypt', user: address,
-                                           password: 'd=0.0001' });
+                                           password: 'd=0.0001,doge=none' });
     await miner.connect();
     await miner.find((pow) => pow < 1n << 254n);
     await waitFor('the block', WAIT_S, async () => await daemon.rpc.call('getblockcount') === 2);

@@ -106,13 +106,6 @@ static bool has_mined(void *context, const struct script *payout)
     return false;
 }
 
-static bool has_mined_without_aux(void *context, const struct script *payout, const char *worker)
-{
-    (void)context;
-    (void)payout;
-    return worker[0] != '\0';
-}
-
 static double on_worker_rate_find(void *context, struct channel_id channel)
 {
     (void)context;
@@ -145,7 +138,7 @@ struct stratum_events deaf_stratum_events(void)
         .session_closed = on_session_closed,
         .device_refused = on_device_refused,
         .has_mined = has_mined,
-        .has_mined_without_aux = has_mined_without_aux,
+        .has_mined_without_aux = has_mined,
         .worker_rate_find = on_worker_rate_find,
         .worker_rate_changed = on_worker_rate_changed,
     };

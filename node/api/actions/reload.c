@@ -164,7 +164,6 @@ static bool apply_part(const struct reload *reload, enum config_reload part, str
     case CONFIG_DAEMONS:
         return mining_open_daemons(actions->mining, COIN_OWN, error);
     case CONFIG_AUX_DAEMONS:
-        miners_set_limits(&actions->mining->miners);
         return mining_open_daemons(actions->mining, COIN_AUX, error);
     case CONFIG_LISTENERS:
         miners_set_limits(&actions->mining->miners);

@@ -149,7 +149,7 @@ static const struct column daemons_columns[] = {
     LIST("daemons", put_own, daemon_schema, "Coin daemons in the order of preference.",
          .has_metrics = true),
     LIST("aux_daemons", put_aux, aux_daemon_schema,
-         "The same for the auxiliary chain; absent if none is configured.",
+         "The same for the auxiliary chain; absent if the node has none.",
          .omit = UNLESS(daemons_page, has_aux)),
 };
 static const struct schema daemons_schema =

@@ -381,7 +381,7 @@ static const struct column status_columns[] = {
     NESTED("daemons", status_page, daemons, document_daemons_summary_schema,
            "Coin daemons together; the document `daemons` has each."),
     NESTED("aux_daemons", status_page, aux_daemons, document_daemons_summary_schema,
-           "The same for the auxiliary chain; absent if none is configured.",
+           "The same for the auxiliary chain; absent if the node has none.",
            .omit = UNLESS(status_page, has_aux_daemon)),
     NESTED("borrowing", status_page, borrowing, document_borrowing_schema,
            "For the pool's own coin."),

@@ -282,9 +282,13 @@ static bool test(struct settings_change *change, bool is_aux)
     const struct pool_daemon daemon = {daemons->urls.items[0], daemons->user, daemons->password,
                                        daemons->cookie, settings_trial_proxy(change)};
     struct trial_daemon found = {.chain = NULL};
+    const char *effect =
+        is_aux && change->before.aux_daemon.urls.count > 0 && change->fresh.aux_required
+            ? " While it lacks that coin, it sends away miners with an address for it."
+            : "";
     if (daemons->urls.count == 0 && config_setup_needs_no_daemon(&change->fresh)) {
-        snprintf(change->result, sizeof(change->result), "Without %s, the node %s.",
-                 chain->daemon_product, settings_loans_describe(change));
+        snprintf(change->result, sizeof(change->result), "Without %s, the node %s.%s",
+                 chain->daemon_product, settings_loans_describe(change), effect);
         return true;
     }
     if (daemons->urls.count == 0 && !is_aux)
@@ -292,8 +296,8 @@ static bool test(struct settings_change *change, bool is_aux)
                                "No %s was found on this machine. Enter its URL.",
                                chain->daemon_product);
     if (daemons->urls.count == 0) {
-        snprintf(change->result, sizeof(change->result), "The node has no URL of %s.",
-                 chain->daemon_product);
+        snprintf(change->result, sizeof(change->result), "The node has no URL of %s.%s",
+                 chain->daemon_product, effect);
         return true;
     }
     if (!(is_aux ? trial_daemon_check(&daemon, chain, &found)

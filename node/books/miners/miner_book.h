@@ -97,7 +97,7 @@ struct miner_view {
     size_t workers_count;
     uint32_t connections;
     uint32_t aux_connections; // those with an address on the auxiliary chain
-    bool has_named_aux;       // one of the owner's logins had such an address, since the start
+    bool has_only_aux_work;   // it has begun to mine since the start, and only with such an address
     struct miner_figures figures;
     double foreign_hashrate_1d; // the part of the day's average that went to fall-back pools
 };
@@ -144,7 +144,6 @@ struct worker_view {
     const struct worker_facts *facts;
     uint32_t connections; // its own connections, or that of its proxy
     bool is_guest;
-    bool has_named_aux; // as in struct miner_view
     enum worker_state state;
     struct wall_time since; // when the state began; of a mining worker: when it connected
     enum worker_activity activity;

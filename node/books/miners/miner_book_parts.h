@@ -76,10 +76,9 @@ struct worker {
     struct wall_time mining_since; // the last connection or end of a silence
     // The time of its last accepted share, or of its connection: the worker is silent since then.
     struct mono_time silent_since;
-    unsigned connections : 30;
-    bool has_named_aux : 1; // as in struct worker_view; not saved
-    bool is_removed : 1;    // a tick will forget it
-    uint16_t first_day;     // its chart begins on this day since 1970
+    unsigned connections : 31;
+    bool is_removed : 1; // a tick will forget it
+    uint16_t first_day;  // its chart begins on this day since 1970
     // The counts include the worker under this enum worker_state and this enum worker_activity. A
     // guest is counted as ACTIVITY_NONE.
     unsigned counted_state : 3;
@@ -119,8 +118,8 @@ struct payout_group {
     struct worker_order workers;
     TAILQ_HEAD(, worker) idle;             // workers without a connection, the idlest first
     uint32_t connections, aux_connections; // as in struct miner_view
-    bool has_named_aux;
     enum miner_origin origin;
+    bool has_only_aux_work; // as in struct miner_view; not saved
     // Another address has taken its place. It is freed once its workers are forgotten.
     bool is_evicted;
     size_t index;                    // its position in book->groups

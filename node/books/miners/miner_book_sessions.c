@@ -31,10 +31,8 @@ void miner_book_connected(struct miner_book *book, const struct stratum_session_
     group_set_connections(book, group, group->connections + 1, now);
     owner->has_aux_address = session->aux_payout != NULL;
     group->aux_connections += owner->has_aux_address;
-    group->has_named_aux |= owner->has_aux_address && !session->is_guest;
     if (worker == NULL)
         return;
-    worker->has_named_aux |= owner->has_aux_address && !session->is_guest;
     owner->entry = worker->entry;
     // Reconnecting without a share does not end a worker's silence.
     if (worker->connections == 0 && now.wall.ms - worker->seen_at.ms >= SILENT_MS_MIN) {

@@ -217,6 +217,10 @@ void miner_book_checked(struct miner_book *book, const struct stratum_checked_sh
         memory_prefetch(owner->entry, sizeof(struct work_entry) + 1);
         memory_prefetch(owner->group->address, offsetof(struct work_address, names));
     }
+    if (owner != NULL && is_good)
+        owner->group->has_only_aux_work =
+            owner->has_aux_address && (owner->group->has_only_aux_work ||
+                                       tally_shares(&owner->group->tally, STRATUM_ACCEPTED) == 0);
     if (owner != NULL)
         group_add(book, owner->group, checked, hashes, now);
     else if (is_good && checked->payout != NULL && !checked->is_guest &&

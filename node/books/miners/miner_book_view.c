@@ -33,7 +33,7 @@ static void view_group(const struct payout_group *group, struct now now, struct 
     view->workers_count = group->workers.count;
     view->connections = group->connections;
     view->aux_connections = group->aux_connections;
-    view->has_named_aux = group->has_named_aux;
+    view->has_only_aux_work = group->has_only_aux_work;
     view_tally(&group->tally, &view->figures);
     view_rate(&group->tally.rate, now, &view->figures);
     view->foreign_hashrate_1d = rate_get(&group->foreign_rate, RATE_1D, now.mono);
@@ -188,7 +188,6 @@ void miner_book_glance_worker(const struct worker *worker, struct now now, struc
 void miner_book_view_worker(const struct worker *worker, struct now now, struct worker_view *view)
 {
     miner_book_glance_worker(worker, now, view);
-    view->has_named_aux = worker->has_named_aux;
     view_rate(&worker->tally.rate, now, &view->figures);
 }
 

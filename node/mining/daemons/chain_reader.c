@@ -126,8 +126,10 @@ static void follow_tip(struct chain_reader *reader, struct now now)
 {
     struct ledger *ledger = reader->books->ledger;
     struct chain_query_tip tip;
-    bool has_daemon = reader->daemons->backend != NULL;
-    bool has_tip = has_daemon && chain_query_tip(reader->daemons->backend, &tip);
+    struct backend *backend = reader->daemons->backend;
+    bool has_daemon =
+        backend != NULL && (reader->coin == COIN_OWN || !backend_is_only_sought(backend));
+    bool has_tip = has_daemon && chain_query_tip(backend, &tip);
     if (has_tip && !hash_equal(&tip.id, &reader->tip.id)) {
         reader->tip = tip;
         reader->tip_at = now.mono;

@@ -107,13 +107,15 @@ bool daemons_open(struct node_daemons *daemons, struct error *error)
     struct backend *backend = is_aux ? open_aux(daemons, error) : open_own(daemons, error);
     if (backend == NULL)
         return false;
+    daemons->is_removed = is_aux && daemons->has_url && !daemons_are_named(daemons);
+    daemons->has_url = daemons_are_named(daemons);
     if (daemons->backend != NULL) {
         struct mono_time until = mono_after(net_loop_now(daemons->core->loop).mono, LEFT_FOR_MS);
-        backend_take_over(daemons_are_optional(daemons) ? NULL : backend, daemons->backend);
+        backend_take_over(daemons->is_removed ? NULL : backend, daemons->backend);
         daemons->left[daemons->left_count++] = (struct daemons_left){daemons->backend, until};
     }
     daemons->backend = backend;
-    daemons->has_had_url |= daemons_are_named(daemons);
+    daemons->has_had_url |= daemons->has_url;
     return true;
 }
 
@@ -131,11 +133,6 @@ static size_t urls_count(const struct node_daemons *daemons)
 bool daemons_are_named(const struct node_daemons *daemons)
 {
     return urls_count(daemons) > 0;
-}
-
-bool daemons_are_optional(const struct node_daemons *daemons)
-{
-    return daemons->coin == COIN_AUX && !daemons_are_named(daemons);
 }
 
 size_t daemons_count(const struct node_daemons *daemons)

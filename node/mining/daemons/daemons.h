@@ -31,7 +31,9 @@ struct node_daemons {
         struct mono_time until;
     } left[NODE_DAEMONS_LEFT_MAX]; // replaced daemons, oldest first
     size_t left_count;
-    bool has_had_url;           // a URL was configured at some time in this process
+    bool has_url, has_had_url; // a URL is configured, or was at some time in this process
+    // The last change has removed the URL of the auxiliary chain, so its template must end at once.
+    bool is_removed;
     struct chain_behind behind; // of the daemon with the newest template; updated by sources.c
 };
 
@@ -39,9 +41,6 @@ struct node_daemons {
 // configured one, it looks on this machine.
 bool daemons_open(struct node_daemons *daemons, struct error *error);
 bool daemons_are_named(const struct node_daemons *daemons);
-// True for the auxiliary chain without a configured daemon. The owner may have just removed one, so
-// nothing of the daemons before carries over.
-bool daemons_are_optional(const struct node_daemons *daemons);
 // Restores the lag that the previous process measured before a live upgrade.
 void daemons_continue(struct node_daemons *daemons, const struct chain_behind *behind);
 // The number of daemons in use. Without a configured one, it is the one on this machine.

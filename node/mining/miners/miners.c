@@ -461,7 +461,7 @@ bool miners_take_over(struct node_miners *miners, const struct miners_connection
                          socket);
     if (session.has_accepted_share && !session.is_guest)
         net_connection_prefer(connection);
-    if (session.has_factory_address)
+    if (session.must_log_in_again)
         net_connection_reset(connection);
     return true;
 }
@@ -640,7 +640,7 @@ void miners_close(struct node_miners *miners)
     feeds_free(miners->feeds);
     stratum_free(miners->stratum);
     map_free(miners->sockets);
-    mined_scripts_clear(&miners->mined_scripts);
+    free(miners->mined_scripts.items);
     free(miners->addresses.items);
     net_timer_free(miners->timer);
     devices_free(miners->devices);

@@ -92,25 +92,20 @@ static bool has_mined(void *context, const struct script *payout)
     const struct node_miners *miners = context;
     struct now now = net_loop_now(miners->core->loop);
     struct miner_view miner;
-    return script_prefixes_have(&miners->mined_scripts.all, payout) ||
+    return mined_scripts_has(&miners->mined_scripts, payout) ||
            (miner_book_find(miners->books->miner_book, payout, now, &miner) &&
             miner.figures.work_accepted > 0);
 }
 
-// The records show that an address has named an auxiliary one, but not which of its workers did. So
-// any worker that has mined may lack one, unless it is the only one, or has named one in this run.
-static bool has_mined_without_aux(void *context, const struct script *payout, const char *name)
+// The records do not show whether work had an auxiliary address. To refuse an unattended miner is
+// the worse error, so all work before the node's start counts as work without one.
+static bool has_mined_without_aux(void *context, const struct script *payout)
 {
     const struct node_miners *miners = context;
-    const struct miner_book *book = miners->books->miner_book;
-    struct now now = net_loop_now(miners->core->loop);
-    struct miner_view miner = {.workers_count = 0};
-    struct worker_view worker;
-    miner_book_find(book, payout, now, &miner);
-    if (!miner.has_named_aux && !script_prefixes_have(&miners->mined_scripts.paired, payout))
-        return has_mined(context, payout);
-    return miner.workers_count > 1 && miner_book_find_worker(book, payout, name, now, &worker) &&
-           worker.figures.work_accepted > 0 && !worker.has_named_aux;
+    struct miner_view miner = {.has_only_aux_work = false};
+    miner_book_find(miners->books->miner_book, payout, net_loop_now(miners->core->loop), &miner);
+    return mined_scripts_has(&miners->mined_scripts, payout) ||
+           (miner.figures.work_accepted > 0 && !miner.has_only_aux_work);
 }
 
 static double on_worker_rate_find(void *context, struct channel_id channel)

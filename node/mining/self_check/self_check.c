@@ -523,13 +523,12 @@ void self_check_soon(struct self_check *check, struct now now)
 void self_check_daemons_changed(struct self_check *check)
 {
     struct now now = net_loop_now(check->core->loop);
-    bool has_daemon = !daemons_are_optional(check->daemons);
     check->refusal_until = now.mono;
     check->suspicion.state = SELF_CHECK_NOT_YET;
     check->passed = (struct self_check_result){.state = SELF_CHECK_NOT_YET};
     check->daemon[0] = '\0'; // the same URL may now have another login
     want_shares_at(check, now.mono);
-    set_stopped(check, check->is_stopped && has_daemon);
+    set_stopped(check, check->is_stopped && !check->daemons->is_removed);
     check->fresh_at = check->is_stopped ? now.mono : MONO_NEVER;
     publish(check, now);
 }

@@ -24,11 +24,21 @@ void merged_await(struct node_merged *merged)
 
 bool merged_open(struct node_merged *merged, struct error *error)
 {
-    if (merged->core->pool->aux_chain != NULL)
-        return daemons_open(merged->daemons, error);
-    return !daemons_are_named(merged->daemons) ||
-           error_set(error, "aux-daemon: this pool has no auxiliary chain; remove the setting, or "
-                            "use the pool file of a pool with merged mining (aux_chain)");
+    const struct aux_chain *aux = merged->core->pool->aux_chain;
+    bool is_named = daemons_are_named(merged->daemons);
+    if (aux == NULL)
+        return !is_named ||
+               error_set(error,
+                         "aux-daemon: this pool has no auxiliary chain; remove the setting, or "
+                         "use the pool file of a pool with merged mining (aux_chain)");
+    if (!is_named && !merged->core->config->borrow_templates)
+        log_event(merged->core->log, LOG_WARN, "merged",
+                  "no daemon of the auxiliary chain: miners earn the pool's own coin only",
+                  LOG_TEXT("aux_chain", aux->params.name),
+                  LOG_TEXT("what_to_do",
+                           "start a daemon of that chain on this machine, or set aux-daemon; the "
+                           "node keeps looking"));
+    return daemons_open(merged->daemons, error);
 }
 
 void merged_continue(struct node_merged *merged, struct block_template *block_template)

@@ -1,6 +1,5 @@
 // Asks plan_choose for the source of each coin at each turn of the loop, and makes the template of
 // that source the one of new jobs.
-#include "node/mining/firsts.h"
 #include "node/mining/loans/borrower.h"
 #include "node/mining/work/coin_mining.h"
 #include "node/mining/work/merged.h"
@@ -136,12 +135,12 @@ bool work_awaits_aux(const struct node_work *work)
             !mono_is_due(work->merged->awaited_until, net_loop_now(work->core->loop)));
 }
 
-// A node with neither a daemon nor a miner of the auxiliary chain lacks nothing.
+// A node that has never had a daemon of the auxiliary chain lacks nothing until a miner asks.
 static bool is_aux_required(const struct node_work *work)
 {
     const struct backend *backend = work->coins[COIN_AUX].daemons.backend;
     return backend != NULL && work->core->config->aux_required && !work_awaits_aux(work) &&
-           (!backend_is_only_sought(backend) ||
+           (work->facts.has_had_aux_daemon || !backend_is_only_sought(backend) ||
             stratum_aux_miners(work->stratum, net_loop_now(work->core->loop)).is_wanted);
 }
 
@@ -155,7 +154,6 @@ void work_follow_sources(struct node_work *work)
     work->facts.pools = feeds_offer(work->feeds);
     work->facts.has_split = work->core->config->upstream_share > 0;
     work->facts.is_aux_required = is_aux_required(work);
-    work->facts.has_had_aux_daemon = work->firsts->reached & FIRST_AUX_DAEMON;
     work->plan = plan_choose(&work->facts);
     if (!plan_moves_alike(&before, &work->plan))
         work_want(work);

@@ -21,7 +21,6 @@
 
 struct coin_mining;
 struct feeds;
-struct firsts;
 struct net_timer;
 struct node_clock;
 struct node_merged;
@@ -55,7 +54,6 @@ struct node_work {
     struct coin_mining *coins; // COINS_COUNT of them
     struct node_merged *merged;
     struct node_clock *clock;
-    const struct firsts *firsts;
     // State
     struct work_facts facts;
     struct work_plan plan; // chosen from `facts`

@@ -53,11 +53,13 @@ static enum peer_search search_of(const struct view *view)
                                                                          : SEARCH_KNOCKS;
 }
 
-// A member of a club, and an owner who has named a lender, expect a loan once they are synced.
+// A member of a club, and an owner who has named a lender, expect a loan once they are synced. A
+// borrower that may trust no peer would wait for ever.
 static bool expects_loan(const struct view *view, enum coin coin)
 {
     return (coin == COIN_AUX && has_reached(view, FIRST_AUX_TEMPLATE)) ||
            has_reached(view, FIRST_TEMPLATE) ||
+           (coin == COIN_OWN && view->mining->coins[coin].borrowing.lack == BORROW_LACKS_TRUST) ||
            (view->mining->work.facts.not_synced == NULL && search_of(view) == SEARCH_FOUND &&
             (!view->core->is_built_in || view->config->lender.count > 0));
 }

@@ -58,7 +58,8 @@ void view_backend(const struct view *view, enum coin coin, struct backend *backe
     if (seen->daemons_count == 0 || has_url(view, coin))
         return;
     const struct chain_params *chain = pool_coins_chain(view->pool, coin);
-    if (local->is_absent && (has_begun_sync(view, coin) || view_has_had_daemon(view, coin)))
+    if (local->is_absent && !view->mining->coins[coin].daemons.is_removed &&
+        (has_begun_sync(view, coin) || view_has_had_daemon(view, coin)))
         error_set(&local->error,
                   "%s no longer runs at %s: start it again, as a service that starts with the "
                   "machine; if it has moved, enter its URL in Settings" BACKEND_STOP_ADVICE,
@@ -74,12 +75,15 @@ void view_backend(const struct view *view, enum coin coin, struct backend *backe
         error_append(&local->error, "; if the commands in Settings installed it, paste them again");
 }
 
-// Without a URL, the node looks for a daemon on its machine. A borrower need not have one, and no
-// node needs that of the auxiliary chain, so that daemon is no failure before it has appeared.
+// Without a URL, the node looks for a daemon on its machine. A borrower need not have one, nor
+// need any node have that of the auxiliary chain until it has had one. So such a daemon is no
+// failure before it has appeared.
 static struct backend *backend_of(const struct view *view, enum coin coin)
 {
     struct backend *local = view->mining->coins[coin].daemons.backend;
-    if ((coin == COIN_OWN && !view->config->borrow_templates) || has_url(view, coin))
+    bool is_needed = coin == COIN_OWN ||
+                     (view->mining->work.facts.has_had_aux_daemon && view->config->aux_required);
+    if ((is_needed && !view->config->borrow_templates) || has_url(view, coin))
         return local;
     struct backend_view seen;
     backend_get_view(local, &seen);

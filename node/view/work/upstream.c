@@ -77,7 +77,7 @@ const char *view_aux_loss_effect(const struct view *view)
     if (!view->config->aux_required)
         return "Miners earn the pool's own coin only.";
     if (view->mining->work.facts.pools == POOLS_OFFER_USABLE)
-        return "Miners with an address on that chain use a fall-back pool.";
+        return "Miners with an address on that chain use a fall-back pool, if one serves them.";
     return view->mining->work.facts.has_had_aux_daemon
                ? "Miners with an address on that chain switch to their backup pool."
                : "Miners earn the pool's own coin only.";

@@ -240,13 +240,21 @@ async function judgeNodeWithoutDaemon(scene, watched, rig) {
     await node.process.kill();
     delete node.flags['aux-daemon'];
     await node.start();
+    await watched.goTo('miners');
+    await fillConnect(watched, { address: scene.address('p2wsh'),
+                                 aux_address: scene.auxAddress('dan') });
+    await watched.waitForText('#connect .progress', 'address get no work');
+    check('the form says that miners of both coins are sent away', true);
+    await node.process.kill();
+    node.flags['aux-required'] = 0;
+    await node.start();
     await rig.update();
     await rig.find((pow) => rig.isGrain(pow));
     await watched.goTo(`miner/${scene.address('p2wpkh')}`);
     await watched.waitForText('#aux', 'because it has no full node of that chain');
     await watched.waitForText('#aux a[href="#/settings/aux-daemon"]', 'add that full node');
-    await watched.waitForText('#notices a[href="#/settings/aux-daemon"]', 'Add its full node');
-    check('the advice and a notice on each page lead to the card of the missing daemon', true);
+    await watched.waitForText('#alarms a[href="#/settings/aux-daemon"]', 'Check the full node');
+    check('the advice and an alert on each page lead to the card of the missing daemon', true);
 }
 
 async function judgeConnecting(watched, scene) {

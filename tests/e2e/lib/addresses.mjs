@@ -136,7 +136,8 @@ export function addressesOfAllKinds(chain, seed) {
 
 /** The factory address of a NerdQAxe, converted for this chain. */
 export function factoryAddress(chain) {
-    return segwit(FORMS[chain].prefix, 0, Buffer.from('f4fcf1f36466bece1fac0efefc4788432104f28a', 'hex'));
+    return segwit(FORMS[chain].prefix, 0,
+                  Buffer.from('f4fcf1f36466bece1fac0efefc4788432104f28a', 'hex'));
 }
 
 export function addressOf(chain, kind, seed) {

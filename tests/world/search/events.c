@@ -477,7 +477,6 @@ static void cheat(struct stage *stage, struct site *site, const struct plan_even
                           event->way == CHEAT_SPOILS ? claim_too_much : invent_prev);
 }
 
-// Guests log in at the port for peers, never hash, and take each place that becomes free.
 static void set_release(struct stage *stage, struct site *site, const struct plan_event *event)
 {
     coin_daemon_set_version(site->daemons[COIN_OWN],
@@ -495,6 +494,7 @@ static void send_stray(struct stage *stage, struct site *site, const struct plan
         rig_dial(site->stray);
 }
 
+// Guests log in at the port for peers, never hash, and take each place that becomes free.
 static void send_guests(struct stage *stage, struct site *site, const struct plan_event *event)
 {
     for (size_t i = 0; i < STAGE_PLACES; i++) {

@@ -96,7 +96,7 @@ static enum finding find_aux_daemons(struct problem_search *search)
             ? "For up to ten minutes, miners work on its last block, which is soon outdated."
             : view_aux_loss_effect(search->view));
     bool is_needed = search->view->config->aux_required && !is_borrowing;
-    if (is_needed)
+    if (is_needed && (view_has_had_daemon(search->view, COIN_AUX) || search->feeds.is_configured))
         write_format(&search->advice, " Miners can mine %s alone instead (set aux-required = 0).",
                      problem_coin_title(search, COIN_OWN));
     propose_borrowing(search, COIN_AUX);

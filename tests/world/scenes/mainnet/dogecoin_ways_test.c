@@ -4,6 +4,7 @@
 #include "node/coin/address.h"
 #include "tests/world/scenes/loans/loans.h"
 #include "tests/world/scenes/mainnet/home.h"
+#include "tests/world/scenes/notifications/lasting.h"
 
 enum result { NO_WORK, LITECOIN_HERE, BOTH_HERE, AT_FALL_BACK };
 
@@ -160,23 +161,22 @@ WORLD_TEST(only_a_miner_that_has_mined_without_a_dogecoin_address_needs_none)
     shoal_start(home.node);
     mine_and_leave(&home, "nora.one", LOGIN_NONE);
     mine_and_leave(&home, "ana.one", LOGIN_ADDRESS);
-    mine_and_leave(&home, "mia.without", LOGIN_NONE);
-    mine_and_leave(&home, "mia.with", LOGIN_ADDRESS);
+    mine_and_leave(&home, "mia.one", LOGIN_ADDRESS);
+    mine_and_leave(&home, "mia.one", LOGIN_NONE);
+    mine_and_leave(&home, "mia.one", LOGIN_ADDRESS);
     home_remove_rig(&home, log_in(&home, "ida.one", LOGIN_NONE)); // without a share
-    assert_false(is_accepted_with_x(&home, "mia.with"));
+    assert_false(is_accepted_with_x(&home, "ana.one"));
     for (int run = 0; run < 2; run++) {
         assert_true(is_accepted_with_x(&home, "nora.one"));
         assert_true(is_accepted_with_x(&home, "nora.two"));
-        assert_true(is_accepted_with_x(&home, "mia.without"));
-        assert_false(is_accepted_with_x(&home, "mia.new"));
-        assert_false(is_accepted_with_x(&home, "ana.one"));
+        assert_true(is_accepted_with_x(&home, "mia.one"));
         assert_false(is_accepted_with_x(&home, "ida.one"));
         shoal_stop(home.node);
         shoal_start(home.node);
     }
     struct rig *rig = log_in(&home, "nora.one", LOGIN_X);
     assert_true(shoal_upgrade(home.node));
-    home_pass(&home, MINUTE);
+    world_advance(world, MINUTE);
     assert_int_equal(result_of(&home, rig), LITECOIN_HERE);
     assert_true(mainnet_reports(home.node, "alerts.0.severity", "loss"));
     assert_true(home_has_alert(&home, "no_aux_address"));
@@ -186,11 +186,15 @@ WORLD_TEST(node_without_dogecoin_has_no_problem_until_a_miner_asks_for_it)
 {
     struct home home = begin(world, false);
     home_add_pool(&home);
+    shoal_configure(home.node, "stratum-public = 1");
     shoal_start(home.node);
     struct rig *none = log_in(&home, "nora", LOGIN_NONE);
     home_pass(&home, 10 * MINUTE);
     assert_int_equal(json_size(json_get(shoal_ask(home.node, "status"), "alerts")), 0);
     assert_true(mainnet_reports(home.node, "choice.code", "daemon"));
+
+    mainnet_rig(home.node, (struct rig_options){.name = "guest", .port = SHOAL_PEER_PORT});
+    assert_false(home_has_alert(&home, "aux_daemon"));
 
     struct rig *both = log_in(&home, "ana", LOGIN_ADDRESS);
     assert_int_equal(result_of(&home, both), AT_FALL_BACK);
@@ -234,4 +238,68 @@ WORLD_TEST(borrower_of_dogecoin_that_loses_its_lender_is_never_disconnected)
         assert_int_equal(result_of(&home, rig), has_pool ? AT_FALL_BACK : LITECOIN_HERE);
         assert_true(home_has_alert(&home, "aux_no_lender"));
     }
+}
+
+static void pass_step(void *home)
+{
+    home_pass(home, SECOND);
+}
+
+WORLD_TEST(missing_address_lasts_until_the_miner_has_one)
+{
+    struct home home = begin(world, true);
+    const struct lasting lasting = {
+        .node = home.node, .hook = inbox_new(world, "hook"), .step = pass_step, .context = &home};
+    shoal_configure(home.node, "notify = http://hook/");
+    shoal_start(home.node);
+    mine_and_leave(&home, "nora", LOGIN_NONE);
+    struct rig *rig = log_in(&home, "nora", LOGIN_X);
+    lasting_keep("no_aux_address", &lasting);
+    home_remove_rig(&home, rig);
+    log_in(&home, "nora", LOGIN_ADDRESS);
+    lasting_end("no_aux_address", &lasting);
+}
+
+WORLD_TEST(found_dogecoin_core_is_like_a_named_one_at_a_reload_and_without_miners)
+{
+    struct home home = begin(world, true);
+    shoal_start(home.node);
+    struct rig *rig = log_in(&home, "ana", LOGIN_ADDRESS);
+    shoal_configure(home.node, "aux-daemon-poll = 2");
+    shoal_reload(home.node);
+    world_advance(world, 5 * SECOND);
+    assert_int_equal(result_of(&home, rig), BOTH_HERE);
+    home_remove_rig(&home, rig);
+    shoal_stop(home.node);
+    mainnet_daemon_stop(home.daemons[COIN_AUX]);
+    shoal_start(home.node);
+    home_pass(&home, 30 * MINUTE);
+    assert_true(home_has_alert(&home, "aux_daemon"));
+    assert_true(mainnet_reports(home.node, "choice.code", "no_aux_work"));
+}
+
+WORLD_TEST(new_borrower_without_a_lender_is_told_so)
+{
+    struct home home = home_prepare(world, MAINNET_LITECOIN, WAY_FOUND, WAY_FOUND);
+    shoal_configure(home.node, "borrow-templates = 1");
+    shoal_start(home.node);
+    log_in(&home, "ana", LOGIN_ADDRESS);
+    assert_true(home_has_alert(&home, "no_lender"));
+}
+
+WORLD_TEST(fixed_litecoin_address_at_a_fall_back_pool_needs_a_dogecoin_address)
+{
+    struct home home = home_prepare(world, MAINNET_LITECOIN, WAY_FILE, WAY_FILE);
+    home_add_pool(&home);
+    struct rig *rig = home_add_rig(&home, "ana", LOGIN_ADDRESS);
+    shoal_configure(home.node, "upstream-user = %s.rig\nupstream-password = x", rig_address(rig));
+    shoal_start(home.node);
+    home_pass(&home, 3 * MINUTE);
+    assert_true(home_has_alert(&home, "upstream_no_aux"));
+    shoal_configure(home.node, "upstream-password = c=LTC,doge=%s",
+                    owner_address(world, "dogecoin", "ben"));
+    shoal_reload(home.node);
+    home_pass(&home, MINUTE);
+    assert_int_equal(result_of(&home, rig), AT_FALL_BACK);
+    assert_false(home_has_alert(&home, "upstream_no_aux"));
 }

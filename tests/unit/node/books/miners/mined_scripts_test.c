@@ -27,7 +27,7 @@ static void pass_day(struct fixture *fixture)
 UNIT_TEST(guests_do_not_displace_an_idle_owner, set_up, tear_down)
 {
     struct fixture *fixture = *state;
-    struct mined_scripts scripts = {.all.count = 0};
+    struct mined_scripts scripts = {.count = 0};
     for (uint32_t i = 0; i <= GUESTS; i++) {
         const struct script payout = wrapped(i);
         const struct stratum_checked_share share = {
@@ -39,7 +39,7 @@ UNIT_TEST(guests_do_not_displace_an_idle_owner, set_up, tear_down)
     assert_true(mined_scripts_load(&scripts, fixture->store));
     for (uint32_t i = 0; i <= GUESTS + 1; i++) {
         const struct script payout = wrapped(i);
-        assert_int_equal(script_prefixes_have(&scripts.all, &payout), i <= GUESTS);
+        assert_int_equal(mined_scripts_has(&scripts, &payout), i <= GUESTS);
     }
-    mined_scripts_clear(&scripts);
+    free(scripts.items);
 }

@@ -68,6 +68,12 @@ bool chain_query_tip(const struct backend *backend, struct chain_query_tip *tip)
     return backend->tip > 0;
 }
 
+bool backend_is_only_sought(const struct backend *backend)
+{
+    (void)backend;
+    return false;
+}
+
 const struct refused_branches *backend_refused_branches(struct backend *backend)
 {
     (void)backend;

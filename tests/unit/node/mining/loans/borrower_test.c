@@ -312,6 +312,9 @@ UNIT_TEST(auxiliary_template_ends_when_its_tip_is_twenty_minutes_old, set_up, te
     struct loan *loan = *state;
     const struct chain_params *toy = loan->fixture.pool.chain;
     loan->fixture.pool.chain = chain_params_by_name("litecoin");
+    loan->fixture.config.lender.count = 1;
+    memset(loan->fixture.config.lender.items[0], '7', 64);
+    borrower_configure(loan->borrower);
     for (int minute = 0; minute < 20; minute++) {
         assert_int_equal(loan->expiries, 0);
         lend(loan, COIN_AUX, 1);

@@ -135,7 +135,7 @@ UNIT_TEST(miner_fails_over_without_a_template_unless_the_operator_forbids_it, se
     assert_true(node->mining.work.is_wanted);
     work_make(&node->mining.work);
     assert_true(gets_job(node, &payee_of_both, &info)); // its daemon has never worked
-    node->mining.firsts.reached = FIRST_AUX_DAEMON;
+    node->mining.work.facts.has_had_aux_daemon = true;
     work_follow_sources(&node->mining.work);
     assert_int_equal(node->mining.work.mint->aux_work.height, 0);
     assert_int_equal(node->mining.work.mint->aux_work.value,

@@ -26,11 +26,15 @@ static struct feeds_view *fall_back(void)
 __typeof__(backend_get_view) __wrap_backend_get_view;
 
 // The fixture has no backend for the auxiliary chain, unless a test opens one.
-static struct backend *aux_backend;
+static struct backend **aux_backend(void)
+{
+    static struct backend *backend;
+    return &backend;
+}
 
 void __wrap_backend_get_view(struct backend *backend, struct backend_view *view)
 {
-    *view = daemons()[backend == NULL || backend == aux_backend ? COIN_AUX : COIN_OWN];
+    *view = daemons()[backend == NULL || backend == *aux_backend() ? COIN_AUX : COIN_OWN];
 }
 
 __typeof__(feeds_view) __wrap_feeds_view;
@@ -159,7 +163,7 @@ UNIT_TEST(auxiliary_daemon_without_work_is_a_problem_once_it_is_no_longer_awaite
     struct backend_view *aux = reset(COIN_AUX);
     aux->has_work = false;
     assert_true(mining_open_daemons(&fixture->node.mining, COIN_AUX, &fixture->error));
-    aux_backend = fixture->node.mining.coins[COIN_AUX].daemons.backend;
+    *aux_backend() = fixture->node.mining.coins[COIN_AUX].daemons.backend;
     aux->daemons[0].is_found = true;
     merged->awaited_until.ms = INT64_MAX;
     assert_int_equal(find(fixture, PROBLEM_NO_DAEMON, COIN_AUX).level, NONE);
@@ -171,7 +175,7 @@ UNIT_TEST(auxiliary_daemon_without_work_is_a_problem_once_it_is_no_longer_awaite
     aux->daemons[0] =
         (struct daemon_view){.state = DAEMON_DOWN, .is_absent = true, .answered_ms_ago = -1};
     assert_int_equal(find(fixture, PROBLEM_NO_DAEMON, COIN_AUX).level, NONE); // no miner needs it
-    aux_backend = NULL;
+    *aux_backend() = NULL;
 }
 
 UNIT_TEST(warnings_are_those_of_the_first_daemon_that_has_one, node_fixture_set_up_merged,
