@@ -65,7 +65,7 @@ endforeach()
 add_test(NAME world_repeats COMMAND sh -c [[
   run() { WORLD_LOG=1 "$@" world 'two_nodes*' 2>&1 >/dev/null; }
   first=$(run "$@") && test "$first" = "$(run "$@")" &&
-    test "$first" != "$(export WORLD_SEED=0; run "$@")"
+    test "$first" != "$(export WORLD_3=0; run "$@")"
   ]] sh ${CMAKE_CROSSCOMPILING_EMULATOR} $<TARGET_FILE:world_test>)
 shoal_label_test(world_repeats world_test)
 shoal_test_data(world_test docs/farms/pausing.md docs/reference/platforms.md docs/site/README.md
@@ -97,6 +97,11 @@ add_story(30 30 ${no_move})
 # Miners stay with a daemon that gets each block late, although a lender has it.
 #   plan.c: choose_source ignores PEERS_OFFER_AHEAD if the daemon has late blocks
 add_story(late 4 6fbfffffffe00000000)
+# Devices stay on the tip of a daemon that has stalled.
+#   plan.c: find_stop without REASON_BEHIND
+# An outdated daemon gives jobs for the pool.
+#   plan.c: is_forked ignores is_outdated
+add_story(main_rules 4 0 --main-rules)
 # A node finds links on the tip of a daemon that is behind.
 #   plan.c: find_solo_reason without REASON_BEHIND
 add_story(46 46 6f0001bfffe60024628)
@@ -104,7 +109,7 @@ add_story(46 46 6f0001bfffe60024628)
 #   plan.c: find_solo_reason without REASON_IN_DOUBT
 add_story(outage 30 6affffffffe00000000)
 # The end of a Dogecoin loan disconnects the miners of a working litecoind.
-#   merged.c: merged_is_required also holds for a borrower that has served Dogecoin work
+#   plan.c: choose_for_both_coins ignores has_had_aux_daemon
 add_story(635 635 ${no_move})
 # One refused user name locks all miners out of a fall-back pool.
 #   upstream/feeds.c: is_any_pool_alive without is_refusing
@@ -182,6 +187,9 @@ add_story(failing 8 6fe2000000400000000 --devices failing)
 # An address seems slower than its only worker, which once left without a share.
 #   miner_book_workers.c: no call of restart_unused_rates
 add_story(57374 57374 6fe005ebb5c64000008)
+# A live upgrade raises an alarm in a first sync of Dogecoin Core, which is silent for a while.
+#   stall.c: stall_judge ignores is_in_first_sync
+add_story(silent_sync 13900050 86a07fff7e66020660)
 # A resting node blames its lost Dogecoin work for its solo jobs.
 #   problems/alerts.c: find_cause without the case of PROBLEM_SOLO
 add_story(rest 5 6c00000000000000000 --rest)
@@ -239,6 +247,9 @@ add_story(last_solo_job 11310052 179812007dfa82020004 --devices real)
 # It blames the node for the headers that an unknown ASIC repeats for lack of a difficulty floor.
 #   floors.c: __wrap_stratum_new leaves bits_rule as it is
 add_story(unknown_asic 11310000 19dabe0007fe62004620 --devices real)
+# It misses the jobs for the pool that a restored node has for some seconds.
+#   rule_needs.c: is_at_start is always false
+add_story(brief_jobs 13902042 1980f002e3dc62020008 --devices real)
 # It expects fees at once from chips that lag behind their jobs.
 #   rule_waste.c: is_owed_fees ignores job_lag_s
 add_story(lagging_chips 15 1aa18002a7e2002002c --devices real)

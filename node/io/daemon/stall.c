@@ -37,7 +37,11 @@ enum sync_state stall_judge(const struct backend *backend)
                                     ? SYNC_STALLED
                                 : mono_is_due(watch->proven_at, now) ? SYNC_ADVANCES
                                                                      : SYNC_UNPROVEN;
-        if (coin_daemon_shown_state(&backend->daemons[i]) == DAEMON_SYNCING && state > best)
+        enum daemon_state shown = coin_daemon_shown_state(&backend->daemons[i]);
+        // A new process may find the daemon silent, while it writes its cache.
+        bool is_syncing =
+            shown == DAEMON_SYNCING || (shown == DAEMON_CHECKING && backend->is_in_first_sync);
+        if (is_syncing && state > best)
             best = state;
     }
     return best;

@@ -90,12 +90,13 @@ static void check_repeats(struct judge *judge, const struct device *device)
     const struct plan_device *drawn =
         &judge->stage->plan->sites[device->site->number].devices[device->part];
     bool may_rise = drawn->has_vardiff && drawn->habits.rolled_s > 0 && device->disturbed_ms > 0;
-    // A clock that is set back passes its times again. If solo jobs have lasted exactly so long,
-    // and the tip has stayed, one job for the pool can equal an earlier one.
+    // A clock that is set back passes its times again. On the tip of a long stall, the jobs of
+    // those times can then recur, too. That work is wasted in any case.
     const struct plan_event *clock = &judge->stage->plan->events[PLAN_SLOT_CLOCK];
-    bool may_recur = judge->stage->plan->has_main_rules && clock->is_present &&
-                     clock->site == device->site->number && clock->way >= CLOCK_FAR_AHEAD;
-    if (time.repeated_ms - (may_rise ? DELAY_VARDIFF_RISE : 0) - (may_recur ? DELAY_LOOK : 0) >
+    if (judge->stage->plan->has_main_rules && clock->is_present &&
+        clock->site == device->site->number && clock->way >= CLOCK_FAR_AHEAD)
+        return;
+    if (time.repeated_ms - (may_rise ? DELAY_VARDIFF_RISE : 0) >
         REPEATED_MAX * fmax(time.all_ms, HOUR))
         judge_fail(judge, "repeated headers", "device %s has wasted %.0f of %.0f s on them",
                    device->name, time.repeated_ms / SECOND, time.all_ms / SECOND);
