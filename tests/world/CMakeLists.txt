@@ -248,7 +248,7 @@ add_story(last_solo_job 11310052 179812007dfa82020004 --devices real)
 #   floors.c: __wrap_stratum_new leaves bits_rule as it is
 add_story(unknown_asic 11310000 19dabe0007fe62004620 --devices real)
 # It misses the jobs for the pool that a restored node has for some seconds.
-#   rule_needs.c: is_at_start is always false
+#   sources.c: is_starting is always false
 add_story(brief_jobs 13902042 1980f002e3dc62020008 --devices real)
 # It expects fees at once from chips that lag behind their jobs.
 #   rule_waste.c: is_owed_fees ignores job_lag_s
