@@ -180,9 +180,18 @@ uint64_t life_mine(struct life_scene *scene, int seconds)
     snprintf(url, sizeof url, "127.0.0.1:%u", scene->server.process->stratum_port);
     snprintf(hashrate, sizeof hashrate, "%.0f",
              u256_to_double(&work) / BENCH_SIZE(pool.link_spacing, 1));
-    const char *argv[] = {
-        program,         "--url",      url,      "--user",        ADDRESS, "--password",
-        "d=0.000000001", "--hashrate", hashrate, "--connections", "2",     NULL};
+    const char *argv[] = {program,
+                          "--url",
+                          url,
+                          "--user",
+                          ADDRESS,
+                          "--password",
+                          "d=0.000000001,doge=none",
+                          "--hashrate",
+                          hashrate,
+                          "--connections",
+                          "2",
+                          NULL};
     pid_t miner = process_start(argv, log);
     uint64_t before = ask_height(&scene->other);
     watch(scene, seconds * 1000);
