@@ -49,7 +49,8 @@ set(SLOW_TESTS dht_test dht_mend_test dht_network_mend_test dht_gossip_mesh_test
   world_search_devices_11 world_search_failing world_search_rest
   world_search_lone_loss world_search_missed_shares
   world_search_117 world_search_fast world_cash_crossing world_two_coins world_firmware
-  world_old_pool world_doubt world_reach world_backup_pool world_search_main_rules world_dogecoin_ways world_bad_daemons)
+  world_old_pool world_doubt world_reach world_backup_pool
+  world_search_main_rules world_dogecoin_ways world_bad_daemons)
 
 # --release runs the tests with these two labels under ThreadSanitizer and for ARM, and --all runs
 # the rest.

@@ -65,7 +65,7 @@ endforeach()
 add_test(NAME world_repeats COMMAND sh -c [[
   run() { WORLD_LOG=1 "$@" world 'two_nodes*' 2>&1 >/dev/null; }
   first=$(run "$@") && test "$first" = "$(run "$@")" &&
-    test "$first" != "$(export WORLD_3=0; run "$@")"
+    test "$first" != "$(export WORLD_SEED=0; run "$@")"
   ]] sh ${CMAKE_CROSSCOMPILING_EMULATOR} $<TARGET_FILE:world_test>)
 shoal_label_test(world_repeats world_test)
 shoal_test_data(world_test docs/farms/pausing.md docs/reference/platforms.md docs/site/README.md
