@@ -55,9 +55,6 @@ bool settings_daemon_edit_local(struct settings_change *change);
 // Like settings_daemon_edit_local, after a change of coin. Fails if the resulting daemon appears to
 // follow another chain.
 bool settings_daemon_edit_other_coin(struct settings_change *change);
-// Looks for the auxiliary chain's daemon on this machine, unless one is set. The node itself stops
-// looking once it has a configured daemon.
-bool settings_daemon_keep_aux(struct settings_change *change);
 // Whether the daemon of change->fresh runs the chain of change->pool.
 bool settings_daemon_test(struct settings_change *change);
 // Reads the anchor of a new pool from the daemon that the node would use after the edits so far.

@@ -170,26 +170,19 @@ static bool edit_local(struct settings_change *change, bool is_aux)
                            found.url, caution.text, chain->daemon_product, chain->daemon_product);
 }
 
-// Sets the daemon on this machine, if there is one. Neither a locked key nor a missing daemon is a
-// problem.
-static bool try_local(struct settings_change *change, bool is_aux)
-{
-    struct error ignored;
-    struct trial_daemon found;
-    return settings_is_locked(&change->before, NULL, keys[is_aux][KEY_URL], &ignored) ||
-           settings_is_locked(&change->before, NULL, keys[is_aux][KEY_COOKIE], &ignored) ||
-           !find_local(change, is_aux, &found) ||
-           set_daemon(change, is_aux, found.url, found.cookie);
-}
-
 bool settings_daemon_edit_typed(struct settings_change *change)
 {
     return edit_typed(change, false);
 }
 
+// Neither a locked key nor a missing daemon is a problem.
 bool settings_daemon_edit_local(struct settings_change *change)
 {
-    return try_local(change, false);
+    struct error ignored;
+    struct trial_daemon found;
+    return settings_is_locked(&change->before, NULL, keys[false][KEY_URL], &ignored) ||
+           settings_is_locked(&change->before, NULL, keys[false][KEY_COOKIE], &ignored) ||
+           !find_local(change, false, &found) || set_daemon(change, false, found.url, found.cookie);
 }
 
 // A daemon that lacks the blocks in which two coins differ passes the test for both. The operator
@@ -197,7 +190,7 @@ bool settings_daemon_edit_local(struct settings_change *change)
 bool settings_daemon_edit_other_coin(struct settings_change *change)
 {
     struct trial_daemon found = {.chain = NULL};
-    if (!try_local(change, false))
+    if (!settings_daemon_edit_local(change))
         return false;
     const struct pool_daemon daemon = edited_daemon(change, false);
     if (daemon.url[0] == '\0' || !trial_daemon_detect(&daemon, &found) ||
@@ -207,12 +200,6 @@ bool settings_daemon_edit_other_coin(struct settings_change *change)
                            "The pool is on %s, but your full node is on %s. Enter the URL of a "
                            "full node of the pool's chain, or choose another pool.",
                            chain_title(change->pool.chain), chain_title(found.chain));
-}
-
-bool settings_daemon_keep_aux(struct settings_change *change)
-{
-    return change->pool.aux_chain == NULL || change->setup.aux_daemon.urls.count > 0 ||
-           try_local(change, true);
 }
 
 static bool has_none(const struct settings_change *change)
@@ -357,8 +344,7 @@ static bool edit_own(struct settings_change *change)
         return edit_first(change) && settings_daemon_detect(change) && edit_meanwhile(change);
     if (has_none(change))
         return edit_none(change, false);
-    return edit(change, false) &&
-           (change->before.daemon.urls.count > 0 || settings_daemon_keep_aux(change));
+    return edit(change, false);
 }
 
 // At the first start, the card of the pool compares the daemon with its choice.
@@ -376,7 +362,7 @@ static bool edit_first_aux(struct settings_change *change)
     if (has_none(change))
         return edit_none(change, true);
     if (url[0] == '\0')
-        return settings_daemon_keep_aux(change);
+        return true;
     if (change->pool.chain == NULL && change->daemon.chain == NULL)
         return false; // the coin is unknown, and the first daemon or the pool has a problem
     if (aux_chain_of(change) == NULL)

@@ -161,20 +161,17 @@ static bool set_joining(struct settings_change *change, struct pool_wish *wish)
 static bool set_daemons(struct settings_change *change, struct pool_wish *wish)
 {
     bool has_other_coin = change->pool.chain != change->left.chain;
-    bool has_other_aux = change->pool.aux_chain != change->left.aux_chain;
-    bool was_sought = change->before.daemon.urls.count == 0, is_set = true;
-    if (has_other_aux)
+    if (change->pool.aux_chain != change->left.aux_chain)
         settings_daemon_replace(&change->setup, &wish->earlier, true);
     settings_member_plain(change, "url", wish->text);
     if (wish->text[0] != '\0')
-        is_set = settings_daemon_edit_typed(change);
-    else if (has_other_coin && wish->earlier.daemon.urls.count > 0)
+        return settings_daemon_edit_typed(change);
+    if (has_other_coin && wish->earlier.daemon.urls.count == 0)
+        return settings_daemon_edit_other_coin(change);
+    if (has_other_coin)
         settings_daemon_replace(&change->setup, &wish->earlier, false);
-    else if (has_other_coin)
-        is_set = settings_daemon_edit_other_coin(change);
-    else if (was_sought)
-        is_set = settings_daemon_edit_local(change);
-    return is_set && (!(has_other_aux || was_sought) || settings_daemon_keep_aux(change));
+    return has_other_coin || change->before.daemon.urls.count > 0 ||
+           settings_daemon_edit_local(change);
 }
 
 static bool set_pool(struct settings_change *change, struct pool_wish *wish)

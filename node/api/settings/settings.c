@@ -411,8 +411,7 @@ static bool keep_found_daemon(struct settings_change *change)
     if (change->setup.daemon.urls.count == 0)
         return true;
     private_file_abandon(change->path);
-    return settings_daemon_keep_aux(change) && prepare(change, change->path, &change->setup) &&
-           read_again(change);
+    return prepare(change, change->path, &change->setup) && read_again(change);
 }
 
 void settings_change_run(struct settings_change *change)
