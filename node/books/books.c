@@ -47,6 +47,8 @@ bool books_open(struct books *books, struct error *error)
         .hashes_per_difficulty = books->hashes_per_difficulty,
         .addresses_max = ADDRESSES_MAX,
         .workers_max = WORKERS_MAX,
+        .loads_mined_scripts =
+            chain_has_old_form(books->pool->chain) || books->pool->aux_chain != NULL,
     };
     books->opened = now_of(books);
     books->miner_book = miner_book_new(&options, now_of(books));

@@ -28,6 +28,7 @@ enum record_kind {
     RECORD_MINER_BAN,       // mining/swarm/bans.c
     RECORD_UPSTREAM_ROOM,   // mining/upstream/pool_logins.c
     RECORD_ADDRESS,         // books/miners/miner_book_store.c
+    RECORD_AUX_ONLY,        // books/miners/miner_book_store.c
     RECORD_WORKER_FIGURES,  // books/miners/miner_book_store.c
     RECORD_WORKER_CHART,    // books/miners/work_chart.h
     RECORD_WORKER_HISTORY,  // books/miners/work_chart.h

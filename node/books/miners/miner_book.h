@@ -32,7 +32,8 @@ struct miner_book_options {
     const struct book_clock *clock; // the source of the times that the caller passes in
     double hashes_per_difficulty;   // work of a share of difficulty 1
     size_t addresses_max;
-    size_t workers_max; // in total
+    size_t workers_max;       // in total
+    bool loads_mined_scripts; // miner_book_has_mined needs them
 };
 
 // Loads the saved book. env, store and clock are borrowed. NULL if the store cannot be read.
@@ -97,7 +98,6 @@ struct miner_view {
     size_t workers_count;
     uint32_t connections;
     uint32_t aux_connections; // those with an address on the auxiliary chain
-    bool has_only_aux_work;   // it has begun to mine since the start, and only with such an address
     struct miner_figures figures;
     double foreign_hashrate_1d; // the part of the day's average that went to fall-back pools
 };
@@ -179,6 +179,10 @@ void miner_book_each(const struct miner_book *book, struct now now,
 // False if the address has never mined here, or was dropped.
 bool miner_book_find(const struct miner_book *book, const struct script *payout, struct now now,
                      struct miner_view *view);
+// True if the address has mined the pool's coin at this node, even if the book has dropped it.
+bool miner_book_has_mined(const struct miner_book *book, const struct script *payout);
+// Likewise, but false if all that work is known to have had an auxiliary address.
+bool miner_book_has_mined_without_aux(const struct miner_book *book, const struct script *payout);
 // The best shares of an address; with NULL those of all addresses.
 void miner_book_best_shares(const struct miner_book *book, const struct script *payout,
                             struct best_shares *best);

@@ -5,6 +5,7 @@
 #include <sys/queue.h>
 #include "node/base/collections/map.h"
 #include "node/base/team.h"
+#include "node/books/miners/mined_scripts.h"
 #include "node/books/miners/miner_book.h"
 #include "node/books/miners/work_days_parts.h"
 #include "node/books/miners/worker_facts.h"
@@ -119,7 +120,9 @@ struct payout_group {
     TAILQ_HEAD(, worker) idle;             // workers without a connection, the idlest first
     uint32_t connections, aux_connections; // as in struct miner_view
     enum miner_origin origin;
-    bool has_only_aux_work; // as in struct miner_view; not saved
+    // All its work at this node has had an auxiliary address. False if that is unknown, as for work
+    // in earlier pools and releases: to refuse an unattended miner is the worse error.
+    bool has_only_aux_work;
     // Another address has taken its place. It is freed once its workers are forgotten.
     bool is_evicted;
     size_t index;                    // its position in book->groups
@@ -165,17 +168,18 @@ struct miner_book {
     TAILQ_HEAD(, worker) idle_guests;
     size_t guest_groups_count, guest_workers_count;
     struct activity_counts activities;
-    size_t evicted_count;            // groups with is_evicted
-    size_t removed_count;            // workers with is_removed
-    uint64_t removal_sequence;       // see miner_book_removal_sequence
-    struct worker_order workers;     // lists the workers of all addresses
-    struct work_days *days;          // its table finds addresses and workers
-    struct map *facts;               // holds one copy of the facts that workers share
-    struct map *hosts;               // script and IP address -> struct worker_host
-    struct map *sessions;            // session id -> struct session_owner
-    struct mono_time left_out_until; // see miner_book_is_full
-    struct mono_time turn_at;        // when the round of groups continues
-    struct mono_time workers_at;     // when the rounds of workers and counts continue
+    size_t evicted_count;               // groups with is_evicted
+    size_t removed_count;               // workers with is_removed
+    uint64_t removal_sequence;          // see miner_book_removal_sequence
+    struct worker_order workers;        // lists the workers of all addresses
+    struct work_days *days;             // its table finds addresses and workers
+    struct mined_scripts mined_scripts; // empty without loads_mined_scripts
+    struct map *facts;                  // holds one copy of the facts that workers share
+    struct map *hosts;                  // script and IP address -> struct worker_host
+    struct map *sessions;               // session id -> struct session_owner
+    struct mono_time left_out_until;    // see miner_book_is_full
+    struct mono_time turn_at;           // when the round of groups continues
+    struct mono_time workers_at;        // when the rounds of workers and counts continue
     struct mono_time loaded_at;
     int64_t wall_ahead_ms; // the wall clock less the monotonic one, at the start
     struct round groups_round, workers_round, counts_round;
@@ -312,6 +316,7 @@ struct saved_address miner_book_read_address(struct bytes_view value);
 void miner_book_keep_group(const struct miner_book *book, struct payout_group *group,
                            struct now now);
 void miner_book_keep_worker(const struct miner_book *book, struct worker *worker, struct now now);
+void miner_book_keep_aux_only(const struct miner_book *book, const struct payout_group *group);
 // Removes the records of an address without workers, or of a worker.
 void miner_book_drop_group(const struct miner_book *book, const struct payout_group *group);
 void miner_book_drop_worker(const struct miner_book *book, const struct worker *worker);

@@ -203,6 +203,18 @@ static void group_add(struct miner_book *book, struct payout_group *group,
     group->has_new_figures = true;
 }
 
+// Call it before an accepted share enters the tally.
+static void note_aux_work(const struct miner_book *book, const struct session_owner *owner)
+{
+    struct payout_group *group = owner->group;
+    if (owner->has_aux_address == group->has_only_aux_work ||
+        (owner->has_aux_address && (group->tally.work_accepted > 0 ||
+                                    mined_scripts_has(&book->mined_scripts, &group->payout))))
+        return;
+    group->has_only_aux_work = owner->has_aux_address;
+    miner_book_keep_aux_only(book, group);
+}
+
 void miner_book_checked(struct miner_book *book, const struct stratum_checked_share *checked,
                         struct now now)
 {
@@ -218,9 +230,7 @@ void miner_book_checked(struct miner_book *book, const struct stratum_checked_sh
         memory_prefetch(owner->group->address, offsetof(struct work_address, names));
     }
     if (owner != NULL && is_good)
-        owner->group->has_only_aux_work =
-            owner->has_aux_address && (owner->group->has_only_aux_work ||
-                                       tally_shares(&owner->group->tally, STRATUM_ACCEPTED) == 0);
+        note_aux_work(book, owner);
     if (owner != NULL)
         group_add(book, owner->group, checked, hashes, now);
     else if (is_good && checked->payout != NULL && !checked->is_guest &&

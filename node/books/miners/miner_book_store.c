@@ -1,5 +1,6 @@
 // Saves and loads the book of miners. The keys of its records:
 //   RECORD_ADDRESS          script
+//   RECORD_AUX_ONLY         script; no value. It exists while the address has_only_aux_work
 //   RECORD_WORKER_FIGURES   size of script || script || name
 // In earlier releases, the record of an address also had its charts (released_rings.h). In the
 // first releases, it had its workers too.
@@ -229,8 +230,18 @@ void miner_book_keep_worker(const struct miner_book *book, struct worker *worker
     worker->is_changed = worker->has_new_figures = false;
 }
 
+void miner_book_keep_aux_only(const struct miner_book *book, const struct payout_group *group)
+{
+    if (group->has_only_aux_work)
+        record_put(book->options.store, RECORD_AUX_ONLY, group_key(group), RECORD_NO_KEY);
+    else
+        record_remove(book->options.store, RECORD_AUX_ONLY, group_key(group));
+}
+
 void miner_book_drop_group(const struct miner_book *book, const struct payout_group *group)
 {
+    if (group->has_only_aux_work)
+        record_remove(book->options.store, RECORD_AUX_ONLY, group_key(group));
     record_remove(book->options.store, RECORD_ADDRESS, group_key(group));
 }
 
@@ -365,6 +376,16 @@ static bool load_group(void *context, struct bytes_view key, struct bytes_view v
     return true;
 }
 
+// After a crash, an address may lack its own record. NULL if the book has no room for it.
+static struct payout_group *load_group_of(const struct book_load *load, const struct script *payout)
+{
+    struct miner_book *book = load->book;
+    struct payout_group *group = miner_book_group(book, payout);
+    if (group == NULL && book->groups_count < book->options.addresses_max)
+        group = miner_book_add_group(book, payout, ORIGIN_UNKNOWN, load->now);
+    return group;
+}
+
 static bool load_figures(void *context, struct bytes_view key, struct bytes_view value)
 {
     const struct book_load *load = context;
@@ -376,9 +397,7 @@ static bool load_figures(void *context, struct bytes_view key, struct bytes_view
     if (!read_worker_key(key, &payout, name) || !head_fields(&codec, FIGURES_VERSION, &shape) ||
         miner_book_worker(book, &payout, name) != NULL)
         return true;
-    struct payout_group *group = miner_book_group(book, &payout);
-    if (group == NULL && book->groups_count < book->options.addresses_max)
-        group = miner_book_add_group(book, &payout, ORIGIN_UNKNOWN, load->now);
+    struct payout_group *group = load_group_of(load, &payout);
     if (group == NULL)
         return true;
     struct worker *worker = group_load_worker(book, group, name, load->now);
@@ -387,6 +406,17 @@ static bool load_figures(void *context, struct bytes_view key, struct bytes_view
     worker_set_origin(book, worker, origin_field(&codec, ORIGIN_UNKNOWN));
     worker_end_fields(&codec, worker, &facts, &worker->mark);
     worker_facts_set(book->facts, &worker->facts, &facts);
+    return true;
+}
+
+static bool load_aux_only(void *context, struct bytes_view key, struct bytes_view value)
+{
+    struct script payout;
+    (void)value;
+    struct payout_group *group =
+        script_from_bytes(&payout, key.data, key.size) ? load_group_of(context, &payout) : NULL;
+    if (group != NULL)
+        group->has_only_aux_work = true;
     return true;
 }
 
@@ -402,7 +432,9 @@ bool miner_book_load(struct miner_book *book, struct now now)
     load.rings = memory_new(book->options.addresses_max, sizeof(*load.rings));
     bool is_read = load_kind(&load, RECORD_ADDRESS, load_group) &&
                    load_kind(&load, RECORD_WORKER_FIGURES, load_figures) &&
-                   work_days_load(book->days);
+                   load_kind(&load, RECORD_AUX_ONLY, load_aux_only) && work_days_load(book->days) &&
+                   (!book->options.loads_mined_scripts ||
+                    mined_scripts_load(&book->mined_scripts, book->options.store));
     if (is_read) {
         migrate(&load);
         miner_book_settle(book, now);

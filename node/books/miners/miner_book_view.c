@@ -33,7 +33,6 @@ static void view_group(const struct payout_group *group, struct now now, struct 
     view->workers_count = group->workers.count;
     view->connections = group->connections;
     view->aux_connections = group->aux_connections;
-    view->has_only_aux_work = group->has_only_aux_work;
     view_tally(&group->tally, &view->figures);
     view_rate(&group->tally.rate, now, &view->figures);
     view->foreign_hashrate_1d = rate_get(&group->foreign_rate, RATE_1D, now.mono);
@@ -66,6 +65,20 @@ bool miner_book_find(const struct miner_book *book, const struct script *payout,
     if (group != NULL)
         view_group(group, now, view);
     return group != NULL;
+}
+
+// The tally adds the work that had not reached the statements by the start.
+bool miner_book_has_mined(const struct miner_book *book, const struct script *payout)
+{
+    const struct payout_group *group = miner_book_group(book, payout);
+    return (group != NULL && group->tally.work_accepted > 0) ||
+           mined_scripts_has(&book->mined_scripts, payout);
+}
+
+bool miner_book_has_mined_without_aux(const struct miner_book *book, const struct script *payout)
+{
+    const struct payout_group *group = miner_book_group(book, payout);
+    return (group == NULL || !group->has_only_aux_work) && miner_book_has_mined(book, payout);
 }
 
 void miner_book_best_shares(const struct miner_book *book, const struct script *payout,

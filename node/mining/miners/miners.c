@@ -609,10 +609,6 @@ bool miners_open(struct node_miners *miners, struct error *error)
     miners_set_limits(miners);
     if (!restore_bans(miners, error))
         return false;
-    const struct pool *pool = miners->core->pool;
-    if ((chain_has_old_form(pool->chain) || pool->aux_chain != NULL) &&
-        !mined_scripts_load(&miners->mined_scripts, miners->core->store))
-        return error_set(error, "the work of miners" RECORD_UNREADABLE);
     miners_configure_devices(miners);
     feeds_start(miners->feeds);
     return miners_listen(miners, error);
@@ -640,7 +636,6 @@ void miners_close(struct node_miners *miners)
     feeds_free(miners->feeds);
     stratum_free(miners->stratum);
     map_free(miners->sockets);
-    free(miners->mined_scripts.items);
     free(miners->addresses.items);
     net_timer_free(miners->timer);
     devices_free(miners->devices);

@@ -4,7 +4,6 @@
 
 #include "node/base/error.h"
 #include "node/base/collections/map.h"
-#include "node/books/miners/mined_scripts.h"
 #include "node/io/net/interfaces.h"
 #include "node/io/net/tcp.h"
 #include "node/mining/devices/heat.h"
@@ -48,7 +47,6 @@ struct node_miners {
     struct heat heat;
     struct net_listener *listeners[2 * CONFIG_LIST_MAX];
     size_t listeners_count;
-    struct mined_scripts mined_scripts; // only with old forms of addresses, or merged mining
     struct home_address home;
     struct net_addresses addresses; // of this machine
     struct mono_time addresses_until;

@@ -85,27 +85,16 @@ static void on_device_refused(void *context, const struct stratum_refused_device
               LOG_U64("coinbase_max", device->coinbase_max), LOG_TEXT("reason", device->reason));
 }
 
-// True if this address has mined here. mined_scripts covers earlier runs. The miner book adds the
-// work since the start, and work that had not reached the statements by then.
 static bool has_mined(void *context, const struct script *payout)
 {
     const struct node_miners *miners = context;
-    struct now now = net_loop_now(miners->core->loop);
-    struct miner_view miner;
-    return mined_scripts_has(&miners->mined_scripts, payout) ||
-           (miner_book_find(miners->books->miner_book, payout, now, &miner) &&
-            miner.figures.work_accepted > 0);
+    return miner_book_has_mined(miners->books->miner_book, payout);
 }
 
-// The records do not show whether work had an auxiliary address. To refuse an unattended miner is
-// the worse error, so all work before the node's start counts as work without one.
 static bool has_mined_without_aux(void *context, const struct script *payout)
 {
     const struct node_miners *miners = context;
-    struct miner_view miner = {.has_only_aux_work = false};
-    miner_book_find(miners->books->miner_book, payout, net_loop_now(miners->core->loop), &miner);
-    return mined_scripts_has(&miners->mined_scripts, payout) ||
-           (miner.figures.work_accepted > 0 && !miner.has_only_aux_work);
+    return miner_book_has_mined_without_aux(miners->books->miner_book, payout);
 }
 
 static double on_worker_rate_find(void *context, struct channel_id channel)

@@ -23,6 +23,7 @@ struct fixture {
     const struct book_clock *clock; // NULL: the clock is right
     size_t addresses_max, workers_max;
     bool is_guest;           // applies to the next connections
+    bool has_aux_address;    // likewise
     uint8_t foreign_percent; // applies to the next shares
     const char *workers[16]; // by session
 };
@@ -36,6 +37,7 @@ static inline void open_book(struct fixture *fixture)
         .hashes_per_difficulty = HASHES,
         .addresses_max = fixture->addresses_max,
         .workers_max = fixture->workers_max,
+        .loads_mined_scripts = true,
     };
     fixture->book = miner_book_new(&options, fixture->now);
     assert_non_null(fixture->book);
@@ -95,6 +97,7 @@ static inline void connect_from(struct fixture *fixture, uint64_t session, uint3
                                         .worker = worker,
                                         .kind = "bitaxe",
                                         .team = "",
+                                        .aux_payout = fixture->has_aux_address ? &payout : NULL,
                                         .payout = &payout};
     miner_book_connected(fixture->book, &view, fixture->now);
     if (session < 16)
