@@ -153,7 +153,7 @@ struct stratum {
     size_t channels_further; // This counts channels beyond the first of each session.
     uint32_t channels_authorized;
     struct stratum_aux_miners aux_miners;
-    struct mono_time aux_wanted_until;
+    struct mono_time aux_wanted_until, guest_wants_aux_until;
     size_t channels_ended;     // This counts the miners disconnected in a tick, to limit them.
     struct map *by_resume_key; // This map finds open sessions.
     uint64_t next_serial;

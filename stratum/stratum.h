@@ -699,12 +699,12 @@ typedef void stratum_ban_visitor(void *context, const struct ip *address, struct
 void stratum_each_ban(const struct stratum *stratum, struct now now, stratum_ban_visitor *visitor,
                       void *context);
 
-// The connected miners of a pool with merged mining, without guests.
+// The connected miners of a pool with merged mining.
 struct stratum_aux_miners {
-    uint32_t with_address;
-    uint32_t omitting, omitting_nearby; // have named no address and not `none`
+    uint32_t with_address, guests_with_address; // the first is without guests
+    uint32_t omitting, omitting_nearby;         // have named no address and not `none`
     // A miner with an address is connected, or has left so recently that it may try again.
-    bool is_wanted;
+    bool is_wanted, is_wanted_by_guest;
 };
 struct stratum_aux_miners stratum_aux_miners(const struct stratum *stratum, struct now now);
 

@@ -93,16 +93,24 @@ void channel_count(const struct channel *channel, int step)
     stratum->channels_authorized += (uint32_t)step;
     miners->omitting += channel->aux_wish >= AUX_OMITTED ? (uint32_t)step : 0;
     miners->omitting_nearby += channel->aux_wish == AUX_OMITTED_NEARBY ? (uint32_t)step : 0;
-    if (channel->payee.aux.size == 0 || channel->session->peer.is_guest)
+    if (channel->payee.aux.size == 0)
         return;
-    miners->with_address += (uint32_t)step;
-    stratum->aux_wanted_until = mono_after(stratum->now.mono, STRATUM_UNSERVED_MS);
+    struct mono_time until = mono_after(stratum->now.mono, STRATUM_UNSERVED_MS);
+    if (channel->session->peer.is_guest) {
+        miners->guests_with_address += (uint32_t)step;
+        stratum->guest_wants_aux_until = until;
+    } else {
+        miners->with_address += (uint32_t)step;
+        stratum->aux_wanted_until = until;
+    }
 }
 
 struct stratum_aux_miners stratum_aux_miners(const struct stratum *stratum, struct now now)
 {
     struct stratum_aux_miners miners = stratum->aux_miners;
     miners.is_wanted = miners.with_address > 0 || !mono_is_due(stratum->aux_wanted_until, now);
+    miners.is_wanted_by_guest =
+        miners.guests_with_address > 0 || !mono_is_due(stratum->guest_wants_aux_until, now);
     return miners;
 }
 

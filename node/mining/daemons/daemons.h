@@ -31,7 +31,7 @@ struct node_daemons {
         struct mono_time until;
     } left[NODE_DAEMONS_LEFT_MAX]; // replaced daemons, oldest first
     size_t left_count;
-    bool has_url, has_had_url; // a URL is configured, or was at some time in this process
+    bool has_url, has_had_url; // `backend` has a configured URL, or an earlier one had
     // The last change has removed the URL of the auxiliary chain, so its template must end at once.
     bool is_removed;
     struct chain_behind behind; // of the daemon with the newest template; updated by sources.c

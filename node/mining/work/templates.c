@@ -136,12 +136,16 @@ bool work_awaits_aux(const struct node_work *work)
 }
 
 // A node that has never had a daemon of the auxiliary chain lacks nothing until a miner asks.
-static bool is_aux_required(const struct node_work *work)
+static void require_aux(struct node_work *work, struct now now)
 {
     const struct backend *backend = work->coins[COIN_AUX].daemons.backend;
-    return backend != NULL && work->core->config->aux_required && !work_awaits_aux(work) &&
-           (work->facts.has_had_aux_daemon || !backend_is_only_sought(backend) ||
-            stratum_aux_miners(work->stratum, net_loop_now(work->core->loop)).is_wanted);
+    const struct stratum_aux_miners miners = stratum_aux_miners(work->stratum, now);
+    bool may_require =
+        backend != NULL && work->core->config->aux_required && !work_awaits_aux(work);
+    bool is_for_owner = may_require && (work->facts.has_had_aux_daemon ||
+                                        !backend_is_only_sought(backend) || miners.is_wanted);
+    work->is_aux_for_guests = may_require && !is_for_owner && miners.is_wanted_by_guest;
+    work->facts.is_aux_required = is_for_owner || work->is_aux_for_guests;
 }
 
 void work_follow_sources(struct node_work *work)
@@ -153,7 +157,7 @@ void work_follow_sources(struct node_work *work)
         work->facts.coins[coin] = sources_look(&work->coins[coin].sources, now);
     work->facts.pools = feeds_offer(work->feeds);
     work->facts.has_split = work->core->config->upstream_share > 0;
-    work->facts.is_aux_required = is_aux_required(work);
+    require_aux(work, now);
     work->plan = plan_choose(&work->facts);
     if (!plan_moves_alike(&before, &work->plan))
         work_want(work);

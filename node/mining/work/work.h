@@ -56,7 +56,8 @@ struct node_work {
     struct node_clock *clock;
     // State
     struct work_facts facts;
-    struct work_plan plan; // chosen from `facts`
+    struct work_plan plan;  // chosen from `facts`
+    bool is_aux_for_guests; // only guests have made facts.is_aux_required true
     struct net_timer *facts_timer;
     struct block_template *block_template; // the chosen one; NULL: none
     bool is_template_new;                  // no work has been served on it

@@ -53,8 +53,8 @@ static enum peer_search search_of(const struct view *view)
                                                                          : SEARCH_KNOCKS;
 }
 
-// A member of a club, and an owner who has named a lender, expect a loan once they are synced. A
-// borrower that may trust no peer would wait for ever.
+// True if a missing loan is a fault, and no longer a step of the setup. That is so if the node has
+// had work before, if it trusts no peer, or if it is synced in a club or with a named lender.
 static bool expects_loan(const struct view *view, enum coin coin)
 {
     return (coin == COIN_AUX && has_reached(view, FIRST_AUX_TEMPLATE)) ||
@@ -71,7 +71,8 @@ bool view_checklist_explains(const struct view *view, const struct view_problem 
         return problem->coin == COIN_OWN && problem->is_first_sync;
     if (kind == PROBLEM_NO_LENDER)
         return !expects_loan(view, problem->coin) &&
-               !(problem->coin == COIN_AUX && view_misses_aux(view));
+               !(problem->coin == COIN_AUX &&
+                 (view_misses_aux(view) || view_guest_misses_aux(view)));
     // A club has a founder, so lasting solo work is no step of the setup there.
     bool is_overdue = !view->core->is_built_in && work_is_alone(&view->mining->work) &&
                       mono_is_due(mono_after(view->core->started.mono, JOINING_MS), view_now(view));

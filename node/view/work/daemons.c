@@ -7,11 +7,6 @@
 
 #define EXPIRY_REMINDER_S (INT64_C(3) * 86400)
 
-static bool has_url(const struct view *view, enum coin coin)
-{
-    return daemons_are_named(&view->mining->coins[coin].daemons);
-}
-
 static bool has_begun_sync(const struct view *view, enum coin coin)
 {
     return firsts_has(&view->mining->firsts, coin == COIN_AUX ? FIRST_AUX_SYNC : FIRST_SYNC);
@@ -55,7 +50,7 @@ void view_backend(const struct view *view, enum coin coin, struct backend *backe
 {
     struct daemon_view *local = &seen->daemons[0];
     backend_get_view(backend, seen);
-    if (seen->daemons_count == 0 || has_url(view, coin))
+    if (seen->daemons_count == 0 || daemons_are_named(&view->mining->coins[coin].daemons))
         return;
     const struct chain_params *chain = pool_coins_chain(view->pool, coin);
     if (local->is_absent && !view->mining->coins[coin].daemons.is_removed &&
@@ -83,7 +78,8 @@ static struct backend *backend_of(const struct view *view, enum coin coin)
     struct backend *local = view->mining->coins[coin].daemons.backend;
     bool is_needed = coin == COIN_OWN ||
                      (view->mining->work.facts.has_had_aux_daemon && view->config->aux_required);
-    if ((is_needed && !view->config->borrow_templates) || has_url(view, coin))
+    if ((is_needed && !view->config->borrow_templates) ||
+        daemons_are_named(&view->mining->coins[coin].daemons))
         return local;
     struct backend_view seen;
     backend_get_view(local, &seen);

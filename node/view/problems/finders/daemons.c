@@ -69,7 +69,8 @@ static enum finding find_own_daemons(struct problem_search *search)
 }
 
 // Daemons that are slow at the start count, too, once miners get work without their template. One
-// that was never there, or may have been given up, counts only if a miner asks for its coin.
+// that was never there, or may have been given up, counts only if a miner asks for its coin. Any
+// stranger can be a guest, so a guest causes only a warning.
 static enum finding find_aux_daemons(struct problem_search *search)
 {
     const struct node_merged *merged = &search->mining->merged;
@@ -78,11 +79,13 @@ static enum finding find_aux_daemons(struct problem_search *search)
         return FINDING_UNKNOWN;
     view_backend(search->view, COIN_AUX, search->mining->coins[COIN_AUX].daemons.backend, &daemons);
     bool is_late = !daemons.has_work && !work_awaits_aux(&search->mining->work);
-    if (!view_has_daemon(search->view, COIN_AUX) && merged->block_template == NULL &&
-        !view_misses_aux(search->view))
-        return problem_absent_unless(
-            stratum_aux_miners(search->mining->miners.stratum, view_now(search->view)).is_wanted ||
-            view_has_had_daemon(search->view, COIN_AUX));
+    const struct stratum_aux_miners miners =
+        stratum_aux_miners(search->mining->miners.stratum, view_now(search->view));
+    bool concerns_owner = view_has_daemon(search->view, COIN_AUX) ||
+                          merged->block_template != NULL || view_misses_aux(search->view);
+    if (!concerns_owner && !view_guest_misses_aux(search->view))
+        return problem_absent_unless(miners.is_wanted || miners.is_wanted_by_guest ||
+                                     view_has_had_daemon(search->view, COIN_AUX));
     bool is_borrowing = view_is_borrowing(search->view, COIN_AUX);
     if ((!daemons.is_failing && !is_late) || is_awaited(search, COIN_AUX))
         return await_template(search, daemons.is_failing);
@@ -100,7 +103,7 @@ static enum finding find_aux_daemons(struct problem_search *search)
         write_format(&search->advice, " Miners can mine %s alone instead (set aux-required = 0).",
                      problem_coin_title(search, COIN_OWN));
     propose_borrowing(search, COIN_AUX);
-    return problem_add(search, (struct view_problem){.is_error = is_needed});
+    return problem_add(search, (struct view_problem){.is_error = is_needed && concerns_owner});
 }
 
 static enum finding add_stall(struct problem_search *search)

@@ -33,8 +33,9 @@ static enum finding find_no_lender(struct problem_search *search)
     if (!view_lacks_own_work(search->view, search->coin) ||
         view_is_borrowing(search->view, search->coin))
         return problem_absent_unless(lacks_templates(search));
-    return add_borrowing(search,
-                         search->coin == COIN_OWN || search->mining->work.facts.is_aux_required);
+    const struct node_work *work = &search->mining->work;
+    return add_borrowing(search, search->coin == COIN_OWN ||
+                                     (work->facts.is_aux_required && !work->is_aux_for_guests));
 }
 
 PROBLEM_ROW(no_lender, "No peer lends work", "The node no longer seeks a lender", SUBJECT_SOURCE,

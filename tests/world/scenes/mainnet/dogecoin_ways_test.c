@@ -165,8 +165,8 @@ WORLD_TEST(only_a_miner_that_has_mined_without_a_dogecoin_address_needs_none)
     mine_and_leave(&home, "mia.one", LOGIN_NONE);
     mine_and_leave(&home, "mia.one", LOGIN_ADDRESS);
     home_remove_rig(&home, log_in(&home, "ida.one", LOGIN_NONE)); // without a share
-    assert_false(is_accepted_with_x(&home, "ana.one"));
     for (int run = 0; run < 2; run++) {
+        assert_false(is_accepted_with_x(&home, "ana.one"));
         assert_true(is_accepted_with_x(&home, "nora.one"));
         assert_true(is_accepted_with_x(&home, "nora.two"));
         assert_true(is_accepted_with_x(&home, "mia.one"));
@@ -193,8 +193,17 @@ WORLD_TEST(node_without_dogecoin_has_no_problem_until_a_miner_asks_for_it)
     assert_int_equal(json_size(json_get(shoal_ask(home.node, "status"), "alerts")), 0);
     assert_true(mainnet_reports(home.node, "choice.code", "daemon"));
 
-    mainnet_rig(home.node, (struct rig_options){.name = "guest", .port = SHOAL_PEER_PORT});
-    assert_false(home_has_alert(&home, "aux_daemon"));
+    struct rig *guest =
+        mainnet_rig(home.node, (struct rig_options){.name = "guest", .port = SHOAL_PEER_PORT});
+    home_pass(&home, MINUTE);
+    assert_int_equal(result_of(&home, guest), AT_FALL_BACK);
+    foreign_pool_stop(home.pool);
+    home_pass(&home, 3 * MINUTE);
+    assert_int_equal(result_of(&home, guest), LITECOIN_HERE);
+    assert_true(mainnet_reports(home.node, "alerts.0.code", "aux_daemon"));
+    assert_true(mainnet_reports(home.node, "alerts.0.severity", "warning"));
+    foreign_pool_start(home.pool);
+    home_pass(&home, 10 * MINUTE);
 
     struct rig *both = log_in(&home, "ana", LOGIN_ADDRESS);
     assert_int_equal(result_of(&home, both), AT_FALL_BACK);
