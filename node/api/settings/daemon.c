@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 #include "node/api/settings/card.h"
+#include "node/base/coin.h"
 #include "node/api/settings/daemon.h"
 #include "node/coin/chain_names.h"
 #include "node/config/typed.h"
@@ -180,8 +181,8 @@ bool settings_daemon_edit_local(struct settings_change *change)
 {
     struct error ignored;
     struct trial_daemon found;
-    return settings_is_locked(&change->before, NULL, keys[false][KEY_URL], &ignored) ||
-           settings_is_locked(&change->before, NULL, keys[false][KEY_COOKIE], &ignored) ||
+    return settings_is_locked(&change->before, NULL, keys[COIN_OWN][KEY_URL], &ignored) ||
+           settings_is_locked(&change->before, NULL, keys[COIN_OWN][KEY_COOKIE], &ignored) ||
            !find_local(change, false, &found) || set_daemon(change, false, found.url, found.cookie);
 }
 
@@ -271,7 +272,8 @@ static bool test(struct settings_change *change, bool is_aux)
     struct trial_daemon found = {.chain = NULL};
     const char *effect =
         is_aux && change->before.aux_daemon.urls.count > 0 && change->fresh.aux_required
-            ? " While it lacks that coin, it sends away miners with an address for it."
+            ? " It looks for one on this machine. While it lacks that coin, it sends away miners "
+              "with an address for it."
             : "";
     if (daemons->urls.count == 0 && config_setup_needs_no_daemon(&change->fresh)) {
         snprintf(change->result, sizeof(change->result), "Without %s, the node %s.%s",

@@ -67,26 +67,14 @@ bool view_choice_is_in_reserve(const struct view *view, enum coin coin)
            view_upstream_host(view, host);
 }
 
-static bool is_aux_missed(const struct view *view, uint32_t connected, bool is_wanted)
-{
-    const struct work_plan *plan = &view->mining->work.plan;
-    bool is_sent_away = plan->supply[STRATUM_BOTH_COINS] >= SUPPLY_FALL_BACK;
-    return plan->jobs != WORK_JOBS_NONE && !plan->coins[COIN_AUX].is_mined &&
-           (connected > 0 || (is_wanted && is_sent_away));
-}
-
 bool view_misses_aux(const struct view *view)
 {
-    const struct stratum_aux_miners miners =
+    const struct work_plan *plan = &view->mining->work.plan;
+    struct stratum_aux_miners miners =
         stratum_aux_miners(view->mining->miners.stratum, view_now(view));
-    return is_aux_missed(view, miners.with_address, miners.is_wanted);
-}
-
-bool view_guest_misses_aux(const struct view *view)
-{
-    const struct stratum_aux_miners miners =
-        stratum_aux_miners(view->mining->miners.stratum, view_now(view));
-    return is_aux_missed(view, miners.guests_with_address, miners.is_wanted_by_guest);
+    bool is_sent_away = plan->supply[STRATUM_BOTH_COINS] >= SUPPLY_FALL_BACK;
+    return plan->jobs != WORK_JOBS_NONE && !plan->coins[COIN_AUX].is_mined &&
+           (miners.with_address > 0 || (miners.is_wanted && is_sent_away));
 }
 
 bool view_choice_is_elsewhere(const struct view *view, enum coin coin)

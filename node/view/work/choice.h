@@ -18,10 +18,8 @@ struct view_choice {
 struct view_choice view_choice(const struct view *view);
 // True if the own jobs with this coin are only a reserve, and a fall-back pool serves all miners.
 bool view_choice_is_in_reserve(const struct view *view, enum coin coin);
-// True if one of the owner's miners, or a guest, has asked for the auxiliary coin, and the node's
-// jobs lack it.
+// True if a miner has asked for the auxiliary coin, and the node's jobs lack it.
 bool view_misses_aux(const struct view *view);
-bool view_guest_misses_aux(const struct view *view);
 // True if miners work on none of the node's own jobs with this coin, so its last plan pays nothing.
 bool view_choice_is_elsewhere(const struct view *view, enum coin coin);
 // True if miners work on the template of a daemon that has had no new block for hours.
