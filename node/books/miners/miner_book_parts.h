@@ -316,7 +316,8 @@ struct saved_address miner_book_read_address(struct bytes_view value);
 void miner_book_keep_group(const struct miner_book *book, struct payout_group *group,
                            struct now now);
 void miner_book_keep_worker(const struct miner_book *book, struct worker *worker, struct now now);
-void miner_book_keep_aux_only(const struct miner_book *book, const struct payout_group *group);
+void miner_book_keep_aux_only(const struct miner_book *book, struct payout_group *group,
+                              struct now now);
 // Removes the records of an address without workers, or of a worker.
 void miner_book_drop_group(const struct miner_book *book, const struct payout_group *group);
 void miner_book_drop_worker(const struct miner_book *book, const struct worker *worker);

@@ -203,16 +203,19 @@ static void group_add(struct miner_book *book, struct payout_group *group,
     group->has_new_figures = true;
 }
 
-// Call it before an accepted share enters the tally.
-static void note_aux_work(const struct miner_book *book, const struct session_owner *owner)
+// Call it before an accepted share enters the tally. A guest cannot change an owner's address.
+static void note_aux_work(const struct miner_book *book, const struct session_owner *owner,
+                          struct now now)
 {
     struct payout_group *group = owner->group;
-    if (owner->has_aux_address == group->has_only_aux_work ||
-        (owner->has_aux_address && (group->tally.work_accepted > 0 ||
-                                    mined_scripts_has(&book->mined_scripts, &group->payout))))
+    bool begins = owner->has_aux_address && group->tally.work_accepted == 0 &&
+                  !mined_scripts_has(&book->mined_scripts, &group->payout);
+    bool ends = !owner->has_aux_address && group->has_only_aux_work &&
+                (owner->origin != ORIGIN_GUEST || group->origin == ORIGIN_GUEST);
+    if (!begins && !ends)
         return;
-    group->has_only_aux_work = owner->has_aux_address;
-    miner_book_keep_aux_only(book, group);
+    group->has_only_aux_work = begins;
+    miner_book_keep_aux_only(book, group, now);
 }
 
 void miner_book_checked(struct miner_book *book, const struct stratum_checked_share *checked,
@@ -230,7 +233,7 @@ void miner_book_checked(struct miner_book *book, const struct stratum_checked_sh
         memory_prefetch(owner->group->address, offsetof(struct work_address, names));
     }
     if (owner != NULL && is_good)
-        note_aux_work(book, owner);
+        note_aux_work(book, owner, now);
     if (owner != NULL)
         group_add(book, owner->group, checked, hashes, now);
     else if (is_good && checked->payout != NULL && !checked->is_guest &&

@@ -230,8 +230,10 @@ void miner_book_keep_worker(const struct miner_book *book, struct worker *worker
     worker->is_changed = worker->has_new_figures = false;
 }
 
-void miner_book_keep_aux_only(const struct miner_book *book, const struct payout_group *group)
+void miner_book_keep_aux_only(const struct miner_book *book, struct payout_group *group,
+                              struct now now)
 {
+    miner_book_keep_group(book, group, now); // no crash leaves the mark without its address
     if (group->has_only_aux_work)
         record_put(book->options.store, RECORD_AUX_ONLY, group_key(group), RECORD_NO_KEY);
     else
@@ -376,16 +378,6 @@ static bool load_group(void *context, struct bytes_view key, struct bytes_view v
     return true;
 }
 
-// After a crash, an address may lack its own record. NULL if the book has no room for it.
-static struct payout_group *load_group_of(const struct book_load *load, const struct script *payout)
-{
-    struct miner_book *book = load->book;
-    struct payout_group *group = miner_book_group(book, payout);
-    if (group == NULL && book->groups_count < book->options.addresses_max)
-        group = miner_book_add_group(book, payout, ORIGIN_UNKNOWN, load->now);
-    return group;
-}
-
 static bool load_figures(void *context, struct bytes_view key, struct bytes_view value)
 {
     const struct book_load *load = context;
@@ -397,7 +389,9 @@ static bool load_figures(void *context, struct bytes_view key, struct bytes_view
     if (!read_worker_key(key, &payout, name) || !head_fields(&codec, FIGURES_VERSION, &shape) ||
         miner_book_worker(book, &payout, name) != NULL)
         return true;
-    struct payout_group *group = load_group_of(load, &payout);
+    struct payout_group *group = miner_book_group(book, &payout);
+    if (group == NULL && book->groups_count < book->options.addresses_max)
+        group = miner_book_add_group(book, &payout, ORIGIN_UNKNOWN, load->now);
     if (group == NULL)
         return true;
     struct worker *worker = group_load_worker(book, group, name, load->now);
@@ -411,10 +405,12 @@ static bool load_figures(void *context, struct bytes_view key, struct bytes_view
 
 static bool load_aux_only(void *context, struct bytes_view key, struct bytes_view value)
 {
+    const struct book_load *load = context;
     struct script payout;
     (void)value;
-    struct payout_group *group =
-        script_from_bytes(&payout, key.data, key.size) ? load_group_of(context, &payout) : NULL;
+    struct payout_group *group = script_from_bytes(&payout, key.data, key.size)
+                                     ? miner_book_group(load->book, &payout)
+                                     : NULL;
     if (group != NULL)
         group->has_only_aux_work = true;
     return true;

@@ -34,8 +34,8 @@ static bool collect(struct store *store, enum record_carry carry, struct buffer 
             .kind = kind, .visitor = collect_record, .context = &collection};
         if (record_carry(kind) == carry && record_each(store, &walk) == FOUND_LATER)
             return error_set(
-                error, "data: cannot read the receivers of notifications from the store; check the "
-                       "disk");
+                error,
+                "data: cannot read the records for the next pool from the store; check the disk");
     }
     return true;
 }

@@ -77,6 +77,8 @@ UNIT_TEST(work_counts_as_without_an_auxiliary_address_unless_the_opposite_is_kno
     for (uint32_t script = OF_EARLIER_POOL; script <= LATER_WITHOUT; script++)
         mine(fixture, script, true);
     mine(fixture, LATER_WITHOUT, false);
+    fixture->is_guest = true;
+    mine(fixture, ALWAYS_WITH, false);
     pass_day(fixture);
     restart(fixture, 60);
     for (uint32_t script = OF_EARLIER_POOL; script <= LATER_WITHOUT; script++)
