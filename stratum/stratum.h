@@ -701,8 +701,9 @@ void stratum_each_ban(const struct stratum *stratum, struct now now, stratum_ban
 
 // The connected miners of a pool with merged mining.
 struct stratum_aux_miners {
-    uint32_t with_address, guests_with_address; // the first is without guests
-    uint32_t omitting, omitting_nearby;         // have named no address and not `none`
+    uint32_t with_address; // without guests
+    uint32_t guests_with_address;
+    uint32_t omitting, omitting_nearby; // have named no address and not `none`
     // A miner with an address is connected, or has left so recently that it may try again.
     bool is_wanted, is_wanted_by_guest;
 };

@@ -71,8 +71,7 @@ bool view_checklist_explains(const struct view *view, const struct view_problem 
         return problem->coin == COIN_OWN && problem->is_first_sync;
     if (kind == PROBLEM_NO_LENDER)
         return !expects_loan(view, problem->coin) &&
-               !(problem->coin == COIN_AUX &&
-                 (view_misses_aux(view) || view_guest_misses_aux(view)));
+               !(problem->coin == COIN_AUX && view_misses_aux(view));
     // A club has a founder, so lasting solo work is no step of the setup there.
     bool is_overdue = !view->core->is_built_in && work_is_alone(&view->mining->work) &&
                       mono_is_due(mono_after(view->core->started.mono, JOINING_MS), view_now(view));

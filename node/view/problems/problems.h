@@ -22,12 +22,13 @@ struct view_problem {
     bool is_urgent;       // it is notified at once and on its own, as a problem about a block is
     bool idles_miner;     // a warning by which one miner earns nothing, or only solo
     bool may_be_stranger; // the miner is outside the node's network, so the owner loses nothing
-    bool is_first_sync;   // a daemon is not ready yet, but nothing is wrong with it
-    bool is_step;         // a setup step of a new node, not a fault (checklist.h)
-    bool is_loss;         // the owner loses money by it now, according to the row's `cost`
-    bool fails_health;    // according to the row's `health`
-    const char *text;     // sentences; the first one names the problem
-    const char *advice;   // what to do
+    bool is_for_guests; // it concerns only guests, and any stranger can be one: it is not notified
+    bool is_first_sync; // a daemon is not ready yet, but nothing is wrong with it
+    bool is_step;       // a setup step of a new node, not a fault (checklist.h)
+    bool is_loss;       // the owner loses money by it now, according to the row's `cost`
+    bool fails_health;  // according to the row's `health`
+    const char *text;   // sentences; the first one names the problem
+    const char *advice; // what to do
     // The user at the fall-back pool, if the problem is about one; else NULL. Not for visitors, so
     // `text` includes it only in a private search.
     const char *payee;

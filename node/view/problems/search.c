@@ -103,6 +103,9 @@ enum finding problem_add(struct problem_search *search, struct view_problem prob
     enum problem_subject subject = view_problem_row(problem.kind)->subject;
     problem.is_first_sync = problem.kind == PROBLEM_NO_DAEMON &&
                             view_first_sync(search->view, problem.coin) > SYNC_STALLED;
+    problem.is_for_guests = problem.coin == COIN_AUX && subject == SUBJECT_SOURCE &&
+                            search->mining->work.is_aux_for_guests &&
+                            !view_has_daemon(search->view, COIN_AUX);
     problem.is_step = !(subject == SUBJECT_EFFECT && search->has_fault) &&
                       view_checklist_explains(search->view, &problem);
     problem.is_loss = loses_money(search->view, &problem);

@@ -68,9 +68,24 @@ static enum finding find_own_daemons(struct problem_search *search)
         search, (struct view_problem){.is_error = !view_is_borrowing(search->view, COIN_OWN)});
 }
 
+static enum finding find_guests_without_aux(struct problem_search *search)
+{
+    const struct node_work *work = &search->mining->work;
+    if (!work->is_aux_for_guests || work->plan.coins[COIN_AUX].is_mined)
+        return problem_absent_unless(
+            stratum_aux_miners(search->mining->miners.stratum, view_now(search->view)).is_wanted ||
+            view_has_had_daemon(search->view, COIN_AUX));
+    write_format(&search->text, "A guest asks for %s, but this node has no full node for it.",
+                 problem_coin_title(search, COIN_AUX));
+    write_format(
+        &search->advice,
+        "Your own miners lose nothing. Start %s, or set aux-required = 0 to end this warning.",
+        problem_daemon_product(search, COIN_AUX));
+    return problem_add(search, (struct view_problem){0});
+}
+
 // Daemons that are slow at the start count, too, once miners get work without their template. One
-// that was never there, or may have been given up, counts only if a miner asks for its coin. Any
-// stranger can be a guest, so a guest causes only a warning.
+// that was never there, or may have been given up, counts only if a miner asks for its coin.
 static enum finding find_aux_daemons(struct problem_search *search)
 {
     const struct node_merged *merged = &search->mining->merged;
@@ -79,13 +94,9 @@ static enum finding find_aux_daemons(struct problem_search *search)
         return FINDING_UNKNOWN;
     view_backend(search->view, COIN_AUX, search->mining->coins[COIN_AUX].daemons.backend, &daemons);
     bool is_late = !daemons.has_work && !work_awaits_aux(&search->mining->work);
-    const struct stratum_aux_miners miners =
-        stratum_aux_miners(search->mining->miners.stratum, view_now(search->view));
-    bool concerns_owner = view_has_daemon(search->view, COIN_AUX) ||
-                          merged->block_template != NULL || view_misses_aux(search->view);
-    if (!concerns_owner && !view_guest_misses_aux(search->view))
-        return problem_absent_unless(miners.is_wanted || miners.is_wanted_by_guest ||
-                                     view_has_had_daemon(search->view, COIN_AUX));
+    if (!view_has_daemon(search->view, COIN_AUX) && merged->block_template == NULL &&
+        !view_misses_aux(search->view))
+        return find_guests_without_aux(search);
     bool is_borrowing = view_is_borrowing(search->view, COIN_AUX);
     if ((!daemons.is_failing && !is_late) || is_awaited(search, COIN_AUX))
         return await_template(search, daemons.is_failing);
@@ -103,7 +114,7 @@ static enum finding find_aux_daemons(struct problem_search *search)
         write_format(&search->advice, " Miners can mine %s alone instead (set aux-required = 0).",
                      problem_coin_title(search, COIN_OWN));
     propose_borrowing(search, COIN_AUX);
-    return problem_add(search, (struct view_problem){.is_error = is_needed && concerns_owner});
+    return problem_add(search, (struct view_problem){.is_error = is_needed});
 }
 
 static enum finding add_stall(struct problem_search *search)
@@ -133,8 +144,8 @@ static enum finding find_no_daemon(struct problem_search *search)
     return sync == SYNC_NONE ? finding : problem_absent_unless(sync == SYNC_UNPROVEN);
 }
 
-PROBLEM_ROW(daemon, "Your full node is not working", "A full node works again", SUBJECT_SOURCE,
-            .find = find_no_daemon, .cost = COST_WORK, .action = CHECK_DAEMON,
+PROBLEM_ROW(daemon, "Your full node is not working", "No full node is missing any more",
+            SUBJECT_SOURCE, .find = find_no_daemon, .cost = COST_WORK, .action = CHECK_DAEMON,
             .aux_code = "aux_daemon", .aux_action = CHECK_AUX_DAEMON, .is_failed_daemon = true);
 
 static enum finding find_headers(struct problem_search *search)

@@ -121,6 +121,8 @@ PROBLEM_ROW(upstream_no_aux, "A fall-back pool gets no Dogecoin address",
 static enum finding find_upstream(struct problem_search *search)
 {
     char host[VIEW_HOST_SIZE];
+    if (search->mining->work.is_aux_for_guests && search->mining->work.plan.reason == REASON_NO_AUX)
+        return FINDING_ABSENT;
     if (!view_upstream_host(search->view, host))
         return problem_absent_unless(search->feeds.is_configured &&
                                      search->mining->work.plan.supply[STRATUM_BOTH_COINS] !=

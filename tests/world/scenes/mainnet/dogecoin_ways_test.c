@@ -186,7 +186,8 @@ WORLD_TEST(node_without_dogecoin_has_no_problem_until_a_miner_asks_for_it)
 {
     struct home home = begin(world, false);
     home_add_pool(&home);
-    shoal_configure(home.node, "stratum-public = 1");
+    struct inbox *hook = inbox_new(world, "hook");
+    shoal_configure(home.node, "stratum-public = 1\nnotify = http://hook/");
     shoal_start(home.node);
     struct rig *none = log_in(&home, "nora", LOGIN_NONE);
     home_pass(&home, 10 * MINUTE);
@@ -197,6 +198,9 @@ WORLD_TEST(node_without_dogecoin_has_no_problem_until_a_miner_asks_for_it)
         mainnet_rig(home.node, (struct rig_options){.name = "guest", .port = SHOAL_PEER_PORT});
     home_pass(&home, MINUTE);
     assert_int_equal(result_of(&home, guest), AT_FALL_BACK);
+    size_t notified = inbox_attempts(hook);
+    home_pass(&home, 20 * MINUTE);
+    assert_int_equal(inbox_attempts(hook), notified);
     foreign_pool_stop(home.pool);
     home_pass(&home, 3 * MINUTE);
     assert_int_equal(result_of(&home, guest), LITECOIN_HERE);
