@@ -454,6 +454,11 @@ void coin_daemon_set_version(struct coin_daemon *daemon, uint32_t version, const
         daemon->core->options.subversion = program;
 }
 
+void coin_daemon_set_program(struct coin_daemon *daemon, const char *program)
+{
+    daemon->core->options.subversion = program;
+}
+
 void coin_daemon_set_blocks_only(struct coin_daemon *daemon, bool is_on)
 {
     daemon->core->is_blocks_only = is_on;

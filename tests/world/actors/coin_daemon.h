@@ -82,6 +82,8 @@ void coin_daemon_set_clock(struct coin_daemon *daemon, int64_t ahead_ms);
 int64_t coin_daemon_last_slow(const struct coin_daemon *daemon);
 // The member "version" of its getnetworkinfo, and "subversion" unless `program` is NULL.
 void coin_daemon_set_version(struct coin_daemon *daemon, uint32_t version, const char *program);
+// Only "subversion"; NULL: that of a devchain.
+void coin_daemon_set_program(struct coin_daemon *daemon, const char *program);
 // Its getnetworkinfo answers as with blocksonly=1.
 void coin_daemon_set_blocks_only(struct coin_daemon *daemon, bool is_on);
 // The member "warnings" of its getblockchaininfo; NULL: none. The text is borrowed.
