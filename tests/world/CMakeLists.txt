@@ -101,7 +101,18 @@ add_story(late 4 6fbfffffffe00000000)
 #   plan.c: find_stop without REASON_BEHIND
 # An outdated daemon gives jobs for the pool.
 #   plan.c: is_forked ignores is_outdated
-add_story(main_rules 4 0 --main-rules)
+add_story(main_rules 4 300000000000000 --main-rules)
+# A Knots that has left Bitcoin gives jobs.
+#   daemon/version.c: has_left_bitcoin returns false
+add_story(knots 13910018 0 --main-rules)
+# A miner that has mined with doge=none is refused with the password x, or loses Dogecoin unseen.
+#   miners/reports.c: has_mined_without_aux returns false
+#   finders/miners.c: find_no_aux_address finds nothing
+# A fall-back login lacks doge= although the node has jobs with Dogecoin, or without an alert.
+#   pool_connection.c: reduce_options ignores has_aux_jobs
+#   pool_logins.c: pool_logins_set_aux_jobs does not call restore_aux_address
+#   finders/upstream.c: find_missing_aux finds nothing
+add_story(dogecoin_logins 13910030 0 --main-rules)
 # A node finds links on the tip of a daemon that is behind.
 #   plan.c: find_solo_reason without REASON_BEHIND
 add_story(46 46 6f0001bfffe60024628)

@@ -91,6 +91,15 @@ static int64_t count_refused_logins(const struct subject *subject)
     return (int64_t)foreign_pool_counts(subject->stage->fall_backs[0]).refused_logins;
 }
 
+static int64_t has_login_without_aux(const struct subject *subject)
+{
+    for (size_t i = 0; i < subject->stage->devices_count; i++) {
+        if (stage_lacks_aux_login(subject->stage, &subject->stage->devices[i]))
+            return true;
+    }
+    return false;
+}
+
 static int64_t count_new_terms(const struct subject *subject)
 {
     return (int64_t)foreign_pool_counts(subject->stage->fall_backs[subject->event->part])
@@ -246,6 +255,10 @@ static const struct {
     [DAEMON_SYNCS] = {"a daemon syncs", .read = waits_for_flush},
     [DAEMON_IS_OUTDATED] = {"a daemon is outdated", .alert = "daemon_version"},
     [LOGIN_LACKS_DOGECOIN] = {"a login lacks Dogecoin", .line = "user name refused"},
+    [DAEMON_LEAVES_BITCOIN] = {"a Knots has left Bitcoin", .line = "is not on Bitcoin's chain"},
+    [OLD_MINER_LACKS_DOGECOIN] = {"an old miner lacks Dogecoin", .alert = "no_aux_address"},
+    [FALL_BACK_REFUSES_DOGECOIN] = {"a fall-back pool refuses Dogecoin",
+                                    .read = has_login_without_aux},
     [DISK_IS_SLOW] = {"a slow disk", .read = has_slow_commit},
     [FALL_BACK_TAKES_NO_SHARES] = {"a fall-back pool takes no shares", .read = count_suspensions},
 };

@@ -28,6 +28,12 @@ static bool lasts(const struct stage *stage, const struct plan_event *event)
     return stage->phases[event - stage->plan->events] == EVENT_LASTS;
 }
 
+static void forget_old_miner(struct stage *stage, const struct site *site, int64_t since_ms)
+{
+    if (site->number == 0 && stage->old_miner.known_ms > since_ms)
+        stage->old_miner.known_ms = 0;
+}
+
 // The node has lost its records from after this time.
 static void forget(struct stage *stage, struct site *site, int64_t since_ms)
 {
@@ -39,6 +45,7 @@ static void forget(struct stage *stage, struct site *site, int64_t since_ms)
         if (stage->devices[i].site == site && stage->devices[i].known_ms > since_ms)
             stage->devices[i].known_ms = 0;
     }
+    forget_old_miner(stage, site, since_ms);
 }
 
 static void note_end_of_process(struct stage *stage, struct site *site)
@@ -73,6 +80,8 @@ static void note_outage(struct stage *stage, const struct site *site, bool is_ki
 static void end_node(struct stage *stage, struct site *site, const struct plan_event *event)
 {
     note_outage(stage, site, event->way != OFF_STOPPED);
+    if (event->way != OFF_STOPPED)
+        forget_old_miner(stage, site, stage_now(stage) - DELAY_SAVE);
     if (event->way == OFF_STOPPED && shoal_is_running(site->node))
         shoal_stop(site->node);
     while (shoal_is_running(site->node)) // an upgrade has two processes
@@ -272,6 +281,7 @@ static void change_pool(struct stage *stage, struct site *site, const struct pla
     }
     world_advance(stage->world, STAGE_STEP_MS); // the node restarts
     note_end_of_process(stage, site);
+    forget_old_miner(stage, site, 0); // each pool has its own store
     site->started_ms = site->moved_ms = stage_now(stage);
     site->is_elsewhere =
         !json_text_equals(value_at(shoal_ask(site->node, "status"), "pool.id"), id);
@@ -483,6 +493,49 @@ static void set_release(struct stage *stage, struct site *site, const struct pla
                             lasts(stage, event) ? MAIN_RULES_OLD_VERSION : 0, NULL);
 }
 
+static void set_knots(struct stage *stage, struct site *site, const struct plan_event *event)
+{
+    coin_daemon_set_program(site->daemons[COIN_OWN],
+                            lasts(stage, event) ? "/Satoshi:29.4.0/Knots:20260508/" : NULL);
+}
+
+static void refuse_dogecoin(struct stage *stage, struct site *site, const struct plan_event *event)
+{
+    (void)site;
+    foreign_pool_settings(stage->fall_backs[event->part])->refuses_aux = lasts(stage, event);
+    if (lasts(stage, event))
+        foreign_pool_hang_up(stage->fall_backs[event->part], NULL, 0);
+}
+
+// Its share is solo and no block, so that no coinbase pays it.
+static void add_old_miner(struct stage *stage, struct site *site, const struct plan_event *event)
+{
+    (void)event;
+    const struct rig_options with_none = {
+        .name = "old", .host = site->name, .password = "solo", .has_no_aux_address = true};
+    const struct rig_options with_x = {
+        .name = "old", .host = site->name, .has_vardiff = true, .omits_aux_address = true};
+    stage->old_miner.with_none = rig_new(site->node, &with_none);
+    stage->old_miner.with_x = rig_new(site->node, &with_x);
+    stage->newcomers[stage->newcomers_count++] = stage->old_miner.with_none;
+}
+
+// It sends another share whenever the node may have lost the last one.
+static void send_old_miner(struct stage *stage, struct site *site, const struct plan_event *event)
+{
+    (void)site;
+    struct old_miner *miner = &stage->old_miner;
+    if (lasts(stage, event) && miner->known_ms == 0 && hashing_send_least(miner->with_none))
+        miner->known_ms = stage_now(stage);
+    struct rig *const rigs[] = {miner->with_none, miner->with_x};
+    for (size_t i = 0; i < 2; i++) {
+        if (!lasts(stage, event) || i != (miner->known_ms != 0))
+            rig_disconnect(rigs[i]);
+        else if (!rig_is_connected(rigs[i]))
+            rig_dial(rigs[i]);
+    }
+}
+
 static void send_stray(struct stage *stage, struct site *site, const struct plan_event *event)
 {
     (void)event;
@@ -648,6 +701,21 @@ static const struct event_type types[PLAN_EVENT_KINDS] = {
     [LOGIN_LACKS_DOGECOIN] = {.lasts_max_ms = 10 * MINUTE,
                               .each_step = send_stray,
                               .ways = {"has a new miner without a Dogecoin address"}},
+    [DAEMON_LEAVES_BITCOIN] = {.lasts_max_ms = 35 * MINUTE,
+                               .begin = set_knots,
+                               .end = set_knots,
+                               .ways = {"has a Bitcoin Knots that has left Bitcoin"}},
+    [OLD_MINER_LACKS_DOGECOIN] = {.lasts_max_ms = 50 * MINUTE,
+                                  .begin = add_old_miner,
+                                  .each_step = send_old_miner,
+                                  .end = send_old_miner,
+                                  .ways = {"has a miner that changes from doge=none to x"}},
+    [FALL_BACK_REFUSES_DOGECOIN] = {.is_shared = true,
+                                    .part = PART_FALL_BACK,
+                                    .lasts_max_ms = 70 * MINUTE,
+                                    .begin = refuse_dogecoin,
+                                    .end = refuse_dogecoin,
+                                    .ways = {"refuses logins with doge="}},
     [GUESTS_IDLE] = {.weight = 1,
                      .lasts_max_ms = 20 * MINUTE,
                      .each_step = send_guests,

@@ -17,6 +17,8 @@ void hashing_find_link(struct stage *stage, struct device *device);
 void hashing_find_block(struct stage *stage, struct device *device);
 // One more address sends a share at site 0, if that node has work for it.
 void hashing_add_newcomer(struct stage *stage);
+// Sends a share that is no block, if the rig has a job of its node. True if the node accepts it.
+bool hashing_send_least(struct rig *rig);
 // True while the coin's network finds no block.
 bool hashing_is_paused(const struct stage *stage, enum coin coin);
 

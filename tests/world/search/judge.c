@@ -14,6 +14,7 @@
 // - Only the operator's receiver is judged, and not after a change of pool and a stop on one full
 //   disk: a real node refuses that change.
 // - Nothing is required about a late Dogecoin daemon.
+// - A Knots that has left Bitcoin shows that only by its name, and still follows the chain.
 // - The dashboard's scripts do not run, and of the rules for main chains only those of
 // main_rules.h.
 #include "tests/world/search/judge.h"

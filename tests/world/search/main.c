@@ -34,7 +34,8 @@ static const struct option options[] = {
     {"rest", OPTION_FLAG, offsetof(struct wishes, has_rest), 0, 0, NULL, NULL, NULL,
      "Stories in a public pool, which drops the shares of a node until that rests."},
     {"main-rules", OPTION_FLAG, offsetof(struct wishes, has_main_rules), 0, 0, NULL, NULL, NULL,
-     "Full nodes are judged as on a main network. One stalls for long, and one is outdated."},
+     "Full nodes are judged as on a main network. One stalls for long, one is outdated, and one "
+     "may be a Knots that has left Bitcoin. On Litecoin, logins lack a Dogecoin address."},
     {"store", OPTION_CHOICE, offsetof(struct wishes, store), 0, 0, "usual",
      "usual|outdated|damaged", NULL,
      "One node returns with a store that is older than its peers' pruning, or loses a page of it."},

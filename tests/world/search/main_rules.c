@@ -22,6 +22,7 @@ struct backend *__wrap_backend_new(struct net_loop *loop, const struct env *env,
         struct chain_params *chain = memory_copy(config->params, sizeof(*chain));
         world_at_end(the_world, free, chain);
         chain->daemon_version_rules = chain->daemon_version_min = MAIN_RULES_OLD_VERSION + 1;
+        chain->coin = chain->name; // the node checks for Knots only on the chain of a coin
         changed.params = chain;
     }
     return __real_backend_new(loop, env, &changed, events, error);

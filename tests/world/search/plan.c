@@ -551,6 +551,44 @@ static void draw_lost_shares(struct seeded *rng, struct plan *plan, unsigned sit
     plan->events[PLAN_SLOT_LOST_SHARES] = event;
 }
 
+// It takes the place before those of draw_main_rules. A sync owns its daemon.
+static void draw_knots(struct seeded *rng, struct plan *plan, unsigned sites)
+{
+    struct plan_event event = {.is_present = true, .kind = DAEMON_LEAVES_BITCOIN};
+    const struct plan_event *sync = &plan->events[PLAN_SLOT_SYNC];
+    event.site = below(rng, sites);
+    event.at_ms = draw_start(rng, plan, EVENTS_MIN);
+    event.lasts_ms = draw_length(rng, event_type(event.kind)->lasts_max_ms);
+    if (!sync->is_present || sync->site != event.site)
+        plan->events[EVENTS_MAX - 4] = event;
+}
+
+// Both events last long, so that they meet restarts and outages. The old miner is a newcomer, and
+// these belong to site 0.
+static void draw_dogecoin_logins(struct seeded *rng, struct plan *plan)
+{
+    static const enum plan_event_kind kinds[] = {OLD_MINER_LACKS_DOGECOIN,
+                                                 FALL_BACK_REFUSES_DOGECOIN};
+    for (size_t i = 0; i < sizeof(kinds) / sizeof(kinds[0]); i++) {
+        struct plan_event *event = &plan->events[EVENTS_MAX - 4 - i];
+        *event = draw_condition(rng, plan, kinds[i], 1);
+        event->is_present = chance(rng, 75);
+    }
+}
+
+// The draws for one kind of story that come after all others; see plan.h.
+static void draw_last(struct seeded *rng, struct plan *plan, unsigned sites)
+{
+    for (unsigned i = 0; i < sites * PLAN_DEVICES_MAX && plan->has_real_devices; i++)
+        draw_firmware(rng, &plan->sites[i / PLAN_DEVICES_MAX].devices[i % PLAN_DEVICES_MAX]);
+    if (plan->has_real_devices)
+        draw_lost_shares(rng, plan, sites);
+    if (plan->has_main_rules && plan->coin == PLAN_BITCOIN)
+        draw_knots(rng, plan, sites);
+    if (plan->has_main_rules && plan->coin == PLAN_LITECOIN)
+        draw_dogecoin_logins(rng, plan);
+}
+
 // This draws nothing, so that the other stories stay as they are. But no cut leaves it out: check
 // the kept stories after adding such a way.
 static void derive_ways(struct plan *plan)
@@ -626,10 +664,7 @@ struct plan plan_draw(struct plan_origin origin)
         plan.sites[i].habit_number = below(&rng, UINT32_MAX);
     draw_sync(&rng, &plan, sites);
     draw_slow_disk(&rng, &plan, sites);
-    for (unsigned i = 0; i < sites * PLAN_DEVICES_MAX && origin.has_real_devices; i++)
-        draw_firmware(&rng, &plan.sites[i / PLAN_DEVICES_MAX].devices[i % PLAN_DEVICES_MAX]);
-    if (origin.has_real_devices)
-        draw_lost_shares(&rng, &plan, sites);
+    draw_last(&rng, &plan, sites);
     derive_ways(&plan);
     return plan;
 }

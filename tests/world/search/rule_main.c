@@ -1,10 +1,10 @@
-// With the rules of a main network, no device stays on the tip of a daemon that has stalled, and an
-// outdated daemon gives no jobs for the pool.
+// With the rules of a main network, no device stays on the tip of a daemon that has stalled, an
+// outdated daemon gives no jobs for the pool, and a Knots that has left Bitcoin gives none at all.
 #include "tests/world/search/delays.h"
 #include "tests/world/search/judge.h"
 
 struct main_memory {
-    struct spell is_stalled[PLAN_SITES_MAX], stays[STAGE_DEVICES_MAX];
+    struct spell is_stalled[PLAN_SITES_MAX], uses_knots[PLAN_SITES_MAX], stays[STAGE_DEVICES_MAX];
 };
 
 static bool is_stalled(const struct judge *judge, const struct site *site)
@@ -32,6 +32,18 @@ static void check_outdated(struct judge *judge, const struct site *site)
         judge_fail(judge, "outdated daemon", "node %s does not report it", site->name);
 }
 
+// To the other rules, this daemon is down. They require the alert, and the work of another source.
+static void check_knots(struct judge *judge, const struct site *site, struct spell *uses_knots)
+{
+    struct json_value source = value_at(judge->statuses[site->number], "choice.source");
+    spell_set(uses_knots,
+              stage_find_event(judge->stage, DAEMON_LEAVES_BITCOIN, site->number, 0) != NULL &&
+                  json_text_equals(source, "daemon"),
+              stage_now(judge->stage));
+    if (spell_has_lasted(uses_knots, DELAY_DAEMON_SILENT + DELAY_LOOK))
+        judge_fail(judge, "work of Knots", "node %s mines with it", site->name);
+}
+
 static void look(struct judge *judge, void *context)
 {
     struct main_memory *memory = context;
@@ -40,8 +52,10 @@ static void look(struct judge *judge, void *context)
         return;
     for (const struct site *site = stage->sites; site < stage->sites + stage->sites_count; site++) {
         spell_set(&memory->is_stalled[site->number], is_stalled(judge, site), stage_now(stage));
-        if (judge->are_statuses_new)
-            check_outdated(judge, site);
+        if (!judge->are_statuses_new)
+            continue;
+        check_outdated(judge, site);
+        check_knots(judge, site, &memory->uses_knots[site->number]);
     }
     for (size_t i = 0; i < stage->devices_count; i++) {
         const struct device *device = &stage->devices[i];
