@@ -79,7 +79,7 @@ static enum finding find_guests_without_aux(struct problem_search *search)
                  problem_coin_title(search, COIN_AUX));
     write_format(
         &search->advice,
-        "Your own miners lose nothing. Start %s, or set aux-required = 0 to end this warning.",
+        "Your own miners lose nothing. Start %s, or end this warning (set aux-required = 0).",
         problem_daemon_product(search, COIN_AUX));
     return problem_add(search, (struct view_problem){0});
 }
