@@ -4,6 +4,8 @@
 #include "node/view/problems/search.h"
 #include "node/view/work/upstream.h"
 
+#define START_MS 60000
+
 static enum finding find_solo(struct problem_search *search)
 {
     char host[VIEW_HOST_SIZE];
@@ -41,7 +43,9 @@ static const char *explain_site(const struct problem_search *search)
 static enum finding find_pause(struct problem_search *search)
 {
     struct view_readiness readiness = view_readiness(search->view);
-    if (!search->has_begun)
+    // A daemon in its first sync may give its first answer only after many minutes.
+    struct mono_time patient_until = mono_after(search->view->core->process_started.mono, START_MS);
+    if (!search->has_begun && !mono_is_due(patient_until, view_now(search->view)))
         return FINDING_UNKNOWN;
     if (readiness.is_ready)
         return problem_absent_unless(view_turned_away(search->view).all.unserved > 0 ||
