@@ -282,9 +282,9 @@ void network_free(struct network *network)
     free(network);
 }
 
-void network_end_first_node(struct network *network)
+void network_set_first_node(struct network *network, bool is_first_node)
 {
-    network->config.is_first_node = false;
+    network->config.is_first_node = is_first_node;
 }
 
 bool network_has_peer(const struct network *network)

@@ -220,7 +220,7 @@ size_t network_ban(struct network *network, const struct ip *address, int64_t ms
 // Whether mining may start as far as peers are concerned (docs/protocol/protocol.md, section 9,
 // Synced).
 bool network_is_synced(const struct network *network);
-void network_end_first_node(struct network *network);
+void network_set_first_node(struct network *network, bool is_first_node);
 // True if a peer has a public address that is none of this node's, and not in the IPv6 /56 of one.
 // `local` lists the addresses of the machine; the network adds those that it has learned.
 bool network_has_outside_peer(const struct network *network, const struct ip *local, size_t count);

@@ -3,8 +3,7 @@
 #include "dht/network/state.h"
 
 // A node is synced once it has caught up with all peers, and while it follows them. It is not
-// synced while a proven chain is far ahead. Losing all peers does not end mining; `alone` reports
-// it.
+// synced while a proven chain is far ahead. With needs_peers, the event `alone` ends it, too.
 bool network_is_synced(const struct network *network)
 {
     return (network->config.is_first_node || network->was_synced) &&

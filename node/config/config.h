@@ -158,8 +158,6 @@ bool config_is_complete(const struct config *config);
 bool config_is_name_public(const struct config *config);
 // True for a node of a site. Its miners have other nodes to go to.
 bool config_is_site(const struct config *config);
-// True if a saved first-node does not end by itself: at a site, and at a public node.
-bool config_keeps_first_node(const struct config *config);
 // True if the owner has named lenders, or the pool is private.
 bool config_has_trusted_lenders(const struct config *config);
 // The reference of all keys, wrapped to `width` columns; docs/reference/configuration.md contains

@@ -57,8 +57,8 @@ void config_setup_write(const struct config *setup, const char *data, struct buf
 
 bool config_setup_is_founder(const struct config *config)
 {
-    return config->is_first_node || (config_layer_of(config, "first-node") == CONFIG_LAYER_SETUP &&
-                                     !config_keeps_first_node(config));
+    return config->is_first_node ||
+           (config_layer_of(config, "first-node") == CONFIG_LAYER_SETUP && !config_is_site(config));
 }
 
 static bool has_proxy(const char *path)

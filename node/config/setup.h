@@ -23,7 +23,7 @@ bool config_read_with_setup(int argc, const char *const *argv, const char *path,
                             struct config *config, struct error *error);
 // True if the node borrows, or if its owner has chosen a fall-back pool instead, in a browser.
 bool config_setup_needs_no_daemon(const struct config *config);
-// True if first-node is on or, unless config_keeps_first_node, is saved as 0, as after its end.
+// True if first-node is on or, outside a site, is saved as 0, as after its end.
 // Such a node needs no seed, because the members connect to it.
 bool config_setup_is_founder(const struct config *config);
 

@@ -301,6 +301,9 @@ static void follow_line(struct mining *mining, struct now now)
             ledger_find(mining->books->ledger, COIN_OWN, &best->id) != NULL ||
             blocks_handed_find(&mining->coins[COIN_OWN].blocks.handed, &best->id) != NULL};
     line_doubt_follow(&mining->doubt, &evidence, now.mono);
+    // A first node has no members whose links it could push out. That of a site may have some.
+    if (swarm_is_first_node(mining->swarm) && !config_is_site(mining->core->config))
+        mining->doubt = (struct line_doubt){.state = LINE_UNARMED};
 }
 
 // Templates go to borrowers before the own jobs are made, which takes longer.

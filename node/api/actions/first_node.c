@@ -1,8 +1,9 @@
-// Turns off a saved first-node that has ended (swarm.h). This is a task, so that it neither blocks
-// the loop nor overlaps a change in Settings or a live upgrade.
+// The actions on first-node (node/mining/swarm/first_node.c): the owner's command, and turning off
+// a saved value that has ended, which would count again if the store were lost. The latter is a
+// task, so that it neither blocks the loop nor overlaps a change in Settings or a live upgrade.
 #include <stdlib.h>
 #include <string.h>
-#include "node/api/actions/action.h"
+#include "node/api/actions/table.h"
 #include "node/api/settings/settings.h"
 #include "node/base/memory.h"
 
@@ -37,13 +38,12 @@ static void on_saved(struct access_task *task)
         return;
     }
     actions->config->is_first_node = false;
-    swarm_judge_first_node(actions->mining->swarm, true);
     log_plain(actions->core->log, LOG_INFO, "config", "pool has members, first-node turned off");
 }
 
 void action_end_first_node(struct node_actions *actions, struct now now)
 {
-    if (!swarm_has_ended_first_node(actions->mining->swarm) || actions->changing != NULL ||
+    if (!swarm_has_outdated_first_node(actions->mining->swarm) || actions->changing != NULL ||
         action_restart_refusal(actions) != NULL || !mono_is_due(actions->first_node_at, now))
         return;
     const struct api_identity who = access_local();
@@ -57,3 +57,57 @@ void action_end_first_node(struct node_actions *actions, struct now now)
     task->caller = (struct access_caller){.answer = on_saved, .context = actions};
     access_task_run(actions->access, task);
 }
+
+static const struct api_parameter parameters[] = {
+    {"state", API_WORD, .is_required = true, .words = "on off",
+     .meaning = "`on` holds until the next sync with a peer."}};
+
+static const struct column columns[] = {
+    COLUMN("is_first_node", swarm_view, is_first_node, BOOL, NULL),
+};
+static const struct schema schema = SCHEMA(swarm_view, columns);
+
+static bool turns_on(const struct operation *operation)
+{
+    return strcmp(operation->values[0].text, "on") == 0;
+}
+
+static bool check(struct operation *operation)
+{
+    const struct node_actions *actions = operation->actions;
+    const char *refusal = NULL;
+    if (actions->core->is_built_in)
+        refusal = "A public pool has no first node.";
+    else if (config_is_site(actions->config) && actions->config->is_first_node &&
+             !turns_on(operation))
+        refusal = "At a site, First node is a setting. Turn it off where you have set it.";
+    else if (turns_on(operation) && swarm_has_synced_peer(actions->mining->swarm))
+        refusal = "Another member is connected, so the node already mines for the pool.";
+    return refusal == NULL ||
+           api_problem_set(&operation->task.change.problem, 409, NULL, "%s", refusal);
+}
+
+static void apply(struct operation *operation, struct sink *answer)
+{
+    struct swarm_view row;
+    swarm_set_first_node(operation->actions->mining->swarm, turns_on(operation));
+    swarm_view(operation->actions->mining->swarm, &row);
+    SINK_PUT(answer, &row);
+}
+
+const struct action action_first_node = {
+    .route =
+        {.name = "first-node",
+         .method = HTTP_POST,
+         .path = "first-node",
+         .role = API_ADMIN,
+         .summary = "Let the last member of a pool mine for it without peers.",
+         .doc =
+             "If another node still mines, the pool splits, and the weaker part loses its credit.",
+         API_PARAMETERS(parameters),
+         .changes_store = true,
+         .schema = &schema,
+         .problems = {409}},
+    .check = check,
+    .apply = apply,
+};

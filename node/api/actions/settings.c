@@ -59,6 +59,7 @@ static struct settings_change *make_change(const struct operation *operation)
         settings_change_new(&operation->action->card, 1, operation->body);
     swarm_view(actions->mining->swarm, &swarm);
     change->has_had_peers = swarm.has_had_peers;
+    change->is_first_node = swarm.is_first_node;
     change->is_test = strcmp(operation->values[0].text, "test") == 0;
     change->argc = actions->argc;
     change->argv = actions->argv;
@@ -141,6 +142,8 @@ static void describe(const struct operation *operation, char what[ACCESS_WHAT_SI
         writer.config = &change->fresh;
         config_compare(&change->before, &change->fresh, write_key, &writer);
     }
+    if (change != NULL && change->toggles_first_node)
+        write_format(&writer.out, " first-node=%d", !change->is_first_node);
     what[writer.out.size] = '\0';
 }
 
@@ -198,6 +201,8 @@ static void apply(struct operation *operation, struct sink *answer)
                                   .restarts = !change->is_test && change->needs_restart};
     if (row.is_saved)
         settings_change_finish(change);
+    if (row.is_saved && change->toggles_first_node)
+        swarm_set_first_node(actions->mining->swarm, !change->is_first_node);
     if (row.restarts) {
         actions->restart(actions->context);
     } else if (row.is_saved) {
@@ -262,7 +267,8 @@ static const struct api_parameter seeds_parameters[] = {
     TEXT("seeds", "Seeds, separated by blanks or commas, or an invitation to the pool."),
     JOINING,
     TRUST,
-    SWITCH("first_node", "Value of first-node."),
+    SWITCH("first_node",
+           "At a site, the value of first-node. Elsewhere as the action `first-node`."),
     SWITCH("new_secret", "1 replaces the secret. The other nodes then need a new invitation.")};
 static const struct api_parameter ports_parameters[] = {
     MODE,

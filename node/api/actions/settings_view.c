@@ -26,6 +26,7 @@ struct settings_view {
     const struct config *config;
     const struct pool *pool;
     const struct settings_files *files;
+    bool is_first_node;
 };
 
 struct settings_daemon_row {
@@ -185,6 +186,8 @@ static const struct column view_columns[] = {
     LIST("pools", put_pools, pool_schema, "The current pool, then those to choose from."),
     LIST("locked", put_locks, lock_schema,
          "Keys that a flag, the environment or the configuration file decides."),
+    COLUMN("is_first_node", settings_view, is_first_node, BOOL,
+           "True while first-node is in force."),
 };
 static const struct schema view_schema = SCHEMA(settings_view, view_columns, .name = "Settings");
 
@@ -213,7 +216,8 @@ static void prepare(struct operation *operation)
 static void apply(struct operation *operation, struct sink *answer)
 {
     const struct settings_files *files = operation->task.files;
-    struct settings_view view = {operation->actions->config, operation->actions->core->pool, files};
+    struct settings_view view = {operation->actions->config, operation->actions->core->pool, files,
+                                 swarm_is_first_node(operation->actions->mining->swarm)};
     SINK_PUT(answer, &view);
 }
 

@@ -20,6 +20,7 @@ static const struct action *const actions[] = {
     &action_drain,
     &action_undrain,
     &action_rejoin,
+    &action_first_node,
     &action_upgrade,
     &action_settings,
     &action_settings_daemon,

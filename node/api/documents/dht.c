@@ -115,7 +115,7 @@ static const struct column dht_columns[] = {
     COLUMN("is_private", view_discovery, is_private, BOOL,
            "True for a private pool, which needs a secret."),
     COLUMN("is_found", view_discovery, is_first_node, BOOL,
-           "True if the node is configured as the first one of a new pool."),
+           "True while first-node is in force: the node mines for the pool without peers."),
     COLUMN("is_behind_proxy", view_discovery, is_behind_proxy, BOOL,
            "True if the node has a proxy. It then takes no part in the DHT, and has no address."),
     COLUMN("seeds", view_discovery, seeds, COUNT, "Configured seeds."),

@@ -30,7 +30,7 @@ static const struct column network_columns[] = {
            "True if work counts for the pool; false while the node catches up or has no peers."),
     COLUMN("is_alone", view_network, is_alone, BOOL,
            "True if the node has had no peer for some time."),
-    COLUMN("is_first", view_network, is_first, BOOL, "True if it is the only node of a new pool."),
+    COLUMN("is_first", view_network, is_first, BOOL, "True if it is the only node of its pool."),
     COLUMN("problem", view_network, problem, TEXT, "Problem of the network; null: none.",
            .null = IF_UNSET),
     COLUMN("rule_change", view_network, rule_change, TEXT,

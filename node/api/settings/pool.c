@@ -219,8 +219,7 @@ static bool had_way_in(const struct settings_change *change, const struct pool *
 // A former founder has no seed to enter, and its store may be outdated. So it waits for a member.
 static bool resumes_store(const struct settings_change *change)
 {
-    return hash_equal(&change->stored.id, &change->pool.id) &&
-           !config_keeps_first_node(&change->before);
+    return hash_equal(&change->stored.id, &change->pool.id) && !config_is_site(&change->before);
 }
 
 // Handles a first start whose pool is already configured. If the node has no way to find other

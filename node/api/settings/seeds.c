@@ -197,17 +197,26 @@ static bool edit_secret(struct settings_change *change)
     return is_set;
 }
 
+static bool edit_first_node(struct settings_change *change)
+{
+    enum config_choice choice = settings_member_switch(change, "first_node");
+    bool is_set = settings_holder(change, "first-node")->is_first_node;
+    if (choice == CONFIG_ON && pool_is_built_in(&change->pool))
+        return settings_fail(change, "first_node", "A public pool has no first node.");
+    if (change->is_first_start ||
+        (config_is_site(&change->running) && is_set == change->is_first_node))
+        return edit_switch(change, "first_node", "first-node", is_set);
+    change->toggles_first_node =
+        choice != CONFIG_AUTO && (choice == CONFIG_ON) != change->is_first_node;
+    return true;
+}
+
 bool settings_seeds_edit_switches(struct settings_change *change)
 {
-    if (settings_member_switch(change, "first_node") == CONFIG_ON &&
-        pool_is_built_in(&change->pool))
-        return settings_fail(change, "first_node", "A public pool has no first node.");
     return edit_switch(
                change, "rendezvous", "rendezvous",
                swarm_wants_rendezvous(settings_holder(change, "rendezvous"), &change->pool)) &&
-           edit_switch(change, "first_node", "first-node",
-                       settings_holder(change, "first-node")->is_first_node) &&
-           edit_secret(change);
+           edit_first_node(change) && edit_secret(change);
 }
 
 static bool take_invitation(struct settings_change *change, const struct invitation *invitation)
@@ -263,7 +272,8 @@ static bool test(struct settings_change *change)
 {
     const struct config *before = &change->before, *fresh = &change->fresh;
     bool has_other_way =
-        before->rendezvous != fresh->rendezvous || before->is_first_node != fresh->is_first_node ||
+        change->toggles_first_node || before->rendezvous != fresh->rendezvous ||
+        before->is_first_node != fresh->is_first_node ||
         (change->has_invited_rendezvous && swarm_wants_rendezvous(fresh, &change->pool));
     // No seed knows a newly created secret, so the seeds cannot be tested.
     if (change->has_created_secret && !change->has_invited_secret) {
@@ -276,7 +286,9 @@ static bool test(struct settings_change *change)
     snprintf(change->result, sizeof(change->result), "The node needs no seed.");
     // The node that created the pool never had a seed. It reconnects to the peers that have joined
     // it.
-    return (change->has_had_peers && before->seed.count == 0) || settings_seeds_test(change, true);
+    return ((change->has_had_peers || change->is_first_node || change->toggles_first_node) &&
+            before->seed.count == 0) ||
+           settings_seeds_test(change, true);
 }
 
 const struct settings_card settings_seeds = {"seeds", edit, test};

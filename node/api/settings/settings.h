@@ -49,6 +49,7 @@ struct settings_change {
     // key keeps its value without a problem, and `pool` is zero unless one is configured.
     bool is_first_start;
     bool has_had_peers; // the running node knows other nodes of its pool
+    bool is_first_node; // swarm_is_first_node
     struct buffer request_text;
     struct json *request;
     // How the request has reached the node; zeros on the control socket.
@@ -69,6 +70,7 @@ struct settings_change {
     bool has_invited_secret, has_invited_rendezvous; // an invitation supplied these
     bool has_invited_maker, trusts_maker;
     bool has_created_secret;
+    bool toggles_first_node; // the caller must do that: the store has this state, not a key
     struct trial_daemon daemon, aux_daemon; // results of detecting each daemon's coin
     struct certificate_files certificate;   // for a restart of the dashboard's server
     char path[CONFIG_PATH_SIZE];            // path of CONFIG_SETUP_FILE

@@ -25,7 +25,7 @@ command_run command_statement;
 command_run command_work;
 // account, token, audit: through the running node, or in its files if none runs.
 command_run command_account, command_token, command_audit;
-// ban, unban, forget, record, log-level, reload, drain, undrain, rejoin, new-block.
+// ban, unban, forget, record, log-level, reload, drain, undrain, rejoin, first-node, new-block.
 command_run command_operate;
 command_run command_disconnect;
 command_run command_report, command_recording;

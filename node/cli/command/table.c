@@ -277,7 +277,7 @@ const struct command command_table[] = {
          "also contains the pool's secret, so treat it like a password.\n\nThe exit status is 1 if "
          "this node is not reachable and rendezvous is off. A node without peers may not know its "
          "address: set peer-public, or use --address.\n\n--new-secret makes a pool private, or "
-         "removes a member. The node restarts and keeps mining. Send the new invitation at once to "
+         "removes a member. The node restarts. Send the new invitation at once to "
          "the members who stay.",
      .examples = "# Invite a friend on your home network\n"
                  "shoal invite --address 192.168.1.20\n",
@@ -386,6 +386,11 @@ const struct command command_table[] = {
                     "leave the pool for a while. This command ends the rest, and clears all "
                     "strikes and their warnings. Use it only if you have removed the cause: if a "
                     "large miner drops your shares, your miners work for it again.",
+     .keys = COMMAND_KEYS_DATA, .run = command_operate},
+    {"first-node", COMMAND_GROUP_OPERATE, "on|off", "mine for the pool without other nodes",
+     .description = "Turn this on if all other members have left your pool for good. It needs no "
+                    "restart, and holds until the next sync with a peer. If another node still "
+                    "mines, the pool splits, and the weaker part loses its credit.",
      .keys = COMMAND_KEYS_DATA, .run = command_operate},
     {"new-block", COMMAND_GROUP_OPERATE, "HASH",
      "report a new block, for a full node's blocknotify",

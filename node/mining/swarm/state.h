@@ -94,10 +94,18 @@ struct swarm_contact {
     bool is_known;
     bool has_new_secret;       // the secret has changed since then
     struct hash256 membership; // a hash of pool and secret
-    struct level level;        // of the coin
     // These two are also renewed while the node has no peer.
     struct wall_time synced_at;
     char endpoint[ENDPOINT_TEXT_SIZE]; // of this node; "": unknown
+};
+
+// See first_node.c. The numbers are stored.
+enum first_node {
+    FIRST_NODE_AS_SET,
+    FIRST_NODE_ENDED_SET,
+    FIRST_NODE_ENDED,
+    FIRST_NODE_RENEWED,
+    FIRST_NODE_STATES_COUNT
 };
 
 struct swarm {
@@ -121,8 +129,7 @@ struct swarm {
     bool is_alone;
     struct net_addresses local; // of this machine, when a public address last connected
     bool has_had_peers;
-    bool first_node_holds; // as RECORD_FIRST_NODE
-    bool has_ended_first_node;
+    enum first_node first_node;
     struct mono_time joined; // when the first peer connected, after the start or after is_alone
     bool knew_peers;         // peers were known when the network was created
     struct mono_time begun;  // when the network was created
@@ -247,14 +254,19 @@ struct swarm_problem swarm_rendezvous_problem(const struct swarm *swarm);
 // contact.c.
 // Needs the membership. False if the store cannot be read.
 bool swarm_contact_load(struct swarm *swarm);
-// A first node stops waiting for members with its new secret if it restarts after being cut off.
-void swarm_contact_begin(struct swarm *swarm);
-// A peer has connected or left.
+// A peer has connected.
 void swarm_contact_note(struct swarm *swarm);
 // Call only after the engine has started.
 void swarm_contact_save(struct swarm *swarm);
-// True if the node was synced until it restarted with a new secret, which all peers may lack.
+// True if a node of a site was synced until it restarted with a new secret, which all peers may
+// lack. It would otherwise send its miners away.
 bool swarm_contact_continues(const struct swarm *swarm);
+
+// first_node.c.
+// False if the store cannot be read.
+bool swarm_first_node_load(struct swarm *swarm);
+// True if the node is first, has no peer, and expects none.
+bool swarm_is_first(const struct swarm *swarm);
 
 // identity.c.
 bool swarm_identity_open(struct swarm *swarm, struct error *error);
@@ -265,8 +277,6 @@ void swarm_identity_close(struct swarm *swarm);
 void swarm_problem_init(struct swarm *swarm);
 // True for a while after an upgrade (swarm_continue).
 bool swarm_is_continued(const struct swarm *swarm);
-// Whether this is the only node of a new pool, as far as it can tell.
-bool swarm_is_first(const struct swarm *swarm);
 
 // rules.c. swarm_rules_change gets the coin level for which most peers announce a change of rules,
 // or 0 if they no longer do.

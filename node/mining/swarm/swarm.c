@@ -35,8 +35,8 @@ static bool load_saved(struct swarm *swarm, struct error *error)
                 DHT_SAVED_SIZE_MAX + PEERS_SAVED_SIZE_MAX + MAINLINE_SAVED_SIZE_MAX + 4096);
     enum found found = record_get(store, RECORD_NETWORK, saved_key(swarm), &swarm->saved);
     swarm->has_saved = found == FOUND_YES;
-    if (found != FOUND_LATER && swarm_contact_load(swarm) && swarm_rules_load(swarm) &&
-        bans_load(store, BANS_NODES, &swarm->bans))
+    if (found != FOUND_LATER && swarm_contact_load(swarm) && swarm_first_node_load(swarm) &&
+        swarm_rules_load(swarm) && bans_load(store, BANS_NODES, &swarm->bans))
         return true;
     return error_set(error, "the known peers and their bans" RECORD_UNREADABLE);
 }
@@ -134,7 +134,6 @@ static void on_peer_closed(void *context, uint32_t peer, const char *reason, str
         return;
     publish_peer(swarm, slot, reason);
     slot->number = 0;
-    swarm_contact_note(swarm);
     // Seeds are the way back when all peers are lost; look up their addresses again, as they may
     // have changed.
     if (!swarm_has_peers(swarm) && !swarm->is_stopping)
@@ -175,7 +174,7 @@ static void on_sync_changed(void *context, enum sync_phase phase, struct now now
         log_event(swarm->core->log, LOG_INFO, "network", "sync",
                   LOG_TEXT("phase", sync_phase_text(phase)));
     if (phase == SYNC_DONE)
-        swarm_judge_first_node(swarm, true);
+        swarm_set_first_node(swarm, false);
     swarm->events.changed(swarm->events.context);
 }
 
@@ -235,7 +234,7 @@ static void log_begin(struct swarm *swarm)
     log_event(swarm->core->log, LOG_INFO, "network", "connecting to the pool",
               LOG_U64("seeds", swarm->resolved_count),
               LOG_BOOL("rendezvous", swarm->has_rendezvous),
-              LOG_BOOL("found", swarm->core->config->is_first_node),
+              LOG_BOOL("found", swarm_is_first_node(swarm)),
               LOG_BOOL("private", swarm->membership.is_private));
 }
 
@@ -243,7 +242,6 @@ static void begin(struct swarm *swarm)
 {
     const struct config *config = swarm->core->config;
     struct now now = net_loop_now(swarm->core->loop);
-    swarm_contact_begin(swarm);
     struct network_config network = {
         .identity = &swarm->identity,
         .membership = &swarm->membership,
@@ -261,9 +259,9 @@ static void begin(struct swarm *swarm)
         .has_rendezvous = swarm->has_rendezvous,
         .is_entry_point = config->peer_entry,
         .serves_miners = config->stratum_public,
-        .is_first_node = config->is_first_node,
+        .is_first_node = swarm_is_first_node(swarm),
         .was_synced = swarm_is_continued(swarm) || swarm_contact_continues(swarm),
-        .needs_peers = swarm->core->is_built_in,
+        .needs_peers = swarm->core->is_built_in || !config_is_site(config),
         .switch_level = swarm_rules_switch(swarm),
         .switch_ahead_max = SWITCH_AHEAD_S / swarm->core->pool->chain->spacing,
         .inbound_max = config->peer_inbound,
@@ -294,8 +292,6 @@ static void begin(struct swarm *swarm)
     network_stats(swarm->network, &stats);
     swarm->begun = now.mono;
     swarm->knew_peers = stats.book > 0;
-    if (!swarm->first_node_holds)
-        swarm_judge_first_node(swarm, swarm->contact.is_known || swarm->knew_peers);
     bans_apply_to_nodes(&swarm->bans, swarm->network, now);
     ban_list_clear(&swarm->bans);
     network_set_mapping(swarm->network, &swarm->mapped, now);
@@ -307,7 +303,7 @@ static void begin(struct swarm *swarm)
 static bool needs_seed(const struct swarm *swarm)
 {
     return !swarm->has_saved && !swarm->has_rendezvous &&
-           !config_setup_is_founder(swarm->core->config);
+           !config_setup_is_founder(swarm->core->config) && !swarm_is_first_node(swarm);
 }
 
 bool swarm_is_newcomer(const struct swarm *swarm)
@@ -507,7 +503,7 @@ void swarm_view(struct swarm *swarm, struct swarm_view *view)
         .identity = &swarm->identity,
         .port = swarm->port,
         .is_private = swarm->membership.is_private,
-        .is_first_node = swarm->core->config->is_first_node,
+        .is_first_node = swarm_is_first_node(swarm),
         .has_rendezvous = swarm->has_rendezvous,
         .has_had_peers = swarm->has_had_peers,
         .is_alone = swarm->is_alone,

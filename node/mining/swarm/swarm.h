@@ -5,8 +5,8 @@
 //
 // Files: swarm.c (life cycle), streams.c (sockets), seeds.c (seeds), rendezvous.c (mainline DHT),
 // identity.c (keys), chain.c (share-chain), loans.c (borrowed templates), contact.c (the last
-// peer), rules.c (changes of rules), problem.c and seeds_problem.c (problems and advice). mining.c
-// connects the swarm with the other parts.
+// peer), first_node.c (mining without peers), rules.c (changes of rules), problem.c and
+// seeds_problem.c (problems and advice). mining.c connects the swarm with the other parts.
 #ifndef SHOAL_NODE_MINING_SWARM_SWARM_H
 #define SHOAL_NODE_MINING_SWARM_SWARM_H
 
@@ -112,7 +112,7 @@ struct swarm_problem {
     // HOST:PORT of the failing seeds, or NULL. The texts leave them out, because visitors and
     // miners get the texts.
     const char *seeds;
-    bool may_start_alone; // setting first-node would solve the problem
+    bool may_start_alone; // turning on first-node would solve the problem
     bool mines_apart;
     bool has_answer;          // a seed answers, so it is on and has the same secret
     const char *first_advice; // about the other members; may be NULL
@@ -132,10 +132,13 @@ struct swarm_problem swarm_rules_problem(const struct swarm *swarm);
 // Whether the node may mine for the pool as far as peers are concerned. While it may not,
 // swarm_problem has a text.
 bool swarm_is_synced(const struct swarm *swarm);
-// Ends the saved first-node of a member, which would mint on an outdated chain after a restart.
-void swarm_judge_first_node(struct swarm *swarm, bool is_member);
-// If so, the caller turns the setting off, and then has it judged again.
-bool swarm_has_ended_first_node(const struct swarm *swarm);
+// True while the node mines for the pool without peers.
+bool swarm_is_first_node(const struct swarm *swarm);
+// Turns that on until the next sync, or ends it. With swarm_has_synced_peer, it ends at once.
+void swarm_set_first_node(struct swarm *swarm, bool is_on);
+bool swarm_has_synced_peer(const struct swarm *swarm);
+// True if setup.conf still has a first-node that has ended.
+bool swarm_has_outdated_first_node(const struct swarm *swarm);
 // True while a sync lacks so many links that mining starts later than after an ordinary outage.
 bool swarm_lacks_many_links(const struct swarm *swarm);
 // True if the node joins the pool, and knows no peers from an earlier run.
@@ -189,9 +192,6 @@ struct loan_stats swarm_loans(const struct swarm *swarm, enum coin coin);
 bool swarm_offer_block(struct swarm *swarm, struct bytes_view block, bool is_solo);
 void swarm_withdraw_block(struct swarm *swarm, const struct hash256 *id);
 
-// True once the node has had no peer for so many blocks that no other chain can credit its new
-// shares (protocol section 7, rule 5). Never in a built-in pool.
-bool swarm_is_cut_off(const struct swarm *swarm);
 // As network_has_outside_peer.
 bool swarm_has_outside_peer(const struct swarm *swarm);
 bool swarm_has_peers(const struct swarm *swarm);
@@ -207,7 +207,7 @@ struct swarm_view {
     bool is_first_node;
     bool has_had_peers;     // since the start
     bool is_alone;          // no peer for NETWORK_ALONE_MS
-    bool is_first;          // the only node of a new pool
+    bool is_first;          // the only node of its pool
     int64_t clock_ahead_ms; // compared with most other nodes; negative: behind; 0: correct
     int64_t clock_hint_ms;  // as clock_ahead_ms, but one or two nodes suffice
     int64_t clock_apart_ms; // as clock_hint_ms, if that lasts and puts credit at risk

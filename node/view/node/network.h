@@ -24,7 +24,7 @@ struct view_network {
     bool may_mint;                     // no problem of the network stops the work
     bool is_synced;                    // the node is not behind, and creates work
     bool is_alone;                     // it has had no peer for some time
-    bool is_first;                     // it is the only node of a new pool
+    bool is_first;                     // it is the only node of its pool
     uint64_t blocks_arrived;           // from peers, of the pool's own coin
     const char *problem, *rule_change; // NULL: none
 };

@@ -141,13 +141,8 @@ static struct alert *find_cause(struct alerts *alerts, const struct view_problem
     return swarm_has_peers(mining->swarm) || is_half ? NULL : find(alerts, SUBJECT_PEERS, COIN_OWN);
 }
 
-static void add_effect(const struct view *view, struct alert *cause,
-                       const struct view_problem *effect)
+static void add_effect(struct alert *cause, const struct view_problem *effect)
 {
-    if (effect->kind == PROBLEM_CUT_OFF && cause->problem.kind == PROBLEM_NETWORK) {
-        buffer_reset(&cause->title);
-        write_text(&cause->title, title_of(view, effect));
-    }
     if (effect->is_loss)
         cause->severity = SEVERITY_LOSS;
     cause->has_failed_daemon |=
@@ -198,7 +193,7 @@ static void see(void *context, const struct view_problem *found)
     }
     struct alert *cause = find_cause(alerts, &problem);
     if (cause != NULL)
-        add_effect(view, cause, &problem);
+        add_effect(cause, &problem);
     else if (is_usual_at_start(view, found))
         alerts->is_starting = true;
     else

@@ -18,7 +18,8 @@ PROBLEM_ROW(identity, "A copy of this node is running",
             "This node has its identity to itself again", SUBJECT_PEERS, .find = find_twin,
             .action = OPEN_BACKUP);
 
-// Where the miners of a synced node work. Other problems tell that in the remaining cases.
+// Where the miners of a node work that stays synced without peers. Other problems tell that in the
+// remaining cases.
 static void tell_work_apart(struct problem_search *search)
 {
     const struct work_plan *plan = &search->mining->work.plan;
@@ -78,8 +79,10 @@ PROBLEM_ROW(network, "No other node is connected", "The wait for other nodes is 
 
 static enum finding find_long_doubt(struct problem_search *search)
 {
-    if (!line_doubt_is_long(&search->mining->doubt, view_now(search->view).mono))
-        return problem_absent_unless(swarm_is_cut_off(search->mining->swarm));
+    const struct line_doubt *doubt = &search->mining->doubt;
+    if (!line_doubt_is_long(doubt, view_now(search->view).mono)) // a restart forgets a doubt
+        return problem_absent_unless(doubt->state == LINE_UNARMED &&
+                                     !swarm_is_first_node(search->mining->swarm));
     if (search->mining->work.plan.solo_reason != REASON_IN_DOUBT)
         return FINDING_UNKNOWN;
     write_text(&search->text,
@@ -89,22 +92,8 @@ static enum finding find_long_doubt(struct problem_search *search)
     return problem_add(search, (struct view_problem){0});
 }
 
-// This is only a warning: if the other nodes are down, they adopt this node's chain later.
-static enum finding find_cut_off(struct problem_search *search)
-{
-    struct swarm_problem network = swarm_problem(search->mining->swarm);
-    if (!network.mines_apart || !swarm_is_cut_off(search->mining->swarm) ||
-        search->mining->work.plan.jobs != WORK_JOBS_POOL || !view_has_miners(search->view))
-        return find_long_doubt(search);
-    write_text(&search->text,
-               "Your work may no longer earn credit. If the other nodes are mining "
-               "with more hashrate, only blocks found at this node will pay for it.");
-    write_format(&search->advice, "%s%s", swarm_first_advice(&network), network.advice);
-    return problem_add(search, (struct view_problem){0});
-}
-
 PROBLEM_ROW(cut_off, "Your work may earn no credit", "The wait for other nodes is over",
-            SUBJECT_PEERS, .find = find_cut_off, .action = SHOW_PEERS, .health = HEALTH_OMITS);
+            SUBJECT_PEERS, .find = find_long_doubt, .action = SHOW_PEERS, .health = HEALTH_OMITS);
 
 static enum finding find_rule_change(struct problem_search *search)
 {

@@ -198,10 +198,10 @@ export const seeds = {
     fields: [{ key: 'seed', name: 'seeds', label: 'Seeds or an invitation', type: 'lines' }, TRUST,
              SWITCHES[1], SWITCHES[0], { ...SECRET, label: 'Secret of the private pool' },
              { key: 'secret', name: 'new_secret', type: 'switch', label: 'Replace the secret' },
-             { key: 'first-node', name: 'first_node', type: 'switch', label: 'First node' }],
+             { name: 'first_node', type: 'switch', label: 'First node' }],
     question({ private: isPrivate, new_secret: replaces }, stored) {
         if (replaces === '1')
-            return 'Replace the secret? All other nodes are disconnected, and this one keeps mining. ' +
+            return 'Replace the secret? All other nodes are disconnected until they have it. ' +
                 'Then open “Invite another node”, and send the new invitation at once to the ' +
                 'members who stay.';
         if (isPrivate === undefined || isPrivate === stored.private)
@@ -209,31 +209,30 @@ export const seeds = {
         return `${isPrivate === '1' ? 'Make the pool private' : 'Remove the secret'}? This node ` +
             'then connects only to nodes that join with its new invitation.';
     },
-    state({ config, settings: { pools: [current] } }, typed) {
+    state({ config, settings: { pools: [current], is_first_node: isFirst } }, typed) {
         const list = valueOf(config, 'seed'), rendezvous = valueOf(config, 'rendezvous');
         const isPublic = current.value === current.name; // other pools have an id as their value
         const searches = !hasProxy(config) && (rendezvous === 'auto' ? isPublic : rendezvous === '1');
         const isPrivate = valueOf(config, 'secret') !== '';
-        const isFirst = valueOf(config, 'first-node');
         return {
             title: 'Finding other nodes',
             note: list !== '' ? counted(list.split(', ').length, 'seed') : searches ? 'findable' :
-                isFirst === '1' ? 'first node' : '',
+                isFirst ? 'first node' : '',
             lead: 'A seed is a node through which this one finds the pool. The node restarts for a ' +
-                'change other than of seeds.',
+                'change other than of seeds or First node.',
             values: { seeds: lines(list), ...(hasProxy(config) ? {} : { rendezvous: searches ? '1' : '0' }),
                       ...trustValue(typed.seeds),
                       ...(isPublic && !isPrivate ? {} : { private: isPrivate ? '1' : '0' }),
                       ...(typed.private === '1' ? { secret: '' } : {}),
                       ...(isPrivate && typed.private === '1' && !hasProxy(config) ? { new_secret: '0' } : {}),
-                      ...(isPublic ? {} : { first_node: isFirst }) },
+                      ...(isPublic ? {} : { first_node: isFirst ? '1' : '0' }) },
             hints: {
                 ...HINTS, seeds: 'HOST:PORT of running nodes, one in each line, or the invitation ' +
                     `of a member of this pool. ${hasProxy(config) ? 'Onion addresses work with Tor.' :
                         'An invitation can turn on the two options below.'}`,
                 secret: isPrivate ? 'Empty keeps the stored one.' : 'Empty: the node creates one.',
                 new_secret: 'Removes a member: only nodes with your new invitation can connect.',
-                first_node: 'The node mines for the pool without other nodes. If you set this here, it ends ' +
-                    'at the next sync with one, unless the node has a name, guests or a load balancer.' } };
+                first_node: 'Only if all other members have left for good: the node mines for the pool ' +
+                    'without them. Outside a site, this ends at the next sync with one.' } };
     },
 };

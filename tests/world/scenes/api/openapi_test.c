@@ -161,6 +161,7 @@ static void visit_operator_actions(struct tour *tour)
           world_text(world, "{\"address\":\"%s\"}", rig_address(tour->scene.rig)));
     visit(tour, "post /undrain", NULL, NULL);
     visit(tour, "post /rejoin", NULL, NULL);
+    visit(tour, "post /first-node", NULL, "{\"state\":\"off\"}");
     visit(tour, "post /restore?bytes=1", NULL, NULL);
 }
 

@@ -67,9 +67,6 @@ static struct club found_club(struct world *world, struct state state)
     world_advance(world, SECOND);
     rig_submit(founder->rig, SHARE_LINK);
     scene_share_payouts(&club.scene);
-    shoal_configure(founder->node, "first-node ="); // as the setup does when a member has joined
-    shoal_stop(founder->node);
-    shoal_start(founder->node);
     world_advance(world, 3 * MINUTE);
     assert_true(rig_connect(club.own.rig));
     return club;
@@ -115,7 +112,7 @@ static enum job find_job(const struct club *club)
 static enum job expected_job(struct state state)
 {
     bool has_templates = state.full_node == FULL_NODE_WORKS || state.friend == FRIEND_WORKS;
-    if (has_templates && (state.friend != FRIEND_IS_OFF || !state.has_restarted))
+    if (has_templates && state.friend != FRIEND_IS_OFF)
         return JOB_POOL;
     return state.has_fall_back ? JOB_FALL_BACK : has_templates ? JOB_SOLO : JOB_NONE;
 }
@@ -145,11 +142,10 @@ static void check_codes(struct json_value status, struct state state, enum job j
 }
 
 // Each text names the real job, and no other one. It needs none while the pool works as usual.
-static void check_words(const char *text, struct state state, enum job job)
+static void check_words(const char *text, enum job job)
 {
-    bool is_usual = job == JOB_POOL && state.friend != FRIEND_IS_OFF;
     for (enum job each = 0; each < JOBS; each++) {
-        if ((strstr(text, job_phrases[each]) != NULL) != (each == job && !is_usual))
+        if ((strstr(text, job_phrases[each]) != NULL) != (each == job && job != JOB_POOL))
             fail_msg("the job is \"%s\", but the owner reads: %s", job_phrases[job], text);
     }
     const char *secret = strstr(text, "secret");
@@ -187,17 +183,20 @@ static void play(struct world *world, struct state state)
     struct club club = found_club(world, state);
     enter(&club, state);
     check_first_words(&club, state);
-    pass_minutes(&club, 3); // A node that has lost its peer is still in doubt about its line.
+    pass_minutes(&club, 3);
     enum job job = find_job(&club);
-    check_words(json_as_text(world, inbox_messages(club.phone, "")), state, job);
-    check_words(json_as_text(world, json_get(shoal_ask(club.own.node, "status"), "alerts")), state,
-                job);
+    check_words(json_as_text(world, inbox_messages(club.phone, "")), job);
+    check_words(json_as_text(world, json_get(shoal_ask(club.own.node, "status"), "alerts")), job);
     pass_minutes(&club, 16);
     job = find_job(&club);
     assert_int_equal(job, expected_job(state));
     struct json_value status = shoal_ask(club.own.node, "status");
     check_codes(status, state, job);
-    check_words(json_as_text(world, json_get(status, "alerts")), state, job);
+    if (state.friend == FRIEND_IS_OFF) // Only a member with a full node can mine alone.
+        assert_int_equal(
+            strstr(text_at(find_alert(status, "network"), "advice"), "shoal first-node on") != NULL,
+            state.full_node != FULL_NODE_NONE);
+    check_words(json_as_text(world, json_get(status, "alerts")), job);
     const char *payouts = shoal_run(club.own.node, "payouts");
     assert_int_equal(strstr(payouts, "paid exactly") != NULL, job == JOB_POOL);
     assert_int_equal(strstr(payouts, "mines solo") != NULL, job == JOB_SOLO);

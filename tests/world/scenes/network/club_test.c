@@ -6,6 +6,7 @@
 #include "tests/world/actors/foreign_pool.h"
 #include "tests/world/actors/inbox.h"
 #include "tests/world/client.h"
+#include "tests/world/command.h"
 #include "tests/world/scenes/network/cluster.h"
 
 struct club {
@@ -129,22 +130,72 @@ WORLD_TEST(node_of_a_site_keeps_first_node_and_otherwise_sends_its_miners_away)
     assert_contains(text_at(shoal_ask(club.founder, "status"), "alerts.0.text"), "node-name");
 }
 
-WORLD_TEST(public_node_keeps_first_node_and_otherwise_gives_solo_jobs)
+WORLD_TEST(first_node_ends_at_a_public_node_too)
 {
     struct club club = begin(world, "stratum-public = 1");
     shoal_stop(club.friend);
-    assert_starts_with(club.founder, "pool");
-    shoal_configure(club.founder, "first-node = 0");
     assert_starts_with(club.founder, "solo");
 }
 
-WORLD_TEST(first_node_of_the_owners_file_does_not_end_but_a_saved_one_below_it_does)
+WORLD_TEST(first_node_that_stays_in_the_owners_file_ends_and_counts_only_if_it_is_set_anew)
 {
     struct club club = begin(world, "first-node = 1");
     shoal_stop(club.friend);
-    assert_starts_with(club.founder, "pool");
-    shoal_configure(club.founder, "first-node =");
     assert_starts_with(club.founder, "solo");
+    assert_int_equal(shoal_logged(club.founder, "first-node is set, but has ended"), 1);
+    assert_true(shoal_upgrade(club.founder));
+    assert_starts_with(club.founder, "solo");
+    shoal_configure(club.founder, "first-node ="); // uncovers the saved one
+    assert_starts_with(club.founder, "solo");
+    shoal_configure(club.founder, "first-node = 1");
+    assert_starts_with(club.founder, "pool");
+    join(&club);
+    shoal_stop(club.friend);
+    assert_starts_with(club.founder, "solo");
+}
+
+// Whether they are apart on the internet or on one LAN, both members mine solo, and lose nothing.
+WORLD_TEST(members_that_are_apart_mine_solo_after_two_minutes)
+{
+    for (int is_lan = 0; is_lan < 2; is_lan++, world = world_begin_again(world)) {
+        if (is_lan)
+            cluster_use_one_lan(world);
+        struct cluster club = cluster_begin(world, 2);
+        scene_wake_pool(&club.scene);
+        const char *link = rig_submit(club.rigs[1], SHARE_LINK);
+        cluster_await_agreement(&club, MINUTE);
+        world_cut(world, shoal_host(club.nodes[0]), shoal_host(club.nodes[1]));
+        world_until(world, node_peers(club.nodes[0]) + node_peers(club.nodes[1]) == 0, 2 * MINUTE);
+        coin_daemon_mine(club.scene.daemon, 1);
+        world_advance(world, 2 * MINUTE + SECOND);
+        int64_t height = node_height(club.nodes[0]);
+        for (size_t i = 0; i < 16; i++) {
+            assert_true(has_jobs(club.nodes[i % 2], "solo"));
+            rig_submit(club.rigs[i % 2], SHARE_LINK);
+            coin_daemon_mine(club.scene.daemon, 1);
+            world_advance(world, MINUTE);
+        }
+        world_heal(world);
+        for (size_t i = 0; i < 2; i++) {
+            world_until(world, has_jobs(club.nodes[i], "pool"), 6 * MINUTE);
+            assert_int_equal(node_height(club.nodes[i]), height);
+            assert_true(node_credits(club.nodes[i], link));
+        }
+    }
+}
+
+WORLD_TEST(node_of_a_site_stays_synced_without_peers)
+{
+    struct club club = begin(world, "node-name = one");
+    shoal_configure(club.founder, "first-node = 0");
+    shoal_stop(club.founder);
+    shoal_start(club.founder);
+    await_meeting(&club, 5 * MINUTE);
+    shoal_stop(club.friend);
+    coin_daemon_mine(club.scene.daemon, 1); // ends the doubt
+    world_advance(world, 10 * MINUTE);
+    assert_true(has_jobs(club.founder, "pool"));
+    assert_string_equal(text_at(shoal_ask(club.founder, "status"), "alerts.0.code"), "network");
 }
 
 WORLD_TEST(saved_first_node_ends_at_a_sync_while_the_owners_file_turns_it_off)
@@ -158,24 +209,65 @@ WORLD_TEST(saved_first_node_ends_at_a_sync_while_the_owners_file_turns_it_off)
     assert_starts_with(club.founder, "solo");
 }
 
-WORLD_TEST(first_node_that_is_turned_on_again_holds_until_the_next_sync)
+static void turn_on_first_node(struct shoal *node, bool is_in_settings)
 {
-    struct club club = begin(world, "upnp = 0");
-    assert_false(is_first_node(club.founder));
-    shoal_stop(club.friend);
+    struct client *admin = client_with_role(node, "admin");
+    if (is_in_settings) {
+        struct answer answer =
+            client_post(admin, "settings/seeds", "{'mode':'save','first_node':'1'}");
+        assert_true(truth_at(answer.json, "is_saved") && !truth_at(answer.json, "restarts"));
+    } else {
+        shoal_run(node, "first-node on");
+    }
+    assert_true(truth_at(client_read(admin, "settings"), "is_first_node"));
+}
+
+static void assert_works_alone(struct shoal *node)
+{
+    world_advance(shoal_world(node), 20 * MINUTE);
+    struct json_value status = shoal_ask(node, "status");
+    assert_string_equal(text_at(status, "choice.jobs"), "pool");
+    assert_true(truth_at(status, "network.is_first"));
+    assert_int_equal(count_at(status, "alerts"), 0);
+}
+
+// The friend has a seed that stays silent. The owner's file of the founder turns the setting off.
+WORLD_TEST(last_member_turns_first_node_on_again_until_the_next_sync)
+{
+    for (int way = 0; way < 4; way++, world = world_begin_again(world)) {
+        struct club club = begin(world, "upnp = 0");
+        struct shoal *last = way & 1 ? club.friend : club.founder;
+        struct shoal *other = way & 1 ? club.founder : club.friend;
+        shoal_configure(club.founder, "first-node = 0");
+        assert_int_equal(shoal_try(last, "first-node on").status, 1); // it has a member
+        shoal_stop(other);
+        world_advance(world, 4 * MINUTE);
+        assert_true(has_jobs(last, "solo"));
+        assert_contains(text_at(shoal_ask(last, "status"), "alerts.0.advice"),
+                        "shoal first-node on");
+        turn_on_first_node(last, way & 2);
+        world_advance(world, SECOND);
+        assert_true(has_jobs(last, "pool"));
+        assert_works_alone(last);
+        assert_true(shoal_upgrade(last));
+        assert_starts_with(last, "pool");
+        assert_works_alone(last);
+        shoal_start(other);
+        await_meeting(&club, 10 * MINUTE);
+        world_until(world, !is_first_node(last), MINUTE);
+        shoal_stop(other);
+        assert_starts_with(last, "solo");
+    }
+}
+
+WORLD_TEST(owner_turns_first_node_off_before_any_sync)
+{
+    struct club club = found(scene_prepare(world), "first-node = 1");
+    shoal_run(club.founder, "first-node off");
+    world_advance(world, SECOND);
+    assert_true(has_jobs(club.founder, "solo"));
     assert_starts_with(club.founder, "solo");
-    struct client *admin = client_with_role(club.founder, "admin");
-    assert_int_equal(client_post(admin, "settings/seeds", "{'mode':'test','seeds':''}").status,
-                     200);
-    struct answer answer = client_post(admin, "settings/seeds", "{'mode':'save','first_node':'1'}");
-    assert_true(truth_at(answer.json, "restarts"));
-    world_advance(world, 3 * SECOND);
-    assert_starts_with(club.founder, "pool");
-    assert_true(shoal_upgrade(club.founder));
-    assert_starts_with(club.founder, "pool");
     join(&club);
-    shoal_stop(club.friend);
-    assert_starts_with(club.founder, "solo");
 }
 
 WORLD_TEST(founder_that_is_killed_before_it_has_saved_a_peer_starts)
@@ -198,41 +290,34 @@ WORLD_TEST(first_node_ends_even_if_the_settings_cannot_be_written)
     join(&club);
     shoal_stop(club.friend);
     assert_starts_with(club.founder, "solo");
-    assert_true(is_first_node(club.founder));
     assert_int_equal(rmdir(obstacle), 0);
-    world_until(world, !is_first_node(club.founder), 11 * MINUTE);
+    world_until(world, shoal_logged(club.founder, "first-node turned off") == 1, 11 * MINUTE);
 }
 
-static void stop_as_earlier_release(struct shoal *node, bool records_contact)
+// Up to format 7, the record was empty while a saved setting held, and missing after a sync.
+static void stop_as_earlier_release(struct shoal *node, bool has_record)
 {
     struct error error;
     shoal_stop(node);
     const char *path = world_text(shoal_world(node), "%s/chain", shoal_data(node));
     struct store *store = store_lmdb_open(&(struct store_lmdb_options){.path = path}, &error);
     record_remove(store, RECORD_FIRST_NODE, RECORD_NO_KEY);
-    if (!records_contact)
-        record_remove(store, RECORD_CONTACT, RECORD_NO_KEY);
+    if (has_record)
+        record_put(store, RECORD_FIRST_NODE, RECORD_NO_KEY, RECORD_NO_KEY);
     store_close(store);
 }
 
-WORLD_TEST(first_node_of_an_earlier_release_ends_only_if_it_has_had_a_peer)
+WORLD_TEST(first_node_of_an_earlier_release_holds_until_the_next_sync)
 {
-    for (int is_recent = 0; is_recent < 2; is_recent++, world = world_begin_again(world)) {
-        struct club club = found(scene_prepare(world), "upnp = 0");
-        stop_as_earlier_release(club.founder, is_recent);
+    for (int has_record = 0; has_record < 2; has_record++, world = world_begin_again(world)) {
+        struct club club = begin(world, "first-node = 1");
+        shoal_stop(club.friend);
+        stop_as_earlier_release(club.founder, has_record);
         assert_starts_with(club.founder, "pool");
-        shoal_configure(club.founder, "first-node = 1"); // so that the sync leaves the saved one
-        assert_starts_with(club.founder, "pool");
-        if (!is_recent) {
-            host_forward_port(shoal_host(club.friend), SHOAL_PEER_PORT);
-            shoal_configure(club.friend, "peer-public = %s", host_ip(shoal_host(club.friend)));
-        }
+        assert_works_alone(club.founder);
         join(&club);
         shoal_stop(club.friend);
-        stop_as_earlier_release(club.founder, is_recent);
-        shoal_configure(club.founder, "first-node =");
         assert_starts_with(club.founder, "solo");
-        assert_false(is_first_node(club.founder));
     }
 }
 
@@ -297,6 +382,8 @@ WORLD_TEST(member_that_returns_after_pruning_mines_solo_while_its_only_peer_is_o
     shoal_configure(club.friend, "daemon = %s", coin_daemon_url(healthy));
     join(&club);
     shoal_stop(club.friend);
+    world_advance(world, SECOND);
+    shoal_run(club.founder, "first-node on");
     for (int i = 0; i <= 1000; i++) {
         coin_daemon_isolate(scene.daemon, i == 1000);
         coin_daemon_mine(scene.daemon, i % 8 == 0);

@@ -4,11 +4,14 @@
 #include "tests/world/actors/foreign_pool.h"
 #include "tests/world/actors/inbox.h"
 #include "tests/world/scenes/loans/loans.h"
+#include "tests/world/scenes/notifications/lasting.h"
 
 #define LINK_BITS 0x1f7fffffu // harder than all links of these scenes
 #define FALL_BACK "upstream-url = other:3333"
+#define SITE      "node-name = large" // so that only a doubt ends its pool jobs
 
-// Two members, each with a full node. New blocks reach that of the small one first.
+// Two members, each with a full node. New blocks reach that of the small one first. That one is a
+// site, and so mines for the pool without peers, as two members would.
 struct club {
     struct world *world;
     struct scene small, large;
@@ -17,7 +20,9 @@ struct club {
 
 static struct club begin(struct world *world, const char *settings)
 {
-    struct club club = {world, scene_begin(world), .hook = inbox_new(world, "hook")};
+    struct club club = {world, scene_prepare(world), .hook = inbox_new(world, "hook")};
+    shoal_configure(club.small.node, "node-name = small");
+    scene_start(&club.small);
     scene_wake_pool(&club.small);
     club.large = club.small;
     club.large.daemon = coin_daemon_new(world, "large-daemon", "devchain");
@@ -113,10 +118,13 @@ static void assert_credit_is_kept(const struct club *club, void (*repair)(const 
 
 WORLD_TEST(outage_of_the_large_member_erases_no_credit)
 {
-    struct club club = begin(world, "");
-    cut_line(&club);
-    assert_credit_is_kept(&club, restore_line);
-    assert_int_equal(integer_at(shoal_ask(club.large.node, "status"), "credit.strikes"), 0);
+    for (int is_site = 0; is_site < 2; is_site++, world = world_begin_again(world)) {
+        struct club club = begin(world, is_site ? SITE : "");
+        cut_line(&club);
+        AWAIT_CHOICE(club.large.node, is_site ? "solo in_doubt" : "solo alone", 3 * MINUTE);
+        assert_credit_is_kept(&club, restore_line);
+        assert_int_equal(integer_at(shoal_ask(club.large.node, "status"), "credit.strikes"), 0);
+    }
 }
 
 // After 80 minutes, peer and full node return eight minutes apart. The large member goes on mining,
@@ -153,7 +161,7 @@ WORLD_TEST(full_node_that_returns_before_the_peer_erases_no_credit)
 
 WORLD_TEST(wait_for_the_peers_after_an_outage_ends_despite_further_blocks)
 {
-    struct club club = begin(world, "");
+    struct club club = begin(world, SITE);
     shoal_stop(club.small.node);
     world_advance(world, 31 * MINUTE);
     for (int i = 0; i < 2; i++) {
@@ -178,15 +186,16 @@ WORLD_TEST(peer_on_the_same_lan_does_not_end_a_doubt_which_is_a_problem_only_aft
     assert_int_equal(count_at(shoal_ask(club.large.node, "status"), "alerts"), 0);
     assert_int_equal(inbox_attempts(club.hook), 0);
     assert_true(shoal_upgrade(club.large.node));
-    world_until(world, inbox_count(club.hook, "cut_off") == 1, 30 * MINUTE);
+    const struct lasting lasting = {.node = club.large.node, .hook = club.hook};
+    lasting_keep("cut_off", &lasting);
     restore_line(&club);
-    world_until(world, inbox_count(club.hook, "cut_off") == 2, HOUR);
+    lasting_end("cut_off", &lasting);
 }
 
 WORLD_TEST(short_doubt_moves_no_miner_and_its_own_block_does_not_end_it)
 {
     struct foreign_pool *other = foreign_pool_new(world, "other");
-    struct club club = begin(world, FALL_BACK);
+    struct club club = begin(world, SITE "\n" FALL_BACK);
     size_t stops = shoal_logged(club.large.node, "not serving miners");
     shoal_stop(club.small.node);
     AWAIT_CHOICE(club.large.node, "solo in_doubt", SECOND);

@@ -198,6 +198,8 @@ WORLD_TEST(first_node_that_returns_looks_for_its_peers_before_it_mines)
     assert_int_equal(node_height(first), 1);
 
     shoal_stop(cluster.nodes[1]);
+    world_advance(world, SECOND);
+    shoal_run(first, "first-node on");
     shoal_stop(first);
     shoal_start(first);
     world_advance(world, SECOND);

@@ -6,10 +6,8 @@
 #include "tests/world/client.h"
 #include "tests/world/command.h"
 #include "tests/world/scenes/network/cluster.h"
-#include "tests/world/scenes/notifications/lasting.h"
 
 #define RENDEZVOUS      "rendezvous = 1\nrendezvous-node = " MAINLINE_DHT_NODE
-#define CUT_OFF         "\"code\":\"cut_off\""
 #define BLOCKS_APART    4
 #define LINKS_PER_BLOCK 6
 
@@ -42,7 +40,8 @@ static bool mints(struct shoal *node)
 
 static void reconnect(struct cluster *club, enum member i)
 {
-    world_until(club->scene.world, mints(club->nodes[i]), 2 * SECOND);
+    world_until(club->scene.world,
+                !truth_at(shoal_ask(club->nodes[i], "status"), "stratum.is_paused"), MINUTE);
     rig_disconnect(club->rigs[i]);
     assert_true(rig_connect(club->rigs[i]));
     world_until(club->scene.world, rig_has_job(club->rigs[i]), SECOND);
@@ -73,8 +72,6 @@ static struct cluster begin_in(struct scene scene, const char *settings)
     shoal_configure(club.nodes[REMOVED], "pool = %s\nfirst-node =", invitation);
     shoal_start(club.nodes[REMOVED]);
     cluster_await_mesh(&club, 10 * MINUTE);
-    save_seeds(club.nodes[FOUNDER], "'first_node':'0'");
-    cluster_await_mesh(&club, 10 * MINUTE);
     for (enum member i = FOUNDER; i < MEMBERS_COUNT; i++) {
         scene_await_work(club.nodes[i]);
         club.rigs[i] = rig_start(club.nodes[i], names[i]);
@@ -100,7 +97,7 @@ static void pass_blocks(struct cluster *club, enum member miner, int count)
 
 static void follow_after_four_blocks(struct world *world, enum member strongest)
 {
-    const char *shares[(BLOCKS_APART + 1) * 4];
+    const char *shares[(BLOCKS_APART + 1) * 2];
     size_t count = 0;
     struct cluster club = begin(world, "upnp = 0");
     pass_blocks(&club, REMOVED, 7);
@@ -112,10 +109,9 @@ static void follow_after_four_blocks(struct world *world, enum member strongest)
             world_advance(world, 40 * SECOND);
             rig_submit(club.rigs[strongest], SHARE_LINK);
         }
-        for (enum member i = FOUNDER; i <= FOLLOWER; i++) {
-            shares[count++] = rig_submit(club.rigs[i], SHARE_LINK);
-            shares[count++] = rig_submit(club.rigs[i], SHARE_GRAIN);
-        }
+        assert_false(mints(club.nodes[FOUNDER]));
+        shares[count++] = rig_submit(club.rigs[FOLLOWER], SHARE_LINK);
+        shares[count++] = rig_submit(club.rigs[FOLLOWER], SHARE_GRAIN);
     }
     assert_int_equal(node_peers(club.nodes[FOUNDER]), 0);
     paste(club.nodes[FOLLOWER], invitation);
@@ -139,7 +135,7 @@ WORLD_TEST(follower_of_a_stronger_founder_loses_no_credit)
     follow_after_four_blocks(world, FOUNDER);
 }
 
-WORLD_TEST(founder_loses_no_credit_to_a_stronger_member_that_it_removes)
+WORLD_TEST(follower_loses_no_credit_beside_a_stronger_member_that_is_removed)
 {
     follow_after_four_blocks(world, REMOVED);
 }
@@ -157,7 +153,7 @@ WORLD_TEST(member_that_has_lost_its_secret_does_not_mint_apart)
     assert_null(strstr(text_at(shoal_ask(member, "status"), "banner.advice"), "first-node"));
 }
 
-WORLD_TEST(founder_mines_without_peers_only_until_a_member_has_followed)
+WORLD_TEST(founder_mines_solo_until_a_member_has_followed)
 {
     struct cluster club = begin(world, "upnp = 0");
     struct shoal *founder = club.nodes[FOUNDER], *follower = club.nodes[FOLLOWER];
@@ -166,6 +162,7 @@ WORLD_TEST(founder_mines_without_peers_only_until_a_member_has_followed)
     shoal_configure(founder, "notify = http://hook/");
     save_seeds(founder, "'seeds':'cho','private':'1','new_secret':'1'");
     reconnect(&club, FOUNDER);
+    assert_false(mints(founder));
     world_advance(world, 20 * MINUTE);
     assert_contains(advice_of(founder), "Each one needs the new invitation");
     assert_true(shoal_upgrade(founder));
@@ -180,12 +177,7 @@ WORLD_TEST(founder_mines_without_peers_only_until_a_member_has_followed)
     shoal_stop(follower);
     shoal_configure(follower, "pool = %s", invite(founder, ""));
     shoal_start(follower);
-    world_until(world, node_peers(founder) == 1, MINUTE);
-    shoal_stop(follower);
-    shoal_stop(founder);
-    shoal_start(founder);
-    world_advance(world, MINUTE);
-    assert_false(mints(founder));
+    world_until(world, mints(founder), MINUTE);
 }
 
 WORLD_TEST(secret_of_the_configuration_is_replaced_there)
@@ -204,8 +196,19 @@ WORLD_TEST(secret_of_the_configuration_is_replaced_there)
                     world_text(world, "{'mode':'save','seeds':'%s'}", invitation));
     assert_int_equal(answer.status, 409);
     assert_contains(answer.text, "sets pool");
+}
 
-    // After a longer stop, its chain is outdated.
+// It would otherwise send its miners away until a member has followed.
+WORLD_TEST(site_keeps_mining_with_a_new_secret_unless_its_chain_is_outdated)
+{
+    struct cluster club = begin(world, "upnp = 0");
+    struct shoal *founder = club.nodes[FOUNDER];
+    world_advance(world, 10 * MINUTE);
+    shoal_stop(founder);
+    shoal_configure(founder, "node-name = one\nsecret = %s", shoal_run(founder, "pool secret"));
+    shoal_start(founder);
+    world_advance(world, 5 * MINUTE);
+    assert_true(mints(founder));
     shoal_stop(founder);
     world_advance(world, 20 * MINUTE);
     shoal_start(founder);
@@ -241,29 +244,17 @@ static void tell_the_member_left_out(struct world *world, const char *settings)
     pass_blocks(&club, REMOVED, 5);
     world_advance(world, 2 * MINUTE);
     assert_contains(advice_of(left), "secret may have changed");
-    assert_contains(advice_of(left), "credit");
+    assert_false(mints(left));
     assert_null(strstr(text_at(shoal_ask(left, "status"), "alerts.0.text"), "forward"));
     assert_int_equal(inbox_count(hook, "secret may have changed"), 1);
-    assert_int_equal(inbox_count(hook, CUT_OFF), 0);
-
-    assert_true(shoal_upgrade(left));
-    pass_blocks(&club, REMOVED, 1);
-    world_until(world, inbox_count(hook, "no longer earn credit") == 1, 5 * MINUTE);
-    assert_contains(text_at(shoal_ask(left, "status"), "alerts.0.title"), "no credit");
-
-    const struct lasting lasting = {.node = left, .hook = hook, .span_ms = 4 * MINUTE};
-    lasting_keep("cut_off", &lasting);
-    assert_contains(advice_of(left), "secret may have changed");
-    assert_int_equal(inbox_count(hook, "no longer earn credit"), 1);
     shoal_stop(left);
     shoal_configure(left, "pool = %s", invitation);
     shoal_start(left);
     world_until(world, node_peers(left) > 0 && count_at(shoal_ask(left, "status"), "alerts") == 0,
                 MINUTE);
-    lasting_end("cut_off", &lasting);
 }
 
-WORLD_TEST(member_with_a_seed_learns_of_the_secret_and_the_end_of_its_credit)
+WORLD_TEST(member_with_a_seed_learns_of_the_secret_and_mines_solo)
 {
     tell_the_member_left_out(world, "upnp = 0");
 }
@@ -322,18 +313,13 @@ WORLD_TEST(founder_that_has_removed_all_members_can_be_a_first_node_again)
     struct shoal *founder = club.nodes[FOUNDER];
     struct inbox *hook = inbox_new(world, "hook");
     shoal_configure(founder, "notify = http://hook/");
-    save_seeds(founder, "'new_secret':'1','first_node':'1'");
+    save_seeds(founder, "'new_secret':'1'");
+    world_until(world, inbox_count(hook, "new invitation") == 1, 5 * MINUTE);
+    assert_contains(advice_of(founder), "shoal first-node on");
+    shoal_run(founder, "first-node on");
     reconnect(&club, FOUNDER);
-    pass_blocks(&club, FOUNDER, 6);
-    world_until(world, inbox_count(hook, "no longer earn credit") == 1, 5 * MINUTE);
-    assert_true(shoal_upgrade(founder));
-    world_advance(world, 5 * MINUTE);
-    assert_contains(advice_of(founder), "new invitation");
-
-    shoal_stop(founder);
-    shoal_start(founder);
-    reconnect(&club, FOUNDER);
-    world_advance(world, 5 * MINUTE);
+    world_advance(world, 20 * MINUTE);
+    assert_true(mints(founder));
     assert_int_equal(count_at(shoal_ask(founder, "status"), "alerts"), 0);
     assert_true(inbox_count(hook, "Solved") > 0);
     assert_int_equal(inbox_count(hook, "reached the pool"), 0);

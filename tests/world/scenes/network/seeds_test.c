@@ -77,9 +77,8 @@ WORLD_TEST(seed_with_another_key_is_named_and_not_trusted)
     scene_await_work(member);
     start_with_new_identity(scene.node);
     world_until(world, banner_says(member, "The seed has another key: node:8400."), 3 * MINUTE);
-    assert_contains(advice_of(member), "mine solo"); // It is in doubt about its line.
+    assert_string_equal(text_at(shoal_ask(member, "status"), "choice.jobs"), "solo");
     assert_null(strstr(advice_of(member), "may be off"));
-    assert_false(truth_at(shoal_ask(member, "status"), "banner.is_pause_cause"));
 
     shoal_stop(member);
     shoal_start(member);

@@ -402,7 +402,6 @@ WORLD_TEST(private_pool_is_created_and_its_founder_stops_being_the_first_node)
     assert_string_equal(pool_name(&owner), "my-club");
     scene_await_work(node);
     assert_true(truth_at(client_read(owner.admin, "invitation"), "has_secret"));
-    assert_refused(post(&owner, "seeds", "{'first_node':'0'}"), 400, "cannot find the others");
     assert_refused(post(&owner, "seeds", "{'secret':'hush'}"), 400, "64 digits");
 
     struct scene guest = owner.scene;
@@ -412,7 +411,8 @@ WORLD_TEST(private_pool_is_created_and_its_founder_stops_being_the_first_node)
     struct owner other = {guest, client_with_role(guest.node, "admin")};
     await_restart(&other, post(&other, "pool", "{'invitation':'%s'}", invitation_of(node)));
     world_until(world, count_at(shoal_ask(node, "peers"), "peers") == 1, MINUTE);
-    await_restart(&owner, post(&owner, "seeds", "{'seeds':'','first_node':'0','private':'1'}"));
+    world_advance(world, MINUTE);
+    assert_saved(post(&owner, "seeds", "{'seeds':'','first_node':'0','private':'1'}"));
     assert_string_equal(value_of(&owner, "first-node"), "0");
     world_until(world, count_at(shoal_ask(node, "peers"), "peers") == 1, 10 * MINUTE);
 }

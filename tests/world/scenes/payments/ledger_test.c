@@ -199,7 +199,8 @@ WORLD_TEST(blocks_of_both_coins_are_caught_up_after_an_outage_longer_than_the_wi
     struct sites sites = begin(world, 2);
     const struct site *away = &sites.at[1];
     shoal_stop(away->node);
-    coin_daemon_mine(sites.at[0].daemons[OWN], 1); // ends the doubt
+    world_advance(world, SECOND);
+    shoal_run(sites.at[0].node, "first-node on");
     world_advance(world, SECOND);
     for (int i = 0; i < 4 * WINDOW_BLOCKS; i++) {
         rig_submit(sites.at[0].member, i % 4 == 0 ? SHARE_BLOCK : SHARE_LINK);
@@ -454,7 +455,12 @@ WORLD_TEST(records_equal_the_chains_after_outages_partitions_and_reorganisations
         shoal_kill(run.sites.at[i].node);
         shoal_start(run.sites.at[i].node);
     }
-    world_advance(world, MINUTE);
+    // A dispute whose end a kill has undone lasts until the next block (ledger_disputes.c).
+    for (int chain = OWN; chain < CHAINS; chain++) {
+        world_advance(world, 30 * SECOND);
+        coin_daemon_mine(run.sites.at[0].daemons[chain], 1);
+    }
+    world_advance(world, 5 * SECOND);
     await_all_records(&run.sites, SECOND);
     for (size_t i = 0; i < NODES; i++)
         assert_int_equal(count_at(payments_of(&run.sites.at[i], OWN, members[i]), "gaps"), 0);

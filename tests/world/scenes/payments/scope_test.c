@@ -246,6 +246,8 @@ WORLD_TEST(statement_warns_of_work_at_another_node_also_after_a_week)
     assert_contains(plain.error, WARNING);
 
     shoal_stop(cluster.nodes[1]);
+    world_advance(world, SECOND);
+    shoal_run(node, "first-node on");
     mine_after(&cluster, DAY);
     mine_after(&cluster, 6 * DAY);
     assert_contains(shoal_run(node, "statement %s --csv --to 2027-01-01", address), WARNING);
@@ -324,10 +326,10 @@ WORLD_TEST(lone_node_with_a_stored_chain_names_first_node_and_its_risk)
     shoal_start(fresh);
     world_advance(world, 3 * MINUTE);
     const char *advice = text_at(shoal_ask(survivor, "status"), "banner.advice");
-    assert_contains(advice, "set first-node = 1");
-    assert_contains(advice, "may not be paid.");
-    assert_contains(shoal_log(survivor), "may not be paid.");
-    assert_null(strstr(text_at(shoal_ask(fresh, "status"), "banner.advice"), "first-node = 1"));
+    assert_contains(advice, "shoal first-node on");
+    assert_contains(advice, "lose its credit.");
+    assert_contains(shoal_log(survivor), "lose its credit.");
+    assert_null(strstr(text_at(shoal_ask(fresh, "status"), "banner.advice"), "first-node on"));
 
     shoal_configure(survivor, "first-node = 1");
     restart(survivor);

@@ -68,8 +68,9 @@ WORLD_TEST(three_newer_peers_cause_a_warning_after_an_hour_that_outlasts_them)
 
     for (size_t i = 0; i < 3; i++)
         shoal_stop(voters.nodes[i]);
-    coin_daemon_mine(scene.daemon, 1); // ends the doubt
-    world_advance(world, 70 * MINUTE); // the loss of all peers takes the banner
+    world_advance(world, SECOND);
+    shoal_run(scene.node, "first-node on");
+    world_advance(world, 70 * MINUTE);
     assert_true(warns(scene.node, "5000"));
     assert_int_equal(shoal_logged(scene.node, WARNING "5000"), 1);
     rig_submit(rig_start(scene.node, "bo.rig"), SHARE_LINK);

@@ -1,0 +1,94 @@
+// Decides whether the node is its pool's first node, which mines for the pool without peers. That
+// ends at a sync, because the node would otherwise mint on an outdated chain after a later restart,
+// and could push the members' links off the best chain. At a site, the setting always counts.
+//
+//   RECORD_FIRST_NODE  no key -> u8 enum first_node. Missing or empty: FIRST_NODE_AS_SET
+//
+//   state      begins                                   the node is first
+//   AS_SET     with the store                           if the setting is on
+//   ENDED_SET  at a sync while it is *forced*           never
+//   ENDED      at a sync or a later start without that  if it is forced anew
+//   RENEWED    when the owner turns it on               always
+//
+// A flag, a variable or the owner's file forces the setting. A value in setup.conf does not:
+// outside a site, Settings saves it only for a new pool, so it is outdated after any sync.
+#include "node/mining/swarm/state.h"
+
+static bool is_forced(const struct config *config)
+{
+    return config->is_first_node && config_layer_of(config, "first-node") > CONFIG_LAYER_SETUP;
+}
+
+bool swarm_is_first_node(const struct swarm *swarm)
+{
+    const struct config *config = swarm->core->config;
+    if (swarm->first_node == FIRST_NODE_RENEWED)
+        return true;
+    if (config_is_site(config) || swarm->first_node == FIRST_NODE_AS_SET)
+        return config->is_first_node;
+    return swarm->first_node == FIRST_NODE_ENDED && is_forced(config);
+}
+
+bool swarm_has_outdated_first_node(const struct swarm *swarm)
+{
+    const struct config *config = swarm->core->config;
+    return config->is_first_node && !is_forced(config) && !swarm_is_first_node(swarm);
+}
+
+static void keep(struct swarm *swarm, enum first_node state)
+{
+    const uint8_t value = (uint8_t)state;
+    if (state != swarm->first_node)
+        record_put(swarm->core->store, RECORD_FIRST_NODE, RECORD_NO_KEY,
+                   (struct bytes_view){&value, 1});
+    swarm->first_node = state;
+}
+
+bool swarm_first_node_load(struct swarm *swarm)
+{
+    const struct config *config = swarm->core->config;
+    uint8_t value = FIRST_NODE_AS_SET;
+    struct buffer out;
+    buffer_init_fixed(&out, &value, 1);
+    if (record_get(swarm->core->store, RECORD_FIRST_NODE, RECORD_NO_KEY, &out) == FOUND_LATER)
+        return false;
+    swarm->first_node = value < FIRST_NODE_STATES_COUNT ? value : FIRST_NODE_ENDED_SET;
+    if (swarm->first_node == FIRST_NODE_ENDED_SET && !is_forced(config))
+        keep(swarm, FIRST_NODE_ENDED);
+    if (is_forced(config) && !swarm_is_first_node(swarm))
+        log_event(swarm->core->log, LOG_INFO, "network", "first-node is set, but has ended",
+                  LOG_TEXT("what_to_do", "remove the setting; if all other members have left for "
+                                         "good, run \"shoal first-node on\""));
+    return true;
+}
+
+bool swarm_has_synced_peer(const struct swarm *swarm)
+{
+    return swarm_has_peers(swarm) && swarm_progress(swarm).phase == SYNC_DONE;
+}
+
+void swarm_set_first_node(struct swarm *swarm, bool is_on)
+{
+    bool was_on = swarm_is_first_node(swarm);
+    if (is_on && !swarm_has_synced_peer(swarm))
+        keep(swarm, FIRST_NODE_RENEWED);
+    else
+        keep(swarm, is_forced(swarm->core->config) ? FIRST_NODE_ENDED_SET : FIRST_NODE_ENDED);
+    if (swarm_is_first_node(swarm) == was_on)
+        return;
+    log_plain(swarm->core->log, LOG_INFO, "network",
+              was_on ? "first-node has ended" : "first-node is on until the next sync");
+    if (swarm->network != NULL)
+        network_set_first_node(swarm->network, !was_on);
+    swarm->events.changed(swarm->events.context);
+}
+
+bool swarm_is_first(const struct swarm *swarm)
+{
+    if (!swarm_is_first_node(swarm) || swarm_has_peers(swarm))
+        return false;
+    // A site expects its other nodes, and a new node its seeds.
+    if (swarm->contact.is_known || swarm->knew_peers)
+        return swarm->first_node == FIRST_NODE_RENEWED || !config_is_site(swarm->core->config);
+    return swarm->first_node == FIRST_NODE_RENEWED || swarm->seeds_count == 0;
+}
