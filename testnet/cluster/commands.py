@@ -71,6 +71,7 @@ def stop(cluster: Cluster, options: Namespace) -> None:
     if isinstance(target, FullNode):
         target.begin_stop()
     processes.stop([target.process])
+    network.keep_lone_nodes_mining(cluster)
 
 
 def kill(cluster: Cluster, options: Namespace) -> None:
@@ -79,6 +80,7 @@ def kill(cluster: Cluster, options: Namespace) -> None:
     if isinstance(target, FullNode):
         target.flush()
     processes.stop([target.process], signal.SIGKILL)
+    network.keep_lone_nodes_mining(cluster)
 
 
 def start(cluster: Cluster, options: Namespace) -> None:

@@ -80,6 +80,20 @@ def apply_groups(cluster: Cluster) -> None:
         call_peers(node)
     for group in running_groups(cluster):
         cluster.wait_for("the nodes to connect", lambda: check_connected(group))
+    keep_lone_nodes_mining(cluster)
+
+
+def make_first(node: Node) -> None:
+    # A release without this member mines on without peers anyway.
+    if node.ask("settings").get("is_first_node") is False:
+        node.ask("first-node", state="on")
+
+
+def keep_lone_nodes_mining(cluster: Cluster) -> None:
+    """Without a peer, a node would mine solo. Strangers, who search for each other, should."""
+    for group in running_groups(cluster):
+        if len(group) == 1 and not cluster.state.rendezvous_node:
+            cluster.wait_for(group[0].name, lambda: make_first(group[0]))
 
 
 def check_agreement(nodes: list[Node], block: str, allows_tie: bool) -> None:
