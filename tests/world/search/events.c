@@ -881,8 +881,23 @@ void events_play_next(struct stage *stage)
     act(stage, event, lasts(stage, event) ? types[event->kind].begin : types[event->kind].end);
 }
 
+static void renew_first_node(struct stage *stage, struct site *site)
+{
+    for (const struct site *other = site + 1; other < stage->sites + stage->sites_count; other++) {
+        if (shoal_is_running(other->node) && !other->is_elsewhere)
+            return;
+    }
+    if (!shoal_is_running(site->node) || truth_at(shoal_ask(site->node, "dht"), "is_found"))
+        return;
+    if (json_exists(json_get(shoal_ask(site->node, "{\"command\":\"first-node\",\"state\":\"on\"}"),
+                             "is_first_node")))
+        site->renewed_ms = stage_now(stage);
+}
+
 void events_step(struct stage *stage)
 {
+    if (stage->plan->sites[0].stays_first && stage_now(stage) % (5 * MINUTE) < STAGE_STEP_MS)
+        renew_first_node(stage, &stage->sites[0]);
     for (size_t i = 0; i < PLAN_EVENTS_MAX; i++) {
         const struct plan_event *event = &stage->plan->events[i];
         if (lasts(stage, event))

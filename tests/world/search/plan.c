@@ -587,6 +587,7 @@ static void draw_last(struct seeded *rng, struct plan *plan, unsigned sites)
         draw_knots(rng, plan, sites);
     if (plan->has_main_rules && plan->coin == PLAN_LITECOIN)
         draw_dogecoin_logins(rng, plan);
+    plan->sites[0].stays_first = plan->pool != PLAN_PUBLIC && chance(rng, 50);
 }
 
 // This draws nothing, so that the other stories stay as they are. But no cut leaves it out: check

@@ -97,6 +97,9 @@ struct plan_terms {
 // be closed.
 struct plan_site {
     bool is_present, is_closed, has_name;
+    // Only site 0 of a club. Its file keeps first-node, and its owner turns that on again whenever
+    // all other nodes are off.
+    bool stays_first;
     unsigned habit_number; // see plan_habit; 0: open, or closed silently
     struct plan_settings settings;
     struct plan_device devices[PLAN_DEVICES_MAX];

@@ -1,11 +1,13 @@
-// A node finds no link while it must doubt its line, while its daemon is on a fork, or while new
-// blocks look old. It mines solo for one of these reasons only as long as that reason lasts.
+// A node finds no link while it is alone, while it must doubt its line, while its daemon is on a
+// fork, or while new blocks look old. It mines solo for one of these reasons only as long as that
+// reason lasts.
 #include "tests/world/search/delays.h"
 #include "tests/world/search/judge.h"
 
 struct solo_memory {
     size_t finds_count; // that are checked
-    struct spell has_old_tips[PLAN_SITES_MAX];
+    struct spell has_old_tips[PLAN_SITES_MAX], is_alone[PLAN_SITES_MAX];
+    int64_t synced_ms[PLAN_SITES_MAX]; // when it last was certainly synced with a peer
 };
 
 static void check_find(struct judge *judge, const struct find *find,
@@ -16,6 +18,9 @@ static void check_find(struct judge *judge, const struct find *find,
     const char *check = NULL;
     if (spell_has_lasted(&own->doubt.is_due, DELAY_PEER_SILENT + STAGE_STEP_MS))
         check = "link in doubt";
+    else if (spell_has_lasted(&memory->is_alone[site->number],
+                              DELAY_PEER_SILENT + DELAY_ALONE + DELAY_LOOK))
+        check = "link while alone";
     else if (spell_has_lasted(&memory->has_old_tips[site->number], DELAY_LOOK))
         check = "link with old tips";
     else if (spell_has_lasted(&own->coins[COIN_OWN].is_forked, DELAY_SWITCH) &&
@@ -34,6 +39,25 @@ static void check_reason(struct judge *judge, const struct site *site, const cha
                    "node %s makes no jobs for the pool", site->name);
 }
 
+// joining.md, "While you are alone". First node has ended at a sync, unless the node has forgotten
+// that, or its owner has turned it on since. A site in a club stays synced.
+static void follow_peers(const struct judge *judge, const struct site *site,
+                         struct solo_memory *memory)
+{
+    const struct stage *stage = judge->stage;
+    const struct site_sources *own = &judge->sources.sites[site->number];
+    int64_t *synced_ms = &memory->synced_ms[site->number];
+    if (spell_has_lasted(&own->has_peer, DELAY_ALONE) &&
+        stage_now(stage) >= stage->clocks_differ_until_ms)
+        *synced_ms = stage_now(stage);
+    bool may_be_first =
+        *synced_ms <= site->renewed_ms || *synced_ms <= site->forgot_ms || site->damaged_ms > 0;
+    bool is_exempt = stage->plan->pool != PLAN_PUBLIC &&
+                     (stage->plan->sites[site->number].has_name || may_be_first);
+    spell_set(&memory->is_alone[site->number],
+              !own->may_have_peer && !is_exempt && !site->is_elsewhere, stage_now(stage));
+}
+
 static void look(struct judge *judge, void *context)
 {
     struct solo_memory *memory = context;
@@ -42,6 +66,7 @@ static void look(struct judge *judge, void *context)
         const struct site_sources *own = &judge->sources.sites[site->number];
         spell_set(&memory->has_old_tips[site->number], own->old_tips > DELAY_OLD_TIPS,
                   stage_now(stage));
+        follow_peers(judge, site, memory);
         if (!judge->are_statuses_new)
             continue;
         check_reason(judge, site, "in_doubt", &own->doubt.is_allowed);

@@ -68,6 +68,7 @@ static void print_site(const struct plan *plan, unsigned number)
     print_if(settings->has_daemon[COIN_AUX], "Dogecoin daemon");
     print_if(plan_coins(plan) == 2 && !settings->requires_aux, "aux-required = 0");
     print_if(site->has_name, "has a name");
+    print_if(site->stays_first, "stays first");
     print_if(plan_habit(plan, number) != HABIT_OPEN, habit_traits(plan_habit(plan, number))->name);
     print_if(settings->lends, "lends");
     print_if(settings->borrows, "borrows");
