@@ -476,8 +476,9 @@ void loose_move(struct sharechain *chain, struct link *from, struct link *to);
 // all loose shares. Reads no bodies of links, because a read may have to wait for the disk.
 void loose_restore(struct sharechain *chain, struct link *former);
 // The grains that a link with this anchor should include, by ascending id; their number in *count.
-// Free the result.
-struct hash256 *loose_choose(struct sharechain *chain, struct link *anchor, size_t *count);
+// With is_side, it searches all shares of a horizon instead of the loose ones. Free the result.
+struct hash256 *loose_choose(struct sharechain *chain, struct link *anchor, bool is_side,
+                             size_t *count);
 
 // persist.c
 void persist_share(struct sharechain *chain, const struct copy *copy, struct entry *entry);

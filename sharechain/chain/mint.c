@@ -68,7 +68,9 @@ static struct link *mint_anchor(struct sharechain *chain, const struct header_no
 static void mint_body(struct sharechain *chain, struct link *anchor, struct mint *mint)
 {
     size_t count = 0;
-    struct hash256 *ids = mint->is_alone ? NULL : loose_choose(chain, anchor, &count);
+    // In a surge, most mints are just below the best link, and the search would be too slow.
+    bool is_side = anchor != chain->best && !mint->is_best_ahead;
+    struct hash256 *ids = mint->is_alone ? NULL : loose_choose(chain, anchor, is_side, &count);
     struct buffer bytes;
     buffer_init(&bytes, 9 + 32 * count);
     body_encode(ids, count, &bytes);

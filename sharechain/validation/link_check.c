@@ -536,15 +536,47 @@ static size_t choose(struct grain_choice *choices, size_t count, struct link *an
     return chosen;
 }
 
-struct hash256 *loose_choose(struct sharechain *chain, struct link *anchor, size_t *count)
+struct choice_list {
+    struct grain_choice *choices;
+    size_t count, capacity;
+};
+
+static void consider(const struct sharechain *chain, struct entry *grain, struct link *anchor,
+                     struct choice_list *list)
+{
+    if (!grain_is_wanted(chain, grain, anchor))
+        return;
+    list->choices =
+        memory_grow(list->choices, list->count, &list->capacity, sizeof(*list->choices));
+    list->choices[list->count++] = choice_of(grain, anchor);
+}
+
+// The loose list lacks the shares that only the best branch has credited. Without them, they would
+// lose their credit whenever the side branch wins.
+static void consider_all(const struct sharechain *chain, struct link *anchor,
+                         struct choice_list *list)
+{
+    for (size_t i = 0; i < chain->links_count; i++) {
+        const struct link *link = chain->links[i];
+        if (link->height > anchor->height || link->height + chain->pool->horizon < anchor->height)
+            continue;
+        for (struct entry *entry = link->anchored; entry != NULL; entry = entry->anchored_next)
+            consider(chain, entry, anchor, list);
+    }
+}
+
+struct hash256 *loose_choose(struct sharechain *chain, struct link *anchor, bool is_side,
+                             size_t *count)
 {
     *count = 0;
-    struct grain_choice *choices = memory_resize(NULL, chain->loose_count, sizeof(*choices));
-    size_t candidates = 0;
-    for (size_t i = 0; i < chain->loose_count; i++) {
-        if (grain_is_wanted(chain, chain->loose[i], anchor))
-            choices[candidates++] = choice_of(chain->loose[i], anchor);
-    }
+    struct choice_list list = {.capacity = chain->loose_count};
+    list.choices = memory_resize(NULL, list.capacity, sizeof(*list.choices));
+    if (is_side)
+        consider_all(chain, anchor, &list);
+    for (size_t i = 0; !is_side && i < chain->loose_count; i++)
+        consider(chain, chain->loose[i], anchor, &list);
+    struct grain_choice *choices = list.choices;
+    size_t candidates = list.count;
     qsort(choices, candidates, sizeof(*choices), compare_choices);
     size_t chosen = choose(choices, candidates, anchor, chain->pool->body_grains_max);
     struct hash256 *ids = memory_resize(NULL, chosen, sizeof(*ids));

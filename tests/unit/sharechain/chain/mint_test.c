@@ -171,3 +171,53 @@ UNIT_TEST(mint_is_restored_only_whole_and_with_what_its_payouts_need)
     sharechain_free(with_block);
     maker_env_clear(&env);
 }
+
+static struct hash256 mine_on(struct sharechain *chain, const struct hash256 *prev,
+                              enum maker_want want, int64_t clock_s)
+{
+    struct made_share made;
+    const struct maker_spec spec = {
+        .prev = *prev, .now = {clock_s * 1000}, .script = maker_script(1), .want = want};
+    assert_true(maker_share(chain, &spec, &made));
+    assert_int_equal(maker_add(chain, &made, SHARECHAIN_OWN), VERDICT_VALID);
+    made_share_clear(&made);
+    return made.id;
+}
+
+// A node with a late daemon mints beside the best branch, and overtakes it.
+UNIT_TEST(side_branch_credits_the_shares_of_the_best_branch_before_it_wins)
+{
+    struct pool pool;
+    struct maker_random random;
+    struct env env;
+    struct link_view tip;
+    uint8_t header[HEADER_SIZE];
+    maker_pool(&pool, SPACING_S, 4);
+    pool.easiest_bits = 0x2000ffff; // leaves room for grains
+    maker_env_init(&env, &random, 1);
+    struct sharechain *chain = sharechain_new(&env, &pool, NULL, NULL);
+    const struct header_node *old = header_chain_best(sharechain_headers(chain));
+    int64_t clock_s = pool.genesis_time;
+    mine_on(chain, &old->id, MAKER_LINK, clock_s += SPACING_S);
+    maker_header(chain, old, (uint32_t)clock_s, 1, header);
+    assert_int_equal(sharechain_add_header(chain, header), VERDICT_VALID);
+    const struct hash256 *new = &header_chain_best(sharechain_headers(chain))->id;
+    struct hash256 shares[4];
+    for (size_t i = 0; i < 4; i++)
+        shares[i] = mine_on(chain, new, i % 2 == 0 ? MAKER_GRAIN : MAKER_LINK,
+                            clock_s + SPACING_S * (1 + (int64_t)i / 2));
+    // The first of these links begins the side branch, and the last one is the best link.
+    struct hash256 side;
+    for (uint32_t i = 0; i < 3; i++) {
+        side = mine_on(chain, &old->id, MAKER_LINK, clock_s += SPACING_S);
+        struct link_view link;
+        assert_true(sharechain_link(chain, &side, &link));
+        assert_int_equal(link.grains_count, i < 2 ? 2 : 0);
+    }
+    sharechain_tip(chain, &tip);
+    assert_true(hash_equal(&tip.id, &side));
+    for (size_t i = 0; i < 4; i++)
+        assert_int_equal(sharechain_share_credit(chain, &shares[i]), SHARE_CREDIT_FULL);
+    sharechain_free(chain);
+    maker_env_clear(&env);
+}
