@@ -481,6 +481,7 @@ struct mint_spec {
     // From the auxiliary daemon's template, or NULL. Not used without an auxiliary chain.
     const struct aux_work *aux_work;
     struct wall_time now;
+    int64_t lead_s; // how far `now` is ahead of the clock that should date the shares; at least 0
     uint8_t node_tag[SHARE_NODE_TAG_SIZE];
     bool is_alone; // only for solo jobs, which need no links: the chain may be incomplete
 };
@@ -510,6 +511,7 @@ struct mint {
     uint32_t header_time_min;
     uint32_t header_time_max;
     uint32_t header_bits;
+    uint32_t early_s; // how far lead_s has put info.time before the clock
     struct hash256 prev;
     bool has_witness;
     struct hash256 witness_commitment;

@@ -1,8 +1,8 @@
 // Whether our clock is wrong, by the votes of peers.
 //
 // The time in the HELLO messages of peers is compared with ours, and a difference reported to the
-// operator. The clock is never corrected by peers: shares are minted and validated by local time
-// only. It takes the false times of three networks to cause a false alarm.
+// operator. The clock is never corrected by peers: shares are validated by local time only. It
+// takes the false times of three networks to cause a false alarm.
 #include <stdlib.h>
 #include "dht/network/state.h"
 
@@ -86,6 +86,19 @@ int64_t network_clock_ahead_ms(const struct network *network, struct now now)
 int64_t network_clock_hint_ms(const struct network *network, bool must_last, struct now now)
 {
     return find_clock_ahead_ms(network, 1, must_last, now);
+}
+
+// A peer's time runs on with the monotonic clock, so the result is right at once if ours jumps.
+int64_t network_clock_lead_s(const struct network *network, struct now now)
+{
+    int64_t most_ms = 0;
+    for (size_t i = 0; i < network->streams_count; i++) {
+        const struct stream *stream = network->summaries[i].stream;
+        int64_t lead_ms = stream->ahead_ms + now.wall.ms - now.mono.ms - stream->clock_ms;
+        if (stream->phase == STREAM_OPEN && stream->has_clock && lead_ms > most_ms)
+            most_ms = lead_ms;
+    }
+    return most_ms > NETWORK_CLOCK_MS ? most_ms / 1000 : 0;
 }
 
 void network_receive_clock(struct stream *stream, uint32_t seconds, struct now now)

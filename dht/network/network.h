@@ -237,6 +237,9 @@ int64_t network_clock_ahead_ms(const struct network *network, struct now now);
 // The clock difference, however few peers report it. It must move no miner. With must_last, a peer
 // counts only if its HELLOs have shown a difference that puts credit at risk for some minutes.
 int64_t network_clock_hint_ms(const struct network *network, bool must_last, struct now now);
+// How far this machine's clock is ahead of that of the slowest peer; 0 up to NETWORK_CLOCK_MS. Any
+// single peer can raise it.
+int64_t network_clock_lead_s(const struct network *network, struct now now);
 
 // The wall clock was set, manually or by NTP. A node that could not join because of it retries at
 // once.

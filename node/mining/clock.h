@@ -1,5 +1,5 @@
-// Checks this machine's clock. It changes no time that the node uses: a node that corrected its
-// clock by its peers could be manipulated by them (docs/protocol/p2p.md, Clocks).
+// Checks this machine's clock. It never corrects it: a node that judged by the time of its peers
+// could be manipulated by them (docs/protocol/p2p.md, Clocks).
 //
 // The blocks of the node's daemon prove that a clock is behind: the median time of the last eleven
 // is in the past, unless most of the coin's miners date their blocks ahead. No link credits shares

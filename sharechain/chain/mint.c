@@ -6,7 +6,9 @@
 #include "sharechain/state.h"
 
 #define CLOCK_AHEAD_MAX_S   60
+#define DATED_EARLY_MAX_S   600
 #define HEADER_TIME_AHEAD_S 7200
+#define HEADER_TIME_ROOM_S  3600 // that an early date leaves to the miners' ntime
 #define TESTNET_EXCEPTION_S 1200
 
 const char *mint_result_text(enum mint_result result)
@@ -79,6 +81,19 @@ static void mint_body(struct sharechain *chain, struct link *anchor, struct mint
     mint->body = bytes.data;
     mint->body_size = bytes.size;
     body_root(bytes.data, bytes.size, &mint->info.body_root);
+}
+
+// Section 9, Time: a peer holds back a link that is ahead of its clock, but no node refuses an
+// early one. On testnet4, the time selects the bits of the header, which must be those of the
+// template.
+static int64_t early_clock(const struct sharechain *chain, const struct mint_spec *spec,
+                           const struct header_node *prev)
+{
+    int64_t clock = wall_seconds(spec->now);
+    int64_t early = clock - (spec->lead_s < DATED_EARLY_MAX_S ? spec->lead_s : DATED_EARLY_MAX_S);
+    bool has_room = early + HEADER_TIME_AHEAD_S >=
+                    (int64_t)header_chain_time_min(chain->headers, prev) + HEADER_TIME_ROOM_S;
+    return has_room && chain->pool->chain->bits_rule != BITS_RETARGET_TESTNET4 ? early : clock;
 }
 
 // Sets the range of ntime: section 5's rules on header_time and, on testnet4, the 20 minutes after
@@ -156,12 +171,14 @@ static enum mint_result mint_fill(struct sharechain *chain, const struct mint_sp
 {
     int64_t clock = wall_seconds(spec->now);
     struct link *anchor = mint_anchor(chain, prev, clock);
-    int64_t time = clock > anchor->time ? clock : (int64_t)anchor->time + 1;
+    int64_t early = early_clock(chain, spec, prev);
+    int64_t time = early > anchor->time ? early : (int64_t)anchor->time + 1;
     if (time > clock + CLOCK_AHEAD_MAX_S)
         return MINT_CLOCK_BEHIND;
     mint->info.anchor = *link_id(chain, anchor);
     mint->info.link_height = anchor->height + 1;
     mint->info.time = (uint32_t)time;
+    mint->early_s = clock > time ? (uint32_t)(clock - time) : 0;
     mint->info.link_bits = link_required_bits(chain, anchor, prev);
     memcpy(mint->info.node_tag, spec->node_tag, SHARE_NODE_TAG_SIZE);
     mint_targets(chain->pool, mint);
@@ -359,6 +376,7 @@ static void mint_fields(struct codec *codec, struct mint *mint, struct bytes_vie
     codec_u32(codec, "header_time_min", &mint->header_time_min);
     codec_u32(codec, "header_time_max", &mint->header_time_max);
     codec_u32(codec, "header_bits", &mint->header_bits);
+    codec_u32(codec, "early_s", &mint->early_s);
     codec_hash(codec, "prev", &mint->prev);
     codec_bool(codec, "has_witness", &mint->has_witness);
     codec_hash(codec, "witness_commitment", &mint->witness_commitment);

@@ -137,6 +137,7 @@ struct mint *maker_mint(struct sharechain *chain, const struct maker_spec *spec)
 {
     const struct header_node *prev = header_chain_find(sharechain_headers(chain), &spec->prev);
     struct mint_spec mint_spec = {.prev = spec->prev, .now = spec->now, .aux_work = spec->aux_work};
+    mint_spec.lead_s = spec->lead_s;
     mint_spec.coinbase_value = spec->coinbase_value;
     if (spec->coinbase_value == 0 && prev != NULL)
         mint_spec.coinbase_value =

@@ -31,6 +31,7 @@ enum maker_want { MAKER_GRAIN, MAKER_LINK };
 struct maker_spec {
     struct hash256 prev;
     struct wall_time now;
+    int64_t lead_s; // as in mint_spec
     struct script script;
     struct script aux_script; // size 0: none
     struct team team;

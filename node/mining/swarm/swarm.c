@@ -437,6 +437,13 @@ const uint8_t *swarm_node_tag(const struct swarm *swarm)
     return swarm->node_tag;
 }
 
+int64_t swarm_clock_lead_s(const struct swarm *swarm)
+{
+    if (swarm->network == NULL || swarm->core->is_built_in)
+        return 0;
+    return network_clock_lead_s(swarm->network, net_loop_now(swarm->core->loop));
+}
+
 void swarm_save(struct swarm *swarm)
 {
     if (swarm->network != NULL)

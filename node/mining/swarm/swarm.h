@@ -83,6 +83,8 @@ void swarm_configure(struct swarm *swarm);
 void swarm_continue(struct swarm *swarm, struct mono_time until);
 // The tag of this node in new shares, SHARE_NODE_TAG_SIZE bytes; zeros without peer-proof.
 const uint8_t *swarm_node_tag(const struct swarm *swarm);
+// network_clock_lead_s for new shares. 0 in a built-in pool, whose peers are strangers.
+int64_t swarm_clock_lead_s(const struct swarm *swarm);
 // Puts the known peers and DHT nodes into the store now, for a process that takes over.
 void swarm_save(struct swarm *swarm);
 // Sends BYE to all peers. The loop must keep running until the queued data is sent.

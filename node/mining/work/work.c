@@ -245,6 +245,7 @@ static struct mint *make_mint(struct node_work *work, bool wants_aux, bool *lack
         .has_witness = block_template->has_witness,
         .witness_commitment = block_template->witness_commitment,
         .now = net_loop_now(work->core->loop).wall,
+        .lead_s = swarm_clock_lead_s(work->swarm),
         .is_alone = plan_is_solo(&hoped),
     };
     struct aux_work aux_work;
@@ -331,10 +332,12 @@ static uint32_t time_min(const struct node_workbase *base)
 }
 
 // The earlier of the daemon's clock and this machine's clock. With a clock that is hours ahead,
-// miners could not roll the time any further and other nodes would refuse the blocks.
+// miners could not roll the time any further and other nodes would refuse the blocks. No
+// peer's clock may date a block.
 uint32_t work_time(const struct node_workbase *base)
 {
-    uint32_t of_node = base->mint->info.time, of_daemon = base->block_template->time;
+    uint32_t of_node = base->mint->info.time + base->mint->early_s;
+    uint32_t of_daemon = base->block_template->time;
     uint32_t time = of_node < of_daemon ? of_node : of_daemon;
     return time > time_min(base) ? time : time_min(base);
 }

@@ -61,6 +61,30 @@ UNIT_TEST(it_takes_three_peers_to_raise_an_alarm)
     network_toynet_free(toynet);
 }
 
+static int64_t lead_after_hello(struct net_node *node, uint32_t time)
+{
+    const struct peer_message hello = {.type = PEER_HELLO, .version = PEER_VERSION, .time = time};
+    net_attacker_say(net_attack(node, NULL, NULL), &hello);
+    return network_clock_lead_s(node->network, net_now(node));
+}
+
+UNIT_TEST(lead_is_that_over_the_slowest_peer_and_follows_a_jump_of_the_own_clock)
+{
+    struct network_toynet *toynet = lonely_toynet(33);
+    struct net_node *node = &toynet->nodes[0];
+    uint32_t time = (uint32_t)wall_seconds(toynet->now.wall);
+    assert_int_equal(lead_after_hello(node, 0), 0); // it names no time
+    assert_int_equal(lead_after_hello(node, time + 300), 0);
+    assert_int_equal(lead_after_hello(node, time - 20), 0);
+    assert_in_range(lead_after_hello(node, time - 300), 300, 305);
+    assert_in_range(lead_after_hello(node, time - 100), 300, 305);
+    node->clock_error_ms = 200 * 1000;
+    assert_in_range(network_clock_lead_s(node->network, net_now(node)), 500, 505);
+    node->clock_error_ms = -300 * 1000;
+    assert_int_equal(network_clock_lead_s(node->network, net_now(node)), 0);
+    network_toynet_free(toynet);
+}
+
 UNIT_TEST(delayed_hellos_are_no_lasting_difference)
 {
     struct stream stream = {.phase = STREAM_OPEN};

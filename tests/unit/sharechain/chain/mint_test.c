@@ -119,6 +119,49 @@ UNIT_TEST(first_block_of_a_testnet4_period_is_at_most_ten_minutes_before_its_par
     maker_env_clear(&env);
 }
 
+// The time of a new share, less the clock.
+static int64_t date_of(struct sharechain *chain, int64_t clock_s, int64_t lead_s)
+{
+    const struct maker_spec spec = {.prev = header_chain_best(sharechain_headers(chain))->id,
+                                    .now = {clock_s * 1000},
+                                    .lead_s = lead_s};
+    struct mint *mint = maker_mint(chain, &spec);
+    assert_non_null(mint);
+    int64_t date_s = mint->info.time - clock_s;
+    assert_int_equal(mint->early_s, date_s < 0 ? -date_s : 0);
+    mint_release(mint);
+    return date_s;
+}
+
+UNIT_TEST(share_is_dated_early_by_at_most_ten_minutes_and_within_the_rules)
+{
+    struct pool pool;
+    struct maker_random random;
+    struct env env;
+    maker_pool(&pool, SPACING_S, 4);
+    maker_env_init(&env, &random, 1);
+    struct sharechain *chain = sharechain_new(&env, &pool, NULL, NULL);
+    int64_t clock_s = pool.genesis_time + DAY_S;
+    assert_int_equal(date_of(chain, clock_s, 0), 0);
+    assert_int_equal(date_of(chain, clock_s, 540), -540);
+    assert_int_equal(date_of(chain, clock_s, clock_s), -600);
+    // The own clock chooses the anchor.
+    mine_link(chain, clock_s - 100);
+    assert_int_equal(date_of(chain, clock_s, 540), -99);
+    assert_int_equal(date_of(chain, clock_s - 150, 540), 51);
+    // No header would have a valid time with the early date.
+    clock_s += DAY_S;
+    add_header(sharechain_headers(chain), (uint32_t)clock_s + 7000);
+    assert_int_equal(date_of(chain, clock_s, 540), 0);
+    sharechain_free(chain);
+
+    pool.chain = chain_params_by_name("testnet4");
+    chain = sharechain_new(&env, &pool, NULL, NULL);
+    assert_int_equal(date_of(chain, clock_s, 540), 0);
+    sharechain_free(chain);
+    maker_env_clear(&env);
+}
+
 // Mints on `from`, and restores the record in `to` without its last `cut` bytes.
 static bool is_restored(struct sharechain *from, struct sharechain *to, bool is_alone, size_t cut)
 {

@@ -400,13 +400,14 @@ WORLD_TEST(member_that_returns_after_pruning_mines_solo_while_its_only_peer_is_o
     assert_string_equal(text_at(shoal_ask(club.friend, "status"), "alerts.0.code"), "network");
 }
 
-// Its clock is so late that it holds back the founder's newest links.
+// Its clock is so late that it holds back the founder's newest links, although they are dated
+// early.
 WORLD_TEST(first_sync_that_does_not_end_becomes_a_problem)
 {
     struct club club = found(scene_prepare(world), "upnp = 0");
     world_advance(world, HOUR);
     rig_submit(club.scene.rig, SHARE_LINK);
-    host_set_clock(shoal_host(club.friend), -5 * MINUTE);
+    host_set_clock(shoal_host(club.friend), -30 * MINUTE);
     shoal_start(club.friend);
     for (int i = 0; i < 42; i++) {
         world_advance(world, 30 * SECOND);

@@ -336,6 +336,42 @@ WORLD_TEST(both_members_of_a_club_are_warned_of_clocks_over_a_minute_apart)
     }
 }
 
+static int64_t true_time_s(struct world *world)
+{
+    return world_start(world) + world_elapsed(world) / SECOND;
+}
+
+// By its own clock, the other member would hold this link for eight minutes.
+WORLD_TEST(member_with_a_fast_clock_dates_its_links_by_its_peer)
+{
+    struct cluster cluster = cluster_begin(world, 2);
+    restart_with_clock(&cluster, 1, 9 * MINUTE);
+    world_advance(world, MINUTE);
+    const char *id = rig_submit(cluster.rigs[1], SHARE_LINK);
+    world_until(world, node_credits(cluster.nodes[0], id), 5 * SECOND);
+    assert_in_range(integer_at(shoal_ask(cluster.nodes[0], "status"), "tip.time"),
+                    true_time_s(world) - 40, true_time_s(world));
+}
+
+WORLD_TEST(slowest_peer_dates_the_links_by_at_most_ten_minutes_and_no_block)
+{
+    struct cluster cluster = cluster_begin(world, 3);
+    world_advance(world, HOUR);
+    restart_with_clock(&cluster, 2, -15 * MINUTE);
+    world_advance(world, MINUTE);
+    assert_in_range(rig_job(cluster.rigs[0])->time, true_time_s(world) - 70, true_time_s(world));
+    const char *id = rig_submit(cluster.rigs[0], SHARE_LINK);
+    world_until(world, node_credits(cluster.nodes[1], id), 5 * SECOND);
+    assert_in_range(integer_at(shoal_ask(cluster.nodes[1], "status"), "tip.time"),
+                    true_time_s(world) - 640, true_time_s(world) - 600);
+
+    shoal_stop(cluster.nodes[2]);
+    world_advance(world, MINUTE);
+    rig_submit(cluster.rigs[0], SHARE_LINK);
+    assert_in_range(integer_at(shoal_ask(cluster.nodes[0], "status"), "tip.time"),
+                    true_time_s(world) - 40, true_time_s(world));
+}
+
 // After its own link, the member with the wrong clock hears a HELLO before it sends its next one.
 WORLD_TEST(warning_ends_at_both_members_if_the_right_one_greets_first)
 {

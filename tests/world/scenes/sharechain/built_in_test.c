@@ -423,6 +423,20 @@ WORLD_TEST(clock_of_one_stranger_causes_no_warning)
                        "\"clocks_differ\""));
 }
 
+WORLD_TEST(clock_of_a_stranger_dates_no_link)
+{
+    struct scene scene = prepare(world, "regtest");
+    world_advance(world, HOUR);
+    host_set_clock(world_host(world, "peer"), -5 * MINUTE);
+    shoal_start(scene.node);
+    start_peer(&scene);
+    struct rig *rig = rig_start(scene.node, "rig");
+    world_advance(world, MINUTE);
+    rig_submit(rig, SHARE_BLOCK);
+    int64_t now_s = world_start(world) + world_elapsed(world) / SECOND;
+    assert_in_range(integer_at(shoal_ask(scene.node, "status"), "tip.time"), now_s - 40, now_s);
+}
+
 WORLD_TEST(built_in_pool_has_no_first_node)
 {
     struct scene scene = prepare(world, "regtest");
