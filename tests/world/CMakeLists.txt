@@ -146,6 +146,12 @@ add_story(131 131 6de00002dc040020268)
 #   link_check.c: loose_choose skips a tenth of the ids
 add_story(grains 2 1efffffffffe00000000 --devices real)
 
+# Faults in the credit, with a wrong clock.
+
+# A club holds the links of a member with a fast clock, and drops them when that member leaves.
+#   swarm.c: swarm_clock_lead_s is always 0
+add_story(held_links 700065 2a080fffffee2000a61)
+
 # Faults with real devices, in stratum. Cuts that begin with 1e leave out the firmware that
 # changes pools, and the pool that takes no shares; with 1f also the grains.
 
@@ -240,9 +246,6 @@ add_story(short_coinbase 11910079 1f821c0007c52a080124 --devices real)
 # It blames the figures if a short outage covers a split's minute at this pool.
 #   rule_figures.c: end_turn ignores has_missed_part
 add_story(missed_part 500012 1fe0b800308020000024 --devices real)
-# It takes the last shares of a node with a fast clock, which then leaves, for a lasting loss.
-#   rule_credit.c: has_left_while_held is always false
-add_story(held_links 700065 2a080fffffee2000a61)
 # It expects a notification while live upgrades begin its wait again.
 #   rule_problems.c: is_settled is always true
 add_story(two_upgrades 700012 94e002dfeeee020441)

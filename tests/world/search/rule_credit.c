@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include "node/coin/pow/target.h"
 #include "tests/world/search/delays.h"
+#include "tests/world/search/events.h"
 #include "tests/world/search/judge.h"
 #include "tests/world/search/rest.h"
 
@@ -15,6 +16,17 @@ struct credit_memory {
     size_t grains_count;             // whose credit was demanded
     int64_t left_ms[PLAN_SITES_MAX]; // when the site last lost all its peers
 };
+
+// protocol.md, "Time": outside a public pool, a clock that is minutes ahead dates only the links
+// that its node finds without a peer.
+static bool may_hold_links(const struct judge *judge)
+{
+    const struct stage *stage = judge->stage;
+    const struct plan_event *clock = &stage->plan->events[PLAN_SLOT_CLOCK];
+    return stage_now(stage) < stage->clocks_differ_until_ms &&
+           (stage->plan->pool == PLAN_PUBLIC || clock->way != CLOCK_AHEAD ||
+            !spell_has_lasted(&judge->sources.sites[clock->site].has_peer, DELAY_LINK_HELD));
+}
 
 // protocol.md, section 10, "Credit is certain only".
 static bool is_troubled(const struct judge *judge, const struct site *site)
@@ -30,8 +42,7 @@ static bool is_troubled(const struct judge *judge, const struct site *site)
     }
     return !spell_has_lasted(&own->runs, DELAY_LOOK) || stage_now(stage) < site->cut_until_ms ||
            stage_was_offline(stage, site, DELAY_MEETING) || own->coins[COIN_OWN].is_astray.is_on ||
-           own->coins[COIN_OWN].is_deceived.is_on ||
-           stage_now(stage) < stage->clocks_differ_until_ms ||
+           own->coins[COIN_OWN].is_deceived.is_on || may_hold_links(judge) ||
            (site->damaged_ms > site->started_ms && (site->damaged_trees & STAGE_SHARE_TREES) != 0);
 }
 
@@ -171,12 +182,14 @@ static bool is_outweighed_by_fast_clock(const struct stage *stage, const struct 
     return find->do_clocks_differ && leads;
 }
 
-// protocol.md, "Time": peers drop the links that they hold for a node when it disconnects. That
-// loss ends with the connection, so it is no lasting one.
-static bool has_left_while_held(const struct credit_memory *memory, const struct find *find)
+// protocol.md, "Time": in a public pool, peers hold the links of a fast clock, and drop them when
+// its node disconnects. That loss ends with the connection, so it is no lasting one.
+static bool has_left_while_held(const struct stage *stage, const struct credit_memory *memory,
+                                const struct find *find)
 {
     int64_t left_ms = memory->left_ms[find->device->site->number];
-    return left_ms > find->at_ms && left_ms < find->at_ms + find->clock_ahead_ms - DELAY_LINK_AHEAD;
+    return stage->plan->pool == PLAN_PUBLIC && left_ms > find->at_ms &&
+           left_ms < find->at_ms + find->clock_ahead_ms - DELAY_LINK_AHEAD;
 }
 
 static void look(struct judge *judge, void *context)
@@ -200,7 +213,7 @@ static void look(struct judge *judge, void *context)
             continue;
         if (is_far_ahead(find) || is_outweighed_by_fast_clock(stage, find))
             judge->may_lack_credit[find->device->site->number] = true;
-        else if (!find->is_on_tip[COIN_OWN] || has_left_while_held(memory, find))
+        else if (!find->is_on_tip[COIN_OWN] || has_left_while_held(stage, memory, find))
             continue;
         else if (memory->troubled_ms < find->at_ms - DELAY_LOOK)
             demand_credit(judge, find, memory);
