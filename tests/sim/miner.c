@@ -28,11 +28,14 @@ struct payee miner_payee(const struct full_node *node)
 static struct maker_spec spec_of(struct full_node *node)
 {
     struct host *host = node->swarm_node->host;
+    const struct network *network = node->swarm_node->network;
+    bool follows_peers = network != NULL && !node->net->swarm.is_built_in;
     uint32_t script =
         node->miner.has_one_payee ? 0 : (uint32_t)random_below(&host->sim->random, FULL_SCRIPTS);
     return (struct maker_spec){
         .prev = node_daemon_tip(node),
         .now = sim_now(host).wall,
+        .lead_s = follows_peers ? network_clock_lead_s(network, sim_now(host)) : 0,
         .script = full_net_script(node->net, node->miner.script_first + script),
         .aux_script = miner_payee(node).aux,
         .salt = random_u64(&host->sim->random),

@@ -97,7 +97,7 @@ void scenario_search_credit(const struct scenario_run *run);
 void scenario_return(const struct scenario_run *run);
 void scenario_stall(const struct scenario_run *run);
 void scenario_outage(const struct scenario_run *run);
-void scenario_half_days(const struct scenario_run *run);
+void scenario_apart(const struct scenario_run *run);
 void scenario_thermostat(const struct scenario_run *run);
 void scenario_homes(const struct scenario_run *run);
 void scenario_many_homes(const struct scenario_run *run);

@@ -162,13 +162,15 @@ static void note_banned(void *context, uint32_t peer, const char *reason, struct
         node->swarm->banned(node, reason);
 }
 
-// A club is made in a browser, so its first-node is a saved one.
+// First-node ends at a sync, also for later starts.
 static void note_sync(void *context, enum sync_phase phase, struct now now)
 {
     struct swarm_node *node = context;
     (void)now;
-    if (phase == SYNC_DONE && node->swarm->is_club)
-        node->is_first = false;
+    if (phase != SYNC_DONE)
+        return;
+    node->is_first = false;
+    network_set_first_node(node->network, false);
 }
 
 static void note_alone(void *context, struct now now)
@@ -303,7 +305,7 @@ void swarm_node_start(struct swarm_node *node)
                                     .has_ipv4 = true,
                                     .is_crowded = swarm->is_club,
                                     .has_rendezvous = swarm->bootstrap != NULL,
-                                    .needs_peers = swarm->bootstrap != NULL || swarm->is_built_in,
+                                    .needs_peers = true,
                                     .is_entry_point = node->host->index < SWARM_SEEDS,
                                     .is_first_node = node->is_first,
                                     .gossip_seen_max =

@@ -47,7 +47,7 @@ struct swarm {
     const struct endpoint *bootstrap; // of the mainline DHT; NULL: no rendezvous
     size_t bootstrap_count;
     uint64_t private_datagrams; // sent to addresses that are not public
-    // As in a built-in pool: there is no first node, and a node without peers is not synced. Nodes
+    // As in a built-in pool: there is no first node, and no peer's clock dates a share. Nodes
     // also remember as many shares as a real one.
     bool is_built_in;
     // As in a private pool, peers may share addresses. Nodes remember as many shares as a real one.

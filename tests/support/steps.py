@@ -126,7 +126,7 @@ SLOW_SCENARIOS = "black-holes,nat,flood,eclipse,churn,catch-up-120,catch-up-v2,d
 # The scenarios of the credit watch, with their numbers of seeds. Seeds take three coins in turn.
 CREDIT_SEEDS = {"majority": 3, "mishaps": 100, "minority": 100, "search-credit": 100, "return": 100,
                 "tiny-pool": 100, "stall": 30, "thermostat": 3, "homes": 20, "many-homes": 3,
-                "outage": 10, "half-days": 5}
+                "outage": 10}
 CASES = "tests/vectors/cases"
 SECOND = "tests/vectors/second/run"
 FUZZ = "tests/fuzz/run"
@@ -221,6 +221,7 @@ SEARCHES = [
     scenarios("seeds-credit", ["mishaps", "minority", "search-credit", "return", "tiny-pool"],
               *seeds_of(VERSION, 3)),
     scenarios("seeds-homes", ["stall", "thermostat", "homes"], "--small", *seeds_of(VERSION, 3)),
+    scenarios("sim-apart", ["apart"]),
     # The same seeds in each version, because a rare kind of event could miss others by chance.
     Step("search-effects", ["tools-build"],
          [[SEARCH, "--effects", "--jobs", "1", "--last-seed", "80"]], is_patient=True),
@@ -252,7 +253,8 @@ RELEASE = [
 ]
 ALL = [
     Step("second-all", ["build"], [[SECOND]], count_again, is_patient=True),
-    Step("sim-all", ["build"], sim("--all", "--except", ",".join(["search-short", *CREDIT_SEEDS])),
+    Step("sim-all", ["build"], sim("--all", "--except",
+                                   ",".join(["search-short", "apart", *CREDIT_SEEDS])),
          is_patient=True),
     *(Step(f"sim-{name}", ["build"], sim("--scenario", name, "--last-seed", str(seeds)),
            is_patient=True) for name, seeds in CREDIT_SEEDS.items()),

@@ -179,8 +179,6 @@ static void look(void *context)
         homes->hashes += hashrate * LOOK_MS / 1000;
         if (homes->never_skips)
             homes->hashes_by_jobs[miner_jobs(at->node)] += hashrate * LOOK_MS / 1000;
-        if (node_line_is_in_doubt(at->node))
-            homes->hashes_in_doubt += hashrate * LOOK_MS / 1000;
         look_at_node(homes, at);
     }
     if (now_ms - homes->judged_ms >= DAY_MS / 2)
@@ -199,7 +197,8 @@ static void apply_faults(struct homes *homes, struct home_node *at)
         has[fault->kind] |=
             fault->home == at->home && fault->from_ms <= now_ms && now_ms < fault->until_ms;
     }
-    node->swarm_node->host->partition = has[HOME_FAULT_LINE] ? 1 + at->home : 0;
+    node->swarm_node->host->partition =
+        has[HOME_FAULT_LINE] || has[HOME_FAULT_APART] ? 1 + at->home : 0;
     node_daemon_set_stalled(node, has[HOME_FAULT_STALL] || has[HOME_FAULT_LINE]);
     if (has[HOME_FAULT_OFF] && node->chain != NULL) {
         true_loss_judge(&at->loss, node);

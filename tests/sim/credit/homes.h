@@ -33,6 +33,7 @@ enum home_fault_kind {
     HOME_FAULT_STALL, // the home's daemon gets no blocks
     HOME_FAULT_LINE,  // the internet is down, which also stalls the daemon; miners keep their node
     HOME_FAULT_OFF,   // all its machines are off
+    HOME_FAULT_APART, // it cannot reach the other homes, but its daemon gets blocks
     HOME_FAULT_KINDS_COUNT
 };
 
@@ -51,8 +52,8 @@ struct homes {
     struct home_fault *faults;
     size_t faults_count, faults_capacity;
     int64_t start_ms, judged_ms;
-    bool never_skips;               // the network also runs after the nodes have settled
-    double hashes, hashes_in_doubt; // of all miners whose node is on
+    bool never_skips; // the network also runs after the nodes have settled
+    double hashes;    // of all miners whose node is on
     double hashes_by_jobs[WORK_JOBS_SOLO + 1];
     unsigned warnings, rests;
     unsigned unfair_rests;   // rests that began although the true loss was within the limit

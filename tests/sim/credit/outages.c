@@ -1,5 +1,5 @@
 // A node that doubts its internet line mines solo (line_doubt.h). The scenarios measure the credit
-// that the others lose in an outage, and the work that goes solo without any outage.
+// that the others lose in an outage.
 //
 // The daemon gives templates throughout an outage, as one with a peer on its LAN does.
 //
@@ -18,14 +18,14 @@
 #define RIPENING_MS (4 * HOUR_MS)
 #define NOTICE_MS   90000 // limits.md, "A fault at the largest member can cost the others"
 #define SAFE_RATIO  30    // up to this, the others' chain must outweigh the work of that time
+#define OTHERS      2     // a single other member would mine solo, and have no credit to lose
 
-static const struct unit each = {"", 0}, percent = {"%", 2}, minutes = {"min", 1};
+static const struct unit each = {"", 0}, minutes = {"min", 1};
 
 struct outage {
     unsigned ratio; // of the largest member's hashrate to that of all others
     unsigned nodes; // of the largest member
     bool is_club;
-    unsigned others;
     int64_t before_ms; // the network runs this long first, so that the pings have any phase
     int64_t late_ms;   // the daemon catches up this long after the line has returned
 };
@@ -110,8 +110,8 @@ static void play(const struct scenario_run *run, struct outage outage, struct ou
         homes_make_club(homes);
     for (unsigned i = 0; i < outage.nodes; i++)
         homes_add_node(homes, 0, (struct habit){.hashrate = outage.ratio * small / outage.nodes});
-    for (unsigned i = 0; i < outage.others; i++)
-        homes_add_node(homes, 1 + i, (struct habit){.hashrate = small / outage.others});
+    for (unsigned i = 0; i < OTHERS; i++)
+        homes_add_node(homes, 1 + i, (struct habit){.hashrate = small / OTHERS});
     homes_run_until(homes, homes->start_ms + WARM_UP_MS);
     int64_t from_ms = homes_now_ms(homes); // the last shares before the cut are at risk too
     const struct outage_chains chains = suffer(homes, &outage);
@@ -120,11 +120,10 @@ static void play(const struct scenario_run *run, struct outage outage, struct ou
              outage.nodes == 1 ? "one node" : "two nodes", outage.is_club ? "club" : "public");
     if (run->notes != NULL)
         fprintf(run->notes,
-                "  %u times, %u other members, daemon %.1f min late: chains of %.0f and %.0f min; "
+                "  %u times, daemon %.1f min late: chains of %.0f and %.0f min; "
                 "they lose %.1f of %.0f min, %.1f only on Dogecoin; %u strikes\n",
-                outage.ratio, outage.others, (double)outage.late_ms / MINUTE_MS, chains.noticed,
-                chains.others, sums.lost, sums.all, sums.lost_aux_only,
-                homes->warnings + homes->rests);
+                outage.ratio, (double)outage.late_ms / MINUTE_MS, chains.noticed, chains.others,
+                sums.lost, sums.all, sums.lost_aux_only, homes->warnings + homes->rests);
     // Links are rare after any departure of a large miner, so some grains are late for Dogecoin.
     // They have their own row, because the same happens if the member switches off.
     double erased = sums.lost - sums.lost_aux_only;
@@ -147,7 +146,6 @@ static void play(const struct scenario_run *run, struct outage outage, struct ou
     homes_free(homes);
 }
 
-// A single other member of a public pool would mine solo, and have no credit to lose.
 static void play_all(const struct scenario_run *run, struct outage_totals *totals)
 {
     static const unsigned ratios[] = {10, SAFE_RATIO, 200};
@@ -155,7 +153,6 @@ static void play_all(const struct scenario_run *run, struct outage_totals *total
     random_init(&random, run->seed, PLAN_STREAM);
     for (unsigned i = 0; i < 4 * sizeof ratios / sizeof ratios[0]; i++) {
         struct outage outage = {.ratio = ratios[i / 4], .nodes = 1 + i % 2, .is_club = i % 4 < 2};
-        outage.others = outage.is_club ? 1 + (unsigned)random_below(&random, 2) : 2;
         outage.before_ms = 5 * MINUTE_MS + (int64_t)random_below(&random, 10 * MINUTE_MS);
         if (random_below(&random, 3) > 0)
             outage.late_ms = (int64_t)random_below(&random, LATE_MAX_MS);
@@ -169,9 +166,9 @@ void scenario_outage(const struct scenario_run *run)
     if (run->notes != NULL)
         fprintf(run->notes, "%s\n", trio_coin_of(run)->title);
     if (run->is_small) {
-        play(run, (struct outage){10, 1, true, 1, 5 * MINUTE_MS, 0}, &totals);
-        play(run, (struct outage){SAFE_RATIO, 2, false, 2, 5 * MINUTE_MS, LATE_MAX_MS}, &totals);
-        play(run, (struct outage){200, 1, true, 1, 5 * MINUTE_MS, 0}, &totals);
+        play(run, (struct outage){10, 1, true, 5 * MINUTE_MS, 0}, &totals);
+        play(run, (struct outage){SAFE_RATIO, 2, false, 5 * MINUTE_MS, LATE_MAX_MS}, &totals);
+        play(run, (struct outage){200, 1, true, 5 * MINUTE_MS, 0}, &totals);
     } else {
         play_all(run, &totals);
     }
@@ -190,49 +187,4 @@ void scenario_outage(const struct scenario_run *run)
     report_at_most(run->report, "strikes", (double)totals.strikes, each, 0);
     report_at_most(run->report, "bans, and changes without agreement", (double)totals.quarrels,
                    each, 0);
-}
-
-// Each member switches on and off `hours` after the one before. The bars are percentages of all
-// work.
-static void play_shifts(const struct scenario_run *run, unsigned members, int hours,
-                        double solo_max, double lost_max)
-{
-    const int64_t days = 14;
-    struct homes *homes = homes_new(run, trio_coin_of(run));
-    char what[REPORT_WHAT_SIZE];
-    homes_make_club(homes);
-    homes->never_skips = true; // in skipped time, a lone node does not mine
-    for (unsigned home = 0; home < members; home++) {
-        homes_add_node(homes, home, (struct habit){.hashrate = small_hashrate(run)});
-        for (int64_t day = 0; day < days; day++) {
-            int64_t ms = homes->start_ms + day * DAY_MS + DAY_MS / 2 + HOUR_MS * hours * home;
-            homes_add_fault(homes, (struct home_fault){HOME_FAULT_OFF, home, ms, ms + DAY_MS / 2});
-        }
-    }
-    homes_run_until(homes, homes->start_ms + days * DAY_MS);
-    // Each day has one doubt, which lasts for one level on average.
-    double expected = 100.0 * 1000 * homes->net->coin.params.spacing / DAY_MS;
-    snprintf(what, sizeof what, "%u members, %d h apart: work that goes solo in doubt", members,
-             hours);
-    report_at_most(run->report, what, 100 * homes->hashes_in_doubt / homes->hashes, percent,
-                   3 * expected);
-    double lost = 0;
-    for (size_t i = 0; i < homes->count; i++)
-        lost += true_loss_sums(&homes->nodes[i].loss, 0, INT64_MAX).lost;
-    const double unit = homes->hashes / 100, *by_jobs = homes->hashes_by_jobs;
-    report_at_most(run->report, "  all work that goes solo", by_jobs[WORK_JOBS_SOLO] / unit,
-                   percent, solo_max);
-    report_at_most(run->report, "  work without a job", by_jobs[WORK_JOBS_NONE] / unit, percent, 0);
-    report_at_most(run->report, "  work that loses its credit", lost / unit, percent, lost_max);
-    homes_free(homes);
-}
-
-// The figures of limits.md, "Members that take turns can lose credit", and half a point for chance.
-void scenario_half_days(const struct scenario_run *run)
-{
-    play_shifts(run, 2, 1, 5.5, 0.1);
-    play_shifts(run, 2, 6, 24.5, 0.1);
-    // The first two return together, and lack the work that the third has done alone meanwhile.
-    play_shifts(run, 3, 1, 4, 3);
-    play_shifts(run, 3, 4, 11.5, 10.5);
 }
