@@ -92,7 +92,9 @@ struct coin_daemon {
     int64_t headers_height; // 0 if it does not report it
     struct stall_watch stall;
     struct hash256 tip;
-    char chainwork[65]; // hex; empty if the daemon does not report it
+    struct hash256 timed_tip; // the last tip whose header was requested
+    int64_t tip_time_s;       // the time in that header; 0: unknown
+    char chainwork[65];       // hex; empty if the daemon does not report it
     int64_t latency_ms;
     struct mono_time answered_at; // MONO_NEVER: never
     struct mono_time served_at;   // when the last answered call was sent, long-polls excluded

@@ -36,24 +36,29 @@ static void on_tip_header(void *context, const struct daemon_answer *answer)
     struct coin_daemon *daemon = context;
     struct error error;
     struct rpc_reply reply;
-    int64_t time_s = 0; // without an answer, the daemon keeps counting as syncing
     if (answer->body != NULL) {
         struct json *json =
             daemon_parse_reply(&daemon->client, answer, "getblockheader", &reply, &error);
         if (json != NULL)
-            json_to_i64(json_get(reply.result, "time"), &time_s);
+            json_to_i64(json_get(reply.result, "time"), &daemon->tip_time_s);
         json_free(json);
     }
-    coin_daemon_dated_tip(daemon, time_s);
+    if (daemon->backlog.is_too_long) // without an answer, it keeps counting as syncing
+        coin_daemon_dated_tip(daemon, daemon->tip_time_s);
     backend_wake(daemon->backend);
 }
 
-// Only Bitcoin Core from 23 has the time of its tip in getblockchaininfo.
+// Only Bitcoin Core from 23 has the time of its tip in getblockchaininfo. The node has no headers
+// of the auxiliary chain, so it asks for each tip there.
 static void ask_for_tip_time(struct coin_daemon *daemon)
 {
     char id[65];
-    if (!daemon->backlog.is_too_long || hash_equal(&daemon->tip, &daemon->backlog.dated_tip))
+    bool is_late = daemon->backlog.is_too_long;
+    if ((!is_late && !daemon->backend->config.is_aux) ||
+        hash_equal(&daemon->tip, is_late ? &daemon->backlog.dated_tip : &daemon->timed_tip))
         return;
+    daemon->timed_tip = daemon->tip;
+    daemon->tip_time_s = 0;
     hash_to_display(&daemon->tip, id);
     struct json_writer *writer = call_slot_begin(&daemon->probe, "getblockheader");
     json_write_text(writer, NULL, id);

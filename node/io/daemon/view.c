@@ -114,6 +114,14 @@ bool backend_is_outdated(const struct backend *backend)
     return source != NO_DAEMON && version_lacks_rules(&backend->daemons[source]);
 }
 
+int64_t backend_tip_time(const struct backend *backend, const struct hash256 *tip)
+{
+    size_t source = backend->templates.daemon;
+    return source != NO_DAEMON && hash_equal(&backend->daemons[source].timed_tip, tip)
+               ? backend->daemons[source].tip_time_s
+               : 0;
+}
+
 bool backend_is_submitting(const struct backend *backend)
 {
     return submit_pending_count(backend) > 0;

@@ -11,6 +11,8 @@
 #define STILL_MS INT64_C(10800000)
 // With a block a minute, such a pause happens by chance once in 900 years.
 #define AUX_STILL_MS INT64_C(1200000)
+// Fewer than six blocks in this time are rarer still.
+#define AUX_CRAWL_MS INT64_C(2400000)
 // After a shorter pause, the blocks that the shares of peers name may still be on their way.
 #define AUX_LEAD_MS INT64_C(60000)
 
@@ -116,28 +118,37 @@ static enum behind_state judge_own(struct chain_behind *behind,
     return BEHIND_PROVEN;
 }
 
-// A lower limit for the age of the auxiliary tip at start-up. A template's min_time is the time of
-// the sixth newest block, and the five blocks after it are assumed to have taken less than
-// AUX_STILL_MS.
-static int64_t stillness_at_start_ms(const struct block_template *first)
+// The age of a time in an auxiliary header. It takes the slower of two clocks, the node's and the
+// daemon's, so that one fast clock does not shorten a limit.
+static int64_t aux_age_ms(const struct block_template *newest, int64_t time_s, struct now now)
 {
-    int64_t age_ms = 1000 * ((int64_t)first->time - first->min_time) - AUX_STILL_MS;
-    return age_ms > 0 ? age_ms : 0;
+    int64_t now_s = wall_seconds(now.wall);
+    return 1000 * ((now_s < newest->time ? now_s : newest->time) - time_s);
 }
 
 static enum behind_state judge_aux(struct chain_behind *behind,
                                    const struct behind_evidence *evidence, struct now now)
 {
+    const struct block_template *newest = evidence->block_template;
+    enum behind_state state = behind->state;
+    // A template's min_time follows the median of eleven blocks, which is the sixth newest.
+    bool is_crawling = aux_age_ms(newest, newest->min_time, now) >= AUX_CRAWL_MS;
     if (hash_is_zero(&behind->tip))
-        behind->since.ms = now.mono.ms - stillness_at_start_ms(evidence->block_template);
-    if (follow_tip(behind, evidence)) {
         behind->since = now.mono;
-        behind->pool_height = 0;
-        return BEHIND_NO;
+    if (follow_tip(behind, evidence)) {
+        behind->since = behind->tip_at = now.mono;
+        state = BEHIND_NO;
+        if (!is_crawling)
+            behind->pool_height = 0;
     }
+    // A restart must not make an old tip young. Later tips count from their arrival, because a
+    // miner can date a header minutes early.
+    if (behind->tip_at.ms == 0 && evidence->tip_time_s > 0)
+        behind->since = mono_min(
+            behind->since, mono_after(now.mono, -aux_age_ms(newest, evidence->tip_time_s, now)));
     if (is_test_chain(evidence) && behind->pool_height < behind->height + BEHIND_LEVELS)
-        return behind->state == BEHIND_UNKNOWN ? BEHIND_UNKNOWN : BEHIND_NO;
-    return now.mono.ms - behind->since.ms >= AUX_STILL_MS ? BEHIND_PROVEN : behind->state;
+        return state == BEHIND_UNKNOWN ? BEHIND_UNKNOWN : BEHIND_NO;
+    return is_crawling || now.mono.ms - behind->since.ms >= AUX_STILL_MS ? BEHIND_PROVEN : state;
 }
 
 void chain_behind_judge(struct chain_behind *behind, const struct behind_evidence *evidence,
@@ -154,7 +165,7 @@ void chain_behind_judge(struct chain_behind *behind, const struct behind_evidenc
                   LOG_TEXT("chain", chain), LOG_I64("height", behind->height));
     else
         log_event(evidence->core->log, LOG_ERROR, "work",
-                  is_aux ? "coin daemon has had no new block for 20 minutes"
+                  is_aux ? "coin daemon gets too few new blocks"
                          : "peers have a longer chain than the coin daemon",
                   LOG_TEXT("chain", chain), LOG_I64("height", behind->height),
                   LOG_I64("longer_height", behind->pool_height),

@@ -7,7 +7,9 @@
 //   NO         the headers lead by less than two levels' the last new tip is recent
 //              work, or the daemon refuses their branch
 //   SUSPECTED  they lead by that work
-//   PROVEN     they have led for ten minutes             no new tip for 20 minutes
+//   PROVEN     they have led for ten minutes             no new tip for 20 minutes, or fewer than
+//   six
+//                                                      blocks in 40 minutes
 //
 // A block of this pool or of a borrower does not count as a new tip, because it reaches the daemon
 // without the coin's peers. A lag outlasts a restart of the daemon and a live upgrade, because
@@ -43,7 +45,7 @@ struct chain_behind {
     bool is_still;   // the daemon has had no new block for hours, but no header is ahead
     // PROVEN on a main network, by the work of six levels, with a tip that is over 30 minutes old
     bool is_stalled;
-    struct mono_time tip_at; // when its last tip came from the coin's network
+    struct mono_time tip_at; // when its last tip came from the coin's network; 0: none yet
     struct hash256 dead_end; // a best header of a test chain that the daemon's peers do not follow
 };
 
@@ -54,6 +56,7 @@ struct behind_evidence {
     enum coin coin;
     const struct block_template *block_template; // the daemon's newest
     bool is_tip_handed;                          // it builds on the block of a borrower
+    int64_t tip_time_s; // in the header that it builds on; 0: unknown. Only for COIN_AUX.
 };
 
 // Call it at each turn of the loop in which the daemon has a template.

@@ -70,7 +70,8 @@ static enum daemon_offer look_at_daemons(struct coin_sources *sources, struct no
         .backend = daemons->backend,
         .coin = daemons->coin,
         .block_template = sources->own,
-        .is_tip_handed = blocks_handed_find(sources->handed, &sources->own->prev) != NULL};
+        .is_tip_handed = blocks_handed_find(sources->handed, &sources->own->prev) != NULL,
+        .tip_time_s = backend_tip_time(daemons->backend, &sources->own->prev)};
     int64_t slow_height = sources->agreement.slow_height;
     if (sources->agreement.state == AGREEMENT_DIFFERS) // Headers measure no chain of other rules.
         daemons->behind =

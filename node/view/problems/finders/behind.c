@@ -58,7 +58,8 @@ static enum finding find_daemon_behind(struct problem_search *search)
                  problem_daemon_product(search, coin));
     if (coin == COIN_AUX)
         write_format(&search->text,
-                     "It is at block %" PRId64 ", and has received none for over 20 minutes.",
+                     "It is at block %" PRId64 ", and has received none for 20 minutes, or "
+                     "fewer than six in 40 minutes.",
                      behind->height);
     else
         write_format(&search->text,

@@ -71,6 +71,50 @@ WORLD_TEST(stalled_dogecoin_core_disconnects_nobody)
     assert_true(works_for_pool(&home) && home_has_alert(&home, "aux_daemon_behind"));
 }
 
+static bool mines_dogecoin(const struct home *home)
+{
+    bool has_job = json_is_present(value_at(shoal_ask(home->node, "status"), "job.aux.height"));
+    assert_true(works_for_pool(home));
+    assert_int_equal(home_has_alert(home, "aux_daemon_behind"), !has_job);
+    return has_job;
+}
+
+WORLD_TEST(restart_does_not_hide_a_stalled_dogecoin_core)
+{
+    struct home home = begin(world, MAINNET_LITECOIN);
+    start_mining(&home);
+    home_pass(&home, 12 * MINUTE);
+    home.is_stalled[COIN_AUX] = true;
+    for (int minutes = 12; minutes <= 24; minutes += 12) {
+        home_pass(&home, 10 * MINUTE);
+        shoal_stop(home.node);
+        shoal_start(home.node);
+        home_pass(&home, 2 * MINUTE);
+        assert_int_equal(mines_dogecoin(&home), minutes < 20);
+    }
+    home.is_stalled[COIN_AUX] = false;
+    home_pass(&home, MINUTE);
+    assert_true(mines_dogecoin(&home));
+}
+
+WORLD_TEST(crawling_dogecoin_core_gives_no_dogecoin_work_until_it_has_caught_up)
+{
+    struct home home = begin(world, MAINNET_LITECOIN);
+    start_mining(&home);
+    home_pass(&home, 12 * MINUTE);
+    home.is_stalled[COIN_AUX] = true;
+    for (int minutes = 15; minutes <= 75; minutes += 15) {
+        home_pass(&home, 14 * MINUTE);
+        mainnet_daemon_mine(home.daemons[COIN_AUX]);
+        home_pass(&home, MINUTE);
+        assert_int_equal(mines_dogecoin(&home), minutes < 40);
+    }
+    for (int i = 0; i < 6; i++)
+        mainnet_daemon_mine(home.daemons[COIN_AUX]);
+    home_pass(&home, MINUTE);
+    assert_true(mines_dogecoin(&home));
+}
+
 WORLD_TEST(release_without_a_consensus_rule_counts_as_forked)
 {
     struct home home = begin(world, MAINNET_LITECOIN);
