@@ -96,7 +96,7 @@ struct config {
     struct config_daemons aux_daemon;
     // While the auxiliary chain is unavailable, miners with an address on it are disconnected.
     bool aux_required;
-    bool borrow_templates;             // from peers, for each coin whose daemons have none
+    enum config_choice borrow;         // read it with config_borrows
     struct config_list lender;         // node ids of trusted lenders as lower-case hex
     enum config_choice lend_templates; // auto: on in built-in pools
     struct config_list peer_listen;    // "0.0.0.0:8400"; empty: outbound connections only
@@ -158,6 +158,9 @@ bool config_is_complete(const struct config *config);
 bool config_is_name_public(const struct config *config);
 // True for a node of a site. Its miners have other nodes to go to.
 bool config_is_site(const struct config *config);
+// True if the node may borrow templates for each coin whose daemons have none. The default follows
+// `secret`, so a running node keeps it until the restart that changes the secret.
+bool config_borrows(const struct config *config);
 // True if the owner has named lenders, or the pool is private.
 bool config_has_trusted_lenders(const struct config *config);
 // The reference of all keys, wrapped to `width` columns; docs/reference/configuration.md contains

@@ -21,7 +21,8 @@ void config_setup_write(const struct config *setup, const char *data, struct buf
 // config_read with another file in place of CONFIG_SETUP_FILE.
 bool config_read_with_setup(int argc, const char *const *argv, const char *path,
                             struct config *config, struct error *error);
-// True if the node borrows, or if its owner has chosen a fall-back pool instead, in a browser.
+// True if the owner has turned borrowing on, or has chosen in a browser to do without a daemon and
+// has other work. Borrowing by default does not count: the owner has not been asked for a daemon.
 bool config_setup_needs_no_daemon(const struct config *config);
 // True if first-node is on or, outside a site, is saved as 0, as after its end.
 // Such a node needs no seed, because the members connect to it.

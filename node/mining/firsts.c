@@ -32,7 +32,7 @@ static unsigned presume(const struct node_core *core, bool has_run)
         return 0;
     if (has_links)
         reached |= FIRST_TEMPLATE | FIRST_AUX_TEMPLATE | FIRST_PEER | FIRST_POOL;
-    if (config->daemon.urls.count > 0 || !config->borrow_templates)
+    if (config->daemon.urls.count > 0 || config->borrow != CONFIG_ON)
         reached |= OWN_WORK;
     return config->aux_daemon.urls.count > 0 ? reached | AUX_WORK : reached;
 }

@@ -32,7 +32,7 @@ const WRONG_VALUES = [
     ['rendezvous', ['yes', '2', ''], /0, 1 or auto/],
     ['rendezvous-node', ['here', 'here:0', '[::1]:6881'], /IPv4 address, and a port/],
     ['first-node', ['yes', '2', ''], /0 or 1/],
-    ['borrow-templates', ['yes'], /0 or 1/],
+    ['borrow-templates', ['yes'], /0, 1 or auto/],
     ['lender', [KEY.slice(2), `here:8400/${KEY}`], /node id/],
     ['lend-templates', ['2'], /0, 1 or auto/],
     ['secret', ['hush', KEY.slice(2), `${KEY}00`, '0'.repeat(64)], /shoal pool secret/],

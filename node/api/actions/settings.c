@@ -248,8 +248,8 @@ static const struct api_parameter daemon_parameters[] = {
                 "`none`: no full node yet; it turns on borrow-templates."},
     LOGIN};
 static const struct api_parameter templates_parameters[] = {
-    MODE, SWITCH("borrow", "Value of borrow-templates."), TEXT("lenders", "Values of lender."),
-    SWITCH("lend", "Value of lend-templates.")};
+    MODE, SWITCH("borrow", "Value of borrow-templates. A default with this value stays."),
+    TEXT("lenders", "Values of lender."), SWITCH("lend", "Value of lend-templates.")};
 static const struct api_parameter pool_parameters[] = {
     MODE,
     TEXT("pool", "Name of a built-in pool, id of a previous pool, an invitation, or the text of a "

@@ -6,9 +6,9 @@
 // clang-format off
 #define BORROWING_COLUMNS(prefix) \
     COLUMN("state", view_borrowing, state, TEXT, \
-           "`off`: the node may not borrow. `standby`: it uses its own daemon. `seeking`: no " \
-           "peer lends a usable template. `active`: miners work on a borrowed one, or on empty " \
-           "blocks.", \
+           "`off`: the node may not borrow, or does so only by default and misses no work of " \
+           "the second coin. `standby`: it uses its own daemon. `seeking`: no peer lends a " \
+           "usable template. `active`: miners work on a borrowed one, or on empty blocks.", \
            .words = VIEW_BORROW_STATES, \
            .metric = METRIC_SERIES(prefix "borrowing", "state", NULL, \
                                    "1 for the state of borrowing, 0 for the others.")), \

@@ -34,7 +34,10 @@ static void put_values(struct sink *sink, const void *parent)
     for (size_t i = 0; (row = config_row(i)) != NULL; i++) {
         struct buffer text;
         buffer_init(&text, CONFIG_LIST_MAX * (CONFIG_TEXT_SIZE + 2) + 1);
-        config_row_write(row, sources->config, &text);
+        if (row->offset == offsetof(struct config, borrow)) // clients expect 0 or 1, never auto
+            write_text(&text, config_borrows(sources->config) ? "1" : "0");
+        else
+            config_row_write(row, sources->config, &text);
         write_u8(&text, '\0');
         struct config_value value = {
             .key = config_row_key(row),

@@ -215,14 +215,16 @@ static bool set_borrowing(struct settings_change *change, const char *member)
     struct error sentence;
     if (!settings_is_locked(&change->before, NULL, "borrow-templates", &sentence))
         return settings_set(change, member, "borrow-templates", "1");
-    return change->before.borrow_templates ||
+    return config_borrows(&change->before) ||
            settings_refuse(change, 409, member, "%s", sentence.text);
 }
 
-// "No daemon yet": the node borrows the templates of this coin.
+// "No daemon yet": the node borrows the templates of this coin. Without the first daemon, it must
+// do so in any pool, so the default is not enough.
 static bool edit_none(struct settings_change *change, bool is_aux)
 {
-    return set_daemon(change, is_aux, "", "") && set_borrowing(change, "place");
+    return set_daemon(change, is_aux, "", "") &&
+           ((is_aux && config_borrows(&change->before)) || set_borrowing(change, "place"));
 }
 
 static bool edit(struct settings_change *change, bool is_aux)
@@ -253,7 +255,7 @@ static void write_answered(struct settings_change *change, const struct chain_pa
                  state->height);
     if (state->is_syncing)
         write_text(&out, " It is still downloading the chain.");
-    if (state->is_syncing && !change->fresh.borrow_templates)
+    if (state->is_syncing && !config_borrows(&change->fresh))
         write_format(&out, " To mine meanwhile, set borrow-templates = 1%s.",
                      settings_needs_lender(&change->pool) ? " with a lender that you trust" : "");
     if (state->is_blocks_only)
@@ -275,7 +277,10 @@ static bool test(struct settings_change *change, bool is_aux)
             ? " It looks for one on this machine. While it lacks that coin, it sends away miners "
               "with an address for it."
             : "";
-    if (daemons->urls.count == 0 && config_setup_needs_no_daemon(&change->fresh)) {
+    // Borrowing by default is enough, unless the next start would then wait for the setup.
+    if (daemons->urls.count == 0 &&
+        (config_setup_needs_no_daemon(&change->fresh) ||
+         (config_borrows(&change->fresh) && (is_aux || !change->fresh.setup)))) {
         snprintf(change->result, sizeof(change->result), "Without %s, the node %s.%s",
                  chain->daemon_product, settings_loans_describe(change), effect);
         return true;
@@ -333,10 +338,14 @@ bool settings_daemon_detect(struct settings_change *change)
     return trial_daemon_detect(&daemon, &change->daemon) || fail_daemon(change, &change->daemon);
 }
 
-// The first start proposes to borrow while a daemon syncs.
+// The first start proposes to borrow while a daemon syncs. Both coins share the key, so a refusal
+// holds only if the other coin does not borrow.
 static bool edit_meanwhile(struct settings_change *change)
 {
-    return settings_member_switch(change, "borrow") != CONFIG_ON || set_borrowing(change, "borrow");
+    if (settings_member_switch(change, "borrow") == CONFIG_ON)
+        return set_borrowing(change, "borrow");
+    return change->setup.borrow == CONFIG_ON ||
+           settings_set_member(change, "borrow", "borrow-templates");
 }
 
 static bool edit_own(struct settings_change *change)

@@ -47,22 +47,35 @@ static bool edit_lenders(struct settings_change *change)
     return is_set;
 }
 
-// The cards of the daemons turn borrowing on before pool and lenders are known. Without a lender
-// where one is needed, the node waits for its daemon, or mines for its fall-back pool.
+// The cards of the daemons turn borrowing on before pool and lenders are known. The default returns
+// if it already borrows, or if a needed lender is missing. The node then waits for its daemon, or
+// mines for its fall-back pool; a saved "auto" records that the owner wants no daemon.
 static bool settle_first_start(struct settings_change *change)
 {
-    bool has_lender = settings_holder(change, "lender")->lender.count > 0 ||
-                      settings_holder(change, "secret")->secret[0] != '\0';
-    if (change->problems_count > 0 || !change->setup.borrow_templates || has_lender ||
-        !settings_needs_lender(&change->pool))
+    if (change->problems_count > 0 || change->setup.borrow != CONFIG_ON)
         return true;
-    if (settings_holder(change, "daemon")->daemon.urls.count > 0 ||
-        settings_holder(change, "upstream-url")->upstream_url.count > 0)
-        return settings_set(change, "lenders", "borrow-templates", "0");
+    bool is_private = settings_holder(change, "secret")->secret[0] != '\0';
+    bool lacks_lender = !is_private && settings_holder(change, "lender")->lender.count == 0 &&
+                        settings_needs_lender(&change->pool);
+    if ((is_private || lacks_lender) && settings_holder(change, "daemon")->daemon.urls.count > 0)
+        return settings_set(change, "lenders", "borrow-templates", "");
+    if (!lacks_lender)
+        return true;
+    if (settings_holder(change, "upstream-url")->upstream_url.count > 0)
+        return settings_set(change, "lenders", "borrow-templates", "auto");
     return settings_refuse(change, 400, "lenders",
                            "On %s, a node without a full node needs a lender that you trust, or a "
                            "fall-back pool.",
                            chain_title(change->pool.chain));
+}
+
+// An unchanged switch keeps "auto", which then follows a change of the pool.
+static bool edit_switch(struct settings_change *change, const char *member, const char *key,
+                        enum config_choice before, bool is_auto_on)
+{
+    return (before == CONFIG_AUTO &&
+            settings_member_switch(change, member) == (is_auto_on ? CONFIG_ON : CONFIG_OFF)) ||
+           settings_set_member(change, member, key);
 }
 
 static bool edit(struct settings_change *change)
@@ -71,12 +84,10 @@ static bool edit(struct settings_change *change)
         return false;
     if (change->is_first_start)
         return settle_first_start(change);
-    // An unchanged switch keeps "auto", which then follows a change of the pool.
-    enum config_choice usual = pool_is_built_in(&change->pool) ? CONFIG_ON : CONFIG_OFF;
-    bool stays_auto = change->before.lend_templates == CONFIG_AUTO &&
-                      settings_member_switch(change, "lend") == usual;
-    return settings_set_member(change, "borrow", "borrow-templates") &&
-           (stays_auto || settings_set_member(change, "lend", "lend-templates"));
+    return edit_switch(change, "borrow", "borrow-templates", change->before.borrow,
+                       change->running.secret[0] != '\0') &&
+           edit_switch(change, "lend", "lend-templates", change->before.lend_templates,
+                       pool_is_built_in(&change->pool));
 }
 
 // The list of lenders outlasts a change of pool, but these nodes may not be in the new pool. True
@@ -90,7 +101,7 @@ static bool may_leave_lenders(const struct settings_change *change)
 
 const char *settings_loans_describe(const struct settings_change *change)
 {
-    if (!change->fresh.borrow_templates)
+    if (!config_borrows(&change->fresh))
         return "does not borrow";
     if (config_has_trusted_lenders(&change->fresh))
         return may_leave_lenders(change)

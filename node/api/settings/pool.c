@@ -353,7 +353,7 @@ static bool test_first(struct settings_change *change)
         return settings_fail(change, NULL, error.text);
     if (!test_keys(change) || !settings_daemon_test(change))
         return false;
-    if (fresh->is_first_node && fresh->borrow_templates && fresh->daemon.urls.count == 0)
+    if (fresh->is_first_node && config_borrows(fresh) && fresh->daemon.urls.count == 0)
         return settings_fail(
             change, "seeds",
             "The first node of a pool has no peer to borrow from. Enter a seed, or "

@@ -22,7 +22,7 @@ static struct backend *open_backend(const struct node_daemons *daemons,
     char local[LOCAL_URL_SIZE];
     bool is_local = settings->urls.count == 0;
     local_url(config.params, local);
-    config.may_borrow = daemons->core->config->borrow_templates;
+    config.may_borrow = config_borrows(daemons->core->config);
     config.daemons_count = is_local ? 1 : settings->urls.count;
     for (size_t i = 0; i < config.daemons_count; i++)
         config.daemons[i] = (struct backend_daemon_config){

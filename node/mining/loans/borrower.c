@@ -71,7 +71,7 @@ static bool may_log(struct node_borrower *borrower)
 bool borrower_is_allowed(const struct node_borrower *borrower, enum coin coin)
 {
     const struct node_core *core = borrower->core;
-    return core->config->borrow_templates && (coin == COIN_OWN || core->pool->aux_chain != NULL);
+    return config_borrows(core->config) && (coin == COIN_OWN || core->pool->aux_chain != NULL);
 }
 
 static bool is_in_demand(const struct node_borrower *borrower, enum coin coin)

@@ -95,7 +95,7 @@ static bool is_over(const struct borrower_bars *bars, const struct lasting_bar *
     const struct ledger_block *block =
         ledger_find(blocks->books->ledger, blocks->coin, &bar->block);
     bool is_trusted = trust->trusts_all || loan_trust_names(trust, &bar->lender.hash);
-    if (!blocks->core->config->borrow_templates || !is_trusted ||
+    if (!config_borrows(blocks->core->config) || !is_trusted ||
         (block != NULL && block_is_paying(block)))
         return true;
     return blocks->coin == COIN_AUX ? aux_left_ms(bar, now) <= 0 : is_in_headers(bars, bar, now);

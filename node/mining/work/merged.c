@@ -31,7 +31,7 @@ bool merged_open(struct node_merged *merged, struct error *error)
                error_set(error,
                          "aux-daemon: this pool has no auxiliary chain; remove the setting, or "
                          "use the pool file of a pool with merged mining (aux_chain)");
-    if (!is_named && !merged->core->config->borrow_templates)
+    if (!is_named && !config_borrows(merged->core->config))
         log_event(merged->core->log, LOG_WARN, "merged",
                   "no daemon of the auxiliary chain: miners earn the pool's own coin only",
                   LOG_TEXT("aux_chain", aux->params.name),

@@ -399,7 +399,7 @@ static void serve(struct node_work *work, struct node_workbase *base)
 static bool begins_with_nothing(const struct node_work *work)
 {
     const struct config *config = work->core->config;
-    bool may_borrow_soon = config->borrow_templates && config->seed.count > 0;
+    bool may_borrow_soon = config_borrows(config) && config->seed.count > 0;
     return work->block_template == NULL && config->daemon.urls.count == 0 && !may_borrow_soon &&
            config_setup_needs_no_daemon(config) && swarm_is_newcomer(work->swarm);
 }

@@ -8,12 +8,28 @@
 #include "node/view/work/daemons.h"
 #include "node/view/state.h"
 
+// A club may not mine the auxiliary coin at all, and the default does not say that the owner wants
+// it. So the search for a lender stays hidden until the node has a daemon, or has lost such work.
+static bool is_optional(const struct view *view, enum coin coin)
+{
+    return coin == COIN_AUX && view->config->borrow == CONFIG_AUTO &&
+           !view_has_daemon(view, coin) &&
+           !(view->config->aux_required && firsts_has(&view->mining->firsts, FIRST_AUX_TEMPLATE));
+}
+
 // A daemon that is behind or has just failed stays in use while the peers offer nothing better.
 static enum borrow_state state_of(const struct view *view, enum coin coin)
 {
     enum borrow_state state = view->mining->coins[coin].borrowing.state;
     bool uses_daemon = view->mining->work.plan.coins[coin].source == WORK_SOURCE_DAEMON;
+    if (state != BORROW_ACTIVE && is_optional(view, coin))
+        return BORROW_OFF;
     return state != BORROW_OFF && uses_daemon ? BORROW_STANDBY : state;
+}
+
+bool view_may_borrow(const struct view *view, enum coin coin)
+{
+    return state_of(view, coin) != BORROW_OFF;
 }
 
 bool view_is_borrowing(const struct view *view, enum coin coin)
@@ -28,7 +44,7 @@ bool view_lacks_own_work(const struct view *view, enum coin coin)
 
 bool view_mines_coin(const struct view *view, enum coin coin)
 {
-    return view_has_daemon(view, coin) || view->mining->coins[coin].borrowing.state != BORROW_OFF;
+    return view_has_daemon(view, coin) || view_may_borrow(view, coin);
 }
 
 static void find_own_daemon(const struct view *view, enum coin coin,

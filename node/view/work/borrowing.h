@@ -8,6 +8,7 @@
 #include "node/base/error.h"
 #include "node/view/view.h"
 
+bool view_may_borrow(const struct view *view, enum coin coin);
 // True if the newest template of the coin is borrowed.
 bool view_is_borrowing(const struct view *view, enum coin coin);
 // True if the node borrows for this coin, or seeks a lender.

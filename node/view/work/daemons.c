@@ -78,7 +78,7 @@ static struct backend *backend_of(const struct view *view, enum coin coin)
     struct backend *local = view->mining->coins[coin].daemons.backend;
     bool is_needed = coin == COIN_OWN ||
                      (view->mining->work.facts.has_had_aux_daemon && view->config->aux_required);
-    if ((is_needed && !view->config->borrow_templates) ||
+    if ((is_needed && !config_borrows(view->config)) ||
         daemons_are_named(&view->mining->coins[coin].daemons))
         return local;
     struct backend_view seen;

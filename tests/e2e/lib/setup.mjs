@@ -22,11 +22,11 @@ export async function launchSetup(node) {
     await node.logged({ code: 'setup-code' });
 }
 
-/** Sends the last request of that page, with this card of the pool. */
-export function finishByRequest(node, pool) {
+/** Sends the last request of that page, with this card of the pool, and any other cards. */
+export function finishByRequest(node, pool, others = {}) {
     const account = { account: 'admin', account_password: ADMIN_PASSWORD };
     return fetch(`http://${node.flags['http-listen']}/setup/finish`, {
-        method: 'POST', body: JSON.stringify({ cards: { pool, account } }),
+        method: 'POST', body: JSON.stringify({ cards: { pool, account, ...others } }),
         headers: { authorization: `Bearer ${SETUP_CODE}`, 'content-type': 'application/json' } });
 }
 

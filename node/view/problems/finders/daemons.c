@@ -28,8 +28,8 @@ static bool is_awaited(const struct problem_search *search, enum coin coin)
     bool has_failed = view_has_had_daemon(search->view, coin) &&
                       (view_has_daemon(search->view, coin) ||
                        search->mining->work.plan.coins[coin].source == WORK_SOURCE_DAEMON);
-    return search->mining->coins[coin].borrowing.state != BORROW_OFF &&
-           borrowing.own != OWN_DAEMON_FAILING && !has_failed;
+    return view_may_borrow(search->view, coin) && borrowing.own != OWN_DAEMON_FAILING &&
+           !has_failed;
 }
 
 // A node without peers could not borrow.
@@ -38,7 +38,7 @@ static void propose_borrowing(struct problem_search *search, enum coin coin)
     struct view_borrowing borrowing;
     view_borrowing(search->view, coin, &borrowing);
     if (borrowing.own != OWN_DAEMON_SYNCING || !swarm_has_peers(search->mining->swarm) ||
-        search->view->config->borrow_templates)
+        config_borrows(search->view->config))
         return;
     problem_end_sentence(&search->advice);
     write_format(&search->advice,

@@ -72,6 +72,28 @@ UNIT_TEST(joining_trusts_neither_seed_nor_maker, set_up, tear_down)
     assert_int_equal(fixture->config.lender.count, 0);
 }
 
+UNIT_TEST(borrowing_follows_the_secret_unless_it_is_set, set_up, tear_down)
+{
+    struct fixture *fixture = *state;
+    const struct config *config = &fixture->config;
+    assert_true(READ(fixture, "--pool", "regtest"));
+    assert_false(config_borrows(config));
+    assert_true(READ(fixture, "--pool", "regtest", "--secret", KEY));
+    assert_true(config_borrows(config));
+    assert_false(config_is_complete(config)); // the setup still asks for a full node
+    assert_true(READ(fixture, "--pool", "regtest", "--secret", KEY, "--no-borrow-templates"));
+    assert_false(config_borrows(config));
+    assert_true(READ(fixture, "--pool", "regtest", "--borrow-templates"));
+    assert_true(config_borrows(config) && config_is_complete(config));
+
+    setenv("SHOAL_SECRET", KEY, 1);
+    assert_true(READ(fixture, "--pool", "regtest") && config_borrows(config));
+    setenv("SHOAL_BORROW_TEMPLATES", "0", 1);
+    assert_true(READ(fixture, "--pool", "regtest") && !config_borrows(config));
+    unsetenv("SHOAL_SECRET");
+    unsetenv("SHOAL_BORROW_TEMPLATES");
+}
+
 UNIT_TEST(text_without_a_key_is_refused_with_the_cause, set_up, tear_down)
 {
     struct fixture *fixture = *state;

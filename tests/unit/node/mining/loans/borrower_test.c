@@ -58,7 +58,7 @@ static int set_up(void **state)
     struct mining *mining = &loan->fixture.node.mining;
     struct borrower_coin coins[COINS_COUNT];
     node_fixture_open_merged(&loan->fixture);
-    loan->fixture.config.borrow_templates = true;
+    loan->fixture.config.borrow = CONFIG_ON;
     loan->core = loan->fixture.node.core;
     loan->core.loop = test_loop_new(3600000);
     for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++)

@@ -319,7 +319,7 @@ UNIT_TEST(borrower_makes_no_provisional_template, set_up, node_fixture_tear_down
     assert_true(mining->work.block_template->is_provisional);
 
     bring_template_on(fixture, &best_header(&fixture->node)->id, NODE_FIXTURE_BITS);
-    fixture->config.borrow_templates = true;
+    fixture->config.borrow = CONFIG_ON;
     sources_template_expired(&mining->coins[COIN_OWN].sources, "no answer");
     work_follow_sources(&mining->work);
     node_fixture_add_blocks(fixture, 1);
@@ -478,7 +478,7 @@ UNIT_TEST(best_header_replaces_the_daemons_tip_while_the_node_seeks_peers, set_u
 {
     struct node_fixture *fixture = *state;
     struct idle_node *node = &fixture->node;
-    fixture->config.borrow_templates = true;
+    fixture->config.borrow = CONFIG_ON;
     node_fixture_add_blocks(fixture, 3);
     node->mining.swarm->port = chain_port_new(&node->env, node->sharechain); // the swarm frees it
     bring_template_on(fixture, &best_header(node)->parent->id, NODE_FIXTURE_BITS);
@@ -497,7 +497,7 @@ UNIT_TEST(failed_daemon_is_not_asked_for_its_header_during_a_loan, set_up, node_
     struct block_template *lent =
         node_fixture_template(fixture->pool.chain, &best->id, best->height + 1, 5000000000);
     lent->lender.bytes[0] = 7;
-    fixture->config.borrow_templates = true;
+    fixture->config.borrow = CONFIG_ON;
     bring_template_on(fixture, &(struct hash256){{1}}, best->bits);
     sources->has_failed_since = true;
     assert_true(sources_continue(sources, lent));

@@ -117,7 +117,7 @@ UNIT_TEST(borrower_misses_its_daemon_only_if_that_has_worked_and_is_not_given_up
     };
     struct node_fixture *fixture = *state;
     struct mining *mining = &fixture->node.mining;
-    fixture->config.borrow_templates = true;
+    fixture->config.borrow = CONFIG_ON;
     mining->coins[COIN_OWN].borrowing.state = BORROW_SEEKING;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         size_t count = cases[i].has_vanished ? 0 : 1;
