@@ -219,6 +219,21 @@ static void find_failed_spare(struct alerts *alerts, enum coin coin)
     }
 }
 
+// A borrower may have no full node by choice. If it relies on a lender, the fault is there.
+static const struct problem_action *loan_action(const struct view *view, enum coin coin)
+{
+    static const struct problem_action choose = {"Choose a lender", "#/settings/lender"};
+    static const struct problem_action check = {"Check your lender", "#/peers"};
+    const struct borrow_status *status = &view->mining->coins[coin].borrowing;
+    bool has_had_work =
+        firsts_has(&view->mining->firsts, coin == COIN_AUX ? FIRST_AUX_TEMPLATE : FIRST_TEMPLATE);
+    if (status->is_bar_lasting || (status->lack == BORROW_LACKS_TRUST && has_had_work))
+        return &choose;
+    bool relies_on_lender = config_has_trusted_lenders(view->config) || !view->core->is_built_in;
+    return status->lack == BORROW_LACKS_CONNECTION || (relies_on_lender && has_had_work) ? &check
+                                                                                         : NULL;
+}
+
 static const struct problem_action *action_of(const struct view *view,
                                               const struct view_problem *cause)
 {
@@ -231,6 +246,10 @@ static const struct problem_action *action_of(const struct view *view,
         return &change_seeds;
     if (cause->kind == PROBLEM_PAUSED && !view_upstream(view, &upstream))
         return &add_pool;
+    bool lacks_loan = cause->kind == PROBLEM_NO_LENDER || cause->kind == PROBLEM_LENDER_LOST;
+    const struct problem_action *of_loan = lacks_loan ? loan_action(view, cause->coin) : NULL;
+    if (of_loan != NULL)
+        return of_loan;
     return cause->coin == COIN_AUX && row->aux_action != NULL ? row->aux_action : row->action;
 }
 

@@ -23,7 +23,6 @@
 #define READ_EFFICIENCY     ACTION("Read what to do", "#/manual/choice-of-work?at=the-alert")
 #define READ_CREDIT         ACTION("Read what to do", "#/manual/large-miners")
 #define READ_AUTHORITY      ACTION("Read what to do", "#/manual/authority-key")
-#define CHOOSE_LENDER       ACTION("Choose a lender", "#/settings/lender")
 #define CHANGE_PROXY        ACTION("Change the proxy", "#/settings/proxy")
 #define SHOW_PEERS          ACTION("Show the peers", "#/peers")
 #define OPEN_BACKUP         ACTION("Open Backup", "#/settings/backup")

@@ -79,8 +79,7 @@ static enum finding find_lost_lender(struct problem_search *search)
 }
 
 PROBLEM_ROW(lender_lost, "Your lender sends no work",
-            "The node no longer waits for a trusted lender", SUBJECT_OWN, .find = find_lost_lender,
-            .action = CHOOSE_LENDER);
+            "The node no longer waits for a trusted lender", SUBJECT_OWN, .find = find_lost_lender);
 
 static bool withholds_templates(const struct view *view, enum coin coin)
 {
