@@ -202,12 +202,18 @@ static void add_payee(void *context, const struct script *script, const struct u
     odds_add_payee(context, u256_to_double(weight));
 }
 
-static void read_pools(const struct view *view, struct odds_pool pools[COINS_COUNT])
+// is_recorded: only work that the pool has recorded is to be paid.
+static void read_pools(const struct view *view, bool is_recorded,
+                       struct odds_pool pools[COINS_COUNT])
 {
     const struct mint *mint = view->mining->work.mint;
     const struct hash256 epoch = next_epoch(view);
     // A node that is alone records no work, so no block of other miners will pay for it.
     bool is_alone = mint != NULL ? mint->is_alone : !swarm_has_peers(view->mining->swarm);
+    if (is_alone && is_recorded) { // Blocks of the other nodes pay, whatever the jobs here were.
+        is_alone = false;
+        mint = NULL;
+    }
     pools[COIN_AUX] = (struct odds_pool){.outputs = 0};
     enum coin last = view->pool->aux_chain != NULL ? COIN_AUX : COIN_OWN;
     for (enum coin coin = COIN_OWN; coin <= last; coin++) {
@@ -332,7 +338,7 @@ struct view_income view_income(const struct view *view)
     const struct chain_params *chain = view->pool->chain;
     double small = chain_is_toy(chain) ? 1e6 : chain->pow == POW_SCRYPT ? 1e9 : 1e12;
     struct odds_pool pools[COINS_COUNT];
-    read_pools(view, pools);
+    read_pools(view, false, pools);
     struct view_income income = {
         .newcomer = make_odds(pools, (struct odds_miner){small, .is_joining = true},
                               aux_part_here(view), 0),
@@ -388,7 +394,7 @@ struct view_earnings view_earnings(const struct view *view, const struct miner_v
     struct view_credited credited;
     struct odds_pool pools[COINS_COUNT];
     struct address_rates rates = read_rates(view, miner, &credited);
-    read_pools(view, pools);
+    read_pools(view, false, pools);
     double aux_part = view_aux_part(view, &miner->payout), here = aux_part * aux_part_here(view);
     double best = miner->figures.best_difficulty, difficulty = view_network_difficulty(view);
     double work = mined_block(view, COIN_OWN).work, all = rates.shared.hashrate + rates.solo;
@@ -402,12 +408,20 @@ struct view_earnings view_earnings(const struct view *view, const struct miner_v
         .split = make_odds(pools, split, here, 0),
         .has_split = rates.foreign > 0,
         .has_solo = work > 0 && rates.solo > 0,
-        .payment_chance_day = work > 0 ? odds_chance(ODDS_DAY_S, odds.payment.wait_s) : NAN,
         .block_chance_year = work > 0 ? odds_chance(ODDS_YEAR_S, work / all) : NAN,
         .best_part = difficulty > 0 && best > 0 ? best / difficulty : NAN,
     };
     if (earnings.has_solo)
         earnings.solo = make_solo(view, rates.solo, rates.aux_solo);
+    // Without jobs, the last hour's hashrate would predict a payment for work that is not done.
+    if (view->mining->work.plan.jobs == WORK_JOBS_NONE && !credited.is_elsewhere) {
+        const struct odds_miner stopped = {.part = rates.shared.part, .ceiling = HUGE_VAL};
+        read_pools(view, true, pools);
+        odds = make_odds(pools, stopped, aux_part, aux_window);
+        earnings.odds.payment = odds.payment;
+        earnings.odds.aux_payment = odds.aux_payment;
+    }
+    earnings.payment_chance_day = work > 0 ? odds_chance(ODDS_DAY_S, odds.payment.wait_s) : NAN;
     return earnings;
 }
 
