@@ -78,9 +78,9 @@ function(add_story name seed cuts)
   add_test(NAME world_search_${name} COMMAND world_search ${ARGN} --seed ${seed} --cuts ${cuts})
   shoal_label_test(world_search_${name} world_search)
 endfunction()
-set(no_habits 6800000000000000000) # cuts the habits of routers, a sync and a slow disk
-set(by_seed 6fe0000000000000000) # also rendezvous, delay, clock, majority, retarget and outage
-set(no_move 6fee000000000000000) # also the three events of a move
+set(no_habits e800000000000000000) # cuts the habits of routers, a sync, a slow disk and a crawl
+set(by_seed efe0000000000000000) # also rendezvous, delay, clock, majority, retarget and outage
+set(no_move efee000000000000000) # also the three events of a move
 
 # Faults in the choice of work, in node/mining.
 
@@ -102,6 +102,9 @@ add_story(late 4 6fbfffffffe00000000)
 # An outdated daemon gives jobs for the pool.
 #   plan.c: is_forked ignores is_outdated
 add_story(main_rules 4 300000000000000 --main-rules)
+# A Dogecoin Core on a weak fork counts as healthy.
+#   chain_behind.c: is_crawling is false
+add_story(crawl 14002048 0)
 # A Knots that has left Bitcoin gives jobs.
 #   daemon/version.c: has_left_bitcoin returns false
 add_story(knots 13910018 0 --main-rules)
@@ -112,7 +115,7 @@ add_story(knots 13910018 0 --main-rules)
 #   pool_connection.c: reduce_options ignores has_aux_jobs
 #   pool_logins.c: pool_logins_set_aux_jobs does not call restore_aux_address
 #   finders/upstream.c: find_missing_aux finds nothing
-add_story(dogecoin_logins 13910030 0 --main-rules)
+add_story(dogecoin_logins 13910030 8000000000000000000 --main-rules)
 # A node finds links on the tip of a daemon that is behind.
 #   plan.c: find_solo_reason without REASON_BEHIND
 add_story(46 46 6f0001bfffe60024628)
@@ -171,7 +174,7 @@ add_story(undivided 690146 1fd2183525bc2000003c --devices real)
 add_story(154 154 ${no_move})
 # A change of pool causes the same doubt.
 #   ledger_losses.c: is_doubted ignores is_carried
-add_story(400027 400027 6c02003c5de02080014)
+add_story(400027 400027 ec02003c5de02080014)
 # A block that is orphaned while its node is in another pool is not listed as lost.
 #   ledger_losses.c: place_of without lacks_verdict
 add_story(8220106 8220106 6e0001cb9ee820a0224)
@@ -180,7 +183,7 @@ add_story(8220106 8220106 6e0001cb9ee820a0224)
 add_story(1 1 ${by_seed})
 # The tax file lacks a block whose share the peers have pruned, after an absence or a restore.
 #   ledger_recognise.c: ledger_recognise adopts only blocks that the ledger already has
-add_story(long_absence 3 6ffe7fffffe00000018 --store outdated)
+add_story(long_absence 3 effe7fffffe00000018 --store outdated)
 add_story(old_backup 1 6ffe7fffffe00000018 --store outdated)
 # A repair loses payments without a gap.
 #   books/repair.c: no call of ledger_renew
@@ -215,7 +218,7 @@ add_story(rest 5 6c00000000000000000 --rest)
 
 # The judge misses a Dogecoin block on a device's last job, which the status no longer shows.
 #   hashing.c: no call of describe_from_log
-add_story(193411 193411 6fffffffbea00004239)
+add_story(193411 193411 efffffffbea00004239)
 # It expects the coin's subsidy in the solo block of a daemon that makes blocks fast too early.
 #   hashing.c: has_other_rules is always false
 add_story(fast 29 ${by_seed} --fast-blocks during)
@@ -233,7 +236,7 @@ add_story(missed_shares 10100262 ${no_habits} --store damaged)
 add_story(peer_on_fork 600009 680a000777e66020600 --store outdated)
 # It expects no alarm for a block that is replaced while its daemon is behind.
 #   rule_problems.c: is_lost_by_fault without stage_find_stall
-add_story(9530178 9530178 6a0000eecac3200102d)
+add_story(9530178 9530178 ea0000eecac3200102d)
 # It takes a lost block for the end of the checklist of a node that has never had a peer.
 #   rule_problems.c: check_site uses is_alerted instead of has_alert_about_node
 add_story(lone_loss 10100144 ${no_habits})

@@ -17,6 +17,7 @@
 #define DELAY_DAEMON_STALLED (30 * MINUTE) // age of its tip, if it is six levels behind
 #define DELAY_HEADERS_POLL   MINUTE
 #define DELAY_AUX_BEHIND     (20 * MINUTE) // without a new tip
+#define DELAY_AUX_CRAWL      (40 * MINUTE) // with fewer than six blocks
 // choice-of-work.md, "The alert": a tenth of the period, with ten-minute and with faster blocks
 #define DELAY_WASTE_SLOW (36 * MINUTE)
 #define DELAY_WASTE_FAST (12 * MINUTE)

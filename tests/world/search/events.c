@@ -256,11 +256,12 @@ static struct answer post_as_owner(const struct site *site, const char *path, co
     return client_post(owner, path, body);
 }
 
-// Settings tests the daemon, and needs one unless the node borrows.
+// Settings tests the daemon, and needs one unless the node borrows in the new pool.
 static bool may_fail_daemon_test(const struct stage *stage, const struct site *site)
 {
     if (!site->settings.has_daemon[COIN_OWN])
-        return !site->settings.borrows;
+        return !site->settings.borrows ||
+               (plan_borrows_by_default(stage->plan, site->number) && !site->is_elsewhere);
     return stage_daemon_fails(stage, site, COIN_OWN);
 }
 
@@ -393,11 +394,15 @@ static void set_clock(struct stage *stage, struct site *site, const struct plan_
         coin_daemon_set_clock(site->daemons[COIN_OWN], site->clock_ahead_ms);
 }
 
-static void send_headers(struct stage *stage, struct site *site, const struct plan_event *event)
+// A daemon that crawls follows a weak fork, whose blocks come too often to count as a stall.
+static void feed_stalled(struct stage *stage, struct site *site, const struct plan_event *event)
 {
+    struct coin_daemon *daemon = site->daemons[event->part];
+    if (event->way == STALL_CRAWLS &&
+        stage_age_ms(stage, chain_tip(coin_daemon_chain(daemon))->block.header.time) >= 15 * MINUTE)
+        coin_daemon_mine(daemon, 1);
     if (event->way == STALL_GETS_HEADERS)
-        coin_daemon_set_headers(site->daemons[event->part],
-                                coin_daemon_height(stage->networks[event->part]));
+        coin_daemon_set_headers(daemon, coin_daemon_height(stage->networks[event->part]));
 }
 
 static void move_activation(struct stage *stage, struct site *site, const struct plan_event *event)
@@ -658,9 +663,11 @@ static const struct event_type types[PLAN_EVENT_KINDS] = {
                        .part = PART_COIN,
                        .lasts_max_ms = 45 * MINUTE,
                        .begin = stall_daemon,
-                       .each_step = send_headers,
+                       .each_step = feed_stalled,
                        .end = stall_daemon,
-                       .ways = {"gets no blocks or headers", "gets headers but no blocks"}},
+                       .ways = {"gets no blocks or headers", "gets headers but no blocks",
+                                "gets a block of a weak fork every 15 minutes"},
+                       .derives_last_way = true},
     [COIN_REORGANISES] = {.weight = 2,
                           .is_shared = true,
                           .part = PART_COIN,

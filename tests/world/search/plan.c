@@ -576,6 +576,19 @@ static void draw_dogecoin_logins(struct seeded *rng, struct plan *plan)
     }
 }
 
+// A crawl lasts long enough to be detected. A sync owns its daemon.
+static void draw_crawl(struct seeded *rng, struct plan *plan, unsigned sites)
+{
+    const struct plan_event *sync = &plan->events[PLAN_SLOT_SYNC];
+    struct plan_event crawl = draw_condition(rng, plan, DAEMON_STALLS, sites);
+    crawl.way = STALL_CRAWLS;
+    crawl.part = COIN_AUX;
+    crawl.lasts_ms += 25 * MINUTE;
+    crawl.is_present = chance(rng, 50) && can_add(plan, &crawl, PLAN_EVENTS_MAX) &&
+                       !(sync->is_present && sync->site == crawl.site && sync->part == COIN_AUX);
+    plan->events[PLAN_SLOT_CRAWL] = crawl;
+}
+
 // The draws for one kind of story that come after all others; see plan.h.
 static void draw_last(struct seeded *rng, struct plan *plan, unsigned sites)
 {
@@ -587,6 +600,8 @@ static void draw_last(struct seeded *rng, struct plan *plan, unsigned sites)
         draw_knots(rng, plan, sites);
     if (plan->has_main_rules && plan->coin == PLAN_LITECOIN)
         draw_dogecoin_logins(rng, plan);
+    if (plan->coin == PLAN_LITECOIN)
+        draw_crawl(rng, plan, sites);
     plan->sites[0].stays_first = plan->pool != PLAN_PUBLIC && chance(rng, 50);
 }
 
@@ -597,7 +612,8 @@ static void derive_ways(struct plan *plan)
     bool has_plain_bits = plan->coin != PLAN_CASH && plan->retarget_block == 0;
     for (struct plan_event *at = plan->events; at < plan->events + PLAN_EVENTS_MAX; at++) {
         bool is_possible = at->kind != DAEMON_FAILS || (at->part == COIN_OWN && has_plain_bits);
-        if (event_type(at->kind)->derives_last_way && at->way + 1 == event_ways(at->kind))
+        if (event_type(at->kind)->derives_last_way && at->kind != DAEMON_STALLS &&
+            at->way + 1 == event_ways(at->kind))
             at->way += is_possible && at->at_ms % 2 == 1;
     }
 }
@@ -679,6 +695,11 @@ bool plan_serves_guests(const struct plan *plan, unsigned site)
             return true;
     }
     return plan->pool == PLAN_PUBLIC || plan->sites[site].has_name;
+}
+
+bool plan_borrows_by_default(const struct plan *plan, unsigned site)
+{
+    return plan->pool == PLAN_PRIVATE && (plan->seed + site) % 4 != 0;
 }
 
 bool plan_is_first_sync(const struct plan *plan, const struct plan_event *event)

@@ -35,7 +35,8 @@ enum plan_slot {
     PLAN_SLOT_SYNC,
     PLAN_SLOT_SLOW_DISK,
     PLAN_SLOT_LOST_SHARES,
-    PLAN_EVENTS_MAX
+    PLAN_EVENTS_MAX,
+    PLAN_SLOT_CRAWL = PLAN_SLOT_LOST_SHARES // Litecoin has no real devices
 };
 
 enum plan_coin { PLAN_BITCOIN, PLAN_LITECOIN, PLAN_CASH };
@@ -186,6 +187,8 @@ unsigned plan_coins(const struct plan *plan);
 enum router_habit plan_habit(const struct plan *plan, unsigned site);
 // True if the site's node has stratum-public.
 bool plan_serves_guests(const struct plan *plan, unsigned site);
+// True if the site's owner leaves borrow-templates unset while the node is to borrow.
+bool plan_borrows_by_default(const struct plan *plan, unsigned site);
 // True if the event is a sync that begins before its node does.
 bool plan_is_first_sync(const struct plan *plan, const struct plan_event *event);
 // When its last event ends, counted like `at_ms`.

@@ -71,7 +71,8 @@ static void print_site(const struct plan *plan, unsigned number)
     print_if(site->stays_first, "stays first");
     print_if(plan_habit(plan, number) != HABIT_OPEN, habit_traits(plan_habit(plan, number))->name);
     print_if(settings->lends, "lends");
-    print_if(settings->borrows, "borrows");
+    print_if(settings->borrows,
+             plan_borrows_by_default(plan, number) ? "borrows by default" : "borrows");
     for (unsigned i = 0; i < PLAN_SITES_MAX; i++) {
         if ((settings->lenders >> i & 1) != 0 && plan->sites[i].is_present)
             printf(", trusts %c", 'a' + i);
