@@ -894,11 +894,8 @@ static void renew_first_node(struct stage *stage, struct site *site)
         if (shoal_is_running(other->node) && !other->is_elsewhere)
             return;
     }
-    if (!shoal_is_running(site->node) || truth_at(shoal_ask(site->node, "dht"), "is_found"))
-        return;
-    if (json_exists(json_get(shoal_ask(site->node, "{\"command\":\"first-node\",\"state\":\"on\"}"),
-                             "is_first_node")))
-        site->renewed_ms = stage_now(stage);
+    if (shoal_is_running(site->node))
+        stage_renew_first_node(stage, site);
 }
 
 void events_step(struct stage *stage)

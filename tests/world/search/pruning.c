@@ -55,8 +55,10 @@ void pruning_step(struct stage *stage, struct site *site, const struct plan_even
         hashing_find_link(stage, absent);
     if (step < VISIT_BEGIN)
         return;
-    // A node that has just lost its only peer would give the visitor solo jobs until a new block.
+    // A node that has lost its only peer would give the visitor solo jobs. So would a site, until a
+    // new block.
     if (step == VISIT_BEGIN) {
+        stage_renew_first_node(stage, &stage->sites[0]);
         coin_daemon_mine(stage->networks[COIN_OWN], 1);
         world_advance(stage->world, SECOND);
     }
