@@ -32,6 +32,7 @@ static const struct record_row kinds[RECORD_KINDS_COUNT] = {
     [RECORD_NETWORK] = KIND(STORE_META, "network"),
     [RECORD_CONTACT] = KIND(STORE_META, "contact"),
     [RECORD_FIRST_NODE] = KIND(STORE_META, "founding"),
+    [RECORD_RENEWED] = CARRIED(STORE_META, "renewed", CARRY_RESET),
     [RECORD_RULE_WARNING] = KIND(STORE_META, "warned"),
     [RECORD_WORK_SALT] = KIND(STORE_META, "work_salt"),
     [RECORD_PEER_BAN] = KIND(STORE_META, "ban"),

@@ -21,7 +21,8 @@ enum record_kind {
     RECORD_HEADER_INDEX,    // sharechain/headers/store.c
     RECORD_NETWORK,         // mining/swarm/swarm.c
     RECORD_CONTACT,         // mining/swarm/contact.c
-    RECORD_FIRST_NODE,      // mining/swarm/contact.c
+    RECORD_FIRST_NODE,      // mining/swarm/first_node.c
+    RECORD_RENEWED,         // mining/swarm/first_node.c
     RECORD_RULE_WARNING,    // mining/swarm/rules.c
     RECORD_WORK_SALT,       // mining/swarm/identity.c
     RECORD_PEER_BAN,        // mining/swarm/bans.c

@@ -38,7 +38,7 @@ static void on_saved(struct access_task *task)
         return;
     }
     actions->config->is_first_node = false;
-    log_plain(actions->core->log, LOG_INFO, "config", "pool has members, first-node turned off");
+    log_plain(actions->core->log, LOG_INFO, "config", "first-node turned off");
 }
 
 void action_end_first_node(struct node_actions *actions, struct now now)
@@ -60,10 +60,11 @@ void action_end_first_node(struct node_actions *actions, struct now now)
 
 static const struct api_parameter parameters[] = {
     {"state", API_WORD, .is_required = true, .words = "on off",
-     .meaning = "`on` holds until the next sync with a peer."}};
+     .meaning = "`on` holds until the next sync with a peer. `off` ends it now."}};
 
 static const struct column columns[] = {
-    COLUMN("is_first_node", swarm_view, is_first_node, BOOL, NULL),
+    COLUMN("is_first_node", swarm_view, is_first_node, BOOL,
+           "True if the node now mines for the pool without peers."),
 };
 static const struct schema schema = SCHEMA(swarm_view, columns);
 

@@ -60,6 +60,7 @@ static struct settings_change *make_change(const struct operation *operation)
     swarm_view(actions->mining->swarm, &swarm);
     change->has_had_peers = swarm.has_had_peers;
     change->is_first_node = swarm.is_first_node;
+    change->has_synced_peer = swarm_has_synced_peer(actions->mining->swarm);
     change->is_test = strcmp(operation->values[0].text, "test") == 0;
     change->argc = actions->argc;
     change->argv = actions->argv;

@@ -92,6 +92,8 @@ bool settings_seeds_follow(struct settings_change *change, const char *member,
 // before the pool became private, and this node may have the only copy of the secret.
 bool settings_seeds_check_private(struct settings_change *change, const char *member,
                                   const struct invitation *invitation);
+// True if first-node is in force after the change. Call it in a test.
+bool settings_is_first_node(const struct settings_change *change);
 // Sets the keys of the members rendezvous, first_node, private and secret.
 bool settings_seeds_edit_switches(struct settings_change *change);
 // Sets the seeds from the text of the member seeds: a list of them, or an invitation to the pool.

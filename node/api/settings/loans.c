@@ -70,7 +70,7 @@ static bool settle_first_start(struct settings_change *change)
 }
 
 // An unchanged switch keeps "auto", which then follows a change of the pool.
-static bool edit_switch(struct settings_change *change, const char *member, const char *key,
+static bool edit_choice(struct settings_change *change, const char *member, const char *key,
                         enum config_choice before, bool is_auto_on)
 {
     return (before == CONFIG_AUTO &&
@@ -84,9 +84,9 @@ static bool edit(struct settings_change *change)
         return false;
     if (change->is_first_start)
         return settle_first_start(change);
-    return edit_switch(change, "borrow", "borrow-templates", change->before.borrow,
+    return edit_choice(change, "borrow", "borrow-templates", change->before.borrow,
                        change->running.secret[0] != '\0') &&
-           edit_switch(change, "lend", "lend-templates", change->before.lend_templates,
+           edit_choice(change, "lend", "lend-templates", change->before.lend_templates,
                        pool_is_built_in(&change->pool));
 }
 

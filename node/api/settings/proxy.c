@@ -125,7 +125,7 @@ static bool test(struct settings_change *change)
     // own.
     if (change->has_had_peers && fresh->seed.count == 0)
         return settings_seeds_fail_behind_proxy(change);
-    return settings_seeds_test(change, change->has_had_peers || !fresh->is_first_node);
+    return settings_seeds_test(change, change->has_had_peers || !settings_is_first_node(change));
 }
 
 const struct settings_card settings_proxy = {"proxy", edit, test};

@@ -40,6 +40,13 @@ bool settings_has_way_in(const struct config *config, const struct pool *pool)
            (pool != NULL && swarm_wants_rendezvous(config, pool));
 }
 
+bool settings_is_first_node(const struct settings_change *change)
+{
+    if (change->is_first_start || change->before.is_first_node != change->fresh.is_first_node)
+        return change->fresh.is_first_node;
+    return change->is_first_node != change->toggles_first_node;
+}
+
 bool settings_seeds_fail_behind_proxy(struct settings_change *change)
 {
     return settings_fail(change, "seeds",
@@ -57,11 +64,13 @@ bool settings_seeds_test(struct settings_change *change, bool must_answer)
                                 .is_first_start = change->is_first_start,
                                 .data = change->running.data,
                                 .seeds = &fresh->seed};
-    if (fresh->proxy[0] != '\0' && !settings_has_way_in(fresh, &change->pool))
+    bool stays_first = change->left.chain == NULL && settings_is_first_node(change);
+    bool has_way_in = stays_first || settings_has_way_in(fresh, &change->pool);
+    if (fresh->proxy[0] != '\0' && !has_way_in)
         return settings_seeds_fail_behind_proxy(change);
     bool was_founder = config_setup_is_founder(fresh) && !change->before.is_first_node;
     if (fresh->seed.count == 0)
-        return settings_has_way_in(fresh, &change->pool) || was_founder || change->is_return ||
+        return has_way_in || was_founder || change->is_return ||
                settings_fail(change, "seeds",
                              "Enter a seed: HOST:PORT of a running node of the pool. Without one, "
                              "this node cannot find the others.");
@@ -206,8 +215,9 @@ static bool edit_first_node(struct settings_change *change)
     if (change->is_first_start ||
         (config_is_site(&change->running) && is_set == change->is_first_node))
         return edit_switch(change, "first_node", "first-node", is_set);
-    change->toggles_first_node =
-        choice != CONFIG_AUTO && (choice == CONFIG_ON) != change->is_first_node;
+    change->toggles_first_node = change->is_first_node
+                                     ? choice == CONFIG_OFF
+                                     : choice == CONFIG_ON && !change->has_synced_peer;
     return true;
 }
 
@@ -267,14 +277,26 @@ static bool edit(struct settings_change *change)
            (settings_member_switch(change, "new_secret") != CONFIG_ON || replace_secret(change));
 }
 
+static bool has_new_seed(const struct settings_change *change)
+{
+    struct config_list all = change->before.seed;
+    settings_seeds_add(&all, &change->fresh.seed);
+    return all.count > change->before.seed.count;
+}
+
 // Seeds that are down must not keep the operator from choosing another way to the pool.
 static bool test(struct settings_change *change)
 {
     const struct config *before = &change->before, *fresh = &change->fresh;
     bool has_other_way =
-        change->toggles_first_node || before->rendezvous != fresh->rendezvous ||
-        before->is_first_node != fresh->is_first_node ||
+        before->rendezvous != fresh->rendezvous || before->is_first_node != fresh->is_first_node ||
+        change->toggles_first_node || (change->is_first_node && !has_new_seed(change)) ||
         (change->has_invited_rendezvous && swarm_wants_rendezvous(fresh, &change->pool));
+    if (settings_member_switch(change, "first_node") == CONFIG_ON && !change->is_first_node)
+        snprintf(change->result, sizeof(change->result), "%s",
+                 settings_is_first_node(change)
+                     ? "First node is on."
+                     : "First node stays off, because another member is connected.");
     // No seed knows a newly created secret, so the seeds cannot be tested.
     if (change->has_created_secret && !change->has_invited_secret) {
         snprintf(change->result, sizeof(change->result),
@@ -283,11 +305,11 @@ static bool test(struct settings_change *change)
     }
     if (fresh->seed.count > 0)
         return settings_seeds_test(change, !has_other_way);
-    snprintf(change->result, sizeof(change->result), "The node needs no seed.");
+    if (change->result[0] == '\0')
+        snprintf(change->result, sizeof(change->result), "The node needs no seed.");
     // The node that created the pool never had a seed. It reconnects to the peers that have joined
     // it.
-    return ((change->has_had_peers || change->is_first_node || change->toggles_first_node) &&
-            before->seed.count == 0) ||
+    return ((change->has_had_peers || change->toggles_first_node) && before->seed.count == 0) ||
            settings_seeds_test(change, true);
 }
 

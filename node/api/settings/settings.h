@@ -50,6 +50,7 @@ struct settings_change {
     bool is_first_start;
     bool has_had_peers; // the running node knows other nodes of its pool
     bool is_first_node; // swarm_is_first_node
+    bool has_synced_peer;
     struct buffer request_text;
     struct json *request;
     // How the request has reached the node; zeros on the control socket.

@@ -388,9 +388,10 @@ const struct command command_table[] = {
                     "large miner drops your shares, your miners work for it again.",
      .keys = COMMAND_KEYS_DATA, .run = command_operate},
     {"first-node", COMMAND_GROUP_OPERATE, "on|off", "mine for the pool without other nodes",
-     .description = "Turn this on if all other members have left your pool for good. It needs no "
-                    "restart, and holds until the next sync with a peer. If another node still "
-                    "mines, the pool splits, and the weaker part loses its credit.",
+     .description =
+         "Turn this on if all other members have left your pool for good. It needs no "
+         "restart, and holds until the next sync with a peer. If another node still "
+         "mines, the pool splits, and the weaker part loses its credit. \"off\" ends it at once.",
      .keys = COMMAND_KEYS_DATA, .run = command_operate},
     {"new-block", COMMAND_GROUP_OPERATE, "HASH",
      "report a new block, for a full node's blocknotify",

@@ -7,9 +7,8 @@
 //   NO         the headers lead by less than two levels' the last new tip is recent
 //              work, or the daemon refuses their branch
 //   SUSPECTED  they lead by that work
-//   PROVEN     they have led for ten minutes             no new tip for 20 minutes, or fewer than
-//   six
-//                                                      blocks in 40 minutes
+//   PROVEN     they have led for ten minutes             no new tip for 20 minutes, or fewer
+//                                                        than six blocks in 40 minutes
 //
 // A block of this pool or of a borrower does not count as a new tip, because it reaches the daemon
 // without the coin's peers. A lag outlasts a restart of the daemon and a live upgrade, because

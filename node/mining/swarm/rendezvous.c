@@ -172,7 +172,7 @@ struct swarm_problem swarm_rendezvous_problem(const struct swarm *swarm)
         return (struct swarm_problem){
             .text = text, .advice = no_dht_advice(swarm), .cause = SWARM_CAUSE_NO_DHT};
     case RENDEZVOUS_NONE_FOUND:
-        if (swarm_is_first(swarm))
+        if (swarm_is_only_node(swarm))
             break;
         return (struct swarm_problem){.text = text,
                                       .advice = none_found_advice(swarm, &view),

@@ -104,7 +104,6 @@ enum first_node {
     FIRST_NODE_AS_SET,
     FIRST_NODE_ENDED_SET,
     FIRST_NODE_ENDED,
-    FIRST_NODE_RENEWED,
     FIRST_NODE_STATES_COUNT
 };
 
@@ -130,10 +129,11 @@ struct swarm {
     struct net_addresses local; // of this machine, when a public address last connected
     bool has_had_peers;
     enum first_node first_node;
+    bool is_first_renewed;   // as RECORD_RENEWED
     struct mono_time joined; // when the first peer connected, after the start or after is_alone
     bool knew_peers;         // peers were known when the network was created
-    struct mono_time begun;  // when the network was created
-    int64_t clock_ms;        // wall clock minus monotonic clock at the end of the last turn
+    struct mono_time peers_awaited_until; // by a first node that knows some
+    int64_t clock_ms; // wall clock minus monotonic clock at the end of the last turn
     // Sockets
     struct net_listener *listeners[SWARM_SOCKETS_MAX];
     size_t listeners_count;
@@ -266,7 +266,7 @@ bool swarm_contact_continues(const struct swarm *swarm);
 // False if the store cannot be read.
 bool swarm_first_node_load(struct swarm *swarm);
 // True if the node is first, has no peer, and expects none.
-bool swarm_is_first(const struct swarm *swarm);
+bool swarm_is_only_node(const struct swarm *swarm);
 
 // identity.c.
 bool swarm_identity_open(struct swarm *swarm, struct error *error);

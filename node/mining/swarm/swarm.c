@@ -8,7 +8,8 @@
 #include "node/io/net/proxy.h"
 #include "node/mining/swarm/state.h"
 
-#define STRANGERS_LOG_MS 60000             // between two log lines about refused connections
+#define KNOWN_PEERS_MS   10000 // a first node mines without its known peers after this time
+#define STRANGERS_LOG_MS 60000 // between two log lines about refused connections
 #define SWITCH_AHEAD_S   (2 * 365 * 86400) // longest notice of a change of rules
 
 // Each identity has its own known peers. Otherwise a stranger could give an address to this node
@@ -290,7 +291,7 @@ static void begin(struct swarm *swarm)
     buffer_clear(&swarm->saved);
     struct network_stats stats;
     network_stats(swarm->network, &stats);
-    swarm->begun = now.mono;
+    swarm->peers_awaited_until = mono_after(now.mono, KNOWN_PEERS_MS);
     swarm->knew_peers = stats.book > 0;
     bans_apply_to_nodes(&swarm->bans, swarm->network, now);
     ban_list_clear(&swarm->bans);
@@ -514,7 +515,7 @@ void swarm_view(struct swarm *swarm, struct swarm_view *view)
         .has_rendezvous = swarm->has_rendezvous,
         .has_had_peers = swarm->has_had_peers,
         .is_alone = swarm->is_alone,
-        .is_first = swarm_is_first(swarm),
+        .is_first = swarm_is_only_node(swarm),
         .listen_port = swarm->listen_port,
         .blocks_arrived = swarm->blocks_arrived,
     };

@@ -144,7 +144,7 @@ static enum finding find_no_daemon(struct problem_search *search)
     return sync == SYNC_NONE ? finding : problem_absent_unless(sync == SYNC_UNPROVEN);
 }
 
-PROBLEM_ROW(daemon, "Your full node is not working", "No full node is missing any more",
+PROBLEM_ROW(daemon, "Your full node is not working", "The problem with the full node is over",
             SUBJECT_SOURCE, .find = find_no_daemon, .cost = COST_WORK, .action = CHECK_DAEMON,
             .aux_code = "aux_daemon", .aux_action = CHECK_AUX_DAEMON, .is_failed_daemon = true);
 

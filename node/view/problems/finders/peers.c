@@ -18,8 +18,8 @@ PROBLEM_ROW(identity, "A copy of this node is running",
             "This node has its identity to itself again", SUBJECT_PEERS, .find = find_twin,
             .action = OPEN_BACKUP);
 
-// Where the miners of a node work that stays synced without peers. Other problems tell that in the
-// remaining cases.
+// Tells where the miners work if the node stays synced without peers. Other problems tell that in
+// the remaining cases.
 static void tell_work_apart(struct problem_search *search)
 {
     const struct work_plan *plan = &search->mining->work.plan;
@@ -92,7 +92,7 @@ static enum finding find_long_doubt(struct problem_search *search)
     return problem_add(search, (struct view_problem){0});
 }
 
-PROBLEM_ROW(cut_off, "Your work may earn no credit", "The wait for other nodes is over",
+PROBLEM_ROW(cut_off, "No peer on the internet for hours", "The wait for other nodes is over",
             SUBJECT_PEERS, .find = find_long_doubt, .action = SHOW_PEERS, .health = HEALTH_OMITS);
 
 static enum finding find_rule_change(struct problem_search *search)

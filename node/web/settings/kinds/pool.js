@@ -199,11 +199,14 @@ export const seeds = {
              SWITCHES[1], SWITCHES[0], { ...SECRET, label: 'Secret of the private pool' },
              { key: 'secret', name: 'new_secret', type: 'switch', label: 'Replace the secret' },
              { name: 'first_node', type: 'switch', label: 'First node' }],
-    question({ private: isPrivate, new_secret: replaces }, stored) {
+    question({ private: isPrivate, new_secret: replaces, first_node: isFirst }, stored) {
         if (replaces === '1')
             return 'Replace the secret? All other nodes are disconnected until they have it. ' +
                 'Then open “Invite another node”, and send the new invitation at once to the ' +
                 'members who stay.';
+        if (isFirst === '1' && stored.first_node === '0')
+            return 'Mine for the pool without the other members? If one of them still mines, the ' +
+                'pool splits, and the weaker part loses its credit.';
         if (isPrivate === undefined || isPrivate === stored.private)
             return undefined;
         return `${isPrivate === '1' ? 'Make the pool private' : 'Remove the secret'}? This node ` +
@@ -233,6 +236,7 @@ export const seeds = {
                 secret: isPrivate ? 'Empty keeps the stored one.' : 'Empty: the node creates one.',
                 new_secret: 'Removes a member: only nodes with your new invitation can connect.',
                 first_node: 'Only if all other members have left for good: the node mines for the pool ' +
-                    'without them. Outside a site, this ends at the next sync with one.' } };
+                    'without them. This ends when a member connects, unless the node has a name or ' +
+                    'a load balancer.' } };
     },
 };

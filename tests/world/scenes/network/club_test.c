@@ -260,6 +260,70 @@ WORLD_TEST(last_member_turns_first_node_on_again_until_the_next_sync)
     }
 }
 
+WORLD_TEST(kill_just_after_the_first_sync_does_not_undo_the_end_of_first_node)
+{
+    struct club club = found(scene_prepare(world), "first-node = 1");
+    shoal_start(club.friend);
+    world_until(world, !is_first_node(club.founder), MINUTE);
+    world_advance(world, SECOND);
+    shoal_kill(club.founder);
+    shoal_stop(club.friend);
+    assert_starts_with(club.founder, "solo");
+}
+
+static struct answer save(struct shoal *node, const char *card, const char *members)
+{
+    struct world *world = shoal_world(node);
+    struct answer answer =
+        client_post(client_with_role(node, "admin"), world_text(world, "settings/%s", card),
+                    world_text(world, "{'mode':'save',%s}", members));
+    assert_int_equal(answer.status, 200);
+    world_advance(world, 15 * SECOND);
+    return answer;
+}
+
+WORLD_TEST(last_member_keeps_or_removes_its_silent_seed)
+{
+    struct club club = found(scene_prepare(world), "upnp = 0");
+    struct scene own = club.scene;
+    own.node = scene_add_node(&own, "last");
+    scene_use_setup(&own);
+    shoal_start(own.node);
+    save(own.node, "seeds", "'seeds':'node'");
+    world_until(world, !is_first_node(own.node), MINUTE);
+    save(own.node, "seeds", "'seeds':'node','first_node':'1'");
+    assert_false(is_first_node(own.node)); // it has a member
+    shoal_stop(club.founder);
+    world_advance(world, 3 * MINUTE);
+    shoal_run(own.node, "first-node on");
+    save(own.node, "seeds", "'seeds':'node','first_node':'1'");
+    shoal_run(own.node, "first-node off");
+    save(own.node, "seeds", "'seeds':'','first_node':'1'");
+    assert_starts_with(own.node, "pool");
+}
+
+WORLD_TEST(renewed_first_node_ends_with_a_change_of_pool)
+{
+    struct club club = begin(world, "upnp = 0");
+    const char *id = text_at(shoal_ask(club.founder, "status"), "pool.id");
+    shoal_stop(club.friend);
+    world_advance(world, SECOND);
+    shoal_run(club.founder, "first-node on");
+    save(club.founder, "pool", "'pool':'new','pool_name':'next','hashrate':'1k','rendezvous':'0'");
+    assert_true(is_first_node(club.founder));
+    save(club.founder, "pool", world_text(world, "'pool':'%.16s'", id));
+    assert_string_equal(text_at(shoal_ask(club.founder, "status"), "pool.id"), id);
+    assert_true(has_jobs(club.founder, "solo"));
+}
+
+WORLD_TEST(site_turns_first_node_off_in_settings_also_after_the_command)
+{
+    struct club club = found(scene_prepare(world), "node-name = one");
+    shoal_run(club.founder, "first-node on");
+    save(club.founder, "seeds", "'first_node':'0','rendezvous':'0','seeds':'friend'");
+    assert_false(is_first_node(club.founder));
+}
+
 WORLD_TEST(owner_turns_first_node_off_before_any_sync)
 {
     struct club club = found(scene_prepare(world), "first-node = 1");

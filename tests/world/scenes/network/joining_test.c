@@ -200,6 +200,8 @@ WORLD_TEST(first_node_that_returns_looks_for_its_peers_before_it_mines)
     shoal_stop(cluster.nodes[1]);
     world_advance(world, SECOND);
     shoal_run(first, "first-node on");
+    world_advance(world, SECOND); // within ten seconds of its start
+    assert_string_equal(text_at(shoal_ask(first, "status"), "choice.jobs"), "pool");
     shoal_stop(first);
     shoal_start(first);
     world_advance(world, SECOND);

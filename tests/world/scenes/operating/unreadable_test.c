@@ -52,7 +52,7 @@ WORLD_TEST(failed_read_refuses_the_start_and_replaces_nothing)
         RECORD_WORKER_FIGURES, RECORD_WORK_REMAINDER,  RECORD_STANDINGS,       RECORD_NOTIFY_SECRET,
         RECORD_NOTIFY_STATE,   RECORD_NOTIFY_FAILURES, RECORD_NOTIFY_RECEIVER, RECORD_NOTIFY_ROSTER,
         RECORD_NOTIFY_OUTBOX,  RECORD_NOTIFY_HISTORY,  RECORD_NOTIFY_PAID,     RECORD_RULE_WARNING,
-        RECORD_AUX_ONLY};
+        RECORD_AUX_ONLY,       RECORD_RENEWED};
     struct scene scene = scene_prepare(world);
     shoal_configure(scene.node, "peer-proof = 1\nnotify = owners ntfy://ntfy");
     scene_start(&scene);

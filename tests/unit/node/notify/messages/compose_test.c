@@ -266,10 +266,11 @@ UNIT_TEST(problem_is_told_with_the_advice_of_the_dashboard)
     event.code = "aux_daemon";
     pool.aux_chain = NULL; // the pool has changed since the problem began
     assert_true(compose_message(&event, &pool, NULL, &message));
-    assert_string_equal(message.title, "Solved: No full node is missing any more");
+    assert_string_equal(message.title, "Solved: The problem with the full node is over");
     pool.aux_chain = aux_chain_by_name("dogecoin");
     assert_true(compose_message(&event, &pool, NULL, &message));
-    assert_string_equal(message.title, "Solved for Dogecoin: No full node is missing any more");
+    assert_string_equal(message.title,
+                        "Solved for Dogecoin: The problem with the full node is over");
     for (enum problem_kind kind = 0; kind < PROBLEM_KINDS_COUNT; kind++) {
         event.code = view_problem_code(kind, COIN_OWN);
         assert_true(compose_message(&event, &pool, NULL, &message));
