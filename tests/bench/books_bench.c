@@ -140,7 +140,8 @@ static int run(struct bench *bench, const char *folder)
         return 2;
     }
     maker_env_init(&env, &random, 1);
-    farm.options = (struct miner_book_options){&env, store, NULL, 0x1p32, ADDRESSES, WORKERS};
+    farm.options =
+        (struct miner_book_options){&env, store, NULL, 0x1p32, ADDRESSES, WORKERS, false};
     for (uint32_t i = 0; i < ADDRESSES; i++)
         farm.payouts[i] = maker_script(i * 2654435761u);
     open_farm(&farm);

@@ -29,7 +29,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     const struct bytes_view value = {data, size};
     const struct env env = {fill, NULL, NULL};
     struct store *store = store_memory_new();
-    const struct miner_book_options options = {&env, store, NULL, 1, 4, 4};
+    const struct miner_book_options options = {&env, store, NULL, 1, 4, 4, true};
     const struct stratum_session_view session = {
         .channel = {1}, .worker = "b", .kind = "", .team = "", .payout = &payout};
     struct now now = {.wall = {INT64_C(256000) * WORK_DAY_S}};
