@@ -64,8 +64,8 @@ class Crossing extends Cluster {
         for (const { process } of [...all].reverse())
             await process.stop();
         setClock(seconds);
-        for (const each of all)
-            await each.start();
+        await this.daemon.start();
+        await Promise.all(this.nodes.map((node) => node.start())); // each waits for a peer
     }
 
     async update(node) {
