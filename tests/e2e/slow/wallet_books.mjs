@@ -135,6 +135,9 @@ async function restore(scene, lastLink) {
     const { owner, friend, regular } = scene;
     const hasLink = () => friend.ask('link', { id: lastLink }).then(() => true, () => false);
     await owner.process.stop();
+    await waitFor('the peer to be alone', WAIT_S,
+                  async () => (await friend.ask('status')).network.peers === 0);
+    await run(friend, 'first-node', 'on');
     check('the peer has a link from after the last payment', await hasLink());
     await mine(scene, Array(PRUNED_AFTER).fill(regular));
     await checkReached('the peer prunes it', WAIT_S, async () => !await hasLink());
