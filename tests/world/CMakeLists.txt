@@ -270,6 +270,9 @@ add_story(brief_jobs 13902042 1980f002e3dc62020008 --devices real)
 # After a live upgrade, a silent daemon in its first sync hides that miners get no work.
 #   finders/work.c: find_pause waits for has_begun without a limit
 add_story(silent_first_sync 14000064 f200000fde20000260)
+# A Dogecoin daemon on a weak fork hides a payment from the tax file, outside its gap.
+#   ledger_scan.c: first_lacking_s returns 0
+add_story(crawl_gap 14050055 2a0801afffe40064060)
 # It expects fees at once from chips that lag behind their jobs.
 #   rule_waste.c: is_owed_fees ignores job_lag_s
 add_story(lagging_chips 15 1aa18002a7e2002002c --devices real)

@@ -25,8 +25,9 @@
 #define UNREAD_MAX_S (INT64_C(2) * 3600)
 // A scan that is more than BEHIND_MAX_S behind continues with the blocks of the last NEWEST_S, so
 // that new payments do not wait for old blocks.
-#define BEHIND_MAX_S INT64_C(86400)
-#define NEWEST_S     (INT64_C(2) * 3600)
+#define BEHIND_MAX_S    INT64_C(86400)
+#define NEWEST_S        (INT64_C(2) * 3600)
+#define AUX_FORK_BLOCKS 100 // a fork that crawls needs a day for these
 
 static int64_t spacing_s(const struct ledger *ledger, enum coin coin)
 {
@@ -379,6 +380,18 @@ void ledger_add_gap(struct ledger *ledger, enum coin coin, const struct gap *gap
     ledger_store_progress(ledger, &ledger->books[coin], PROGRESS_GAPS);
 }
 
+// The auxiliary chain has no headers that could show a fork. A daemon that is behind may be on one,
+// so the coin may have each recent block of the pool that it lacks. 0 if there is none.
+static int64_t first_lacking_s(const struct coin_book *book)
+{
+    for (size_t i = coin_book_index(book, book->scan.height - AUX_FORK_BLOCKS);
+         i < book->blocks.count; i++) {
+        if (!block_is_paying(book->blocks.items[i]))
+            return book->blocks.items[i]->time;
+    }
+    return 0;
+}
+
 // is_behind: the blocks above the last one read count as a gap until now_s.
 static void collect_gaps(const struct coin_book *book, bool is_behind, int64_t now_s,
                          struct gaps *gaps)
@@ -390,6 +403,9 @@ static void collect_gaps(const struct coin_book *book, bool is_behind, int64_t n
         gaps_add(gaps, &(struct gap){GAP_NO_SOLO, backlog->since_s, backlog->until_s});
     unread_add_gaps(&book->unread, now_s, gaps);
     int64_t fork_s = book->disputes.since_s;
+    int64_t lacking_s = book->coin == COIN_AUX && is_behind ? first_lacking_s(book) : 0;
+    if (lacking_s != 0 && (fork_s == 0 || lacking_s < fork_s))
+        fork_s = lacking_s;
     bool has_fork = fork_s != 0 && fork_s < scan->until_s;
     if (scan->has_skipped || is_behind)
         gaps_add(gaps, &(struct gap){.cause = scan->has_skipped ? scan->cause : GAP_NO_DAEMON,
