@@ -85,6 +85,8 @@ static void credit_members(const struct mainnet *net, size_t count)
         world_advance(net->world, 30 * SECOND); // keeps the target of links
         if (i % 20 == 0 || i + 8 >= count)      // credits count from the sixth block on
             mainnet_mine(net);
+        else if (i % 5 == 0 && net->aux_daemon != NULL) // or Dogecoin Core would seem to crawl
+            mainnet_daemon_mine(net->aux_daemon);
     }
 }
 
