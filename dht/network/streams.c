@@ -386,6 +386,8 @@ static void forget_peer(struct stream *stream, struct now now)
     struct network *network = stream->network;
     const struct network_chain *chain = network->config.chain;
     uint32_t number = stream->number;
+    if (stream->end.is_banned) // first, while peers_view has the peer
+        network->events.peer_banned(network->events.context, number, stream->end.reason, now);
     if (stream->is_admitted)
         peers_closed(network->peers, number, now);
     else if (stream->kind == STREAM_OUTBOUND && stream->phase < STREAM_GREETING)
@@ -396,8 +398,6 @@ static void forget_peer(struct stream *stream, struct now now)
         dht_dialled(network->dht, stream->ticket, false, now);
     if (stream->kind == STREAM_INBOUND && stream->phase == STREAM_HANDSHAKE && has_spoken(stream))
         refuse(network, &stream->endpoint, stream->end.reason, now);
-    if (stream->end.is_banned)
-        network->events.peer_banned(network->events.context, number, stream->end.reason, now);
     if (stream->phase != STREAM_OPEN)
         return;
     gossip_peer_closed(network->gossip, number, now);

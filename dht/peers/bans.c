@@ -6,10 +6,11 @@
 #define BAN_LONGEST_MS (INT64_C(100) * 365 * 86400 * 1000)
 #define SPARED_MAX     1024
 
-// All peers of an onion service come from a loopback address, so it tells nothing about them.
+// A private address tells nothing about a peer: all peers of an onion service, a proxy or a
+// container's port forwarding come from one such address.
 static bool is_address_liable(const struct peers *peers, const struct ip *address)
 {
-    return !peers->config.is_crowded && !ip_is_loopback(address);
+    return !peers->config.is_crowded && ip_is_public(address);
 }
 
 static bool names_address(const struct ban *ban, const struct ip *address)

@@ -158,23 +158,34 @@ static unsigned score_of(const struct pool *pool, uint32_t peer)
     return view.score;
 }
 
-UNIT_TEST(peers_of_an_onion_service_share_neither_bans_nor_points)
+static void assert_peers_are_told_apart(struct endpoint gateway)
 {
     struct pool pool;
     uint32_t evicted = 0;
     pool_open(&pool, &(struct peers_config){.is_crowded = false});
-    const struct endpoint tor = host(127, 0, 0, 1);
-    ban_ms(&pool, 1, tor);
-    assert_true(peers_may_accept(pool.peers, &tor.address, pool.now));
-    assert_int_equal(call_us(&pool, 1, tor, &evicted), PEERS_BANNED);
-    assert_int_equal(call_us(&pool, 2, tor, &evicted), PEERS_ADMITTED);
+    ban_ms(&pool, 1, gateway);
+    assert_true(peers_may_accept(pool.peers, &gateway.address, pool.now));
+    assert_int_equal(call_us(&pool, 1, gateway, &evicted), PEERS_BANNED);
+    assert_int_equal(call_us(&pool, 2, gateway, &evicted), PEERS_ADMITTED);
     assert_false(peers_fault(pool.peers, pool.last_peer, 60, pool.now));
     peers_closed(pool.peers, pool.last_peer, pool.now);
-    assert_int_equal(call_us(&pool, 3, tor, &evicted), PEERS_ADMITTED);
+    assert_int_equal(call_us(&pool, 3, gateway, &evicted), PEERS_ADMITTED);
     assert_int_equal(score_of(&pool, pool.last_peer), 0);
-    assert_int_equal(call_us(&pool, 2, tor, &evicted), PEERS_ADMITTED);
+    assert_int_equal(call_us(&pool, 2, gateway, &evicted), PEERS_ADMITTED);
     assert_int_equal(score_of(&pool, pool.last_peer), 60);
     pool_close(&pool);
+}
+
+// An onion service, Docker, a home router, slirp4netns, Tailscale, and Docker with IPv6.
+UNIT_TEST(peers_behind_a_private_address_share_neither_bans_nor_points)
+{
+    assert_peers_are_told_apart(host(127, 0, 0, 1));
+    assert_peers_are_told_apart(host(172, 17, 0, 1));
+    assert_peers_are_told_apart(host(192, 168, 1, 1));
+    assert_peers_are_told_apart(host(10, 0, 2, 100));
+    assert_peers_are_told_apart(host(100, 64, 0, 1));
+    assert_peers_are_told_apart(
+        (struct endpoint){ip_v6((const uint8_t[16]){0xfd, [15] = 1}), 8400});
 }
 
 UNIT_TEST(score_halves_each_ten_minutes)
