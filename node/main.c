@@ -1,7 +1,9 @@
 // Entry point of the program `shoal`: finds the command and runs it.
+#include <fcntl.h>
 #include <stdbool.h>
 #include <stdio.h>
 #include <string.h>
+#include <unistd.h>
 #include "node/cli/command/help.h"
 #include "node/cli/command/line.h"
 #include "node/cli/command/table.h"
@@ -36,8 +38,19 @@ static int run(const char *name, int argc, const char *const *argv)
     return command_line_run(command_table, command, argc, argv);
 }
 
+// A file or socket that got a closed descriptor's number would receive the log, and libuv aborts
+// when it closes one of these numbers. Writes still fail, so that lost output is noticed.
+static void open_standard_descriptors(void)
+{
+    for (int descriptor = 0; descriptor <= STDERR_FILENO; descriptor++) {
+        if (fcntl(descriptor, F_GETFD) < 0)
+            (void)open("/dev/null", O_RDONLY); // NOLINT(android-cloexec-open): children need it too
+    }
+}
+
 int main(int argc, char **argv)
 {
+    open_standard_descriptors();
     authorities_outlast_exit();
     if (argc < 2) {
         command_line_run(command_table, command_find(command_table, "help"), 0, NULL);

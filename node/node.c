@@ -14,6 +14,7 @@
 #include "node/api/traces/exporter.h"
 #include "node/base/memory.h"
 #include "node/books/intake.h"
+#include "node/io/crashes.h"
 #include "node/io/data_store.h"
 #include "node/io/net/proxy.h"
 #include "node/io/proxy_copy.h"
@@ -37,6 +38,7 @@ struct node {
     struct node_options options;
     struct env env;
     struct data_store data;
+    struct crashes crashes;
     struct intake intake;
     struct node_core core;
     struct books books;
@@ -58,6 +60,7 @@ struct node {
     struct net_proxy_monitor *proxy_monitor;
     struct net_timer *read_timer;
     bool is_read_timed;
+    bool is_refused; // its start has failed, and no other process runs
     bool wants_restart;
     struct net_timer *stop_timer;
     struct mono_time stop_at_once_from; // a second request to stop counts from here on
@@ -167,6 +170,11 @@ static bool open_store(struct node *node, struct error *error)
     error_set(error, "the operating system provides no random numbers");
     if (!net_env_init(&node->env, options->log) || !data_store_open(&node->data, &data, error))
         return false;
+    crashes_open(&node->crashes, options->config->data, options->takeover != NULL,
+                 net_loop_now(options->loop));
+    if (node->crashes.is_new)
+        log_event(options->log, LOG_WARN, "node", "previous run ended unexpectedly",
+                  LOG_U64("count", node->crashes.count), LOG_TEXT("what_to_do", CRASHES_ADVICE));
     node->intake = (struct intake){.env = &node->env,
                                    .log = options->log,
                                    .data = options->config->data,
@@ -192,6 +200,7 @@ static void make_mining(struct node *node)
                                     .env = &node->env,
                                     .store = store,
                                     .sharechain = sharechain,
+                                    .crashes = &node->crashes,
                                     .publish = publish,
                                     .context = node,
                                     .started = net_loop_now(options->loop),
@@ -376,6 +385,7 @@ struct node *node_new(const struct node_options *options, struct error *error)
     node->proxy_monitor = net_proxy_monitor_new(options->loop, options->log, NULL, NULL);
     if (!open_parts(node, error)) {
         takeover_fail(options->takeover, error->text);
+        node->is_refused = options->takeover == NULL;
         node_free(node);
         return NULL;
     }
@@ -455,6 +465,7 @@ void node_free(struct node *node)
         sharechain_free(node->core.sharechain);
     }
     intake_close(&node->intake);
+    crashes_close(&node->crashes, node->core.is_stopping || node->is_refused);
     data_store_close(&node->data);
     net_timer_free(node->read_timer);
     net_timer_free(node->stop_timer);

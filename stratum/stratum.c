@@ -167,12 +167,20 @@ void engine_count_refusal(struct stratum *stratum, const struct stratum_peer *pe
     stratum->totals.refused++;
     stratum->totals.refusals[refusal]++;
     // A limit of the rate only delays a miner until its next attempt.
-    if (peer->is_guest || stratum_refusal_limit(refusal)[0] == '\0')
+    if (peer->is_guest ||
+        (stratum_refusal_limit(refusal)[0] == '\0' && refusal != STRATUM_REFUSED_FILES))
         return;
     stratum->totals.refusing = refusal;
     stratum->refusing_until = mono_after(stratum->now.mono, STRATUM_REFUSING_MS);
     if (turned_away_is_nearby(peer))
         stratum->refusing_nearby_until = stratum->refusing_until;
+}
+
+void stratum_starved(struct stratum *stratum, const struct stratum_peer *peer, struct now now)
+{
+    engine_enter(stratum, now);
+    engine_count_refusal(stratum, peer, STRATUM_REFUSED_FILES);
+    engine_leave(stratum);
 }
 
 enum stratum_refusal stratum_connected(struct stratum *stratum, const struct stratum_peer *peer,

@@ -71,6 +71,7 @@ enum stratum_refusal {
     STRATUM_REFUSED_RATE,    // too many connections per second
     STRATUM_REFUSED_BANNED,
     STRATUM_REFUSED_MEMORY, // never reported; a label of the metrics
+    STRATUM_REFUSED_FILES,  // the limit of open files
     STRATUM_REFUSALS_COUNT
 };
 const char *stratum_refusal_text(enum stratum_refusal refusal);
@@ -224,7 +225,7 @@ struct stratum_checked_share {
     uint8_t split_percent;   // as in struct stratum_session_view
     uint8_t foreign_percent; // as in struct stratum_session_view
     bool is_grain;
-    bool is_block;
+    bool is_block, is_aux_block;
     const struct stratum_share *share; // set for every accepted share; else NULL
 };
 
@@ -366,6 +367,8 @@ struct stratum *stratum_new(const struct env *env, const struct stratum_events *
 // Sends nothing. Releases works and lost sessions.
 void stratum_free(struct stratum *stratum);
 
+// The transport has refused a connection for lack of descriptors.
+void stratum_starved(struct stratum *stratum, const struct stratum_peer *peer, struct now now);
 // A connection was accepted. If the result is not STRATUM_CONNECTED, the transport must close it at
 // once, and *session is not set. Ids are never 0 and never reused.
 enum stratum_refusal stratum_connected(struct stratum *stratum, const struct stratum_peer *peer,
@@ -607,7 +610,7 @@ struct stratum_session_view {
     double hashrate_estimate; // used to choose the difficulty
     uint64_t shares[STRATUM_VERDICTS_COUNT];
     uint64_t grains;
-    uint64_t blocks;
+    uint64_t blocks, aux_blocks;
     double work_accepted; // hashes
     struct wall_time connected_at;
     struct wall_time share_at; // last accepted share; 0: none

@@ -55,6 +55,7 @@ void views_fill_channel(const struct channel *channel, struct now now,
         .hashrate_estimate = channel_hashrate(channel),
         .grains = channel->grains,
         .blocks = channel->blocks,
+        .aux_blocks = channel->aux_blocks,
         .work_accepted = channel->work_accepted,
         .connected_at = {now.wall.ms - (now.mono.ms - channel->opened.ms)},
         .share_at = channel->share_at,
@@ -176,6 +177,7 @@ const char *stratum_refusal_text(enum stratum_refusal refusal)
         [STRATUM_REFUSED_RATE] = "connections come too fast",
         [STRATUM_REFUSED_BANNED] = "address is banned",
         [STRATUM_REFUSED_MEMORY] = "out of memory",
+        [STRATUM_REFUSED_FILES] = "too many open files",
     };
     return texts[refusal];
 }

@@ -53,9 +53,9 @@ set(SLOW_TESTS dht_test dht_mend_test dht_network_mend_test dht_gossip_mesh_test
   world_search_main_rules world_dogecoin_ways world_bad_daemons)
 
 # --release runs the tests with these two labels under ThreadSanitizer and for ARM, and --all runs
-# the rest.
+# the rest. The ARM build has the libraries of Debian 13, whose libmicrohttpd has faults of its own.
 set(tsan_core_PATTERN "^(store|net|http)_")
-set(arm64_core_PATTERN "^(base|coin|pow|store)_|^world_cluster$")
+set(arm64_core_PATTERN "^(base|coin|pow|store|http)_|^world_cluster$")
 
 add_custom_target(unit_tests)
 foreach(label short long long_world slow tsan_core arm64_core)

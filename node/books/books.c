@@ -107,24 +107,23 @@ static void note_grain(struct books *books, const struct new_share *grain)
     ledger_note_share(books->ledger, grain);
 }
 
-// Records the pair of payout scripts at the login. A small miner may need days for a share of the
-// pool, but its payments file must list both coins right away, even after a restore. Guests are
-// skipped: logins cost them nothing, so they could fill the store.
-static void note_login(struct books *books, const struct stratum_session_view *miner)
+// Records the pair of payout scripts at a session's first share. A small miner may need days for a
+// grain, but its payments file must list both coins right away, even after a restore. Guests are
+// skipped: such shares cost them little, so they could fill the store.
+static void note_share(struct books *books, const struct stratum_checked_share *checked)
 {
-    miner_book_connected(books->miner_book, miner, now_of(books));
-    if (!miner->is_guest && miner->aux_payout != NULL)
-        ledger_add_pair(books->ledger, &(struct payee){*miner->payout, *miner->aux_payout});
+    if (miner_book_checked(books->miner_book, checked, now_of(books)) && !checked->is_guest)
+        ledger_add_pair(books->ledger, checked->share->payee);
 }
 
 void books_apply(struct books *books, const struct event *event)
 {
     if (event->kind == EVENT_SHARE)
-        miner_book_checked(books->miner_book, event->share, now_of(books));
+        note_share(books, event->share);
     else if (event->kind == EVENT_GRAIN && books->ledger != NULL)
         note_grain(books, event->grain);
     else if (event->kind == EVENT_MINER_UP)
-        note_login(books, event->miner);
+        miner_book_connected(books->miner_book, event->miner, now_of(books));
     else if (event->kind == EVENT_MINER_DOWN && event->is_sent_away)
         miner_book_sent_away(books->miner_book, event->miner->channel, now_of(books));
     else if (event->kind == EVENT_MINER_DOWN)

@@ -83,7 +83,7 @@ bool config_check_url(const char *value, struct error *wrong)
                                                       : CUT_PASSWORD);
 }
 
-static bool is_host(struct text_span text)
+bool config_is_host(struct text_span text)
 {
     return host_port_is_name(text) || is_ip(text.at, text.size);
 }
@@ -95,7 +95,7 @@ static bool is_bare_daemon(const struct url *url)
     if (!url->has_login && !url->has_port && strstr(url->tail.at, "://") != NULL)
         return false;
     return url->host.at[0] == '[' ||
-           (is_host(url->host) && strncmp(url->host.at + url->host.size, "//", 2) != 0);
+           (config_is_host(url->host) && strncmp(url->host.at + url->host.size, "//", 2) != 0);
 }
 
 // A password with /, ? or # ends the host early, and its beginning would be taken for the host.
@@ -245,7 +245,7 @@ bool config_read_seed(char text[CONFIG_TEXT_SIZE], struct error *wrong)
     struct seed_name seed;
     struct text_span host = {text, strcspn(text, "/")};
     bool needs_brackets = is_bare_ipv6(host);
-    if (!needs_brackets && !is_host(host))
+    if (!needs_brackets && !config_is_host(host))
         return strchr(text, ':') != NULL ? seed_name_parse(text, &seed, wrong)
                                          : error_set(wrong, "has no valid host");
     snprintf(whole, sizeof(whole), needs_brackets ? "[%.*s]:%d%s" : "%.*s:%d%s", (int)host.size,

@@ -24,6 +24,8 @@ bool config_check_address(const char *value, struct error *wrong);
 bool config_check_socket(const char *value, struct error *wrong);
 // "203.0.113.5", "[2001:db8::1]", or one of these with a port.
 bool config_check_public(const char *value, struct error *wrong);
+// True for a valid host name or IP address, without a port.
+bool config_is_host(struct text_span text);
 // http[s]://[user[:password]@]host[:port][/path]. It leaves the form of the host to http_url_check.
 bool config_check_url(const char *value, struct error *wrong);
 // http[s]://host[:port] as browsers send it in the header Origin: without the default port.

@@ -150,6 +150,9 @@ bool config_read(int argc, const char *const *argv, struct config *config, struc
 // a restore must lead back from it.
 bool config_read_partly(int argc, const char *const *argv, struct config *config,
                         struct error *error);
+// The same, but it skips the bad lines of a damaged CONFIG_SETUP_FILE.
+bool config_read_for_restore(int argc, const char *const *argv, struct config *config,
+                             struct error *error);
 // True if the pool is set, and a daemon or a way to mine without one, so that a first start in a
 // browser has nothing to ask.
 bool config_is_complete(const struct config *config);

@@ -1,4 +1,5 @@
 // Reads the INI file: [section] and key = value lines.
+#include <ctype.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -101,7 +102,7 @@ static bool fail_key(struct ini_source *source, const char *key, const char *whe
                                   "%s: unknown setting (%s); [%s] is a section of the full node's "
                                   "configuration, not of shoal's: remove it with its lines",
                                   key, where, section);
-    if (config_topic_find(name) != NULL)
+    if (config_topic_find(name) != NULL || daemon_setting_advice(name) != NULL)
         return config_reader_unknown(source->reader, name, where);
     list_elsewhere(key, meant);
     for (size_t i = 0; section[0] != '\0' && (row = config_row(i)) != NULL; i++) {
@@ -130,6 +131,31 @@ static bool set_stored_path(struct ini_source *source, const struct config_row *
     free(stored);
     free(path);
     return is_set;
+}
+
+// True if the text begins with a known "[section]", "key =" or "key: ".
+static bool begins_line(struct ini_source *source, struct text_span text)
+{
+    char name[NAME_SIZE];
+    size_t first = text.at[0] == '[', end = first;
+    while (end < text.size && strchr("]=:", text.at[end]) == NULL)
+        end++;
+    struct text_span word = plain_text_trim((struct text_span){text.at + first, end - first});
+    snprintf(name, sizeof(name), "%.*s", (int)word.size, word.at);
+    if (end == text.size || text.at[end] == ']')
+        return end < text.size && first == 1 && word.size > 0 && is_section(name);
+    return (text.at[end] == '=' || (end + 1 < text.size && text.at[end + 1] == ' ')) &&
+           find_row(source, name) != NULL;
+}
+
+static bool has_joined_line(struct ini_source *source, struct text_span value)
+{
+    for (size_t i = 1; i + 1 < value.size && i < CONFIG_TEXT_SIZE; i++) {
+        if (isblank((unsigned char)value.at[i]) &&
+            begins_line(source, (struct text_span){value.at + i + 1, value.size - i - 1}))
+            return true;
+    }
+    return false;
 }
 
 static bool set_value(struct ini_source *source, const char *key, struct text_span text)
@@ -164,6 +190,12 @@ static bool set_value(struct ini_source *source, const char *key, struct text_sp
                          "ambiguous \" #\" or \" ;\": put the value in quotes, or the comment on "
                          "its own line");
     value = plain_text_trim(value);
+    bool is_one_text = is_quoted && memchr(value.at + 1, value.at[0], value.size - 2) == NULL;
+    if (!is_one_text && source->reader->layer == CONFIG_LAYER_FILE &&
+        has_joined_line(source, value))
+        return fail_line(source, text,
+                         "the value contains another setting or a section: begin a new line "
+                         "there, or put the whole value in one pair of quotes");
     source->has_secrets =
         source->has_secrets || (value.size > 0 && config_row_is_secret_value(row, value));
     if (source->reader->layer == CONFIG_LAYER_SETUP &&
@@ -175,17 +207,18 @@ static bool set_value(struct ini_source *source, const char *key, struct text_sp
 static bool read_line(struct ini_source *source, struct text_span line)
 {
     line = plain_text_trim(line);
-    if (line.size == 0 || line.at[0] == ';' || line.at[0] == '#')
-        return true;
-    if (line.at[0] == '[') {
+    while (line.size > 0 && line.at[0] == '[') {
         const char *end = memchr(line.at, ']', line.size);
         if (end == NULL)
             return fail_line(source, line, "\"[\" without \"]\"; write sections as [name]");
         struct text_span name =
             plain_text_trim((struct text_span){line.at + 1, (size_t)(end - line.at - 1)});
         snprintf(source->section, sizeof(source->section), "%.*s", (int)name.size, name.at);
-        return true;
+        line =
+            plain_text_trim((struct text_span){end + 1, line.size - (size_t)(end + 1 - line.at)});
     }
+    if (line.size == 0 || line.at[0] == ';' || line.at[0] == '#')
+        return true;
     size_t size = 0;
     while (size < line.size && line.at[size] != '=' && line.at[size] != ':')
         size++;
@@ -212,7 +245,8 @@ static bool read_lines(struct ini_source *source, const struct buffer *text)
     struct text_span remainder = {(const char *)text->data, text->size};
     while (remainder.size > 0) {
         source->line++;
-        if (!read_line(source, plain_text_line(&remainder)))
+        if (!read_line(source, plain_text_line(&remainder)) &&
+            !(source->reader->skips_damage && source->reader->layer == CONFIG_LAYER_SETUP))
             return false;
     }
     return true;

@@ -15,6 +15,7 @@ struct config_reader {
     enum config_layer layer;
     const char *setup_path; // NULL: CONFIG_SETUP_FILE in the data directory
     bool skips_later_keys;  // an unknown key of CONFIG_SETUP_FILE is no error
+    bool skips_damage;      // see config_read_for_restore
     struct error ambiguous; // message about the first ambiguous number
     // For each row, the currency that its price names; "": none.
     char currencies[CONFIG_ROWS_MAX][TYPED_CURRENCY_SIZE];

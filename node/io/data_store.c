@@ -5,9 +5,11 @@
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
+#include "node/base/shortage.h"
 #include "node/io/pool/carried.h"
 #include "node/io/pool/earlier.h"
 #include "node/io/pool/kept.h"
+#include "node/io/pool/secret.h"
 #include "sharechain/store/record.h"
 #include "sharechain/history/stored_pool.h"
 
@@ -159,7 +161,8 @@ static bool change_pool(struct data_store *data, const struct data_store_options
     if (has_pool && !is_rollback) {
         struct pool left;
         pool_kept_identify(data->store, data->folder, &stored, &left);
-        if (!pool_earlier_check_change(options->config, &left, options->pool, error))
+        if (!pool_earlier_check_change(options->config, &left, options->pool, error) ||
+            !pool_secret_check_change(data->store, options->config, &stored, options->pool, error))
             return false;
     }
     if (options->lock > 0)
@@ -199,9 +202,10 @@ bool data_store_open(struct data_store *data, const struct data_store_options *o
     char path[CONFIG_TEXT_SIZE + 16];
     snprintf(path, sizeof(path), "%s/chain", folder);
     data->log = options->log;
+    data->config = options->config;
     data->folder = folder;
     data->wake = net_wake_new(options->loop, options->woken, options->context);
-    error_set(error, "too many open files: raise the limit (ulimit -n)");
+    error_set(error, "%s", shortage_text(EMFILE));
     if (data->wake == NULL || !data_store_make_folder(folder, error) || !may_use(path, error))
         return false;
     struct store_lmdb_options lmdb = {
@@ -216,6 +220,9 @@ bool data_store_open(struct data_store *data, const struct data_store_options *o
         return true;
     if (!pool_carried_apply(data->store, folder, data->log, error))
         return false;
+    // The start may still fail. It must then not have replaced what the last run has noted.
+    if (record_any(data->store, RECORD_SECRET, RECORD_NO_KEY) == FOUND_NO)
+        pool_secret_save(data->store, options->config);
     note_loss(data, DATA_STORE_RESTORED_FILE);
     note_loss(data, DATA_STORE_UNSAVED_FILE);
     return true;
@@ -224,6 +231,7 @@ bool data_store_open(struct data_store *data, const struct data_store_options *o
 void data_store_end_start(struct data_store *data)
 {
     set_marker(data, DATA_STORE_CHANGING_FILE, false);
+    pool_secret_save(data->store, data->config);
     store_end_start(data->store);
 }
 

@@ -21,8 +21,9 @@
 #define DATA_STORE_CHANGING_FILE "changing-pool"
 
 struct data_store {
-    struct log *log;    // borrowed
-    const char *folder; // borrowed
+    struct log *log;             // borrowed
+    const struct config *config; // borrowed
+    const char *folder;          // borrowed
     struct store *store;
     struct net_wake *wake;
     enum store_health health; // as last logged

@@ -9,6 +9,8 @@
 #include "node/io/net/loop.h"
 #include "sharechain/sharechain.h"
 
+struct crashes;
+
 struct node_core {
     const struct config *config; // a reload changes some keys
     const struct pool *pool;
@@ -20,6 +22,7 @@ struct node_core {
     const struct env *env;
     struct store *store;
     struct sharechain *sharechain;
+    const struct crashes *crashes;
     void (*publish)(void *context, const struct event *event);
     void *context;
 

@@ -71,6 +71,7 @@ declare global {
         now(): number;
         problem(path: string): Problem | null;
         renew(...names: string[]): void;
+        isAfter(path: string, time: number): boolean;
         role(): Api['Role'];
         csrf(): string;
         setSession(session: Api['Session']): void;
@@ -158,21 +159,19 @@ declare global {
         options?: (string | string[])[];
         optional?: boolean;
         autocomplete?: string;
-        value?: string | number;
+        /** A function gives a new value for each use of the form. */
+        value?: string | number | (() => string);
+        /** Of a number, which is then at least 0. */
+        max?: number;
     }
     /** The text for success, or a function that makes it from the answer. */
     type Done = string | ((document: any) => string);
     type Values = Record<string, any>;
     /** A form that sends a request (makeForm in widgets/forms.js). */
-    interface FormOptions {
+    interface FormOptions extends Omit<DeedOptions, 'question' | 'path' | 'body'> {
         fields: Field[];
-        label: string;
-        method?: string;
         path(values: Values): string;
         body?(values: Values): object;
-        csrf(): string;
-        done: Done;
-        onDone?(document: any): void;
     }
     /** A button that sends a request (makeDeed in widgets/forms.js). */
     interface DeedOptions {

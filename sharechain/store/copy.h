@@ -14,6 +14,9 @@
 
 #include "sharechain/store/store.h"
 
+// A restore keeps the store that it replaces under this name, numbered like STORE_KEPT_NAME.
+#define STORE_REPLACED_NAME "store.replaced"
+
 struct store_copy;
 
 enum store_copy_part {

@@ -49,6 +49,7 @@
 #include <unistd.h>
 #include "node/base/memory.h"
 #include "node/base/thread.h"
+#include "sharechain/store/copy.h"
 #include "sharechain/store/lmdb_damage.h"
 #include "sharechain/store/lmdb_lock.h"
 #include "sharechain/store/lmdb_read_ahead.h"
@@ -539,7 +540,7 @@ static void check_again(struct lmdb_committer *committer)
     committer->next_check_us = end_of_pause(committer);
 }
 
-// Lists the files that repairs and changes of pool have left in the store's directory.
+// Lists the files that repairs, restores and changes of pool have left in the store's directory.
 static void find_old_files(struct lmdb_committer *committer)
 {
     struct dirent **entries = NULL;
@@ -549,7 +550,9 @@ static void find_old_files(struct lmdb_committer *committer)
     error_clear(names);
     for (int i = 0; i < count; i++) {
         const char *name = entries[i]->d_name;
-        if (fnmatch(STORE_KEPT_NAME "*", name, 0) == 0 || fnmatch("[0-9a-f]*.mdb*", name, 0) == 0)
+        if (fnmatch(STORE_KEPT_NAME "*", name, 0) == 0 ||
+            fnmatch(STORE_REPLACED_NAME "*", name, 0) == 0 ||
+            fnmatch("[0-9a-f]*.mdb*", name, 0) == 0)
             error_append(names, "%s%s", error_is_set(names) ? ", " : "", name);
         free(entries[i]);
     }

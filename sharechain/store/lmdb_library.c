@@ -4,6 +4,7 @@
 #include <lmdb.h>
 #include <stdlib.h>
 #include <string.h>
+#include "node/base/shortage.h"
 #include "sharechain/store/lmdb_format.h"
 
 // A put reported as durable must survive a power failure. Each commit therefore uses LMDB's slow
@@ -261,7 +262,7 @@ bool lmdb_result_describe(int result, const char *path, struct error *error)
                          "%s is damaged or not a shoal store (%s): move it away; the node then "
                          "fetches shares and headers from its peers",
                          path, reason);
-    return error_set(
-        error, "cannot create or open %s (%s): check the disk and the directory's permissions",
-        path, reason);
+    const char *advice = shortage_text_of_file(result);
+    return error_set(error, "cannot create or open %s (%s): %s", path, reason,
+                     advice != NULL ? advice : "check the disk and the directory's permissions");
 }

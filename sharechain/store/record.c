@@ -69,6 +69,7 @@ static const struct record_row kinds[RECORD_KINDS_COUNT] = {
     [RECORD_HOME_ADDRESS] = KIND(STORE_META, "home-address"),
     [RECORD_HOT_DEVICE] = CARRIED(STORE_META, "hot", CARRY_REPLACE),
     [RECORD_RULES] = KIND(STORE_META, "rules"),
+    [RECORD_SECRET] = KIND(STORE_META, "secret-hash"),
     [RECORD_RULES_SPARE] = KIND(STORE_WORKERS, "\7"),
     [RECORD_TAKEN] = CARRIED(STORE_META, "taken", CARRY_MERGE),
     [RECORD_MINED_HERE] = CARRIED(STORE_META, "mined_here", CARRY_ADD),

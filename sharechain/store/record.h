@@ -60,6 +60,7 @@ enum record_kind {
     RECORD_HOT_DEVICE,      // mining/devices/heat.c
     RECORD_RULES,           // io/pool/kept.c
     RECORD_RULES_SPARE,     // io/pool/kept.c
+    RECORD_SECRET,          // io/pool/secret.c
     RECORD_TAKEN,           // books/intake.c
     RECORD_MINED_HERE,      // books/miners/merge.c
     RECORD_WORK_ADDED,      // books/miners/merge.c

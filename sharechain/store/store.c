@@ -50,6 +50,7 @@ uint64_t store_put(struct store *store, enum store_table table, const void *key,
 {
     check_key(table, key, key_size);
     assert(!store_is_schema_record(table, key, key_size));
+    store->changes_count++;
     return store->kind->add(store, store_entry_new(table, key, key_size, value, value_size));
 }
 
@@ -59,6 +60,7 @@ uint64_t store_remove(struct store *store, enum store_table table, const void *k
     assert(!store_is_schema_record(table, key, key_size));
     struct store_entry *entry = store_entry_new(table, key, key_size, NULL, 0);
     entry->is_removal = true;
+    store->changes_count++;
     return store->kind->add(store, entry);
 }
 

@@ -173,8 +173,9 @@ struct store_kind {
 
 struct store {
     const struct store_kind *kind;
-    bool is_held;     // see store_hold
-    bool has_started; // see store_end_start
+    uint64_t changes_count; // puts and removals so far
+    bool is_held;           // see store_hold
+    bool has_started;       // see store_end_start
 };
 
 // One put or removal that an implementation keeps in memory, with its key and value in the same

@@ -119,7 +119,7 @@ struct channel {
 
     struct share_counts shares;
     uint64_t grains;
-    uint64_t blocks;
+    uint64_t blocks, aux_blocks;
     double work_accepted;
     struct v2_channel *v2; // It is NULL for Stratum V1.
 };

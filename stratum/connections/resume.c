@@ -125,6 +125,7 @@ static void adopt(struct session *session, struct session *lost)
     channel->shares = old->shares;
     channel->grains = old->grains;
     channel->blocks = old->blocks;
+    channel->aux_blocks = old->aux_blocks;
     channel->work_accepted = old->work_accepted;
     channel->share_at = old->share_at;
     channel->is_resumed = payee_equal(&channel->payee, &old->payee);

@@ -128,6 +128,7 @@ static void count(struct stratum *stratum, struct channel *channel, const struct
         share_counts_add(&channel->shares, checked->verdict);
         channel->grains += checked->is_grain ? 1 : 0;
         channel->blocks += checked->is_block ? 1 : 0;
+        channel->aux_blocks += checked->is_aux_block ? 1 : 0;
         if (channel->session->recorded != NULL)
             recording_note_verdict(channel->session, submit, checked->verdict);
     }
@@ -353,6 +354,7 @@ void submit_finish(struct stratum *stratum, struct channel *channel, struct subm
         .hash_difficulty = reached,
         .is_own = job->work->feed == stratum->own,
         .is_block = share.is_block,
+        .is_aux_block = share.is_aux_block,
         .share = is_good ? &share : NULL,
     };
     checked.is_grain = share.is_grain && is_good && is_kept && checked.is_own;

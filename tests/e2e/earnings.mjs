@@ -1,5 +1,6 @@
 // What the dashboard tells an owner about money, in a real browser.
 import { judgeEstimates } from './dashboard/estimates.mjs';
+import { judgeFigures } from './dashboard/figures.mjs';
 import { judgeFirstScreen, judgeLosses } from './dashboard/first_screen.mjs';
 import { judgeWaits } from './dashboard/waits.mjs';
 import { WatchedPage, withBrowser } from './lib/browser.mjs';
@@ -23,11 +24,13 @@ async function judgeOneCoin(browser) {
 }
 
 async function judgeTwoCoins(browser) {
-    const scene = await MergedScene.begin('two');
-    await (await scene.connect('ana', 'p2wpkh', scene.auxAddress('ana'))).link();
+    const scene = await MergedScene.begin('two', { rendezvous: 0 });
+    scene.ana = await scene.connect('ana', 'p2wpkh', scene.auxAddress('ana'));
+    await scene.ana.link();
     const watched = await WatchedPage.open(browser, scene.url);
     await judgeFirstScreen(scene, watched, ['farm']);
     watched.judgeQuiet('two coins');
+    await judgeFigures(scene, watched);
     await watched.close();
 }
 

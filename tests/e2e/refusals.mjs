@@ -359,6 +359,19 @@ async function slowStart(good) {
     await backup.kill();
 }
 
+// As a start script or a monitor may run the program.
+async function closedDescriptors(good, port) {
+    const closed = (...args) =>
+        ['-c', 'exec "$@" <&- >&- 2>&-', 'sh', join(BIN, 'shoal'), ...args];
+    const data = folder('port-data');
+    const flags = ['--peer-listen=', `--stratum-listen=127.0.0.1:${port}`];
+    const node = new Process('closed', 'sh', closed(...good, ...flags));
+    await waitFor('a command without descriptors to succeed', WAIT_S, async () =>
+        (await runCommand('sh', closed('new-block', KEY, '--data', data))).code === 0);
+    checkEqual('lost output fails', (await runCommand('sh', closed('version'))).code, FAILED);
+    checkEqual('a node without descriptors stops cleanly', (await node.stop()).code, 0);
+}
+
 async function ports() {
     const port = await freePort();
     const daemon = await Devchain.make('refusals-port', ['--bits', '207fffff']);
@@ -372,6 +385,7 @@ async function ports() {
                   FAILED, [literal(`127.0.0.1:${daemon.port}`), /port is in use/]);
     await savedFailure(good, `127.0.0.1:${daemon.port}`, `127.0.0.1:${port}`);
     await slowStart(good);
+    await closedDescriptors(good, port);
     await refuses('an address of another machine is refused',
                   [...good, '--peer-listen=', '--stratum-listen', `192.0.2.1:${port}`],
                   FAILED, [literal(`192.0.2.1:${port}`), /does not have the address/]);

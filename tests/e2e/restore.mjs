@@ -24,6 +24,7 @@ const NO_SUCH_COMMAND = {
            'loose, daemons, links, link, peers, dht, chain, standings, teams, team, milestones, ' +
            'routes, config',
 };
+const PAGE_SIZE = 4096; // of the released stores
 const RENAMES = '?rename,?renameat,?renameat2';
 // For strace. The journal takes one rename, each old file one; the new files follow.
 const KILL_IN_RESTORE = ['-o', '/dev/null', '-e', `trace=${RENAMES}`,
@@ -119,6 +120,34 @@ async function judgeFullDisk() {
     check('it succeeds once there is room', code === 0, error);
     check('the store is that of the backup', readFileSync(join(data, 'chain/store.mdb'))
         .equals(readFileSync(join(backup, 'chain/store.mdb'))));
+    disk.remove();
+}
+
+async function judgeReadOnlyDisk() {
+    const disk = SmallDisk.make('read-only', 2);
+    if (disk.problem !== '') {
+        skip('a backup of a read-only disk', disk.problem);
+        return;
+    }
+    const path = join(fillData(disk.path), 'chain/store.mdb');
+    const { links } = JSON.parse(readFileSync(join(OTHER, '../expected.json'), 'utf8'));
+    const store = readFileSync(path), mark = Buffer.from(links[10].id, 'hex');
+    for (let at = 0; (at = store.indexOf(mark, at)) >= 0;)
+        store.fill(0, at - at % PAGE_SIZE, at - at % PAGE_SIZE + PAGE_SIZE);
+    for (const state of ['intact', 'damaged']) {
+        await runCommand('mount', ['-o', 'remount,rw', disk.path]);
+        if (state === 'damaged')
+            writeFileSync(path, store);
+        await runCommand('mount', ['-o', 'remount,ro', disk.path]);
+        const backup = join(folder(`read-only-${state}`), 'saved');
+        const { code, error } =
+            await shoal('backup', backup, '--data', disk.path, '--pool', join(OTHER, 'pool'));
+        check(`a stopped node with a store that is ${state} is backed up from a read-only disk`,
+              code === 0 && error.includes('damaged') === (state === 'damaged') &&
+              !existsSync(join(backup, 'copy.new')), error);
+        checkEqual('that backup is restored',
+                   (await shoal('restore', backup, '--data', folder(`from-${state}`))).code, 0);
+    }
     disk.remove();
 }
 
@@ -352,6 +381,7 @@ async function judgeSettings(watched, fresh, saved) {
     writeFileSync(extra, 'changed');
     await watched.page.goto(`${fresh.url}?again#/settings/backup`);
     await signIn(watched, 'ada', ADMIN_PASSWORD);
+    await watched.page.check('#restore-all');
     await upload(watched, saved);
     await watched.page.locator('dialog.question [value="yes"]').click();
     await waitFor('the restore', WAIT_S, () => existsSync(extra) && statSync(extra).size > 100);
@@ -359,7 +389,8 @@ async function judgeSettings(watched, fresh, saved) {
                   async () => (await shoal('status', '--data', fresh.data)).code === 0);
     await watched.waitForText('#session', 'Sign in with');
     check('Settings restores after a confirmation, and its notes outlast the session',
-          /Sign in with an account.*The full node is/s.test(await watched.text('dialog')));
+          /store\.replaced.*Sign in with an account.*The full node is/s
+              .test(await watched.text('dialog')));
     await watched.judgeLayout('the notes of a restore');
     checkEqual('the audit log names the admin', lastAudited(fresh), 'restore ada 127.0.0.1');
 }
@@ -413,6 +444,7 @@ await script('restore', async () => {
     await part('an earlier store', judgeEarlierStore);
     await part('the first release', judgeFirstRelease);
     await part('a full disk', judgeFullDisk);
+    await part('a read-only disk', judgeReadOnlyDisk);
     await part('a kill', judgeKill);
     await part('another machine', judgeMisfit);
     await part('the service', judgeService);

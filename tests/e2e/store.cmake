@@ -8,3 +8,6 @@ foreach(name store_kill_test store_full_test)
   set_tests_properties(${name} PROPERTIES LABELS files SKIP_RETURN_CODE 77)
   shoal_test_needs(${name} ${name})
 endforeach()
+shoal_program(add_payments
+  SOURCES ${CMAKE_SOURCE_DIR}/tests/support/add_payments.c
+  LINKS share_maker shoal_books shoal_store)

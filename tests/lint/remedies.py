@@ -65,6 +65,7 @@ EXEMPT = {
     "node/api/accounts/access_file.c": ["accounts: "],
     "node/mining/swarm/swarm.c": ["seed: missing", "or --rendezvous", "--rendezvous"],
     "node/mining/swarm/identity.c": ["the salt of"],
+    "node/io/pool/secret.c": ["secret: "],
     "sharechain/pool/pool.c": ["unknown key"],
     # Only a command names a folder.
     "node/api/backup/document.c": ['"%.300s" has no complete backup'],

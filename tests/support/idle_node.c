@@ -1,6 +1,7 @@
 #include "tests/support/idle_node.h"
 
 #include <assert.h>
+#include "node/io/crashes.h"
 #include "node/api/documents/table.h"
 #include "node/api/metrics/metrics.h"
 #include "tests/support/share_maker.h"
@@ -17,7 +18,9 @@ void idle_node_open(struct idle_node *node)
 {
     node->loop = net_loop_new();
     assert(node->loop != NULL);
+    static const struct crashes no_crashes;
     node->core = (struct node_core){.config = node->config,
+                                    .crashes = &no_crashes,
                                     .pool = node->pool,
                                     .loop = node->loop,
                                     .log = node->env.log,

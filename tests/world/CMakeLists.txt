@@ -214,6 +214,10 @@ add_story(silent_sync 13900050 86a07fff7e66020660)
 #   problems/alerts.c: find_cause without the case of PROBLEM_SOLO
 add_story(rest 5 6c00000000000000000 --rest)
 
+# A change of pool just after a find makes an accepted block count as lost.
+#   ledger_losses.c: has_failed_delivery ignores is_carried
+add_story(carried_find 11313047 c2003ffffc42044000 --fast-blocks dropped)
+
 # Faults of the judge, in search/. The node is right in these stories.
 
 # The judge misses a Dogecoin block on a device's last job, which the status no longer shows.

@@ -353,7 +353,13 @@ void shoal_stop(struct shoal *shoal)
 void shoal_kill(struct shoal *shoal)
 {
     running(shoal)->loop->is_dead = true;
+    shoal->host->kills++;
     on_stopped(shoal->running);
+}
+
+size_t shoal_kills(const struct shoal *shoal)
+{
+    return shoal->host->kills;
 }
 
 void shoal_reload(struct shoal *shoal)
@@ -397,6 +403,11 @@ void shoal_slow_disk(struct shoal *shoal, int64_t sync_ms_max)
     shoal->host->sync_ms_max = sync_ms_max;
 }
 
+size_t shoal_puts(const struct shoal *shoal)
+{
+    return shoal->host->puts;
+}
+
 size_t shoal_slow_commits(const struct shoal *shoal)
 {
     return shoal->host->slow_commits;
@@ -422,6 +433,7 @@ void shoal_exhaust(struct shoal *shoal, enum resource resource)
 {
     running(shoal)->loop->lacks_threads = resource == RESOURCE_THREADS;
     running(shoal)->loop->lacks_http_clients = resource == RESOURCE_HTTP_CLIENTS;
+    running(shoal)->loop->lacks_descriptors = resource == RESOURCE_MINER_SOCKETS;
 }
 
 struct world *shoal_world(const struct shoal *shoal)

@@ -34,9 +34,10 @@ void shoal_set_switch(struct shoal *shoal, uint32_t height);
 // False if the node refuses to start; its log says why.
 bool shoal_try_start(struct shoal *shoal);
 void shoal_start(struct shoal *shoal);
-void shoal_stop(struct shoal *shoal);   // SIGTERM; advances until the node has ended
-void shoal_kill(struct shoal *shoal);   // SIGKILL: what was not committed is lost
-void shoal_reload(struct shoal *shoal); // SIGHUP
+void shoal_stop(struct shoal *shoal);          // SIGTERM; advances until the node has ended
+void shoal_kill(struct shoal *shoal);          // SIGKILL: what was not committed is lost
+size_t shoal_kills(const struct shoal *shoal); // so far
+void shoal_reload(struct shoal *shoal);        // SIGHUP
 // Asks for a live upgrade and advances until it has ended. True if a new process has taken over.
 bool shoal_upgrade(struct shoal *shoal);
 // True while a live upgrade is under way.
@@ -82,6 +83,7 @@ void shoal_fill_disk(struct shoal *shoal, bool is_full);
 // commit has two. 0 ends that.
 void shoal_slow_disk(struct shoal *shoal, int64_t sync_ms_max);
 size_t shoal_slow_commits(const struct shoal *shoal); // so far
+size_t shoal_puts(const struct shoal *shoal);         // and removals, so far
 // The next hold of the store finds a compaction step in progress. Waiting for the store ends it.
 void shoal_begin_chore(struct shoal *shoal);
 // From the next start on, about half of the store's reads return FOUND_LATER, a walk possibly after
@@ -92,7 +94,7 @@ void shoal_delay_reads(struct shoal *shoal, uint64_t seed);
 // While held, no background task of the node (hashes, files, mail) runs.
 void shoal_hold_tasks(struct shoal *shoal, bool is_held);
 // From now on the system refuses the node this resource, and no other.
-enum resource { RESOURCE_NONE, RESOURCE_THREADS, RESOURCE_HTTP_CLIENTS };
+enum resource { RESOURCE_NONE, RESOURCE_THREADS, RESOURCE_HTTP_CLIENTS, RESOURCE_MINER_SOCKETS };
 void shoal_exhaust(struct shoal *shoal, enum resource resource);
 
 struct world *shoal_world(const struct shoal *shoal);

@@ -201,6 +201,7 @@ bool access_token_revoke(struct access *access, struct access_change *change, co
 struct access_list {
     const struct access *access;
     struct now now;
+    const char *owner; // of the listed tokens; NULL: any
 };
 extern const struct schema access_accounts_schema, access_tokens_schema;
 

@@ -184,11 +184,12 @@ static void put_tokens(struct sink *sink, const void *parent)
         const struct access_token *token = &list->access->book->tokens[i];
         struct token_row row = {*token, api_role_text(token->role),
                                 access_token_is_expired(token, list->now)};
-        SINK_PUT(sink, &row);
+        if (list->owner == NULL || strcmp(token->owner, list->owner) == 0)
+            SINK_PUT(sink, &row);
     }
 }
 
 static const struct column tokens_columns[] = {
-    LIST("tokens", put_tokens, token_schema, "All tokens, expired ones included."),
+    LIST("tokens", put_tokens, token_schema, "Expired ones are included."),
 };
 const struct schema access_tokens_schema = SCHEMA(access_list, tokens_columns, .name = "Tokens");

@@ -27,7 +27,13 @@ static enum api_role role_of(const struct api_value *value)
 
 static bool put_list(struct access_call *call, struct sink *answer)
 {
-    struct access_list list = {call->task.access, call->task.change.now};
+    const struct api_identity *who = call->task.change.who;
+    struct access_list list = {call->task.access, call->task.change.now,
+                               who->role < API_ADMIN ? who->name : NULL};
+    // A token may have a lower role than its owner, so it does not get the owner's list.
+    if (list.owner != NULL && who->token[0] != '\0')
+        return api_problem_set(&call->task.change.problem, 403, NULL,
+                               "A token needs the role admin to list tokens.");
     SINK_PUT(answer, &list);
     return true;
 }
@@ -247,8 +253,8 @@ static const struct access_action actions[] = {
      .change = access_totp_remove},
     {.route = {.name = "tokens",
                .path = "tokens",
-               .role = API_ADMIN,
-               .summary = "All tokens, without their secrets.",
+               .role = API_VIEWER,
+               .summary = "The own tokens, or all as admin, without their secrets.",
                .schema = &access_tokens_schema},
      .run = put_list},
     {.route = {.name = "tokens/create",

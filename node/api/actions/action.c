@@ -8,7 +8,8 @@
 #include "node/books/miners/miner_book.h"
 #include "node/mining/upgrade/upgrade.h"
 
-#define LINE_TOKENS 64
+#define LINE_TOKENS      64
+#define STOPPING_WAIT_MS 1000 // for the disk; the answer must leave before the node ends
 
 // The given parameters for the log: "address=192.0.2.1 seconds=3600".
 static void write_what(const struct operation *operation, char what[ACCESS_WHAT_SIZE])
@@ -39,9 +40,12 @@ static void apply(struct operation *operation)
     const struct node_core *core = operation->actions->core;
     json_writer_init(&operation->writer, &operation->task.document);
     struct sink sink = api_answer_begin(route, net_loop_now(core->loop), &operation->writer, NULL);
+    uint64_t changes_count = core->store->changes_count;
     operation->action->apply(operation, &sink);
-    if (route->changes_store)
+    if (core->store->changes_count != changes_count)
         operation->awaited = store_flush(core->store);
+    if (core->is_stopping)
+        operation->task.until = mono_after(net_loop_now(core->loop).mono, STOPPING_WAIT_MS);
 }
 
 // The last put of the action. Later turns finish the removal of a farm.

@@ -49,7 +49,7 @@ const char *backup_node_file(size_t index)
                                         BACKUP_ACCOUNTS,
                                         BACKUP_AUDIT,
                                         BACKUP_AUDIT_OLD,
-                                        "lockouts",
+                                        BACKUP_LOCKOUTS,
                                         V2_SERVER_KEY_FILE_NAME,
                                         V2_CERTIFICATE_FILE_NAME};
     return index < sizeof(names) / sizeof(names[0]) ? names[index] : NULL;

@@ -15,6 +15,7 @@
 #define BACKUP_CHAIN     "chain"
 #define BACKUP_STORE     BACKUP_CHAIN "/store.mdb"
 #define BACKUP_ACCOUNTS  "accounts.json"
+#define BACKUP_LOCKOUTS  "lockouts"
 #define BACKUP_AUDIT     "audit.log"
 #define BACKUP_AUDIT_OLD "audit.log.1"
 // Only during a restore (replacement.h): its journal, and the suffixes of new and old files.

@@ -92,6 +92,8 @@ static void apply(struct operation *operation, struct sink *answer)
 {
     struct swarm_view row;
     swarm_set_first_node(operation->actions->mining->swarm, turns_on(operation));
+    // A repeated request writes nothing, but the first one may still be unsaved.
+    operation->awaited = store_flush(operation->actions->core->store);
     swarm_view(operation->actions->mining->swarm, &row);
     SINK_PUT(answer, &row);
 }

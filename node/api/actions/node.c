@@ -205,6 +205,7 @@ const struct action action_upgrade = {
               .summary = "Switch to the installed version without disconnecting miners.",
               .doc = "The answer arrives at once. The field `upgrade` of the document `status` "
                      "has the result.",
+              .changes_store = true,
               .schema = &upgrade_schema,
               .problems = {409}},
     .prepare = action_read_config,

@@ -4,9 +4,10 @@
 #include <string.h>
 #include "node/api/actions/access.h"
 #include "node/api/actions/table.h"
+#include "node/config/values/receiver.h"
 #include "node/notify/notify.h"
 
-enum { RECEIVER_URL, RECEIVER_AUDIENCE };
+enum { RECEIVER_URL, RECEIVER_AUDIENCE, RECEIVER_KIND };
 static const struct api_parameter receiver_parameters[] = {
     [RECEIVER_URL] = {"url", API_NAME, .min = 1, .max = API_TEXT_SIZE - 1,
                       .meaning = "Receiver, as in the configuration key notify.",
@@ -15,6 +16,9 @@ static const struct api_parameter receiver_parameters[] = {
                            .meaning =
                                "Payout address whose messages it gets, or owners. Default: all "
                                "messages."},
+    [RECEIVER_KIND] = {"kind", API_WORD, .words = "discord slack mattermost",
+                       .has_no_default = true,
+                       .meaning = "Refuses a URL that does not have the form of this service."},
 };
 
 // "URL", or "AUDIENCE URL" as in the configuration.
@@ -36,10 +40,16 @@ static bool check_receiver(struct operation *operation)
 {
     char text[2 * API_TEXT_SIZE];
     struct error problem;
+    struct receiver receiver;
+    const struct api_value *kind = &operation->values[RECEIVER_KIND];
     join(operation, text);
     if (!has_notify(operation))
         return false;
     bool is_valid = notify_check(operation->actions->notify, text, &problem);
+    if (is_valid && kind->is_given && receiver_parse(text, &receiver, &problem) &&
+        strcmp(receiver_kind_text(receiver.kind), kind->text) != 0)
+        is_valid = error_set(&problem, "This is not a webhook URL of that service. Copy it again.");
+    explicit_bzero(&receiver, sizeof(receiver));
     explicit_bzero(text, sizeof(text));
     return is_valid ||
            api_problem_set(&operation->task.change.problem, 400, "url", "%s", problem.text);
@@ -72,6 +82,7 @@ const struct action action_notifications_add = {
               .role = API_OPERATOR,
               .summary = "Add a receiver of notifications.",
               API_PARAMETERS(receiver_parameters),
+              .changes_store = true,
               .schema = &added_schema,
               .problems = {409}},
     .has_secret = true,
@@ -107,6 +118,7 @@ const struct action action_notifications_remove = {
               .role = API_OPERATOR,
               .summary = "Remove a receiver that was added by this API or in the dashboard.",
               API_PARAMETERS(receiver_id_parameters),
+              .changes_store = true,
               .schema = &access_id_schema,
               .problems = {404, 409}},
     .check = check_remove_receiver,
@@ -148,6 +160,7 @@ const struct action action_notifications_test = {
               .summary = "Send a test message to a receiver.",
               .doc = "The document notifications shows its answer as soon as there is one.",
               API_PARAMETERS(receiver_id_parameters),
+              .changes_store = true,
               .schema = &test_schema,
               .problems = {404, 409}},
     .check = check_test_receiver,

@@ -399,6 +399,7 @@ const struct action action_config_reload = {
               .role = API_OPERATOR,
               .summary = "Reload the configuration.",
               .doc = "A wrong configuration changes nothing and is answered with 409.",
+              .changes_store = true,
               .schema = &reload_schema,
               .problems = {409}},
     .prepare = action_read_config,

@@ -238,7 +238,8 @@ static void apply(struct operation *operation, struct sink *answer)
               .role = API_ADMIN, .summary = (sentence), \
               .doc = "A value that fails its test is answered with 400, and a key that a flag, " \
                      "the environment or the configuration file sets with 409.", \
-              API_PARAMETERS(parameters), .schema = &answer_schema, .problems = {409}}, \
+              API_PARAMETERS(parameters), .schema = &answer_schema, .problems = {409}, \
+              .changes_store = true}, \
     .card = &(settings), .begin = begin, .describe = describe, .check = check, .apply = apply}
 // clang-format on
 
@@ -287,7 +288,8 @@ static const struct api_parameter fall_back_parameters[] = {
     MODE, TEXT("urls", "Values of upstream-url, separated by blanks or commas."),
     TEXT("user", "Value of upstream-user; not empty with a new pool."),
     TEXT("share", "Value of upstream-share."),
-    TEXT("password", "Value of upstream-password. Required for a new pool if one is stored.")};
+    TEXT("password", "Value of upstream-password. Required for a new pool if one is stored. It is "
+                     "removed with the last pool.")};
 static const struct api_parameter prices_parameters[] = {
     MODE,
     TEXT("power_price", "Value of power-price."),

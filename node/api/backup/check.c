@@ -74,13 +74,23 @@ static bool is_pool(const struct unlisted_backup *backup, const struct buffer *t
            hash_equal(&backup->pool->id, &backup->document->pool_id);
 }
 
+bool backup_check_identity(const char *folder, struct sign_key *key)
+{
+    struct buffer text;
+    struct error ignored;
+    struct identity identity = {.pow_nonce = 0};
+    bool is_good = backup_read(folder, IDENTITY_FILE_NAME, &text, &ignored) &&
+                   identity_decode(text.data, text.size, 0, &identity) == IDENTITY_OK;
+    *key = identity.sign_key;
+    identity_clear(&identity);
+    secret_clear(&text);
+    return is_good;
+}
+
 static bool is_identity(const struct unlisted_backup *backup, const struct buffer *text)
 {
-    struct identity identity;
-    (void)backup;
-    bool is_good = identity_decode(text->data, text->size, 0, &identity) == IDENTITY_OK;
-    identity_clear(&identity);
-    return is_good;
+    (void)text;
+    return backup_check_identity(backup->folder, &(struct sign_key){{0}});
 }
 
 static bool is_authority(const struct unlisted_backup *backup, const struct buffer *text)
@@ -99,6 +109,16 @@ static bool is_certificate(const struct unlisted_backup *backup, const struct bu
     struct tls_identity *identity = tls_identity_parse(text);
     bool is_good = identity != NULL;
     tls_identity_unref(identity);
+    return is_good;
+}
+
+bool backup_check_accounts(const char *folder, size_t *accounts_count)
+{
+    struct buffer text;
+    struct error ignored;
+    bool is_good = backup_read(folder, BACKUP_ACCOUNTS, &text, &ignored) &&
+                   access_file_check(&text, accounts_count);
+    secret_clear(&text);
     return is_good;
 }
 
@@ -124,14 +144,14 @@ static bool is_audit(const struct unlisted_backup *backup, const struct buffer *
            has_whole_lines(text);
 }
 
-static bool has_logged(const struct unlisted_backup *backup, const char *words)
+bool backup_check_logged(const char *folder, const char *words)
 {
     static const char *const logs[] = {BACKUP_AUDIT, BACKUP_AUDIT_OLD};
     struct error ignored;
     bool is_found = false;
     for (size_t i = 0; i < 2 && !is_found; i++) {
         struct buffer text;
-        is_found = backup_read(backup->folder, logs[i], &text, &ignored) && text.size > 0 &&
+        is_found = backup_read(folder, logs[i], &text, &ignored) && text.size > 0 &&
                    memmem(text.data, text.size, words, strlen(words)) != NULL;
         buffer_clear(&text);
     }
@@ -144,7 +164,7 @@ static bool has_logged(const struct unlisted_backup *backup, const char *words)
 static bool is_config(const struct unlisted_backup *backup, const struct buffer *text)
 {
     if (text->size == 0)
-        return !has_logged(backup, "\"action\":\"backup\"");
+        return !backup_check_logged(backup->folder, "\"action\":\"backup\"");
     struct config *config = memory_new(1, sizeof(*config));
     struct error wrong;
     char path[BACKUP_PATH_SIZE];
@@ -247,7 +267,8 @@ static void add_expected(const struct unlisted_backup *backup)
         expect(files, AUTHORITY_FILE_NAME);
         expect(files, MINERS_TLS_FILE_NAME);
     }
-    if (has_logged(backup, "\"action\":\"accounts/") || has_logged(backup, "\"action\":\"tokens/"))
+    if (backup_check_logged(backup->folder, "\"action\":\"accounts/") ||
+        backup_check_logged(backup->folder, "\"action\":\"tokens/"))
         expect(files, BACKUP_ACCOUNTS);
 }
 

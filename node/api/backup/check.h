@@ -2,7 +2,7 @@
 #ifndef SHOAL_NODE_API_BACKUP_CHECK_H
 #define SHOAL_NODE_API_BACKUP_CHECK_H
 
-#include "node/base/error.h"
+#include "dht/transport/identity.h"
 #include "node/api/backup/document.h"
 
 // Compares the files with their sizes and hashes in the document. If it lists none, parses the
@@ -16,5 +16,11 @@ bool backup_check_usable(const char *folder, struct backup_document *document, s
 // False, with an error that names the file, unless `found` has the expected size and hash.
 bool backup_check_same(const char *folder, const struct backup_file *expected,
                        const struct backup_file *found, struct error *error);
+
+// These also read a data directory. False if the file is missing or damaged.
+bool backup_check_identity(const char *folder, struct sign_key *key);
+bool backup_check_accounts(const char *folder, size_t *accounts_count);
+// True if the audit log has these words.
+bool backup_check_logged(const char *folder, const char *words);
 
 #endif

@@ -8,6 +8,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 #include "node/base/memory.h"
+#include "sharechain/store/copy.h"
 #include "sharechain/store/lmdb_lock.h"
 
 // The journal has a line for each file: one of these characters, then the name.
@@ -97,10 +98,20 @@ static size_t count_leftovers(const char *data, bool deletes)
     return count;
 }
 
+const char *replacement_kept_name(const char *data, char out[BACKUP_NAME_SIZE])
+{
+    snprintf(out, BACKUP_NAME_SIZE, BACKUP_CHAIN "/" STORE_REPLACED_NAME);
+    for (unsigned i = 2; backup_has(data, out); i++)
+        snprintf(out, BACKUP_NAME_SIZE, BACKUP_CHAIN "/" STORE_REPLACED_NAME ".%u", i);
+    return out;
+}
+
 // The old files are needed until the removal of the journal is on disk.
 static bool delete_leftovers(const char *data, struct error *error)
 {
-    if (!backup_sync(data, ".", error))
+    char kept[BACKUP_NAME_SIZE];
+    if (!backup_sync(data, ".", error) ||
+        !move(data, "", BACKUP_STORE BACKUP_REPLACED, replacement_kept_name(data, kept), error))
         return false;
     return count_leftovers(data, true) == 0 ? sync_folders(data, error)
                                             : backup_fail("delete", data, "*.shoal-*", error);

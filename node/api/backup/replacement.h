@@ -4,7 +4,8 @@
 //    renamed: it may be a mount point, and its store may be on another disk.
 // 2. A journal lists the names, and whether each exists.
 // 3. The old files become NAME.shoal-old, and the new ones take their names.
-// 4. The removal of the journal commits the change. Then the old files are deleted.
+// 4. The removal of the journal commits the change. Then the old store gets a name of its own,
+//    because it may have the only copy of a record, and the other old files are deleted.
 //
 // A journal that remains makes the next command put the old files back. All steps use the rights of
 // the directory's owner. Functions return false, NULL or -1 with an error.
@@ -25,6 +26,8 @@ void replacement_remove(struct replacement *replacement, const char *name);
 bool replacement_commit(struct replacement *replacement, struct error *error);
 // Deletes the files that are no longer needed, and releases the locks. Accepts NULL.
 void replacement_close(struct replacement *replacement);
+// The name in `data` under which the next replacement keeps the store. Returns `out`.
+const char *replacement_kept_name(const char *data, char out[BACKUP_NAME_SIZE]);
 
 enum replacement_recovery {
     REPLACEMENT_WHOLE,  // no file has changed
@@ -33,8 +36,7 @@ enum replacement_recovery {
 };
 // Undoes a replacement that was interrupted between steps 2 and 4.
 enum replacement_recovery replacement_recover(const char *data, struct error *error);
-// Deletes the files that an interruption before step 2 or during step 4 has left, unless the
-// directory is in use.
+// Clears up after an interruption before step 2 or during step 4, unless the directory is in use.
 void replacement_tidy(const char *data);
 
 #endif

@@ -3,12 +3,14 @@
 #include <string.h>
 #include <unistd.h>
 #include "node/api/backup/check.h"
+#include "node/api/backup/kept.h"
 #include "node/api/backup/overrides.h"
 #include "node/api/backup/parts.h"
 #include "node/api/backup/settings.h"
 #include "node/api/backup/replacement.h"
 #include "node/config/setup.h"
 #include "node/io/data_store.h"
+#include "node/io/file_system.h"
 #include "node/io/net/loop.h"
 #include "node/mining/miners/v2_keys.h"
 #include "node/mining/miners/tls.h"
@@ -71,7 +73,7 @@ static bool is_stale(const struct backup_document *document, const char *name)
         strcmp(name, AUTHORITY_FILE_NAME) == 0 || strcmp(name, MINERS_TLS_FILE_NAME) == 0 ||
         strcmp(name, V2_SERVER_KEY_FILE_NAME) == 0 || strcmp(name, V2_CERTIFICATE_FILE_NAME) == 0;
     return backup_files_find(&document->files, name) == NULL &&
-           (document->has_files || !is_for_miners);
+           !backup_kept_has_file(document->kept, name) && (document->has_files || !is_for_miners);
 }
 
 static bool replace_files(struct restoration *restore)
@@ -79,18 +81,19 @@ static bool replace_files(struct restoration *restore)
     const struct backup_files *files = &restore->document->files;
     const char *name;
     restore->replacement = replacement_open(restore->data, restore->error);
-    if (restore->replacement == NULL)
+    if (restore->replacement == NULL || !file_system_check(restore->data, restore->error))
         return false;
     for (size_t i = 0; i < files->count; i++) {
         name = files->items[i].name;
         if (!backup_is_part(name) && !backup_is_left_out(name) &&
+            !backup_kept_has_file(restore->document->kept, name) &&
             !stage_file(restore, &files->items[i]))
             return false;
     }
     if (backup_files_find(files, BACKUP_STORE) == NULL && !stage_parts(restore))
         return false;
     if (restore->own != NULL &&
-        !backup_settings_keep_proxy(restore->own, restore->data, restore->error))
+        !backup_settings_keep(restore->own, restore->document->kept, restore->data, restore->error))
         return false;
     for (size_t i = 0; (name = backup_node_file(i)) != NULL; i++) {
         if (is_stale(restore->document, name))

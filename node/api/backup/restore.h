@@ -8,7 +8,8 @@
 #include "node/config/config.h"
 
 // `from` is a folder that backup_check has accepted with this document. Fails if a node runs.
-// `own` is the configuration of this machine, whose proxy stays; NULL after backup_settings_fit.
+// `own` is the configuration of this machine, for backup_settings_keep; NULL after
+// backup_settings_fit.
 bool backup_restore(const char *from, const struct backup_document *document, const char *data,
                     const struct config *own, struct error *error);
 // Adds the restore to the audit log that the directory has now. `result` is "done", or why it has

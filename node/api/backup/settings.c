@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
-#include "node/api/backup/folder.h"
+#include "node/api/backup/kept.h"
 #include "node/api/backup/overrides.h"
 #include "node/base/memory.h"
 #include "node/base/secret.h"
@@ -105,10 +105,18 @@ static bool has_chosen_proxy(const struct config *own)
     return config_layer_of(own, "proxy") <= CONFIG_LAYER_SETUP && own->proxy[0] != '\0';
 }
 
-static void take_proxy(struct config *setup, const struct config *own)
+static void take_key(struct config *setup, const struct config *own, const char *key)
 {
-    config_copy_key(setup, own, "proxy");
-    mark_set(setup, "proxy");
+    config_copy_key(setup, own, key);
+    mark_set(setup, key);
+}
+
+static void take_kept(struct config *setup, const struct config *own, unsigned kept)
+{
+    if ((kept & KEPT_FIRST_NODE) != 0)
+        take_key(setup, own, "first-node");
+    if ((kept & KEPT_SECRET) != 0)
+        take_key(setup, own, "secret");
 }
 
 static bool turns_off_proxy(const struct config *own, const struct config *restored)
@@ -122,7 +130,7 @@ static void keep_proxy(struct fitting *fitting)
 {
     const struct config *own = &fitting->machine->config;
     if (has_chosen_proxy(own))
-        take_proxy(&fitting->setup, own);
+        take_key(&fitting->setup, own, "proxy");
     else if (fitting->setup.proxy[0] != '\0' && !is_locked(fitting, "proxy"))
         error_append(fitting->note, " The node connects only through the proxy of the backup. If "
                                     "this machine has another one, change it in Settings.");
@@ -226,8 +234,7 @@ static void fit_addresses(struct fitting *fitting, const char *key, const char *
         is_locked(fitting, key) ? NULL : find_unusable(fitting, &fitting->fresh, key);
     if (unusable == NULL)
         return;
-    config_copy_key(setup, &fitting->machine->config, key);
-    mark_set(setup, key);
+    take_key(setup, &fitting->machine->config, key);
     for (size_t tries = 0; tries < PORT_TRIES && find_unusable(fitting, setup, key) != NULL;
          tries++) {
         for (size_t i = 0; i < list->count; i++)
@@ -276,6 +283,7 @@ static bool fit(struct fitting *fitting, struct error *error)
         return error_prefix(error, "the settings of the backup cannot be read: ");
     keep_page(fitting);
     keep_proxy(fitting);
+    take_kept(&fitting->setup, &fitting->machine->config, fitting->machine->kept);
     if (!read_fresh(fitting, error))
         return error_prefix(error, "the settings of the backup do not fit this machine: ");
     if (turns_off_proxy(&fitting->fresh, &fitting->setup))
@@ -348,7 +356,8 @@ static bool read_setup(const char *data, const char *name, struct config *setup,
     return is_read;
 }
 
-bool backup_settings_keep_proxy(const struct config *own, const char *data, struct error *error)
+bool backup_settings_keep(const struct config *own, unsigned kept, const char *data,
+                          struct error *error)
 {
     static const char staged[] = CONFIG_SETUP_FILE BACKUP_STAGED;
     struct error ignored;
@@ -358,9 +367,11 @@ bool backup_settings_keep_proxy(const struct config *own, const char *data, stru
     // `own` lacks the saved proxy if a flag or variable of the command overrides it.
     (void)read_setup(data, CONFIG_SETUP_FILE, &files->replaced, &ignored);
     const struct config *saved = has_chosen_proxy(own) ? own : &files->replaced;
-    bool is_kept = !has_chosen_proxy(saved);
+    bool is_kept = !has_chosen_proxy(saved) && (kept & (KEPT_SECRET | KEPT_FIRST_NODE)) == 0;
     if (!is_kept && read_setup(data, staged, &files->staged, error)) {
-        take_proxy(&files->staged, saved);
+        if (has_chosen_proxy(saved))
+            take_key(&files->staged, saved, "proxy");
+        take_kept(&files->staged, own, kept);
         is_kept = write_setup(data, staged, &files->staged, error);
     }
     explicit_bzero(files, sizeof(*files));

@@ -13,7 +13,9 @@ struct backup_machine {
     struct config config; // current configuration; http_listen is the address of the page
     int argc;             // the program's arguments
     const char *const *argv;
-    bool has_node; // a node runs, and holds the ports of `config`; false during the setup
+    bool has_node;  // a node runs, and holds the ports of `config`; false during the setup
+    bool takes_all; // the owner wants even those parts from the backup that kept.h would keep
+    unsigned kept;  // parts that stay in any case; the check of the upload adds the others
 };
 
 // Rewrites CONFIG_SETUP_FILE of the backup in `folder`, which belongs to `pool`. Appends a sentence
@@ -23,8 +25,9 @@ bool backup_settings_fit(const char *folder, const struct pool *pool,
                          struct error *error);
 
 // `shoal restore` calls this before it commits the restore to `data`. Puts the proxy that the owner
-// had chosen in a browser into the staged CONFIG_SETUP_FILE (replacement.h).
-bool backup_settings_keep_proxy(const struct config *own, const char *data, struct error *error);
+// had chosen in a browser, and the `kept` settings, into the staged CONFIG_SETUP_FILE.
+bool backup_settings_keep(const struct config *own, unsigned kept, const char *data,
+                          struct error *error);
 // Calls `warn` for each port or certificate in `restored` that this machine cannot use now, unless
 // `own`, the machine's configuration, overrides it. Also warns if `own` turns off the proxy.
 void backup_settings_check(const struct config *own, const struct config *restored,

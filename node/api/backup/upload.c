@@ -9,20 +9,19 @@
 #include <sys/stat.h>
 #include <sys/statvfs.h>
 #include <unistd.h>
-#include "node/api/accounts/access.h"
 #include "node/api/backup/check.h"
+#include "node/api/backup/kept.h"
 #include "node/api/backup/parts.h"
 #include "node/api/backup/restore.h"
 #include "node/api/backup/unpack.h"
 #include "node/base/json/json.h"
 #include "node/base/memory.h"
-#include "node/base/secret.h"
 #include "node/mining/swarm/identity_file.h"
 #include "sharechain/store/store.h"
 
 #define UPLOAD_FOLDER "restore.upload"
 #define READY_FOLDER  "restore.ready"
-#define CLIENT_FILE   "restore.client" // the uploader, and the choice of identity
+#define CLIENT_FILE   "restore.client" // the uploader, and what stays of the node
 #define CLIENT_TOKENS 16
 // Free disk space needed, as a multiple of the upload's size. The store is larger than its parts,
 // and the restore copies it.
@@ -156,21 +155,18 @@ static bool renew_document(const struct backup_upload *upload, const struct back
 // The file of the accounts may be missing, or have only tokens.
 static void note_accounts(const char *folder, struct error *note)
 {
-    struct buffer text;
-    struct error ignored;
     size_t count;
-    if (backup_read(folder, BACKUP_ACCOUNTS, &text, &ignored) && access_file_check(&text, &count) &&
-        count > 0)
+    if (backup_check_accounts(folder, &count) && count > 0)
         error_append(note, " Sign in with an account of the backup.");
     else
         error_append(note, " The backup has no account. The Settings page tells how to add one.");
-    secret_clear(&text);
 }
 
 // All that can fail happens here, while the browser waits for the result and the node still runs.
 bool backup_upload_check(struct backup_upload *upload, struct error *note, struct error *error)
 {
     const char *folder = upload->folder;
+    struct backup_machine *machine = &upload->machine;
     struct pool pool;
     struct backup_document document = {.has_files = false};
     bool is_good = backup_unpack_end(upload->unpack, error) &&
@@ -181,9 +177,13 @@ bool backup_upload_check(struct backup_upload *upload, struct error *note, struc
         error_set(note, "The pool is %s.", pool.name);
         if (document.files.lost[0] != '\0')
             error_append(note, " The backup lacks damaged records (%s).", document.files.lost);
-        note_accounts(folder, note);
+        if (!machine->takes_all)
+            machine->kept |= backup_kept_find(folder, &document, &machine->config);
+        backup_kept_describe(machine->kept, &machine->config, note);
+        if ((machine->kept & KEPT_ACCOUNTS) == 0)
+            note_accounts(folder, note);
     }
-    is_good = is_good && backup_settings_fit(folder, &pool, &upload->machine, note, error) &&
+    is_good = is_good && backup_settings_fit(folder, &pool, machine, note, error) &&
               make_store(folder, &document.files, error) &&
               renew_document(upload, &document.files, &pool, error);
     backup_files_clear(&document.files);
@@ -202,6 +202,7 @@ static bool write_client(const struct backup_upload *upload, const struct api_id
     json_write_text(&writer, "token", who->token);
     json_write_text(&writer, "address", who->address);
     json_write_bool(&writer, "new_identity", !upload->keeps_identity);
+    json_write_u64(&writer, "kept", upload->machine.kept);
     json_end_object(&writer);
     bool is_written = backup_write(upload->folder, CLIENT_FILE, &text, error);
     buffer_clear(&text);
@@ -209,8 +210,9 @@ static bool write_client(const struct backup_upload *upload, const struct api_id
 }
 
 // The texts are empty if the file is lost.
-static struct api_identity read_client(const char *folder, bool *wants_new_identity)
+static struct api_identity read_client(const char *folder, struct backup_document *document)
 {
+    uint64_t kept = 0;
     struct api_identity who = {.role = API_ADMIN};
     struct buffer text;
     struct error ignored;
@@ -222,8 +224,10 @@ static struct api_identity read_client(const char *folder, bool *wants_new_ident
         (void)json_to_text(json_get(root, "name"), who.name, sizeof(who.name));
         (void)json_to_text(json_get(root, "token"), who.token, sizeof(who.token));
         (void)json_to_text(json_get(root, "address"), who.address, sizeof(who.address));
-        (void)json_to_bool(json_get(root, "new_identity"), wants_new_identity);
+        (void)json_to_bool(json_get(root, "new_identity"), &document->wants_new_identity);
+        (void)json_to_u64(json_get(root, "kept"), &kept);
     }
+    document->kept = (unsigned)kept;
     json_free(json);
     buffer_clear(&text);
     return who;
@@ -257,7 +261,7 @@ bool backup_upload_restore(const char *data, struct error *error)
     struct backup_document document;
     backup_path(data, READY_FOLDER, ready);
     bool is_read = backup_document_read(ready, &document, error);
-    const struct api_identity who = read_client(ready, &document.wants_new_identity);
+    const struct api_identity who = read_client(ready, &document);
     bool is_restored = is_read && backup_restore(ready, &document, data, NULL, error);
     backup_files_clear(&document.files);
     backup_restore_audit(data, &who, is_restored ? "done" : error->text);

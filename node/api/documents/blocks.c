@@ -1,6 +1,7 @@
 // The documents "block", "blocks" and "payouts/history": blocks found, and their payouts.
 #include <math.h>
 #include <stdlib.h>
+#include <string.h>
 #include "node/base/memory.h"
 #include "node/api/documents/parts.h"
 #include "node/view/money/odds.h"
@@ -9,6 +10,7 @@
 #define LUCK_DOC     "Expected work per credited work; above 1 is lucky; null: unknown, or regtest."
 #define SHARE_DOC    "Share that proves a block of the auxiliary chain; otherwise missing."
 #define FOUND_AT_DOC "When it was found; by another node: the time in the header."
+#define OUTPUTS_DOC  "Number of its payouts; null: unknown."
 #define IS_LINK_DOC  "True if the share also extends the share-chain as a link."
 
 static double luck_of(const struct ledger_block *block)
@@ -40,6 +42,7 @@ static const struct column found_columns[] = {
     COLUMN("height", found_row, block.height, COUNT, NULL, .head = "height"),
     COLUMN("value_sats", found_row, block.value_sats, SATS,
            "Value of the coinbase: subsidy and fees.", .head = "COIN"),
+    COLUMN("outputs_count", found_row, block.outputs_count, COUNT, OUTPUTS_DOC, .null = IF_ZERO),
     COLUMN("found_at", found_row, block.find.found_at, TIME, NULL, .head = "found"),
     COLUMN("user", found_row, block.find.user, TEXT, "User name of the miner that found it.",
            .head = "by"),
@@ -80,7 +83,7 @@ struct block_row {
     struct ledger_block paid;
     struct hash256 share; // zero unless it is a block of the auxiliary chain
     int64_t found_at;
-    bool is_found_here, has_value;
+    bool is_found_here, has_value, lists_outputs;
     struct view_maturity maturity;
     double luck;
 };
@@ -101,6 +104,7 @@ static const struct column pool_block_columns[] = {
     COLUMN("value_sats", block_row, paid.value_sats, SATS,
            "Value of the coinbase: subsidy and fees. Null: unknown.",
            .null = UNLESS(block_row, has_value)),
+    COLUMN("outputs_count", block_row, paid.outputs_count, COUNT, OUTPUTS_DOC, .null = IF_ZERO),
 };
 static const struct schema pool_block_schema =
     SCHEMA(block_row, pool_block_columns, .name = "PoolBlock",
@@ -213,6 +217,7 @@ const struct document block_document = {
               .problems = {404},
               .schema = &block_schema},
     .life_ms = 1000,
+    .has_private_part = true,
     .put = put_block,
 };
 
@@ -456,6 +461,7 @@ const struct document blocks_document = {
               API_PARAMETERS(blocks_parameters),
               .schema = &blocks_schema},
     .life_ms = 250,
+    .has_private_part = true,
     .put = put_blocks,
 };
 
@@ -468,7 +474,8 @@ static void put_paid_outputs(struct sink *sink, const void *parent)
 static const struct column paid_columns[] = {
     INLINE_SELF(block_row, pool_block_schema),
     LIST("outputs", put_paid_outputs, document_output_schema,
-         "Payouts of the block; null: unknown.", .null = IF_UNSET),
+         "Payouts of the block; null: unknown. Missing with `outputs=none`.", .null = IF_UNSET,
+         .omit = UNLESS(block_row, lists_outputs)),
 };
 static const struct schema paid_schema = SCHEMA(block_row, paid_columns);
 
@@ -476,6 +483,7 @@ struct history_page {
     const struct ledger_block **blocks;
     size_t total, begin, end; // the page lists the indices from end - 1 down to begin
     int64_t next;
+    bool lists_outputs;
 };
 
 static void put_paid_blocks(struct sink *sink, const void *parent)
@@ -484,6 +492,7 @@ static void put_paid_blocks(struct sink *sink, const void *parent)
     const struct history_page *page = parent;
     for (size_t i = page->end; i > page->begin; i--) {
         struct block_row row = make_pool_block(sources, page->blocks[i - 1]);
+        row.lists_outputs = page->lists_outputs;
         SINK_PUT(sink, &row);
     }
 }
@@ -514,8 +523,12 @@ static void put_history(const struct document_sources *sources, struct document_
     // Blocks of the same height stay on one page, because the next page begins below it.
     while (begin > 0 && blocks[begin - 1]->height == blocks[begin]->height)
         begin--;
-    struct history_page page = {blocks, total, begin, end,
-                                begin > 0 ? blocks[begin - 1]->height : 0};
+    struct history_page page = {blocks,
+                                total,
+                                begin,
+                                end,
+                                begin > 0 ? blocks[begin - 1]->height : 0,
+                                strcmp(document_value(call, "outputs")->text, "all") == 0};
     SINK_PUT(sink, &page);
     free(blocks);
 }
@@ -524,6 +537,7 @@ static const struct api_parameter history_parameters[] = {
     {PARAMETER_LIMIT(100, 20)}, // low, because each block lists all its outputs
     {PARAMETER_FROM("Height of the first block on the page; 0: the newest.")},
     {PARAMETER_CHAIN},
+    {"outputs", API_WORD, .words = "all none", .meaning = "Outputs to list for each block."},
 };
 
 const struct document payouts_history_document = {

@@ -9,7 +9,7 @@ static const struct column refusal_columns[] = {
            "IP address and port; null for requests without a role.",
            .null = UNLESS(view_refusal, is_private)),
     COLUMN("user", view_refusal, device.user, TEXT,
-           "User name of the miner; empty if it sent none."),
+           "User name of the miner; empty if it sent none, and for visitors."),
     COLUMN("has_address", view_refusal, has_address, BOOL,
            "True if the user name begins with `address`."),
     COLUMN("device", view_refusal, device.kind, TEXT,
@@ -74,8 +74,8 @@ static const struct column connect_columns[] = {
            "True if only miners on the node's machine can connect."),
     COLUMN("certificate", view_connect, certificate, TEXT,
            "Self-signed certificate for miners with TLS, as PEM; null: they get that of "
-           "`http-tls-cert`.",
-           .null = IF_ZERO),
+           "`http-tls-cert`. Empty if the node hides its IP address from the caller.",
+           .null = UNLESS(view_connect, is_self_signed)),
     COLUMN("connections", view_connect, connections, COUNT,
            "Connected miners with this address and worker name."),
     COLUMN("shares", view_connect, shares, COUNT, "Accepted shares of these connections."),
@@ -103,7 +103,9 @@ static void put_connect(const struct document_sources *sources, struct document_
                                               .aux_address = given_text(call, "aux_address"),
                                               .worker = given_text(call, "worker"),
                                               .client = call->client,
-                                              .is_private = document_is_private(call)};
+                                              .is_private = document_is_private(call),
+                                              .may_see_address =
+                                                  document_may_see_address(sources, call)};
     if (document_stepped(call, view_connect_step(page, sources->view, &question)))
         SINK_PUT(sink, page);
 }

@@ -9,7 +9,8 @@ static const struct column summary_columns[] = {
     COLUMN("is_failing", view_daemons, backend.is_failing, BOOL,
            "True if every daemon has failed."),
     COLUMN("active", view_daemons, active, TEXT,
-           "URL of the daemon whose templates are in use; null: none.", .null = IF_UNSET),
+           "URL of the daemon whose templates are in use, empty for visitors; null: none.",
+           .null = IF_UNSET),
     COLUMN("warning", view_daemons, warning, TEXT,
            "Why a daemon is too old for its chain, and what to do; null: none is.",
            .null = IF_UNSET),
@@ -45,7 +46,7 @@ static const struct column self_check_columns[] = {
     COLUMN("checked_at", view_self_check, checked_at, TIME, "Null: not yet.",
            .null = UNLESS(view_self_check, is_answered)),
     COLUMN("daemon", view_self_check, daemon, TEXT,
-           "URL of the daemon that answered; null: none yet.", .null = IF_ZERO),
+           "URL of the daemon that answered, empty for visitors; null: none yet.", .null = IF_ZERO),
     COLUMN("reason", view_self_check, reason.text, TEXT,
            "Why the daemon has refused the block, or has not checked it; null: no reason.",
            .null = IF_ZERO),
@@ -69,7 +70,8 @@ struct daemon_row {
 
 static const struct column daemon_columns[] = {
     COLUMN("url", daemon_row, view.url, TEXT,
-           "Address of the RPC server, without user and password.", .head = "full node"),
+           "Address of the RPC server, without user and password; empty for visitors.",
+           .head = "full node"),
     COLUMN("state", daemon_row, state, TEXT, "One of: checking, ready, syncing, wrong chain, down.",
            .head = "state"),
     COLUMN("is_active", daemon_row, view.is_active, BOOL,
@@ -108,7 +110,7 @@ static const struct column daemon_columns[] = {
 };
 static const struct schema daemon_schema = SCHEMA(daemon_row, daemon_columns);
 static const struct schema aux_daemon_schema =
-    SCHEMA(daemon_row, daemon_columns, .name = "Daemons/properties/daemons/items");
+    SCHEMA(daemon_row, daemon_columns, .name = "AuxDaemon");
 
 struct daemons_page {
     struct view_daemons own, aux;
@@ -171,5 +173,6 @@ const struct document daemons_document = {
               .summary = "Coin daemons and their problems.",
               .schema = &daemons_schema},
     .life_ms = 500,
+    .has_private_part = true,
     .put = put_daemons,
 };

@@ -133,8 +133,8 @@ static const struct column dht_columns[] = {
     COLUMN("records", view_discovery, stats.dht.records, COUNT, "Records stored for other nodes.",
            .metric = METRIC("shoal_dht_records", "DHT records stored for other nodes.")),
     GROUP("own", view_discovery, own_schema,
-          "This node as others see it. If `http-host` is set, requests without a role get neither "
-          "id and key, nor addresses and router."),
+          "This node as others see it. Visitors get id, key, addresses and router only from a "
+          "public node without `http-host`."),
     GROUP("rendezvous", view_discovery, rendezvous_schema,
           "The search for other nodes in the mainline DHT."),
     NESTED("requests", view_discovery, stats.dht, requests_schema, "DHT requests since the start."),
@@ -143,13 +143,14 @@ static const struct column dht_columns[] = {
 };
 static const struct schema dht_schema = SCHEMA(view_discovery, dht_columns, .name = "Dht");
 
-// Visitors see the payout addresses of this node's miners. If http-host is set, the node may be
-// behind a reverse proxy that hides its IP address, so visitors must not see that address too. The
-// configuration decides, because a visitor can forge the headers of a request.
+// Visitors see the payout addresses of this node's miners, and may come through Tor or a reverse
+// proxy. A public node shows its IP address to find guests, unless http-host suggests such a proxy.
+// The configuration decides, because a visitor can forge the headers of a request.
 bool document_may_see_address(const struct document_sources *sources,
                               const struct document_call *call)
 {
-    return document_is_private(call) || sources->config->http_host.count == 0;
+    return document_is_private(call) ||
+           (sources->config->stratum_public && sources->config->http_host.count == 0);
 }
 
 static void put_dht(const struct document_sources *sources, struct document_call *call,

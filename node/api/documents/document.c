@@ -18,6 +18,7 @@ void document_call_init(struct document_call *call, const struct document *docum
     call->role = role;
     call->status = 200;
     call->parameter = NULL;
+    call->accepts_parts = call->has_parts = false;
     error_clear(&call->detail);
     assert(document->route.parameters_count <= API_PARAMETERS_MAX);
     for (size_t i = 0; i < document->route.parameters_count; i++)
@@ -197,11 +198,16 @@ static void write_json(const struct document_sources *sources, struct document_c
     json_writer_init(&writer, out);
     struct sink sink =
         api_answer_begin(&call->document->route, view_now(sources->view), &writer, sources);
+    const struct sink_format for_visitors = document_visitors_format();
+    if (call->document->has_private_part && !document_is_private(call))
+        sink.format = &for_visitors;
     if (call->document->put != NULL)
         call->document->put(sources, call, &sink);
     else
         SINK_PUT(&sink, call);
     json_end_object(&writer);
+    if (call->has_parts)
+        out->size -= strlen("\"}");
     if (sink.is_late)
         call->status = DOCUMENT_LATE;
 }
@@ -215,12 +221,14 @@ enum found document_attempt(const struct document_sources *sources, struct docum
         return FOUND_NO;
     call->progress = progress;
     progress->has_steps_left = false;
-    if (call->document->write_csv != NULL)
+    if (call->has_parts)
+        call->document->write_part(sources, call, out);
+    else if (call->document->write_csv != NULL)
         call->document->write_csv(sources, call, out);
     else
         write_json(sources, call, out);
     call->progress = NULL;
-    if (call->status != DOCUMENT_LATE)
+    if (call->status != DOCUMENT_LATE && !call->has_parts)
         document_progress_clear(progress);
     if (call->status == 200 && out->failed)
         document_fail(call, 500, NULL, "the document is too large");

@@ -63,6 +63,8 @@ struct document_call {
     const char *parameter;                       // the invalid parameter, or NULL
     struct error detail;                         // a sentence, unless status is 200
     size_t notes_count; // number of notes on a CSV file, even if its format omits them
+    bool accepts_parts; // set by a caller that can send the answer in parts
+    bool has_parts;     // the answer is not complete: the next attempt writes its next part
     struct document_progress *progress; // during an attempt
 };
 
@@ -78,6 +80,8 @@ struct document {
     void (*put)(const struct document_sources *sources, struct document_call *call,
                 struct sink *sink);
     document_csv_writer *write_csv; // instead of `put`, for a CSV file; HTTP API only
+    // Writes the parts after the first. In JSON, they continue the text of the last member.
+    document_csv_writer *write_part;
 };
 
 // Prepares a call with default values. The caller then sets parameters with document_set, or writes
@@ -88,10 +92,15 @@ void document_call_init(struct document_call *call, const struct document *docum
 bool document_set(struct document_call *call, const char *name, const char *text, size_t size);
 // Writes the document into the empty buffer `out`. FOUND_NO: the call has failed, with the reason
 // in its status and detail. FOUND_LATER: the call can be repeated. Both leave `out` empty.
-// Only FOUND_LATER leaves something in `progress`: pass it to the next attempt, or clear it.
+// FOUND_LATER and has_parts leave something in `progress`: pass it to the next attempt, or clear
+// it.
 MUST_USE enum found document_attempt(const struct document_sources *sources,
                                      struct document_call *call, struct document_progress *progress,
                                      struct buffer *out);
+
+// As sink_json, but hides each URL, absolute path and name of a refused device in a text. A URL
+// alone becomes empty. Documents with a private part use it.
+struct sink_format document_visitors_format(void);
 
 // For writers: the value of a parameter, which must be one of the document's.
 const struct api_value *document_value(const struct document_call *call, const char *name);

@@ -163,13 +163,29 @@ static void put_hour(struct sink *sink, const void *history)
                             &(struct hour_walk){sink, wall_seconds(span.now.wall)});
 }
 
+static const struct column times_columns[] = {
+    COLUMN("since", miner_times, came_at, TIME, "Start of measuring; 0: none."),
+    COLUMN("until", miner_times, share_at, TIME, "Last accepted share; 0: none."),
+};
+static const struct schema times_schema = SCHEMA(miner_times, times_columns);
+
+static void put_times(struct sink *sink, const void *history)
+{
+    const struct document_sources *sources = sink->context;
+    const struct document_history *of = history;
+    struct miner_span span = {.now = view_now(sources->view), .worker = of->worker};
+    struct miner_times times = miner_book_times(sources->books->miner_book, of->payout, &span);
+    SINK_PUT(sink, &times);
+}
+
 static const struct column history_columns[] = {
+    NESTED_BY("mined", put_times, times_schema, "When the work began and ended within its steps."),
     LIST("day", put_day, stretch_schema, "The last 24 hours in steps of ten minutes."),
     LIST("week", put_week, stretch_schema, "The last seven days in steps of an hour."),
 };
 const struct schema document_history_schema = SCHEMA(document_history, history_columns);
 const struct schema document_worker_history_schema =
-    SCHEMA(document_history, history_columns, .name = "Address/properties/history");
+    SCHEMA(document_history, history_columns, .name = "History");
 
 static const struct column fine_history_columns[] = {
     LIST("hour", put_hour, stretch_schema,

@@ -57,8 +57,8 @@ static void add_note(struct payment_csv *file, const struct zone *zone, int64_t 
     payment_csv_add_note(file,
                          "The node was restored from a backup, stopped on a full disk, or has "
                          "repaired its store. If it has forgotten an address that has not logged "
-                         "in again, this file lacks its payments from %s to %s. The file of that "
-                         "address has them.",
+                         "in again and mined, this file lacks its payments from %s to %s. The file "
+                         "of that address has them.",
                          since, until);
 }
 

@@ -26,8 +26,8 @@ static const struct column span_columns[] = {
     COLUMN("name", luck_span, name, TEXT, NULL, .words = "day week all", .head = "period"),
     COLUMN("since", luck_span, since, TIME,
            "When the span begins: not before the oldest link whose credits are known."),
-    COLUMN("found", luck_span, found, COUNT, "Blocks that the pool found.",
-           .head = "blocks of the pool"),
+    COLUMN("found", luck_span, found, COUNT, "Blocks of its own coin that the pool found.",
+           .head = "blocks (COIN)"),
     COLUMN("found_here", luck_span, found_here, COUNT, "Of these, found by miners of this node.",
            .head = "found here"),
     COLUMN("expected", luck_span, expected, ESTIMATE,
@@ -91,7 +91,7 @@ static void add_found(const struct document_sources *sources, struct luck_span *
     struct ledger_list blocks = ledger_blocks(sources->books->ledger, COIN_OWN);
     for (size_t i = 0; i < blocks.count; i++) {
         const struct ledger_block *block = blocks.items[i];
-        bool is_here = block_is_found_here(block) && !block->is_solo;
+        bool is_here = block_is_found_here(block) && ledger_has_pool_share(block);
         for (size_t j = 0; j < spans_count; j++) {
             spans[j].found += ledger_is_pool_block(block) && block->time >= spans[j].since ? 1 : 0;
             spans[j].found_here += is_here && block->find.found_at >= spans[j].since ? 1 : 0;
@@ -158,7 +158,7 @@ static int64_t last_block_time(const struct document_sources *sources, bool *is_
     for (size_t i = blocks.count; i > 0; i--) {
         const struct ledger_block *block = blocks.items[i - 1];
         *is_unconfirmed = view_maturity(sources->view, block).is_unconfirmed;
-        if (block_has_share(block) && (block_is_paying(block) || *is_unconfirmed))
+        if (ledger_has_pool_share(block) && (block_is_paying(block) || *is_unconfirmed))
             return block->time;
     }
     *is_unconfirmed = false;

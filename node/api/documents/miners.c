@@ -76,7 +76,9 @@ static const struct column session_columns[] = {
     COLUMN("grains", view_connection, session.grains, COUNT,
            "Accepted shares that entered the share-chain."),
     COLUMN("blocks", view_connection, session.blocks, COUNT,
-           "Accepted shares that are coin blocks.", .head = "blocks"),
+           "Accepted shares that are blocks of the pool's own coin.", .head = "blocks (COIN)"),
+    COLUMN("aux_blocks", view_connection, session.aux_blocks, COUNT,
+           "The same for the auxiliary chain; 0 in a pool without one.", .head = "aux blocks"),
     COLUMN("work_accepted", view_connection, session.work_accepted, ESTIMATE,
            "Work of all accepted shares, in hashes."),
     COLUMN("connected_at", view_connection, session.connected_at, TIME, NULL),
@@ -122,10 +124,10 @@ static const struct column refusal_columns[] = {
            "IP address and port; null for requests without a role.",
            .null = UNLESS(refusal_row, is_private)),
     COLUMN("user", refusal_row, device.user, TEXT,
-           "User name of the miner; empty if it sent none."),
+           "User name of the miner; empty if it sent none, and for visitors."),
     COLUMN("aux_address", refusal_row, device.aux_address, TEXT,
-           "Auxiliary address as sent; null: none; missing without such a chain.", .null = IF_ZERO,
-           .omit = UNLESS(refusal_row, has_aux)),
+           "Auxiliary address as sent; null: none, or for visitors; missing without such a chain.",
+           .null = IF_ZERO, .omit = UNLESS(refusal_row, has_aux)),
     COLUMN("device", refusal_row, device.kind, TEXT,
            "Kind of device, recognised by its user agent."),
     COLUMN("user_agent", refusal_row, device.user_agent, TEXT,
@@ -160,6 +162,8 @@ static void put_refusal(void *context, const struct stratum_refused_device *devi
     struct refusal_visit *visit = context;
     const struct document_sources *sources = visit->sink->context;
     visit->row.device = *device;
+    if (!visit->row.is_private)
+        visit->row.device.user[0] = visit->row.device.aux_address[0] = '\0';
     visit->row.misfit = view_misfit(sources->view, device);
     SINK_PUT(visit->sink, &visit->row);
 }

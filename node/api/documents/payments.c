@@ -1,24 +1,30 @@
 // The document "payments": what the pool's blocks have paid to an address, of any age, with sums by
 // day, month or year, and what they have paid to its miner in the other coin.
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include "node/api/documents/records.h"
+#include "node/base/memory.h"
 #include "node/base/text/calendar.h"
 #include "node/coin/chain_names.h"
 
-bool document_payments_read(const struct document_sources *sources, struct document_call *call,
-                            struct document_payments *payments)
+#define BATCHES_AT_ONCE 20
+
+bool document_payments_begin(const struct document_sources *sources, struct document_call *call,
+                             struct document_payments *payments)
 {
     struct view_payments *paid = &payments->paid;
     struct view_paid *asked = &paid->payees[0];
-    *payments = (struct document_payments){.paid.count = 0};
+    if (payments->has_begun)
+        return true;
     if (!document_coins_read_address(sources, call, &asked->coin, &asked->script) ||
         !document_period_read(call, &payments->period))
         return false;
     document_period_bounds(&payments->period, &paid->since_s, &paid->end_s);
     paid->is_aux = document_coins_is_aux(sources, asked->coin);
     paid->has_other = document_coins_find_other(sources, asked->coin, &paid->other);
-    return document_found(call, view_payments_read(sources->view, paid));
+    payments->has_begun = document_found(call, view_payments_begin(sources->view, paid));
+    return payments->has_begun;
 }
 
 // True for a payout address whose miner can have auxiliary payments. If only an earlier pool paid
@@ -59,7 +65,8 @@ void document_payments_each_note(const struct document_sources *sources,
 {
     struct payment_csv_note note;
     for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++) {
-        if (view_each_unconfirmed_payment(sources->view, &payments->paid, coin, NULL, NULL) == 0)
+        if (view_each_unrecorded_payment(sources->view, &payments->paid,
+                                         (struct view_unrecorded){coin, false}, NULL, NULL) == 0)
             continue;
         snprintf(note.text, sizeof(note.text),
                  "Unconfirmed payments of %s are left out of sums and files until a full node of "
@@ -80,30 +87,50 @@ void document_payments_each_note(const struct document_sources *sources,
                                        &note)) {
         seen(context, &note);
     }
+}
+
+void document_payments_each_shared(const struct document_sources *sources,
+                                   const struct document_payments *payments,
+                                   document_note_seen *seen, void *context)
+{
+    struct payment_csv_note note;
     for (size_t i = 1; i < payments->paid.count; i++) {
         const struct view_paid *payee = &payments->paid.payees[i];
         char address[ADDRESS_SIZE_MAX] = "";
-        if (!payee->is_shared || payee->list.count == 0)
+        if (!payee->is_shared || payee->total == 0)
             continue;
         address_encode(document_chain_params(sources, payee->coin), &payee->script, address);
         snprintf(note.text, sizeof(note.text),
                  "The payments of %s to %s are also for the work of other payout addresses. Count "
                  "them only once.",
-                 coin, address);
+                 document_coin_label(sources, payee->coin), address);
         seen(context, &note);
     }
 }
 
+struct sum_row {
+    int64_t day; // the first one
+    char period[CALENDAR_TEXT_SIZE];
+    size_t payments;
+    uint64_t amount_sats;
+};
+
+struct sums {
+    struct sum_row *items; // the oldest first
+    size_t count, capacity;
+};
+
 struct payments_page {
     struct document_payments call;
     enum calendar_unit unit; // of the sums
-    size_t first, end;       // indices of the payments on the page
+    struct sums sums[1 + PAYMENTS_SCRIPTS_MAX];
+    size_t first, end;        // indices of the payments on the page
+    struct payment_list rows; // a ring with the last ones before `end`
 };
 
 // The sums of one address.
 struct paid_sums_row {
-    const struct payments_page *page;
-    const struct view_paid *paid;
+    const struct sums *sums;
     struct view_payee payee;
     const char *chain, *coin, *coin_name;
     bool is_aux, is_earlier_coin, is_read;
@@ -115,8 +142,7 @@ static struct paid_sums_row make_sums(const struct document_sources *sources,
 {
     const struct view_paid *paid = &page->call.paid.payees[i];
     const struct chain_params *params = document_chain_params(sources, paid->coin);
-    return (struct paid_sums_row){.page = page,
-                                  .paid = paid,
+    return (struct paid_sums_row){.sums = &page->sums[i],
                                   .payee = {paid->coin, &paid->script},
                                   .chain = params->name,
                                   .coin = params->coin,
@@ -124,14 +150,8 @@ static struct paid_sums_row make_sums(const struct document_sources *sources,
                                   .is_aux = chain_params_is_aux(params),
                                   .is_earlier_coin = paid->coin >= COINS_COUNT,
                                   .is_read = paid->is_read,
-                                  .total = paid->list.count};
+                                  .total = paid->total};
 }
-
-struct sum_row {
-    char period[CALENDAR_TEXT_SIZE];
-    size_t payments;
-    uint64_t amount_sats;
-};
 
 static const struct column sum_columns[] = {
     COLUMN("period", sum_row, period, TEXT, "Such as 2026-12-31, 2026-12 or 2026.",
@@ -143,19 +163,9 @@ static const struct schema sum_schema = SCHEMA(sum_row, sum_columns);
 
 static void put_sums(struct sink *sink, const void *parent)
 {
-    const struct paid_sums_row *sums = parent;
-    const struct payment *items = sums->paid->list.items;
-    const struct zone *zone = &sums->page->call.period.zone;
-    for (size_t end = sums->total; end > 0;) {
-        int64_t begin = calendar_begin(zone_day(zone, items[end - 1].time), sums->page->unit);
-        struct sum_row row = {.payments = 0};
-        calendar_write_day(begin, sums->page->unit, row.period);
-        do {
-            row.amount_sats += items[--end].amount_sats;
-            row.payments++;
-        } while (end > 0 && zone_day(zone, items[end - 1].time) >= begin);
-        SINK_PUT(sink, &row);
-    }
+    const struct sums *sums = ((const struct paid_sums_row *)parent)->sums;
+    for (size_t i = sums->count; i > 0; i--)
+        SINK_PUT(sink, &sums->items[i - 1]);
 }
 
 static const struct column paid_columns[] = {
@@ -194,8 +204,9 @@ static void put_page_payments(struct sink *sink, const void *parent)
     const struct document_sources *sources = sink->context;
     const struct view_paid *asked = &page->call.paid.payees[0];
     for (size_t i = page->end; i > page->first; i--) {
-        struct view_payment row = view_recorded_payment(sources->view, asked->coin, &asked->script,
-                                                        &asked->list.items[i - 1]);
+        struct view_payment row =
+            view_recorded_payment(sources->view, asked->coin, &asked->script,
+                                  &page->rows.items[(i - 1) % page->rows.count]);
         SINK_PUT(sink, &row);
     }
 }
@@ -211,12 +222,23 @@ static void put_payment(void *sink, const struct view_payment *payment)
     SINK_PUT(sink, payment);
 }
 
-static void put_unconfirmed(struct sink *sink, const void *parent)
+static void put_unrecorded(struct sink *sink, const struct payments_page *page, bool is_orphaned)
 {
-    const struct payments_page *page = parent;
     const struct document_sources *sources = sink->context;
     for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++)
-        view_each_unconfirmed_payment(sources->view, &page->call.paid, coin, put_payment, sink);
+        view_each_unrecorded_payment(sources->view, &page->call.paid,
+                                     (struct view_unrecorded){coin, is_orphaned}, put_payment,
+                                     sink);
+}
+
+static void put_unconfirmed(struct sink *sink, const void *parent)
+{
+    put_unrecorded(sink, parent, false);
+}
+
+static void put_orphaned(struct sink *sink, const void *parent)
+{
+    put_unrecorded(sink, parent, true);
 }
 
 static void put_asked(struct sink *sink, const void *parent)
@@ -249,13 +271,14 @@ static void put_notes(struct sink *sink, const void *parent)
 {
     const struct payments_page *page = parent;
     document_payments_each_note(sink->context, &page->call, put_note, sink);
+    document_payments_each_shared(sink->context, &page->call, put_note, sink);
 }
 
 static const struct column payments_columns[] = {
     INLINE_BY(put_asked, paid_schema),
     COLUMN("zone", payments_page, call.period.zone.name, TEXT,
            "Time zone of the periods, such as Europe/London or UTC+01:00."),
-    COLUMN("total", payments_page, call.paid.payees[0].list.count, COUNT,
+    COLUMN("total", payments_page, call.paid.payees[0].total, COUNT,
            "Payments in the requested days."),
     LIST("related", put_related, related_schema,
          "Addresses of the other chain that miners have ever named together with this one."),
@@ -269,6 +292,8 @@ static const struct column payments_columns[] = {
     LIST("unconfirmed", put_unconfirmed, unconfirmed_schema,
          "Payments to this address and the related ones that no daemon has confirmed: about the "
          "newest 100 of each coin. No sum or file has them."),
+    LIST("orphaned", put_orphaned, unconfirmed_schema,
+         "The same for recent blocks that the chain has replaced."),
 };
 static const struct schema payments_schema =
     SCHEMA(payments_page, payments_columns, .name = "Payments");
@@ -281,19 +306,71 @@ static enum calendar_unit read_unit(const struct document_call *call)
                                       : CALENDAR_YEAR;
 }
 
+static void add_to_sums(struct payments_page *page, struct sums *sums,
+                        const struct payment *payment)
+{
+    int64_t day = calendar_begin(zone_day(&page->call.period.zone, payment->time), page->unit);
+    size_t end = sums->count;
+    while (end > 0 && sums->items[end - 1].day > day)
+        end--;
+    if (end == 0 || sums->items[end - 1].day != day) {
+        sums->items = memory_grow(sums->items, sums->count, &sums->capacity, sizeof(*sums->items));
+        memmove(sums->items + end + 1, sums->items + end,
+                (sums->count++ - end) * sizeof(*sums->items));
+        sums->items[end] = (struct sum_row){.day = day};
+        calendar_write_day(day, page->unit, sums->items[end++].period);
+    }
+    sums->items[end - 1].payments++;
+    sums->items[end - 1].amount_sats += payment->amount_sats;
+}
+
+// Payments are numbered from 1, the oldest, so that new ones do not move a page.
+static void add_batch(const struct document_call *call, struct payments_page *page)
+{
+    const uint64_t from = document_number(call, "from"), limit = document_number(call, "limit");
+    const struct view_paid *payees = page->call.paid.payees;
+    struct payment_list *rows = &page->rows;
+    for (size_t i = 0; i < page->call.paid.count; i++) {
+        for (size_t n = 0; n < payees[i].ready; n++)
+            add_to_sums(page, &page->sums[i], &payees[i].list.items[n]);
+    }
+    for (size_t n = 0; n < payees[0].ready && (from == 0 || page->end < from); n++) {
+        if (rows->count < limit)
+            rows->items =
+                memory_grow(rows->items, rows->count++, &rows->capacity, sizeof(*rows->items));
+        rows->items[page->end++ % limit] = payees[0].list.items[n];
+    }
+    page->first = page->end - rows->count;
+}
+
+static void clear_page(void *state)
+{
+    struct payments_page *page = state;
+    for (size_t i = 0; i < page->call.paid.count; i++)
+        free(page->sums[i].items);
+    free(page->rows.items);
+    view_payments_clear(&page->call.paid);
+}
+
 static void put_payments(const struct document_sources *sources, struct document_call *call,
                          struct sink *sink)
 {
-    struct payments_page page = {.unit = read_unit(call)};
-    if (document_payments_read(sources, call, &page.call)) {
-        uint64_t from = document_number(call, "from"), limit = document_number(call, "limit");
-        size_t count = page.call.paid.payees[0].list.count;
-        // Payments are numbered from 1, the oldest, so that new ones do not move a page.
-        page.end = from == 0 || from > count ? count : (size_t)from;
-        page.first = page.end > limit ? page.end - (size_t)limit : 0;
-        SINK_PUT(sink, &page);
+    struct payments_page *page = document_state(call, sizeof(*page), clear_page);
+    struct view_payments *paid = &page->call.paid;
+    page->unit = read_unit(call);
+    paid->omits_txids = true;
+    if (!document_payments_begin(sources, call, &page->call))
+        return;
+    for (size_t i = 0; i < BATCHES_AT_ONCE && !paid->is_done; i++) {
+        if (!document_found(call, view_payments_next(sources->view, paid)))
+            return;
+        add_batch(call, page);
     }
-    view_payments_clear(&page.call.paid);
+    if (document_stepped(call, paid->is_done))
+        document_found(call,
+                       payment_walk_add_txids(sources->store, paid->payees[0].coin, &page->rows));
+    if (call->status == 200)
+        SINK_PUT(sink, page);
 }
 
 static const struct api_parameter payments_parameters[] = {

@@ -1,10 +1,9 @@
-// Builds the CSV file of payments; no other code decides its rows and notes. Three documents serve
-// it. The document "payments_csv" is the finished file of one address; "payments_file" has that
-// file and its notes, read at the same moment. The document "payment_rows" has the same rows and
-// notes in pages, also for all miners; `shoal payouts --csv` joins the pages, so that neither a
-// large file nor a large table of prices is ever in the node.
+// Builds the CSV file of payments; no other code decides its rows and notes. The document
+// "payments_csv" is the finished file of one address, "payments_notes" has its notes, and
+// "payments_file" has both. The document "payment_rows" has the same rows and notes in pages, also
+// for all miners; `shoal payouts --csv` joins the pages, so that a large table of prices is never
+// in the node.
 #include <assert.h>
-#include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -15,7 +14,7 @@
 #include "node/coin/prices.h"
 #include "node/view/node/node.h"
 
-#define TIME_END_S (INT64_C(1) << 32) // after the time of any block
+#define WHOLE_SIZE_MAX (32u << 10) // a larger file is sent in parts
 
 static_assert(ADDRESS_SIZE_MAX <= PAYMENT_CSV_ADDRESS_SIZE, "a row holds any address");
 
@@ -27,7 +26,6 @@ struct file_page {
     struct payment_csv file;
     const char *chain;                   // of the requested address
     char next[PAYMENT_WALK_CURSOR_SIZE]; // "" on the last page
-    const char *text;                    // of the finished file
     char node[CONFIG_NODE_NAME_SIZE];
     struct payment_csv_note scope; // "" for one address, whose payments are the same at all nodes
     bool omits_guests;
@@ -40,6 +38,7 @@ static void add_rows(const struct document_sources *sources, struct view_payee p
                      const struct payment *payments, size_t count, struct payment_csv *file)
 {
     struct payment_csv_row row;
+    const int64_t now_s = wall_seconds(view_now(sources->view).wall);
     snprintf(row.coin, sizeof(row.coin), "%s", document_coin_label(sources, payee.coin));
     if (!address_encode(document_chain_params(sources, payee.coin), payee.script, row.address))
         return;
@@ -52,6 +51,8 @@ static void add_rows(const struct document_sources *sources, struct view_payee p
         row.hash = paid.id;
         row.txid = paid.txid;
         row.is_mature = view_is_mature(paid.maturity);
+        if (!row.is_mature && now_s + paid.maturity.spendable_in_s > file->mature_at_s)
+            file->mature_at_s = now_s + paid.maturity.spendable_in_s;
         payment_csv_add(file, &row);
     }
 }
@@ -82,56 +83,14 @@ static size_t count_payees(const struct view_payments *paid)
     return paid->is_aux ? 1 : paid->count;
 }
 
-static bool is_payment_before(const void *payment, const void *time_s)
+static void add_address_notes(const struct document_sources *sources,
+                              const struct document_payments *payments, bool is_first,
+                              struct payment_csv *file)
 {
-    return ((const struct payment *)payment)->time < *(const int64_t *)time_s;
-}
-
-static size_t index_at(const struct payment_list *list, int64_t time_s)
-{
-    return sorted_index(&time_s, list->items, list->count, sizeof(*list->items), is_payment_before);
-}
-
-static size_t count_before(const struct view_payments *paid, int64_t time_s)
-{
-    size_t count = 0;
-    for (size_t i = 0; i < count_payees(paid); i++)
-        count += index_at(&paid->payees[i].list, time_s);
-    return count;
-}
-
-// Adds the payments from from_s until before end_s. The first page (from_s is 0) also gets the
-// notes.
-static void add_address(const struct document_sources *sources,
-                        const struct document_payments *payments, int64_t from_s, int64_t end_s,
-                        struct payment_csv *file)
-{
-    for (size_t i = 0; i < count_payees(&payments->paid); i++) {
-        const struct view_paid *paid = &payments->paid.payees[i];
-        size_t first = index_at(&paid->list, from_s), end = index_at(&paid->list, end_s);
-        if (first < end)
-            add_rows(sources, (struct view_payee){paid->coin, &paid->script},
-                     &paid->list.items[first], end - first, file);
-    }
-    document_payments_each_gap(sources, payments, from_s == 0 ? add_gap : add_later_gap, file);
-    if (from_s == 0)
+    document_payments_each_gap(sources, payments, is_first ? add_gap : add_later_gap, file);
+    if (is_first)
         document_payments_each_note(sources, payments, add_note, file);
-}
-
-// The first second after a full page. Pages are cut by time, because a new payment or auxiliary
-// address would move an index between two requests, and rows would be repeated.
-static int64_t find_page_end(const struct view_payments *paid, int64_t from_s)
-{
-    const size_t full = count_before(paid, from_s) + PAYMENT_WALK_PAGE_MAX;
-    int64_t low = from_s, high = TIME_END_S;
-    while (low < high) {
-        int64_t middle = low + (high - low) / 2;
-        if (count_before(paid, middle) < full)
-            low = middle + 1;
-        else
-            high = middle;
-    }
-    return low;
+    document_payments_each_shared(sources, payments, add_note, file);
 }
 
 static void refuse_cursor(struct document_call *call)
@@ -140,23 +99,34 @@ static void refuse_cursor(struct document_call *call)
 }
 
 static void read_address_page(const struct document_sources *sources, struct document_call *call,
-                              struct file_page *page)
+                              struct file_page *out)
 {
-    struct document_payments payments;
-    char *remainder;
-    int64_t from_s = strtoll(document_value(call, "after")->text, &remainder, 10);
-    if (*remainder != '\0' || from_s < 0 || from_s >= TIME_END_S) {
-        refuse_cursor(call);
+    const struct api_value *after = document_value(call, "after");
+    struct document_payments payments = {.has_begun = false};
+    if (!document_payments_begin(sources, call, &payments))
         return;
+    struct view_paid *paid = payments.paid.payees, *end = paid + count_payees(&payments.paid);
+    out->chain = document_chain_params(sources, paid->coin)->name;
+    while (after->is_given && paid < end &&
+           !payment_walk_resume_script(&paid->walk, &paid->script, after->text))
+        paid++;
+    if (paid == end)
+        refuse_cursor(call);
+    while (paid < end && call->status == 200 && out->file.rows_count < PAYMENT_WALK_PAGE_MAX) {
+        struct payment_page page;
+        paid->walk.count_max = PAYMENT_WALK_PAGE_MAX - out->file.rows_count;
+        document_found(call, payment_walk_read(sources->store, &paid->walk, &page));
+        paid->total = page.payments.count;
+        add_rows(sources, (struct view_payee){paid->coin, &paid->script}, page.payments.items,
+                 paid->total, &out->file);
+        payment_page_clear(&page);
+        if (!paid->walk.is_done)
+            break;
+        paid++;
     }
-    if (document_payments_read(sources, call, &payments)) {
-        int64_t end_s = find_page_end(&payments.paid, from_s);
-        add_address(sources, &payments, from_s, end_s, &page->file);
-        page->chain = document_chain_params(sources, payments.paid.payees[0].coin)->name;
-        if (end_s < TIME_END_S)
-            snprintf(page->next, sizeof(page->next), "%" PRId64, end_s);
-    }
-    view_payments_clear(&payments.paid);
+    if (paid < end)
+        payment_walk_write_cursor(&paid->walk, out->next);
+    add_address_notes(sources, &payments, !after->is_given, &out->file);
 }
 
 // The file of all miners
@@ -188,7 +158,7 @@ static enum found filter_by_pairs(void *context, const struct script *script, st
     struct document_paid_payee payee = {.payee = {miners->coin, script}};
     (void)next;
     enum found found = document_find_miner(miners->sources, &payee);
-    return found == FOUND_YES && !payee.is_known_here ? FOUND_NO : found;
+    return found == FOUND_YES && !payee.is_known_here && !payee.has_logged_in ? FOUND_NO : found;
 }
 
 static payment_walk_filter *choose_filter(struct own_miners *miners, enum coin coin)
@@ -210,6 +180,17 @@ static void add_guest(const struct document_sources *sources, struct view_payee 
         page->guests_count++;
 }
 
+static void note_login(const struct document_sources *sources, struct view_payee payee,
+                       struct payment_csv *file)
+{
+    char address[ADDRESS_SIZE_MAX];
+    if (address_encode(document_chain_params(sources, payee.coin), payee.script, address))
+        payment_csv_add_note(file,
+                             "This file leaves out the payments to %s, because its miner has only "
+                             "logged in here. If the address is yours, make a file for it.",
+                             address);
+}
+
 // Reads the next page of the walk's coin.
 static void add_miners(const struct document_sources *sources, struct document_call *call,
                        struct payment_walk *walk, struct file_page *out)
@@ -225,7 +206,9 @@ static void add_miners(const struct document_sources *sources, struct document_c
         bool is_guest = payee.is_known_here && !payee.is_own;
         if (is_guest)
             add_guest(sources, payee.payee, out);
-        if (!is_guest || !out->omits_guests)
+        if (walk->filter != NULL && !payee.is_known_here)
+            note_login(sources, payee.payee, file);
+        else if (!is_guest || !out->omits_guests)
             add_rows(sources, payee.payee, &page.payments.items[run->first], run->count, file);
     }
     payment_page_clear(&page);
@@ -305,9 +288,9 @@ static void put_rows(struct sink *sink, const void *parent)
 
 static void put_notes(struct sink *sink, const void *parent)
 {
-    const struct file_page *page = parent;
-    for (size_t i = 0; i < page->file.notes_count; i++)
-        SINK_PUT(sink, &page->file.notes[i]);
+    const struct payment_csv *file = parent; // the first member of each parent
+    for (size_t i = 0; i < file->notes_count; i++)
+        SINK_PUT(sink, &file->notes[i]);
 }
 
 static void put_guests(struct sink *sink, const void *parent)
@@ -329,6 +312,8 @@ static const struct column page_columns[] = {
     COLUMN("scope", file_page, scope.text, TEXT,
            "Whose payments the file has; null with `address`.", .null = IF_ZERO),
     LIST("payments", put_rows, payment_csv_row_schema, "By coin and address, not by time."),
+    COLUMN("mature_at", file_page, file.mature_at_s, TIME,
+           "When all payments of this page should be mature; null: they are.", .null = IF_ZERO),
     LIST("notes", put_notes, payment_csv_note_schema,
          "Gaps, and what else a reader must know. Collect those of all pages."),
     LIST("guests", put_guests, guest_schema,
@@ -376,14 +361,24 @@ const struct document payment_rows_document = {
               .path = "payments",
               .role = API_VIEWER,
               .summary = "The rows and notes of the file of payments, for many miners or for one.",
-              .doc = "A page has up to about 2000 payments, and can be empty before the last one.",
+              .doc = "A page has at most 500 payments, and can be empty before the last one.",
               API_PARAMETERS(page_parameters),
               .schema = &page_schema},
     .life_ms = 1000,
     .put = put_page,
 };
 
-// The documents "payments_csv" and "payments_file"
+// The finished file. Its notes depend on all rows, and an answer begins with them or their number.
+// A first pass therefore finds the notes, and keeps the text only if that is short. Otherwise a
+// second pass writes the parts.
+
+struct file_pass {
+    struct payment_csv file;
+    struct document_payments payments;
+    struct buffer kept;
+    size_t dropped_size;
+    const char *text; // `kept` with a terminating zero
+};
 
 static void read_price(const struct document_sources *sources, struct document_call *call,
                        const char *parameter, enum coin coin, struct payment_csv *file)
@@ -420,56 +415,134 @@ static bool read_prices(const struct document_sources *sources, struct document_
     return call->status == 200;
 }
 
-// Leaves the notes in `file`, which the caller clears.
-static void make_file(const struct document_sources *sources, struct document_call *call,
-                      struct payment_csv *file, struct buffer *out)
+static void clear_pass(void *state)
 {
-    struct document_payments payments;
-    *file = (struct payment_csv){.csv.zone = &payments.period.zone};
+    struct file_pass *pass = state;
+    payment_csv_clear(&pass->file);
+    view_payments_clear(&pass->payments.paid);
+    buffer_clear(&pass->kept);
+    memset(pass, 0, sizeof(*pass));
+}
+
+static bool begin_pass(const struct document_sources *sources, struct document_call *call,
+                       struct file_pass *pass)
+{
+    struct payment_csv *file = &pass->file;
+    buffer_init(&pass->kept, SIZE_MAX);
+    file->csv.zone = &pass->payments.period.zone;
     payment_csv_set_format(file, document_value(call, "format")->text);
     for (enum coin coin = COIN_OWN; coin < COINS_RECORDED_MAX; coin++)
         file->labels[coin] =
             document_coins_has(sources, coin) ? document_coin_label(sources, coin) : NULL;
-    if (document_payments_read(sources, call, &payments) &&
-        read_prices(sources, call, &payments, file)) {
-        add_address(sources, &payments, 0, TIME_END_S, file);
-        payment_csv_write(file, out);
+    return document_payments_begin(sources, call, &pass->payments) &&
+           read_prices(sources, call, &pass->payments, file);
+}
+
+// Appends the next batch of rows to `kept`, and the notes after the last. NULL if the call has
+// failed or is late.
+static struct file_pass *write_batch(const struct document_sources *sources,
+                                     struct document_call *call)
+{
+    struct file_pass *pass = document_state(call, sizeof(*pass), clear_pass);
+    struct view_payments *paid = &pass->payments.paid;
+    if ((!pass->payments.has_begun && !begin_pass(sources, call, pass)) ||
+        !document_found(call, view_payments_next(sources->view, paid)))
+        return NULL;
+    for (const struct view_paid *at = paid->payees; at < paid->payees + count_payees(paid); at++)
+        add_rows(sources, (struct view_payee){at->coin, &at->script}, at->list.items, at->ready,
+                 &pass->file);
+    if (paid->is_done)
+        add_address_notes(sources, &pass->payments, true, &pass->file);
+    (paid->is_done ? payment_csv_write : payment_csv_write_rows)(&pass->file, &pass->kept);
+    return pass;
+}
+
+// One step of the first pass. NULL until it has ended.
+static struct file_pass *find_notes(const struct document_sources *sources,
+                                    struct document_call *call, size_t size_max, bool keeps_text)
+{
+    struct file_pass *pass = write_batch(sources, call);
+    if (pass == NULL)
+        return NULL;
+    if (pass->dropped_size + pass->kept.size > size_max)
+        document_fail(call, 400, "since",
+                      "the file exceeds %zu MiB: choose a shorter period, or use payments.csv",
+                      size_max >> 20);
+    if (!keeps_text ||
+        (call->accepts_parts && pass->dropped_size + pass->kept.size > WHOLE_SIZE_MAX)) {
+        pass->dropped_size += pass->kept.size;
+        buffer_clear(&pass->kept);
+        pass->file.only_counts = size_max == SIZE_MAX;
     }
-    file->csv.zone = NULL;
-    view_payments_clear(&payments.paid);
+    if (call->status != 200 || !document_stepped(call, pass->payments.paid.is_done))
+        return NULL;
+    call->has_parts = keeps_text && pass->dropped_size > 0;
+    call->notes_count = pass->file.notes_count;
+    return pass;
 }
 
 static void write_file(const struct document_sources *sources, struct document_call *call,
                        struct buffer *out)
 {
-    struct payment_csv file;
-    make_file(sources, call, &file, out);
-    call->notes_count = file.notes_count;
-    payment_csv_clear(&file);
+    struct file_pass *pass = find_notes(sources, call, SIZE_MAX, true);
+    if (pass != NULL)
+        write_bytes(out, pass->kept.data, pass->kept.size);
+}
+
+// Writes the text as the middle or the end of a document's last member.
+static void continue_json(const struct buffer *text, bool is_last, struct buffer *out)
+{
+    struct json_writer writer;
+    json_writer_init(&writer, out);
+    json_write_text_sized(&writer, NULL, text->size == 0 ? "" : (const char *)text->data,
+                          text->size);
+    buffer_consume(out, 1);
+    out->size--;
+    write_text(out, is_last ? "\"}" : "");
+}
+
+// The answer breaks off if it has announced too few notes, as after damage to the store.
+static void write_part(const struct document_sources *sources, struct document_call *call,
+                       struct buffer *out)
+{
+    struct file_pass *pass = call->progress->state;
+    if (pass->payments.paid.is_done)
+        clear_pass(pass);
+    if (write_batch(sources, call) == NULL)
+        return;
+    call->has_parts = !pass->payments.paid.is_done;
+    if (pass->file.notes_count > call->notes_count)
+        document_fail(call, 409, NULL, "the records have changed: try again");
+    else if (call->document->write_csv != NULL)
+        write_bytes(out, pass->kept.data, pass->kept.size);
+    else
+        continue_json(&pass->kept, !call->has_parts, out);
+    buffer_clear(&pass->kept);
 }
 
 static const struct column file_columns[] = {
     LIST("notes", put_notes, payment_csv_note_schema,
          "Gaps, and what else a reader of this file must know."),
-    COLUMN("text", file_page, text, TEXT, "The whole CSV file."),
+    COLUMN("text", file_pass, text, TEXT, "The whole CSV file."),
 };
-static const struct schema file_schema = SCHEMA(file_page, file_columns, .name = "PaymentsFile");
+static const struct schema file_schema = SCHEMA(file_pass, file_columns, .name = "PaymentsFile");
+
+static const struct column notes_columns[] = {
+    LIST("notes", put_notes, payment_csv_note_schema, "As in `payments/file`."),
+};
+static const struct schema notes_schema = SCHEMA(file_pass, notes_columns, .name = "PaymentsNotes");
 
 static void put_file(const struct document_sources *sources, struct document_call *call,
                      struct sink *sink)
 {
-    struct file_page page = {.text = NULL};
-    struct buffer text;
-    buffer_init(&text, DOCUMENT_SIZE_MAX);
-    make_file(sources, call, &page.file, &text);
-    write_u8(&text, 0);
-    page.text = (const char *)text.data;
-    if (text.failed)
-        document_fail(call, 500, NULL, "the document is too large");
-    if (call->status == 200)
-        SINK_PUT(sink, &page);
-    buffer_clear(&text);
-    payment_csv_clear(&page.file);
+    const bool has_text = call->document->route.schema == &file_schema;
+    struct file_pass *pass =
+        find_notes(sources, call, has_text ? DOCUMENT_SIZE_MAX : SIZE_MAX, has_text);
+    if (pass == NULL)
+        return;
+    write_u8(&pass->kept, 0);
+    pass->text = (const char *)pass->kept.data;
+    SINK_PUT(sink, pass);
 }
 
 static const struct api_parameter payments_csv_parameters[] = {
@@ -498,25 +571,39 @@ const struct document payments_csv_document = {
          .summary = "The same payments as a CSV file, the oldest first.",
          .doc =
              "Columns: date, coin, block, hash, amount, address, with prices also price "
-             "and value, and txid. An unknown price or txid is empty. The file of a payout "
+             "and value, txid and mature. An unknown price or txid is empty. The file of a payout "
              "address also has the payments to its auxiliary addresses. Gaps and notes "
              "follow as rows whose only cell begins with `Note:`. The plain format has the "
              "columns time, coin, height, hash, amount, address, is_mature and txid, and "
-             "no such rows; neither have the formats of tax programs. If a file has gaps or notes, "
-             "the header field `Shoal-Notes` has their number, and `payments/file` their texts.",
+             "no such rows; neither have the formats of tax programs, which leave out immature "
+             "payments. If a file has gaps or notes, "
+             "the header field `Shoal-Notes` has their number, and `payments/notes` their texts. "
+             "A large file is sent in chunks, and a download that breaks off lacks the last chunk.",
          API_PARAMETERS(payments_csv_parameters),
          .media_type = "text/csv"},
     .life_ms = 1000,
     .write_csv = write_file,
+    .write_part = write_part,
 };
 
 const struct document payments_file_document = {
     .route = {.name = "payments_file",
               .path = "addresses/{address}/payments/file",
               .summary = "The CSV file of payments together with its gaps and notes.",
-              .doc = "For the formats that have no rows of notes.",
+              .doc = "Above 16 MiB of text, the status is 400.",
               API_PARAMETERS(payments_csv_parameters),
               .schema = &file_schema},
+    .life_ms = 1000,
+    .put = put_file,
+    .write_part = write_part,
+};
+
+const struct document payments_notes_document = {
+    .route = {.name = "payments_notes",
+              .path = "addresses/{address}/payments/notes",
+              .summary = "The gaps and notes of the CSV file of payments.",
+              API_PARAMETERS(payments_csv_parameters),
+              .schema = &notes_schema},
     .life_ms = 1000,
     .put = put_file,
 };

@@ -130,7 +130,7 @@ void document_put_gap(void *sink, const struct document_gap *gap)
 static const struct column payee_columns[] = {
     INLINE(document_paid_payee, payee, document_coin_payee_schema),
     COLUMN("is_known_here", document_paid_payee, is_known_here, BOOL,
-           "Whether its miner has ever mined at this node; null: the records do not tell whose "
+           "Whether its miner has an accepted share here; null: the records do not tell whose "
            "auxiliary address it is.",
            .null = UNLESS(document_paid_payee, has_miner)),
 };
@@ -153,12 +153,12 @@ static bool has_found_here(const struct ledger *ledger, enum coin coin, const st
     return false;
 }
 
-// True if the address has mined at this node. Found blocks count too, because the book of miners
-// loses its last minute in a crash, and its idlest addresses when it is full.
-static bool is_known_here(const struct document_sources *sources, const struct script *payout)
+// Found blocks count too, because the book of miners loses its idlest addresses when it is full.
+bool document_is_known_here(const struct document_sources *sources, const struct script *payout)
 {
     struct miner_view view;
-    return miner_book_find(sources->books->miner_book, payout, view_now(sources->view), &view) ||
+    return (miner_book_find(sources->books->miner_book, payout, view_now(sources->view), &view) &&
+            !view.has_only_logins) ||
            earlier_book_has_miner(ledger_earlier(sources->books->ledger), payout) ||
            has_found_here(sources->books->ledger, COIN_OWN, payout) ||
            has_found_here(sources->books->ledger, COIN_AUX, payout);
@@ -200,6 +200,8 @@ void document_list_known_here(const struct document_sources *sources,
     const struct earlier_book *earlier = ledger_earlier(sources->books->ledger);
     for (size_t i = 0; i < earlier->miners_count; i++)
         add_script(scripts, &earlier->miners[i]);
+    for (size_t i = 0; i < earlier->logins_count; i++)
+        add_script(scripts, &earlier->logins[i]);
     miner_book_each(sources->books->miner_book, view_now(sources->view), add_miner, scripts);
     for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++) {
         struct ledger_list found = ledger_found(sources->books->ledger, coin);
@@ -213,8 +215,14 @@ void document_list_known_here(const struct document_sources *sources,
 static void see_miner(const struct document_sources *sources, const struct script *payout,
                       struct document_paid_payee *row)
 {
+    const struct earlier_book *earlier = ledger_earlier(sources->books->ledger);
+    struct miner_view view;
     row->has_miner = true;
-    if (!is_known_here(sources, payout))
+    row->has_logged_in |=
+        miner_book_find(sources->books->miner_book, payout, view_now(sources->view), &view);
+    for (size_t i = 0; i < earlier->logins_count; i++)
+        row->has_logged_in |= script_equal(&earlier->logins[i], payout);
+    if (!document_is_known_here(sources, payout))
         return;
     row->is_known_here = true;
     row->is_own = !document_is_guest(sources, payout);

@@ -34,7 +34,8 @@ const char *document_coin_label(const struct document_sources *sources, enum coi
 struct document_paid_payee {
     struct view_payee payee;
     bool has_miner, is_known_here;
-    bool is_own; // one of its miners is known here, and is no guest
+    bool has_logged_in; // one of its miners has, with or without a share
+    bool is_own;        // one of its miners is known here, and is no guest
 };
 // Sets the other members from `payee`. FOUND_NO: the records name no miner for that address.
 MUST_USE enum found document_find_miner(const struct document_sources *sources,
@@ -44,10 +45,12 @@ struct document_scripts {
     struct script *items; // the caller frees them
     size_t count, capacity;
 };
-// Adds the payout scripts of this node's past and present miners and block finders. The result is
-// sorted and may contain duplicates.
+// Adds the payout scripts of this node's past and present miners and block finders, even those that
+// have only logged in. The result is sorted and may contain duplicates.
 void document_list_known_here(const struct document_sources *sources,
                               struct document_scripts *scripts);
+// True if the node has accepted a share of the address.
+bool document_is_known_here(const struct document_sources *sources, const struct script *payout);
 // True if the node is public, or remembers a guest.
 bool document_has_guests(const struct document_sources *sources);
 // For a payout script that is known here: true if only guests have used it.
@@ -83,19 +86,24 @@ void document_note_forgotten(const struct document_sources *sources, struct docu
 struct document_payments {
     struct document_period period;
     struct view_payments paid;
+    bool has_begun;
 };
-// Reads the address, its coin and the days, and then the payments. False if the call has failed.
-// Clear `paid` in any case.
-bool document_payments_read(const struct document_sources *sources, struct document_call *call,
-                            struct document_payments *payments);
+// Reads the address, its coin and the days, and finds the payees, unless an earlier attempt has.
+// False if the call has failed. `payments` begins zeroed; clear `paid` in any case.
+bool document_payments_begin(const struct document_sources *sources, struct document_call *call,
+                             struct document_payments *payments);
 // For a payout address, the gaps are those of both coins.
 void document_payments_each_gap(const struct document_sources *sources,
                                 const struct document_payments *payments, document_gap_seen *seen,
                                 void *context);
 typedef void document_note_seen(void *context, const struct payment_csv_note *note);
-// The notes on payments that the records leave out, or cannot assign to a payout address.
+// The notes on payments that the records leave out.
 void document_payments_each_note(const struct document_sources *sources,
                                  const struct document_payments *payments, document_note_seen *seen,
                                  void *context);
+// The notes on the payments read so far that belong to several payout addresses.
+void document_payments_each_shared(const struct document_sources *sources,
+                                   const struct document_payments *payments,
+                                   document_note_seen *seen, void *context);
 
 #endif

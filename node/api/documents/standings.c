@@ -5,6 +5,7 @@
 #include <string.h>
 #include "node/coin/pow/target.h"
 #include "node/api/documents/parts.h"
+#include "node/coin/chain_names.h"
 #include "node/books/standings/standings.h"
 #include "node/base/text/units.h"
 
@@ -118,8 +119,8 @@ static const struct column figures_columns[] = {
            "Credited work per second of the period, in H/s.", .unit = UNIT_HASHRATE,
            .head = "hashrate"),
     COLUMN("shares", rank_row, entry.shares, COUNT, "Shares credited in the period."),
-    COLUMN("blocks", rank_row, entry.blocks, COUNT, "Of these, shares that are coin blocks.",
-           .head = "blocks"),
+    COLUMN("blocks", rank_row, entry.blocks, COUNT, "Of these, blocks of the pool's own coin.",
+           .head = "blocks (COIN)"),
     COLUMN("best_hash", rank_row, entry.best, BLOCK_ID,
            "Lowest proof-of-work hash in the period; null: no share.",
            .null = UNLESS(rank_row, has_shares)),
@@ -379,7 +380,8 @@ static void milestone_text(const struct document_sources *sources,
         snprintf(out, TEXT_SIZE, "%llu recorded shares", (unsigned long long)milestone->value);
         return;
     case MILESTONE_BLOCK:
-        snprintf(out, TEXT_SIZE, "block number %llu", (unsigned long long)milestone->value);
+        snprintf(out, TEXT_SIZE, "%s block number %llu", chain_title(sources->pool->chain),
+                 (unsigned long long)milestone->value);
         return;
     case MILESTONE_BEST_SHARE:
         units_count(difficulty_of(sources, &milestone->pow), number);

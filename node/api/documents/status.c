@@ -150,7 +150,7 @@ static const struct column found_columns[] = {
            .metric = METRIC("shoal_links_total",
                             "Links of the share-chain found by this node's miners.")),
     COLUMN("blocks", finds_row, pool.all, COUNT,
-           "Coin blocks of the pool, those before a restart included.",
+           "Blocks of the pool's coin, also those before a restart and in earlier pools.",
            .metric =
                METRIC("shoal_blocks_found_total",
                       "Blocks found by this node's miners, including those before a restart.")),
@@ -470,6 +470,10 @@ static void put_status(const struct document_sources *sources, struct document_c
         view_upstream_hide_users(&page.upstream);
     view_network(view, &page.network);
     view_stratum(view, &page.stratum);
+    struct ip host;
+    if (!document_is_private(call) && !sources->config->stratum_public &&
+        ip_parse(page.stratum.host, &host) && !ip_is_home(&host))
+        page.stratum.host[0] = '\0';
     view_daemons(view, COIN_OWN, &page.daemons);
     view_daemons(view, COIN_AUX, &page.aux_daemons);
     if (page.has_aux_daemon)

@@ -72,7 +72,7 @@ static const struct column stratum_columns[] = {
            "True after the action `drain`: miners are sent to their backup pool."),
     LIST("ports", put_ports, port_schema, "TCP ports for miners."),
     COLUMN("host", view_stratum, host, TEXT,
-           "Host for miners from `stratum-address`, IPv6 without brackets; null: not set.",
+           "Host for miners from `stratum-address`, IPv6 without brackets; null: unset or hidden.",
            .null = IF_ZERO),
     COLUMN("port", view_stratum, port, COUNT,
            "Port for miners: that of `stratum-address`, else the first of `ports` that other "

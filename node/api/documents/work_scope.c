@@ -20,7 +20,8 @@ static void put_own_addresses(struct sink *sink, const void *parent)
     document_list_known_here(sources, &known);
     for (size_t i = 0; i < known.count; i++) {
         const struct script *payout = &known.items[i];
-        if ((i == 0 || !script_equal(payout, payout - 1)) && !document_is_guest(sources, payout))
+        if ((i == 0 || !script_equal(payout, payout - 1)) &&
+            document_is_known_here(sources, payout) && !document_is_guest(sources, payout))
             SINK_PUT(sink, payout);
     }
     free(known.items);
@@ -28,7 +29,7 @@ static void put_own_addresses(struct sink *sink, const void *parent)
 
 static const struct column scope_columns[] = {
     LIST("own_addresses", put_own_addresses, document_payee_schema,
-         "The addresses that this node remembers, except those that only guests have used."),
+         "The addresses that have mined at this node, except those that only guests have used."),
     COLUMN(
         "has_guests", scope_page, has_guests, BOOL,
         "True if the node is public or remembers a guest. Other addresses count as guests then."),

@@ -51,6 +51,7 @@ static void write_connections(struct prometheus_text *text, const struct stratum
         [STRATUM_REFUSED_PAUSED] = "no_work",       [STRATUM_REFUSED_FULL] = "full",
         [STRATUM_REFUSED_ADDRESS] = "address_full", [STRATUM_REFUSED_RATE] = "rate",
         [STRATUM_REFUSED_BANNED] = "banned",        [STRATUM_REFUSED_MEMORY] = "out_of_memory",
+        [STRATUM_REFUSED_FILES] = "open_files",
     };
     static const char *const closes[STRATUM_CLOSES_COUNT] = {
         [STRATUM_CLOSE_DISCONNECTED] = "disconnected",

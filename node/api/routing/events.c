@@ -11,13 +11,14 @@ struct event_rule {
     unsigned per_second; // 0: no limit
 };
 
-static const struct event_rule kinds[API_EVENTS_COUNT] = {
-    [API_EVENT_SHARE] = {"share", 10},        [API_EVENT_GRAIN] = {"grain", 20},
-    [API_EVENT_LINK] = {"link", 20},          [API_EVENT_BLOCK] = {"block", 0},
-    [API_EVENT_AUX_BLOCK] = {"aux_block", 0}, [API_EVENT_JOB] = {"job", 0},
-    [API_EVENT_MINER_UP] = {"miner_up", 20},  [API_EVENT_MINER_DOWN] = {"miner_down", 20},
-    [API_EVENT_PEER_UP] = {"peer_up", 20},    [API_EVENT_PEER_DOWN] = {"peer_down", 20},
-    [API_EVENT_DAEMON] = {"daemon", 0},       [API_EVENT_STATUS] = {"status", 0},
+static const struct event_rule kinds[API_EVENT_VARIANTS_COUNT] = {
+    [API_EVENT_SHARE] = {"share", 10},         [API_EVENT_GRAIN] = {"grain", 20},
+    [API_EVENT_LINK] = {"link", 20},           [API_EVENT_BLOCK] = {"block", 0},
+    [API_EVENT_AUX_BLOCK] = {"aux_block", 0},  [API_EVENT_JOB] = {"job", 0},
+    [API_EVENT_MINER_UP] = {"miner_up", 20},   [API_EVENT_MINER_DOWN] = {"miner_down", 20},
+    [API_EVENT_PEER_UP] = {"peer_up", 20},     [API_EVENT_PEER_DOWN] = {"peer_down", 20},
+    [API_EVENT_DAEMON] = {"daemon", 0},        [API_EVENT_STATUS] = {"status", 0},
+    [API_EVENT_PUBLIC_DAEMON] = {"daemon", 0},
 };
 
 // The rate limit of a kind.
@@ -41,8 +42,8 @@ struct api_events {
     size_t history_max;
     size_t bytes, bytes_max;
     uint64_t first_number, next_number;
-    uint64_t forgotten[API_EVENTS_COUNT]; // number of the newest one that has left the history
-    struct event_rate rates[API_EVENTS_COUNT];
+    uint64_t forgotten[API_EVENT_VARIANTS_COUNT]; // the newest number that has left the history
+    struct event_rate rates[API_EVENT_VARIANTS_COUNT];
     enum api_event_kind making;
     const char *making_name; // NULL between events
     struct buffer text;
@@ -199,7 +200,7 @@ void api_event_end(struct api_events *events)
         events->rates[events->making].unstated++;
         return;
     }
-    events->next_number++;
+    events->next_number += events->making != API_EVENT_PUBLIC_DAEMON;
     size_t size = http_message_size(message);
     while (events->ring.count > 0 &&
            (events->ring.count == events->history_max || events->bytes + size > events->bytes_max))
@@ -250,7 +251,7 @@ static struct http_message *missed_new(uint64_t number, const char *cause, struc
 
 static bool has_expired(const struct api_events *events, struct api_event_position position)
 {
-    for (unsigned kind = 0; kind < API_EVENTS_COUNT; kind++) {
+    for (unsigned kind = 0; kind < API_EVENT_VARIANTS_COUNT; kind++) {
         if ((position.kinds & 1u << kind) != 0 && events->forgotten[kind] > position.number)
             return true;
     }

@@ -33,7 +33,10 @@ enum api_event_kind {
     API_EVENT_PEER_DOWN,
     API_EVENT_DAEMON, // a coin daemon's state changed
     API_EVENT_STATUS, // main numbers of the node, every two seconds
-    API_EVENTS_COUNT
+    API_EVENTS_COUNT,
+    // Visitors get it in place of the API_EVENT_DAEMON that follows, with its name and number.
+    API_EVENT_PUBLIC_DAEMON = API_EVENTS_COUNT,
+    API_EVENT_VARIANTS_COUNT
 };
 const char *api_event_text(enum api_event_kind kind); // "share", "miner_up"
 

@@ -54,8 +54,6 @@ static void refer(struct json_schema *out, struct component component)
     char path[128];
     snprintf(path, sizeof(path), "#/components/schemas/%s", component.name);
     json_write_text(out->writer, "$ref", path);
-    if (strchr(component.name, '/') != NULL) // a part of another component
-        return;
     for (size_t i = 0; i < out->count; i++) {
         if (strcmp(out->components[i].name, component.name) == 0)
             return;

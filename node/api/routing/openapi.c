@@ -67,7 +67,9 @@ static void write_security_schemes(struct json_writer *writer)
     json_end_object(writer);
 }
 
-static void write_security(struct json_writer *writer)
+// Public operations name the schemes too: generated clients send credentials only then, and the
+// answer may have a private part, or the node may have http-public=0.
+static void write_security(struct json_writer *writer, bool is_optional)
 {
     static const char *const schemes[] = {"token", "session"};
     json_begin_array(writer, "security");
@@ -75,6 +77,10 @@ static void write_security(struct json_writer *writer)
         json_begin_object(writer, NULL);
         json_begin_array(writer, schemes[i]);
         json_end_array(writer);
+        json_end_object(writer);
+    }
+    if (is_optional) {
+        json_begin_object(writer, NULL);
         json_end_object(writer);
     }
     json_end_array(writer);
@@ -225,8 +231,8 @@ static bool has_problem(const struct api_route *route, int status)
         if (route->problems[i] == status)
             return true;
     }
-    return status == 400 || status == 429 || status == 503 ||
-           (route->role > API_PUBLIC && (status == 401 || status == 403));
+    return status == 400 || status == 401 || status == 429 || status == 503 ||
+           (route->role > API_PUBLIC && status == 403);
 }
 
 static void write_responses(struct json_schema *out, const struct api_route *route)
@@ -258,8 +264,7 @@ static void write_operation(struct json_schema *out, const struct api_route *rou
     if (route->doc != NULL)
         json_write_text(writer, "description", route->doc);
     json_write_text(writer, "x-role", api_role_text(route->role));
-    if (route->role > API_PUBLIC)
-        write_security(writer);
+    write_security(writer, route->role == API_PUBLIC);
     if (api_route_url_count(route) > 0)
         write_parameters(writer, route);
     if (api_route_has_body(route))

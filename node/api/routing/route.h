@@ -45,7 +45,7 @@ struct api_route {
     const struct api_parameter *parameters;
     size_t parameters_count;
     bool takes_bytes;   // the body is a piece of a file, and the parameters are in the query
-    bool changes_store; // the answer waits some seconds for the disk, and has "is_on_disk"
+    bool changes_store; // the answer has "is_on_disk", even if this request has written nothing
     const struct schema *schema;        // members of the answer after "document" and "now"
     const char *media_type;             // NULL: JSON
     const struct schema *const *events; // for a stream: one schema per event kind (events.h)

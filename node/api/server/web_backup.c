@@ -46,6 +46,7 @@ static void fill(void *context, struct http_reply *reply)
     reply->content_type = web_backup_route.media_type;
     reply->attachment = "attachment; filename=\"" BACKUP_ARCHIVE_FOLDER ".tar\"";
     reply->has_parts = true;
+    reply->is_signed_in = true;
     reply->body = http_body_new(task->document.data, task->document.size);
 }
 

@@ -14,7 +14,7 @@
 #include "node/io/http/server.h"
 
 #define CACHE_MAX       64
-#define CACHE_BYTES_MAX (32u << 20)
+#define CACHE_BYTES_MAX DOCUMENT_SIZE_MAX
 
 // A cached answer.
 struct cached_document {
@@ -96,26 +96,17 @@ static void keep(struct web_documents *documents, const struct cached_document *
     documents->cache_bytes += made->body->size;
 }
 
-// Writes the document, and adds it to the cache as `wanted`.
-static MUST_USE enum found make(struct web_documents *documents, struct document_call *call,
-                                struct document_progress *progress, struct cached_document *wanted,
-                                struct http_reply *reply)
+// Adds the text to the cache as `wanted`.
+static void add_answer(struct web_documents *documents, const struct document_call *call,
+                       struct cached_document *wanted, struct buffer *text)
 {
     const struct document_sources *sources = documents->sources;
-    enum found found = document_attempt(sources, call, progress, reply->text);
-    if (found == FOUND_NO) {
-        http_reply_fail(reply, call->status, call->parameter, call->detail.text);
-        reply->retry_after_s = call->status == 429 ? 1 : 0;
-    }
-    if (found != FOUND_YES)
-        return found;
-    wanted->body = http_body_new(reply->text->data, reply->text->size);
+    wanted->body = http_body_new(text->data, text->size);
     wanted->notes_count = call->notes_count;
-    buffer_reset(reply->text);
+    buffer_clear(text);
     wanted->good_until =
         mono_after(view_now(sources->view).mono, document_life_ms(sources, call->document));
     keep(documents, wanted);
-    return FOUND_YES;
 }
 
 // Whether a client without credentials would get the same answer, which then has no secret.
@@ -140,18 +131,33 @@ static bool fill(void *state, struct document_progress *progress, struct http_re
     };
     hash_question(call, wanted.question);
     forget_old(documents, now);
-    const struct cached_document *cached = find(documents, &wanted);
+    const bool has_begun = call->has_parts;
+    const struct cached_document *cached = has_begun ? NULL : find(documents, &wanted);
     if (cached == NULL) {
         request->has_missed_cache = true;
-        enum found found = make(documents, call, progress, &wanted, reply);
+        enum found found = document_attempt(documents->sources, call, progress, reply->text);
+        if (found == FOUND_NO) {
+            http_reply_fail(reply, call->status, call->parameter, call->detail.text);
+            reply->retry_after_s = call->status == 429 ? 1 : 0;
+        }
         if (found != FOUND_YES)
             return found == FOUND_NO;
+    }
+    if (document->write_csv != NULL) {
+        reply->content_type = "text/csv; charset=utf-8";
+        reply->notes_count = cached != NULL ? cached->notes_count : call->notes_count;
+    }
+    if (has_begun || call->has_parts) {
+        reply->body = http_body_new_part(reply->text->data, reply->text->size);
+        reply->has_parts = call->has_parts;
+        reply->has_etag = false;
+        return true;
+    }
+    if (cached == NULL) {
+        add_answer(documents, call, &wanted, reply->text);
         cached = &wanted;
     }
-    if (document->write_csv != NULL)
-        reply->content_type = "text/csv; charset=utf-8";
     reply->body = http_body_ref(cached->body);
-    reply->notes_count = cached->notes_count;
     reply->may_compress = is_public(documents, call);
     web_versions_add(documents->versions, call, now, reply);
     if (call->role == API_PUBLIC)
@@ -189,6 +195,7 @@ static void answer_document(void *context, const struct api_call *call, struct h
     struct document_call *report = &request->call;
     request->documents = documents;
     document_call_init(report, (const struct document *)call->route, call->identity.role);
+    report->accepts_parts = true;
     memcpy(report->values, call->values, sizeof(report->values));
     (void)ip_parse(call->identity.address, &report->client);
     const struct web_task task = {fill, free, request, documents->queue};

@@ -173,7 +173,8 @@ struct daemon_event {
 };
 
 static const struct column daemon_columns[] = {
-    COLUMN("url", daemon_event, url, TEXT, "Address of the RPC server, without user and password."),
+    COLUMN("url", daemon_event, url, TEXT,
+           "Address of the RPC server, without user and password; empty for visitors."),
     COLUMN("state", daemon_event, state, TEXT,
            "One of: checking, ready, syncing, wrong chain, down."),
     COLUMN("error", daemon_event, error, TEXT, "Problem and solution; null: none.",
@@ -232,7 +233,11 @@ static void send_row(const struct event_target *to, enum api_event_kind kind, co
                      size_t size)
 {
     struct json_writer *writer = api_event_begin(to->events, kind, view_now(to->sources->view));
-    struct sink sink = sink_make(&sink_json, writer, web_event_schemas[kind], to->sources);
+    const struct sink_format format =
+        kind == API_EVENT_DAEMON ? sink_json : document_visitors_format();
+    const struct schema *schema =
+        kind < API_EVENTS_COUNT ? web_event_schemas[kind] : &daemon_schema;
+    struct sink sink = sink_make(&format, writer, schema, to->sources);
     sink_put(&sink, row, size);
     api_event_end(to->events);
 }
@@ -364,8 +369,8 @@ void web_event_send_daemon(struct api_events *events, const struct document_sour
 {
     const struct event_target to = {events, sources};
     struct daemon_event row = {daemon->url, daemon_state_text(daemon->state), daemon->error.text};
-    if (is_wanted(&to, API_EVENT_DAEMON))
-        send_row(&to, API_EVENT_DAEMON, &row, sizeof(row));
+    send_row(&to, API_EVENT_PUBLIC_DAEMON, &row, sizeof(row));
+    send_row(&to, API_EVENT_DAEMON, &row, sizeof(row));
 }
 
 void web_event_send_status(struct api_events *events, const struct document_sources *sources,

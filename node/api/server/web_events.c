@@ -220,6 +220,8 @@ void web_events_answer(void *context, const struct api_call *call, struct http_r
                         "The header Last-Event-ID must be the number of an event.");
         return;
     }
+    if (call->identity.role == API_PUBLIC && (wish->position.kinds & 1u << API_EVENT_DAEMON) != 0)
+        wish->position.kinds ^= 1u << API_EVENT_DAEMON | 1u << API_EVENT_PUBLIC_DAEMON;
     reply->is_stream = true;
     reply->stream_kinds = wish->position.kinds;
 }

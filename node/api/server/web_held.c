@@ -10,6 +10,7 @@ struct held_request {
     struct document_wait wait;
     uint64_t ticket;
     struct http_reply reply; // with the header fields of the API
+    bool has_parts;          // the answer has begun
 };
 
 struct web_held {
@@ -41,8 +42,14 @@ static bool answer_late(struct held_request *request, const struct api_problem *
     if (is_answered) {
         struct http_server *server = request->held->server;
         uint64_t ticket = request->ticket;
-        request_free(request);
-        http_server_answer(server, ticket, &reply);
+        bool is_part = request->has_parts;
+        request->has_parts = reply.has_parts;
+        if (!reply.has_parts)
+            request_free(request);
+        if (is_part)
+            http_server_send_part(server, ticket, reply.body, !reply.has_parts);
+        else
+            http_server_answer(server, ticket, &reply);
     }
     buffer_clear(&text);
     return is_answered;
@@ -78,16 +85,22 @@ void web_held_answer(struct web_held *held, const struct web_task *task,
             return;
         api_problem_reply(&problem, reply);
     }
-    request_free(request);
+    request->has_parts = reply->has_parts;
+    if (!reply->has_parts)
+        request_free(request);
 }
 
-void web_held_forget(struct web_held *held, uint64_t ticket)
+void web_held_continue(struct web_held *held, uint64_t ticket, bool wants_more)
 {
     struct held_request *request = LIST_FIRST(&held->requests);
     while (request != NULL && request->ticket != ticket)
         request = LIST_NEXT(request, link);
-    if (request != NULL)
+    struct api_problem problem = {.status = 0};
+    if (request != NULL && !wants_more)
         request_free(request);
+    else if (request != NULL && !repeat(request) &&
+             !document_queue_add(request->task.queue, &request->wait, &problem))
+        refuse(request, &problem);
 }
 
 struct web_held *web_held_new(void)

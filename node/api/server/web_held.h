@@ -12,6 +12,7 @@ struct web_held;
 // The work on one request.
 struct web_task {
     // One attempt. Fills the reply, or leaves it unchanged and returns false to be called again.
+    // After a reply with has_parts, each further one is the next part, or a problem that ends them.
     bool (*fill)(void *state, struct document_progress *progress, struct http_reply *reply);
     void (*free)(void *state);
     void *state;
@@ -26,7 +27,7 @@ void web_held_serve(struct web_held *held, struct http_server *server);
 // Makes the first attempt, and holds the request if it needs more. Takes over task->state.
 void web_held_answer(struct web_held *held, const struct web_task *task,
                      const struct api_call *call, struct http_reply *reply);
-// Forgets the request if it waits: its client has left.
-void web_held_forget(struct web_held *held, uint64_t ticket);
+// As http_part_sent, and for a waiting request whose client has left. Ignores other tickets.
+void web_held_continue(struct web_held *held, uint64_t ticket, bool wants_more);
 
 #endif

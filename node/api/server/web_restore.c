@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include "node/api/backup/kept.h"
 #include "node/api/backup/upload.h"
 #include "node/base/memory.h"
 #include "node/config/setup.h"
@@ -46,7 +47,7 @@ struct web_restore {
     struct api_problem problem; // why the upload has failed; status 0 if it has not
 };
 
-enum { UPLOAD, OFFSET, BYTES, IDENTITY, PROXY };
+enum { UPLOAD, OFFSET, BYTES, IDENTITY, PROXY, TAKE };
 
 static const struct api_parameter parameters[] = {
     [UPLOAD] = {"upload", API_NAME, .min = 1, .max = HTTP_UPLOAD_KEY_SIZE - 1,
@@ -63,6 +64,10 @@ static const struct api_parameter parameters[] = {
     [PROXY] = {"proxy", API_NAME, .min = 1, .max = API_TEXT_SIZE - 1, .has_no_default = true,
                .meaning = "In the first request: the proxy of the restored node. Without it, that "
                           "of this node stays, or else that of the backup."},
+    [TAKE] = {"take", API_WORD, .words = "data all",
+              .meaning = "In the first request: `all` also takes accounts, audit log, Stratum V2 "
+                         "keys and secret from a backup of this node. A token gets 403, and keeps "
+                         "accounts and audit log with any backup."},
 };
 
 static const struct column columns[] = {
@@ -72,7 +77,7 @@ static const struct column columns[] = {
     COLUMN("received", restore_answer, received, INTEGER, "Bytes of the file that the node has."),
     COLUMN("piece_max", restore_answer, piece_max, INTEGER, "Largest body of a request, in bytes."),
     COLUMN("note", restore_answer, note.text, TEXT,
-           "What the owner should know of the restored settings; null before the check has ended.",
+           "What the owner should know of the restore; null before the check has ended.",
            .null = IF_ZERO),
 };
 static const struct schema schema = SCHEMA(restore_answer, columns);
@@ -85,7 +90,7 @@ const struct api_route web_restore_route = {
     API_PARAMETERS(parameters),
     .takes_bytes = true,
     .schema = &schema,
-    .summary = "Replace keys, accounts, settings and records by those of a backup.",
+    .summary = "Replace settings and records by those of a backup, and keep the old store.",
     .doc = "The first request has `bytes` and no body. The next ones have `upload`, `offset` and a "
            "piece of the file of `backup.tar`. Then repeat a request with `upload` alone until "
            "`state` is `restarting`. A file that is too large is answered with 413, and one that "
@@ -241,6 +246,8 @@ static struct backup_upload *make_upload(const struct web_restore_options *optio
     machine->config = *options->config;
     machine->argc = options->argc;
     machine->argv = options->argv;
+    machine->takes_all = strcmp(call->values[TAKE].text, "all") == 0;
+    machine->kept = call->identity.token[0] != '\0' ? KEPT_ACCOUNTS | KEPT_AUDIT : 0;
     machine->has_node = options->setup_address == NULL;
     if (!machine->has_node && strcmp(options->setup_address, machine->config.http_listen) != 0)
         (void)config_setup_set(&machine->config, "http-listen", options->setup_address, &ignored);
@@ -270,6 +277,11 @@ static void begin(struct web_restore *restore, const struct api_call *call,
                   " GB, and the limit is %d GB. Check that it is a backup of shoal.",
                   (bytes + GIGABYTE - 1) / GIGABYTE, BACKUP_UPLOAD_GB_MAX);
         http_reply_fail(reply, 413, "bytes", detail.text);
+        return;
+    }
+    if (call->identity.token[0] != '\0' && strcmp(call->values[TAKE].text, "all") == 0) {
+        http_reply_fail(reply, 403, "take",
+                        "Tokens cannot change accounts. Sign in with a name and a password.");
         return;
     }
     if (restore->has_job || is_committed(restore)) {

@@ -82,6 +82,7 @@ static bool check_credentials(struct web_server *web, struct api_call *call,
     switch (access_check(web->dashboard->access, &credentials, call->now, &call->identity,
                          &reply->retry_after_s)) {
     case ACCESS_GRANTED:
+        reply->is_signed_in = call->identity.role != API_PUBLIC;
         return true;
     case ACCESS_LIMITED:
         return http_reply_fail(reply, 429, NULL,
@@ -289,12 +290,13 @@ static void on_stream_closed(void *context, uint64_t ticket)
 static void on_abandoned(void *context, uint64_t ticket)
 {
     struct web_server *web = context;
-    web_held_forget(web->held, ticket);
+    web_held_continue(web->held, ticket, false);
 }
 
 static void on_part_sent(void *context, uint64_t ticket, bool wants_more)
 {
     struct web_server *web = context;
+    web_held_continue(web->held, ticket, wants_more);
     web_backup_part_sent(&web->backup, ticket, wants_more);
     web_workers_part_sent(&web->workers, web->http, ticket, wants_more);
 }

@@ -94,6 +94,7 @@ bool settings_seeds_check_private(struct settings_change *change, const char *me
                                   const struct invitation *invitation);
 // True if first-node is in force after the change. Call it in a test.
 bool settings_is_first_node(const struct settings_change *change);
+bool settings_seeds_create_secret(struct settings_change *change, const char *member);
 // Sets the keys of the members rendezvous, first_node, private and secret.
 bool settings_seeds_edit_switches(struct settings_change *change);
 // Sets the seeds from the text of the member seeds: a list of them, or an invitation to the pool.

@@ -1,13 +1,15 @@
 // Creates a pool for the card of the pool: the defaults of the chain, and the operator's name and
 // hashrate.
 #include <ctype.h>
+#include <string.h>
 #include "node/api/settings/card.h"
 #include "node/base/text/units.h"
 #include "node/io/pool/choices.h"
 
 bool settings_read_hashrate(const char *text, double *hashrate, struct error *sentence)
 {
-    if (text[0] == '\0')
+    // A bare number would count as H/s, which hardly any owner means.
+    if (text[strspn(text, "0123456789., ")] == '\0')
         return error_set(sentence,
                          "Enter a hashrate with its unit, such as 1200 GH/s or 1.2 TH/s.");
     return units_parse_hashrate(text, hashrate, sentence) ||
@@ -23,7 +25,8 @@ static bool set_name(struct settings_change *change, struct pool *pool)
     for (char *c = name; *c != '\0'; c++)
         *c = *c == ' ' || *c == '_' ? '-' : (char)tolower((unsigned char)*c);
     return pool_set(pool, "name", name, &wrong) ||
-           settings_fail(change, "pool_name", "Use 1 to 32 letters and digits.");
+           settings_fail(change, "pool_name",
+                         "Use 1 to 32 of these: a to z, digits, spaces and hyphens.");
 }
 
 bool settings_new_pool_make(struct settings_change *change, const struct chain_params *chain,

@@ -182,6 +182,14 @@ static bool set_pool(struct settings_change *change, struct pool_wish *wish)
     return settings_set(change, "pool", "pool", value) && set_joining(change, wish);
 }
 
+// The page always sends the check box, but a program may omit it.
+static bool stay_private(struct settings_change *change, const struct pool_wish *wish)
+{
+    return !wish->is_new || change->before.secret[0] == '\0' || change->setup.secret[0] != '\0' ||
+           settings_member_switch(change, "private") != CONFIG_AUTO ||
+           settings_seeds_create_secret(change, "private");
+}
+
 static bool leave_pool(struct settings_change *change, struct pool_wish *wish)
 {
     char path[CONFIG_PATH_SIZE];
@@ -196,7 +204,7 @@ static bool leave_pool(struct settings_change *change, struct pool_wish *wish)
         config_copy_key(&change->setup, &wish->earlier, key);
     config_setup_remove(&change->setup, "leave-pool"); // from follow_store
     change->needs_restart = true;
-    return set_pool(change, wish) && set_daemons(change, wish);
+    return set_pool(change, wish) && stay_private(change, wish) && set_daemons(change, wish);
 }
 
 // An invitation to the current pool brings more ways to find its nodes.
@@ -243,9 +251,9 @@ static bool complete_pool(struct settings_change *change, struct pool_wish *wish
     return settings_set(change, "seeds", "first-node", resumes_store(change) ? "0" : "1");
 }
 
-static bool leaves_store(const struct settings_change *change)
+static bool leaves_store(const struct settings_change *change, const struct pool *next)
 {
-    return !hash_is_zero(&change->stored.id) && !hash_equal(&change->stored.id, &change->pool.id);
+    return !hash_is_zero(&change->stored.id) && !hash_equal(&change->stored.id, &next->id);
 }
 
 // A node that has lost its `pool` setting has a store, and the page has warned of that.
@@ -256,7 +264,8 @@ static bool follow_store(struct settings_change *change)
     pool_earlier_id(&change->stored.id, id);
     if (resumes_store(change) && !settings_has_way_in(&change->setup, &change->pool))
         return settings_set(change, "pool", "first-node", "0");
-    return !leaves_store(change) || config_setup_set(&change->setup, "leave-pool", id, &ignored);
+    return !leaves_store(change, &change->pool) ||
+           config_setup_set(&change->setup, "leave-pool", id, &ignored);
 }
 
 // Keys that were saved before stay, unless they contradict the choice: a node that joins is not the
@@ -280,7 +289,7 @@ static bool enter_pool(struct settings_change *change, struct pool_wish *wish)
     if (is_public || wish->seeds.count > 0 || wish->invitation.pool_size > 0 ||
         !change->setup.is_first_node)
         config_setup_remove(&change->setup, "first-node");
-    if (is_public || wish->is_new)
+    if (is_public || wish->is_new || leaves_store(change, &wish->pool))
         config_setup_remove(&change->setup, "secret");
     if (wish->is_new)
         config_setup_remove(&change->setup, "seed");
@@ -348,7 +357,7 @@ static bool test_first(struct settings_change *change)
 {
     const struct config *fresh = &change->fresh;
     struct error error;
-    if (leaves_store(change) &&
+    if (leaves_store(change, &change->pool) &&
         !pool_earlier_check_change(fresh, &change->stored, &change->pool, &error))
         return settings_fail(change, NULL, error.text);
     if (!test_keys(change) || !settings_daemon_test(change))
@@ -372,7 +381,8 @@ static bool test(struct settings_change *change)
     char daemon[SETTINGS_RESULT_SIZE];
     const struct pool *pool = &change->pool;
     if (change->is_first_start)
-        return test_first(change) && (!leaves_store(change) || keep_left(change, &change->stored));
+        return test_first(change) &&
+               (!leaves_store(change, &change->pool) || keep_left(change, &change->stored));
     bool may_search = swarm_wants_rendezvous(&change->fresh, pool);
     if (hash_equal(&pool->id, &change->left.id))
         return settings_has_changes(change) ? settings_seeds_test(change, !may_search)

@@ -144,7 +144,7 @@ static bool edit_switch(struct settings_change *change, const char *member, cons
            settings_set(change, member, key, is_on ? "0" : "1");
 }
 
-static bool create_secret(struct settings_change *change, const char *member)
+bool settings_seeds_create_secret(struct settings_change *change, const char *member)
 {
     uint8_t secret[CONFIG_SECRET_SIZE];
     char text[2 * CONFIG_SECRET_SIZE + 1];
@@ -183,7 +183,7 @@ static bool replace_secret(struct settings_change *change)
     if (!change->has_created_secret && strcasecmp(change->setup.secret, before->secret) != 0)
         return settings_fail(change, "new_secret",
                              "Another field changes the secret, too. Use only one of them.");
-    return create_secret(change, "new_secret");
+    return settings_seeds_create_secret(change, "new_secret");
 }
 
 static bool edit_secret(struct settings_change *change)
@@ -196,7 +196,7 @@ static bool edit_secret(struct settings_change *change)
     if (text[0] == '\0' && (choice == CONFIG_AUTO || (choice == CONFIG_ON) == is_private))
         return true;
     if (text[0] == '\0' && choice == CONFIG_ON)
-        return create_secret(change, "secret");
+        return settings_seeds_create_secret(change, "secret");
     bool is_set = text[0] == '\0' || config_parse_secret(text, secret)
                       ? settings_set(change, "secret", "secret", text)
                       : settings_fail(change, "secret",

@@ -78,10 +78,13 @@ static bool edit_fall_back(struct settings_change *change)
                           !json_is_present(settings_value(change, "password"));
     if (!edit_pools(change) || !check_user(change))
         return false;
-    if (keeps_password && json_is_present(settings_value(change, "urls")) && has_new_pool(change))
+    keeps_password = keeps_password && json_is_present(settings_value(change, "urls"));
+    if (keeps_password && has_new_pool(change))
         return settings_fail(change, "password",
-                             "Enter the password again. The node does not send a stored one to "
-                             "another pool.");
+                             "Enter the password again, or remove it. The node does not send a "
+                             "stored one to another pool.");
+    if (keeps_password && settings_holder(change, "upstream-url")->upstream_url.count == 0)
+        config_setup_remove(&change->setup, "upstream-password");
     return settings_set_member(change, "user", "upstream-user") &&
            settings_set_member(change, "share", "upstream-share") &&
            settings_set_member(change, "password", "upstream-password");
@@ -90,17 +93,28 @@ static bool edit_fall_back(struct settings_change *change)
 static bool test_fall_back(struct settings_change *change)
 {
     struct error problem;
+    struct pool_url pool;
+    struct config_list tried = {.count = 0};
     const struct config_list *urls = &change->fresh.upstream_url;
     // A configured pool that is down must not hold up the first start.
     if (change->is_first_start && !json_is_present(settings_value(change, "urls")))
         return true;
-    snprintf(change->result, sizeof(change->result), "%s",
-             urls->count == 0 ? "The node has no fall-back pool."
-                              : "Each pool accepts a connection and a subscription. User name and "
-                                "password were not tested.");
-    return (trial_ports_check_foreign(urls, settings_trial_proxy(change), &change->running,
+    // Nor must it hold up a change, which may be the remedy for its failure.
+    for (size_t i = 0; i < urls->count; i++) {
+        if (change->is_test || change->is_first_start ||
+            !pool_url_parse(urls->items[i], &pool, &problem) ||
+            !has_pool(&change->before.upstream_url, &pool))
+            memcpy(tried.items[tried.count++], urls->items[i], sizeof(tried.items[0]));
+    }
+    snprintf(change->result, sizeof(change->result),
+             tried.count == 0
+                 ? "The node has no %sfall-back pool."
+                 : "Each %spool accepts a connection and a subscription. User name and "
+                   "password were not tested.",
+             tried.count < urls->count ? "new " : "");
+    return (trial_ports_check_foreign(&tried, settings_trial_proxy(change), &change->running,
                                       &problem) &&
-            trial_upstream_run(urls, settings_trial_proxy(change), &problem)) ||
+            trial_upstream_run(&tried, settings_trial_proxy(change), &problem)) ||
            settings_fail(change, "urls", problem.text);
 }
 

@@ -222,7 +222,7 @@ bool sink_found(struct sink *sink, enum found found)
 void sink_put_json(struct sink *sink, const struct buffer *rows)
 {
     const struct json_writer *writer = sink->out;
-    assert(sink->format == &sink_json && is_list(sink) && !sink->has_rows);
+    assert(sink->format->end == sink_json.end && is_list(sink) && !sink->has_rows);
     begin_list(sink);
     sink->has_rows = true;
     write_bytes(writer->out, rows->data, rows->size);

@@ -126,7 +126,7 @@ static void add_cell(void *out, const char *name, const struct column *column,
         units_coins(cell->u64, text);
     else if (column->unit == UNIT_AMOUNT)
         snprintf(text, sizeof(text), "%.2f", cell_number(cell));
-    else if (csv->form == CSV_PLAIN)
+    else if (csv->form == CSV_PLAIN || column->type == COLUMN_BOOL)
         write_plain(column, cell, text);
     else if (column->type == COLUMN_TIME)
         calendar_write_time(cell->i64, zone_offset(csv->zone, cell->i64), text);

@@ -55,6 +55,18 @@ static const struct column priced_columns[] = {
 };
 static const struct schema priced_schema = SCHEMA(priced_row, priced_columns);
 
+// Spreadsheets get a last column that plain files have in the middle.
+static const struct column sheet_columns[] = {
+    INLINE(priced_row, payment, payment_csv_row_schema),
+    COLUMN("mature", priced_row, payment.is_mature, BOOL, NULL, .csv_head = "mature"),
+};
+static const struct column priced_sheet_columns[] = {
+    INLINE_SELF(priced_row, priced_schema),
+    COLUMN("mature", priced_row, payment.is_mature, BOOL, NULL, .csv_head = "mature"),
+};
+static const struct schema sheet_schema = SCHEMA(priced_row, sheet_columns);
+static const struct schema priced_sheet_schema = SCHEMA(priced_row, priced_sheet_columns);
+
 static const struct column note_columns[] = {COLUMN("text", payment_csv_note, text, TEXT, NULL)};
 const struct schema payment_csv_note_schema = SCHEMA(payment_csv_note, note_columns);
 
@@ -179,18 +191,16 @@ static struct priced_row price_row(struct payment_csv *file, const struct paymen
     return priced;
 }
 
-static void write_table(struct payment_csv *file, const void **order, struct buffer *out)
+static size_t write_row(struct payment_csv *file, const struct payment_csv_row *payment)
 {
-    const bool is_priced = has_prices(file);
-    qsort(order, file->rows_count, sizeof(*order), compare_rows);
-    csv_begin(&file->csv, is_priced ? &priced_schema : &payment_csv_row_schema, out);
-    for (size_t i = 0; i < file->rows_count; i++) {
-        const struct priced_row row = price_row(file, order[i]);
-        if (is_priced)
-            CSV_ADD(&file->csv, &row);
-        else
-            CSV_ADD(&file->csv, &row.payment);
-    }
+    const struct priced_row row = price_row(file, payment);
+    if (file->only_counts)
+        return 1;
+    if (file->csv.schema == &payment_csv_row_schema)
+        CSV_ADD(&file->csv, &row.payment);
+    else
+        CSV_ADD(&file->csv, &row);
+    return 1;
 }
 
 // Writes rows[0]. For Koinly, it adds up all rows of that block. Returns the number of rows used.
@@ -198,6 +208,10 @@ static size_t write_income(struct payment_csv *file, const void *const *rows, si
 {
     struct payment_csv_row sum = *(const struct payment_csv_row *)rows[0];
     size_t count = 1;
+    if (!sum.is_mature) {
+        file->immature++;
+        return count;
+    }
     while (file->program == TAX_PROGRAM_KOINLY && count < left &&
            compare_blocks(&sum, rows[count]) == 0)
         sum.amount_sats += ((const struct payment_csv_row *)rows[count++])->amount_sats;
@@ -212,7 +226,10 @@ static size_t write_income(struct payment_csv *file, const void *const *rows, si
                                       .addresses_count = count,
                                       .value = priced.value,
                                       .currency = priced.currency};
-    tax_program_add(file->program, &file->csv, &income);
+    if (!file->only_counts)
+        tax_program_add(file->program, &file->csv, &income);
+    file->has_sums |= count > 1;
+    file->without_txid += income.txid == NULL;
     return count;
 }
 
@@ -237,26 +254,40 @@ static void note_imported_values(struct payment_csv *file, enum coin coin)
                              prices->currency != NULL ? prices->currency : "that of the prices");
 }
 
-static void write_import(struct payment_csv *file, const void **order, struct buffer *out)
+static void note_import(struct payment_csv *file)
 {
-    size_t written = 0, without_txid = 0;
-    qsort(order, file->rows_count, sizeof(*order), compare_rows_by_block);
-    csv_begin(&file->csv, tax_program_schema(file->program), out);
-    for (size_t i = 0; i < file->rows_count; written++) {
-        without_txid += hash_is_zero(&((const struct payment_csv_row *)order[i])->txid);
-        i += write_income(file, order + i, file->rows_count - i);
-    }
-    if (written < file->rows_count)
+    char day[CALENDAR_TEXT_SIZE];
+    calendar_write_day(zone_day(file->csv.zone, file->mature_at_s) + 1, CALENDAR_DAY, day);
+    if (file->immature > 0)
+        payment_csv_add_note(file,
+                             "Payments that are not yet mature are left out (%zu), because their "
+                             "blocks can still be replaced. Make the file again on %s or later.",
+                             file->immature,
+                             file->mature_at_s == 0 ? "the third day from now" : day);
+    if (file->has_sums)
         payment_csv_add_note(file, "Payments of one transaction to several addresses are added up "
                                    "in one row. Check in the file for spreadsheets that all "
                                    "addresses are yours.");
-    if (without_txid > 0)
+    if (file->without_txid > 0)
         payment_csv_add_note(file,
                              "Some payments have no transaction id (%zu). A later file may have "
                              "it: importing both would count them twice.",
-                             without_txid);
+                             file->without_txid);
     for (enum coin coin = COIN_OWN; coin < COINS_RECORDED_MAX; coin++)
         note_imported_values(file, coin);
+}
+
+static void note_sheet_values(struct payment_csv *file, enum coin coin)
+{
+    const struct prices *prices = &file->prices[coin];
+    if (prices->currency != NULL)
+        payment_csv_add_note(file, "Prices and values of %s are in %s.", file->labels[coin],
+                             prices->currency);
+    if (prices->count > 0 && file->unpriced[coin] > 0)
+        payment_csv_add_note(file,
+                             "Payments of %s without a price have an empty value (%zu): they are "
+                             "older than its first price.",
+                             file->labels[coin], file->unpriced[coin]);
 }
 
 static void note_old_prices(struct payment_csv *file, enum coin coin)
@@ -301,17 +332,46 @@ static void note_unused_lines(struct payment_csv *file, enum coin coin)
     }
 }
 
-void payment_csv_write(struct payment_csv *file, struct buffer *out)
+static const struct schema *schema_of(const struct payment_csv *file)
 {
+    if (file->program != TAX_PROGRAM_NONE)
+        return tax_program_schema(file->program);
+    if (file->csv.form == CSV_PLAIN)
+        return has_prices(file) ? &priced_schema : &payment_csv_row_schema;
+    return has_prices(file) ? &priced_sheet_schema : &sheet_schema;
+}
+
+void payment_csv_write_rows(struct payment_csv *file, struct buffer *out)
+{
+    const bool is_import = file->program != TAX_PROGRAM_NONE;
     const void **order = memory_new(file->rows_count + 1, sizeof(*order));
     for (size_t i = 0; i < file->rows_count; i++)
         order[i] = &file->rows[i];
-    if (file->program == TAX_PROGRAM_NONE)
-        write_table(file, order, out);
-    else
-        write_import(file, order, out);
+    qsort(order, file->rows_count, sizeof(*order),
+          is_import ? compare_rows_by_block : compare_rows);
+    if (file->csv.schema == NULL)
+        csv_begin(&file->csv, schema_of(file), out);
+    file->csv.out = out;
+    for (size_t i = 0; i < file->rows_count;) {
+        i += is_import ? write_income(file, order + i, file->rows_count - i)
+                       : write_row(file, order[i]);
+        if (file->drain != NULL)
+            file->drain(out);
+    }
     free(order);
+    free(file->rows);
+    file->rows = NULL;
+    file->rows_count = file->rows_capacity = 0;
+}
+
+void payment_csv_write(struct payment_csv *file, struct buffer *out)
+{
+    payment_csv_write_rows(file, out);
+    if (file->program != TAX_PROGRAM_NONE)
+        note_import(file);
     for (enum coin coin = COIN_OWN; coin < COINS_RECORDED_MAX; coin++) {
+        if (file->csv.form != CSV_PLAIN)
+            note_sheet_values(file, coin);
         note_old_prices(file, coin);
         note_unused_lines(file, coin);
     }

@@ -45,12 +45,18 @@ struct payment_csv {
     const char *labels[COINS_RECORDED_MAX]; // coins that may have prices, named as in the rows
     // If no coin has prices, the file omits the columns price and value.
     struct prices prices[COINS_RECORDED_MAX];
-    // The added rows
+    void (*drain)(struct buffer *out); // may take the text after each row; NULL: none
+    bool only_counts;                  // rows count for the notes, but are not written
+    int64_t mature_at_s;               // when all added payments should be mature; 0: they are
+    // The added rows that are not written yet
     struct payment_csv_row *rows;
     size_t rows_count, rows_capacity;
     struct payment_csv_note *notes;
     size_t notes_count, notes_capacity;
-    // Set by payment_csv_write
+    // Set while writing
+    bool has_sums;                       // a row adds up several payments
+    size_t immature;                     // payments that a tax program does not get
+    size_t without_txid;                 // rows for a tax program
     size_t unpriced[COINS_RECORDED_MAX]; // rows in which price and value are empty
     struct old_prices old[COINS_RECORDED_MAX];
 };
@@ -66,7 +72,10 @@ void payment_csv_add(struct payment_csv *file, const struct payment_csv_row *row
 // A note that repeats the previous one is left out: two pages can have rows of one address.
 void payment_csv_add_note(struct payment_csv *file, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
-// Writes the payments, the oldest first, and then the notes. Adds notes about old prices and about
+// Writes the added payments, the oldest first, and frees them. The first call begins with the
+// header. The payments of one block must be in one call.
+void payment_csv_write_rows(struct payment_csv *file, struct buffer *out);
+// Writes the remaining payments, and then the notes. Adds notes about old prices and about
 // lines without a price. Plain files and files for tax programs contain no notes, so the caller
 // must show them. Call it once.
 void payment_csv_write(struct payment_csv *file, struct buffer *out);

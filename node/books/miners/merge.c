@@ -1,4 +1,4 @@
-//   RECORD_MINED_HERE     script                            -> 1; 0 for a guest; nothing if unknown
+//   RECORD_MINED_HERE     script                            -> enum mined_mark; nothing if unknown
 //   RECORD_EARLIER_WORK   coin || key of RECORD_WORK_DAY    -> the work for a coin of earlier pools
 //   RECORD_WORK_ADDED     pool id                           -> nothing; see miners_merge
 #include "node/books/miners/merge.h"
@@ -6,15 +6,31 @@
 #include "node/books/miners/miner_book_parts.h"
 #include "node/books/miners/work_list.h"
 
+static const struct merge_place mined_here = {.kind = RECORD_MINED_HERE};
+
+static bool has_mined(struct pool_merge *merge, struct bytes_view script)
+{
+    uint8_t mark = MINED_AS_GUEST;
+    struct buffer value;
+    buffer_init_fixed(&value, &mark, 1);
+    return pool_merge_get(merge, mined_here, script, &value) != FOUND_NO && mark != MINED_NOTHING;
+}
+
+// The mark of an address that has mined is replaced only by that of the owner.
+static bool add_mark(void *merge, struct bytes_view script, struct bytes_view mark)
+{
+    if ((mark.size > 0 && mark.data[0] == MINED_AS_OWNER) || !has_mined(merge, script))
+        pool_merge_put(merge, mined_here, script, mark);
+    return true;
+}
+
 static bool add_address(void *merge, struct bytes_view script, struct bytes_view value)
 {
-    static const uint8_t is_owner = 1, is_guest = 0;
-    const struct merge_place place = {.kind = RECORD_MINED_HERE};
-    if (miner_book_read_address(value).origin == ORIGIN_GUEST)
-        pool_merge_add(merge, place, script, (struct bytes_view){&is_guest, 1});
-    else
-        pool_merge_put(merge, place, script, (struct bytes_view){&is_owner, 1});
-    return true;
+    const struct saved_address saved = miner_book_read_address(value);
+    uint8_t mark = saved.origin == ORIGIN_GUEST ? MINED_AS_GUEST : MINED_AS_OWNER;
+    if (!saved.is_counted && !has_mined(merge, script))
+        mark = MINED_NOTHING;
+    return add_mark(merge, script, (struct bytes_view){&mark, 1});
 }
 
 static bool see_last_share(void *context, struct bytes_view script, struct bytes_view value)
@@ -162,7 +178,7 @@ void miners_merge(struct pool_merge *merge, const struct env *env, bool is_separ
     days.adds = is_separate && begin_adding(merge);
     pool_merge_kind(merge, RECORD_WORK_ADDED);
     // First, so that a guest's login does not hide that the owner has used an address before.
-    pool_merge_kind(merge, RECORD_MINED_HERE);
+    pool_merge_each(merge, mined_here, add_mark, merge);
     pool_merge_each(merge, (struct merge_place){.kind = RECORD_ADDRESS}, add_address, merge);
     for (unsigned i = 0; i < COINS_RECORDED_MAX; i++) {
         if (!pool_merge_coin(merge, i, &days.coin) || chain_params_is_aux(days.coin.chain))

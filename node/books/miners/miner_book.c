@@ -135,21 +135,23 @@ static bool has_share_of(const struct best_shares *list, const char *worker)
     return false;
 }
 
-// Keeps the address's best shares of other workers. The list may have had no room for their best.
-static void drop_best_of(struct payout_group *group, const struct worker *dropped)
+// The list may have had no room for the best shares of the other workers.
+void group_drop_best(const struct miner_book *book, struct payout_group *group,
+                     const struct worker *dropped)
 {
     struct best_shares *old = group->best;
     struct worker_walk walk = worker_order_walk(&group->workers, 0);
     group->best = NULL;
     group->best_bar = 0;
-    for (size_t i = 0; dropped != NULL && old != NULL && i < old->count; i++) {
+    for (size_t i = 0; old != NULL && i < old->count; i++) {
         const struct best_share *share = &old->items[i];
-        if (strcmp(share->worker, dropped->entry->name) != 0)
+        const struct worker *finder = miner_book_worker(book, &group->payout, share->worker);
+        if (finder == NULL || (finder != dropped && !finder->is_removed))
             group_add_best(group, share->difficulty, share->at, share->worker);
     }
     for (const struct worker *worker; (worker = worker_order_next(&walk)) != NULL;) {
         const struct tally *tally = &worker->tally;
-        if (!has_share_of(old, worker->entry->name))
+        if (!worker->is_removed && !has_share_of(old, worker->entry->name))
             group_add_best(group, tally->best_difficulty, tally->best_at, worker->entry->name);
     }
     const struct best_share best =
@@ -175,7 +177,9 @@ void miner_book_reset_best(struct miner_book *book, const struct script *payout,
         worker->tally.best_at.ms = 0;
         worker->is_changed = true;
     }
-    drop_best_of(group, named);
+    if (named == NULL && group->best != NULL)
+        group->best->count = 0;
+    group_drop_best(book, group, named);
     keep_some(book, worker_order_walk(&group->workers, 0), group->workers.count, now);
     miner_book_keep_group(book, group, now);
 }

@@ -48,7 +48,8 @@ struct work_days *miner_book_days(struct miner_book *book);
 void miner_book_connected(struct miner_book *book, const struct stratum_session_view *session,
                           struct now now);
 void miner_book_gone(struct miner_book *book, struct channel_id channel, struct now now);
-void miner_book_checked(struct miner_book *book, const struct stratum_checked_share *checked,
+// Returns true for the first accepted share of a session.
+bool miner_book_checked(struct miner_book *book, const struct stratum_checked_share *checked,
                         struct now now);
 // Replaces miner_book_gone if the node has ended the session for no fault of the miner.
 void miner_book_sent_away(struct miner_book *book, struct channel_id channel, struct now now);
@@ -94,7 +95,8 @@ struct miner_figures {
 
 struct miner_view {
     struct script payout;
-    bool is_guest; // only guests have used the address
+    bool is_guest;        // only guests have used the address
+    bool has_only_logins; // its payments are not this node's income
     size_t workers_count;
     uint32_t connections;
     uint32_t aux_connections; // those with an address on the auxiliary chain
@@ -257,5 +259,12 @@ bool miner_book_each_stretch(const struct miner_book *book, const struct script 
                              const struct miner_span *span,
                              void (*visit)(void *context, const struct miner_stretch *stretch),
                              void *context);
+
+// When the miners of a span first came, and their last accepted share, in s since 1970; 0: never.
+struct miner_times {
+    int64_t came_at, share_at;
+};
+struct miner_times miner_book_times(const struct miner_book *book, const struct script *payout,
+                                    const struct miner_span *span);
 
 #endif

@@ -124,6 +124,19 @@ bool miner_book_each_stretch(const struct miner_book *book, const struct script 
     return is_read;
 }
 
+struct miner_times miner_book_times(const struct miner_book *book, const struct script *payout,
+                                    const struct miner_span *span)
+{
+    const struct payout_group *group =
+        payout == NULL ? book->whole : miner_book_group(book, payout);
+    const struct worker *worker =
+        span->worker == NULL ? NULL : miner_book_worker(book, payout, span->worker);
+    if (group == NULL || book->groups_count == 0)
+        return (struct miner_times){0};
+    const struct tally *tally = worker == NULL ? &group->tally : &worker->tally;
+    return (struct miner_times){came_at_s(tally, span->now), wall_seconds(tally->share_at)};
+}
+
 static int64_t clamp(int64_t value, int64_t low, int64_t high)
 {
     return value < low ? low : value > high ? high : value;

@@ -64,6 +64,7 @@ static void replay_group(void *context, struct payout_group *group, const struct
     if (sum->work > sum->own_work)
         replay_rate(book, &group->foreign_rate, sum->work - sum->own_work, group->tally.share_at,
                     row);
+    group->is_counted |= sum->accepted > 0;
     replay_tally(book, &group->tally, &group->seen_at, row);
     group->has_new_figures = true;
     group_add_best(group, row->best_difficulty, time_of(row), row->name);

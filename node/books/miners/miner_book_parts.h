@@ -123,6 +123,9 @@ struct payout_group {
     // All its work at this node has had an auxiliary address. False if that is unknown, as for work
     // in earlier pools and releases: to refuse an unattended miner is the worse error.
     bool has_only_aux_work;
+    // The address belongs into the tax file: the node has accepted a share of it, or an earlier
+    // release has counted it as the owner's.
+    bool is_counted;
     // Another address has taken its place. It is freed once its workers are forgotten.
     bool is_evicted;
     size_t index;                    // its position in book->groups
@@ -191,6 +194,7 @@ struct session_owner {
     struct channel_id channel; // must be first: the key in book->sessions
     struct payout_group *group;
     bool has_aux_address;
+    bool has_share; // an accepted one
     // It is NULL if the book had no room, or if a guest uses the name of one of the owner's
     // workers.
     struct worker *worker;
@@ -237,6 +241,9 @@ void worker_facts_set_text(char *field, size_t size, const char *text);
 void tally_count(struct tally *tally, size_t verdict, uint64_t shares);
 void group_add_best(struct payout_group *group, double difficulty, struct wall_time at,
                     const char *worker);
+// Drops the address's best shares of its removed workers, and of `dropped` unless that is NULL.
+void group_drop_best(const struct miner_book *book, struct payout_group *group,
+                     const struct worker *dropped);
 // True if a connected worker has had no accepted share for longer than luck explains.
 bool worker_is_silent(const struct worker *worker, struct now now);
 // The time of its last accepted share, or of one that it has passed on as a proxy.
@@ -311,6 +318,7 @@ bool miner_book_load(struct miner_book *book, struct now now);
 struct saved_address {
     struct wall_time share_at;
     enum miner_origin origin;
+    bool is_counted;
 };
 struct saved_address miner_book_read_address(struct bytes_view value);
 void miner_book_keep_group(const struct miner_book *book, struct payout_group *group,

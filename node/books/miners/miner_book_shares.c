@@ -218,7 +218,20 @@ static void note_aux_work(const struct miner_book *book, const struct session_ow
     miner_book_keep_aux_only(book, group, now);
 }
 
-void miner_book_checked(struct miner_book *book, const struct stratum_checked_share *checked,
+// True for the first one. The address goes into the next commit, which a found block hastens.
+static bool note_share(const struct miner_book *book, struct session_owner *owner, struct now now)
+{
+    if (owner->has_share)
+        return false;
+    owner->has_share = true;
+    if (!owner->group->is_counted) {
+        owner->group->is_counted = true;
+        miner_book_keep_group(book, owner->group, now);
+    }
+    return true;
+}
+
+bool miner_book_checked(struct miner_book *book, const struct stratum_checked_share *checked,
                         struct now now)
 {
     struct session_owner *owner = map_find_number(book->sessions, checked->channel.number);
@@ -250,4 +263,5 @@ void miner_book_checked(struct miner_book *book, const struct stratum_checked_sh
     }
     if (owner != NULL && owner->worker != NULL && is_good)
         note_work(owner->worker, now); // a proxy may not mine itself
+    return owner != NULL && is_good && note_share(book, owner, now);
 }

@@ -128,18 +128,32 @@ static uint32_t address_fields(struct codec *codec, struct payout_group *group,
     return workers;
 }
 
+// The fields after the origin in an address's record. Earlier releases have no `is_counted`: they
+// have counted each address of the owner from its login on.
+static void address_end_fields(struct codec *codec, struct payout_group *group)
+{
+    if (codec_is_reading(codec))
+        group->is_counted = group->origin != ORIGIN_GUEST || group->tally.work_accepted > 0;
+    if (continues(codec))
+        codec_u64(codec, "mark", &group->mark);
+    if (continues(codec))
+        codec_bool(codec, "is_counted", &group->is_counted);
+}
+
 struct saved_address miner_book_read_address(struct bytes_view value)
 {
     struct codec codec = codec_reader(CODEC_PACKED, value.data, value.size);
     struct tally_shape shape;
-    struct payout_group group = {.origin = ORIGIN_UNKNOWN};
+    struct payout_group group = {.origin = ORIGIN_UNKNOWN, .is_counted = true};
     struct released_rings rings = {0};
     if (head_fields(&codec, ADDRESS_VERSION, &shape) &&
-        address_fields(&codec, &group, shape, &rings, (struct now){.wall = {0}}) == 0)
+        address_fields(&codec, &group, shape, &rings, (struct now){.wall = {0}}) == 0) {
         group.origin = origin_field(&codec, ORIGIN_UNKNOWN);
+        address_end_fields(&codec, &group);
+    }
     free(group.best);
     free(group.tally.carried);
-    return (struct saved_address){group.tally.share_at, group.origin};
+    return (struct saved_address){group.tally.share_at, group.origin, group.is_counted};
 }
 
 // The part of a worker that the record of its address had in earlier releases.
@@ -206,7 +220,7 @@ void miner_book_keep_group(const struct miner_book *book, struct payout_group *g
     head_fields(&codec, ADDRESS_VERSION, &shape);
     address_fields(&codec, group, shape, NULL, now);
     origin_field(&codec, group->origin);
-    codec_u64(&codec, "mark", &group->mark);
+    address_end_fields(&codec, group);
     put(book, RECORD_ADDRESS, group_key(group), &out);
     group->is_changed = group->has_new_figures = false;
 }
@@ -370,10 +384,11 @@ static bool load_group(void *context, struct bytes_view key, struct bytes_view v
         released_rings_add(&load->sum, &rings);
         encode_rings(&rings, &load->rings[group->index]);
     }
-    if (workers == 0)
+    group->is_counted = true;
+    if (workers == 0) {
         group_set_origin(load->book, group, origin_field(&codec, ORIGIN_UNKNOWN));
-    if (workers == 0 && continues(&codec))
-        codec_u64(&codec, "mark", &group->mark);
+        address_end_fields(&codec, group);
+    }
     load_old_workers(&codec, load, group, workers, shape);
     return true;
 }
@@ -399,6 +414,7 @@ static bool load_figures(void *context, struct bytes_view key, struct bytes_view
     worker_fields(&codec, worker, &facts, shape, load->now);
     worker_set_origin(book, worker, origin_field(&codec, ORIGIN_UNKNOWN));
     worker_end_fields(&codec, worker, &facts, &worker->mark);
+    group->is_counted |= worker->tally.work_accepted > 0; // a repair may have lost its record
     worker_facts_set(book->facts, &worker->facts, &facts);
     return true;
 }

@@ -30,6 +30,7 @@ static void view_group(const struct payout_group *group, struct now now, struct 
 {
     view->payout = group->payout;
     view->is_guest = group->origin == ORIGIN_GUEST;
+    view->has_only_logins = !group->is_counted;
     view->workers_count = group->workers.count;
     view->connections = group->connections;
     view->aux_connections = group->aux_connections;

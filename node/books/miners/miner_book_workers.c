@@ -160,7 +160,7 @@ uint64_t miner_book_removal_sequence(const struct miner_book *book)
 size_t miner_book_remove(struct miner_book *book, const struct script *payout, const char *name,
                          struct now now)
 {
-    const struct payout_group *group = miner_book_group(book, payout);
+    struct payout_group *group = miner_book_group(book, payout);
     const struct worker *named = name == NULL ? NULL : miner_book_worker(book, payout, name);
     size_t removed = 0;
     if (group == NULL)
@@ -172,6 +172,10 @@ size_t miner_book_remove(struct miner_book *book, const struct script *payout, c
         book->removed_count += worker->is_removed ? 0 : 1;
         worker->is_removed = true;
         removed++;
+    }
+    if (removed > 0 && !group->is_evicted) {
+        group_drop_best(book, group, NULL);
+        miner_book_keep_group(book, group, now);
     }
     miner_book_forget_removed(book);
     return removed;

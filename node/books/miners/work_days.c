@@ -565,8 +565,14 @@ enum found work_days_next(const struct work_days *days, struct work_key *key)
     struct work_key next = {.day = INT64_MAX};
     if (!work_records_narrow(days->records, key, &next))
         return FOUND_LATER;
-    for (const struct work_address *address = TAILQ_FIRST(&days->table.all); address != NULL;
-         address = TAILQ_NEXT(address, in_all)) {
+    const size_t count = map_count(days->table.addresses);
+    const size_t first = work_table_seek(&days->table, &key->payout);
+    // Only the last step of a day visits all addresses.
+    for (size_t i = first; i < first + count; i++) {
+        const struct work_address *address = days->table.sorted[i % count];
+        if (next.day == key->day &&
+            (i >= count || script_compare(&address->payout, &next.payout) >= 0))
+            break;
         for (const struct open_day *day = address->days; day < address->days + OPEN_DAYS; day++) {
             if (day->has_work && day->number <= next.day)
                 work_key_narrow(key, &(struct work_key){day->number, address->payout}, &next);

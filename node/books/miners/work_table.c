@@ -13,11 +13,9 @@ void work_table_init(struct work_table *table, const struct env *env)
 
 void work_table_clear(struct work_table *table)
 {
-    for (struct work_address *next = TAILQ_FIRST(&table->all); next != NULL;) {
-        struct work_address *address = next;
-        next = TAILQ_NEXT(address, in_all);
-        work_table_remove(table, address);
-    }
+    for (size_t i = map_count(table->addresses); i > 0; i--)
+        work_table_remove(table, table->sorted[i - 1]);
+    free(table->sorted);
     map_free(table->addresses);
 }
 
@@ -32,6 +30,17 @@ struct work_address *work_table_find_address(const struct work_table *table,
     return map_find_number(table->addresses, key_of(table, payout));
 }
 
+static bool is_address_before(const void *address, const void *payout)
+{
+    return script_compare(&(*(struct work_address *const *)address)->payout, payout) < 0;
+}
+
+size_t work_table_seek(const struct work_table *table, const struct script *payout)
+{
+    return sorted_index(payout, table->sorted, map_count(table->addresses),
+                        sizeof(struct work_address *), is_address_before);
+}
+
 struct work_address *work_table_get_address(struct work_table *table, const struct script *payout)
 {
     struct work_address *address = work_table_find_address(table, payout);
@@ -42,6 +51,12 @@ struct work_address *work_table_get_address(struct work_table *table, const stru
     address->payout = *payout;
     for (size_t i = 0; i < OPEN_DAYS; i++)
         address->days[i].number = -1;
+    const size_t count = map_count(table->addresses), at = work_table_seek(table, payout);
+    table->sorted =
+        memory_grow(table->sorted, count, &table->sorted_capacity, sizeof(struct work_address *));
+    memmove(table->sorted + at + 1, table->sorted + at,
+            (count - at) * sizeof(struct work_address *));
+    table->sorted[at] = address;
     map_set_number(table->addresses, address->key, address);
     TAILQ_INSERT_TAIL(&table->all, address, in_all);
     TAILQ_INSERT_TAIL(&table->unlisted, address, in_unlisted);
@@ -145,7 +160,10 @@ void work_table_remove(struct work_table *table, struct work_address *address)
         entry_free(address->entries[i]);
     leave_unlisted(table, address);
     TAILQ_REMOVE(&table->all, address, in_all);
+    const size_t at = work_table_seek(table, &address->payout);
     map_remove_number(table->addresses, address->key);
+    memmove(table->sorted + at, table->sorted + at + 1,
+            (map_count(table->addresses) - at) * sizeof(struct work_address *));
     free(address->periods);
     free(address->entries);
     free(address);

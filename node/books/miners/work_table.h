@@ -58,6 +58,8 @@ enum work_walk { WALK_LOG, WALK_COMMIT, WALK_MERGE, WALKS_COUNT };
 
 struct work_table {
     struct map *addresses;
+    struct work_address **sorted; // the same, by script_compare
+    size_t sorted_capacity;
     TAILQ_HEAD(, work_address) all;
     TAILQ_HEAD(, work_address) unlisted; // addresses without a group, longest idle first
     size_t unlisted_count;
@@ -83,6 +85,8 @@ void work_table_tidy(const struct work_table *table, struct work_address *addres
 // Frees an address with all its entries.
 void work_table_remove(struct work_table *table, struct work_address *address);
 
+// The index in `sorted` of the first address that is not before this one.
+size_t work_table_seek(const struct work_table *table, const struct script *payout);
 // The index of the first entry after the name; for NULL, 0.
 size_t work_address_seek(const struct work_address *address, const char *after);
 // The index of the next entry of the cursor's address.

@@ -7,12 +7,12 @@
 #define KEY_SIZE        (HEIGHT_KEY_SIZE + 32)
 #define VALUE_SIZE      (1 + 32 + 4)
 // After this many records of other blocks, a seek is cheaper than reading on.
-#define MISSES_MAX 256
+#define MISSES_MAX 8
 // One step of the search runs on the event loop. These limit the records that it reads and adds.
 #define STEP_RECORDS 512
 #define STEP_BLOCKS  64
-// The most records that coinbases_may_have_time reads: twenty years with 2.5 blocks a day.
-#define TIMES_MAX 20000
+// The most records that coinbases_may_have_time reads: ten years with 2.7 blocks a day.
+#define TIMES_MAX 10000
 
 static void write_key(const struct block_coinbase *coinbase, uint8_t key[KEY_SIZE])
 {
@@ -128,9 +128,9 @@ enum found coinbases_complete(struct store *store, enum coin coin, struct paymen
                                                                     .from = {key, HEIGHT_KEY_SIZE},
                                                                     .visitor = complete_payments,
                                                                     .context = &completing});
-        if (found == FOUND_LATER)
-            return found;
-        result = found == FOUND_YES ? found : result;
+        result = found == FOUND_NO || result == FOUND_LATER ? result : found;
+        if (found == FOUND_LATER && completing.left > 0) // so that the store fetches all at once
+            completing = (struct completing){payments, completing.left - 1, MISSES_MAX};
     }
     return result;
 }

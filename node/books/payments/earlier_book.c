@@ -1,6 +1,7 @@
 #include "node/books/payments/earlier_book.h"
 #include <stdlib.h>
 #include "node/base/memory.h"
+#include "node/books/miners/merge.h"
 #include "node/books/payments/payments.h"
 #include "node/io/pool/coins.h"
 
@@ -10,11 +11,17 @@ static bool load_miner(void *context, struct bytes_view key, struct bytes_view v
     struct script payout;
     if (!script_from_bytes(&payout, key.data, key.size))
         return true;
+    if (value.size > 0 && value.data[0] == MINED_NOTHING) {
+        book->logins = memory_grow(book->logins, book->logins_count, &book->logins_capacity,
+                                   sizeof(*book->logins));
+        book->logins[book->logins_count++] = payout;
+        return true;
+    }
     book->miners = memory_grow(book->miners, book->miners_count, &book->miners_capacity,
                                sizeof(*book->miners));
     book->miners[book->miners_count++] = payout;
-    book->has_guests |= value.size > 0 && value.data[0] == 0;
-    if (value.size == 0 || value.data[0] == 0)
+    book->has_guests |= value.size > 0 && value.data[0] == MINED_AS_GUEST;
+    if (value.size == 0 || value.data[0] == MINED_AS_GUEST)
         return true;
     book->owners = memory_grow(book->owners, book->owners_count, &book->owners_capacity,
                                sizeof(*book->owners));
@@ -49,6 +56,7 @@ void earlier_book_clear(struct earlier_book *book)
 {
     free(book->miners);
     free(book->owners);
+    free(book->logins);
 }
 
 bool earlier_book_has_miner(const struct earlier_book *book, const struct script *payout)

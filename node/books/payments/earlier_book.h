@@ -20,6 +20,9 @@ struct earlier_book {
     // The subset of `miners` that are known not to be guests.
     struct script *owners;
     size_t owners_count, owners_capacity;
+    // Those that have only logged in, unsorted.
+    struct script *logins;
+    size_t logins_count, logins_capacity;
     bool has_guests; // at least one of `miners` is known to be a guest
 };
 

@@ -1,5 +1,5 @@
 // The times in which blocks may have paid miners that the node has forgotten, by a restore, a
-// repair or a stop on a full disk. The ledger records these payments, but only a new login shows
+// repair or a stop on a full disk. The ledger records these payments, but only a new share shows
 // that an address mines at this node.
 #ifndef SHOAL_NODE_BOOKS_PAYMENTS_FORGOTTEN_H
 #define SHOAL_NODE_BOOKS_PAYMENTS_FORGOTTEN_H

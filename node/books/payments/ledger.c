@@ -202,10 +202,14 @@ struct ledger_finds ledger_count_found(const struct ledger *ledger, enum coin co
 }
 
 // A find that was carried over from an earlier pool counts only if this pool has its share, too.
+bool ledger_has_pool_share(const struct ledger_block *block)
+{
+    return block_has_share(block) && (!block->find.is_carried || block->link_height != 0);
+}
+
 bool ledger_is_pool_block(const struct ledger_block *block)
 {
-    return block->upkeep.is_stored && block_has_share(block) &&
-           (!block->find.is_carried || block->link_height != 0);
+    return block->upkeep.is_stored && ledger_has_pool_share(block);
 }
 
 enum header_evidence ledger_header_evidence(const struct ledger *ledger,

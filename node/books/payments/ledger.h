@@ -223,6 +223,8 @@ struct ledger_finds {
     size_t all, rejected, lost; // `lost` leaves out the rejected ones
 };
 struct ledger_finds ledger_count_found(const struct ledger *ledger, enum coin coin, enum finds of);
+// True if the block has a share of this pool, whatever its state.
+bool ledger_has_pool_share(const struct ledger_block *block);
 // True if the block has a share of this pool, is or was in the coin's chain, and is new enough to
 // have its outputs.
 bool ledger_is_pool_block(const struct ledger_block *block);

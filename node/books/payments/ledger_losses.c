@@ -39,6 +39,7 @@
 //   later sync.
 // - Dogecoin has no headers here. Without a daemon, a block stays unconfirmed unless a lender's
 //   template builds on another block of exactly its height.
+#include <assert.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include "node/base/telemetry/log.h"
@@ -187,6 +188,7 @@ static enum block_place place_by_lender(const struct loss_pass *pass,
 // only with WITNESS_HEADERS.
 static bool is_answer_outdated(const struct loss_pass *pass, const struct ledger_block *block)
 {
+    assert(pass->best != NULL);
     int64_t height =
         pass->book->tip.height > block->height ? pass->book->tip.height : block->height;
     return block_is_paying(block) &&
@@ -376,6 +378,9 @@ static bool has_failed_delivery(const struct loss_pass *pass, const struct ledge
 {
     int64_t wait_ms = block->find.has_fate ? RACE_MS : GIVEN_UP_MS;
     if (has_sign(block, SIGN_WAS_IN_CHAIN) || block_is_taken(block) || block_is_refused(block))
+        return false;
+    // A change of pool has ended its delivery unseen, so the daemon may have accepted it.
+    if (block->find.is_carried && !block->find.has_fate)
         return false;
     // A verdict that is based on the failure outlasts a restart.
     return block_is_lost_by_fault(block) || block->loss.verdict == LOSS_RACE ||

@@ -65,7 +65,7 @@ static double work_since_last(const struct ledger *ledger, int64_t height,
     struct link_view since;
     for (size_t i = coin_book_index(book, height); i > 0; i--) {
         const struct ledger_block *last = book->blocks.items[i - 1];
-        if (!last->upkeep.is_stored || !block_has_share(last) || last->state == BLOCK_ORPHANED)
+        if (!ledger_is_pool_block(last) || last->state == BLOCK_ORPHANED)
             continue;
         if (!find_anchor(ledger, &last->id, &since) ||
             u256_compare(&since.credits_to, &until->credits_to) > 0)

@@ -14,11 +14,8 @@
 #define COUNT_GROWTH 8
 #define COUNT_MAX    512
 
-// The time of a block can be hours before that of the previous one. An earlier release also saved
-// solo payments with the time of the node's clock. A limit of heights therefore comes from
-// several payments, and is right if one of their times is.
-#define MARGIN_S  (2 * 86400)
-#define WITNESSES 4
+#define MARGIN_S  PAYMENT_WALK_MARGIN_S
+#define WITNESSES PAYMENT_WALK_WITNESSES
 
 struct walking {
     struct payment_walk *walk;
@@ -78,6 +75,12 @@ static bool enter(struct walking *walking, const struct script *script)
     return false;
 }
 
+static enum found filter_script(void *context, const struct script *script, struct script *next)
+{
+    next->size = 0;
+    return script_equal(context, script) ? FOUND_YES : FOUND_NO;
+}
+
 // Narrows the heights that can belong to the period, after WITNESSES payments in a row whose times
 // are far outside it.
 static void learn_heights(struct walking *walking, const struct payment *payment)
@@ -88,7 +91,8 @@ static void learn_heights(struct walking *walking, const struct payment *payment
     walking->heights[walking->early % WITNESSES] = (uint32_t)payment->height;
     if (walking->early >= WITNESSES)
         walk->cursor.height_min = walking->heights[(walking->early + 1) % WITNESSES];
-    if (walking->later >= WITNESSES)
+    // The file of one address is the one to trust, and reading on costs it little.
+    if (walking->later >= (walk->filter == filter_script ? COUNT_MAX : WITNESSES))
         walk->cursor.height_max = (uint32_t)payment->height;
 }
 
@@ -106,10 +110,15 @@ static void add(struct payment_page *page, const struct script *script,
     list->items[list->count++] = *payment;
 }
 
+static size_t room_of(const struct walking *walking)
+{
+    const size_t most = walking->walk->count_max;
+    return (most > 0 ? most : PAYMENT_WALK_PAGE_MAX) - walking->page->payments.count;
+}
+
 static bool is_full(const struct walking *walking)
 {
-    return walking->records >= RECORDS_MAX ||
-           walking->page->payments.count >= PAYMENT_WALK_PAGE_MAX;
+    return walking->records >= RECORDS_MAX || room_of(walking) == 0;
 }
 
 static bool visit(void *context, struct bytes_view key, struct bytes_view value)
@@ -138,6 +147,39 @@ static bool visit(void *context, struct bytes_view key, struct bytes_view value)
     return !is_full(walking);
 }
 
+static bool count_early(void *context, struct bytes_view key, struct bytes_view value)
+{
+    struct walking *walking = context;
+    struct script script;
+    struct payment payment;
+    walking->early += payments_decode(key, value, &script, &payment) &&
+                      script_equal(&script, &walking->wanted) &&
+                      (int64_t)payment.time + MARGIN_S < walking->walk->since_s;
+    return true;
+}
+
+// Passes the early payments of a long history by bisection. A pending read only makes it pass
+// fewer.
+static void skip_early(struct store *store, struct walking *walking)
+{
+    struct payment_cursor *cursor = &walking->walk->cursor;
+    for (uint32_t high = cursor->height_max; high > cursor->height_min + 1;) {
+        const uint32_t middle = cursor->height_min + (high - cursor->height_min) / 2;
+        uint8_t bytes[PAYMENTS_KEY_SIZE_MAX];
+        struct buffer key;
+        buffer_init_fixed(&key, bytes, sizeof(bytes));
+        payments_write_key(&key, walking->walk->coin, &walking->wanted, middle);
+        walking->early = 0;
+        enum found found = record_each(store, &(struct record_walk){.kind = RECORD_PAYMENT,
+                                                                    .from = {bytes, key.size},
+                                                                    .count_max = WITNESSES,
+                                                                    .visitor = count_early,
+                                                                    .context = walking});
+        *(found == FOUND_YES && walking->early == WITNESSES ? &cursor->height_min : &high) = middle;
+    }
+    walking->early = 0;
+}
+
 static int compare_heights(const void *a, const void *b)
 {
     const struct payment *left = a, *right = b;
@@ -148,7 +190,7 @@ static int compare_heights(const void *a, const void *b)
 
 // The addresses of a page are paid by the same blocks, so one pass over the records of these blocks
 // completes all payments.
-static MUST_USE enum found add_txids(struct store *store, enum coin coin, struct payment_list *list)
+enum found payment_walk_add_txids(struct store *store, enum coin coin, struct payment_list *list)
 {
     struct payment *sorted = memory_copy(list->items, list->count * sizeof(*sorted));
     qsort(sorted, list->count, sizeof(*sorted), compare_heights);
@@ -188,6 +230,7 @@ enum found payment_walk_read(struct store *store, struct payment_walk *walk,
     for (size_t i = 0; i < SEEKS_MAX && !walk->is_done && !walking.is_late && !is_full(&walking);
          i++) {
         const struct payment_cursor from = walk->cursor;
+        count = count < room_of(&walking) ? count : room_of(&walking);
         walking.visited = 0;
         walking.has_jumped = false;
         enum found found =
@@ -200,12 +243,15 @@ enum found payment_walk_read(struct store *store, struct payment_walk *walk,
         walking.is_late |= found == FOUND_LATER;
         if (!walking.is_late && !walking.has_jumped && !is_full(&walking))
             walk->is_done = walking.visited < count;
+        if (walking.early >= COUNT_MAX)
+            skip_early(store, &walking);
         count = walking.has_jumped ? 1 : count < COUNT_MAX ? count * COUNT_GROWTH : count;
     }
     bool has_moved = walk->cursor.key_size != begin.key_size ||
                      memcmp(walk->cursor.key, begin.key, begin.key_size) != 0;
     if ((walking.is_late && !has_moved) ||
-        add_txids(store, walk->coin, &page->payments) == FOUND_LATER)
+        (!walk->omits_txids &&
+         payment_walk_add_txids(store, walk->coin, &page->payments) == FOUND_LATER))
         return FOUND_LATER;
     return page->runs_count > 0 ? FOUND_YES : FOUND_NO;
 }
@@ -235,6 +281,17 @@ bool payment_walk_resume(struct payment_walk *walk, const char *text)
     cursor->key_size = reader.left;
     read_bytes(&reader, cursor->key, cursor->key_size);
     return reader_is_done(&reader) && cursor->key_size > 0 && cursor->key[0] == walk->coin;
+}
+
+bool payment_walk_resume_script(struct payment_walk *walk, struct script *script, const char *text)
+{
+    walk->filter = filter_script;
+    walk->context = script;
+    payment_walk_resume(walk, NULL);
+    jump(&(struct walking){.walk = walk}, script, 0);
+    const struct payment_cursor first = walk->cursor;
+    return text == NULL || (payment_walk_resume(walk, text) &&
+                            memcmp(walk->cursor.key, first.key, first.key_size - 4) == 0);
 }
 
 void payment_walk_write_cursor(const struct payment_walk *walk, char out[PAYMENT_WALK_CURSOR_SIZE])

@@ -1,5 +1,4 @@
-// Reads the payments of a period to many addresses, in pages of bounded cost. Used for the export
-// of all miners of a node or a pool.
+// Reads the payments of a period to one address or many, in pages of bounded cost.
 //
 // Keys have heights, not times. From the payments that it reads, the walk derives which heights lie
 // well before and after the period, and seeks past these for all further addresses.
@@ -8,9 +7,15 @@
 
 #include "node/books/payments/payments.h"
 
-#define PAYMENT_WALK_PAGE_MAX    2000
+#define PAYMENT_WALK_PAGE_MAX    500
 #define PAYMENT_WALK_KEY_SIZE    (PAYMENTS_KEY_SIZE_MAX + 1)
 #define PAYMENT_WALK_CURSOR_SIZE (2 * (8 + PAYMENT_WALK_KEY_SIZE) + 1) // as text
+
+// The time of a block can be hours before that of the previous one. An earlier release also saved
+// solo payments with the time of the node's clock. A limit of heights therefore comes from
+// several payments, and is right if one of their times is.
+#define PAYMENT_WALK_MARGIN_S  (2 * 86400)
+#define PAYMENT_WALK_WITNESSES 4
 
 // Where a walk continues.
 struct payment_cursor {
@@ -29,6 +34,8 @@ struct payment_walk {
     int64_t since_s, end_s;
     payment_walk_filter *filter; // NULL: all scripts
     void *context;
+    bool omits_txids;
+    size_t count_max; // of a page; 0: PAYMENT_WALK_PAGE_MAX
     struct payment_cursor cursor;
     bool is_done;
 };
@@ -47,6 +54,8 @@ struct payment_page {
 
 // Sets the cursor from its text, or for NULL to the beginning. False if the text is invalid.
 bool payment_walk_resume(struct payment_walk *walk, const char *text);
+// The same for a walk over one script, which it borrows. False also for another script's cursor.
+bool payment_walk_resume_script(struct payment_walk *walk, struct script *script, const char *text);
 void payment_walk_write_cursor(const struct payment_walk *walk, char out[PAYMENT_WALK_CURSOR_SIZE]);
 // Reads the next page, which may be empty, and moves the cursor. A pending read ends the page.
 // Returns FOUND_LATER if the walk has not advanced or the page lacks its txids; resume from the
@@ -54,5 +63,8 @@ void payment_walk_write_cursor(const struct payment_walk *walk, char out[PAYMENT
 MUST_USE enum found payment_walk_read(struct store *store, struct payment_walk *walk,
                                       struct payment_page *page);
 void payment_page_clear(struct payment_page *page);
+// Sets the txids that are known, of payments in any order.
+MUST_USE enum found payment_walk_add_txids(struct store *store, enum coin coin,
+                                           struct payment_list *list);
 
 #endif

@@ -1,7 +1,6 @@
 #include "node/books/payments/payments.h"
 #include <string.h>
 #include "node/base/encoding/codec.h"
-#include "node/base/memory.h"
 #include "node/books/payments/coinbases.h"
 
 #define VERSION         1
@@ -149,18 +148,6 @@ bool payments_decode(struct bytes_view key, struct bytes_view value, struct scri
     return reader_is_done(&name) && codec_is_done(&codec);
 }
 
-static bool read_payment(void *context, struct bytes_view key, struct bytes_view value)
-{
-    struct payment_list *list = context;
-    struct script script;
-    struct payment payment;
-    if (!payments_decode(key, value, &script, &payment))
-        return true;
-    list->items = memory_grow(list->items, list->count, &list->capacity, sizeof(payment));
-    list->items[list->count++] = payment;
-    return true;
-}
-
 enum found payments_find_any(struct store *store, enum coin coin, const struct script *script)
 {
     uint8_t bytes[PREFIX_SIZE_MAX];
@@ -168,26 +155,6 @@ enum found payments_find_any(struct store *store, enum coin coin, const struct s
     buffer_init_fixed(&prefix, bytes, sizeof(bytes));
     write_prefix(&prefix, coin, script);
     return record_any(store, RECORD_PAYMENT, view_of(&prefix));
-}
-
-enum found payments_read(struct store *store, enum coin coin, const struct script *script,
-                         struct payment_list *list)
-{
-    uint8_t bytes[PREFIX_SIZE_MAX];
-    struct buffer prefix;
-    *list = (struct payment_list){0};
-    buffer_init_fixed(&prefix, bytes, sizeof(bytes));
-    write_prefix(&prefix, coin, script);
-    if (store == NULL)
-        return FOUND_NO;
-    const struct record_walk walk = {.kind = RECORD_PAYMENT,
-                                     .prefix = view_of(&prefix),
-                                     .visitor = read_payment,
-                                     .context = list};
-    if (record_each(store, &walk) == FOUND_LATER ||
-        coinbases_complete(store, coin, list->items, list->count) == FOUND_LATER)
-        return FOUND_LATER;
-    return list->count > 0 ? FOUND_YES : FOUND_NO;
 }
 
 // A walk over the scripts in keys of the form prefix || size of script || script || more.

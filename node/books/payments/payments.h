@@ -31,13 +31,9 @@ struct payment {
 };
 
 struct payment_list {
-    struct payment *items; // lowest block first; the caller frees them after any result
+    struct payment *items; // the caller frees them
     size_t count, capacity;
 };
-
-// Reads all payments to a script. FOUND_NO: the list is empty.
-MUST_USE enum found payments_read(struct store *store, enum coin coin, const struct script *script,
-                                  struct payment_list *list);
 
 #define PAYMENTS_KEY_SIZE_MAX (2 + SCRIPT_SIZE_MAX + 4 + 2 + 32)
 

@@ -12,6 +12,7 @@
 #include "node/config/topic.h"
 #include "node/config/values/daemon_setting.h"
 #include "node/config/values/invitation_text.h"
+#include "node/io/crashes.h"
 #include "node/io/start_failure.h"
 #include "node/io/start_mark.h"
 #include "node/setup/notice.h"
@@ -385,7 +386,8 @@ static int fail_config(struct command_line *line, int status, const struct error
 int command_line_read_config(struct command_line *line, int argc, const char *const *argv)
 {
     struct error error;
-    if (!config_read_partly(argc, argv, &line->config, &error))
+    if (!(line->command->replaces_setup ? config_read_for_restore
+                                        : config_read_partly)(argc, argv, &line->config, &error))
         return fail_config(line, EXIT_MISUSED, &error);
     switch (replacement_recover(line->config.data, &error)) {
     case REPLACEMENT_WHOLE:
@@ -485,6 +487,9 @@ int command_fail_unreached(const struct command_line *line, const char *error)
     }
     if (has_failed)
         return command_fail(EXIT_UNREACHED, "the node could not start: %s", failure.text);
+    if (crashes_has_left_mark(line->config.data))
+        return command_fail(EXIT_UNREACHED, "the node has ended unexpectedly: start it again. %s",
+                            CRASHES_ADVICE);
     command_fail(EXIT_UNREACHED, "%s", error);
     if (file[0] == '\0' || (is_service && geteuid() != 0))
         advise_service(line);

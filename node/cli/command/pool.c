@@ -319,8 +319,7 @@ static void advise_on_move(const struct pool *old, const char *old_path, const c
            "   in the previous pool is paid only by blocks found there.\n"
            "3. At that time, start one node with the new file and --first-node, and the others\n"
            "   with its invitation (\"shoal invite\"). Give each --leave-pool %s.\n"
-           "   In a private pool, give the first node a secret where you set its pool, or the\n"
-           "   new pool is open to all.\n"
+           "   In a private pool, give the first node a new secret (\"shoal pool secret\").\n"
            "4. Keep a node of the previous pool running for one payout window, at most\n"
            "   %s here, for miners that have not moved yet.\n"
            "A node with the old file cannot connect to the new pool.",

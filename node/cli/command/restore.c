@@ -8,6 +8,8 @@
 #include "node/base/json/json.h"
 #include "node/base/memory.h"
 #include "node/api/backup/check.h"
+#include "node/api/backup/kept.h"
+#include "node/api/backup/replacement.h"
 #include "node/api/backup/restore.h"
 #include "node/api/backup/upload.h"
 #include "node/cli/command/line.h"
@@ -23,7 +25,7 @@ struct restore {
     const struct config *config;
     char *data; // the data directory, absolute
     struct backup_document document;
-    struct error error;
+    struct error note, error;
 };
 
 static bool has_node(const char *data)
@@ -65,11 +67,10 @@ static bool open_data(struct restore *restore, bool may_replace)
                          strerror(errno));
     if (may_replace || !has_node(data))
         return true;
-    return error_set(
-        &restore->error,
-        "\"%.400s\" already has a node. --replace overwrites its keys, accounts and records; "
-        "--data DIR restores to another directory",
-        data);
+    return error_set(&restore->error,
+                     "\"%.400s\" already has a node. --replace restores the backup over it; "
+                     "--data DIR restores to another directory",
+                     data);
 }
 
 // Warns of a value of the backup that file, environment or flags of this machine override.
@@ -101,6 +102,7 @@ static void write_document(const struct restore *restore, struct buffer *out)
     json_write_i64(&writer, "now", wall_seconds(net_wall_clock(NULL)));
     json_write_text(&writer, "backup", restore->from);
     json_write_text(&writer, "directory", restore->data);
+    json_write_text(&writer, "note", restore->note.text + strspn(restore->note.text, " "));
     json_end_object(&writer);
     write_text(out, "\n");
 }
@@ -118,9 +120,11 @@ static void write_summary(const struct restore *restore, const char *keys, struc
 {
     const char *file = restore->config->config_file;
     write_format(out, "restored to %s\n", restore->data);
+    if (error_is_set(&restore->note))
+        write_format(out, "%s\n", restore->note.text + strlen(" "));
     if (keys[0] != '\0')
         write_format(out,
-                     "Its file " CONFIG_SETUP_FILE " has these settings of the backup: %s.\n"
+                     "Its file " CONFIG_SETUP_FILE " has these settings: %s.\n"
                      "The first start removes those that the configuration file or the environment "
                      "replaces, and logs which ones stay.\n",
                      keys);
@@ -129,8 +133,7 @@ static void write_summary(const struct restore *restore, const char *keys, struc
     else
         write_format(out, "Start it with \"shoal node --data %s%s%s\".\n", restore->data,
                      file[0] == '\0' ? "" : " --config ", file);
-    write_text(out, "Never start the old node again: peers connect to only one node with the same "
-                    "identity.\n");
+    write_text(out, "Never run two copies of a node: peers connect to only one of them.\n");
 }
 
 // Without sudo, the command cannot read the service's configuration, and uses the home directory.
@@ -177,6 +180,15 @@ static int print_result(const struct command_line *line, struct restore *restore
     return command_print(&out);
 }
 
+static bool replace_node(struct restore *restore, bool takes_all)
+{
+    struct backup_document *document = &restore->document;
+    replacement_tidy(restore->data); // a store that a killed restore has left gets its number first
+    document->kept = takes_all ? 0 : backup_kept_find(restore->from, document, restore->config);
+    backup_kept_describe(document->kept, restore->config, &restore->note);
+    return backup_restore(restore->from, document, restore->data, restore->config, &restore->error);
+}
+
 int command_restore(struct command_line *line)
 {
     struct restore restore = {.from = line->arguments[0], .config = &line->config};
@@ -184,8 +196,7 @@ int command_restore(struct command_line *line)
                        backup_document_read(restore.from, &restore.document, &restore.error) &&
                        backup_check(restore.from, &restore.document, &restore.error) &&
                        open_data(&restore, command_line_has(line, "replace")) &&
-                       backup_restore(restore.from, &restore.document, restore.data, restore.config,
-                                      &restore.error);
+                       replace_node(&restore, command_line_has(line, "all"));
     if (is_restored)
         backup_upload_discard(restore.data); // the next start would restore it over this one
     int status = is_restored ? print_result(line, &restore)

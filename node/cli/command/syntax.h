@@ -54,6 +54,7 @@ struct command {
     // wrapped. tests/e2e/terminal.mjs runs them.
     const char *examples;
     enum command_keys keys;
+    bool replaces_setup;                  // see config_read_for_restore
     bool takes_config_error;              // it runs even if the configuration cannot be read
     const struct command_option *options; // ends with a row without a name; NULL: none
     const struct command_verb *verbs;     // ends like `options`; NULL: none

@@ -7,7 +7,9 @@ static const struct command_option json_option[] = {
 };
 
 static const struct command_option restore_options[] = {
-    {"replace", NULL, "overwrite the node in the data directory", false},
+    {"replace", NULL, "restore over the node in the data directory, and keep its store", false},
+    {"all", NULL, "also replace that node's accounts, audit log, Stratum V2 keys and secret",
+     false},
     {"json", NULL, "print the result as JSON", false},
     {0},
 };
@@ -121,7 +123,8 @@ const struct command command_table[] = {
          " from the restored directory before its first start.",
      .examples = "# Restore a backup into a new data directory\n"
                  "shoal restore my-backup --data new-node\n",
-     .keys = COMMAND_KEYS_DATA, .options = restore_options, .run = command_restore},
+     .keys = COMMAND_KEYS_DATA, .options = restore_options, .replaces_setup = true,
+     .run = command_restore},
     {"authority", COMMAND_GROUP_RUN, "", "sign certificates for Stratum V2 on an offline machine",
      .description =
          "Miners with Stratum V2 recognise a node by the authority key, which controls no money. "

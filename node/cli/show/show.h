@@ -32,7 +32,7 @@ struct show_coins show_coins(struct json_value status);
 bool show_document(const char *name, struct json_value document, struct show_out *out);
 
 // The lists of some documents as sortable tables, in the document's order.
-struct text_table *show_miners_table(struct json_value document);
+struct text_table *show_miners_table(struct json_value document, const char *coin);
 struct text_table *show_workers_table(struct json_value document);
 // coin: unit of amounts. With is_aux the blocks are those of the auxiliary chain.
 struct text_table *show_blocks_table(struct json_value document, bool is_aux, const char *coin);

@@ -131,7 +131,7 @@ struct text_table *top_table(const struct top *top, bool is_aux)
     switch (top->view) {
     case VIEW_OVERVIEW:
     case VIEW_MINERS:
-        return show_miners_table(root_of(top, MINERS));
+        return show_miners_table(root_of(top, MINERS), coins.own);
     case VIEW_PEERS:
         return show_peers_table(root_of(top, PEERS));
     case VIEW_BLOCKS:

@@ -5,9 +5,10 @@
 
 #define NAME_SIZE 64
 
-#define NOT_OURS "a setting of the full node, not of shoal: "
-#define IN_URL   NOT_OURS "write daemon = http://HOST:PORT (for Dogecoin: aux-daemon)"
-#define REMOVE   NOT_OURS "remove it here, and keep it in the full node's own configuration"
+#define NOT_OURS  "a setting of the full node, not of shoal: "
+#define WRITE_URL "write daemon = http://HOST:PORT (for Dogecoin: aux-daemon)"
+#define IN_URL    NOT_OURS WRITE_URL
+#define REMOVE    NOT_OURS "remove it here, and keep it in the full node's own configuration"
 
 // The first row that fits counts. A name that ends in * stands for all that begin with it.
 static const struct {
@@ -67,6 +68,8 @@ const char *daemon_setting_advice(const char *text)
 {
     char letters[NAME_SIZE];
     const char *name = reduce(text, letters);
+    if (name != letters && (strcmp(name, "port") == 0 || strcmp(name, "host") == 0))
+        return "part of the full node's URL: " WRITE_URL; // daemon-port, aux-daemon-host
     for (size_t i = 0; i < sizeof(settings) / sizeof(settings[0]); i++) {
         size_t size = strcspn(settings[i].name, "*");
         if (strncmp(name, settings[i].name, size) == 0 &&

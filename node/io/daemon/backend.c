@@ -286,12 +286,12 @@ static bool make_parts(struct backend *backend, struct error *error)
     return true;
 }
 
-// Templates with sorted transactions can be many times larger than others. Once the C library has
-// freed blocks of their size, it would by default keep up to 64 MB for each thread.
-static void return_large_memory_at_once(void)
+// Once the C library has freed a large template or document, it would by default keep up to 64 MB
+// for each thread. Templates with sorted transactions can be many times larger than others.
+static void return_large_memory_at_once(int size)
 {
-    mallopt(M_MMAP_THRESHOLD, LARGE_SIZE);
-    mallopt(M_TRIM_THRESHOLD, 2 * LARGE_SIZE);
+    mallopt(M_MMAP_THRESHOLD, size);
+    mallopt(M_TRIM_THRESHOLD, 2 * size);
 }
 
 struct backend *backend_new(struct net_loop *loop, const struct env *env,
@@ -304,8 +304,7 @@ struct backend *backend_new(struct net_loop *loop, const struct env *env,
     backend->config = *config;
     backend->events = *events;
     fill_defaults(&backend->config);
-    if (config->params->has_sorted_txs)
-        return_large_memory_at_once();
+    return_large_memory_at_once(config->params->has_sorted_txs ? LARGE_SIZE : 4 * LARGE_SIZE);
     init_parts(backend);
     if (!make_parts(backend, error)) {
         backend_free(backend);

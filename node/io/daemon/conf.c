@@ -19,9 +19,11 @@ static struct text_span take_until(struct text_span *text, char mark)
     return plain_text_trim(head);
 }
 
-struct text_span daemon_conf_value(struct text_span text, const char *network, const char *key)
+// Skips *skipped values of the key in this scope, and returns the next one. at is NULL without one.
+static struct text_span find(struct text_span text, const char *wanted, const char *key,
+                             size_t *skipped)
 {
-    struct text_span section = text_span_of(""), general = {NULL, 0};
+    struct text_span section = text_span_of("");
     while (text.size > 0) {
         struct text_span whole = plain_text_line(&text), line = take_until(&whole, '#');
         if (line.size >= 2 && line.at[0] == '[' && line.at[line.size - 1] == ']') {
@@ -31,12 +33,25 @@ struct text_span daemon_conf_value(struct text_span text, const char *network, c
         struct text_span name = take_until(&line, '='), scope = section;
         if (section.size == 0 && memchr(name.at, '.', name.size) != NULL)
             scope = take_until(&name, '.');
-        if (equals(name, key) && equals(scope, network))
+        if (equals(name, key) && equals(scope, wanted) && (*skipped)-- == 0)
             return plain_text_trim(line);
-        if (equals(name, key) && scope.size == 0 && general.at == NULL)
-            general = plain_text_trim(line);
     }
-    return general.at == NULL ? text_span_of("") : general;
+    return (struct text_span){NULL, 0};
+}
+
+struct text_span daemon_conf_item(struct text_span text, const char *network, const char *key,
+                                  size_t i)
+{
+    struct text_span value = find(text, network, key, &i);
+    // Outside a section, the port is that of the main network alone.
+    if (value.at == NULL && (strcmp(key, "rpcport") != 0 || strcmp(network, "main") == 0))
+        value = find(text, "", key, &i);
+    return value.at == NULL ? text_span_of("") : value;
+}
+
+struct text_span daemon_conf_value(struct text_span text, const char *network, const char *key)
+{
+    return daemon_conf_item(text, network, key, 0);
 }
 
 const char *daemon_conf_skip_key(const char *text, const char *key)

@@ -1,17 +1,15 @@
 #include "node/io/daemon/cookie.h"
 #include <errno.h>
-#include <fcntl.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 #include "node/base/memory.h"
 #include "node/config/values/text_file.h"
 #include "node/io/daemon/conf.h"
+#include "node/io/daemon/conf_file.h"
 #include "node/io/daemon/local.h"
 
 #define FILE_SIZE_MAX 384
-#define CONF_SIZE_MAX 65536 // the rest of a longer file is ignored
 
 void cookie_describe_unread(const struct chain_params *params, const char *path, int reason,
                             struct error *error)
@@ -19,7 +17,7 @@ void cookie_describe_unread(const struct chain_params *params, const char *path,
     const char *name = params == NULL ? "the full node" : params->daemon_product;
     bool has_options = params == NULL || params->daemon_rpc_option != NULL; // devchain has flags
     bool has_perms = params != NULL && params->daemon_has_cookie_perms;
-    error_set(error, "cannot read the cookie file %.120s (%s): ", path, strerror(reason));
+    error_set(error, "cannot read the cookie file \"%.120s\" (%s): ", path, strerror(reason));
     if (reason != EACCES && reason != EPERM)
         error_append(error, "correct the path or start %s%s", name,
                      has_options ? "; if it has an rpcpassword it writes no cookie file, and the "
@@ -76,17 +74,6 @@ static bool is_configuration(const char *path)
     return ending != NULL && strcmp(ending, ".conf") == 0;
 }
 
-static ssize_t read_file(const char *path, char *bytes, size_t size_max)
-{
-    int file = open(path, O_RDONLY | O_CLOEXEC);
-    ssize_t size = file >= 0 ? read(file, bytes, size_max) : -1;
-    int reason = errno;
-    if (file >= 0)
-        close(file);
-    errno = reason;
-    return size;
-}
-
 static void take_file(struct cookie *cookie, const char *bytes, size_t size)
 {
     bool is_conf = is_configuration(cookie->path);
@@ -98,11 +85,11 @@ static void take_file(struct cookie *cookie, const char *bytes, size_t size)
         text_file_decode(bytes, size, &plain, &wrong) &&
         (is_conf ? take_settings : take_line)(cookie, (struct text_span){text, plain.size}, &wrong);
     if (error_is_set(&wrong))
-        error_set_code(&cookie->error, wrong.code, "cookie file %.150s: %s", cookie->path,
+        error_set_code(&cookie->error, wrong.code, "cookie file \"%.150s\": %s", cookie->path,
                        wrong.text);
     else if (!is_taken)
         error_set(&cookie->error,
-                  "cookie file %.150s does not contain %s: check that it is the one that %s %s",
+                  "cookie file \"%.150s\" does not contain %s: check that it is the one that %s %s",
                   cookie->path, is_conf ? "rpcpassword" : "user:password",
                   cookie->params->daemon_product, is_conf ? "reads" : "writes");
     explicit_bzero(text, plain.size);
@@ -112,9 +99,11 @@ static void take_file(struct cookie *cookie, const char *bytes, size_t size)
 // Returns the errno of a file that cannot be read, else 0.
 static int read_path(struct cookie *cookie)
 {
-    size_t size_max = is_configuration(cookie->path) ? CONF_SIZE_MAX : FILE_SIZE_MAX;
+    bool is_conf = is_configuration(cookie->path);
+    size_t size_max = is_conf ? DAEMON_CONF_SIZE_MAX : FILE_SIZE_MAX;
     char *bytes = memory_new(size_max, 1);
-    ssize_t size = read_file(cookie->path, bytes, size_max);
+    ssize_t size = is_conf ? daemon_conf_read(cookie->path, cookie->params, bytes)
+                           : daemon_file_read(cookie->path, bytes, size_max);
     int reason = size < 0 ? errno : 0;
     if (size < 0)
         cookie_describe_unread(cookie->params, cookie->path, reason, &cookie->error);
@@ -127,10 +116,9 @@ static int read_path(struct cookie *cookie)
 
 static void describe_search(struct cookie *cookie, char paths[][COOKIE_PATH_SIZE])
 {
-    error_set(
-        &cookie->error,
-        "the program at port %u on this machine needs a password, and no cookie file fits (tried",
-        (unsigned)cookie->params->rpc_port);
+    error_set(&cookie->error,
+              "the program at the RPC port on this machine needs a password, and no "
+              "cookie file fits (tried");
     for (size_t i = 0; i < LOCAL_OWN_COOKIE; i++) {
         const char *shown = is_configuration(paths[i]) ? strrchr(paths[i], '/') + 1 : paths[i];
         error_append(&cookie->error, "%s %.*s", i == 0 ? "" : ",", i == 0 ? 100 : 50, shown);

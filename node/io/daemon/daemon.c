@@ -26,6 +26,9 @@ bool daemon_client_init(struct daemon_client *client, const struct backend_daemo
                          params->daemon_product, (unsigned)params->rpc_port);
     }
     snprintf(client->shown, sizeof(client->shown), "%.127s", client->url.url);
+    if (!config->is_local || !local_configured_url(params, client->other_url))
+        client->other_url[0] = '\0';
+    snprintf(client->usual_url, sizeof(client->usual_url), "%.31s", client->shown);
     const char *password = config->password != NULL ? config->password : "";
     bool has_cookie_file = config->cookie_file != NULL && config->cookie_file[0] != '\0';
     bool has_user = config->user != NULL && config->user[0] != '\0';
@@ -313,10 +316,11 @@ static void continue_call(struct daemon_call *call, const struct error *error)
 
 static void describe_blocked(const struct daemon_client *client, struct error *error)
 {
-    error_set(error,
-              "the cookie file %.150s does not respond: check its disk or network mount; a pipe "
-              "needs a writer",
-              client->cookie_file);
+    error_set(
+        error,
+        "the cookie file \"%.150s\" does not respond: check its disk or network mount; a pipe "
+        "needs a writer",
+        client->cookie_file);
 }
 
 // data: a struct cookie, or NULL if the file could not be read in time.
@@ -408,6 +412,30 @@ static bool retry_pasted_login(struct daemon_call *call)
     return send_call(call);
 }
 
+static void move_to(struct daemon_client *client, const char *url, bool is_other)
+{
+    snprintf(client->url.url, sizeof(client->url.url), "%s", url);
+    snprintf(client->shown, sizeof(client->shown), "%.127s", url);
+    client->is_at_other = is_other;
+}
+
+void daemon_client_search_anew(struct daemon_client *client)
+{
+    if (client->other_url[0] != '\0')
+        move_to(client, client->usual_url, false);
+}
+
+// The configuration file in the home directory may be unused, or belong to a namesake. So its
+// address is tried only while nothing listens at the usual one.
+static bool retry_other_url(struct daemon_call *call)
+{
+    struct daemon_client *client = call->client;
+    if (client->other_url[0] == '\0' || client->is_at_other)
+        return false;
+    move_to(client, client->other_url, true);
+    return send_call(call);
+}
+
 // After status 401, reads the cookie file again, unless another call has already done so. Any other
 // result, such as a closed port, ends the pauses of logins: another program may answer next.
 static void on_answer(void *context, const struct http_answer *answer)
@@ -416,6 +444,8 @@ static void on_answer(void *context, const struct http_answer *answer)
     struct daemon_client *client = call->client;
     struct error error;
     call->exchange = NULL;
+    if (answer->result == HTTP_REFUSED && retry_other_url(call))
+        return;
     bool has_file = client->cookie_file[0] != '\0' || client->searches_cookie;
     if (answer->status == 401 && !has_file && retry_pasted_login(call))
         return;

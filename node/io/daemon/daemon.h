@@ -30,11 +30,16 @@ struct daemon_client {
     LIST_HEAD(, daemon_call) waiting;               // calls that wait for the cookie file
     size_t file;                                    // as in struct cookie
     struct mono_time login_at[LOCAL_COOKIES_COUNT]; // by file: until then, calls omit its login
+    // Until a local daemon is found: its usual address, and another one from its configuration.
+    char usual_url[LOCAL_URL_SIZE], other_url[LOCAL_URL_SIZE];
+    bool is_at_other;
 };
 
 // False with a message in `error` if the configuration is wrong. Does not read the cookie file.
 bool daemon_client_init(struct daemon_client *client, const struct backend_daemon_config *config,
                         const struct chain_params *params, struct error *error);
+// Makes the next call begin at the usual address, while a local daemon is sought.
+void daemon_client_search_anew(struct daemon_client *client);
 // Wipes user and password. No call may be pending.
 void daemon_client_clear(struct daemon_client *client);
 

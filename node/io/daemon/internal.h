@@ -220,6 +220,7 @@ struct backend {
     struct backend_events events;
     struct http_client *http;
     struct net_lane *parser; // parses templates
+    size_t parser_jobs;
     struct net_timer *timer;
     struct coin_daemon daemons[LIMIT_DAEMONS];
     size_t active; // NO_DAEMON if none works

@@ -1,7 +1,15 @@
 #include "node/io/daemon/local.h"
+#include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
+#include "node/base/encoding/decimal.h"
+#include "node/base/memory.h"
+#include "node/io/daemon/conf.h"
+#include "node/io/daemon/conf_file.h"
+
+#define VALUE_SIZE 448
 
 void local_url(const struct chain_params *params, char url[LOCAL_URL_SIZE])
 {
@@ -31,18 +39,67 @@ void local_own_cookie_path(const char *data, char *path, size_t size)
     snprintf(path, size, "%s/daemon.cookie", data);
 }
 
+static void home_path(const struct chain_params *params, bool is_conf, char *path, size_t size)
+{
+    char coin[LOCAL_WORD_SIZE];
+    const char *home = getenv("HOME");
+    local_coin_word(params, coin);
+    snprintf(path, size, is_conf ? "%.400s/.%s/%s.conf" : "%.400s/.%s", home == NULL ? "" : home,
+             coin, coin);
+}
+
+// Replaces `value` if the daemon's configuration file in the home directory sets the key.
+static void read_setting(const struct chain_params *params, const char *key, char value[VALUE_SIZE])
+{
+    char path[2 * VALUE_SIZE], *bytes = memory_new(DAEMON_CONF_SIZE_MAX, 1);
+    home_path(params, true, path, sizeof(path));
+    ssize_t size = daemon_conf_read(path, params, bytes);
+    struct text_span found = daemon_conf_value(
+        (struct text_span){bytes, size < 0 ? 0 : (size_t)size}, params->rpc_chain_names[0], key);
+    if (found.size > 0)
+        snprintf(value, VALUE_SIZE, "%.*s", (int)found.size, found.at);
+    explicit_bzero(bytes, DAEMON_CONF_SIZE_MAX);
+    free(bytes);
+}
+
+bool local_configured_url(const struct chain_params *params, char url[LOCAL_URL_SIZE])
+{
+    char text[VALUE_SIZE] = "";
+    uint64_t port = params->rpc_port;
+    read_setting(params, "rpcport", text);
+    bool has_port = decimal_decode(text, strlen(text), UINT16_MAX, &port);
+    snprintf(url, LOCAL_URL_SIZE, "http://127.0.0.1:%u", (unsigned)port);
+    return has_port && port != params->rpc_port;
+}
+
+// folder: that of the network in the daemon's data directory.
+static void home_cookie_path(const struct chain_params *params, const char *folder, char *path,
+                             size_t size)
+{
+    char usual[VALUE_SIZE], data[VALUE_SIZE], name[VALUE_SIZE] = ".cookie";
+    home_path(params, false, usual, sizeof(usual));
+    memcpy(data, usual, sizeof(data));
+    read_setting(params, "datadir", data);
+    read_setting(params, "rpccookiefile", name);
+    if (name[0] == '/')
+        snprintf(path, size, "%s", name);
+    else
+        snprintf(path, size, "%s/%s%s", data, folder, name);
+    if (access(path, F_OK) != 0 && errno == ENOENT) // the daemon's flags may override its file
+        snprintf(path, size, "%s/%s.cookie", usual, folder);
+}
+
 void local_cookie_path(const struct chain_params *params, const char *data, size_t i, char *path,
                        size_t size)
 {
     char coin[LOCAL_WORD_SIZE], folder[32] = "";
-    const char *home = getenv("HOME");
     local_coin_word(params, coin);
     if (params->daemon_folder != NULL)
         snprintf(folder, sizeof(folder), "%s/", params->daemon_folder);
     if (i == 0)
-        snprintf(path, size, "%.400s/.%s/%s.cookie", home == NULL ? "" : home, coin, folder);
+        home_cookie_path(params, folder, path, size);
     else if (i == 1)
-        snprintf(path, size, "%.400s/.%s/%s.conf", home == NULL ? "" : home, coin, coin);
+        home_path(params, true, path, size);
     else if (i == 2)
         snprintf(path, size, "/var/lib/%sd/%s.cookie", coin, folder);
     else if (i == LOCAL_OWN_COOKIE)

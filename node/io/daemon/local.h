@@ -12,10 +12,15 @@
 #define LOCAL_OWN_COOKIE    (LOCAL_COOKIES_COUNT - 1)
 
 void local_url(const struct chain_params *params, char url[LOCAL_URL_SIZE]);
+// The address with the rpcport of the daemon's configuration file in the home directory; false if
+// that is the usual one. Blocks on the disk. rpcconnect is not followed, because the search would
+// send all logins of this machine there.
+bool local_configured_url(const struct chain_params *params, char url[LOCAL_URL_SIZE]);
 // The word in the names of the daemon's directories: "bitcoin" for bitcoind.
 void local_coin_word(const struct chain_params *params, char word[LOCAL_WORD_SIZE]);
-// Usual path i of the cookie file, i < LOCAL_COOKIES_COUNT. The first is in the home directory.
-// The second is the configuration file there, which replaces the cookie file if it has a password.
+// Usual path i of the cookie file, i < LOCAL_COOKIES_COUNT. The second is the configuration file in
+// the home directory, which replaces the cookie file if it has a password. The first is the cookie
+// file according to that configuration, so it blocks on the disk.
 // The last, LOCAL_OWN_COOKIE, is the node's own login in its data directory (own_login.h).
 void local_cookie_path(const struct chain_params *params, const char *data, size_t i, char *path,
                        size_t size);

@@ -71,7 +71,8 @@ static void note_found(struct coin_daemon *daemon)
     if (!daemon->client.is_local || daemon->is_found)
         return;
     daemon->is_found = true;
-    error_clear(&daemon->logged); // in place of "works again"
+    daemon->client.other_url[0] = '\0'; // a call must not move to a daemon that was not checked
+    error_clear(&daemon->logged);       // in place of "works again"
     log_event(daemon->backend->env->log, LOG_INFO, "backend", "coin daemon found on this machine",
               LOG_TEXT("chain", daemon->backend->config.params->name),
               LOG_TEXT("daemon", daemon->client.shown),
@@ -282,6 +283,7 @@ void probe_tick(struct coin_daemon *daemon, struct now now)
     if (now.mono.ms < daemon->probe_at.ms || daemon_call_is_pending(&daemon->probe.call))
         return;
     daemon->probe_at = MONO_NEVER; // until the answer arrives
+    daemon_client_search_anew(&daemon->client);
     call_slot_begin(&daemon->probe, method);
     call_slot_send(&daemon->probe, daemon, coin_daemon_timeout_ms(daemon), on_probe, false);
 }

@@ -5,6 +5,7 @@
 #include "node/io/daemon/internal.h"
 #include "node/base/pacing/backoff.h"
 #include "node/base/memory.h"
+#include "node/base/shortage.h"
 
 #define LONGPOLL_USELESS_MAX 3
 #define LONGPOLL_PAUSE_MS    250
@@ -396,6 +397,7 @@ static void on_job_done(void *context, void *data)
 {
     struct backend *backend = context;
     struct template_job *job = data;
+    backend->parser_jobs--;
     if (backend->templates.get_job == job)
         backend->templates.get_job = NULL;
     if (job->session == backend->templates.session && backend->active != NO_DAEMON)
@@ -432,6 +434,7 @@ static bool parse(struct backend *backend, const struct call_slot *slot,
         free(job);
         return false;
     }
+    backend->parser_jobs++;
     buffer_init(answer->body, LIMIT_RPC_REPLY_SIZE); // the job owns its memory now
     templates->get_job = is_longpoll ? templates->get_job : job;
     return true;
@@ -450,9 +453,12 @@ static void on_template(void *context, const struct daemon_answer *answer)
     coin_daemon_answered(daemon, &backend->templates.get);
     if (answer->duration_ms < backend->config.request_timeout_ms)
         coin_daemon_mark_slow(daemon, false);
-    if (!parse(backend, &backend->templates.get, answer))
-        backend->templates.refresh_at =
-            mono_after(now, POLL_ALONE_MS); // too many jobs: retry later
+    bool is_taken = parse(backend, &backend->templates.get, answer);
+    if (!is_taken && backend->parser_jobs == 0)
+        coin_daemon_fail(daemon, DAEMON_DOWN,
+                         "shoal cannot read templates, because it " SHORTAGE_OF_THREADS, true);
+    else if (!is_taken) // too many jobs: retry later
+        backend->templates.refresh_at = mono_after(now, POLL_ALONE_MS);
     backend_wake(backend);
 }
 

@@ -91,13 +91,14 @@ static size_t count_open(const struct http_core *core, const struct ip *host)
 }
 
 // Returns the connection that has waited longest for its client: for a request, for the rest of
-// one, or for an answer to be read. NULL if there is none. In a tie, the oldest connection is
-// chosen, which is the last in the list.
+// one, or for a visitor to read an answer. NULL if there is none. In a tie, the oldest connection
+// is chosen, which is the last in the list.
 static struct http_connection *find_silent(const struct http_core *core, const struct ip *host)
 {
     struct http_connection *silent = NULL, *at;
     LIST_FOREACH(at, &core->connections, list_entry) {
-        bool is_waiting = at->state == HTTP_READING || at->state == HTTP_SENDING;
+        bool is_waiting =
+            at->state == HTTP_READING || (at->state == HTTP_SENDING && !at->is_signed_in);
         if (is_waiting && is_from(at, host) && (silent == NULL || at->since.ms <= silent->since.ms))
             silent = at;
     }

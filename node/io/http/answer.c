@@ -103,11 +103,6 @@ static void add_fields(const struct http_connection *connection, const struct ht
     http_add_origin(connection, response);
 }
 
-static void forget_body(void *context)
-{
-    http_body_unref(context);
-}
-
 bool http_answer(struct http_connection *connection, struct http_reply *reply)
 {
     if (reply->is_stream)
@@ -117,19 +112,22 @@ bool http_answer(struct http_connection *connection, struct http_reply *reply)
     if (reply->has_etag && reply->status == 200 && http_request_is_reading(&connection->request) &&
         (strcmp(known, "*") == 0 || strstr(known, reply->body->etag) != NULL))
         reply->status = 304;
-    struct MHD_Response *response =
-        reply->has_parts ? http_parts_begin(connection, reply->body)
-                         : MHD_create_response_from_buffer_with_free_callback_cls(
-                               reply->body->size, reply->body->data, forget_body, reply->body);
-    if (response == NULL) {
-        http_body_unref(reply->has_parts ? NULL : reply->body);
-        return false;
-    }
-    add_fields(connection, reply, response);
-    reply->body = NULL;
     // The library closes the connection if this takes too long
     http_connection_wait(connection, HTTP_SENDING, 0);
+    connection->is_signed_in = reply->is_signed_in;
+    struct http_body *body = reply->body;
+    struct MHD_Response *response =
+        reply->has_parts || body->size > HTTP_PIECE_SIZE
+            ? http_parts_begin(connection, http_body_ref(body), !reply->has_parts)
+            : MHD_create_response_from_buffer(body->size, body->data, MHD_RESPMEM_MUST_COPY);
+    if (response != NULL)
+        add_fields(connection, reply, response);
+    http_body_unref(body);
+    reply->body = NULL;
+    if (response == NULL)
+        return false;
     bool is_queued =
+        connection->state == HTTP_SENDING &&
         MHD_queue_response(connection->library, (unsigned)reply->status, response) == MHD_YES;
     MHD_destroy_response(response); // the library keeps its own reference
     return is_queued;

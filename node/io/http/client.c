@@ -8,7 +8,9 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 #include "node/base/memory.h"
+#include "node/base/shortage.h"
 
 #define HEADERS_SIZE_MAX 65536u
 #define CONNECTIONS_KEPT 32L
@@ -100,6 +102,18 @@ static void free_exchange(struct http_exchange *exchange)
     free(exchange);
 }
 
+// libcurl reports a socket that it cannot open as a refused connection or an unknown name. A lookup
+// needs a pair of sockets. NULL if nothing is lacking.
+static const char *find_shortage(void)
+{
+    int pair[2];
+    if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, pair) != 0)
+        return shortage_text(errno);
+    close(pair[0]);
+    close(pair[1]);
+    return NULL;
+}
+
 static void finish(struct http_exchange *exchange, CURLcode code)
 {
     long status = 0, sent_size = 0;
@@ -112,6 +126,11 @@ static void finish(struct http_exchange *exchange, CURLcode code)
     curl_easy_getinfo(exchange->easy, CURLINFO_RETRY_AFTER, &retry_after_s);
     curl_easy_getinfo(exchange->easy, CURLINFO_REQUEST_SIZE, &sent_size);
     answer.is_unsent = sent_size == 0;
+    const char *shortage = code != CURLE_OK && answer.is_unsent ? find_shortage() : NULL;
+    if (shortage != NULL) {
+        answer.result = HTTP_FAILED;
+        snprintf(exchange->detail, sizeof(exchange->detail), "%s", shortage);
+    }
     answer.is_cut_off = status == 0 && (code == CURLE_GOT_NOTHING || code == CURLE_RECV_ERROR ||
                                         code == CURLE_SEND_ERROR);
     answer.retry_after_s = retry_after_s;

@@ -58,6 +58,7 @@ static void forget_request(struct http_connection *connection)
 // the library then get a refusal.
 void http_connection_drop(struct http_connection *connection)
 {
+    http_parts_break(connection);
     http_parts_end(connection);
     http_stream_end(connection);
     if (connection->state == HTTP_ENDED)

@@ -189,7 +189,8 @@ static void on_completed(void *context, struct MHD_Connection *library, void **r
 {
     (void)context;
     (void)request;
-    (void)code;
+    if (code != MHD_REQUEST_TERMINATED_COMPLETED_OK)
+        http_parts_break(own_side(library));
     http_connection_completed(own_side(library));
 }
 
@@ -296,7 +297,7 @@ void http_core_close(struct http_core *core)
         return;
     struct http_connection *at;
     LIST_FOREACH(at, &core->connections, list_entry)
-        http_connection_drop(at);
+        http_stream_close(at, WEB_SOCKET_GOING_AWAY);
     http_sockets_close(core);
     if (core->poll != NULL)
         uv_close((uv_handle_t *)core->poll, on_poll_closed);

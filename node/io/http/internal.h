@@ -12,7 +12,7 @@
 
 #define HTTP_PIECE_SIZE     65536 // the most that a stream writes to the kernel at once
 #define HTTP_CACHE_MAX      32
-#define HTTP_CACHE_BODY_MAX 1048576 // larger replies are not cached
+#define HTTP_CACHE_BODY_MAX 262144 // larger replies are not cached
 
 enum http_state {
     HTTP_READING,   // reading a request, or waiting for one
@@ -50,7 +50,8 @@ struct http_stream {
 struct http_parts {
     bool is_open, is_last;
     struct http_body *body; // NULL while the next part is due
-    size_t sent;
+    size_t sent;            // of this part
+    uint64_t position;      // bytes sent of the whole answer
 };
 
 struct http_connection {
@@ -68,6 +69,7 @@ struct http_connection {
     struct buffer body;
     struct http_stream *stream;
     struct http_parts parts;
+    bool is_signed_in;                // as in the last reply
     struct tls_identity *identity;    // used since its start; NULL: no TLS
     struct http_handshake *handshake; // NULL after the handshake, or without TLS
 };
@@ -151,9 +153,12 @@ void http_server_abandoned(struct http_server *server, uint64_t ticket);
 void http_server_stream_closed(struct http_server *server, uint64_t ticket);
 void http_server_part_sent(struct http_server *server, uint64_t ticket, bool wants_more);
 
-// parts.c. The first two take over the body.
-struct MHD_Response *http_parts_begin(struct http_connection *connection, struct http_body *first);
+// parts.c. The first two take over the body, and may close downloads, also this one.
+struct MHD_Response *http_parts_begin(struct http_connection *connection, struct http_body *first,
+                                      bool is_last);
 void http_parts_add(struct http_core *core, uint64_t ticket, struct http_body *body, bool is_last);
+// Call it before http_parts_end if the answer is not whole.
+void http_parts_break(const struct http_connection *connection);
 void http_parts_end(struct http_connection *connection);
 
 // gzip.c
@@ -172,6 +177,8 @@ bool http_answer_problem(struct http_connection *connection, int status, const c
 // Answers with a stream or a problem, like http_answer.
 bool http_stream_begin(struct http_connection *connection, const struct http_reply *reply);
 void http_stream_end(struct http_connection *connection);
+// Like http_connection_drop, but a WebSocket first gets a Close frame with this code.
+void http_stream_close(struct http_connection *connection, unsigned code);
 // Queues a message. Drops the stream if its queue is too long, except for its first messages.
 void http_stream_add(struct http_connection *connection, struct http_message *message,
                      bool is_beginning);

@@ -92,11 +92,14 @@ static bool set_tls(CURL *easy, const struct mail *mail)
            curl_easy_setopt(easy, CURLOPT_SSL_VERIFYHOST, 0L) == CURLE_OK;
 }
 
+// libcurl would choose the strongest mechanism on offer, and try no other. Servers also offer ones
+// that an account cannot use, such as GSSAPI or CRAM-MD5.
 static bool set_account(CURL *easy, const struct mail *mail)
 {
     return mail->user[0] == '\0' ||
            (curl_easy_setopt(easy, CURLOPT_USERNAME, mail->user) == CURLE_OK &&
-            curl_easy_setopt(easy, CURLOPT_PASSWORD, mail->password) == CURLE_OK);
+            curl_easy_setopt(easy, CURLOPT_PASSWORD, mail->password) == CURLE_OK &&
+            curl_easy_setopt(easy, CURLOPT_LOGIN_OPTIONS, "AUTH=PLAIN;AUTH=LOGIN") == CURLE_OK);
 }
 
 // libcurl greets with the path of the URL, or else with the name of this machine.
@@ -118,6 +121,8 @@ static bool set_all(CURL *easy, struct transfer *transfer, struct curl_slist *to
     curl_easy_setopt(easy, CURLOPT_XFERINFOFUNCTION, on_progress);
     curl_easy_setopt(easy, CURLOPT_XFERINFODATA, transfer);
     curl_easy_setopt(easy, CURLOPT_NOPROGRESS, 0L);
+    // Only this limit applies to QUIT, which curl_easy_cleanup sends.
+    curl_easy_setopt(easy, CURLOPT_SERVER_RESPONSE_TIMEOUT, (long)(mail->timeout_ms * 3 / 4000));
     authorities_use_on_thread(easy);
     return to != NULL && set_url(easy, mail) &&
            curl_easy_setopt(easy, CURLOPT_PROTOCOLS_STR, "smtp,smtps") == CURLE_OK &&
@@ -169,6 +174,11 @@ struct mail_answer mail_send(const struct mail *mail)
     if (easy != NULL && set_all(easy, &transfer, to)) {
         curl_easy_setopt(easy, CURLOPT_ERRORBUFFER, detail);
         result = curl_easy_perform(easy);
+        // A denial directly after the reply to EHLO: the server offers neither PLAIN nor LOGIN.
+        if (result == CURLE_LOGIN_DENIED && transfer.answer.status == 250) {
+            curl_easy_setopt(easy, CURLOPT_LOGIN_OPTIONS, NULL);
+            result = curl_easy_perform(easy);
+        }
         (void)client_route_explain(&transfer.route, easy, (int)result, detail, sizeof(detail));
     }
     struct mail_answer answer = transfer.answer; // before the reply to QUIT

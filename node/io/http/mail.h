@@ -19,7 +19,7 @@ struct mail {
     const char *from, *to; // plain addresses
     const char *text;      // headers, empty line and body; lines end with CRLF
     size_t size;
-    int64_t timeout_ms;              // for everything, including resolving the host name
+    int64_t timeout_ms;              // from the name lookup on; QUIT may add three quarters
     const atomic_bool *is_cancelled; // set by another thread: ends the call within a second
 };
 

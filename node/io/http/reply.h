@@ -58,6 +58,7 @@ struct http_reply {
     // A secret for an authorised client. For HTTP_UPLOAD_IDLE_MS, requests with it in their query
     // may have a body of HTTP_UPLOAD_PIECE_MAX. It replaces the secret of an earlier reply.
     char upload_key[HTTP_UPLOAD_KEY_SIZE];
+    bool is_signed_in;     // the client is no visitor: its download is the last to be closed
     bool is_held;          // no answer yet: http_server_answer follows
     bool has_parts;        // the body is the first part: http_server_send_part follows
     bool is_stream;        // no body; messages follow by http_server_publish

@@ -206,7 +206,7 @@ static void run_entry(struct http_server *server, struct http_entry *entry)
     case ENTRY_END:
         connection = http_connection_find(core, entry->ticket);
         if (connection != NULL && connection->stream != NULL)
-            http_connection_drop(connection);
+            http_stream_close(connection, WEB_SOCKET_POLICY);
         break;
     case ENTRY_END_ALL:
         http_core_end_streams(core);

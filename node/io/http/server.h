@@ -32,8 +32,11 @@
 #define HTTP_UPLOAD_IDLE_MS   300000
 #define HTTP_CONNECTIONS_MAX  256
 #define HTTP_STREAMS_MAX      220 // leaves connections for requests
-#define HTTP_NAMES_MAX        8
-#define HTTP_ORIGIN_SIZE      1024 // size of an origin, with its terminating zero
+// Memory of unsent answers at which visitors' downloads are closed, the slowest first. Signed-in
+// clients may use twice as much.
+#define HTTP_UNSENT_MAX  (32u << 20)
+#define HTTP_NAMES_MAX   8
+#define HTTP_ORIGIN_SIZE 1024 // size of an origin, with its terminating zero
 
 struct http_server;
 
@@ -122,7 +125,7 @@ void http_message_write_socket(const struct http_message *message, struct buffer
 // messages sent by http_server_send at its start do not count.
 void http_server_publish(struct http_server *server, uint32_t kind, struct http_message *message);
 void http_server_send(struct http_server *server, uint64_t ticket, struct http_message *message);
-// Closes a stream.
+// Closes a stream whose client has lost the right to read it.
 void http_server_end(struct http_server *server, uint64_t ticket);
 
 struct http_server_counts {

@@ -318,6 +318,19 @@ void http_stream_end(struct http_connection *connection)
     http_server_stream_closed(core->server, connection->request.ticket);
 }
 
+void http_stream_close(struct http_connection *connection, unsigned code)
+{
+    struct buffer *out = &connection->core->scratch;
+    if (connection->stream == NULL || connection->stream->socket == NULL) {
+        http_connection_drop(connection);
+        return;
+    }
+    buffer_reset(out);
+    web_socket_write_close(code, out);
+    send_now(connection, out);
+    http_stream_end(connection);
+}
+
 void http_stream_flush(struct http_connection *connection)
 {
     if (connection->stream == NULL || connection->stream->ring.count == 0)

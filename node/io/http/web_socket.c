@@ -44,7 +44,7 @@ void web_socket_write(enum web_socket_kind kind, const void *data, size_t size, 
     write_bytes(out, data, size);
 }
 
-static unsigned write_close(unsigned code, struct buffer *out)
+unsigned web_socket_write_close(unsigned code, struct buffer *out)
 {
     uint8_t payload[2] = {(uint8_t)(code >> 8), (uint8_t)code};
     web_socket_write(WEB_SOCKET_CLOSE, payload, sizeof(payload), out);
@@ -125,7 +125,7 @@ static unsigned end_frame(struct web_socket_reader *reader, struct buffer *out)
         reader->control[i] ^= mask[i % 4];
     reader->head_size = 0;
     if (reader->kind == WEB_SOCKET_CLOSE)
-        return write_close(CLOSE_NORMAL, out);
+        return web_socket_write_close(CLOSE_NORMAL, out);
     if (reader->kind == WEB_SOCKET_PING)
         web_socket_write(WEB_SOCKET_PONG, reader->control, reader->control_size, out);
     return 0;
@@ -142,7 +142,7 @@ unsigned web_socket_read(struct web_socket_reader *reader, const uint8_t *data, 
         else
             code = receive_head(reader, *data);
         if (code != 0)
-            return write_close(code, out);
+            return web_socket_write_close(code, out);
         data += taken;
         size -= taken;
         if (reader->is_in_payload && reader->left == 0)

@@ -11,6 +11,8 @@
 #define WEB_SOCKET_ACCEPT_SIZE 29
 #define WEB_SOCKET_FRAME_MAX   4096 // size limit of a client's frame
 #define WEB_SOCKET_CONTROL_MAX 125
+#define WEB_SOCKET_GOING_AWAY  1001u // codes of a Close frame (RFC 6455, 7.4.1)
+#define WEB_SOCKET_POLICY      1008u
 
 enum web_socket_kind {
     WEB_SOCKET_CONTINUATION = 0,
@@ -25,6 +27,8 @@ enum web_socket_kind {
 bool web_socket_accept(const char *key, char out[WEB_SOCKET_ACCEPT_SIZE]);
 // Writes a complete frame.
 void web_socket_write(enum web_socket_kind kind, const void *data, size_t size, struct buffer *out);
+// Writes a Close frame, and returns its code.
+unsigned web_socket_write_close(unsigned code, struct buffer *out);
 
 // State of reading a client's frames. Zero it before use.
 struct web_socket_reader {

@@ -2,6 +2,7 @@
 #include <arpa/inet.h>
 #include <stdio.h>
 #include <string.h>
+#include "node/base/shortage.h"
 #include "node/base/encoding/decimal.h"
 
 void net_address_from_socket(const struct sockaddr *from, struct net_address *to)
@@ -86,7 +87,11 @@ void net_describe_error(struct error *error, const char *what, const char *addre
 {
     const char *advice = uv_strerror(code);
     bool is_unix = strncmp(address, "unix:", 5) == 0;
-    if (code == UV_EADDRINUSE && is_unix)
+    if (shortage_text(-code) != NULL) // on Unix, the codes of libuv are negated values of errno
+        advice = shortage_text(-code);
+    else if (is_unix && (code == UV_EPERM || shortage_text_of_file(-code) != NULL))
+        advice = SHORTAGE_OF_FILE_SYSTEM;
+    else if (code == UV_EADDRINUSE && is_unix)
         advice = "the file exists; stop the program that uses it or choose another path";
     else if (code == UV_EADDRINUSE)
         advice = "the port is in use; stop the other program or choose another port";

@@ -95,6 +95,8 @@ static bool is_beyond_limits(struct net_listener *listener, struct net_connectio
                   LOG_TEXT("listener", listener->address),
                   LOG_I64("limit", listener->descriptor_max));
     }
+    if (listener->options.starved != NULL)
+        listener->options.starved(listener->options.context, connection);
     return true;
 }
 

@@ -61,6 +61,8 @@ struct net_listen_options {
     bool is_patient;
     // Must call net_connection_begin or net_connection_reset.
     void (*accepted)(void *context, struct net_connection *connection);
+    // Reports a connection that the listener resets for lack of descriptors. May be NULL.
+    void (*starved)(void *context, const struct net_connection *connection);
     void *context;
     struct log *log; // not NULL; a lack of file descriptors is logged once each time it begins
 };

@@ -44,8 +44,10 @@ static bool await_call(net_task_run *run, void (*free_file)(void *), struct sock
     const struct net_task task = {
         .run = run, .done = on_done, .free_data = free_file, .context = &has_ended, .data = file};
     struct net_lane *lane = net_lane_new(&(struct net_lane_options){.load_max = 1});
-    if (!net_lane_submit(lane, &task))
-        free_file(file);
+    if (!net_lane_submit(lane, &task)) { // the system provides no thread
+        run(file, NULL);
+        has_ended = true;
+    }
     (void)net_lane_wait(lane, wait_ms);
     net_lane_settle(lane);
     (void)net_lane_free(lane, 0); // a blocked thread uses only the file

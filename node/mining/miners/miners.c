@@ -210,6 +210,15 @@ static void on_accepted(void *context, struct net_connection *connection)
         net_connection_begin(connection, &first_events, socket);
 }
 
+static void on_starved(void *context, const struct net_connection *connection)
+{
+    struct node_miners *miners = context;
+    struct stratum_peer peer;
+    fill_peer(connection, &peer);
+    peer.is_neighbor = is_neighbor(miners, &peer.ip);
+    stratum_starved(miners->stratum, &peer, net_loop_now(miners->core->loop));
+}
+
 static void ignore_received(void *context, struct net_connection *connection, const uint8_t *data,
                             size_t size)
 {
@@ -261,6 +270,7 @@ static bool listen_on(struct node_miners *miners, const struct config_list *addr
             .send_bytes_max = send_bytes_max(miners->core->pool),
             .is_patient = true,
             .accepted = on_accepted,
+            .starved = on_starved,
             .context = miners,
             .log = miners->core->log,
         };

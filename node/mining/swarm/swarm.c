@@ -75,11 +75,14 @@ static void log_peer(struct swarm *swarm, uint32_t number, const char *event, co
 {
     const struct swarm_peer *peer = find_peer(swarm, number);
     char address[ENDPOINT_TEXT_SIZE] = "-";
-    if (peer != NULL)
-        swarm_endpoint_text(swarm, &peer->endpoint, address);
+    struct peers_view view = {.connection.way = PEER_INBOUND};
+    // A peer has no slot before its HELLO.
+    if (peer != NULL || peers_view(network_peers(swarm->network), number, &view))
+        swarm_endpoint_text(swarm, peer != NULL ? &peer->endpoint : &view.connection.endpoint,
+                            address);
+    bool is_inbound = peer != NULL ? peer->is_inbound : view.connection.way == PEER_INBOUND;
     log_event(swarm->core->log, LOG_INFO, "network", event, LOG_U64("peer", number),
-              LOG_TEXT("address", address),
-              LOG_TEXT("way", peer == NULL || peer->is_inbound ? "inbound" : "outbound"),
+              LOG_TEXT("address", address), LOG_TEXT("way", is_inbound ? "inbound" : "outbound"),
               LOG_TEXT("reason", reason));
 }
 

@@ -110,12 +110,12 @@ static void try_cookies(const struct chain_params *chain, const char *data,
         found->error = refusal;
 }
 
-// Returns whether a daemon answers at this port of this machine, even if it is not usable.
-static bool find_at(uint16_t port, const struct chain_params *chain, const char *data,
+// Returns whether a daemon answers at this URL, even if it is not usable.
+static bool find_at(const char *url, const struct chain_params *chain, const char *data,
                     struct trial_daemon *found)
 {
     *found = (struct trial_daemon){.chain = NULL};
-    snprintf(found->url, sizeof(found->url), "http://127.0.0.1:%u", (unsigned)port);
+    snprintf(found->url, sizeof(found->url), "%s", url);
     bool is_good = trial_daemon_check(&(struct pool_daemon){.url = found->url}, chain, found);
     if (is_good || !found->state.is_reached)
         return is_good;
@@ -131,8 +131,15 @@ bool trial_daemon_find(const struct chain_params *chain, const char *data,
                        struct trial_daemon *found)
 {
     uint16_t spare = trial_daemon_spare_port(chain);
-    return (spare != 0 && find_at(spare, chain, data, found) && found->state.is_accepted) ||
-           find_at(chain->rpc_port, chain, data, found);
+    char url[LOCAL_URL_SIZE];
+    snprintf(url, sizeof(url), "http://127.0.0.1:%u", (unsigned)spare);
+    if (spare != 0 && find_at(url, chain, data, found) && found->state.is_accepted)
+        return true;
+    if (local_configured_url(chain, url) && find_at(url, chain, data, found) &&
+        !error_is_set(&found->error))
+        return true;
+    local_url(chain, url);
+    return find_at(url, chain, data, found);
 }
 
 bool trial_daemon_is_usual(const char *data, const char *url, const char *cookie)
@@ -141,7 +148,8 @@ bool trial_daemon_is_usual(const char *data, const char *url, const char *cookie
     char usual[CONFIG_TEXT_SIZE];
     for (size_t i = 0; (chain = chain_params_row(i)) != NULL; i++) {
         local_url(chain, usual);
-        bool has_url = strcmp(url, usual) == 0;
+        bool has_url = strcmp(url, usual) == 0 ||
+                       (local_configured_url(chain, usual) && strcmp(url, usual) == 0);
         for (size_t j = 0; has_url && j < LOCAL_COOKIES_COUNT; j++) {
             local_cookie_path(chain, data, j, usual, sizeof(usual));
             if (strcmp(cookie, usual) == 0)

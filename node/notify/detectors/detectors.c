@@ -82,16 +82,19 @@ bool detectors_save(struct detectors *detectors, struct buffer *out)
     return codec_is_ok(&codec);
 }
 
-void detectors_load(struct detectors *detectors, const void *record, size_t size, struct now now)
+void detectors_load(struct detectors *detectors, const void *record, size_t size, bool is_restored,
+                    struct now now)
 {
     struct codec codec = codec_reader(CODEC_PACKED, record, size);
     uint8_t version = 0;
     codec_u8(&codec, "version", &version);
     if (version != VERSION && version != VERSION_WITH_BITS)
         return;
-    detector_node_load(&detectors->node, &codec, now);
+    detector_node_load(&detectors->node, &codec, is_restored, now);
     detector_money_load(detectors->money, &codec);
-    detector_workers_load(detectors->workers, &codec, version == VERSION_WITH_BITS, now);
+    detector_workers_load(detectors->workers, &codec, version == VERSION_WITH_BITS, is_restored,
+                          now);
+    detectors->has_changed |= is_restored;
     if (codec_has_more(&codec))
         detector_money_open_fields(&codec, detectors->money);
 }

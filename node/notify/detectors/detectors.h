@@ -25,8 +25,10 @@ bool detectors_prepare(struct detectors *detectors);
 // Writes the record. Returns false if nothing has changed since the last call, or if the record
 // does not fit.
 bool detectors_save(struct detectors *detectors, struct buffer *out);
-// Ignores a record of an unknown version.
-void detectors_load(struct detectors *detectors, const void *record, size_t size, struct now now);
+// Ignores a record of an unknown version. What a restored one lists as reported is in doubt: it may
+// have been reported as over since, so it is news again once it is found to last.
+void detectors_load(struct detectors *detectors, const void *record, size_t size, bool is_restored,
+                    struct now now);
 // Returns the marks of reported payments. Load their separate record before detectors_load.
 struct paid_marks *detectors_marks(struct detectors *detectors, enum coin coin);
 

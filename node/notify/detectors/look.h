@@ -16,9 +16,6 @@ struct look {
     int64_t away_ms; // the same, but at most LOOK_AWAY_MS_MAX. All other delays follow from it.
     struct now now;  // read from `clock`
     bool is_one_of_several; // its site has other nodes, at which a worker may continue
-    // The detectors have loaded a backup. What it lists as reported may have been reported as over
-    // since, so it is news again once it is found to last.
-    bool is_restored;
 };
 
 #endif

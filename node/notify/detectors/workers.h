@@ -28,6 +28,6 @@ bool detector_workers_prepare(struct detector_workers *detector);
 void detector_workers_save(struct detector_workers *detector, struct codec *codec);
 // Set has_bits for a record of version 2, which has a bit for each trouble instead of its name.
 void detector_workers_load(struct detector_workers *detector, struct codec *codec, bool has_bits,
-                           struct now now);
+                           bool is_restored, struct now now);
 
 #endif

@@ -125,7 +125,7 @@ static void examine(const struct detector_workers *detector, struct watched *wat
         trouble.finding.is_reported = watched_is_reported(&trouble);
         detector->kinds[i]->examine(worker, &trouble.finding);
         // The repeated message is due at once, or an early end of the trouble would go unreported.
-        if (detector->look.is_restored && trouble.is_loaded && trouble.finding.is_present)
+        if (trouble.is_doubted && trouble.finding.is_present)
             trouble = (struct watched_trouble){.finding = trouble.finding,
                                                .stage = FOUND,
                                                .since = {INT64_MIN},

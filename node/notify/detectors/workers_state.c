@@ -145,6 +145,7 @@ struct saved_worker {
     struct ip device;
     struct energy_use energy_use;
     bool has_details;
+    bool is_doubted; // at least one of its troubles is
 };
 
 static void add_saved_trouble(struct saved_worker *saved, const char *kind, double usual)
@@ -201,7 +202,9 @@ static bool read_worker_with_bits(struct codec *codec, struct saved_worker *save
 // Reads or writes an entry of the second list. Returns false at the end of the list.
 static bool details_fields(struct codec *codec, struct saved_worker *saved)
 {
-    codec_bool(codec, "is_there", &saved->has_details);
+    unsigned state = codec_enum(codec, "is_there", saved->has_details + saved->is_doubted, 3);
+    saved->has_details = state > 0;
+    saved->is_doubted = state > 1;
     if (!saved->has_details)
         return false;
     identity_fields(codec, saved);
@@ -232,6 +235,7 @@ static void save_watched(struct detector_workers *detector, struct watched *watc
         const struct watched_trouble *trouble = watched->troubles[i];
         if (!watched_is_reported(trouble))
             continue;
+        saved.is_doubted |= trouble->is_doubted;
         saved.troubles[saved.count].began_at = trouble->began_at;
         add_saved_trouble(&saved, detector->kinds[i]->name, trouble->finding.usual);
     }
@@ -291,7 +295,7 @@ static void restore(struct detector_workers *detector, const struct saved_worker
         size_t kind = find_kind(detector, saved->troubles[i].kind);
         const struct watched_trouble trouble = {.finding.usual = saved->troubles[i].usual,
                                                 .stage = REPORTED,
-                                                .is_loaded = true,
+                                                .is_doubted = saved->is_doubted,
                                                 .since = now.mono,
                                                 .began_at = saved->stopped_at};
         if (kind < detector->kinds_count)
@@ -310,15 +314,17 @@ static void restore_details(struct detector_workers *detector, const struct save
     watched->device = memory_copy(&device, sizeof(device));
     for (size_t i = 0; i < saved->count; i++) {
         size_t kind = find_kind(detector, saved->troubles[i].kind);
-        if (kind < detector->kinds_count && watched->troubles[kind] != NULL)
-            watched->troubles[kind]->began_at = saved->troubles[i].began_at;
+        if (kind == detector->kinds_count || watched->troubles[kind] == NULL)
+            continue;
+        watched->troubles[kind]->began_at = saved->troubles[i].began_at;
+        watched->troubles[kind]->is_doubted |= saved->is_doubted;
     }
 }
 
 void detector_workers_load(struct detector_workers *detector, struct codec *codec, bool has_bits,
-                           struct now now)
+                           bool is_restored, struct now now)
 {
-    struct saved_worker saved = {.count = 0};
+    struct saved_worker saved = {.is_doubted = is_restored};
     codec_wall(codec, "began_at", &detector->began_at);
     while (has_bits ? read_worker_with_bits(codec, &saved) : worker_fields(codec, &saved))
         restore(detector, &saved, now);

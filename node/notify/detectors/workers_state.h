@@ -21,7 +21,7 @@ enum worker_origin { OF_OWNER, OF_GUEST, ORIGINS_COUNT };
 struct watched_trouble {
     struct worker_trouble finding;
     enum trouble_stage stage;
-    bool is_loaded;         // It was reported before the node started.
+    bool is_doubted;        // See detectors_load.
     struct mono_time since; // The stage began at this time.
     struct wall_time began_at, ended_at;
 };

@@ -351,7 +351,7 @@ static void write_block(const struct draft *draft)
                    "%s found block %" PRId64 ", worth %s. It counts once other blocks follow.",
                    name, last->height, amount);
     } else {
-        draft_title(draft, "%zu blocks found", draft->count);
+        draft_title(draft, "%zu blocks found (%s)", draft->count, last->coin);
         draft_text(draft, "Together they are worth %s. They count once other blocks follow.",
                    amount);
     }
@@ -376,7 +376,7 @@ static void write_unconfirmed_block(const struct draft *draft)
         draft_title(draft, "Block found, unconfirmed");
         draft_text(draft, "%s found block %" PRId64 ", worth %s. ", name, last->height, amount);
     } else {
-        draft_title(draft, "%zu blocks found, unconfirmed", draft->count);
+        draft_title(draft, "%zu blocks found (%s), unconfirmed", draft->count, last->coin);
         draft_text(draft, "Together they are worth %s. ", amount);
     }
     write_unconfirmed(draft);
@@ -394,7 +394,7 @@ static void write_lost_block(const struct draft *draft)
         draft_text(draft, "Block %" PRId64 " of %s, worth %s, pays nothing.", last->height, name,
                    amount);
     } else {
-        draft_title(draft, "%zu blocks lost", draft->count);
+        draft_title(draft, "%zu blocks lost (%s)", draft->count, last->coin);
         draft_text(draft, "They were worth %s, and pay nothing. The last is block %" PRId64 ".",
                    amount, last->height);
     }

@@ -85,7 +85,6 @@ static void find_own_ip(const struct view *view, struct view_connect *page)
     struct ip ip = bound_for_miners(view);
     page->is_local_only = ip_is_loopback(&ip) && view->config->stratum_listen_proxied.count == 0;
     ip = reached_at(view, ip);
-    // A node behind a proxy may keep its public address from visitors.
     if (page->question->is_private || ip_is_home(&ip))
         ip_to_text(&ip, page->own_ip);
 }
@@ -142,6 +141,8 @@ static void add_refusal(void *context, const struct stratum_refused_device *devi
     if (page->now.mono.ms - device->refused_at.ms > VIEW_REFUSAL_LASTS_MS ||
         !(row.is_private || row.has_address || is_of_client(&row.ip, &page->question->client)))
         return;
+    if (!row.is_private)
+        row.device.user[0] = '\0';
     // Keeps the newest refusals, and prefers those of the requested payout address.
     size_t place = page->refusals_count;
     if (place < VIEW_REFUSALS_MAX)
@@ -182,7 +183,8 @@ static void begin_page(const struct view *view, const struct connect_question *q
                                   .is_aux_refused = work_refuses_both_coins(&view->mining->work),
                                   .question = question,
                                   .now = view_now(view)};
-    if (miners->certificate == NULL && miners->tls != NULL)
+    page->is_self_signed = miners->certificate == NULL && miners->tls != NULL;
+    if (page->is_self_signed && question->may_see_address) // it names all addresses of the machine
         miners_tls_certificate(miners->tls, page->certificate);
     check_addresses(view->pool, page);
     find_own_ip(view, page);

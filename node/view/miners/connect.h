@@ -15,7 +15,8 @@
 struct connect_question {
     const char *address, *aux_address, *worker; // as typed; NULL: not given
     struct ip client;                           // the requester's address
-    bool is_private; // the requester may see others' miners, and the node's public address
+    bool is_private;      // the requester may see others' miners, and refused user names
+    bool may_see_address; // the requester may see the node's public IP address
 };
 
 struct view_refusal {
@@ -37,7 +38,7 @@ struct view_connect {
     const char *aux_name, *aux_beginnings, *aux_key;
     char own_ip[IP_TEXT_SIZE];
     bool has_segwit, has_cashaddr;
-    bool has_aux, has_aux_daemon, is_aux_refused, is_local_only;
+    bool has_aux, has_aux_daemon, is_aux_refused, is_local_only, is_self_signed;
     char certificate[VIEW_CERTIFICATE_SIZE]; // the self-signed one, if miners get it
     uint64_t connections, shares, known_workers;
     size_t refusals_count;

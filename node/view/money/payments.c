@@ -1,10 +1,15 @@
 #include "node/view/money/payments.h"
 #include <assert.h>
 #include <stdlib.h>
+#include <string.h>
 #include "node/base/collections/sorted.h"
+#include "node/base/memory.h"
 #include "node/view/state.h"
 
-#define RECENT_MAX 100
+#define RECENT_MAX  100
+#define TIME_END_S  (INT64_C(1) << 32) // after the time of any block
+#define BATCH_COUNT 200                // each download keeps a few batches in memory
+#define WALK_COST   16                 // of a short walk, in payments
 
 // Describes a payment, whether it comes from a block in memory or from the store's records. The
 // ledger's block decides whether one is solo and mature. block NULL: the ledger has dropped a final
@@ -136,34 +141,6 @@ void view_each_recent_payment(const struct view *view, const struct view_payment
     }
 }
 
-// Times of blocks are not quite in the order of their heights.
-static int compare_times(const void *a, const void *b)
-{
-    const struct payment *left = a, *right = b;
-    if (left->time != right->time)
-        return left->time < right->time ? -1 : 1;
-    return left->height < right->height ? -1 : left->height > right->height;
-}
-
-// The read_* functions return false if the store has not finished a read (FOUND_LATER).
-static bool read_list(struct store *store, const struct view_payments *payments,
-                      struct view_paid *payee)
-{
-    struct payment_list *list = &payee->list;
-    size_t kept = 0;
-    if (payments_read(store, payee->coin, &payee->script, list) == FOUND_LATER)
-        return false;
-    for (size_t i = 0; i < list->count; i++) {
-        if (list->items[i].time >= payments->since_s && list->items[i].time < payments->end_s)
-            list->items[kept++] = list->items[i];
-    }
-    list->count = kept;
-    if (kept > 0)
-        qsort(list->items, kept, sizeof(list->items[0]), compare_times);
-    payee->is_read = true;
-    return true;
-}
-
 static void add_related(struct view_payments *payments, const struct payments_scripts *scripts)
 {
     for (size_t i = 0; i < scripts->count; i++)
@@ -172,6 +149,7 @@ static void add_related(struct view_payments *payments, const struct payments_sc
     payments->has_more = scripts->has_more;
 }
 
+// The read_* functions return false if the store has not finished a read (FOUND_LATER).
 static bool read_aux_side(struct store *store, struct view_payments *payments)
 {
     struct payments_scripts scripts;
@@ -181,34 +159,136 @@ static bool read_aux_side(struct store *store, struct view_payments *payments)
     add_related(payments, &scripts);
     for (size_t i = 1; i < payments->count; i++) {
         struct view_paid *payee = &payments->payees[i];
-        if (!read_list(store, payments, payee) ||
-            payments_read_payouts(store, &payee->script, NULL, &scripts) == FOUND_LATER)
+        if (payments_read_payouts(store, &payee->script, NULL, &scripts) == FOUND_LATER)
             return false;
         payee->is_shared = scripts.count > 1;
     }
     return payments_read_unpaired(store, &payments->unpaired_until_s) != FOUND_LATER;
 }
 
-// Adds the payout addresses that are paired with the requested auxiliary address. Their payments
-// are read only if there is exactly one: a shared address, such as an exchange's, has unrelated
-// miners.
+// Adds the payout addresses that are paired with the requested auxiliary address.
 static bool read_own_side(struct store *store, struct view_payments *payments)
 {
     struct payments_scripts scripts;
     if (payments_read_payouts(store, &payments->payees[0].script, NULL, &scripts) == FOUND_LATER)
         return false;
     add_related(payments, &scripts);
-    return scripts.count != 1 || read_list(store, payments, &payments->payees[1]);
+    return true;
 }
 
-enum found view_payments_read(const struct view *view, struct view_payments *payments)
+enum found view_payments_begin(const struct view *view, struct view_payments *payments)
 {
-    struct store *store = view->core->store;
     payments->count = 1;
-    bool is_read = read_list(store, payments, &payments->payees[0]);
-    if (is_read && payments->has_other)
-        is_read = (payments->is_aux ? read_own_side : read_aux_side)(store, payments);
-    return is_read ? FOUND_YES : FOUND_LATER;
+    if (payments->has_other &&
+        !(payments->is_aux ? read_own_side : read_aux_side)(view->core->store, payments))
+        return FOUND_LATER;
+    for (size_t i = 0; i < payments->count; i++) {
+        struct view_paid *payee = &payments->payees[i];
+        // A shared auxiliary address, such as an exchange's, has unrelated miners.
+        payee->is_read = i == 0 || !payments->is_aux || payments->count == 2;
+        payee->read_until_s = payee->is_read ? 0 : TIME_END_S;
+        payee->walk = (struct payment_walk){.coin = payee->coin,
+                                            .since_s = payments->since_s,
+                                            .end_s = payments->end_s,
+                                            .omits_txids = payments->omits_txids,
+                                            .count_max = BATCH_COUNT};
+        payment_walk_resume_script(&payee->walk, &payee->script, NULL);
+    }
+    return FOUND_YES;
+}
+
+// Times of blocks are nearly in the order of their heights, so a payment moves only a few places.
+static void insert_by_time(struct payment_list *list, const struct payment *payment)
+{
+    list->items = memory_grow(list->items, list->count, &list->capacity, sizeof(*payment));
+    size_t i = list->count++;
+    for (; i > 0 && list->items[i - 1].time > payment->time; i--)
+        list->items[i] = list->items[i - 1];
+    list->items[i] = *payment;
+}
+
+// Adds the cost to *cost, in payments. False if a read is pending.
+static bool read_page(struct store *store, struct view_paid *payee, size_t *cost)
+{
+    struct payment_walk walk = payee->walk;
+    struct payment_page page;
+    bool is_read = payment_walk_read(store, &walk, &page) != FOUND_LATER;
+    const size_t count = is_read ? page.payments.count : 0;
+    int64_t oldest_s = TIME_END_S;
+    for (size_t i = 0; i < count; i++) {
+        const struct payment *payment = &page.payments.items[i];
+        insert_by_time(&payee->list, payment);
+        if (i + PAYMENT_WALK_WITNESSES >= count && payment->time < oldest_s)
+            oldest_s = payment->time;
+    }
+    payment_page_clear(&page);
+    if (!is_read)
+        return false;
+    if (walk.is_done || count > 0)
+        payee->read_until_s = walk.is_done ? TIME_END_S : oldest_s - PAYMENT_WALK_MARGIN_S;
+    payee->walk = walk;
+    payee->total += count;
+    *cost += walk.is_done ? WALK_COST + count : BATCH_COUNT;
+    return true;
+}
+
+static bool is_payment_before(const void *payment, const void *time_s)
+{
+    return ((const struct payment *)payment)->time < *(const int64_t *)time_s;
+}
+
+// Makes the payments before this time the batch. Returns their number.
+static size_t cut_batch(struct view_payments *payments, int64_t end_s)
+{
+    size_t count = 0;
+    for (struct view_paid *at = payments->payees; at < payments->payees + payments->count; at++) {
+        at->ready = sorted_index(&end_s, at->list.items, at->list.count, sizeof(*at->list.items),
+                                 is_payment_before);
+        count += at->ready;
+    }
+    return count;
+}
+
+static struct view_paid *find_hindmost(struct view_payments *payments)
+{
+    struct view_paid *hindmost = payments->payees;
+    for (size_t i = 1; i < payments->count; i++) {
+        if (payments->payees[i].read_until_s < hindmost->read_until_s)
+            hindmost = &payments->payees[i];
+    }
+    return hindmost;
+}
+
+enum found view_payments_next(const struct view *view, struct view_payments *payments)
+{
+    for (struct view_paid *at = payments->payees; at < payments->payees + payments->count; at++) {
+        at->list.count -= at->ready;
+        if (at->ready > 0)
+            memmove(at->list.items, at->list.items + at->ready,
+                    at->list.count * sizeof(*at->list.items));
+        at->ready = 0;
+    }
+    struct view_paid *hindmost = find_hindmost(payments);
+    for (size_t cost = cut_batch(payments, hindmost->read_until_s);
+         cost < BATCH_COUNT && hindmost->read_until_s < TIME_END_S;
+         hindmost = find_hindmost(payments)) {
+        if (!read_page(view->core->store, hindmost, &cost)) {
+            cut_batch(payments, 0);
+            return FOUND_LATER;
+        }
+    }
+    // The batch ends between two seconds, so that it has all payments of a block.
+    int64_t low = 0, high = hindmost->read_until_s;
+    while (low < high) {
+        int64_t middle = low + (high - low) / 2;
+        if (cut_batch(payments, middle) < BATCH_COUNT)
+            low = middle + 1;
+        else
+            high = middle;
+    }
+    cut_batch(payments, low);
+    payments->is_done = low == TIME_END_S;
+    return FOUND_YES;
 }
 
 void view_payments_clear(struct view_payments *payments)
@@ -222,9 +302,20 @@ static int compare_scripts(const void *a, const void *b)
     return script_compare(a, b);
 }
 
-size_t view_each_unconfirmed_payment(const struct view *view, const struct view_payments *payments,
-                                     enum coin coin, view_payment_visit *visit, void *context)
+static bool is_unrecorded(const struct view *view, const struct ledger_block *block,
+                          bool is_orphaned)
 {
+    const struct view_maturity maturity = view_maturity(view, block);
+    if (!is_orphaned)
+        return maturity.is_unconfirmed;
+    return !block_is_paying(block) && maturity.state != NULL; // only "orphaned" outside the chain
+}
+
+size_t view_each_unrecorded_payment(const struct view *view, const struct view_payments *payments,
+                                    struct view_unrecorded wanted, view_payment_visit *visit,
+                                    void *context)
+{
+    const enum coin coin = wanted.coin;
     struct script scripts[1 + PAYMENTS_SCRIPTS_MAX];
     size_t scripts_count = 0, count = 0;
     for (size_t i = 0; i < payments->count; i++) {
@@ -236,7 +327,7 @@ size_t view_each_unconfirmed_payment(const struct view *view, const struct view_
     for (size_t i = blocks.count; i > 0 && scripts_count > 0 && count < RECENT_MAX; i--) {
         const struct ledger_block *block = blocks.items[i - 1];
         if (block->time < payments->since_s || block->time >= payments->end_s ||
-            !view_maturity(view, block).is_unconfirmed)
+            !is_unrecorded(view, block, wanted.is_orphaned))
             continue;
         for (size_t n = 0; n < block->outputs_count; n++) {
             const struct coinbase_output *output = &block->outputs[n];

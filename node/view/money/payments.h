@@ -11,6 +11,7 @@
 #define SHOAL_NODE_VIEW_MONEY_PAYMENTS_H
 
 #include "node/books/payments/aux_book.h"
+#include "node/books/payments/payment_walk.h"
 #include "node/view/work/chain.h"
 
 // One output of a block's coinbase.
@@ -50,13 +51,17 @@ void view_each_recent_payment(const struct view *view, const struct view_payment
 struct view_payment view_block_payment(const struct view *view, const struct ledger_block *block,
                                        const struct script *script);
 
-// An address with its recorded payments in a period, the oldest first.
+// An address, and the walk over its recorded payments in a period.
 struct view_paid {
     enum coin coin; // also one of an earlier pool
     struct script script;
-    struct payment_list list;
-    bool is_read;   // `list` has been read
-    bool is_shared; // an auxiliary address that was named with several payout addresses
+    struct payment_walk walk;
+    struct payment_list list; // read, but not yet passed; the oldest first
+    size_t ready;             // the first ones of `list` that are in the present batch
+    size_t total;             // read so far
+    int64_t read_until_s;     // the walk has no older payment left
+    bool is_read;             // its payments are wanted
+    bool is_shared;           // an auxiliary address that was named with several payout addresses
 };
 
 // The recorded payments of a miner in both coins. The caller sets the first group of members, and
@@ -66,24 +71,35 @@ struct view_payments {
     bool is_aux;    // the first payee is on the auxiliary chain
     bool has_other; // its coin was mined together with another one
     enum coin other;
+    bool omits_txids;
 
     // The requested address, then those of the other chain that miners have named with it.
     struct view_paid payees[1 + PAYMENTS_SCRIPTS_MAX];
     size_t count;
     bool has_more;
     int64_t unpaired_until_s; // as from payments_read_unpaired
+    bool is_done;             // the present batch is the last
 };
-// FOUND_YES, also without any payment, or FOUND_LATER. Clear it after any result.
-MUST_USE enum found view_payments_read(const struct view *view, struct view_payments *payments);
+// Finds the payees. FOUND_YES or FOUND_LATER.
+MUST_USE enum found view_payments_begin(const struct view *view, struct view_payments *payments);
+// Moves to the next batch, which may be empty: about 200 payments, later than those of the
+// batches before. Only a payment whose time is wrong by days can come out of order. FOUND_YES, or
+// FOUND_LATER with an empty batch.
+MUST_USE enum found view_payments_next(const struct view *view, struct view_payments *payments);
 void view_payments_clear(struct view_payments *payments);
 // A recorded payment to this script, with the state of its block.
 struct view_payment view_recorded_payment(const struct view *view, enum coin coin,
                                           const struct script *script,
                                           const struct payment *payment);
-// Visits the unconfirmed payments to the addresses of `payments` in its period, for one coin of
-// this pool. Order and limit are those of view_each_recent_payment. No record has them. Returns
-// their number; visit may be NULL.
-size_t view_each_unconfirmed_payment(const struct view *view, const struct view_payments *payments,
-                                     enum coin coin, view_payment_visit *visit, void *context);
+// Visits the unconfirmed or the orphaned payments to the addresses of `payments` in its period, for
+// one coin of this pool. Order and limit are those of view_each_recent_payment. No record has them.
+// Returns their number; visit may be NULL.
+struct view_unrecorded {
+    enum coin coin;
+    bool is_orphaned;
+};
+size_t view_each_unrecorded_payment(const struct view *view, const struct view_payments *payments,
+                                    struct view_unrecorded wanted, view_payment_visit *visit,
+                                    void *context);
 
 #endif

@@ -41,6 +41,7 @@
     X(DAEMON_LATE, daemon_late)                                                                    \
     X(WORK_WASTED, work_wasted)                                                                    \
     X(GUESTS_NOT_CREDITED, guests_not_credited)                                                    \
+    X(CRASHES, crashes)                                                                            \
     X(STORE_REPAIRED, store_repaired)                                                              \
     X(CERTIFICATE, certificate)                                                                    \
     X(V2_FILES, certificate_files)                                                                 \

@@ -3,7 +3,7 @@ import { make, makeBar, makeTime, partOf, rebuild, setText } from '../widgets/do
 import { makeHistory } from '../charts/hashrate.js';
 import { fillFigures, makeCard, makeFigures, setTitle } from '../widgets/parts.js';
 import { count, counted, difficulty, hashrate, OWN_MONEY, shortlyAgo } from '../figures/units.js';
-import { hashrateNow, rejectedWords, stateOf, STATES, workerLink } from './workers.js';
+import { hashrateNow, nameAmong, rejectedWords, stateOf, STATES, workerLink } from './workers.js';
 
 const DAY_S = 86400;
 // From this many workers on, the card sums them up by state. Phones list only the first four.
@@ -80,11 +80,11 @@ function* fleetChildren({ states, query }) {
              make('a', { href: `#/miners?state=${state}${query}` }, `${count(total)} ${state}`))));
 }
 
-/** @param {Activity['workers'][number]} row */
-function tileOf({ worker, temperature_c: celsius, is_hot: isHot }) {
+/** @param {Activity['workers'][number]} row @param {Api['Worker'][]} listed */
+function tileOf({ worker, temperature_c: celsius, is_hot: isHot }, listed) {
     const { name, device } = worker;
     const { word: state, tone } = isHot ? { word: 'too hot', tone: 'warn' } : stateOf(worker);
-    return { name, state, device, href: workerLink(worker.address ?? '', name),
+    return { name: nameAmong(worker, listed), state, device, href: workerLink(worker.address ?? '', name),
              rate: hashrate(hashrateNow(worker)), tone, rejected: rejectedWords(worker),
              heat: celsius === null ? '' : `${Math.round(celsius)}\u00a0°C` };
 }
@@ -93,7 +93,7 @@ function tileOf({ worker, temperature_c: celsius, is_hot: isHot }) {
 function makeTile({ name, state, device, href, rate, tone, heat, rejected }) {
     return make('li', { 'data-key': href, 'data-tone': tone },
         make('span', { class: 'dot', 'data-tone': tone }),
-        make('a', { href }, name || 'unnamed'), make('strong', {}, rate),
+        make('a', { href }, name), make('strong', {}, rate),
         make('span', { class: 'note' }, make('span', { class: 'worker-state', 'data-tone': tone },
                                              state), device === 'unknown' ? '' : ` · ${device}`),
         make('span', { class: 'heat' }, heat),
@@ -120,7 +120,8 @@ export function makeFleet() {
         card.hidden = total === 0;
         fleet.hidden = total < SUMMED_FROM;
         rebuild(fleet, { states, query: filter && `&${filter}` }, fleetChildren);
-        rebuild(tiles, activity.workers.map(tileOf), (shown) => shown.map(makeTile));
+        const listed = activity.workers.map(({ worker }) => worker);
+        rebuild(tiles, activity.workers.map((row) => tileOf(row, listed)), (shown) => shown.map(makeTile));
         all.hidden = fleet.hidden;
         all.setAttribute('href', `#/miners?${filter}`);
         setText(all, `All ${counted(total, 'worker')}`);

@@ -61,11 +61,12 @@ function choiceRow({ choice: { code, reason, supply } }) {
  * @returns {Fact}
  */
 function daemonRow(daemon, label, borrowing, behind) {
+    const name = daemon.url || 'It'; // visitors get no URL
     if (behind !== null && daemon.is_active && daemon.state === 'ready')
-        return { ...behind, label, note: `${daemon.url} is at block ${count(daemon.height)}` };
+        return { ...behind, label, note: `${name} is at block ${count(daemon.height)}` };
     if (isBorrowed(borrowing) && daemon.state === 'syncing')
         return { label, tone: 'idle', words: DAEMON_WORDS.syncing[1],
-                 note: `${daemon.url} is at block ${count(daemon.height)}` };
+                 note: `${name} is at block ${count(daemon.height)}` };
     const [tone, words] = DAEMON_WORDS[daemon.state] ?? ['warn', daemon.state];
     const took = daemon.latency_ms < SLOW_MS ? '' : `, after ${latency(daemon.latency_ms)}`;
     const answered = daemon.answered_ms_ago < 0 ? 'has not answered yet' :
@@ -73,7 +74,7 @@ function daemonRow(daemon, label, borrowing, behind) {
     const isInUse = daemon.is_active && tone === 'ok';
     const isMild = tone === 'ok' ? daemon.warning !== null : tone === 'bad' && isBorrowed(borrowing);
     return { label, tone: isMild ? 'warn' : tone,
-             words: isInUse ? `${words}, in use` : words, note: `${daemon.url} ${answered}`,
+             words: isInUse ? `${words}, in use` : words, note: `${name} ${answered}`,
              problem: daemon.error ?? daemon.warning ?? '' };
 }
 

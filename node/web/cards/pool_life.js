@@ -17,7 +17,7 @@ export function poolDocuments(address) {
 function effortFigures({ status, luck }) {
     return !luck || status.income.has_estimates === false ? [] : [{
         label: 'Current effort', value: percent(luck.round.expected),
-        note: `${luck.round.is_complete ? '' : 'or more '}of an average block’s work` }];
+        note: `${luck.round.is_complete ? '' : 'or more '}of an average ${OWN_MONEY.chain()} block’s work` }];
 }
 
 /** @param {Shown} documents @returns {Figure[]} None for a pool without recorded work. */

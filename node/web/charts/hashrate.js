@@ -23,13 +23,12 @@ function stepsOf(history, span, now) {
     const joinedS = span === 'hour' ? FINE_S * Math.ceil(known.length / FINE_STEPS_MAX) : 1;
     /** @type {Step[]} */
     const steps = [];
-    // A new miner has started partway through its first step of the day or week. The finer steps of
-    // the hour give the exact start.
-    const hour = history.hour ?? [];
-    const begun = hour.length > 0 && hour.length < 3600 / FINE_S ? hour[0][0] : 0;
     known.forEach(([border, value, shares, rejected], i) => {
-        const begin = i === 0 ? Math.max(border, begun) : border;
-        const seconds = Math.max(1, (known[i + 1]?.[0] ?? now) - begin);
+        const end = known[i + 1]?.[0] ?? now;
+        // A new miner has started partway through its first step.
+        const came = i === 0 ? history.mined?.since ?? 0 : 0;
+        const begin = came > border && came <= end ? came : border;
+        const seconds = Math.max(1, end - begin);
         let step = steps.at(-1);
         if (step === undefined || Math.floor(step.begin / joinedS) !== Math.floor(begin / joinedS))
             steps.push(step = { begin, seconds: 0, hashes: 0, shares: 0, rejected: 0 });
@@ -39,6 +38,16 @@ function stepsOf(history, span, now) {
         step.rejected += rejected;
     });
     return steps;
+}
+
+/** Splits the step of the last share at its time. @param {Step[]} steps @param {number} until */
+function cutAt(steps, until) {
+    return steps.flatMap((step) => {
+        const seconds = Math.max(FINE_S, until + 1 - step.begin);
+        return until < step.begin || seconds >= step.seconds ? [step] : [{ ...step, seconds },
+            { begin: step.begin + seconds, seconds: step.seconds - seconds, hashes: 0, shares: 0,
+              rejected: 0 }];
+    });
 }
 
 /**
@@ -74,7 +83,10 @@ export function makeHistory(parent, spans) {
     const redraw = () => {
         buttons.forEach((button, i) =>
             button.setAttribute('aria-pressed', String(spans[i] === shown.span)));
-        fillChart(chart, pointsOf(stepsOf(shown.history, shown.span, shown.now), shown.hasStopped));
+        const { history, span, now, hasStopped } = shown;
+        const steps = stepsOf(history, span, now);
+        fillChart(chart, pointsOf(hasStopped ? cutAt(steps, history.mined?.until ?? 0) : steps,
+                                  hasStopped));
     };
     buttons.forEach((button, i) => button.addEventListener('click', () => {
         shown.span = spans[i];

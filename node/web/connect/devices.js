@@ -11,7 +11,7 @@
  * @property {string} name - ADDRESS or ADDRESS.WORKER.
  * @property {string[]} options - Such as "solo" and "doge=ADDRESS".
  * @property {string} key - The authority key of Stratum V2.
- * @property {string | null} certificate - Null if the operator has installed one.
+ * @property {string | null} certificate - Null if the operator has installed one; empty if it is hidden.
  * @property {string} algorithm
  * @property {boolean} hasCashAddr - Devices do not find such an address among the payouts.
  */
@@ -67,6 +67,11 @@ function choice(label, value) {
     return { label, value, isChoice: true };
 }
 
+/** @param {string} pem @returns {Setting} */
+function certificateSetting(pem) {
+    return pem === '' ? choice('Certificate', 'Sign in to copy it') : { label: 'Certificate', value: pem };
+}
+
 /** @param {Wish} wish @param {string} userLabel @returns {Setting[]} The fields of AxeOS. */
 function axeSettings(wish, userLabel) {
     return [
@@ -91,7 +96,7 @@ function bitaxeSettings(wish) {
         settings.push({ ...choice('Connection Security', wish.protocol === 'tls' ? tls : 'No TLS'),
                         note: ADVANCED });
     if (wish.protocol === 'tls' && wish.certificate !== null)
-        settings.push({ label: 'Certificate', value: wish.certificate });
+        settings.push(certificateSetting(wish.certificate));
     if (wish.hasCashAddr)
         settings.push({ ...choice('Decode Coinbase Tx', 'off'),
                         note: `${ADVANCED} It misreads the payouts of this coin.` });
@@ -138,7 +143,7 @@ function otherSettings(wish) {
     if (wish.protocol === 'v2')
         settings.push({ label: 'Authority public key', value: wish.key });
     if (wish.protocol === 'tls' && wish.certificate !== null)
-        settings.push({ label: 'Certificate', value: wish.certificate,
+        settings.push({ ...certificateSetting(wish.certificate),
                         note: 'Self-signed. Install it if the device checks certificates.' });
     return settings;
 }

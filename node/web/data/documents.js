@@ -23,8 +23,9 @@ const VERSIONS_MAX = 16;   // in one request for changes
 
 /**
  * A document that is kept current. source: as the node has sent it, if the node can send its changes.
+ * askedAt: when the request for its data was sent.
  * @typedef {{ path: string, data: any, problem: Problem | null, isStale: boolean, isPending: boolean,
- *     sentAt: number, tookMs: number, receivedAt: number,
+ *     sentAt: number, askedAt: number, tookMs: number, receivedAt: number,
  *     source: { version: string, data: any } | null }} Entry
  */
 
@@ -112,7 +113,7 @@ export async function send(method, path, body, csrf) {
 /** @param {string} path @returns {Entry} */
 function makeEntry(path) {
     return { path, data: null, problem: null, isStale: true, isPending: false, sentAt: -Infinity,
-             tookMs: 0, receivedAt: 0, source: null };
+             askedAt: -Infinity, tookMs: 0, receivedAt: 0, source: null };
 }
 
 /** @param {Entry} entry @returns {string} The first part of its path. */
@@ -180,6 +181,12 @@ export class Documents {
     renew(...names) {
         this.makeOld(names);
         setTimeout(() => this.makeOld(names), LIFE_MAX_MS);
+    }
+
+    // Whether the document is certain to show a change that the node has confirmed at this time.
+    /** @param {string} path @param {number} time - Of performance.now(). */
+    isAfter(path, time) {
+        return (this.entries.get(path)?.askedAt ?? -Infinity) >= time + LIFE_MAX_MS;
     }
 
     /** @param {string[]} names */
@@ -299,6 +306,7 @@ export class Documents {
         reads.add(read);
         try {
             await take(await answerOf(path, { signal: read.signal }));
+            set({ askedAt: now });
             if (now >= this.lostAt) // an earlier request may have got the node's last answer
                 this.setLost(false);
         } catch (error) {

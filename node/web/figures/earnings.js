@@ -269,7 +269,9 @@ export function workFigures(miner, status) {
 /** @param {Api['Odds']} odds @returns {Figure[]} The pool's gain. */
 function gainFigures({ times_solo: times, solo_wait_s: wait, payment }) {
     const rounded = Number(times?.toPrecision(2));
-    return !times || !wait || times < GAIN_MIN || !payment?.is_steady ? [] : [{
+    // Until shared payouts start, the wait beside this figure can still be that of solo mining.
+    const isSooner = wait && payment?.is_steady && wait / payment.interval_s >= GAIN_MIN;
+    return !times || times < GAIN_MIN || !isSooner ? [] : [{
         label: 'The pool pays you', value: `${rounded < 10 ? rounded : count(rounded)} times as often`,
         note: `as solo (every ${average(wait)})` }];
 }

@@ -123,13 +123,13 @@ export function chance(part) {
 }
 
 /**
- * sats: decimal text, as the documents carry amounts. Small ones stay in sats.
+ * sats: decimal text, as the documents carry amounts. Small ones of the first coin stay in sats.
  * @param {string} sats
  * @param {string} [unit] - Of whole coins.
  */
 export function amount(sats, unit = coin) {
     const value = BigInt(sats);
-    if (value < SATS_PER_COIN / 1000n)
+    if (value < SATS_PER_COIN / 1000n && unit !== auxCoin)
         return counted(Number(value), 'sat');
     const whole = grouped(String(value / SATS_PER_COIN));
     return `${whole}.${String(value % SATS_PER_COIN).padStart(8, '0')} ${unit}`;
@@ -150,14 +150,11 @@ export function roughly(sats, unit = coin) {
     return `${grouped(whole)}${part === undefined ? '' : `.${part}`}${NO_BREAK}${unit}`;
 }
 
-/**
- * A block of Dogecoin is worth 10,000 coins and pays at least 20 of them: two decimals suffice.
- * @param {string} sats
- */
-function auxAmount(sats) {
-    const cents = BigInt(sats) * 100n / SATS_PER_COIN;
-    return `${grouped(String(cents / 100n))}.${String(cents % 100n).padStart(2, '0')}` +
-        `${NO_BREAK}${auxCoin}`;
+/** For lists of blocks, where a phone has no room for all digits of 10,000 Dogecoin.
+ *  @param {Money} money @param {string} sats */
+export function blockValue(money, sats) {
+    const rounded = String(Math.round(Number(sats) / 1e6) * 1e6);
+    return money === AUX_MONEY ? money.amount(rounded).replace('000000 ', ' ') : money.amount(sats);
 }
 
 /** @param {string} number @returns {string} As "85 EUR" or "-$85"; bare without a currency. */
@@ -215,7 +212,8 @@ export function bareAddress(address) {
 export const OWN_MONEY = { name: () => coin, chain: () => chain, amount,
                            roughly: (sats) => roughly(sats), worth: (sats) => worth(Number(sats)) };
 /** @type {Money} */
-export const AUX_MONEY = { name: () => auxCoin, chain: () => auxChain, amount: auxAmount,
+export const AUX_MONEY = { name: () => auxCoin, chain: () => auxChain,
+                           amount: (sats) => amount(sats, auxCoin),
                            roughly: (sats) => roughly(sats, auxCoin),
                            worth: (sats) => worth(0, Number(sats)) };
 

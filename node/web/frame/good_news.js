@@ -86,7 +86,8 @@ function wordsOf(news, now) {
         when: ago(first.found_at, now), worth: paid.length > 0 ? worth(own, aux) : '',
         amounts: [own && OWN_MONEY.roughly(own), aux && AUX_MONEY.roughly(aux)].filter(Boolean)
             .map((amount) => `+${amount}`),
-        more: paid.length > 1 ? `The sum of ${counted(paid.length, 'payment')}. ` : '' };
+        // The node lists only about 100 payments of each coin.
+        more: paid.length > 1 ? `The sum of your latest ${counted(paid.length, 'payment')}. ` : '' };
 }
 
 /** @param {Omit<ReturnType<typeof wordsOf>, 'when'>} words */

@@ -57,10 +57,13 @@ function factsOf(document_, now) {
             [{ label: 'Value', words: moneyOf(document_).amount(block.value_sats),
                note: moneyOf(document_).worth(block.value_sats) }]),
         ...luckRow(block),
-        block.is_solo ? { label: 'Pays', words: 'only its finder', note: 'which mines solo' } :
-            { label: 'Share', words: 'all details', href: shareLink(share) },
     ];
-    if (block.is_link)
+    const hasShare = block.epoch !== null; // pruning and a change of pool remove it
+    if (block.is_solo)
+        rows.push({ label: 'Pays', words: 'only its finder', note: 'which mines solo' });
+    else if (hasShare)
+        rows.push({ label: 'Share', words: 'all details', href: shareLink(share) });
+    if (block.is_link && hasShare)
         rows.push({ label: 'Share-chain', words: 'its place there', href: linkLink(share) });
     if (block.epoch?.links)
         rows.push({ label: 'Pays for', words: 'the pool’s recent work',

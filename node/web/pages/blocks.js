@@ -2,12 +2,12 @@
 import { setText } from '../widgets/dom.js';
 import { waitWords } from '../figures/odds.js';
 import { fillPager, makePager, pathAt } from '../widgets/pager.js';
-import { blockColumns, blockColumnsOf, blockLink, fateOf, fillFacts, fillFigures, lossWords,
+import { blockColumnsOf, blockLink, fateOf, fillFacts, fillFigures, lossWords,
          makeCard, makeFacts, makeFigures, makeFold, payeeCell, setLead, setTitle,
          showProblem } from '../widgets/parts.js';
 import { fillPlace, makeTablePlace } from '../widgets/table.js';
-import { ago, amount, AUX_MONEY, blocksIn, bytes, count, counted, difficulty, OWN_MONEY, percent,
-         since } from '../figures/units.js';
+import { ago, amount, AUX_MONEY, blocksIn, blockValue, bytes, count, counted, difficulty, OWN_MONEY,
+         percent, since } from '../figures/units.js';
 
 /**
  * Returns the path of the document that lists the blocks found here, for both coins.
@@ -105,7 +105,7 @@ function noBlockWords(status) {
     return `None yet.${wait && ` The pool finds one every ${wait}, on average.`}`;
 }
 
-const HISTORY = 'payouts/history?limit=12';
+const HISTORY = 'payouts/history?limit=12&outputs=none';
 
 /**
  * @param {import('../figures/units.js').Money} money
@@ -122,29 +122,33 @@ function poolColumnsOf(money) {
         { label: 'State', kind: 'text', cell: fateOf },
         { label: 'Paid', kind: 'number', cell: (block) => (
             block.place === 'orphaned' || block.loss ? { main: 'nothing' } :
-            block.outputs === null ? { main: 'no longer stored' } :
-            { main: money.amount(block.value_sats ?? '0'),
-              note: `to ${counted(block.outputs.length, 'address', 'addresses')}` +
+            block.outputs_count === null ? { main: 'no longer stored' } :
+            { main: blockValue(money, block.value_sats ?? '0'),
+              note: `to ${counted(block.outputs_count, 'address', 'addresses')}` +
                   (block.is_unconfirmed ? ', if confirmed' : '') }) },
     ];
 }
 
-/** @param {HTMLElement} root @returns {(documents: Shown, context: Context) => void} */
-function makeAuxPool(root) {
-    const card = makeCard('aux-pool-blocks', '');
-    const place = makeTablePlace(card.body, 'Newest blocks of the pool in its second coin',
-                                 poolColumnsOf(AUX_MONEY));
-    const pager = makePager(card.body, 'aux_pool', 'Pages of the pool’s blocks in its second coin');
+/** @param {HTMLElement} root @param {import('../figures/units.js').Money} money */
+function makePoolList(root, money) {
+    const isAux = money === AUX_MONEY, coin = isAux ? ' in its second coin' : '';
+    const card = makeCard(isAux ? 'aux-pool-blocks' : 'pool-blocks', '');
+    const place = makeTablePlace(card.body, `Newest blocks of the pool${coin}`,
+                                 poolColumnsOf(money).concat(isAux ? [] : luckColumn));
+    const pager = makePager(card.body, isAux ? 'aux_pool' : 'pool',
+                            `Pages of blocks of the whole pool${coin}`);
     root.append(card.card);
-    return ({ auxHistory: history = null }, context) => {
-        card.card.hidden = !history?.blocks.length;
-        if (history === null)
+    /** @param {Known['history']} history @param {Context} context @param {string} empty */
+    const show = (history, context, empty) => {
+        card.card.hidden = isAux && !history?.blocks.length;
+        setTitle(card, `${money.chain()} blocks of the whole pool`);
+        if (!history)
             return;
-        setTitle(card, `${AUX_MONEY.chain()} blocks of the whole pool`);
         fillPlace(place, history.blocks.map((block) => ({ ...block, now: context.now() })), {
-            key: (block) => block.id, empty: 'None yet.' });
+            key: (block) => block.id, empty });
         fillPager(pager, context.places, history.next);
     };
+    return { ...card, show };
 }
 
 /**
@@ -163,7 +167,7 @@ function lostColumnsOf(money) {
             main: isFault ? 'fault' : loss, tone: isFault ? 'bad' : 'idle',
             note: lossWords(loss, reason) }) },
         { label: 'Value', kind: 'number', cell: ({ value_sats: sats }) => ({
-            main: sats === null ? 'unknown' : money.amount(sats) }) },
+            main: sats === null ? 'unknown' : blockValue(money, sats) }) },
     ];
 }
 
@@ -256,43 +260,34 @@ export const blocks = {
 
     make(root, context) {
         const figures = makeFigures('Luck', 'of-three');
-        const pool = makeCard('pool-blocks', '');
         const list = makeFold('blocks', '');
-        root.append(figures, pool.card);
-        const showAuxPool = makeAuxPool(root);
+        root.append(figures);
+        const [pool, auxPool] = [makePoolList(root, OWN_MONEY), makePoolList(root, AUX_MONEY)];
         const showLost = makeLost(root, 'lost-blocks', OWN_MONEY);
         const showAuxLost = makeLost(root, 'aux-lost-blocks', AUX_MONEY);
         root.append(list.card);
         const showAux = makeAux(root);
         const showTemplate = makeTemplate(root);
         const place = makeTablePlace(list.body, 'Blocks found by miners of this node',
-                                     [...blockColumns, luckColumn]);
+                                     [...blockColumnsOf(OWN_MONEY), luckColumn]);
         const pager = makePager(list.body, 'found', 'Pages of blocks found here');
-        const poolPlace = makeTablePlace(pool.body, 'Newest blocks of the pool',
-                                         poolColumnsOf(OWN_MONEY).concat(luckColumn));
-        const poolPager = makePager(pool.body, 'pool', 'Pages of blocks of the whole pool');
         return (documents) => {
             const hasLuck = documents.status.income.has_estimates !== false;
             root.classList.toggle('lacks-luck', !hasLuck);
             setLead(pool, documents.history?.blocks.length ? maturityWords(hasLuck) : '');
             const now = context.now();
             showAux(documents, context);
-            showAuxPool(documents, context);
+            pool.show(documents.history, context, noBlockWords(documents.status));
+            auxPool.show(documents.auxHistory, context, '');
             showLost(documents.blocks, now);
             showAuxLost(documents.blocks?.aux ?? null, now);
             showProblem(list, context.problem(foundAt(context.places)));
-            setTitle(pool, `${OWN_MONEY.chain()} blocks of the whole pool`);
             setTitle(list, `${OWN_MONEY.chain()} blocks found here`);
             if (documents.luck !== null)
                 fillFigures(figures, luckFigures(documents.luck));
             figures.hidden = !hasLuck || !documents.luck?.spans.some(({ found }) => found > 0);
             showTemplate(documents, context);
             showProblem(pool, context.problem(pathAt(HISTORY, context.places, 'pool')));
-            if (documents.history !== null) {
-                fillPlace(poolPlace, documents.history.blocks.map((block) => ({ ...block, now })), {
-                    key: (block) => block.id, empty: noBlockWords(documents.status) });
-                fillPager(poolPager, context.places, documents.history.next);
-            }
             if (documents.blocks === null)
                 return;
             showFold(list, documents.blocks, documents.history, context.places.has('found'));

@@ -78,7 +78,7 @@ export const chain = {
         const newest = links?.links[0]?.id ??
             (status && status.tip.height > 0 ? status.tip.id : undefined);
         const shown = id !== '' ? id : newest;
-        return { links: 'links', list: pathAt(LIST, places, 'links'), payouts: 'payouts',
+        return { links: 'links', list: pathAt(LIST, places, 'links'), payouts: 'payouts?limit=1',
                  ...(shown === undefined ? {} : { link: `links/${encodeURIComponent(shown)}` }) };
     },
 

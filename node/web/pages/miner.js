@@ -15,7 +15,7 @@ import { setMessage } from '../widgets/remedies.js';
 import { hasRole } from '../data/roles.js';
 import { subscriptionWords } from '../settings/notifications.js';
 import { fillPlace, makeTablePlace } from '../widgets/table.js';
-import { ago, AUX_MONEY, count, explorerLink, OWN_MONEY, percent } from '../figures/units.js';
+import { ago, AUX_MONEY, count, epochWords, explorerLink, OWN_MONEY, percent } from '../figures/units.js';
 import { fillWorkers, makeBestReset, makeWorkers, removalDeed } from '../cards/workers.js';
 
 const ROWS_SHOWN = 6;
@@ -90,7 +90,8 @@ const auxColumns = [
         href: address === null ? undefined : `${paymentsLink(address)}?coin=aux` }) },
     { label: 'Part of your work', kind: 'number', cell: ({ part }) => ({
         main: percent(part), bar: part }) },
-    { label: 'Pool’s next block', kind: 'number', cell: (row) => ({
+    { label: 'Pool’s next block', kind: 'number', cell: (row) => (row.expected_sats === '0' ?
+        { main: 'not yet', note: `new work counts after ${epochWords()}` } : {
         main: row.next_block_sats === '0' ? 'not this time' : AUX_MONEY.amount(row.next_block_sats),
         note: `on average ${AUX_MONEY.roughly(Number(row.expected_sats))}` }) },
 ];

@@ -6,7 +6,7 @@ import { followActions, makeOutcome } from '../widgets/forms.js';
 import { fillPager, makePager, pathAt } from '../widgets/pager.js';
 import { messageWords } from '../widgets/remedies.js';
 import { hasRole } from '../data/roles.js';
-import { hashrateCell, makeCard, makeFold, makeLookup, payeeCell, setLead, showProblem }
+import { foundWords, hashrateCell, makeCard, makeFold, makeLookup, payeeCell, setLead, showProblem }
     from '../widgets/parts.js';
 import { fillPlace, makeTablePlace } from '../widgets/table.js';
 import { ago, count, counted, difficulty, duration, hashrate, sentence } from '../figures/units.js';
@@ -81,7 +81,7 @@ export const minerColumns = [
     { label: 'Last share', kind: 'number', cell: lastShareCell },
     { label: 'Connected', kind: 'number', cell: (miner) => ({
         main: duration(miner.now - miner.connected_at), time: miner.connected_at,
-        note: `${counted(miner.blocks, 'block')} found`,
+        note: foundWords(miner),
         actions: miner.mayAct ? [{ action: 'disconnect', label: 'Disconnect', about: miner.worker,
                                    data: miner.session }, ...banActions(miner.peer)] : [] }) },
 ];
@@ -191,29 +191,31 @@ function makeSelect(label, options) {
                 ...options.map(([value, words]) => make('option', { value }, words)));
 }
 
-/**
- * Search, group and order above the list.
- * @param {Context} context
- */
-function makeControls(context) {
+// Search, group and order above the list.
+function makeControls() {
     const search = make('input', { type: 'search', 'aria-label': 'Search workers', maxlength: '64',
                                    placeholder: 'Name or device', autocomplete: 'off',
                                    autocapitalize: 'none', spellcheck: 'false' });
     const groups = makeSelect('Group', []);
     const order = makeSelect('Order', ORDERS);
     // Not context.places: on a busy page, the last choice has not arrived there yet.
-    const choose = (/** @type {string} */ name, /** @type {string} */ value) => location.replace(
-        hrefWith(new URLSearchParams(location.hash.split('?')[1]), name, value));
+    const places = () => new URLSearchParams(location.hash.split('?')[1]);
+    const choose = (/** @type {string} */ name, /** @type {string} */ value) =>
+        location.replace(hrefWith(places(), name, value));
     /** @type {number | undefined} */
     let typing;
-    search.value = context.places.get('search') ?? '';
+    let searched = '';
+    const showSearch = () => { // a link may have changed it
+        if ((places().get('search') ?? '') !== searched)
+            search.value = searched = places().get('search') ?? '';
+    };
     search.addEventListener('input', () => {
         clearTimeout(typing);
-        typing = setTimeout(() => choose('search', search.value.trim()), TYPING_MS);
+        typing = setTimeout(() => choose('search', searched = search.value.trim()), TYPING_MS);
     });
     groups.addEventListener('change', () => choose('prefix', groups.value));
     order.addEventListener('change', () => choose('sort', order.value));
-    return { search, groups, order, states: make('p', {
+    return { search, showSearch, groups, order, states: make('p', {
         class: 'choices worker-states', role: 'group', 'aria-label': 'State' }) };
 }
 
@@ -256,7 +258,7 @@ function showControls({ groups, order, states }, workers, places) {
 function makeWorkersCard(context) {
     const parts = makeCard('workers', 'Workers');
     partOf(parts.card, 'h2').className = 'for-readers'; // the page's title says the same
-    const controls = makeControls(context);
+    const controls = makeControls();
     const all = make('a', {}, 'Show the workers of all addresses');
     const ofAddress = make('p', { class: 'after' }, all);
     const tools = make('div', { hidden: '' }, controls.states,
@@ -266,6 +268,7 @@ function makeWorkersCard(context) {
     const pager = makePager(parts.body, 'workers', 'Pages of workers');
     return { ...parts, show: (workers, options) => {
         const { places } = context;
+        controls.showSearch();
         const address = places.get('address') ?? '';
         showProblem(parts, context.problem(workersPath(places)));
         setLead(parts, address === '' ? '' : `Of the address ${address}`);

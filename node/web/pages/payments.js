@@ -4,14 +4,14 @@
 import { choicePathOf, makeAddressChoice } from '../cards/address_choice.js';
 import { make, partOf, rebuild, setText, setTone } from '../widgets/dom.js';
 import { ADDRESSES_PATH, isUnusualGap, pathOf as minerPathOf } from '../figures/earnings.js';
-import { makeField, makeOutcome, save } from '../widgets/forms.js';
+import { makeField, makeOutcome, save, showFailure } from '../widgets/forms.js';
 import { makeNextPayout } from '../cards/next_payout.js';
 import { fillPager, makePager, pathAt } from '../widgets/pager.js';
 import { blockLink, fateOf, makeCard, makeChoice, makeFold, markChoice, minerLink, ownerAddress,
          paidCell, paymentsLink, setLead, setTitle, showProblem } from '../widgets/parts.js';
 import { setMessage } from '../widgets/remedies.js';
 import { fillPlace, makeTablePlace } from '../widgets/table.js';
-import { ago, AUX_MONEY, count, counted, difficulty, earlierMoney, OWN_MONEY, percent, sentence }
+import { ago, AUX_MONEY, count, counted, difficulty, earlierMoney, OWN_MONEY, percent }
     from '../figures/units.js';
 import { twoDigits, zone, zoneWords } from '../data/zone.js';
 
@@ -25,7 +25,7 @@ const PERIODS = [['month', 'Months'], ['year', 'Years'], ['day', 'Days']];
 
 /**
  * @param {string} address
- * @param {string} what - "payments", "payments/file", "statement" or "statement.csv".
+ * @param {string} what - Such as "payments" or "statement.csv".
  * @param {Record<string, string | null | undefined>} query - Empty values are left out.
  * @returns {string} The path of a document.
  */
@@ -60,27 +60,24 @@ function usualFormat() {
 /**
  * @param {string} path - Of a document.
  * @param {HTMLElement} outcome - Shows the problem, if there is one.
- * @returns {Promise<Response | null>} Null after a problem.
+ * @returns {Promise<{ body: Blob, headers: Headers } | null>} Null after a problem.
  */
 async function request(path, outcome) {
     const answer = await fetch(BASE + path).catch(() => null);
-    const { detail = '' } = answer === null ? { detail: 'the node does not respond' } :
-        answer.ok ? {} : await answer.json().catch(() => ({ detail: `HTTP ${answer.status}` }));
+    const body = answer?.ok ? await answer.blob().catch(() => null) : null;
+    const { detail = '', parameter } = answer === null ? { detail: 'the node does not respond' } :
+        !answer.ok ? await answer.json().catch(() => ({ detail: `HTTP ${answer.status}` })) :
+        body === null ? { detail: 'the download broke off: try again' } : {};
     setTone(outcome, 'bad');
-    setMessage(outcome, detail === '' ? '' : sentence(detail));
-    return detail === '' ? answer : null;
+    setMessage(outcome, '');
+    if (detail !== '')
+        showFailure(outcome, { detail, parameter });
+    return answer && body && { body, headers: answer.headers };
 }
 
-/**
- * Saves a document as a file.
- * @param {string} path
- * @param {string} name - Of the file.
- * @param {HTMLElement} outcome - Shows the problem, if there is one.
- */
-async function download(path, name, outcome) {
-    const answer = await request(path, outcome);
-    if (answer !== null)
-        save(await answer.blob(), name);
+/** @param {...string} words - Empty ones are left out. @returns {string} */
+function fileName(...words) {
+    return `${words.filter(Boolean).join(' ')}.csv`;
 }
 
 /**
@@ -195,16 +192,21 @@ function showNotes(place, texts) {
  */
 async function downloadPayments({ address, places }, values, outcome, notes) {
     showNotes(notes, []);
-    const answer = await request(pathOf(address, 'payments/file', {
-        ...values, zone: zone(), ...chosenCoin(places) }), outcome);
-    if (answer === null)
+    const query = { ...values, zone: zone(), ...chosenCoin(places) };
+    const file = await request(pathOf(address, 'payments.csv', query), outcome);
+    const noted = file?.headers.has('Shoal-Notes') &&
+        await request(pathOf(address, 'payments/notes', query), outcome);
+    if (file === null || noted === null)
         return;
-    /** @type {Api['PaymentsFile']} */
-    const file = await answer.json();
-    const program = values.format in IMPORT_HINTS ? ` ${values.format}` : '';
-    save(new Blob([file.text], { type: 'text/csv' }),
-         `payments ${values.since} ${values.until}${program}.csv`);
-    showNotes(notes, file.notes.map(({ text }) => `Note on this file: ${text}`));
+    /** @type {Api['PaymentsNotes']['notes']} */
+    const rows = noted ? JSON.parse(await noted.body.text()).notes : [];
+    if (rows.length < Number(file.headers.get('Shoal-Notes'))) {
+        setMessage(outcome, 'The records changed during the download. Try again.');
+        return;
+    }
+    const program = values.format in IMPORT_HINTS ? values.format : '';
+    save(file.body, fileName('payments', values.since, values.until, program));
+    showNotes(notes, rows.map(({ text }) => `Note on this file: ${text}`));
 }
 
 /** @param {Chosen} chosen */
@@ -296,15 +298,18 @@ function makeStatementCard(chosen) {
             if (answer === null)
                 return;
             const { workers, rest: left, sum, scope, is_incomplete: isIncomplete } =
-                await answer.json();
+                JSON.parse(await answer.body.text());
             covered.replaceChildren(isIncomplete ? make('strong', {}, `Warning: ${scope}`) : scope);
             fillPlace(place, workers, { key: ({ name }) => name, shownMax: WORKERS_SHOWN,
                 empty: 'No worker of this address has mined here in this time.' });
             setText(rest, `Sum: ${sum}. Not divided: ${left}.`);
         },
-        'Download CSV': (values, outcome) => download(
-            path('statement.csv', { ...values, format: usualFormat() }),
-            `statement ${values.since} ${values.until}.csv`, outcome),
+        'Download CSV': async (values, outcome) => {
+            const file =
+                await request(path('statement.csv', { ...values, format: usualFormat() }), outcome);
+            if (file !== null)
+                save(file.body, fileName('statement', values.since, values.until));
+        },
     });
     const showMethod = () => {
         const method = String(new FormData(form).get('method'));
@@ -366,16 +371,21 @@ function makeList(id, name, context) {
     return { card: card.card, show };
 }
 
-/** @param {Context} context */
-function makeUnconfirmed(context) {
-    const card = makeCard('unconfirmed', 'Unconfirmed payments',
-                          'Each is confirmed or disappears once your full node works.');
+/**
+ * A card of payments that no sum or file has.
+ * @param {'unconfirmed' | 'orphaned'} list
+ * @param {string} title
+ * @param {string} lead
+ * @param {Context} context
+ */
+function makeUnrecorded(list, title, lead, context) {
+    const card = makeCard(list, title, lead);
     // The state has the cause, so phones show it, too.
-    const place = makeTablePlace(card.body, 'Unconfirmed payments by block',
+    const place = makeTablePlace(card.body, `${title} by block`,
                                  paymentColumns.map((column) => ({ ...column, isMinor: false })));
     /** @param {Known['payments']} payments */
     const show = (payments) => {
-        const rows = (payments?.unconfirmed ?? []).map((each) => ({
+        const rows = (payments?.[list] ?? []).map((each) => ({
             ...each, money: each.is_aux ? AUX_MONEY : OWN_MONEY, now: context.now(), isEarlier: false }));
         card.card.hidden = rows.length === 0;
         fillPlace(place, rows.sort((a, b) => b.found_at - a.found_at), {
@@ -467,13 +477,16 @@ export const payments = {
         const [next, sums, choice] = [makeNextPayout(), makeSums(context), makeAddressChoice(context)];
         const list = makeList('payments', 'page', context);
         const auxList = makeList('aux-payments', 'aux_page', context);
-        const unconfirmed = makeUnconfirmed(context);
+        const unconfirmed = makeUnrecorded('unconfirmed', 'Unconfirmed payments',
+            'Each is confirmed or disappears once your full node works.', context);
+        const orphaned = makeUnrecorded('orphaned', 'Orphaned payments',
+            'The chain has replaced these blocks. No sum or file counts them.', context);
         const related = makeFold('related', '', 'Miners have named these together with this address.');
         const relatedPlace = makeTablePlace(related.body, 'Addresses for the other coin',
                                             relatedColumns);
         const [file, statement] = [makeFileCard(chosen), makeStatementCard(chosen)];
         root.append(whole, next.card, sums.card, unconfirmed.card, file.card, list.card,
-                    auxList.card, related.card, statement.card, choice.card);
+                    auxList.card, orphaned.card, related.card, statement.card, choice.card);
         return (documents) => {
             const { payments: last = null, auxPayments = null, miner = null } = documents;
             const address = addressOf(context.parameter, documents);
@@ -492,6 +505,7 @@ export const payments = {
             related.card.hidden = !last?.related.length;
             statement.card.hidden = last === null || !isPayoutAddress(last);
             unconfirmed.show(last);
+            orphaned.show(last);
             list.show(last);
             auxList.show(auxPayments);
             if (last === null)

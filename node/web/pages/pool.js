@@ -5,21 +5,18 @@ import { make } from '../widgets/dom.js';
 import { waitWords } from '../figures/odds.js';
 import { fillFigures, makeCard, makeChoice, makeFigures, markChoice, minerLink, nameOf,
          namesByAddress, payeeCell, setLead, setTitle } from '../widgets/parts.js';
+import { fillPager, makePager, pathAt, startOf } from '../widgets/pager.js';
 import { makePublicNodes } from '../cards/public_nodes.js';
 import { smoothed } from '../charts/smoothing.js';
 import { fillPlace, makeTablePlace } from '../widgets/table.js';
 import { AUX_MONEY, counted, epochWords, hashrate, OWN_MONEY, percent, sentence }
     from '../figures/units.js';
 
-const PAYEES_SHOWN = 10;
+const PAGE_ROWS = 12;
 
 /** @typedef {import('../figures/units.js').Money} Money */
 /** @typedef {NonNullable<Api['Payouts']['aux']>} Payouts - Of one coin. */
-/**
- * A payee of the next block; sats: null if it is not paid yet.
- * @typedef {{ script: string, address: string | null, part: number, sats: string | null,
- *     note: string, later?: number, beside?: Api['Beside'][] }} PayoutRow
- */
+/** @typedef {Api['Window']['payees'][number]} Payee */
 
 /**
  * @param {Money} money - Of the coin.
@@ -77,10 +74,18 @@ function showHashrate({ chart, spans }, { hashrates }, places, now) {
         at: end - (length - 1 - i) * step, seconds: step, value })), Math.floor(now / step) * step);
 }
 
+/** @param {Payee & { isPaying: boolean }} row @param {Money} money @returns {Cell} */
+function payoutCell({ isPaying, amount_sats: sats = '0', expected_sats: expected }, money) {
+    const usual = money.roughly(Number(expected));
+    if (!isPaying)
+        return { main: 'not yet', note: expected === '0' ? '' : `later about ${usual}` };
+    return { main: sats === '0' ? 'not this time' : money.amount(sats),
+             note: money.roughly(Number(sats)) === usual ? '' : `${usual} on average` };
+}
+
 /**
  * @param {Money} money - Of the coin.
- * @returns {Column<PayoutRow & { name: string, owner: string | null }>[]} The columns of the payouts
- *     of its next block.
+ * @returns {Column<Payee & { isPaying: boolean, name: string, owner: string | null }>[]}
  */
 function payoutColumnsOf(money) {
     return [
@@ -88,40 +93,9 @@ function payoutColumnsOf(money) {
             ...payeeCell(row, row.name), href: minerLink(row.owner) }) },
         { label: 'Part of the work', kind: 'number', isMinor: true, cell: (row) => ({
             main: percent(row.part), bar: row.part,
-            note: row.later === undefined ? '' : `with the newest work: ${percent(row.later)}` }) },
-        { label: 'Payout', kind: 'number', cell: ({ sats, note }) => ({
-            main: sats === null ? 'not yet' : sats === '0' ? 'not this time' : money.amount(sats),
-            note }) },
+            note: row.isPaying ? `with the newest work: ${percent(row.upcoming_part ?? 0)}` : '' }) },
+        { label: 'Payout', kind: 'number', cell: (row) => payoutCell(row, money) },
     ];
-}
-
-/**
- * Every payee in the payout window or with a drawn payout, and its amount in the next block.
- * @param {Api['NextBlock']} next
- * @param {Api['Window']} upcoming
- * @param {Money} money
- * @returns {PayoutRow[]}
- */
-function nextBlockRows({ outputs, window }, upcoming, money) {
-    const paid = new Map(outputs.map((output) => [output.script, output.amount_sats]));
-    const later = new Map(upcoming.payees.map((payee) => [payee.script, payee.part]));
-    /** @type {PayoutRow[]} */
-    const rows = window.payees.map((payee) => {
-        const sats = paid.get(payee.script) ?? '0';
-        const usual = money.roughly(Number(payee.expected_sats));
-        return { ...payee, sats, later: later.get(payee.script) ?? 0,
-                 note: money.roughly(Number(sats)) === usual ? '' : `${usual} on average` };
-    });
-    const known = new Set(window.payees.map((payee) => payee.script));
-    const others = outputs.filter((output) => !known.has(output.script));
-    return rows.concat(others.map((output) => ({ ...output, sats: output.amount_sats, note: '' })));
-}
-
-/** @param {Payouts} payouts @param {Money} money @returns {PayoutRow[]} */
-function soloRows({ upcoming }, money) {
-    return upcoming.payees.map((payee) => ({
-        ...payee, sats: null, note: payee.expected_sats === '0' ? '' :
-            `later about ${money.roughly(Number(payee.expected_sats))}` }));
 }
 
 /** @param {Payouts} payouts @param {Api['Status']} status */
@@ -147,45 +121,39 @@ function workersOf(addresses, address) {
 }
 
 /**
- * Payees of the auxiliary chain have no page: their rows lead to the payout address beside them.
- * @param {PayoutRow} row
- * @returns {string | null}
- */
-function besideOf({ beside }) {
-    return beside?.[0]?.address ?? null;
-}
-
-/**
  * @param {HTMLElement} root
- * @param {string} id
+ * @param {string} id - Also the name of its list in the page address.
  * @param {Money} money - Of the coin.
- * @returns {(payouts: Payouts | null | undefined, documents: Shown) => void}
+ * @returns {(payouts: Payouts | null | undefined, documents: Shown, places: URLSearchParams) => void}
  */
 function makePayouts(root, id, money) {
     const card = makeCard(id, '');
     const place = makeTablePlace(card.body, 'Payouts of the pool’s next block',
                                  payoutColumnsOf(money));
+    const pager = makePager(card.body, id, `Pages of ${money === AUX_MONEY ? 'second-coin ' : ''}payouts`);
     root.append(card.card);
-    return (payouts, { miners, addresses, status }) => {
+    return (payouts, { miners, addresses, status }, places) => {
         card.card.hidden = !payouts;
         if (!payouts)
             return;
         const names = namesByAddress(miners?.miners ?? []);
-        const withName = (/** @type {PayoutRow} */ row) => {
-            const owner = money === AUX_MONEY ? besideOf(row) : row.address;
-            return { ...row, owner,
-                     name: nameOf(names, { address: owner }, workersOf(addresses, owner)) };
-        };
         const { next_block: next, upcoming } = payouts;
         const isPaying = next !== null && !next.is_solo;
-        const rows = isPaying ? nextBlockRows(next, upcoming, money) : soloRows(payouts, money);
+        const { payees, payees_count: total } = isPaying ? next.window : upcoming;
+        const rows = payees.map((row) => {
+            // A payee of the auxiliary chain has no page: its row leads to the address beside it.
+            const owner = money === AUX_MONEY ? row.beside?.[0]?.address ?? null : row.address;
+            return { ...row, owner, isPaying,
+                     name: nameOf(names, { address: owner }, workersOf(addresses, owner)) };
+        });
         // An empty card for the second coin would only repeat the first coin's card.
-        card.card.hidden = money === AUX_MONEY && rows.length === 0;
+        card.card.hidden = money === AUX_MONEY && total === 0;
         setTitle(card, `Payouts of the pool’s next ${money.chain()} block`);
         setLead(card, payoutLead(payouts, status));
-        fillPlace(place, rows.map(withName), {
-            key: (row) => row.script, shownMax: PAYEES_SHOWN, empty: 'No work recorded yet.',
-            total: (isPaying ? next.window : upcoming).payees_count });
+        fillPlace(place, rows, {
+            key: (row) => row.script, empty: total === 0 ? 'No work recorded yet.' : '' });
+        const end = Number(startOf(places, id) ?? 0) + PAGE_ROWS;
+        fillPager(pager, places, end < total ? end : null);
     };
 }
 
@@ -194,7 +162,9 @@ export const pool = {
     section: '#/pool',
     title: () => 'Pool',
     documents: (parameter, known, places) => ({
-        miners: 'miners', addresses: 'addresses?limit=25', payouts: 'payouts',
+        miners: 'miners', addresses: 'addresses?limit=25',
+        payouts: pathAt(pathAt(`payouts?limit=${PAGE_ROWS}`, places, 'payouts'), places,
+                        'aux-payouts', 'aux_from'),
         hashrates: `hashrate?span=${spanOf(places)}`, publicNodes: 'public-nodes' }),
 
     make(root, context) {
@@ -213,8 +183,8 @@ export const pool = {
         return (documents) => {
             publicNodes.show(documents.publicNodes);
             fillFigures(figures, figuresOf(documents.status));
-            showOwn(documents.payouts, documents);
-            showAux(documents.payouts?.aux, documents);
+            showOwn(documents.payouts, documents, context.places);
+            showAux(documents.payouts?.aux, documents, context.places);
             showHashrate({ chart, spans }, documents, context.places, context.now());
         };
     },

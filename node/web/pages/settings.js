@@ -13,6 +13,7 @@ import { SettingsCard } from '../settings/card.js';
 import { KINDS } from '../settings/kinds/all.js';
 import { makeAccounts, makeAudit, makeConfiguration, makeTokens } from '../settings/lists.js';
 import { makeNotifications } from '../settings/notifications.js';
+import { valueOf } from '../settings/values.js';
 import { sentence } from '../figures/units.js';
 
 const LEVELS = ['info', 'debug', 'warn', 'error'];
@@ -162,7 +163,7 @@ function* deeds(context) {
     yield make('h3', {}, 'Log');
     yield makeForm({ label: 'Set log level', path: () => 'log-level', csrf,
                      fields: [{ name: 'level', label: 'Log level', options: LEVELS }],
-                     done: 'Log level set.' });
+                     done: 'Log level set.', onDone: () => context.renew('config') });
     yield make('h3', {}, 'Ban a peer');
     yield makeForm({ label: 'Ban', path: () => 'peers/ban', csrf,
                      fields: [{ name: 'address', label: 'Address' },
@@ -181,9 +182,8 @@ function makeBackup(context) {
         make('h3', {}, 'Restore a backup'),
         makeRestore({
             path: 'api/v1/restore', headers: () => ({ 'X-Shoal-Csrf': context.csrf() }),
-            question: 'Replace the keys, accounts, settings and payments of this node by those ' +
-                'of the backup? What the node has now is deleted. Download a backup first if ' +
-                'you may need it.',
+            question: 'Replace the settings and payments of this node by those of the backup? ' +
+                'A backup of another node also replaces keys and accounts.',
             onDone: announceRestore }));
     return backup.card;
 }
@@ -270,10 +270,10 @@ export const settings = {
     documents: (parameter, { session }, places) => {
         const role = session?.role ?? 'public';
         return {
-            ...(hasRole(role, 'viewer') ? { config: 'config' } : {}),
+            ...(hasRole(role, 'viewer') ? { config: 'config', tokens: 'tokens' } : {}),
             ...(hasRole(role, 'operator') ? { notifications: 'notifications' } : {}),
             ...(hasRole(role, 'admin') ? {
-                settings: 'settings', dht: 'dht', accounts: 'accounts', tokens: 'tokens',
+                settings: 'settings', dht: 'dht', accounts: 'accounts',
                 audit: pathAt('audit?limit=15', places, 'audit') } : {}),
         };
     },
@@ -304,6 +304,10 @@ export const settings = {
             showAccount(context, who, documents.session);
             operator.card.hidden = !hasRole(role, 'operator');
             rebuild(operator.body, role, () => deeds(context));
+            const level = config ? valueOf(config, 'log-level') : '';
+            const levels = /** @type {HTMLSelectElement} */ (partOf(operator.body, '[name="level"]'));
+            if (level !== levels.dataset.stored)
+                levels.value = levels.dataset.stored = level;
             rebuild(partOf(operator.body, '#serving'), Boolean(status?.stratum.is_drained),
                     (isDrained) => [makeServing(context, isDrained)]);
             rebuild(partOf(operator.body, '#rejoin'), Boolean(status?.credit?.can_rejoin),
@@ -314,7 +318,6 @@ export const settings = {
                 if (last)
                     show(/** @type {any} */ (last));
             }
-            parts.tokens.card.hidden = role === 'public';
             parts.tokens.showForm(role);
             const sources = config && view ? { config, settings: view, status, dht: documents.dht } : null;
             changing.forEach((card) => card.show(sources));

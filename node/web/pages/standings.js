@@ -5,12 +5,11 @@ import { makeCard, makeChoice, makePair, markChoice, minerLink, setTitle, shareL
          showProblem }
     from '../widgets/parts.js';
 import { fillPlace, makeTablePlace } from '../widgets/table.js';
-import { ago, count, counted, difficulty, hashrate, percent } from '../figures/units.js';
+import { ago, count, counted, difficulty, hashrate, OWN_MONEY, percent } from '../figures/units.js';
 
 const KINDS = [['hashrate', 'Hashrate'], ['best_share', 'Best share'], ['streak', 'Streak'],
                ['blocks', 'Blocks']];
 const PERIODS = [['day', 'Day'], ['week', 'Week'], ['all', 'All time']];
-const MILESTONES = 'milestones?limit=10';
 
 /** @typedef {Api['Standings']['standings'][number] & { kind: string, period: string }} Leader */
 
@@ -23,16 +22,14 @@ function chosenOf(parameter) {
              period: PERIODS.some(([name]) => name === period) ? period : 'day' };
 }
 
-/** @param {string} parameter */
-function pathOf(parameter) {
+/** @param {string} parameter @param {URLSearchParams} places */
+function pathsOf(parameter, places) {
     const { kind, period, team } = chosenOf(parameter);
-    return `standings?limit=25&kind=${kind}&period=${period}` +
-        (team === '' ? '' : `&team=${encodeURIComponent(team)}`);
-}
-
-/** @param {string} parameter */
-function teamsPathOf(parameter) {
-    return `teams?limit=10&period=${chosenOf(parameter).period}`;
+    const filter = team === '' ? '' : `&team=${encodeURIComponent(team)}`;
+    return { standings: pathAt(`standings?limit=25&kind=${kind}&period=${period}${filter}`, places,
+                               'leaders'),
+             milestones: pathAt('milestones?limit=10', places, 'milestones'),
+             teams: pathAt(`teams?limit=10&period=${period}`, places, 'teams') };
 }
 
 /** @param {Leader} row @returns {Cell} */
@@ -42,7 +39,7 @@ function valueCell(row) {
     case 'best_share': return { main: difficulty(row.best_difficulty ?? 0) };
     case 'streak': return { main: counted(row.period === 'all' ? row.streak_longest_days :
         row.streak_days, 'day') };
-    default: return { main: counted(row.blocks, 'block') };
+    default: return { main: counted(row.blocks, `${OWN_MONEY.chain()} block`) };
     }
 }
 
@@ -55,10 +52,10 @@ const leaderColumns = [
     { label: 'Value', kind: 'number', cell: valueCell },
 ];
 
-/** @type {Column<Api['Teams']['teams'][number]>[]} */
+/** @type {Column<Api['Teams']['teams'][number] & { list: string }>[]} */
 const teamColumns = [
     { label: 'Team', kind: 'text', cell: (team) => ({
-        main: team.name, href: `#/standings/hashrate/day/${encodeURIComponent(team.name)}` }) },
+        main: team.name, href: `#/standings/${team.list}/${encodeURIComponent(team.name)}` }) },
     { label: 'Members', kind: 'number', isMinor: true, cell: (team) => ({
         main: count(team.members_count) }) },
     { label: 'Share of the work', kind: 'number', cell: (team) => ({
@@ -81,10 +78,7 @@ export const standings = {
     section: '#/standings',
     keepsOpen: true,
     title: () => 'Standings',
-    documents: (parameter, known, places) => ({
-        standings: pathAt(pathOf(parameter), places, 'leaders'),
-        milestones: pathAt(MILESTONES, places, 'milestones'),
-        teams: pathAt(teamsPathOf(parameter), places, 'teams') }),
+    documents: (parameter, known, places) => pathsOf(parameter, places),
 
     make(root, context) {
         const leaders = makeCard('leaders', 'Leaders', 'Computed from the share-chain: every ' +
@@ -120,20 +114,20 @@ export const standings = {
                 `Leaders of the team ${team}`);
             everybody.hidden = team === '';
             everybody.setAttribute('href', `#/standings/${kind}/${period}`);
-            showProblem(leaders, context.problem(
-                pathAt(pathOf(context.parameter), context.places, 'leaders')));
-            showProblem(teams, context.problem(
-                pathAt(teamsPathOf(context.parameter), context.places, 'teams')));
-            showProblem(milestones, context.problem(
-                pathAt(MILESTONES, context.places, 'milestones')));
+            const paths = pathsOf(context.parameter, context.places);
+            showProblem(leaders, context.problem(paths.standings));
+            showProblem(teams, context.problem(paths.teams));
+            showProblem(milestones, context.problem(paths.milestones));
             if (documents.standings !== null) {
                 fillPlace(tables.leaders, documents.standings.standings.map((row) => ({
                     ...row, kind, period })), {
-                    key: (row) => row.script, empty: 'No work in this period.' });
+                    key: (row) => row.script, empty: `No ${kind === 'blocks' ?
+                        `${OWN_MONEY.chain()} block` : 'work'} in this period.` });
                 fillPager(pagers.leaders, context.places, documents.standings.next);
             }
             if (documents.teams !== null) {
-                fillPlace(tables.teams, documents.teams.teams, {
+                fillPlace(tables.teams, documents.teams.teams.map((row) => ({
+                    ...row, list: `${kind}/${period}` })), {
                     key: ({ name }) => name, empty: 'No teams yet.' });
                 fillPager(pagers.teams, context.places, documents.teams.next);
             }

@@ -2,12 +2,11 @@
 // state, and unfolded with its fields and the buttons Test and Save.
 import { send } from '../data/documents.js';
 import { make, partOf, setText, setTone } from '../widgets/dom.js';
-import { isMeant, makeOutcome } from '../widgets/forms.js';
+import { isMeant, makeOutcome, problemWords, revealProblem, warnIfUnsaved } from '../widgets/forms.js';
 import { makeFold, setLead, setTitle } from '../widgets/parts.js';
 import { setMessage } from '../widgets/remedies.js';
 import { CardForm } from './form.js';
 import { movedPage } from './kinds/all.js';
-import { sentence } from '../figures/units.js';
 
 /** @typedef {import('./kinds/all.js').Sources} Sources */
 /**
@@ -48,6 +47,7 @@ export class SettingsCard {
         const form = make('form', { autocomplete: 'off' }, this.form.element);
         this.parts.body.append(form);
         this.isBusy = false;
+        this.savedAt = Infinity;
         test.addEventListener('click', () => this.submit('test'));
         form.addEventListener('input', () => this.show(this.sources));
         form.addEventListener('submit', (event) => {
@@ -59,6 +59,8 @@ export class SettingsCard {
     /** @param {Sources | null} sources */
     show(sources) {
         this.sources = sources;
+        if (['config', 'settings', 'status'].every((path) => this.context.isAfter(path, this.savedAt)))
+            this.form.release();
         const state = sources && this.form.show(
             (typed, wrong) => this.kind.state?.(sources, typed, wrong) ?? null, sources.settings.locked);
         this.card.hidden = state === null;
@@ -81,13 +83,20 @@ export class SettingsCard {
             partOf(this.card, 'summary').focus();
     }
 
-    /** @param {{ detail: string, parameter?: string }} problem */
-    showProblem({ detail, parameter = '' }) {
+    /** @param {Problem} problem */
+    showProblem(problem) {
+        // The checks of the whole configuration name a key.
+        const keyed = this.kind.fields.find(({ key, type }) =>
+            type !== 'switch' && problem.detail.startsWith(`${key}: `));
+        const parameter = problem.parameter ?? keyed?.name ?? '';
+        const text = problemWords(problem, (name) =>
+            this.form.entries.get(name === keyed?.key ? keyed.name : name)?.label.textContent);
         this.form.wrong = parameter;
         this.show(this.sources);
-        const isAtField = this.form.showProblem(parameter, sentence(detail));
+        const isAtField = this.form.showProblem(parameter, text);
         setTone(this.outcome, 'bad');
-        setMessage(this.outcome, isAtField ? 'Nothing is saved.' : sentence(detail));
+        setMessage(this.outcome, isAtField ? 'Nothing is saved.' : text);
+        revealProblem(this.outcome, text);
         if (isAtField)
             this.form.focus(parameter);
     }
@@ -107,17 +116,18 @@ export class SettingsCard {
         const { document, problem } = await send('POST', `settings/${name}`,
             { mode, ...await body(typed) }, this.context.csrf());
         this.isBusy = false;
-        if (problem) {
-            this.showProblem(problem);
-            return;
-        }
+        if (problem)
+            return this.showProblem(problem);
         setTone(this.outcome, document.problem ? 'bad' : 'ok');
         setMessage(this.outcome, resultWords(document));
+        warnIfUnsaved(document);
         if (document.is_saved && document.problem === null && moved !== null)
             this.outcome.append(' This page has moved to ', make('a', { href: moved }, moved));
         if (document.is_saved) {
             this.form.wrong = '';
-            this.form.forget();
+            this.form.hold(typed);
+            // The documents lack a value that is not in force.
+            this.savedAt = document.problem === null ? performance.now() : Infinity;
         }
         this.context.renew();
     }

@@ -28,6 +28,7 @@ import { makeField } from '../widgets/forms.js';
  * @property {HTMLInputElement} input - Of a choice, a select or a fieldset of radio buttons.
  * @property {Element} label
  * @property {string} [stored] - The value that the node or the card last gave it.
+ * @property {string} [saved] - Stands in for the node's value, while documents may have an older one.
  * @property {boolean} [isChosen] - By the operator, so another default does not replace it.
  */
 
@@ -108,13 +109,14 @@ function fillEntry(entry, { name, label }, { values, labels, hints, options }) {
     entry.place.hidden = values[name] === undefined;
     if (entry.place.hidden)
         return;
+    const value = entry.saved ?? values[name];
     setText(entry.label, labels?.[name] ?? label);
     setFieldHint(entry.input, hints?.[name] ?? '');
     if (options?.[name] !== undefined)
-        fillChoice(entry, options[name], values[name]);
-    else if (entry.stored !== values[name] && valueOf(entry) !== values[name])
-        setValue(entry, values[name]);
-    entry.stored = values[name];
+        fillChoice(entry, options[name], value);
+    else if (entry.stored !== value && valueOf(entry) !== value)
+        setValue(entry, value);
+    entry.stored = value;
 }
 
 export class CardForm {
@@ -214,13 +216,21 @@ export class CardForm {
         return chosen !== undefined;
     }
 
-    // After saving: the next call of show fills all fields from the node, and no password stays.
-    forget() {
-        for (const entry of this.entries.values()) {
-            entry.stored = undefined;
-            entry.isChosen = false;
-            if (entry.input.type === 'password')
+    /** After saving: the fields keep these values until `release`, except secrets and files.
+     * @param {Values} typed - As they were sent. */
+    hold(typed) {
+        for (const [name, entry] of this.entries) {
+            entry.isChosen = name in typed && valueOf(entry) !== typed[name]; // edited meanwhile
+            if (['password', 'file'].includes(entry.input.type))
                 entry.input.value = '';
+            else
+                entry.stored = entry.saved = typed[name];
         }
+    }
+
+    // The next call of show fills the fields from the node, except those edited since the save.
+    release() {
+        for (const entry of this.entries.values())
+            entry.saved = entry.isChosen ? entry.saved : undefined;
     }
 }

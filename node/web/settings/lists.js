@@ -10,8 +10,6 @@ import { ago } from '../figures/units.js';
 const ROWS_SHOWN = 20;
 const DAY_S = 86400;
 
-/** @typedef {Api['Tokens']['tokens'][number]} Token */
-
 /**
  * @template Row
  * @param {string} id
@@ -27,22 +25,19 @@ function makeList(id, title, lead, columns) {
     return { ...card, outcome, place: makeTablePlace(list, title, columns) };
 }
 
-/** @param {Token} token @returns {Action} */
-function tokenAction({ id, label }) {
-    return { action: 'revoke', label: 'Revoke', about: label, data: id };
-}
-
-/** @type {Column<Token & Now>[]} */
+/** @type {Column<Api['Tokens']['tokens'][number] & Now>[]} */
 const tokenColumns = [
     { label: 'Token', kind: 'text', cell: (token) => ({
         main: token.label, note: `${token.role}, owner ${token.owner}` }) },
     { label: 'Last used', kind: 'text', cell: (token) => ({
-        main: ago(token.used_at ?? 0, token.now), time: token.used_at }) },
+        main: token.used_at === null ? 'not since the node’s start' : ago(token.used_at, token.now),
+        time: token.used_at }) },
     { label: 'Expires', kind: 'text', cell: (token) => ({
         main: token.is_expired ? 'expired' : token.expires_at === null ? 'never' :
             new Date(token.expires_at * 1000).toLocaleDateString(),
         tone: token.is_expired ? 'bad' : 'none', time: token.expires_at }) },
-    { label: 'Action', kind: 'number', cell: (token) => ({ actions: [tokenAction(token)] }) },
+    { label: 'Action', kind: 'number', cell: ({ id, label }) => ({
+        actions: [{ action: 'revoke', label: 'Revoke', about: label, data: id }] }) },
 ];
 
 /** @param {Context} context */
@@ -53,7 +48,7 @@ export function makeTokens(context) {
         label: 'Create token', path: () => 'tokens', csrf: context.csrf,
         fields: [{ name: 'label', label: 'Label' },
                  { name: 'role', label: 'Role', options: rolesUpTo(account) },
-                 { name: 'days', label: 'Valid for days', type: 'number', value: 90 }],
+                 { name: 'days', label: 'Valid for days', type: 'number', value: 90, max: 3650 }],
         body: ({ label, role, days }) => ({ label, role, expires_s: days * DAY_S }),
         done: ({ token }) => `Copy this token now, it is not shown again: ${token}`,
         onDone: () => context.renew('tokens', 'audit'),

@@ -3,10 +3,10 @@
 // forms compose what an operator could also write as `notify` in the file.
 import { make, setText, setTone } from '../widgets/dom.js';
 import { send } from '../data/documents.js';
-import { buttonOf, followActions, makeForm, makeOutcome } from '../widgets/forms.js';
+import { buttonOf, followActions, makeForm, makeOutcome, showFailure } from '../widgets/forms.js';
 import { makeFold } from '../widgets/parts.js';
 import { fillPlace, makeTablePlace } from '../widgets/table.js';
-import { ago, counted, sentence } from '../figures/units.js';
+import { ago, counted } from '../figures/units.js';
 
 const RECEIVERS_SHOWN = 10;
 const ANSWER_LOOK_MS = 1000;
@@ -57,11 +57,15 @@ function gotifyUrl({ server, token }) {
  * @property {string} help - How to get the values of the fields.
  * @property {Field[]} fields
  * @property {(values: Values) => string} url - The receiver, as the node reads it.
+ * @property {string} [service] - Whose form the URL must have.
  * @property {string} [audience] - Fixed; else the form asks for it.
  */
 
 const TOKEN = { name: 'token', label: 'Access token, if the server needs one', type: 'password',
                 optional: true };
+
+const PASTED = { fields: [{ name: 'url', label: 'Webhook URL', type: 'password' }],
+                 url: (/** @type {Values} */ { url }) => url };
 
 // A phone cannot open an address on loopback.
 const isReachable = !['localhost', '127.0.0.1', '[::1]'].includes(location.hostname);
@@ -69,11 +73,18 @@ const CLICK = { name: 'click', optional: true,
                 label: 'Address of this dashboard, for a link in each message (optional)',
                 value: isReachable ? new URL('.', location.href).href : '' };
 
+// The topic is the only password at a public server. It has 80 random bits, in groups that can be
+// typed into a phone.
+function randomTopic() {
+    return ['shoal', ...Array.from(crypto.getRandomValues(new Uint32Array(4)), (bits) =>
+        (bits % 2 ** 20).toString(16).padStart(5, '0'))].join('-');
+}
+
 /** @type {Kind[]} */
 const kinds = [
-    { label: 'ntfy', help: 'Install the app ntfy on your phone and subscribe to the same topic. ' +
-        'Anyone who knows the topic can read it: choose one that is hard to guess.',
-      fields: [{ name: 'topic', label: 'Topic' },
+    { label: 'ntfy', help: 'Install the app ntfy on your phone, and subscribe to this topic before ' +
+        'you add it. Anyone who knows the topic can read it, so it is random.',
+      fields: [{ name: 'topic', label: 'Topic', value: randomTopic },
                { name: 'server', label: 'Server', value: 'ntfy.sh' },
                TOKEN, CLICK],
       url: ntfyUrl },
@@ -86,17 +97,11 @@ const kinds = [
       url: ({ token, chat, thread = '' }) =>
           `telegram://${token}/${encode(chat)}${thread === '' ? '' : `/${encode(thread)}`}` },
     { label: 'Discord', help: 'In the settings of a channel, choose Integrations, Webhooks, New ' +
-        'webhook, Copy webhook URL.',
-      fields: [{ name: 'url', label: 'Webhook URL', type: 'password' }],
-      url: ({ url }) => url },
+        'webhook, Copy webhook URL.', service: 'discord', ...PASTED },
     { label: 'Slack', help: 'Create an app at api.slack.com/apps, turn on Incoming Webhooks, add a ' +
-        'webhook for a channel, and copy its URL.',
-      fields: [{ name: 'url', label: 'Webhook URL', type: 'password' }],
-      url: ({ url }) => url },
+        'webhook for a channel, and copy its URL.', service: 'slack', ...PASTED },
     { label: 'Mattermost', help: 'Choose Integrations, Incoming Webhooks, Add Incoming Webhook, ' +
-        'and copy its URL.',
-      fields: [{ name: 'url', label: 'Webhook URL', type: 'password' }],
-      url: ({ url }) => url },
+        'and copy its URL.', service: 'mattermost', ...PASTED },
     { label: 'Gotify', help: 'Under Apps, create an application, and copy its token.',
       fields: [{ name: 'server', label: 'Address of Gotify, as your browser shows it' },
                { name: 'token', label: 'Token of the application', type: 'password' }],
@@ -107,9 +112,7 @@ const kinds = [
                { name: 'user', label: 'User name', optional: true },
                { name: 'password', label: 'Password', type: 'password', optional: true }],
       url: mailUrl },
-    { label: 'Webhook', help: 'The node sends JSON by POST.',
-      fields: [{ name: 'url', label: 'URL', type: 'password' }],
-      url: ({ url }) => url },
+    { label: 'Webhook', help: 'The node sends JSON by POST.', ...PASTED },
     { label: 'ntfy server for owners', audience: 'owners', help: 'Each payout address gets a ' +
         'topic of its own on this server. The page of the address shows it to its owner.',
       fields: [{ name: 'server', label: 'Server' }, TOKEN,
@@ -156,20 +159,19 @@ function trimmed(values) {
         [name, name === 'password' ? value : value.trim()]));
 }
 
-/**
- * @param {Context} context
- * @param {Kind} kind
- * @returns {HTMLElement}
- */
-function makeKindForm(context, kind) {
+/** @param {Context} context @param {Kind} kind @param {Map<string, string>} listed */
+function makeKindForm(context, kind, listed) {
+    let added = ''; // the list hides a topic, and the form offers the next one
     const form = makeForm({
         label: 'Add receiver', path: () => 'notifications/add', csrf: context.csrf,
         fields: [...kind.fields, ...(kind.audience === undefined ? [AUDIENCE] : [])],
         body: (typed) => {
             const { audience = kind.audience, ...values } = trimmed(typed);
-            return { url: kind.url(values), ...(audience ? { audience } : {}) };
+            added = values.topic ? `, and its topic ${values.topic}` : '';
+            return { url: kind.url(values), kind: kind.service, ...(audience ? { audience } : {}) };
         },
-        done: 'Added. Send a test message now.',
+        done: ({ id }) => (listed.has(id) ? 'This receiver is in the list already.' :
+            `Added. Its id is ${id.slice(0, 4)}${added}. Send a test message now.`),
         onDone: () => context.renew('notifications', 'audit'),
     });
     form.prepend(make('p', { class: 'lead' }, kind.help));
@@ -179,10 +181,10 @@ function makeKindForm(context, kind) {
 /**
  * A choice of the kind, with the form of the chosen one.
  * @param {Context} context
- * @returns {HTMLElement}
+ * @param {Map<string, string>} listed - The names of the receivers, by their ids.
  */
-function makeAddition(context) {
-    const forms = kinds.map((kind) => makeKindForm(context, kind));
+function makeAddition(context, listed) {
+    const forms = kinds.map((kind) => makeKindForm(context, kind, listed));
     const choice = make('select', { id: 'receiver-kind' },
         ...kinds.map(({ label }) => make('option', {}, label)));
     const show = () => forms.forEach((form, i) => { form.hidden = i !== choice.selectedIndex; });
@@ -226,10 +228,8 @@ function followTests(card, outcome, context) {
         say('Sending...', 'none');
         const { document, problem } = await send('POST', `notifications/${about}/test`, undefined,
                                                  context.csrf());
-        if (problem) {
-            say(sentence(problem.detail), 'bad');
-            return;
-        }
+        if (problem)
+            return showFailure(outcome, problem);
         test = { id: about, answers: document.answers, until: Date.now() + ANSWER_WAIT_MS };
         look();
     });
@@ -266,17 +266,22 @@ export function makeNotifications(context) {
         'blocks and problems, on your phone or by mail. Each place that they go to is a receiver.');
     const list = make('div', {});
     const outcome = makeOutcome();
-    body.append(list, outcome, makeAddition(context));
+    const listed = new Map();
+    body.append(list, outcome, makeAddition(context, listed));
     const place = makeTablePlace(list, 'Receivers of notifications', columns);
     const showTests = followTests(card, outcome, context);
     followActions(card, outcome, context.csrf, { remove: {
-        question: () => 'Remove this receiver? Its waiting messages go to the receiver of the ' +
-            'same kind that replaces it.',
+        question: (id) => `Remove the receiver “${listed.get(id)}”? ` +
+            'Its waiting messages go to the receiver of the same kind that replaces it.',
         path: (id) => `notifications/${id}/remove`, done: 'Removed.',
         onDone: () => context.renew('notifications', 'audit') } });
     return { card, show: ({ receivers, now }) => {
-        fillPlace(place, receivers.map((receiver) => ({ ...receiver, now })), {
-            key: ({ id }) => id, shownMax: RECEIVERS_SHOWN, empty: 'No receivers.' });
-        showTests(receivers);
+        // A topic or path is a secret, so the id tells receivers on one server apart.
+        const named = receivers.map((one) => ({ ...one, now, name: one.name + (receivers.some(
+            ({ id, name }) => name === one.name && id !== one.id) ? ` (${one.id.slice(0, 4)})` : '') }));
+        listed.clear();
+        named.forEach(({ id, name }) => listed.set(id, name));
+        fillPlace(place, named, { key: ({ id }) => id, shownMax: RECEIVERS_SHOWN, empty: 'No receivers.' });
+        showTests(named);
     } };
 }

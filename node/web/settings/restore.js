@@ -48,6 +48,8 @@ async function post({ path, headers }, query, body) {
     // The node refuses a piece of an ended upload unread. A request without a body tells why.
     if (answer.status === 413 && document?.detail !== undefined && (body?.byteLength ?? 0) > 0)
         return null;
+    if (answer.status === 404 && path.startsWith('setup/')) // from the running node
+        throw new Error('The setup is finished already. Reload this page');
     throw new Error(document?.detail ??
         `A proxy before the node refuses the upload (HTTP ${answer.status}). ${PROXY_ADVICE}`);
 }
@@ -62,11 +64,11 @@ function readPiece(file, { received, piece_max: size }) {
 /**
  * @param {RestoreOptions} options
  * @param {File} file
- * @param {boolean} isTwin - The node of the backup still runs.
+ * @param {string} choices - Parameters of the first request.
  * @param {(progress: Progress) => void} show
  * @returns {Promise<Progress>} The last one.
  */
-async function upload(options, file, isTwin, show) {
+async function upload(options, file, choices, show) {
     /** @type {Progress | null} */
     let progress = null;
     const proxy = options.proxy?.();
@@ -75,7 +77,7 @@ async function upload(options, file, isTwin, show) {
         // After a miss, a request without a body tells how far the node has got.
         /** @type {Progress | null} */
         const next = progress === null ?
-            await post(options, `bytes=${file.size}&identity=${isTwin ? 'new' : 'keep'}${
+            await post(options, `bytes=${file.size}&${choices}${
                 proxy === undefined ? '' : `&proxy=${encodeURIComponent(proxy)}`}`) :
             await post(options, `upload=${progress.upload}&offset=${progress.received}`,
                        hasMissed ? undefined : await readPiece(file, progress));
@@ -102,6 +104,7 @@ async function upload(options, file, isTwin, show) {
 export function makeRestore(options) {
     const input = make('input', { id: 'restore-file', type: 'file', required: '' });
     const twin = make('input', { id: 'restore-twin', type: 'checkbox' });
+    const all = make('input', { id: 'restore-all', type: 'checkbox' });
     const button = make('button', { class: 'action', id: 'restore-start' }, LABEL);
     const bar = make('progress', { 'aria-label': 'Upload', hidden: '' });
     const outcome = makeOutcome();
@@ -111,6 +114,9 @@ export function makeRestore(options) {
         make('label', { class: 'option' }, twin,
              make('span', {}, 'The node that made the backup keeps running on another machine. ' +
                  'This one then gets an identity of its own: peers accept each identity once.')),
+        make('label', { class: 'option' }, all,
+             make('span', {}, 'Even if this node made the backup, also take accounts, tokens, ' +
+                 'audit log, Stratum V2 keys and secret from it.')),
         button, bar, outcome);
 
     /** @param {Tone} tone @param {string} text */
@@ -120,7 +126,8 @@ export function makeRestore(options) {
     };
     /** @param {File} file */
     const restore = async (file) => {
-        const { note } = await upload(options, file, twin.checked, ({ state, received }) => {
+        const choices = `identity=${twin.checked ? 'new' : 'keep'}${all.checked ? '&take=all' : ''}`;
+        const { note } = await upload(options, file, choices, ({ state, received }) => {
             bar.hidden = state !== 'receiving';
             bar.value = received / Math.max(file.size, 1);
             say('idle', state === 'receiving' ? 'Sending the file. Keep this page open.' :

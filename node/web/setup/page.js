@@ -68,6 +68,8 @@ async function request(task, body) {
         const answer = await fetch(`setup/${task}`, {
             method: 'POST', body: JSON.stringify(body),
             headers: { ...headers(), 'content-type': 'application/json' } });
+        if (answer.status === 404) // from the running node
+            return { problems: [{ detail: 'The setup is finished already. Reload this page' }] };
         const document = await answer.json();
         return answer.ok ? { document, problems: [] } : { problems: document.problems ?? [document] };
     } catch {
@@ -275,6 +277,13 @@ async function goOn(event) {
     if (finishButton.hasAttribute('aria-disabled') || screen === 'restore' || !await isPoolKnown())
         return;
     showOutcome(byId('outcome'), '');
+    // As node/api/settings/new_pool.c, which sees the name only after the last screen.
+    if (!/^[\w -]{1,32}$/.test(typedIn('pool').pool_name?.trim() ?? 'none')) {
+        clearFaults(['pool']);
+        showRefusal([{ card: 'pool', field: 'pool_name',
+                       detail: 'Use 1 to 32 of these: a to z, digits, spaces and hyphens.' }]);
+        return;
+    }
     if (screen === 'pool') {
         showScreen('work');
         return;

@@ -9,6 +9,11 @@ const REVOKE_MS = 60000;
 let fieldsMade = 0; // for unique ids, by which labels refer to fields
 
 /** @param {Field} field */
+function firstValue({ value = '' }) {
+    return String(typeof value === 'function' ? value() : value);
+}
+
+/** @param {Field} field */
 export function makeField(field) {
     const id = `field-${++fieldsMade}`;
     const { name, label, type = 'text', options, optional = false, autocomplete = 'off' } = field;
@@ -19,8 +24,10 @@ export function makeField(field) {
         make('select', attributes, ...options.map((each) =>
             (Array.isArray(each) ? make('option', { value: each[0] }, each[1]) :
                 make('option', {}, each))));
+    if (field.max !== undefined)
+        Object.assign(input, { min: 0, max: field.max });
     if (field.value !== undefined)
-        input.value = String(field.value);
+        input.value = firstValue(field);
     return make('p', { class: 'field' }, make('label', { for: id }, label), input);
 }
 
@@ -42,14 +49,52 @@ export function makeOutcome() {
 }
 
 /**
- * @param {HTMLElement} outcome
- * @param {{ document?: any, problem?: Problem }} answer
- * @param {Done} done
+ * The sentence of a problem, with labels of fields in place of the names of the API.
+ * @param {{ detail: string, parameter?: string }} problem
+ * @param {(name: string) => string | null | undefined} labelOf
  */
-function showOutcome(outcome, { document, problem }, done) {
-    setTone(outcome, problem ? 'bad' : 'ok');
-    setMessage(outcome, problem ? sentence(problem.detail) :
-        typeof done === 'function' ? done(document) : done);
+export function problemWords({ detail, parameter }, labelOf) {
+    const short = (/** @type {string} */ name) => labelOf(name)?.replace(/([,:]| \().*/, '');
+    return sentence(detail.startsWith(`"${parameter}"`) ?
+        detail.replace(/(?<! is )"(\w+)"/g, (all, name) => `"${short(name) ?? name}"`) :
+        detail.replace(/^([\w-]+): /, (all, name) =>
+            (short(name) ? `${short(name)}: ` : name === parameter ? '' : all)));
+}
+
+/** @param {HTMLElement} outcome @param {string} text - Its problem. */
+export function revealProblem(outcome, text) {
+    if (outcome.getClientRects().length > 0)
+        outcome.scrollIntoView({ block: 'nearest' });
+    else // its card has gone, as at the end of a session
+        isMeant(text, 'OK', false);
+}
+
+/** @param {HTMLElement} outcome @param {{ detail: string, parameter?: string }} problem */
+export function showFailure(outcome, problem) {
+    const text = problemWords(problem, (name) =>
+        outcome.closest('form')?.querySelector(`[name="${name}"]`)?.previousSibling?.textContent);
+    setTone(outcome, 'bad');
+    setMessage(outcome, text);
+    revealProblem(outcome, text);
+}
+
+/**
+ * Sends a request and shows its result. Only a success leads to `onDone`.
+ * @param {HTMLElement} outcome
+ * @param {Omit<DeedOptions, 'label' | 'question'>} options
+ */
+async function act(outcome, { method = 'POST', path, body, csrf, done, onDone }) {
+    const { document, problem } = await send(method, path, body, csrf());
+    if (problem)
+        return showFailure(outcome, problem);
+    setTone(outcome, 'ok');
+    setMessage(outcome, typeof done === 'function' ? done(document) : done);
+    warnIfUnsaved(document);
+    onDone?.(document);
+}
+
+/** @param {{ is_on_disk?: boolean } | undefined} document - The answer to an action. */
+export function warnIfUnsaved(document) {
     if (document?.is_on_disk === false) // a dialog, because the outcome may vanish with its card
         isMeant('Done, but not saved yet, so a restart may undo it. Check the disk.', 'OK', false);
 }
@@ -68,21 +113,22 @@ export async function whileBusy(button, run) {
 
 /** @param {FormOptions} options */
 export function makeForm(options) {
-    const { fields, label, method = 'POST', path, csrf, done } = options;
-    const body = options.body ?? ((/** @type {Values} */ values) => values);
+    const { fields, label, path, body = (values) => values } = options;
     const outcome = makeOutcome();
     const button = make('button', { class: 'button' }, label);
     const form = make('form', { class: 'form', autocomplete: 'off' }, ...fields.map(makeField),
                       button, outcome);
     form.addEventListener('submit', (event) => event.preventDefault());
-    form.addEventListener('submit', () => whileBusy(button, async () => {
+    const onDone = (/** @type {unknown} */ document) => {
+        if (fields.length > 1) // a lone choice shows the state that it has set
+            form.reset();
+        for (const field of fields.filter((each) => each.options === undefined))
+            /** @type {HTMLInputElement} */ (form.elements.namedItem(field.name)).value = firstValue(field);
+        options.onDone?.(document);
+    };
+    form.addEventListener('submit', () => whileBusy(button, () => {
         const values = valuesOf(form, fields);
-        const answer = await send(method, path(values), body(values), csrf());
-        showOutcome(outcome, answer, done);
-        if (answer.problem)
-            return;
-        form.reset();
-        options.onDone?.(answer.document);
+        return act(outcome, { ...options, path: path(values), body: body(values), onDone });
     }));
     return form;
 }
@@ -92,16 +138,12 @@ export function makeForm(options) {
  * @param {DeedOptions} options
  */
 export function makeDeed(options) {
-    const { label, question, method = 'POST', path, body, csrf, done, onDone } = options;
+    const { label, question } = options;
     const outcome = makeOutcome();
     const button = make('button', { class: 'action', type: 'button' }, label);
     button.addEventListener('click', () => whileBusy(button, async () => {
-        if (question !== undefined && !await isMeant(question, label))
-            return;
-        const answer = await send(method, path, body, csrf());
-        showOutcome(outcome, answer, done);
-        if (!answer.problem)
-            onDone?.(answer.document);
+        if (question === undefined || await isMeant(question, label))
+            await act(outcome, options);
     }));
     return make('div', { class: 'deed' }, button, outcome);
 }
@@ -155,11 +197,7 @@ export function followActions(root, outcome, csrf, deeds) {
         if (button === null || deed === undefined)
             return;
         const { about = '' } = button.dataset;
-        if (!await isMeant(deed.question(about), button.textContent))
-            return;
-        const answer = await send(deed.method ?? 'POST', deed.path(about), deed.body?.(about),
-                                  csrf());
-        showOutcome(outcome, answer, deed.done);
-        deed.onDone();
+        if (await isMeant(deed.question(about), button.textContent))
+            await act(outcome, { ...deed, csrf, path: deed.path(about), body: deed.body?.(about) });
     });
 }

@@ -14,6 +14,11 @@ function trailOf(places, list) {
     return (places.get(list) ?? '').split('.').filter((from) => /^[1-9]\d*$/.test(from));
 }
 
+/** @param {URLSearchParams} places @param {string} list @returns The first entry of a later page. */
+export function startOf(places, list) {
+    return trailOf(places, list).at(-1);
+}
+
 /**
  * The path of a document for the page of the list selected in the page address.
  * @param {string} path - For the first page.
@@ -23,7 +28,7 @@ function trailOf(places, list) {
  * @returns {string}
  */
 export function pathAt(path, places, list, parameter = 'from') {
-    const from = trailOf(places, list).at(-1);
+    const from = startOf(places, list);
     return from === undefined ? path : `${path}${path.includes('?') ? '&' : '?'}${parameter}=${from}`;
 }
 

@@ -3,7 +3,8 @@ import { verdictOf } from '../frame/banners.js';
 import { send } from '../data/documents.js';
 import { make, makeTime, partOf, rebuild, setText, setTone, syncChildren } from './dom.js';
 import { makeMessage, setMessage } from './remedies.js';
-import { ago, count, counted, duration, hashrate, OWN_MONEY, sentence } from '../figures/units.js';
+import { ago, AUX_MONEY, blockValue, count, counted, duration, hashrate, OWN_MONEY, sentence }
+    from '../figures/units.js';
 
 const NAMES_SHOWN = 3;
 
@@ -258,6 +259,12 @@ export function hashrateCell({ hashrate_10m: now, hashrate_24h: day }, isConnect
     return { main: hashrate(isConnected ? now : 0), note: `24 h: ${hashrate(day)}` };
 }
 
+/** @param {{ blocks: number, aux_blocks: number }} finds - Of a connection. */
+export function foundWords({ blocks, aux_blocks: aux }) {
+    return counted(blocks, `${OWN_MONEY.chain()} block`) +
+        `${aux > 0 ? ` and ${counted(aux, `${AUX_MONEY.chain()} block`)}` : ''} found`;
+}
+
 /** @param {{ grains: number }} link @returns {number} A link is a share itself. */
 export function sharesOf({ grains }) {
     return grains + 1;
@@ -343,15 +350,19 @@ export function fateOf(block) {
              note: block.reason ?? 'not in the chain yet' };
 }
 
-/** @param {FoundBlock} block */
-function finderCell(block) {
-    return payeeCell(block, workerOf(block));
-}
-
 /** @param {FoundBlock & Now} block */
 function heightCell(block) {
     return { main: count(block.height), href: blockLink(block.id),
              note: ago(block.found_at, block.now), noteTime: block.found_at };
+}
+
+/** A block has no epoch after its share was pruned, or the pool changed. @param {FoundBlock} block */
+function splitWords({ is_solo: isSolo, epoch, outputs_count: outputs }) {
+    if (isSolo)
+        return 'solo: all to its finder';
+    if (epoch === null)
+        return outputs === null ? '' : `to ${counted(outputs, 'address', 'addresses')}`;
+    return epoch.links > 0 ? 'shared by work' : 'all to its finder';
 }
 
 /**
@@ -361,17 +372,13 @@ function heightCell(block) {
 export function blockColumnsOf(money) {
     return [
         { label: 'Block', kind: 'number', cell: heightCell },
-        { label: 'Found by', kind: 'wide', isMinor: true, cell: finderCell },
+        { label: 'Found by', kind: 'wide', isMinor: true, cell: (block) =>
+            payeeCell(block, workerOf(block)) },
         { label: 'State', kind: 'text', cell: fateOf },
         { label: 'Value', kind: 'number', cell: (block) => ({
-            main: money.amount(block.value_sats),
-            note: block.is_solo ? 'solo: all to its finder' :
-                block.epoch && block.epoch.links > 0 ? 'shared by work' : 'all to its finder',
-        }) },
+            main: blockValue(money, block.value_sats), note: splitWords(block) }) },
     ];
 }
-
-export const blockColumns = blockColumnsOf(OWN_MONEY);
 
 /** @param {string} label @param {string[][]} choices - Name and words of each. */
 export function makeChoice(label, choices) {
@@ -435,15 +442,17 @@ async function isOfOtherCoin(address) {
     return problem === undefined && (paid.is_earlier_coin || paid.is_aux);
 }
 
-/** @param {(address: string) => string} [linkOf] - The page to open. */
-export function makeLookup(linkOf = (address) => minerLink(address)) {
+/**
+ * @param {(address: string) => string} [linkOf] - The page to open.
+ * @param {boolean} [isOwn] - The browser remembers the address as that of its user.
+ */
+export function makeLookup(linkOf = (address) => minerLink(address), isOwn = false) {
     const input = make('input', { id: 'lookup', name: 'address', required: '', type: 'text',
                                   autocomplete: 'off', autocapitalize: 'none', spellcheck: 'false',
                                   placeholder: 'payout address' });
-    input.value = keptAddress();
     const outcome = make('p', { class: 'outcome', role: 'status', 'data-tone': 'bad' });
     const form = make('form', { class: 'lookup', role: 'search' },
-        make('label', { for: 'lookup' }, 'Your address'), input,
+        make('label', { for: 'lookup' }, isOwn ? 'Your address' : 'Look up an address'), input,
         make('button', { class: 'button' }, 'Show'), outcome);
     form.addEventListener('submit', async (event) => {
         event.preventDefault();
@@ -462,7 +471,8 @@ export function makeLookup(linkOf = (address) => minerLink(address)) {
         setMessage(outcome, problem === undefined ? '' : sentence(problem.detail));
         if (problem !== undefined)
             return;
-        keepAddress(miner.address ?? address);
+        if (isOwn)
+            keepAddress(miner.address ?? address);
         location.hash = linkOf(String(miner.address ?? address));
     });
     return form;

@@ -120,12 +120,27 @@ async function judgeGaps(watched) {
     });
 }
 
+async function judgeGain(watched) {
+    const change = ({ earnings }) => {
+        if (earnings !== undefined) {
+            Object.assign(earnings, { times_solo: 1.7, solo_wait_s: 480 });
+            Object.assign(earnings.payment, { is_steady: true, interval_s: 480 });
+        }
+    };
+    await watched.whileChanged(change, async () => {
+        const text = await readPage(watched, '');
+        check('a wait as long as that of solo mining is no gain',
+              text.includes('8 minutes') && !text.includes('as often'), text);
+    });
+}
+
 export async function judgeEstimates(scene, watched) {
     await watched.page.evaluate((own) => localStorage.setItem('address', own),
                                 scene.address('p2wpkh'));
     for (const [what, state] of Object.entries(STATES))
         await part(what, () => judgeAgreement(scene, watched, what, state));
     await part('missing records', () => judgeGaps(watched));
+    await part('the gain', () => judgeGain(watched));
     await part('their range', () => judgeRange(scene, watched));
     await watched.page.evaluate(() => localStorage.removeItem('address'));
 }

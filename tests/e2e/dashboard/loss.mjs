@@ -23,10 +23,10 @@ async function judgeConnect(watched) {
 async function loseDaemon(scene, watched) {
     const { daemon } = scene;
     await daemon.process.kill();
-    // The first alarm can be about a request that the kill interrupted.
-    await watched.until('an alarm with the daemon and what to do', async () => {
+    await watched.until('an alarm for a visitor, without the URL of the daemon', async () => {
         const alarm = await watched.details('#alarms');
-        return ['full node', daemon.url, 'start'].every((words) => alarm.includes(words));
+        return ['full node', 'devchain'].every((words) => alarm.includes(words)) &&
+            !alarm.includes(daemon.url);
     });
     check('the title of the tab names the daemon too',
           (await watched.page.title()).includes('full node'));

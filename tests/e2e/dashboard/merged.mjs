@@ -125,6 +125,21 @@ async function judgeSelfCheck(watched) {
     });
 }
 
+async function judgeBrokenDownload(watched) {
+    const { page } = watched;
+    let saved = 0;
+    page.on('download', () => saved++);
+    await page.evaluate(() => {
+        const usual = globalThis.fetch;
+        globalThis.fetch = async (path, options) => (!String(path).includes('payments.csv') ?
+            usual(path, options) :
+            new Response(new ReadableStream({ pull: (stream) => stream.error(new Error()) })));
+    });
+    await page.click('#payments-file button');
+    await watched.waitForText('#payments-file', 'broke off');
+    check('a download that breaks off is not saved', saved === 0);
+}
+
 // The payments of an auxiliary address, and the file that the browser saves.
 async function judgePayments(watched, scene) {
     const address = scene.auxAddress('ana');
@@ -136,7 +151,8 @@ async function judgePayments(watched, scene) {
                                       page.click('#payments-file button')]);
     const text = readFileSync(await file.path(), 'utf8');
     check('the browser saves the payments as a file', file.suggestedFilename().endsWith('.csv') &&
-          new RegExp(`,${address},[0-9a-f]{64}$`).test(text.split('\r\n')[1]), text.slice(0, 300));
+          new RegExp(`,${address},[0-9a-f]{64},false$`).test(text.split('\r\n')[1]),
+          text.slice(0, 300));
     await watched.goTo(`payments/${scene.address('p2wpkh')}`);
     await watched.waitForText('#sums', 'aux coins');
     await watched.waitForText('#aux-payments', 'aux coins');
@@ -155,16 +171,17 @@ async function judgePayments(watched, scene) {
     await page.fill('#payments-file input[name=aux_price]', '');
     const [koinly] = await Promise.all([page.waitForEvent('download'),
                                         page.click('#payments-file button')]);
-    await watched.waitForText('#payments-file', 'without a price have an empty value');
+    await watched.waitForText('#payments-file', 'not yet mature');
     const imported = readFileSync(await koinly.path(), 'utf8');
     check('the file for a tax program has its notes beside it',
-          imported.startsWith('Koinly Date,') && imported.includes(',EUR,mining,') &&
+          imported.startsWith('Koinly Date,') && !imported.includes(',mining,') &&
           !imported.includes('Note') && rows.startsWith('\ufeff'), imported);
     const answer = await fetch(new URL(`api/v1/addresses/${scene.address('p2wpkh')}/payments.csv` +
         '?format=koinly&price=90EUR', scene.url));
     check('a program that gets such a file learns that it has notes',
           (await answer.text()).startsWith('Koinly Date,') &&
           Number(answer.headers.get('shoal-notes')) > 0);
+    await judgeBrokenDownload(watched);
     await watched.unfold('statement');
     await page.fill('#statement input[name=sum]', '0.1');
     await page.click('#statement button');
@@ -222,7 +239,8 @@ async function judgeLostDaemon({ auxDaemon }, watched) {
                await watched.page.locator('#alarms a').getAttribute('href'),
                '#/settings/aux-daemon');
     await watched.checkText('the overview names the auxiliary daemon that is down', '#health',
-        (text) => text.includes(auxDaemon.url) && text.includes('not working') &&
+        (text) => /devchain-aux full node\s+not working/.test(text) &&
+                  !text.includes(auxDaemon.url) &&
                   text.includes('no full node is ready') && !text.includes('in sync'));
 }
 

@@ -27,10 +27,9 @@ async function judgeSeveral(address, watched) {
                             (text) => text === 'Enter a payout address.');
     await page.fill('#lookup', `${address}.rig`);
     await page.keyboard.press('Enter');
-    await watched.goTo('payments');
-    await watched.checkText('an address that was entered is remembered', '.whole-id',
-                            (text) => text === address);
-    await page.evaluate(() => localStorage.removeItem('address'));
+    await page.locator('.lookup .outcome:empty').waitFor({ state: 'attached' });
+    checkEqual('an address that is looked up does not become the own one',
+               await page.evaluate(() => localStorage.getItem('address')), null);
 }
 
 async function judgeOnly(address, watched) {
@@ -74,6 +73,18 @@ function judgeFallBack(address, watched) {
     });
 }
 
+function judgeOrphaned(address, watched) {
+    const change = (document) => {
+        if (document.document === 'payments')
+            document.orphaned = [{ ...document.payments[0], is_aux: false, place: 'orphaned' }];
+    };
+    return watched.whileChanged(change, async () => {
+        await watched.goTo(`payments/${address}`);
+        await watched.checkText('an orphaned payment is listed apart', '#orphaned tbody',
+                                (text) => text.includes('orphaned'));
+    });
+}
+
 async function judgeTabs(watched) {
     for (const width of [320, 360, 1280]) {
         await watched.resize(width);
@@ -91,5 +102,6 @@ export async function judgePayments(scene, watched) {
     await part('one address', () =>
         watched.whileChanged(withOnly(address), () => judgeOnly(address, watched)));
     await part('no address', () => watched.whileChanged(withOnly(null), () => judgeNone(watched)));
+    await part('an orphaned payment', () => judgeOrphaned(address, watched));
     await part('a fall-back pool', () => judgeFallBack(address, watched));
 }

@@ -5,6 +5,7 @@ import { createServer } from 'node:http';
 import { join } from 'node:path';
 import { shoalWithInput } from '../lib/api_client.mjs';
 import { check, checkEqual, part } from '../lib/checks.mjs';
+import { MockPool } from '../lib/mock_pool.mjs';
 import { openSettings, submitCard } from '../lib/settings_steps.mjs';
 import { judgeLook } from '../lib/setup.mjs';
 
@@ -115,6 +116,15 @@ async function judgeViewer(scene, watched) {
     await watched.waitForText('#dht', (await scene.node.ask('dht')).own.seed);
     check('the page Peers has the seed line that messages point to', true);
     await openSettings(watched);
+    await fill(watched, 'tokens', { label: 'mine' });
+    await press(watched, '#tokens', 'Create token');
+    await watched.waitForText('#tokens table', 'mine');
+    await press(watched, '#tokens', 'Revoke mine');
+    await press(watched, 'dialog', 'Revoke');
+    await watched.checkText('a viewer sees and revokes its own token', '#tokens',
+                            (text) => text.includes('No tokens.'));
+    checkEqual('the form is prefilled again',
+               await watched.page.inputValue('#tokens [name="days"]'), '90');
     await judgeSignOut(watched);
 }
 
@@ -131,10 +141,12 @@ async function judgeOperator(watched) {
     await press(watched, '#deeds', 'Reload configuration');
     await watched.waitForText('#deeds', 'Nothing has changed.');
     check('the configuration is read again', true);
+    const level = () => watched.page.inputValue('#deeds [name="level"]');
+    checkEqual('the list has the level of the node', await level(), 'debug');
     await fill(watched, 'deeds', { level: 'debug' });
     await press(watched, '#deeds', 'Set log level');
     await watched.waitForText('#deeds', 'Log level set.');
-    check('the level of the log is set', true);
+    checkEqual('and keeps the level that was set', await level(), 'debug');
     await fill(watched, 'deeds', { address: '192.0.2.77', seconds: '1 day', reason: 'a test' });
     await press(watched, '#deeds', 'Ban');
     await watched.waitForText('#deeds', 'Banned.');
@@ -239,6 +251,49 @@ async function judgeReset(scene, watched) {
     watched.judgeQuiet('the removal', new RegExp(`status of 404.*/workers/${ana}(?!.*name=ana)`));
 }
 
+// Two addresses have a worker "twin", and the first attempt to remove one of them fails.
+async function judgeRemoval(scene, watched) {
+    const { page } = watched;
+    const addresses = [scene.address('p2wpkh'), scene.address('p2tr')];
+    for (const kind of ['p2wpkh', 'p2tr']) {
+        const twin = await scene.connect('twin', kind);
+        await twin.grain();
+        twin.connection.close();
+    }
+    await watched.goTo('miners');
+    await watched.checkText('namesakes have the ends of their addresses', '#workers', (text) =>
+        addresses.every((address) => text.includes(`twin (…${address.slice(-6)})`)));
+    await watched.resize(320);
+    const name = page.locator('#workers .worker-name').first();
+    check('a narrow phone has room for a name', (await name.boundingBox()).width > 200);
+    await watched.resize(1280);
+    await page.evaluate(() => { location.hash = '#/miners?search=twin'; });
+    await watched.until('the search', async () => await page.inputValue('[type="search"]') !== '');
+    await page.click('#pages a[href="#/miners"]');
+    await watched.checkReached('the tab empties the search', async () =>
+        await page.inputValue('[type="search"]') === '');
+    await watched.goTo(`miner/${addresses[0]}`);
+    // Since the reset, the address has no other share.
+    await watched.until('the best share', () => heading(watched, 'best').isVisible());
+    await page.route('**/workers/remove', (route) => route.abort(), { times: 1 });
+    for (const [i, address] of [addresses[0], ...addresses].entries()) {
+        await watched.goTo(`miner/${address}/twin`);
+        await press(watched, 'main', 'Remove twin');
+        check('the question has the address', (await watched.text('dialog')).includes(address));
+        await press(watched, 'dialog', 'Remove');
+        if (i > 0) {
+            await watched.waitUntilAt('miner');
+            continue;
+        }
+        await page.locator('.page > .outcome[data-tone="bad"]').waitFor();
+        check('a failed removal stays on its page', page.url().endsWith('/twin'));
+    }
+    await watched.goTo(`miner/${addresses[0]}`);
+    await watched.checkReached('a removed worker has no best share', () =>
+        heading(watched, 'best').isHidden());
+    watched.judgeQuiet('the removals', /net::ERR_|status of 404.*name=twin/);
+}
+
 async function judgeDrain(watched) {
     await openSettings(watched);
     check('a serving node does not offer to serve again',
@@ -292,10 +347,25 @@ async function listen() {
 async function judgeNotifications(scene, watched) {
     const receiver = await listen();
     const server = `http://127.0.0.1:${receiver.port}`;
+    const offered = () => watched.page.locator('#notifications [name="topic"]').inputValue();
+    const first = await offered();
+    await watched.page.reload();
+    await openSettings(watched);
+    check('the form offers a long topic, and another one at each visit',
+          first.length >= 20 && await offered() !== first, first);
     await addReceiver(watched, 'ntfy', { topic: 'my rigs', server }, 'has no topic of');
     watched.judgeQuiet('the refused topic', /status of 400/);
     await addReceiver(watched, 'ntfy', { topic: 'rigs ', server, click: 'http://nas/' });
     await watched.waitForText('#notifications table', 'ntfy, 127.0.0.1');
+    check('after a use, it offers a new topic', /^shoal-.{20,}/.test(await offered()));
+    await addReceiver(watched, 'ntfy', { topic: 'rigs', server, click: 'http://nas/' }, 'already');
+    await addReceiver(watched, 'ntfy', { topic: 'my-barn', server });
+    const [, id] = /id is (\w+)/.exec(await watched.text('#notifications form:visible .outcome'));
+    await press(watched, '#notifications', `Remove ntfy, 127.0.0.1:${receiver.port} (${id})`);
+    check('two topics on one server differ', (await watched.text('dialog')).includes(id));
+    await press(watched, 'dialog', 'Remove');
+    await addReceiver(watched, 'Mattermost', { url: `${server}/town-square` }, 'not a webhook URL');
+    watched.judgeQuiet('the refused URL', /status of 400/);
     await press(watched, '#notifications', `Send test ntfy, 127.0.0.1:${receiver.port}`);
     await watched.waitForText('#notifications', 'accepted (HTTP 200)');
     check('a test message arrives, and the page shows the answer',
@@ -328,7 +398,7 @@ async function judgeAccounts(scene, watched) {
         !(await watched.text('#accounts table')).includes('third'));
     check('an account is made and removed', true);
     await watched.waitForText('#audit', 'accounts/remove');
-    await watched.waitForText('#audit', 'drain');
+    await watched.waitForText('#audit', 'notifications/add');
     check('all of it is in the audit log', true);
     appendFileSync(join(scene.node.data, 'audit.log'), '{"number":1000000}\n');
     await watched.waitForText('#audit', 'unknown');
@@ -356,8 +426,15 @@ async function judgeCards(watched) {
           refusal.includes('not a number') && await focused(watched) === 'coin_price');
     check('a card tests without saving',
           (await submitCard(watched, 'prices', { coin_price: '' }, 'Test')).includes('Nothing is'));
+    await watched.page.route('**/settings/hosts', async (route) => { // as with a full disk
+        const response = await route.fetch();
+        await route.fulfill({ response, json: { ...await response.json(), is_on_disk: false } });
+    }, { times: 1 });
     check('and saves', (await submitCard(watched, 'hosts', { http_hosts: '' }, 'Save'))
         .startsWith('Saved.'));
+    await watched.checkText('a setting that is not on the disk says so', 'dialog',
+                            (text) => text.includes('not saved'));
+    await press(watched, 'dialog', 'OK');
     await watched.unfold('backup');
     const [download] = await Promise.all([watched.page.waitForEvent('download'),
                                           watched.page.locator('#backup a').click()]);
@@ -366,6 +443,44 @@ async function judgeCards(watched) {
     await judgeReport(watched);
     watched.judgeQuiet('the wrong value', /status of 400/);
     await openSettings(watched);
+}
+
+async function judgeSaves({ node }, watched) {
+    const { page } = watched;
+    const valueOf = async (key) =>
+        (await node.ask('config')).values.find(({ name }) => name === key).value;
+    const held = [];
+    const hold = (route) => held.push(route);
+    await page.route('**/v1/config', hold);
+    await watched.whileWhole(async () => {
+        await submitCard(watched, 'prices', { currency: 'EUR' }, 'Save');
+        await submitCard(watched, 'prices', { power_price: '0.3' }, 'Save');
+    });
+    checkEqual('a second save keeps the first, however old the page’s documents are',
+               await valueOf('currency'), 'EUR');
+    await Promise.all(held.map((route) => route.continue()));
+    await page.unroute('**/v1/config', hold);
+    await node.ask('settings/prices', { mode: 'save', currency: 'CHF' });
+    await watched.checkReached('later, the fields follow the node again', async () =>
+        await page.inputValue('#set-prices-currency') === 'CHF');
+    const refusal = await submitCard(watched, 'prices', { temperature_limit: '70' }, 'Test');
+    check('a refusal names the field', refusal.startsWith('Temperature limit'), refusal);
+    const [first, second] = await Promise.all([1, 2].map(() => new MockPool({}).listen()));
+    const save = (pool, values) => submitCard(watched, 'fall-back',
+        { urls: pool === null ? '' : `127.0.0.1:${pool.port}`, ...values }, 'Save');
+    await save(first, { user: 'ada', password: 'secret' });
+    await watched.until('the switch', () => page.isVisible('#set-fall-back-no_password'));
+    await save(second, { no_password: '1' });
+    checkEqual('a password is removed by its switch', await valueOf('upstream-password'), '');
+    await node.ask('settings/fall-back', { mode: 'save', password: 'secret' });
+    await save(null);
+    checkEqual('and with the last pool', await valueOf('upstream-password'), '');
+    await Promise.all([first.close(), second.close()]);
+    await fill(watched, 'session', { old: 'not the password', password: PASSWORD });
+    await press(watched, '#session', 'Change password');
+    await watched.checkText('so does the refusal of a form', '#session',
+                            (text) => text.includes('Current password: this is not'));
+    watched.judgeQuiet('the refusals', /status of 40[03]/);
 }
 
 async function judgeReport(watched) {
@@ -423,11 +538,13 @@ export async function judgeSettings(scene, watched) {
     await part('an operator', () => judgeOperator(watched));
     await part('miners', () => judgeMiners(scene, watched));
     await part('the best share', () => judgeReset(scene, watched));
+    await part('a removal', () => judgeRemoval(scene, watched));
     await part('draining', () => judgeDrain(watched));
     await scene.mine([scene.ana, scene.ben], 1);
     await part('tokens', () => judgeTokens(scene, watched));
     await part('notifications', () => judgeNotifications(scene, watched));
     await part('accounts', () => judgeAccounts(scene, watched));
     await part('cards', () => judgeCards(watched));
+    await part('saves', () => judgeSaves(scene, watched));
     await part('looks', () => judgeSignedInLooks(watched));
 }

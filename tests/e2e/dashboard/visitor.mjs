@@ -29,6 +29,8 @@ async function judgeUnits() {
         [units.amount('5000012345'), '50.00012345 coins'], [units.amount('99999'), '99 999 sats'],
         [units.amount('100000'), '0.00100000 coins'],
         [units.amount('2100000000000001'), '21 000 000.00000001 coins'],
+        [units.AUX_MONEY.amount('386666666667'), '3 866.66666667 aux coins'],
+        [units.blockValue(units.AUX_MONEY, '1000066666667'), '10 000.67 aux coins'],
         [units.roughly(0), '0 sats'], [units.roughly(0.4), 'under 1 sat'],
         [units.roughly(1), '1 sat'], [units.roughly(312345), '0.003123 coins'],
         [units.roughly(5000012345), '50.00 coins'], [units.roughly(21e14), '21 000 000 coins'],
@@ -295,6 +297,18 @@ async function judgeKeyboard(scene, watched) {
     await watched.waitUntilAt('miner');
     checkEqual('an address that is typed in leads to its page', await watched.text('.whole-id'),
                scene.address('p2pkh'));
+    await watched.goTo('miners');
+    await page.locator('#lookup').fill(scene.address('p2wpkh'));
+    await page.keyboard.press('Enter');
+    await watched.waitUntilAt('miner');
+    await watched.goTo('');
+    await watched.checkText('the overview names its address, which a lookup keeps', '#own',
+                            (text) => text.includes(scene.address('p2pkh')));
+    await page.getByRole('button', { name: 'Show all miners' }).click();
+    await watched.checkText('a button brings all miners back', 'main',
+                            (text) => text.includes('Hashrate of this node'));
+    await page.evaluate((address) => localStorage.setItem('address', address),
+                        scene.address('p2pkh'));
 }
 
 // One of two workers of an address disconnects.

@@ -88,7 +88,8 @@ function withoutPatches(routed) {
 // The handler of a route that changes each document.
 function changing(change) {
     return async (routed) => {
-        if (routed.request().resourceType() === 'eventsource')
+        if (routed.request().resourceType() === 'eventsource' ||
+            routed.request().url().includes('.csv?'))
             return routed.continue();
         if (CHANGES.test(routed.request().url()))
             return withoutPatches(routed);

@@ -159,7 +159,12 @@ async function judgeTls({ pool, daemon }) {
     await judgeHalfHandshake(place, node);
     await judgeCrowd('over TLS', place);
     await judgeRenewal(place, node, cert, key);
+    const last = await RawWebSocket.open(place, '/api/v1/events?kinds=status');
+    await checkReached('a last reader is served', WAIT_S, () => last.events().length > 0);
     await node.process.stop();
+    await last.raw.ends();
+    checkEqual('a stop closes a WebSocket over TLS with status 1001',
+               last.raw.received.subarray(-4).toString('hex'), '880203e9');
     const broken = await shoal('node', '--pool', pool.path, '--data', folder('web-tls-data'),
         '--daemon', daemon.url, '--first-node', '1', '--upnp=0', '--peer-listen=',
         '--stratum-listen', `127.0.0.1:${await freePort()}`,

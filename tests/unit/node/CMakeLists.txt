@@ -85,7 +85,9 @@ target_link_options(swarm_reach_test PRIVATE -Wl,--wrap=network_reach,--wrap=net
 target_sources(net_tcp_test PRIVATE ${support}/simulated_time.c)
 target_link_libraries(documents_judged_test PRIVATE shoal_cli)
 target_link_options(http_client_test PRIVATE -Wl,--wrap=curl_easy_setopt)
-target_link_options(io_disk_faults_test PRIVATE -Wl,--wrap=write,--wrap=fsync,--wrap=mkdir)
+target_link_options(io_disk_faults_test PRIVATE
+  -Wl,--wrap=write,--wrap=fsync,--wrap=mkdir,--wrap=mmap,--wrap=mmap64
+  -Wl,--wrap=bind,--wrap=pthread_create)
 target_link_options(actions_action_test PRIVATE -Wl,--wrap=free)
 target_link_options(backup_replacement_test PRIVATE -Wl,--wrap=rename,--wrap=unlink,--wrap=fsync)
 shoal_test_data(backup_check_test tests/released)

@@ -143,6 +143,7 @@ static uint64_t disk_add(struct store *store, struct store_entry *entry)
     struct disk *disk = disk_of(store);
     store_put(disk->recent, entry->table, entry->bytes, entry->key_size, "", 0);
     timer_hasten(disk->timer, DELAY_MS);
+    disk->loop->host->puts++;
     disk->sequence = disk->real->add(store, entry);
     return disk->sequence;
 }

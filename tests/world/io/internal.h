@@ -45,7 +45,7 @@ struct host {
     uint64_t late_seed;   // see shoal_delay_reads
     bool is_disk_full;
     int64_t sync_ms_max; // see shoal_slow_disk
-    size_t slow_commits;
+    size_t slow_commits, puts, kills;
     uint16_t last_port; // the last ephemeral port assigned
     bool is_cut_from[WORLD_HOSTS_MAX];
     bool is_cut_from_all;
@@ -85,7 +85,7 @@ struct net_loop {
     // The process has ended. Its parts are being freed, and can no longer send anything.
     bool is_dead;
     bool are_tasks_held, is_disk_held, has_disk_chore;
-    bool lacks_threads, lacks_http_clients;
+    bool lacks_threads, lacks_http_clients, lacks_descriptors;
 };
 
 enum binding_kind { BINDING_STREAM, BINDING_HTTP, BINDING_DATAGRAM };

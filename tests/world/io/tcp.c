@@ -242,7 +242,11 @@ static void accept_arrived(struct net_connection *connection)
 {
     struct net_listener *listener = connection->listener;
     size_t max = listener->options.connections_max;
-    if (listener->is_closed || (max > 0 && listener->connections > max)) {
+    bool is_starved =
+        !listener->is_closed && connection->loop->lacks_descriptors && listener->options.is_patient;
+    if (is_starved && listener->options.starved != NULL)
+        listener->options.starved(listener->options.context, connection);
+    if (listener->is_closed || is_starved || (max > 0 && listener->connections > max)) {
         listener->refused++;
         end(connection, "refused", true);
         return;

@@ -1,6 +1,7 @@
 #include "tests/world/search/events.h"
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 #include "node/io/pool/earlier.h"
 #include "node/io/private_file.h"
 #include "tests/world/client.h"
@@ -174,12 +175,29 @@ static void back_up(struct stage *stage, struct site *site, const struct plan_ev
         note_refusal(site, is_excused, output.error);
 }
 
+// `name` is the part of the command's output that begins with the path of the replaced store.
+static void assert_is_kept(const struct stage *stage, const char *name, const struct stat *store)
+{
+    struct stat kept;
+    assert_non_null(name);
+    const char *path = world_text(stage->world, "%.*s", (int)(strstr(name, " (") - name), name);
+    assert_int_equal(stat(path, &kept), 0);
+    assert_true(kept.st_ino == store->st_ino && kept.st_size == store->st_size);
+}
+
 static void restore(struct stage *stage, struct site *site, const struct plan_event *event)
 {
     if (site->backup.path == NULL)
         return;
     end_node(stage, site, event);
-    shoal_run(site->node, "restore %s --replace", site->backup.path);
+    struct stat store, audit, kept_audit;
+    const char *log = world_text(stage->world, "%s/audit.log", shoal_data(site->node));
+    assert_int_equal(stat(log, &audit), 0);
+    const char *chain = world_text(stage->world, "%s/chain", shoal_data(site->node));
+    assert_int_equal(stat(world_text(stage->world, "%s/store.mdb", chain), &store), 0);
+    const char *out = shoal_run(site->node, "restore %s --replace", site->backup.path);
+    assert_is_kept(stage, strstr(out, chain), &store);
+    assert_true(stat(log, &kept_audit) == 0 && kept_audit.st_ino == audit.st_ino);
     stage_write_setup(stage, site); // the backup has added the keys of its time
     for (size_t i = 0; i < stage->devices_count; i++) {
         if (stage->devices[i].site == site)

@@ -31,6 +31,7 @@ static void add_misfit(void *context, const struct stratum_refused_device *devic
 }
 
 // Names the device by kind and worker name. The payout address would fill half of a notification.
+// node/api/documents/visitors.c finds the name by the words before it.
 static void write_device(struct buffer *text, const struct stratum_refused_device *device)
 {
     const char *worker = device->user + strcspn(device->user, "._");

@@ -28,6 +28,15 @@ static enum finding find_refused(struct problem_search *search)
     if (totals.refusing == STRATUM_CONNECTED)
         return find_full_logins(search,
                                 totals.admitting_ms < VIEW_REFUSAL_LASTS_MS && !totals.has_refused);
+    const struct view_problem problem = {.is_error = true,
+                                         .may_be_stranger = !totals.is_refusing_nearby};
+    if (totals.refusing == STRATUM_REFUSED_FILES) {
+        write_text(&search->text,
+                   "The node refuses miners. It has reached its limit of open files.");
+        write_text(&search->advice,
+                   "Raise that limit (ulimit -n, LimitNOFILE=), and restart the node.");
+        return problem_add(search, problem);
+    }
     write_format(
         &search->text, "The node refuses miners. It has reached its limit of %u connections%s.",
         is_of_address ? config->stratum_connections_per_address : config->stratum_connections,
@@ -36,9 +45,7 @@ static enum finding find_refused(struct problem_search *search)
                  "Raise %s in the configuration file and reload it, or connect some miners to a "
                  "second node.",
                  stratum_refusal_limit(totals.refusing));
-    return problem_add(
-        search,
-        (struct view_problem){.is_error = true, .may_be_stranger = !totals.is_refusing_nearby});
+    return problem_add(search, problem);
 }
 
 PROBLEM_ROW(miners_refused, "A limit keeps miners out", "The node has room for your miners again",

@@ -1,10 +1,12 @@
 // The problems of the node itself and of its machine: the operator's actions, disk, clock and keys.
 #include "node/base/text/calendar.h"
 #include "node/base/text/units.h"
+#include "node/io/crashes.h"
 #include "node/view/miners/certificate.h"
 #include "node/view/problems/search.h"
 
 #define PEERS_TIMES_MS 300000 // after a start, enough peers have told their time within this
+#define CRASHES_MIN    3      // power often fails twice in one outage
 
 static enum finding find_stopping(struct problem_search *search)
 {
@@ -68,6 +70,20 @@ static enum finding find_repair(struct problem_search *search)
 
 PROBLEM_ROW(store_repaired, "The disk has damaged data", "A week has passed without damaged data",
             SUBJECT_OWN, .find = find_repair, .action = OPEN_BACKUP, .health = HEALTH_OMITS);
+
+// It is urgent, because the node may not live until a later message.
+static enum finding find_crashes(struct problem_search *search)
+{
+    const struct crashes *crashes = search->view->core->crashes;
+    if (crashes->count < CRASHES_MIN || mono_is_due(crashes->end_at, view_now(search->view)))
+        return FINDING_ABSENT;
+    write_format(&search->text, "The node has ended unexpectedly %u times.", crashes->count);
+    write_text(&search->advice, CRASHES_ADVICE);
+    return problem_add(search, (struct view_problem){.is_urgent = true});
+}
+
+PROBLEM_ROW(crashes, "The node keeps crashing", "A day has passed without a crash", SUBJECT_OWN,
+            .find = find_crashes, .health = HEALTH_OMITS);
 
 // A clock that is wrong enough to stop the work is the likely cause of failing daemons. A smaller
 // clock error is reported after the problem of the daemons.

@@ -159,6 +159,8 @@ const fallBack = {
                label: 'User name at these pools' },
              { key: 'upstream-password', name: 'password', id: 'upstream-password', label: 'Password',
                ...PASSWORD },
+             { key: 'upstream-password', name: 'no_password', type: 'switch',
+               label: 'Remove the stored password' },
              { key: 'upstream-share', name: 'share', label: 'Split: percent of the time for these pools' }],
     state({ config, settings }, typed) {
         const urls = valueOf(config, 'upstream-url');
@@ -167,13 +169,15 @@ const fallBack = {
         // The node cannot tell whether a pool needs an account, so the first one has no default.
         const asks = user === MINERS_USER && ['', 'pool'].includes(urls) &&
             !settings.locked.some(({ key }) => key === 'upstream-user');
+        const hasPassword = valueOf(config, 'upstream-password') !== '';
         const payee = { payee: 'user', ...(typed.payee === 'miner' ? {} : { user: '' }) };
         return {
             title: 'Fall-back pools', note: urls === '' ? 'none' : String(urls.split(', ').length),
             lead: 'While the node has no work of its own, its miners work for ' +
                 (urls === '' ? 'a fall-back pool. None is set.' : `${urls}, as the user ${user}.`) +
                 (share === '0' ? '' : ` Otherwise they do so for ${share} % of their time.`),
-            values: { urls: lines(urls), ...(asks ? payee : { user }), password: '', share },
+            values: { urls: lines(urls), ...(asks ? payee : { user }), password: '', share,
+                      ...(hasPassword ? { no_password: '0' } : {}) },
             options: { payee: [{ value: 'user', words: 'My account or address' },
                                { value: 'miner', words: 'Each miner’s own address' }] },
             hints: {
@@ -181,13 +185,12 @@ const fallBack = {
                 user: '{address} and {worker} stand for those of each miner.',
                 share: 'With 90, the first working pool pays for 90 % of the work, and this pool ' +
                     'gets the rest. 0: no split.',
-                password: valueOf(config, 'upstream-password') === '' ? 'Most pools need none.' :
-                    'Empty keeps the stored password, unless you add a pool.' } };
+                password: hasPassword ? 'Empty keeps the stored password.' : 'Most pools need none.' } };
     },
     first: oldPoolState,
-    body({ password, payee, ...others }) {
+    body({ password, no_password: removes, payee, ...others }) {
         return { ...others, ...(payee === 'miner' ? { user: MINERS_USER } : {}),
-                 ...(password ? { password } : {}) };
+                 ...(password || removes === '1' ? { password } : {}) };
     },
 };
 

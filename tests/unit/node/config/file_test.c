@@ -459,3 +459,105 @@ UNIT_TEST(setting_of_the_daemon_is_explained_in_flags_and_variables, set_up, tea
     assert_true(is_read);
     assert_non_null(strstr(fixture->config.warnings.items[0].text, "http://HOST:PORT"));
 }
+
+UNIT_TEST(setting_behind_its_section_applies, set_up, tear_down)
+{
+    struct fixture *fixture = *state;
+    write_file(fixture, "pool = p\n[log] # how much\nlevel = warn\n[aux][http] public = 0\n");
+    assert_true(READ(fixture, "--config", fixture->path));
+    assert_int_equal(fixture->config.log_level, LOG_WARN);
+    assert_false(fixture->config.http_public);
+    assert_file_fails(fixture, "pool = p\n[http] nonsense\n", ":2: ");
+}
+
+UNIT_TEST(joined_lines_are_refused_unless_the_value_has_quotes, set_up, tear_down)
+{
+    struct fixture *fixture = *state;
+    assert_file_fails(fixture, "pool = p\nhttp-host = a.example.org http-public = 0\n", ":2: ");
+    assert_file_fails(fixture, "pool = p\nupstream-user = ana\tUpstream_Password=x\n", ":2: ");
+    assert_file_fails(fixture, "pool = p\n[upstream]\nuser = ana password = x\n", ":3: ");
+    assert_file_fails(fixture, "[upstream]\nuser = \"ana\" password = \"x\"\n", ":2: ");
+    assert_file_fails(fixture, "pool: p\nupstream-user: ana http-public: 0\n", ":2: ");
+    assert_file_fails(fixture, "pool = p\n[upstream]\nuser = ana [http]\n", ":3: ");
+    write_file(fixture,
+               "pool = p\n[upstream]\nuser = \"ana password = x\"\npassword = x d=8 [y]\n");
+    assert_true(READ(fixture, "--config", fixture->path));
+    assert_string_equal(fixture->config.upstream_user, "ana password = x");
+    assert_string_equal(fixture->config.upstream_password, "x d=8 [y]");
+}
+
+UNIT_TEST(name_of_the_dashboard_must_be_a_host, set_up, tear_down)
+{
+    struct fixture *fixture = *state;
+    static const char *const wrong[] = {"*.example.org", "a.example.org = 0", "a.example.org #"};
+    for (size_t i = 0; i < sizeof(wrong) / sizeof(wrong[0]); i++) {
+        assert_false(READ(fixture, REQUIRED, "--http-host", wrong[i]));
+        assert_says(fixture, "--http-host");
+    }
+    assert_true(
+        READ(fixture, REQUIRED, "--http-host", "https://Pool.example.org./ my_nas 10.0.0.1"));
+}
+
+UNIT_TEST(comment_in_a_variable_is_kept_with_a_warning, set_up, tear_down)
+{
+    struct fixture *fixture = *state;
+    setenv("SHOAL_UPSTREAM_PASSWORD", "hunter2 # since May", 1);
+    assert_true(READ(fixture, REQUIRED));
+    assert_string_equal(fixture->config.upstream_password, "hunter2 # since May");
+    assert_int_equal(fixture->config.warnings.count, 1);
+    assert_non_null(strstr(fixture->config.warnings.items[0].text, "SHOAL_UPSTREAM_PASSWORD"));
+    assert_null(strstr(fixture->config.warnings.items[0].text, "hunter2"));
+    setenv("SHOAL_UPSTREAM_PASSWORD", "'hunter2 # since May'", 1);
+    assert_true(READ(fixture, REQUIRED));
+    assert_int_equal(fixture->config.warnings.count, 0);
+    unsetenv("SHOAL_UPSTREAM_PASSWORD");
+}
+
+static bool read_as_saved(struct fixture *fixture, const char *text)
+{
+    write_file(fixture, text);
+    return config_read_with_setup(4, (const char *const[]){REQUIRED}, fixture->path,
+                                  &fixture->config, &fixture->error);
+}
+
+UNIT_TEST(empty_variable_that_overrides_a_file_is_a_warning, set_up, tear_down)
+{
+    struct fixture *fixture = *state;
+    setenv("SHOAL_NODE_NAME", "", 1);
+    assert_true(READ(fixture, REQUIRED));
+    assert_int_equal(fixture->config.warnings.count, 0);
+    assert_true(read_as_saved(fixture, "node-name = barn\n"));
+    assert_int_equal(fixture->config.warnings.count, 1);
+    assert_true(READ(fixture, REQUIRED, "--config", fixture->path));
+    assert_int_equal(fixture->config.warnings.count, 1);
+    unsetenv("SHOAL_NODE_NAME");
+}
+
+UNIT_TEST(node_needs_a_port_for_miners, set_up, tear_down)
+{
+    struct fixture *fixture = *state;
+    setenv("SHOAL_STRATUM_LISTEN", "", 1);
+    assert_false(READ(fixture, REQUIRED));
+    assert_says(fixture, "SHOAL_STRATUM_LISTEN");
+    assert_true(READ(fixture, REQUIRED, "--stratum-listen-proxied", "3334"));
+    unsetenv("SHOAL_STRATUM_LISTEN");
+    assert_file_fails(fixture, "pool = p\n[stratum]\nlisten =\n", "stratum-listen");
+}
+
+UNIT_TEST(saved_mistakes_do_not_stop_a_restored_node, set_up, tear_down)
+{
+    struct fixture *fixture = *state;
+    assert_true(read_as_saved(fixture, "stratum-listen =\nhttp-host = *.example.org\n"));
+    assert_int_equal(fixture->config.warnings.count, 2);
+    assert_int_equal(fixture->config.stratum_listen.count, 1);
+}
+
+UNIT_TEST(port_of_a_full_node_belongs_in_its_url, set_up, tear_down)
+{
+    struct fixture *fixture = *state;
+    assert_file_fails(fixture, "pool = p\n[daemon]\nport = 8332\n", "HOST:PORT");
+    setenv("SHOAL_DAEMON_PORT", "8332", 1);
+    assert_true(READ(fixture, REQUIRED));
+    assert_non_null(strstr(fixture->config.warnings.items[0].text, "HOST:PORT"));
+    unsetenv("SHOAL_DAEMON_PORT");
+}

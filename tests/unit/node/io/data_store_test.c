@@ -1,6 +1,7 @@
 // When a start may change the pool of a data directory, and when it notes a loss of records.
 // tests/world/scenes/sharechain/pool_change_test.c has whole nodes.
 #include "node/io/data_store.h"
+#include "node/config/values/invitation.h"
 #include <fcntl.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -20,6 +21,7 @@ struct test {
     struct log *log;
     bool fails_later; // a start fails after it has opened the store
     bool is_of_0_1_0; // a start saves no pool file in the store
+    bool is_of_0_8_0; // a start leaves no record of its secret
     enum found loss;  // whether the last start has found the record of a loss
 };
 
@@ -76,6 +78,8 @@ static bool start(struct test *test, uint8_t number, uint8_t left)
     }
     if (is_open && !test->fails_later)
         data_store_end_start(&data);
+    if (is_open && test->is_of_0_8_0)
+        record_remove(data.store, RECORD_SECRET, RECORD_NO_KEY);
     data_store_close(&data);
     return is_open;
 }
@@ -122,4 +126,83 @@ UNIT_TEST(only_a_marker_file_makes_a_start_note_a_loss, set_up, tear_down)
     assert_true(start(test, 1, 0));
     assert_int_equal(test->loss, FOUND_YES);
     assert_int_equal(access(path, F_OK), -1);
+}
+
+// Sets a secret of 64 equal digits; '\0' removes it.
+static void set_secret(struct test *test, char digit)
+{
+    memset(test->config.secret, digit, sizeof(test->config.secret) - 1);
+}
+
+// Sets `pool` to an invitation with the present secret.
+static void set_invitation(struct test *test, uint8_t number)
+{
+    const struct pool pool = pool_of(number);
+    struct invitation invitation = {.pool_size = 0};
+    struct buffer canonical;
+    buffer_init_fixed(&canonical, invitation.pool, sizeof(invitation.pool));
+    pool_write_canonical(&pool, &canonical);
+    invitation.pool_size = canonical.size;
+    memcpy(invitation.secret, test->config.secret, sizeof(invitation.secret));
+    assert_true(invitation_encode(&invitation, test->config.pool));
+}
+
+UNIT_TEST(store_that_does_not_know_its_secret_is_left_only_after_a_start_in_its_pool, set_up,
+          tear_down)
+{
+    struct test *test = *state;
+    test->is_of_0_8_0 = true;
+    assert_true(start(test, 1, 0));
+    test->is_of_0_8_0 = false;
+    assert_false(start(test, 2, 1));
+    assert_true(start(test, 1, 0));
+    assert_true(start(test, 2, 1));
+}
+
+UNIT_TEST(next_pool_gets_the_secret_only_from_its_own_invitation, set_up, tear_down)
+{
+    struct test *test = *state;
+    set_secret(test, 'a');
+    assert_true(start(test, 1, 0));
+    assert_false(start(test, 2, 1));
+    set_secret(test, 'A');
+    assert_false(start(test, 2, 1));
+    set_secret(test, 'b');
+    assert_true(start(test, 2, 1));
+    assert_false(start(test, 1, 2));
+    set_invitation(test, 3);
+    assert_true(start(test, 3, 2));
+}
+
+UNIT_TEST(successor_of_a_private_pool_needs_a_secret_or_an_invitation, set_up, tear_down)
+{
+    struct test *test = *state;
+    set_secret(test, 'a');
+    assert_true(start(test, 1, 0));
+    set_secret(test, '\0');
+    assert_false(start(test, 2, 1));
+    set_invitation(test, 2);
+    assert_true(start(test, 2, 1));
+}
+
+UNIT_TEST(pool_that_was_opened_has_an_open_successor, set_up, tear_down)
+{
+    struct test *test = *state;
+    set_secret(test, 'a');
+    assert_true(start(test, 1, 0));
+    set_secret(test, '\0');
+    assert_true(start(test, 1, 0));
+    assert_true(start(test, 2, 1));
+}
+
+UNIT_TEST(failed_start_without_the_secret_does_not_open_the_pool, set_up, tear_down)
+{
+    struct test *test = *state;
+    set_secret(test, 'a');
+    assert_true(start(test, 1, 0));
+    set_secret(test, '\0');
+    test->fails_later = true;
+    assert_true(start(test, 1, 0));
+    set_secret(test, 'a');
+    assert_false(start(test, 2, 1));
 }

@@ -99,7 +99,7 @@ UNIT_TEST(codes_of_problems_stay)
                    "daemon_late aux_daemon_late "
                    "work_wasted aux_work_wasted miner_unserved old_tips clocks_differ "
                    "blocks_only aux_blocks_only not_credited guests_not_credited "
-                   "update_reminder notify store_repaired upstream_unsuited device_hot "
+                   "update_reminder notify store_repaired crashes upstream_unsuited device_hot "
                    "upstream_no_aux ";
     bool is_listed[PROBLEM_KINDS_COUNT][COINS_COUNT] = {{false}};
     enum coin coin;
@@ -137,7 +137,7 @@ static void restart(struct farm *farm, struct detectors **detectors)
     assert_true(detectors_save(*detectors, &record));
     detectors_free(*detectors);
     *detectors = detectors_new(&farm->env, farm_happened, farm, farm->now);
-    detectors_load(*detectors, record.data, record.size, farm->now);
+    detectors_load(*detectors, record.data, record.size, false, farm->now);
     buffer_clear(&record);
 }
 
@@ -157,7 +157,7 @@ UNIT_TEST(what_was_reported_is_not_repeated_and_its_end_is_news)
     farm.payments[farm.payments_count++] = (struct view_news){
         .payout = &farm.workers[0].payout, .coin = "BTC", .height = 9, .sats = 700};
     struct detectors *detectors = detectors_new(&farm.env, farm_happened, &farm, farm.now);
-    detectors_load(detectors, record, sizeof(record), farm.now);
+    detectors_load(detectors, record, sizeof(record), false, farm.now);
     pass(&farm, detectors, HOUR_MS);
     assert_int_equal(farm.events_count, 0);
 

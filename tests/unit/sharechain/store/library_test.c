@@ -5,6 +5,7 @@
 #include <lmdb.h>
 #include <stdlib.h>
 #include <string.h>
+#include "node/base/shortage.h"
 #include "tests/support/test_folder.h"
 #include "tests/support/unit.h"
 
@@ -46,4 +47,20 @@ UNIT_TEST(transaction_that_cannot_begin_gives_its_reason_and_closes_the_file)
     lmdb_library_close(&env);
     free(entry);
     test_folder_remove(&folder);
+}
+
+UNIT_TEST(shortage_is_not_blamed_on_the_disk)
+{
+    const struct {
+        int code;
+        const char *advice;
+    } cases[] = {{ENODEV, SHORTAGE_OF_FILE_SYSTEM},
+                 {EINVAL, SHORTAGE_OF_FILE_SYSTEM},
+                 {ENOMEM, shortage_text(ENOMEM)},
+                 {EMFILE, shortage_text(EMFILE)}};
+    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+        struct error error;
+        assert_false(lmdb_result_describe(cases[i].code, "store.mdb", &error));
+        assert_non_null(strstr(error.text, cases[i].advice));
+    }
 }

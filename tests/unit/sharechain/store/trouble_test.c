@@ -194,12 +194,13 @@ UNIT_TEST(repair_says_that_it_needs_space_and_then_that_it_runs, set_up, sample_
     assert_int_equal(sample_count(sample->store, 0, END), END);
 }
 
-#define OLD_FILES "0123456789abcdef.mdb, " STORE_KEPT_NAME ", " STORE_KEPT_NAME ".2"
+#define OLD_FILES                                                                                  \
+    "0123456789abcdef.mdb, store.replaced.2, " STORE_KEPT_NAME ", " STORE_KEPT_NAME ".2"
 
 static void add_old_files(const struct sample *sample)
 {
     static const char *const names[] = {STORE_KEPT_NAME, "0123456789abcdef.mdb",
-                                        (STORE_KEPT_NAME ".2")};
+                                        (STORE_KEPT_NAME ".2"), "store.replaced.2"};
     char path[TEST_PATH_SIZE];
     for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++)
         assert_int_equal(mknod(test_folder_file(&sample->folder, names[i], path), 0600, 0), 0);

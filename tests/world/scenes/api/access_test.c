@@ -268,3 +268,20 @@ WORLD_TEST(node_stops_while_a_password_waits_for_its_check)
     visit_free(visit);
     assert_int_equal(shoal_try(scene.node, "drain").status, 3); // actions need a node
 }
+
+WORLD_TEST(viewer_lists_only_its_own_tokens)
+{
+    struct scene scene = scene_prepare(world);
+    struct client *ada = begin_as_ada(&scene), *viewer = client_new(scene.node, "viewer");
+    const char *wish = "{'label':'x','role':'viewer'}";
+    client_set_token(viewer, text_at(client_post(ada, "tokens", wish).json, "token"));
+    assert_int_equal(client_get(viewer, "tokens").status, 403);
+    struct client *bob = client_new(scene.node, "bob");
+    shoal_run(scene.node, "account add bob --role viewer <" PASSWORD);
+    assert_int_equal(client_sign_in(bob, "bob", PASSWORD, NULL).status, 200);
+    assert_int_equal(client_post(bob, "tokens", wish).status, 200);
+    assert_int_equal(count_at(client_read(bob, "tokens"), "tokens"), 1);
+    assert_string_equal(text_at(client_read(bob, "tokens"), "tokens.0.owner"), "bob");
+    assert_int_equal(count_at(client_read(ada, "tokens"), "tokens"), 2);
+    assert_null(strstr(shoal_run(scene.node, "token list"), "never"));
+}

@@ -245,3 +245,15 @@ WORLD_TEST(record_after_a_reset_is_notified_although_an_earlier_one_was_higher)
     rig_submit(rig_start(scene.node, "ana.rig"), SHARE_GRAIN);
     world_until(world, inbox_count(hook, "\"event\":\"best_share\"") == 1, 2 * MINUTE);
 }
+
+WORLD_TEST(removed_worker_takes_its_best_shares_along_and_a_kill_brings_none_back)
+{
+    struct home home = begin(scene_prepare(world));
+    double small = best_of_worker(&home, "?name=small");
+    rig_switch_off(home.scene.rig);
+    assert_true(best_of_address(&home) > small);
+    shoal_run(home.scene.node, "forget %s.rig", rig_address(home.scene.rig));
+    assert_true(best_of_address(&home) == small);
+    restart(&home);
+    assert_true(best_of_address(&home) == small);
+}

@@ -165,6 +165,7 @@ WORLD_TEST(ambiguous_name_is_refused_with_the_choices)
     assert_disconnects(scene.node, "axe", eve); // the only one that is left
     assert_refused(shoal_try(scene.node, "forget axe"), "several workers");
     assert_string_equal(shoal_run(scene.node, "forget %s", rig_user(eve)), "removed workers: 1\n");
+    assert_int_not_equal(shoal_try(scene.node, "forget %s.other AXE", rig_address(eve)).status, 0);
     shoal_run(scene.node, "forget %s AXE", rig_address(eve));
     shoal_run(scene.node, "forget axe");
     assert_refused(shoal_try(scene.node, "workers axe"), "no worker is named");

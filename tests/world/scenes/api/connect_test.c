@@ -154,10 +154,14 @@ WORLD_TEST(miners_are_told_the_configured_address)
     assert_contains(shoal_run(scene.node, "status"), "stratum+tcp://pool.example.org:3333\n");
 }
 
-WORLD_TEST(visitors_get_the_certificate_but_not_its_key_or_a_public_address)
+WORLD_TEST(visitors_of_a_public_node_get_the_certificate_but_not_its_key)
 {
     struct scene scene = scene_begin(world);
-    struct answer answer = client_get(client_new(scene.node, "laptop"), "connect");
+    struct client *laptop = client_new(scene.node, "laptop");
+    assert_string_equal(text_at(client_read(laptop, "connect"), "certificate"), "");
+    shoal_configure(scene.node, "stratum-public = 1");
+    assert_true(shoal_upgrade(scene.node));
+    struct answer answer = client_get(laptop, "connect");
     assert_contains(text_at(answer.json, "certificate"), "-----END CERTIFICATE-----");
     assert_null(strstr(answer.text, "KEY-----"));
     assert_true(json_is_null(value_at(answer.json, "own_ip")));

@@ -320,6 +320,21 @@ WORLD_TEST(pages_of_blocks_hold_each_block_once_the_newest_first)
     assert_true(json_is_null(value_at(last, "next")));
 }
 
+// Generated clients send their token only where an operation names it.
+WORLD_TEST(each_operation_names_the_token_and_each_reference_a_whole_schema)
+{
+    struct tour tour = begin_tour(scene_prepare(world));
+    for (EACH(routes, json_get(tour.api.root, "paths"))) {
+        for (EACH(route, routes)) {
+            bool is_public = strcmp(text_at(route, "x-role"), "public") == 0;
+            assert_int_equal(count_at(route, "security"), is_public ? 3 : 2);
+            assert_int_equal(count_at(route, "security.0.token"), 0);
+            assert_true(json_is_object(value_at(route, "responses.401")));
+        }
+    }
+    assert_null(strstr(client_get(tour.client, "openapi.json").text, "/properties/"));
+}
+
 WORLD_TEST(configuration_names_the_source_of_each_value)
 {
     struct scene scene = scene_prepare(world);

@@ -71,7 +71,7 @@ WORLD_TEST(extranonces_of_one_node_have_no_common_beginning)
 }
 
 // A node behind a proxy shows its miners to visitors. Its id and key lead to its record in the DHT.
-WORLD_TEST(visitors_of_a_node_with_a_host_name_get_neither_its_address_nor_its_identity)
+WORLD_TEST(visitors_get_address_and_identity_only_from_a_public_node_without_a_host_name)
 {
     struct cluster cluster = cluster_begin(world, 3);
     struct shoal *node = cluster.nodes[0];
@@ -82,6 +82,10 @@ WORLD_TEST(visitors_of_a_node_with_a_host_name_get_neither_its_address_nor_its_i
     const char *const secrets[] = {host_ip(shoal_host(node)), text_at(dht, "own.node_id"),
                                    text_at(dht, "own.dht_key")};
     struct client *visitor = client_new(node, "visitor");
+    assert_null(strstr(client_get(visitor, "dht").text, secrets[0]));
+    shoal_configure(node, "stratum-public = 1");
+    assert_true(shoal_upgrade(node));
+    world_until(world, truth_at(shoal_ask(node, "dht"), "own.is_reachable"), 5 * MINUTE);
     for (size_t j = 0; j < sizeof(secrets) / sizeof(secrets[0]); j++)
         assert_contains(client_get(visitor, "dht").text, secrets[j]);
 

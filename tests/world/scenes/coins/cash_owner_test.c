@@ -182,8 +182,9 @@ static void find_block(struct shoal *node, const char *chain, const char *addres
 static void found_pool(const struct owner *owner, const struct coin_daemon *daemon)
 {
     struct world *world = owner->scene.world;
-    change(owner, "new",
-           world_text(world, ",'pool_name':'club','hashrate':'1'%s", with_daemon(world, daemon)));
+    change(
+        owner, "new",
+        world_text(world, ",'pool_name':'club','hashrate':'1 H/s'%s", with_daemon(world, daemon)));
     scene_await_work(owner->scene.node);
     world_advance(world, MINUTE);
 }

@@ -47,7 +47,7 @@ static void assert_records(struct shoal *node, const struct coin_daemon *daemon,
         long long sats = coin_daemon_paid(daemon, height, address);
         if (sats == 0)
             continue;
-        assert_contains(file, world_text(world, "," COIN_DAEMON_CASH ",%d,%s,%lld.%08lld,%s,%s\r\n",
+        assert_contains(file, world_text(world, "," COIN_DAEMON_CASH ",%d,%s,%lld.%08lld,%s,%s,",
                                          (int)height, block.id, sats / 100000000, sats % 100000000,
                                          address, block.txid));
         rows++;

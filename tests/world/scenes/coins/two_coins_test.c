@@ -112,8 +112,7 @@ static void assert_priced(const struct paid *paid, const char *file, size_t coin
                           ? ","
                           : world_text(world, "%s,%.2f", price,
                                        (double)paid->sats[coin] / 1e8 * strtod(price, NULL));
-    assert_contains(file,
-                    world_text(world, "%s,%s,%s\r\n", paid->rows[coin], end, paid->txids[coin]));
+    assert_contains(file, world_text(world, "%s,%s,%s,", paid->rows[coin], end, paid->txids[coin]));
 }
 
 static const char *download(const struct scene *scene, const char *address, const char *query)
@@ -218,8 +217,10 @@ WORLD_TEST(route_and_command_give_the_same_bytes_in_each_format_with_and_without
         struct command_output output = shoal_try(
             scene->node, "payouts --csv %s --zone=-05:00 --format %s%s", address, format, price[1]);
         assert_string_equal(output.out, file);
-        assert_contains(file, paid.txids[0]);
-        assert_contains(file, paid.txids[1]);
+        for (size_t coin = 0; coin < 2; coin++) // these payments are too young for tax programs
+            assert_int_equal(strstr(file, paid.txids[coin]) != NULL, i / 3 < 4);
+        if (i / 3 < 3 && i % 3 > 0) // a spreadsheet with prices
+            assert_contains(strstr(file, "Note:"), "EUR");
         assert_contains(output.error, "Count them only once.");
     }
     const char *plain = download(scene, address, "format=plain");
@@ -355,7 +356,7 @@ WORLD_TEST(file_says_when_the_other_coin_is_unknown_or_shared)
     rig_submit(ben, SHARE_LINK);
     mine_both(scene, 1);
     struct command_output file = shoal_try(scene->node, "payouts --csv %s", rig_address(ben));
-    assert_contains(file.out, "Count them only once.,,,,,,\r\n");
+    assert_contains(file.out, "Count them only once.,,,,,,,\r\n");
     assert_contains(file.error, "Count them only once.");
     assert_string_equal(download(scene, rig_address(ben), ""), file.out);
 }
@@ -408,7 +409,7 @@ WORLD_TEST(node_without_an_auxiliary_daemon_states_the_gap_in_each_file_and_in_t
     const char *address = rig_address(scene.rig);
     const char *gap = "Gap in the records: payments of devchain-aux from ";
     struct command_output all = shoal_try(scene.node, "payouts --csv");
-    assert_contains(all.out, world_text(world, "txid\r\nNote: %s", gap));
+    assert_contains(all.out, world_text(world, "mature\r\nNote: %s", gap));
     assert_contains(all.error, gap);
     assert_contains(shoal_run(scene.node, "payouts --csv %s", address), gap);
     assert_contains(download(&scene, address, ""), gap);

@@ -271,6 +271,18 @@ WORLD_TEST(kill_just_after_the_first_sync_does_not_undo_the_end_of_first_node)
     assert_starts_with(club.founder, "solo");
 }
 
+WORLD_TEST(restore_does_not_undo_the_end_of_first_node)
+{
+    struct club club = found(scene_prepare(world), "");
+    shoal_run(club.founder, "backup %s.saved", shoal_data(club.founder));
+    join(&club);
+    shoal_stop(club.friend);
+    shoal_stop(club.founder);
+    shoal_run(club.founder, "restore %s.saved --replace", shoal_data(club.founder));
+    assert_starts_with(club.founder, "solo");
+    assert_false(is_first_node(club.founder));
+}
+
 static struct answer save(struct shoal *node, const char *card, const char *members)
 {
     struct world *world = shoal_world(node);

@@ -284,6 +284,7 @@ WORLD_TEST(members_that_come_and_go_do_not_fill_the_log_or_hide_a_ban)
     flush(intruder);
     world_advance(world, SECOND);
     assert_int_equal(shoal_logged(scene.node, "peer banned"), 1);
+    assert_null(strstr(strstr(shoal_log(scene.node), "peer banned"), "address=-"));
 }
 
 WORLD_TEST(member_that_floods_is_banned)

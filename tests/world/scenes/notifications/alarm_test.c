@@ -39,7 +39,7 @@ WORLD_TEST(rejected_block_is_a_problem_for_a_day_also_over_a_restart)
     struct command_output status = shoal_try(scene.node, "status --check");
     assert_int_equal(status.status, 1);
     assert_contains(status.out, "Reason: bad-cb-amount.");
-    assert_contains(status.out, "1 block for the pool (1 rejected)");
+    assert_contains(status.out, "1 block of devchain in pool mining (1 rejected)");
 
     const struct lasting lasting = {.node = scene.node, .hook = hook, .span_ms = 3 * MINUTE};
     lasting_keep("block_rejected", &lasting);

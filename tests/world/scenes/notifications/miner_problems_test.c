@@ -1,5 +1,6 @@
 // The problems of single miners last as long as their causes. That includes an outage of the full
 // node, during which the node sees nothing of its miners.
+#include "node/base/shortage.h"
 #include "node/books/miners/miner_book.h"
 #include "tests/world/actors/foreign_pool.h"
 #include "tests/world/actors/scene.h"
@@ -112,6 +113,37 @@ WORLD_TEST_V1(limit_of_connections_lasts_until_a_miner_gives_up, ONLY_V1)
     lasting.rig = pair.second;
     stop_trying(&lasting);
     lasting_end("miners_refused", &lasting);
+}
+
+WORLD_TEST_V1(lack_of_descriptors_is_reported_as_a_limit, ONLY_V1)
+{
+    struct scene scene;
+    struct lasting lasting = begin(world, &scene, "");
+    struct rig *rig = add_device(&scene, (struct rig_options){0});
+    rig_disconnect(rig);
+    shoal_exhaust(scene.node, RESOURCE_MINER_SOCKETS);
+    for (int i = 0; i < 12; i++) {
+        assert_false(rig_connect(rig));
+        world_advance(world, 10 * SECOND);
+    }
+    struct json_value status = shoal_ask(scene.node, "status");
+    assert_string_equal(text_at(status, "alerts.0.code"), "miners_refused");
+    assert_string_equal(text_at(status, "alerts.0.severity"), "loss");
+    assert_int_equal(inbox_count(lasting.hook, "miners_refused"), 1);
+    assert_int_equal(inbox_count(lasting.hook, "LimitNOFILE"), 1);
+}
+
+WORLD_TEST_V1(lack_of_threads_is_named_as_the_reason_for_no_work, ONLY_V1)
+{
+    struct scene scene = scene_prepare(world);
+    shoal_start(scene.node);
+    shoal_exhaust(scene.node, RESOURCE_THREADS);
+    world_until(world, shoal_logged(scene.node, SHORTAGE_OF_THREADS) > 0, MINUTE);
+    world_advance(world, MINUTE);
+    assert_contains(text_at(shoal_ask(scene.node, "status"), "alerts.0.advice"),
+                    SHORTAGE_OF_THREADS);
+    shoal_exhaust(scene.node, RESOURCE_NONE);
+    scene_await_work(scene.node);
 }
 
 WORLD_TEST_V1(full_list_lasts_while_an_unlisted_worker_mines, ONLY_V1)

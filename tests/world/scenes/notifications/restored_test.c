@@ -32,6 +32,14 @@ static void restore(const struct scene *scene)
     world_advance(scene->world, WAIT);
 }
 
+static void restore_briefly(const struct scene *scene)
+{
+    shoal_stop(scene->node);
+    shoal_run(scene->node, "restore %s.backup --replace", shoal_data(scene->node));
+    shoal_start(scene->node);
+    world_advance(scene->world, SECOND);
+}
+
 static void restart(const struct scene *scene)
 {
     shoal_stop(scene->node);
@@ -65,6 +73,40 @@ WORLD_TEST(problem_that_was_solved_after_the_backup_is_reported_again)
     world_advance(world, WAIT);
     restart(&scene);
     assert_int_equal(inbox_count(hook, PROBLEM), count);
+}
+
+WORLD_TEST(restart_just_after_a_restore_silences_no_alarm)
+{
+    struct inbox *hook = inbox_new(world, "hook");
+    struct scene scene = begin(world);
+    coin_daemon_stop(scene.daemon);
+    back_up(&scene);
+    size_t count = inbox_count(hook, PROBLEM);
+    restore_briefly(&scene);
+    restart(&scene);
+    assert_true(inbox_count(hook, PROBLEM) > count);
+    count = inbox_count(hook, PROBLEM);
+    restart(&scene);
+    assert_int_equal(inbox_count(hook, PROBLEM), count);
+
+    coin_daemon_start(scene.daemon);
+    restore_briefly(&scene);
+    restart(&scene);
+    assert_string_equal(last_event(hook), "solved");
+}
+
+WORLD_TEST(restart_just_after_a_restore_silences_no_alarm_about_a_worker)
+{
+    struct inbox *hook = inbox_new(world, "hook");
+    struct scene scene = begin(world);
+    rig_disconnect(scene.rig);
+    back_up(&scene);
+    restore_briefly(&scene);
+    assert_int_equal(inbox_count(hook, AWAY), 1);
+    for (int i = 0; i < 2; i++) {
+        restart(&scene);
+        assert_int_equal(inbox_count(hook, AWAY), 2);
+    }
 }
 
 WORLD_TEST(problem_that_ends_with_the_restore_is_reported_as_solved)

@@ -9,6 +9,7 @@
 #include "tests/world/scenes/notifications/lasting.h"
 
 #define PAYMENT_KEY "payment"
+#define PAYMENT     "\"event\":\"payment\""
 #define WORKER      "cellar"
 #define ALERT       "\"store_repaired\""
 #define FORGOTTEN   "has not logged in again"
@@ -143,6 +144,25 @@ WORLD_TEST(repair_by_a_backup_reaches_the_node_and_a_restored_one)
         shoal_stop(node);
         shoal_run(node, "restore %s/saved --replace", world_folder(world));
     }
+}
+
+// The detectors' other record survives, but does not say which payments are in doubt.
+WORLD_TEST(loss_of_the_marks_before_the_summary_of_a_restore_repeats_no_payment)
+{
+    struct owner owner = begin(world);
+    struct shoal *node = owner.scene.node;
+    shoal_run(node, "backup %s/saved", world_folder(world));
+    coin_daemon_mine(owner.scene.daemon, 7);
+    world_until(world, inbox_count(owner.hook, PAYMENT) == 1, HOUR);
+    shoal_stop(node);
+    coin_daemon_stop(owner.scene.daemon);
+    shoal_run(node, "restore %s/saved --replace", world_folder(world));
+    start(node);
+    restart_damaged(node, "notify-paid");
+    coin_daemon_start(owner.scene.daemon);
+    world_advance(world, 15 * MINUTE);
+    assert_int_equal(inbox_count(owner.hook, PAYMENT), 1);
+    assert_int_equal(inbox_count(owner.hook, "\"event\":\"restored_payments\""), 1);
 }
 
 WORLD_TEST(crash_after_a_repair_does_not_hide_it)
@@ -449,7 +469,9 @@ static const char *pay_second_address(const struct scene *scene)
     struct shoal *stranger = scene_add_stranger(scene);
     shoal_start(stranger);
     scene_await_work(stranger);
-    rig_disconnect(log_in_with_second_address(scene->node));
+    struct rig *rig = log_in_with_second_address(scene->node);
+    rig_submit(rig, SHARE_PLAIN);
+    rig_disconnect(rig);
     rig_submit(log_in_with_second_address(stranger), SHARE_AUX_BLOCK);
     world_advance(scene->world, 2 * MINUTE);
     return coin_daemon_tip(scene->aux_daemon).txid;

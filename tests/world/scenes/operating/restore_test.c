@@ -141,7 +141,7 @@ WORLD_TEST(backup_without_hashes_is_checked_by_the_structure_of_its_files)
     assert_int_equal(output.status, 0);
 }
 
-WORLD_TEST(restore_removes_later_accounts_and_keeps_files_of_the_operator)
+WORLD_TEST(restore_of_all_removes_later_accounts_and_keeps_files_of_the_operator)
 {
     struct scene scene = scene_begin(world);
     const char *saved = path_of(world, world_folder(world), "saved");
@@ -150,10 +150,143 @@ WORLD_TEST(restore_removes_later_accounts_and_keeps_files_of_the_operator)
     shoal_run(scene.node, "account add ada --role admin <correct horse battery");
     shoal_stop(scene.node);
     write_file(notes, "mine", 4);
-    shoal_run(scene.node, "restore %s --replace", saved);
+    shoal_run(scene.node, "restore %s --replace --all", saved);
     shoal_start(scene.node);
     assert_int_equal(count_at(shoal_ask(scene.node, "accounts"), "accounts"), 0);
     assert_int_equal(access(notes, F_OK), 0);
+}
+
+static const char *text_of(struct world *world, const char *folder, const char *name)
+{
+    struct buffer content = read_file(path_of(world, folder, name));
+    const char *text = world_text(world, "%s", (const char *)content.data);
+    buffer_clear(&content);
+    return text;
+}
+
+static void save_seeds(struct shoal *node, const char *members)
+{
+    const char *body = world_text(shoal_world(node), "{'mode':'save',%s}", members);
+    assert_int_equal(client_post(client_with_role(node, "admin"), "settings/seeds", body).status,
+                     200);
+    world_advance(shoal_world(node), 15 * SECOND);
+}
+
+// The value in setup.conf, or "".
+static const char *secret_of(struct world *world, const char *folder)
+{
+    const char *line = strstr(text_of(world, folder, "setup.conf"), "\nsecret = ");
+    return line == NULL
+               ? ""
+               : world_text(world, "%.64s", strchr(line, '=') + strspn(strchr(line, '='), "= \""));
+}
+
+// Makes a backup of a private pool's node. Its secret, tokens and audit log change afterwards.
+static const char *save_and_withdraw(struct scene *scene, const char *members)
+{
+    const char *saved = path_of(scene->world, world_folder(scene->world), "saved");
+    scene_use_setup(scene);
+    scene_start(scene);
+    save_seeds(scene->node, "'private':'1'");
+    shoal_run(scene->node, "backup %s", saved);
+    save_seeds(scene->node, members);
+    shoal_stop(scene->node);
+    return saved;
+}
+
+WORLD_TEST(restore_over_the_same_node_keeps_its_access_unless_all_is_asked_for)
+{
+    static const char *const changes[] = {"'new_secret':'1'", "'private':'0'"};
+    for (size_t i = 0; i < 2; i++) {
+        world = world_begin_again(world);
+        struct scene scene = scene_prepare(world);
+        const char *saved = save_and_withdraw(&scene, changes[i]), *data = shoal_data(scene.node);
+        const char *accounts = text_of(world, data, "accounts.json");
+        const char *audit = text_of(world, data, "audit.log"), *secret = secret_of(world, data);
+        assert_string_not_equal(secret, secret_of(world, saved));
+        assert_string_not_equal(accounts, text_of(world, saved, "accounts.json"));
+        const char *out = shoal_run(scene.node, "restore %s --replace", saved);
+        assert_contains(out, "audit log");
+        assert_string_equal(text_of(world, data, "accounts.json"), accounts);
+        assert_string_equal(text_of(world, data, "audit.log"), audit);
+        if (secret[0] == '\0') // as if it were lost
+            secret = secret_of(world, saved);
+        assert_string_equal(secret_of(world, data), secret);
+        scene_start(&scene);
+        assert_string_equal(secret_of(world, data), secret);
+        shoal_stop(scene.node);
+
+        assert_null(
+            strstr(shoal_run(scene.node, "restore %s --replace --all", saved), "audit log"));
+        assert_string_equal(text_of(world, data, "accounts.json"),
+                            text_of(world, saved, "accounts.json"));
+        assert_string_equal(text_of(world, data, "audit.log"), text_of(world, saved, "audit.log"));
+        assert_string_equal(secret_of(world, data), secret_of(world, saved));
+    }
+}
+
+WORLD_TEST(only_a_missing_or_damaged_file_of_the_same_node_comes_from_the_backup)
+{
+    static const char *const files[] = {"identity.key", "authority.key", "audit.log",
+                                        "accounts.json", "setup.conf"};
+    struct scene scene = scene_prepare(world);
+    const char *saved = save_and_withdraw(&scene, "'new_secret':'1'");
+    const char *data = shoal_data(scene.node), *accounts = text_of(world, data, "accounts.json");
+    const char *secret = secret_of(world, data);
+    for (size_t i = 0; i < 8; i++) {
+        damage_file(path_of(world, data, files[i / 2]), i % 2 == 0 ? PLACEHOLDER : MISSING);
+        shoal_run(scene.node, "restore %s --replace", saved);
+        assert_string_equal(text_of(world, data, files[i / 2]),
+                            text_of(world, saved, files[i / 2]));
+        assert_int_equal(strcmp(text_of(world, data, "accounts.json"), accounts) == 0, i < 6);
+        assert_string_equal(secret_of(world, data), secret);
+    }
+    const char *stray = world_text(world, "oops\n%s", text_of(world, data, files[4]));
+    write_file(path_of(world, data, files[4]), stray, strlen(stray));
+    shoal_run(scene.node, "restore %s --replace", saved);
+    assert_string_equal(secret_of(world, data), secret);
+    static const char zeros[32] = "", torn[32] = "{\"number\":1,", cut[] = "secret = 12";
+    const struct text_span settings[] = {{"", 0}, {zeros, sizeof(zeros)}, text_span_of(cut)};
+    for (size_t i = 0; i < sizeof(settings) / sizeof(settings[0]); i++) {
+        write_file(path_of(world, data, files[4]), settings[i].at, settings[i].size);
+        write_file(path_of(world, data, files[2]), torn, sizeof(torn));
+        shoal_run(scene.node, "restore %s --replace", saved);
+        assert_string_equal(secret_of(world, data), secret_of(world, saved));
+        assert_string_equal(text_of(world, data, files[2]), text_of(world, saved, files[2]));
+    }
+}
+
+WORLD_TEST(secret_of_another_pool_does_not_stay)
+{
+    struct pool_error error;
+    struct buffer text;
+    struct scene scene = scene_prepare(world);
+    const char *saved = save_and_withdraw(&scene, "'new_secret':'1'");
+    const char *data = shoal_data(scene.node), *accounts = text_of(world, data, "accounts.json");
+    assert_true(pool_set(&scene.pool, "name", "other", &error) && pool_finish(&scene.pool, &error));
+    buffer_init(&text, SIZE_MAX);
+    pool_write_text(&scene.pool, &text);
+    write_file(world_text(world, "%s.pool", data), text.data, text.size);
+    buffer_clear(&text);
+    shoal_run(scene.node, "restore %s --replace", saved);
+    assert_string_equal(secret_of(world, data), secret_of(world, saved));
+    assert_string_equal(text_of(world, data, "accounts.json"), accounts);
+}
+
+WORLD_TEST(each_replaced_store_is_kept_and_named_with_its_size)
+{
+    static const char *const kept[] = {"chain/store.replaced", "chain/store.replaced.2"};
+    struct scene scene = scene_begin(world);
+    const char *saved = save_and_stop(&scene), *data = shoal_data(scene.node);
+    for (size_t i = 0; i < 2; i++) {
+        struct stat before, after;
+        assert_int_equal(stat(path_of(world, data, "chain/store.mdb"), &before), 0);
+        const char *out =
+            shoal_run(scene.node, "restore %s --replace%s", saved, i ? " --json" : "");
+        assert_contains(out, world_text(world, "%s/%s (1 MB)", data, kept[i]));
+        assert_int_equal(stat(path_of(world, data, kept[i]), &after), 0);
+        assert_int_equal(after.st_ino, before.st_ino);
+    }
 }
 
 WORLD_TEST(restore_leads_back_from_a_release_with_more_settings)

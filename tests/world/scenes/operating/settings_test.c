@@ -396,7 +396,7 @@ WORLD_TEST(private_pool_is_created_and_its_founder_stops_being_the_first_node)
     struct shoal *node = owner.scene.node;
     const char *wish = "'pool':'new','private':'1','rendezvous':'0'";
     assert_refused(post(&owner, "pool", "{%s,'pool_name':'?','hashrate':'1k'}", wish), 400,
-                   "letters and digits");
+                   "\"parameter\":\"pool_name\"");
     assert_refused(post(&owner, "pool", "{%s,'pool_name':'a'}", wish), 400, "Enter a hashrate");
     await_restart(&owner, post(&owner, "pool", "{%s,'pool_name':'My Club','hashrate':'1k'}", wish));
     assert_string_equal(pool_name(&owner), "my-club");

@@ -6,6 +6,7 @@
 #include "tests/world/command.h"
 #include "tests/world/scenes/loans/loans.h"
 
+#define PASSWORD   "correct horse battery"
 #define PIECE_SIZE 16000 // the world's server takes no larger body
 
 struct upload {
@@ -15,14 +16,20 @@ struct upload {
     const char *path; // with its key
 };
 
-static struct upload begin_upload(struct shoal *node, struct answer file, const char *identity)
+static struct upload begin_upload_as(struct client *admin, struct shoal *node, struct answer file,
+                                     const char *identity)
 {
     struct world *world = shoal_world(node);
-    struct upload upload = {node, client_with_role(node, "admin"), file, NULL};
+    struct upload upload = {node, admin, file, NULL};
     const char *path = world_text(world, "restore?bytes=%zu&identity=%s", file.size, identity);
     upload.path = world_text(world, "restore?upload=%s",
                              text_at(client_post(upload.admin, path, NULL).json, "upload"));
     return upload;
+}
+
+static struct upload begin_upload(struct shoal *node, struct answer file, const char *identity)
+{
+    return begin_upload_as(client_with_role(node, "admin"), node, file, identity);
 }
 
 static struct answer send_piece(const struct upload *upload, size_t at, size_t size)
@@ -129,8 +136,67 @@ WORLD_TEST(uploaded_backup_replaces_the_running_node)
         assert_string_not_equal(text_at(entry, "token"), "");
         assert_string_equal(text_at(entry, "result"), "done");
         client_read(client_new(node, "visitor"), "shares/%s", grain);
-        assert_int_equal(client_post(upload.admin, "restore?bytes=1", NULL).status, 401);
     }
+}
+
+// Returns the note.
+static const char *restore_as(struct client *admin, struct shoal *node, struct answer file,
+                              const char *choices)
+{
+    struct upload upload = begin_upload_as(admin, node, file, choices);
+    struct answer last = send_all(&upload);
+    assert_string_equal(text_at(last.json, "state"), "restarting");
+    world_advance(shoal_world(node), 5 * SECOND);
+    return text_at(last.json, "note");
+}
+
+static struct client *sign_in(struct shoal *node)
+{
+    struct client *ada = client_new(node, "ada");
+    assert_int_equal(client_sign_in(ada, "ada", PASSWORD, NULL).status, 200);
+    return ada;
+}
+
+static int status_for(struct client *client)
+{
+    return client_get(client, "audit").status;
+}
+
+WORLD_TEST(token_changes_no_account_with_the_backup_of_any_node)
+{
+    struct scene scene = scene_begin(world);
+    struct shoal *node = scene_add_node(&scene, "other");
+    shoal_run(scene.node, "account add ada --role admin <" PASSWORD);
+    struct answer file = client_get(client_with_role(scene.node, "admin"), "backup.tar");
+    shoal_stop(scene.node);
+    shoal_start(node);
+    struct client *token = client_with_role(node, "admin");
+    assert_int_equal(client_post(token, "restore?bytes=1&take=all", NULL).status, 403);
+    for (size_t i = 1; i <= 2; i++) { // the first restore gives it the identity of the backup
+        restore_as(token, node, file, "keep");
+        assert_int_equal(count_at(shoal_ask(node, "accounts"), "accounts"), 0);
+        assert_int_equal(count_at(client_read(token, "audit"), "entries"), 1 + i);
+    }
+}
+
+WORLD_TEST(upload_over_the_same_node_keeps_its_access_unless_all_is_asked_for)
+{
+    struct scene scene = scene_prepare(world);
+    struct shoal *node = scene.node;
+    scene_use_setup(&scene);
+    scene_start(&scene);
+    shoal_run(node, "account add ada --role admin <" PASSWORD);
+    struct answer file = client_get(sign_in(node), "backup.tar");
+    struct client *later = client_with_role(node, "admin");
+    client_post(later, "settings/seeds", "{'mode':'save','private':'1'}");
+    world_advance(world, 15 * SECOND);
+
+    assert_contains(restore_as(sign_in(node), node, file, "keep"), "chain/store.replaced (");
+    assert_int_equal(status_for(later), 200);
+    assert_true(truth_at(shoal_ask(node, "dht"), "is_private"));
+    assert_contains(restore_as(sign_in(node), node, file, "keep&take=all"), "store.replaced.2 (");
+    assert_int_equal(status_for(later), 401);
+    assert_false(truth_at(shoal_ask(node, "dht"), "is_private"));
 }
 
 WORLD_TEST(download_from_a_full_disk_is_whole_and_its_upload_hides_no_setting)

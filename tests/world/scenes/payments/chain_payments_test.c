@@ -39,6 +39,13 @@ static struct rig *start_solo(struct shoal *node)
     return rig_start_with(node, "cho", RIG_ANY, "solo");
 }
 
+static struct rig *return_solo(struct shoal *node)
+{
+    struct rig *rig = start_solo(node);
+    rig_submit(rig, SHARE_PLAIN);
+    return rig;
+}
+
 // The first blocks of both chains are solo blocks of this miner.
 static void assert_solo_is_paid(const struct scene *scene, struct shoal *node, struct rig *rig)
 {
@@ -70,11 +77,11 @@ WORLD_TEST(solo_block_after_a_backup_is_paid_to_a_miner_that_returns_when_it_is_
     assert_int_equal(count_in_file(scene.node, FORGOTTEN), 1);
     assert_null(strstr(shoal_run(scene.node, "payouts --csv --all"), FORGOTTEN));
     assert_null(strstr(shoal_run(scene.node, "payouts --csv --to 2001"), FORGOTTEN));
-    assert_solo_is_paid(&scene, scene.node, start_solo(scene.node));
+    assert_solo_is_paid(&scene, scene.node, return_solo(scene.node));
 }
 
-// No peer has the miner's share, and it finds no other one.
-WORLD_TEST(login_after_a_restore_brings_the_payments_of_both_coins)
+// No peer has the miner's share, and it finds no other grain.
+WORLD_TEST(share_after_a_restore_brings_the_payments_of_both_coins)
 {
     struct scene scene = scene_prepare_merged(world);
     scene_start(&scene);
@@ -87,7 +94,7 @@ WORLD_TEST(login_after_a_restore_brings_the_payments_of_both_coins)
     world_advance(world, 10 * SECOND);
     assert_int_equal(count_in_file(scene.node, txid), 0);
     assert_int_equal(count_in_file(scene.node, FORGOTTEN), 1);
-    rig_start(scene.node, "cho");
+    rig_submit(rig_start(scene.node, "cho"), SHARE_PLAIN);
     world_advance(world, 10 * SECOND);
     assert_int_equal(count_in_file(scene.node, txid), 1);
     assert_int_equal(count_in_file(scene.node, coin_daemon_tip(scene.daemon).txid), 1);
@@ -108,7 +115,7 @@ WORLD_TEST(solo_block_on_a_full_disk_is_paid_after_a_crash)
     shoal_start(scene.node);
     scene_await_work(scene.node);
     assert_int_equal(count_at(shoal_ask(scene.node, "blocks"), "blocks"), 0);
-    assert_solo_is_paid(&scene, scene.node, start_solo(scene.node));
+    assert_solo_is_paid(&scene, scene.node, return_solo(scene.node));
 }
 
 WORLD_TEST(address_that_a_full_disk_has_lost_is_a_stated_gap_until_it_returns)
@@ -125,7 +132,7 @@ WORLD_TEST(address_that_a_full_disk_has_lost_is_a_stated_gap_until_it_returns)
     assert_int_equal(count_in_file(scene.node, coin_daemon_block(scene.daemon, HISTORY + 1).txid),
                      0);
     assert_int_equal(count_in_file(scene.node, FORGOTTEN), 1);
-    assert_solo_is_paid(&scene, scene.node, start_solo(scene.node));
+    assert_solo_is_paid(&scene, scene.node, return_solo(scene.node));
 }
 
 WORLD_TEST(stop_whose_last_commit_finds_the_disk_full_marks_the_loss)

@@ -50,23 +50,29 @@ WORLD_TEST(payments_are_listed_oldest_first_without_orphans_and_those_of_others)
     struct coin_block first = find_block(&scene), second = find_block(&scene);
     struct rig *ben = rig_start(scene.node, "ben");
     rig_submit(ben, SHARE_BLOCK);
-    find_block(&scene);
+    const struct coin_block orphan = find_block(&scene);
     coin_daemon_reorganise(scene.daemon, 1);
     world_advance(world, SECOND);
     rig_submit(scene.rig, SHARE_LINK);
     world_advance(world, 10 * SECOND);
     const char *file = download(&scene, "payments.csv");
-    assert_matches(file, world_text(world,
-                                    BOM "date (UTC),coin,block,hash,amount,address,txid\r\n"
-                                        "2027-01-01 00:00:??,devchain,2101,%s,50.%08d,%s,%s\r\n"
-                                        "2027-01-01 00:00:??,devchain,2102,%s,50.%08d,%s,%s\r\n",
-                                    first.id, fees_of(first), address, first.txid, second.id,
-                                    fees_of(second), address, second.txid));
+    assert_matches(file,
+                   world_text(world,
+                              BOM "date (UTC),coin,block,hash,amount,address,txid,mature\r\n"
+                                  "2027-01-01 00:00:??,devchain,2101,%s,50.%08d,%s,%s,false\r\n"
+                                  "2027-01-01 00:00:??,devchain,2102,%s,50.%08d,%s,%s,false\r\n",
+                              first.id, fees_of(first), address, first.txid, second.id,
+                              fees_of(second), address, second.txid));
     assert_string_equal(shoal_run(scene.node, "payouts --csv %s", address), file);
     assert_string_equal(
         text_at(client_read(client_new(scene.node, "visitor"), "addresses/%s/payments", address),
                 "payments.0.txid"),
         second.txid);
+    const struct json_value page =
+        client_read(client_new(scene.node, "visitor"), "addresses/%s/payments", address);
+    assert_int_equal(integer_at(page, "sums.0.payments"), 2);
+    assert_int_equal(count_at(page, "orphaned"), 1);
+    assert_string_equal(text_at(page, "orphaned.0.id"), orphan.id);
     const char *of_all = shoal_run(scene.node, "payouts --csv");
     assert_memory_equal(of_all, file, strlen(file));
     assert_contains(of_all + strlen(file), rig_address(ben));
@@ -87,7 +93,7 @@ static const char *row_of_tip(struct world *world, const struct coin_daemon *dae
     struct coin_block block = coin_daemon_tip(daemon);
     long long sats = coin_daemon_paid(daemon, block.height, address);
     assert_true(sats > 0);
-    return world_text(world, ",%lld,%s,%lld.%08lld,%s,%s\r\n", (long long)block.height, block.id,
+    return world_text(world, ",%lld,%s,%lld.%08lld,%s,%s,", (long long)block.height, block.id,
                       sats / 100000000, sats % 100000000, address, block.txid);
 }
 
@@ -134,11 +140,12 @@ WORLD_TEST(date_year_and_price_follow_the_time_zone_of_the_user)
     const char *file = download(&scene, "payments.csv?zone=-05:00&since=2026&until=2026&"
                                         "format=decimal-comma&price=2026-12+2.5+2027-01+10");
     assert_matches(
-        file, world_text(world,
-                         BOM "date (UTC-05:00);coin;block;hash;amount;address;price;value;txid\r\n"
-                             "2026-12-31 19:00:??;devchain;2101;%s;50,%08d;%s;2,5;"
-                             "125,00;%s\r\n",
-                         id, fees_of(block), address, block.txid));
+        file,
+        world_text(world,
+                   BOM "date (UTC-05:00);coin;block;hash;amount;address;price;value;txid;mature\r\n"
+                       "2026-12-31 19:00:??;devchain;2101;%s;50,%08d;%s;2,5;"
+                       "125,00;%s;false\r\n",
+                   id, fees_of(block), address, block.txid));
     assert_string_equal(shoal_run(scene.node,
                                   "payouts --csv %s --zone=-05:00 --from 2026 --to 2026 --format "
                                   "decimal-comma --price 2026-12=2.5;2027-01=10",
@@ -252,7 +259,7 @@ WORLD_TEST(file_has_the_block_of_a_miner_that_was_new_when_the_node_crashed)
     shoal_kill(scene.node);
     shoal_start(scene.node);
     world_advance(world, 10 * SECOND);
-    assert_false(
+    assert_true(
         truth_at(client_read(client_new(scene.node, "visitor"), "addresses/%s", rig_address(ben)),
                  "is_known_here"));
     assert_contains(shoal_run(scene.node, "payouts --csv"), id);

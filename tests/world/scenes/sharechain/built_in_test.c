@@ -131,6 +131,8 @@ WORLD_TEST(lone_node_finds_its_solo_block_after_a_restore)
     shoal_run(scene.node, "restore %s/saved --replace", world_folder(world));
     shoal_start(scene.node);
     world_until(world, inbox_count(hook, "restored_payments") == 1, 5 * MINUTE);
+    assert_true(rig_connect(scene.rig));
+    assert_mines_solo(&scene); // the backup lacks the miner's first share
     assert_contains(shoal_run(scene.node, "payouts --csv"), block.txid);
     assert_null(strstr(shoal_run(scene.node, "payouts --csv %s", rig_address(scene.rig)), "Note:"));
 }

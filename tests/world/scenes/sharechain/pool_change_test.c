@@ -120,11 +120,14 @@ WORLD_TEST(each_payment_is_listed_once_after_any_changes_of_the_pool)
     assert_true(work_of(&owner, ana) == work);
     assert_contains(shoal_run(node, "address %s --json", ana), paid[1]);
     assert_int_equal(count_at(client_read(owner.admin, "payouts/history"), "blocks"), 0);
+    struct json_value luck = client_read(owner.admin, "luck");
+    assert_false(json_is_present(json_get(json_get(luck, "round"), "last_block_at")));
     paid[2] = pay(&owner, "ana.rig", NULL);
     work = work_of(&owner, ana);
     change(&owner, owner.first, daemon);
     assert_true(work_of(&owner, ana) == work);
     assert_int_equal(count_at(client_read(owner.admin, "payouts/history"), "blocks"), 1);
+    assert_int_equal(integer_at(client_read(owner.admin, "luck"), "spans.2.found_here"), 1);
     paid[3] = pay(&owner, "ana.rig", NULL);
     change(&owner, third, daemon);
     paid[4] = pay(&owner, "ana.rig", NULL);
@@ -475,6 +478,29 @@ WORLD_TEST(owner_and_guest_keep_their_roles_in_later_pools)
     assert_contains(tax_file(node), foreign.block_id);
 }
 
+WORLD_TEST(address_that_has_only_logged_in_is_no_income_in_later_pools)
+{
+    struct owner owner = begin(scene_prepare(world));
+    struct shoal *node = owner.scene.node, *other = scene_add_node(&owner.scene, "other");
+    struct coin_daemon *daemon = owner.scene.daemon;
+    shoal_seed(other, node);
+    shoal_start(other);
+    scene_await_work(other);
+    rig_submit(rig_start(other, "ben"), SHARE_BLOCK);
+    const char *foreign = coin_daemon_tip(daemon).id;
+    const char *address = rig_address(rig_start(node, "ben"));
+    world_advance(world, MINUTE);
+    change(&owner, add_pool(world, daemon, "second"), daemon);
+    assert_null(strstr(tax_file(node), foreign));
+    assert_contains(tax_file(node), address);
+    // The first pool's store still has the address without a share.
+    rig_submit(rig_start(node, "ben"), SHARE_PLAIN);
+    change(&owner, add_pool(world, daemon, "third"), daemon);
+    rig_start(node, "ben");
+    change(&owner, owner.first, daemon);
+    assert_contains(tax_file(node), foreign);
+}
+
 static const char *alerts_of(struct shoal *node)
 {
     return json_as_text(shoal_world(node), value_at(shoal_ask(node, "status"), "alerts"));
@@ -814,6 +840,23 @@ WORLD_TEST(variables_lead_into_a_private_pool)
     bool has_started = shoal_try_start(node);
     assert_true(unsetenv("SHOAL_POOL") == 0 && unsetenv("SHOAL_LEAVE_POOL") == 0 && has_started);
     world_until(world, node_peers(node) == 1, MINUTE);
+}
+
+WORLD_TEST(new_pool_after_a_private_one_is_private_unless_the_request_opens_it)
+{
+    struct owner owner = begin(scene_prepare(world));
+    change(&owner, add_pool_with(world, owner.scene.daemon, "club", "secret = " SECRET),
+           owner.scene.daemon);
+    for (int opens = 0; opens <= 1; opens++) {
+        const char *body =
+            world_text(world, "{'pool':'new','pool_name':'n%d','hashrate':'1 kH/s'%s}", opens,
+                       opens ? ",'private':'0'" : "");
+        assert_int_equal(client_post(owner.admin, "settings/pool", body).status, 200);
+        world_advance(world, MINUTE);
+        struct json_value status = shoal_ask(owner.scene.node, "status");
+        assert_string_equal(text_at(status, "pool.name"), opens ? "n1" : "n0");
+        assert_int_equal(truth_at(shoal_ask(owner.scene.node, "dht"), "is_private"), !opens);
+    }
 }
 
 WORLD_TEST(saved_price_stops_a_change_to_another_coin)

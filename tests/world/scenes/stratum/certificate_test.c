@@ -353,6 +353,24 @@ WORLD_TEST(unusable_files_end_the_start_and_no_authority_key_is_made)
     assert_start_fails(node, "cannot be read");
 }
 
+WORLD_TEST(restore_brings_no_authority_key_back_that_has_gone_offline)
+{
+    struct scene scene = prepare(world);
+    struct shoal *node = scene.node;
+    write_file(file_of(node, "authority.key"), SECRET);
+    scene_start(&scene);
+    shoal_run(node, "backup %s.saved", shoal_data(node));
+    install(node, usual);
+    shoal_stop(node);
+    assert_int_equal(unlink(file_of(node, "authority.key")), 0);
+    shoal_run(node, "restore %s.saved --replace", shoal_data(node));
+    scene_start(&scene);
+    assert_is_offline(node);
+    shoal_stop(node);
+    shoal_run(node, "restore %s.saved --replace --all", shoal_data(node));
+    assert_true(has_file(node, "authority.key") && !has_file(node, "miners-v2.cert"));
+}
+
 WORLD_TEST(certificate_survives_an_upgrade_and_a_restore)
 {
     struct scene scene = begin_offline(world, usual);

@@ -153,7 +153,7 @@ UNIT_TEST(last_admin_is_removed_on_the_machine_only, access_fixture_open, access
 
 static void write_lists(const struct access_fixture *fixture, struct buffer *out)
 {
-    const struct access_list list = {fixture->access, fixture->now};
+    const struct access_list list = {.access = fixture->access, .now = fixture->now};
     struct json_writer writer;
     json_writer_init(&writer, out);
     struct sink accounts = sink_make(&sink_json, &writer, &access_accounts_schema, NULL);

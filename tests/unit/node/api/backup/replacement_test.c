@@ -1,4 +1,5 @@
-// A replacement that fails or is killed at any step leaves all old files or all new ones.
+// A replacement that fails or is killed at any step leaves all old files or all new ones
+// and the old store.
 #include "node/api/backup/replacement.h"
 #include <errno.h>
 #include <stdio.h>
@@ -139,19 +140,23 @@ static enum outcome run_with_fault(bool (*run)(const char *), const char *data, 
     return (enum outcome)WEXITSTATUS(status);
 }
 
+static bool has_text(const char *data, const char *name, const char *wanted)
+{
+    struct error error;
+    struct buffer text;
+    bool is_same = backup_read(data, name, &text, &error)
+                       ? wanted != NULL && text.size == strlen(wanted) &&
+                             memcmp(text.data, wanted, text.size) == 0
+                       : wanted == NULL;
+    buffer_clear(&text);
+    return is_same;
+}
+
 static bool has_all(const char *data, bool is_new)
 {
     bool is_same = true;
-    for (size_t i = 0; i < FILES_COUNT && is_same; i++) {
-        struct error error;
-        struct buffer text;
-        const char *wanted = is_new ? files[i].new : files[i].old;
-        is_same = backup_read(data, files[i].name, &text, &error)
-                      ? wanted != NULL && text.size == strlen(wanted) &&
-                            memcmp(text.data, wanted, text.size) == 0
-                      : wanted == NULL;
-        buffer_clear(&text);
-    }
+    for (size_t i = 0; i < FILES_COUNT && is_same; i++)
+        is_same = has_text(data, files[i].name, is_new ? files[i].new : files[i].old);
     return is_same;
 }
 
@@ -164,6 +169,8 @@ static void assert_no_leftovers(const char *data)
         assert_false(backup_has(data, name));
     }
     assert_false(backup_has(data, BACKUP_JOURNAL));
+    assert_true(has_text(data, "chain/store.replaced", has_all(data, true) ? files[0].old : NULL));
+    assert_false(backup_has(data, "chain/store.replaced.2"));
 }
 
 UNIT_TEST(result_tells_which_files_remain_after_a_failure_at_any_step)

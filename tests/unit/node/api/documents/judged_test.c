@@ -68,7 +68,7 @@ UNIT_TEST(lost_race_and_rejected_block_of_a_peer_are_no_problem, node_fixture_se
         judge(fixture, &find_block(fixture)->id, fates[i], true);
     judge(fixture, &(struct hash256){{7}}, BLOCK_REJECTED, true);
     assert_int_equal(count_problems(fixture), 0);
-    assert_shown(fixture, "3 blocks for the pool (1 lost);");
+    assert_shown(fixture, "3 blocks of devchain in pool mining (1 lost);");
 }
 
 UNIT_TEST(other_daemons_have_a_minute_to_accept_a_rejected_block, node_fixture_set_up,
@@ -98,7 +98,7 @@ UNIT_TEST(rejected_blocks_are_one_problem_for_a_day_whatever_the_clock_was, node
     first->find.found_at -= 86400;
     second->find.found_at += 2 * 86400;
     assert_int_equal(count_problems(fixture), 0);
-    assert_shown(fixture, "2 blocks for the pool (2 rejected);");
+    assert_shown(fixture, "2 blocks of devchain in pool mining (2 rejected);");
 }
 
 UNIT_TEST(each_state_of_the_self_check_has_its_line, node_fixture_set_up, node_fixture_tear_down)

@@ -42,7 +42,7 @@ static bool read_page(struct node_fixture *fixture, struct reading *reading)
              reading->after);
     ask(&fixture->node, &answer, request);
     struct json_value rows = json_get(answer.root, "payments");
-    assert_true(json_is_array(rows) && json_size(rows) < PAYMENT_WALK_PAGE_MAX + 10);
+    assert_true(json_is_array(rows) && json_size(rows) <= PAYMENT_WALK_PAGE_MAX);
     for (struct json_value v = json_first(rows); json_exists(v); v = json_next(v)) {
         struct payment_csv_row row = {0};
         row_from_json(&payment_csv_row_schema, v, &row);
@@ -70,7 +70,7 @@ static void begin_address(const struct node_fixture *fixture, struct reading *re
     snprintf(reading->members, sizeof(reading->members), "\"address\":\"%s\"", address);
 }
 
-// Each second has seven payments, so that no page ends at 2000.
+// Each second has seven payments, so that no batch ends with a page.
 UNIT_TEST(pages_of_an_address_add_up_to_its_file, node_fixture_set_up_merged,
           node_fixture_tear_down)
 {
@@ -89,7 +89,7 @@ UNIT_TEST(pages_of_an_address_add_up_to_its_file, node_fixture_set_up_merged,
     begin_address(fixture, &reading, address);
     while (read_page(fixture, &reading))
         pages++;
-    assert_int_equal(pages, 3);
+    assert_int_equal(pages, 9);
     assert_int_equal(reading.file.rows_count, 1800 + 2400);
     assert_true(reading.file.notes_count >= 2);
 
@@ -122,7 +122,8 @@ UNIT_TEST(address_that_is_named_between_two_pages_repeats_no_row, node_fixture_s
                           &(struct payee){maker_script(1), maker_aux_script(i)});
         pay(fixture, COIN_AUX, maker_aux_script(i), 3, 1);
     }
-    assert_false(read_page(fixture, &reading));
+    while (read_page(fixture, &reading))
+        continue;
     assert_int_equal(reading.file.rows_count, 2100);
     payment_csv_clear(&reading.file);
 }

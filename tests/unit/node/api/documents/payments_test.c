@@ -8,6 +8,7 @@
 #include "node/view/money/news.h"
 #include "node/base/text/calendar.h"
 #include "tests/support/unit.h"
+#include "tests/unit/node/books/payments/read_payments.h"
 #include "tests/unit/node/node_fixture.h"
 #include "tests/unit/node/api/documents/ask.h"
 
@@ -340,7 +341,7 @@ UNIT_TEST(file_contains_the_payments_of_the_year, node_fixture_set_up, node_fixt
     assert_non_null(strstr(text, "\r\n2026-12-31 23:30:00,"));
     assert_null(strstr(text, "2027"));
     assert_non_null(strstr(text, ",0.00001001,"));
-    assert_non_null(strstr(text, ",1000,0.01,\r\n")); // the txid is unknown
+    assert_non_null(strstr(text, ",1000,0.01,,")); // the txid is unknown
     buffer_clear(&out);
 }
 

@@ -70,10 +70,10 @@ UNIT_TEST(file_states_a_gap_in_a_row_with_all_columns_and_no_amount, node_fixtur
     write_u8(&out, 0);
     const char *text = (const char *)out.data;
     assert_non_null(
-        strstr(text, ",address,price,value,txid\r\nNote: Gap in the records: payments of "));
+        strstr(text, ",address,price,value,txid,mature\r\nNote: Gap in the records: payments of "));
     assert_non_null(
         strstr(text, " from 2020-07-01 00:10:00 to 2020-07-01 00:20:00 may be missing"));
-    assert_string_equal(strrchr(text, '.'), ".,,,,,,,,\r\n");
+    assert_string_equal(strrchr(text, '.'), ".,,,,,,,,,\r\n");
     buffer_clear(&out);
 }
 

@@ -10,6 +10,7 @@
 
 static void mine(struct idle_node *node, const struct script *payout)
 {
+    const struct stratum_share found = {.payee = &(struct payee){.payout = *payout}};
     for (unsigned i = 0; i < WORKERS; i++) {
         char name[16];
         snprintf(name, sizeof(name), "w%04u", i);
@@ -19,7 +20,8 @@ static void mine(struct idle_node *node, const struct script *payout)
                                                     .worker = name,
                                                     .payout = payout,
                                                     .difficulty = 1 + i % 2,
-                                                    .is_own = true};
+                                                    .is_own = true,
+                                                    .share = &found};
         books_apply(&node->books, &(struct event){.kind = EVENT_MINER_UP, .miner = &session});
         books_apply(&node->books, &(struct event){.kind = EVENT_SHARE, .share = &share});
     }

@@ -157,18 +157,20 @@ UNIT_TEST(file_has_the_separator_and_decimal_sign_of_the_country)
 {
     struct error error;
     struct payment_csv file = {.csv.form = CSV_COMMA};
-    assert_file(&file, MARK "date (UTC),coin,block,hash,amount,address,txid\r\n"
-                            "2026-12-31 23:30:00,BTC,1," HASH ",0.06300000,bc1q," TXID "\r\n");
+    assert_file(&file,
+                MARK "date (UTC),coin,block,hash,amount,address,txid,mature\r\n"
+                     "2026-12-31 23:30:00,BTC,1," HASH ",0.06300000,bc1q," TXID ",false\r\n");
     struct zone zone;
     zone_init_fixed(&zone, 3600);
     file = (struct payment_csv){.csv.form = CSV_SEMICOLON, .csv.zone = &zone};
-    assert_file(&file, MARK "date (UTC+01:00);coin;block;hash;amount;address;txid\r\n"
-                            "2027-01-01 00:30:00;BTC;1;" HASH ";0.06300000;bc1q;" TXID "\r\n");
+    assert_file(&file,
+                MARK "date (UTC+01:00);coin;block;hash;amount;address;txid;mature\r\n"
+                     "2027-01-01 00:30:00;BTC;1;" HASH ";0.06300000;bc1q;" TXID ";false\r\n");
     file = (struct payment_csv){.csv.form = CSV_DECIMAL_COMMA};
     assert_true(prices_read(&file.prices[COIN_OWN], "61000,50", &error));
-    assert_file(&file, MARK "date (UTC);coin;block;hash;amount;address;price;value;txid\r\n"
+    assert_file(&file, MARK "date (UTC);coin;block;hash;amount;address;price;value;txid;mature\r\n"
                             "2026-12-31 23:30:00;BTC;1;" HASH
-                            ";0,06300000;bc1q;61000,50;3843,03;" TXID "\r\n");
+                            ";0,06300000;bc1q;61000,50;3843,03;" TXID ";false\r\n");
 }
 
 UNIT_TEST(rows_are_sorted_by_time_then_by_arrival_and_notes_follow_once)
@@ -188,13 +190,13 @@ UNIT_TEST(rows_are_sorted_by_time_then_by_arrival_and_notes_follow_once)
     for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++)
         payment_csv_add(&file, &rows[i]);
     payment_csv_write(&file, &out);
-    assert_written(&out, MARK "date (UTC),coin,block,hash,amount,address,txid\r\n"
-                              "1970-01-01 00:00:01,DOGE,9," HASH ",0.00000000,D,\r\n"
-                              "1970-01-01 00:00:02,LTC,7," HASH ",0.00000000,L,\r\n"
-                              "1970-01-01 00:00:02,LTC,8," HASH ",0.00000000,L,\r\n"
-                              "1970-01-01 00:00:02,DOGE,1," HASH ",0.00000000,D,\r\n"
-                              "Note: A gap.,,,,,,\r\n"
-                              "Note: An address.,,,,,,\r\n");
+    assert_written(&out, MARK "date (UTC),coin,block,hash,amount,address,txid,mature\r\n"
+                              "1970-01-01 00:00:01,DOGE,9," HASH ",0.00000000,D,,false\r\n"
+                              "1970-01-01 00:00:02,LTC,7," HASH ",0.00000000,L,,false\r\n"
+                              "1970-01-01 00:00:02,LTC,8," HASH ",0.00000000,L,,false\r\n"
+                              "1970-01-01 00:00:02,DOGE,1," HASH ",0.00000000,D,,false\r\n"
+                              "Note: A gap.,,,,,,,\r\n"
+                              "Note: An address.,,,,,,,\r\n");
     payment_csv_clear(&file);
 }
 
@@ -204,6 +206,7 @@ UNIT_TEST(old_prices_and_unused_lines_are_noted)
         {"90", NULL},
         {"2026-12 90", NULL},
         {"2026-12-31 90", NULL},
+        {"2027 90", "have an empty value (1)"},
         {"2026-12-30 90", "The payment of BTC on 2026-12-31 has a price that is 1 day old"},
         {"2026-11 90", "The payment of BTC on 2026-12-31 has a price that is 31 days old"},
         {"2026-12-29,null\n2026-12-30,\n2026-12-31,90",
@@ -242,8 +245,10 @@ static void assert_import(const char *format, const char *wanted, const char *co
     assert_true(prices_read(&file.prices[COIN_OWN], "2026 1 2027 1000", &error));
     file.prices[COIN_OWN].currency = "EUR";
     payment_csv_add_note(&file, "A gap.");
-    for (size_t i = 0; i < 3; i++)
+    for (size_t i = 0; i < 3; i++) {
+        rows[i].is_mature = true;
         payment_csv_add(&file, &rows[i]);
+    }
     buffer_init(&out, 4000);
     payment_csv_write(&file, &out);
     assert_written(&out, wanted);

@@ -224,6 +224,36 @@ UNIT_TEST(records_of_a_release_are_read_and_written_alike, set_up, tear_down)
     store_close(records);
 }
 
+// The record of an address in releases up to store format 7 lacks the last byte.
+UNIT_TEST(logins_that_a_release_has_counted_for_the_owner_stay_counted, set_up, tear_down)
+{
+    enum { OWNER = 1, GUEST, MINING_GUEST, LATER };
+    struct fixture *fixture = *state;
+    for (uint32_t i = OWNER; i < LATER; i++) {
+        fixture->is_guest = i != OWNER;
+        connect_as(fixture, i, i, "rig");
+    }
+    judge(fixture, MINING_GUEST, STRATUM_ACCEPTED, 3);
+    miner_book_free(fixture->book, fixture->now);
+    for (uint32_t i = OWNER; i < LATER; i++) {
+        const struct script payout = maker_script(i);
+        const struct bytes_view key = {payout.bytes, payout.size};
+        struct buffer value;
+        buffer_init(&value, SIZE_MAX);
+        assert_int_equal(record_get(fixture->store, RECORD_ADDRESS, key, &value), FOUND_YES);
+        record_put(fixture->store, RECORD_ADDRESS, key,
+                   (struct bytes_view){value.data, value.size - 1});
+        buffer_clear(&value);
+    }
+    open_book(fixture);
+    fixture->is_guest = false;
+    for (uint32_t i = OWNER; i <= LATER; i++)
+        connect_as(fixture, i, i, "rig");
+    restart(fixture, 1);
+    for (uint32_t i = OWNER; i <= LATER; i++)
+        assert_int_equal(get_miner(fixture, i).has_only_logins, i == GUEST || i == LATER);
+}
+
 struct chart_sum {
     int64_t sign;
     size_t count;

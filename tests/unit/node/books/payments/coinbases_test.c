@@ -176,11 +176,11 @@ UNIT_TEST(period_is_empty_only_if_every_block_is_known_to_be_outside, set_up, te
     assert_int_equal(may_have(store, 101, 200), FOUND_YES);
 }
 
-UNIT_TEST(period_is_not_compared_with_more_than_20000_blocks, set_up, tear_down)
+UNIT_TEST(period_is_not_compared_with_more_than_10000_blocks, set_up, tear_down)
 {
     struct store *store = *state;
     assert_int_equal(search_step(store), FOUND_NO);
-    for (int64_t height = 20000; height > 1; height--)
+    for (int64_t height = 10000; height > 1; height--)
         put(store, height, 1, 9, 100);
     assert_int_equal(may_have(store, 101, 200), FOUND_NO);
     put(store, 1, 1, 9, 100);

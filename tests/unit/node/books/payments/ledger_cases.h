@@ -8,6 +8,7 @@
 #include "tests/support/hanging_store.h"
 #include "tests/support/share_maker.h"
 #include "tests/support/unit.h"
+#include "tests/unit/node/books/payments/read_payments.h"
 #include "tests/unit/node/books/payments/late_read.h"
 #include "tests/unit/node/mining/chain_port/fixture.h"
 

@@ -2,6 +2,7 @@
 #include <stdlib.h>
 #include "node/books/payments/ledger_state.h"
 #include "tests/support/unit.h"
+#include "tests/unit/node/books/payments/read_payments.h"
 #include "tests/unit/node/mining/chain_port/fixture.h"
 
 #define TIP 1000 // of the auxiliary chain, when the node starts

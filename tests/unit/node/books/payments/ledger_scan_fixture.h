@@ -8,6 +8,7 @@
 #include "node/coin/pow/sha256.h"
 #include "tests/support/share_maker.h"
 #include "tests/support/unit.h"
+#include "tests/unit/node/books/payments/read_payments.h"
 #include "tests/unit/node/mining/chain_port/fixture.h"
 
 // Block counts of the auxiliary chain, which has one block a minute.

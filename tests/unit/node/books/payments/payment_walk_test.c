@@ -6,6 +6,7 @@
 #include "tests/support/share_maker.h"
 #include "tests/support/store_memory.h"
 #include "tests/support/unit.h"
+#include "tests/unit/node/books/payments/read_payments.h"
 #include "tests/unit/node/books/payments/late_read.h"
 
 #define DAY_S     86400

@@ -5,6 +5,7 @@
 #include "tests/support/share_maker.h"
 #include "tests/support/store_memory.h"
 #include "tests/support/unit.h"
+#include "tests/unit/node/books/payments/read_payments.h"
 #include "tests/unit/node/books/payments/late_read.h"
 
 static int set_up(void **state)
@@ -60,17 +61,11 @@ UNIT_TEST(late_read_changes_no_payment, set_up, tear_down)
 {
     struct store *store = *state;
     struct hanging_store hanging;
-    const struct script script = maker_aux_script(0);
-    struct payment_list list;
     assert_true(set(store, 2, 77, true));
     for (unsigned before = 0; before < 2; before++) {
         late_read_after(&hanging, store, before);
         assert_false(set(store, 2, 99, false));
         hanging_store_respond(&hanging, store);
-        late_read_after(&hanging, store, before);
-        assert_int_equal(payments_read(store, COIN_AUX, &script, &list), FOUND_LATER);
-        hanging_store_respond(&hanging, store);
-        free(list.items);
     }
     assert_true(time_paid(store, 0) == 77 && time_paid(store, 1) == 77);
 }
@@ -119,7 +114,6 @@ UNIT_TEST(damaged_records_are_no_payments, set_up, tear_down)
                                          (struct bytes_view){value, 13}, &script, &payment),
                          size == SCRIPT_SIZE_MAX);
     }
-    assert_int_equal(time_paid(NULL, 0), 0); // a program without a store
 }
 
 UNIT_TEST(payees_come_in_pages_without_the_scripts_that_have_no_address, set_up, tear_down)

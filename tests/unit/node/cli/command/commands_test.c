@@ -108,7 +108,7 @@ UNIT_TEST(values_in_force_are_printed)
     assert_null(strstr(said.error, "daemon-cookie"));
     what.argv = ARGV("--pool", "p", "--daemon", "http://a", "--daemon-cookie", "/nowhere/c");
     assert_int_equal(run(&what, &said), EXIT_OK);
-    assert_non_null(strstr(said.error, "daemon-cookie: cannot read the cookie file /nowhere/c"));
+    assert_non_null(strstr(said.error, "daemon-cookie: cannot read the cookie file \"/nowhere/c"));
     what.argv = ARGV("--pool", "p");
     assert_int_equal(run(&what, &said), EXIT_OK); // the node looks for a daemon
     assert_non_null(strstr(said.error, "the built-in pools are bitcoin, bitcoincash, litecoin"));

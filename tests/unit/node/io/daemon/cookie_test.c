@@ -2,6 +2,7 @@
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 #include "node/io/daemon/cookie.h"
 #include "node/io/daemon/local.h"
 #include "tests/support/test_folder.h"
@@ -72,7 +73,7 @@ UNIT_TEST(login_in_the_configuration_of_a_daemon_must_be_text)
     assert_string_equal(cookie.password, "x");
     cookie = read_conf(path, "rpcuser=u\nrpcpassword=\xe9\n");
     assert_int_equal(cookie.error.code, ERROR_NOT_UTF8);
-    assert_non_null(strstr(cookie.error.text, "litecoin.conf: line 2 "));
+    assert_non_null(strstr(cookie.error.text, "litecoin.conf\": line 2 "));
     for (enum utf16_form form = 0; form < UTF16_FORMS; form++) {
         assert_true(utf16_write_file(path, "rpcpassword=x\r\n", form));
         cookie = read_conf(path, NULL);
@@ -93,5 +94,50 @@ UNIT_TEST(search_names_a_file_that_is_not_text)
     assert_true(utf16_write_file(path, "u:p", UTF16_LITTLE_UNMARKED));
     cookie_read(&cookie);
     assert_int_equal(cookie.error.code, ERROR_NOT_UTF8);
+    test_folder_remove(&folder);
+}
+
+static void write_text_file(const struct test_folder *folder, const char *name, const char *text)
+{
+    char path[TEST_PATH_SIZE];
+    test_folder_file(folder, name, path);
+    (void)read_conf(path, text);
+}
+
+UNIT_TEST(search_follows_the_configuration_of_the_daemon)
+{
+    const struct test_folder folder = test_folder_new();
+    const struct chain_params *params = chain_params_by_name("litecoin");
+    char path[COOKIE_PATH_SIZE], url[LOCAL_URL_SIZE];
+    setenv("HOME", folder.path, 1);
+    snprintf(path, sizeof(path), "%s/.litecoin", folder.path);
+    assert_int_equal(mkdir(path, 0700), 0);
+    assert_false(local_configured_url(params, url));
+    write_text_file(
+        &folder, ".litecoin/litecoin.conf",
+        "datadir=/mnt\nincludeconf=none.conf\nincludeconf=rpc.conf\n[test]\nrpcport=1\n");
+    write_text_file(&folder, ".litecoin/rpc.conf",
+                    "rpcconnect=10.0.0.7\nrpcport=9000\nrpcpassword=x\n");
+    assert_true(local_configured_url(params, url));
+    assert_string_equal(url, "http://127.0.0.1:9000");
+    struct cookie cookie = {.params = params, .is_searched = true};
+    cookie_read(&cookie);
+    assert_string_equal(cookie.password, "x");
+
+    assert_false(local_configured_url(chain_params_by_name("litecoin-regtest"), url));
+
+    // Each file counts only once it exists.
+    static const char *const cases[][3] = {{"datadir", "", ".cookie"},
+                                           {"rpccookiefile", "/ltc", "ltc"}};
+    for (size_t i = 0; i < 2; i++) {
+        char line[2 * TEST_PATH_SIZE], expected[TEST_PATH_SIZE];
+        snprintf(line, sizeof(line), "%s=%s%s\n", cases[i][0], folder.path, cases[i][1]);
+        write_text_file(&folder, ".litecoin/litecoin.conf", line);
+        local_cookie_path(params, "", 0, path, sizeof(path));
+        assert_string_equal(path, test_folder_file(&folder, ".litecoin/.cookie", expected));
+        write_text_file(&folder, cases[i][2], "u:p");
+        local_cookie_path(params, "", 0, path, sizeof(path));
+        assert_string_equal(path, test_folder_file(&folder, cases[i][2], expected));
+    }
     test_folder_remove(&folder);
 }

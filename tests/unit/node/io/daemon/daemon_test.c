@@ -2,11 +2,13 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
 #include "node/coin/chain_params.h"
 #include "node/io/daemon/daemon.h"
+#include "tests/support/test_folder.h"
 #include "tests/support/unit.h"
 #include "tests/unit/node/io/daemon/harness.h"
 
@@ -403,4 +405,55 @@ UNIT_TEST(pasted_keys_are_removed_only_if_the_daemon_rejects_them)
         harness_run_until(&harness, has_work);
         harness_clear(&harness);
     }
+}
+
+static bool is_sought_in_vain(struct harness *harness)
+{
+    return harness_daemon_view(harness, 0).error.text[0] != '\0';
+}
+
+// Daemon 0 has the usual port, and daemon 1 that of bitcoin.conf. Neither runs.
+static struct test_folder start_search(struct harness *harness)
+{
+    const struct test_folder home = test_folder_new();
+    char path[TEST_PATH_SIZE];
+    harness_init(harness, 2);
+    harness->config.daemons_count = 1;
+    harness->config.daemons[0].is_local = true;
+    setenv("HOME", home.path, 1);
+    test_folder_file(&home, ".bitcoin", path);
+    assert_int_equal(mkdir(path, 0700), 0);
+    test_folder_file(&home, ".bitcoin/bitcoin.conf", path);
+    FILE *file = fopen(path, "w");
+    fprintf(file, "[regtest]\nrpcport=%u\n", (unsigned)harness->ports[1]);
+    fclose(file);
+    harness_kill(harness, 0);
+    harness_kill(harness, 1);
+    harness_start(harness);
+    harness_run_until(harness, is_sought_in_vain);
+    return home;
+}
+
+UNIT_TEST(local_daemon_is_found_at_the_port_of_its_configuration)
+{
+    struct harness harness;
+    const struct test_folder home = start_search(&harness);
+    harness_revive(&harness, 1, 3, 0);
+    harness_run_until(&harness, has_work);
+    harness_clear(&harness);
+    test_folder_remove(&home);
+}
+
+UNIT_TEST(daemon_at_the_usual_port_is_found_and_kept_despite_that_configuration)
+{
+    struct harness harness;
+    const struct test_folder home = start_search(&harness);
+    harness_revive(&harness, 0, 3, 0);
+    harness_run_until(&harness, has_work);
+    harness_kill(&harness, 0);
+    harness_revive(&harness, 1, 3, 0);
+    harness_run_for(&harness, 5000);
+    assert_false(has_work(&harness));
+    harness_clear(&harness);
+    test_folder_remove(&home);
 }

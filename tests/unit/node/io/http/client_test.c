@@ -2,14 +2,17 @@
 #include "node/io/http/client.h"
 #include <curl/curl.h>
 #include <dlfcn.h>
+#include <errno.h>
 #include <netdb.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/resource.h>
 #include <sys/socket.h>
 #include <unistd.h>
+#include "node/base/shortage.h"
 #include "tests/support/fake_daemon_http.h"
 #include "tests/support/test_loop.h"
 #include "tests/support/unit.h"
@@ -288,6 +291,24 @@ UNIT_TEST(every_fault_has_its_result)
                      http_result_text(seen->result), seen->status, seen->detail);
         assert_int_equal(pair.served, 1); // a fresh connection is not tried twice
         assert_true(seen->result == HTTP_OK || seen->body_size == 0);
+        pair_clear(&pair);
+    }
+}
+
+UNIT_TEST(lack_of_descriptors_is_not_blamed_on_the_server)
+{
+    struct http_pair pair;
+    struct rlimit before;
+    assert_int_equal(getrlimit(RLIMIT_NOFILE, &before), 0);
+    for (int has_name = 0; has_name <= 1; has_name++) {
+        pair_init(&pair);
+        if (has_name) // as in the next test
+            snprintf(pair.url, sizeof(pair.url), "http://x%063d/", 0);
+        assert_int_equal(setrlimit(RLIMIT_NOFILE, &(struct rlimit){3, before.rlim_max}), 0);
+        const struct seen *seen = ask(&pair, LIMIT_MS);
+        assert_int_equal(setrlimit(RLIMIT_NOFILE, &before), 0);
+        assert_int_equal(seen->result, HTTP_FAILED);
+        assert_string_equal(seen->detail, shortage_text(EMFILE));
         pair_clear(&pair);
     }
 }

@@ -21,7 +21,8 @@ struct server {
     int listener;
     const char *host;                           // NULL: 127.0.0.1
     const char *recipient_answer, *text_answer; // NULL: accepted
-    bool has_starttls, has_no_account;
+    const char *hello_answer;                   // NULL: offers PLAIN
+    bool has_starttls, has_no_account, ignores_quit;
     gnutls_certificate_credentials_t certificate;
     gnutls_session_t tls; // after STARTTLS
     char received[4096];  // all lines of the client
@@ -29,6 +30,8 @@ struct server {
 
 static const char *answer_to(const struct server *server, const char *line)
 {
+    if (strncmp(line, "EHLO", 4) == 0 && server->hello_answer != NULL)
+        return server->hello_answer;
     if (strncmp(line, "EHLO", 4) == 0)
         return server->has_starttls && server->tls == NULL
                    ? "250-test\r\n250-STARTTLS\r\n250 AUTH PLAIN"
@@ -36,6 +39,8 @@ static const char *answer_to(const struct server *server, const char *line)
     if (strncmp(line, "STARTTLS", 8) == 0)
         return "220 go on";
     if (strncmp(line, "AUTH", 4) == 0)
+        return strstr(line, "CRAM-MD5") != NULL ? "334 PDFAdGVzdD4=" : "334 ";
+    if (strcmp(line, "YW5h\r\n") == 0) // "ana", the first step of LOGIN
         return "334 ";
     if (strncmp(line, "RCPT", 4) == 0)
         return server->recipient_answer != NULL ? server->recipient_answer : "250 ok";
@@ -79,10 +84,8 @@ static bool start_tls(struct server *server, int client)
     return gnutls_handshake(server->tls) == 0;
 }
 
-static void *serve(void *context)
+static void talk(struct server *server, int client)
 {
-    struct server *server = context;
-    int client = accept(server->listener, NULL, NULL);
     char line[256];
     const char *text_answer = server->text_answer != NULL ? server->text_answer : "250 queued";
     bool is_text = false;
@@ -91,7 +94,7 @@ static void *serve(void *context)
         size_t size = strlen(server->received);
         snprintf(server->received + size, sizeof(server->received) - size, "%s", line);
         bool is_end = strcmp(line, ".\r\n") == 0;
-        if (!is_text || is_end)
+        if ((!is_text || is_end) && !(server->ignores_quit && strncmp(line, "QUIT", 4) == 0))
             reply(server, client, is_end ? text_answer : answer_to(server, line));
         if (strcmp(line, "STARTTLS\r\n") == 0 && !start_tls(server, client))
             break;
@@ -99,6 +102,13 @@ static void *serve(void *context)
     }
     gnutls_deinit(server->tls);
     close(client);
+}
+
+static void *serve(void *context)
+{
+    struct server *server = context;
+    for (int client; (client = accept(server->listener, NULL, NULL)) >= 0;)
+        talk(server, client);
     return NULL;
 }
 
@@ -124,9 +134,10 @@ static struct mail_answer send_to(struct server *server)
                               .to = "ana@example.org",
                               .text = text,
                               .size = sizeof(text) - 1,
-                              .timeout_ms = 30000,
+                              .timeout_ms = server->ignores_quit ? 3000 : 30000,
                               .is_cancelled = &is_cancelled};
     struct mail_answer answer = mail_send(&mail);
+    shutdown(server->listener, SHUT_RDWR);
     pthread_join(thread, NULL);
     close(server->listener);
     return answer;
@@ -143,6 +154,29 @@ UNIT_TEST(server_gets_account_addresses_and_text)
                                             "MAIL FROM:<pool@example.org>\r\n"
                                             "RCPT TO:<ana@example.org>\r\n"
                                             "DATA\r\nSubject: a\r\n\r\nText\r\n.\r\n"));
+}
+
+UNIT_TEST(other_mechanisms_are_used_only_without_plain_and_login)
+{
+    static const char *const cases[][2] = {
+        {"250-test\r\n250 AUTH GSSAPI NTLM LOGIN", "AUTH LOGIN"},
+        {"250-test\r\n250 AUTH CRAM-MD5 PLAIN", "AUTH PLAIN"},
+        {"250-test\r\n250 AUTH CRAM-MD5", "AUTH CRAM-MD5"},
+    };
+    for (size_t i = 0; i < 3; i++) {
+        struct server server = {.hello_answer = cases[i][0]};
+        assert_true(send_to(&server).is_accepted);
+        assert_non_null(strstr(server.received, cases[i][1]));
+        assert_ptr_equal(strstr(server.received, "AUTH"), strstr(server.received, cases[i][1]));
+    }
+}
+
+// libcurl has its own clock. By default, version 7.88 waits two minutes.
+UNIT_TEST(missing_reply_to_quit_does_not_hold_an_accepted_mail)
+{
+    uint64_t began_ns = net_clock_ns();
+    assert_true(send_to(&(struct server){.ignores_quit = true}).is_accepted);
+    assert_true(net_clock_ns() - began_ns < UINT64_C(60000000000));
 }
 
 UNIT_TEST(refusal_has_the_code_of_the_server)

@@ -23,6 +23,7 @@ struct fixture {
     struct log *log;
     struct http_server *server;
     size_t streams;
+    uint64_t stream_ticket; // of the newest
     int client;
     bool is_closed;
     char received[1 << 20]; // on this connection
@@ -41,7 +42,7 @@ static void on_request(void *context, const struct http_request *request, struct
 static void on_opened(void *context, uint64_t ticket)
 {
     struct fixture *fixture = context;
-    (void)ticket;
+    fixture->stream_ticket = ticket;
     fixture->streams++;
 }
 
@@ -391,6 +392,29 @@ UNIT_TEST(web_socket_gets_messages_and_answers_ping_and_close, set_up, tear_down
     expect(fixture, "\x8a\x02hi");
     write_raw(fixture, "\x88\x82\0\0\0\0\x03\xe8", 8);
     expect(fixture, "\x88\x02");
+    expect_end(fixture);
+}
+
+UNIT_TEST(web_socket_gets_a_close_frame_when_the_server_stops, set_up, tear_down)
+{
+    struct fixture *fixture = *state;
+    open_socket(fixture);
+    publish(fixture);
+    expect(fixture, "[42]");
+    http_server_close(fixture->server);
+    fixture->server = NULL;
+    expect(fixture, "\x88\x02\x03\xe9");
+    expect_end(fixture);
+}
+
+UNIT_TEST(web_socket_gets_a_close_frame_when_its_stream_is_ended, set_up, tear_down)
+{
+    struct fixture *fixture = *state;
+    open_socket(fixture);
+    publish(fixture);
+    expect(fixture, "[42]");
+    http_server_end(fixture->server, fixture->stream_ticket);
+    expect(fixture, "\x88\x02\x03\xf0");
     expect_end(fixture);
 }
 

@@ -2,6 +2,7 @@
 #include "node/io/http/server.h"
 #include <arpa/inet.h>
 #include <errno.h>
+#include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -15,6 +16,7 @@
 
 #define LIMIT_MS     120000 // one test takes 10 s under ThreadSanitizer on an idle machine
 #define LARGE_SIZE   (4u << 20)
+#define UNREAD_SIZE  (1u << 20) // more than twice what the kernel holds for a connection
 #define GET(path)    "GET " path " HTTP/1.1\r\nHost: localhost\r\n\r\n"
 #define MESSAGE_SIZE 30000
 
@@ -27,6 +29,7 @@ struct fixture {
     unsigned kept;       // answers that may be cached
     unsigned slow_turns; // with a request for /slow
     struct mono_time slow_turn_at;
+    struct http_body *large;
 };
 
 static void on_request(void *context, const struct http_request *request, struct http_reply *reply)
@@ -56,8 +59,16 @@ static void on_request(void *context, const struct http_request *request, struct
         reply->stream_kinds = 5;
     } else if (strcmp(path, "/large") == 0) {
         write_digits(reply->text, LARGE_SIZE);
+    } else if (strcmp(path, "/shared") == 0) {
+        reply->body = http_body_ref(fixture->large);
     } else if (strcmp(path, "/unread") == 0) {
-        write_digits(reply->text, 768u << 10); // twice what the kernel holds for a connection
+        reply->body = http_body_new_part(fixture->large->data, UNREAD_SIZE);
+    } else if (strcmp(path, "/copy") == 0) {
+        reply->body = http_body_new_part(fixture->large->data, LARGE_SIZE);
+        reply->is_signed_in = strcmp(request->query, "own") == 0;
+    } else if (strcmp(path, "/parts") == 0) {
+        reply->body = http_body_new_part("first", 5);
+        reply->has_parts = true;
     } else if (strcmp(path, "/endless") == 0) {
         write_digits(reply->text, 8 * (size_t)LARGE_SIZE);
     } else {
@@ -78,6 +89,11 @@ static void on_stream_closed(void *context, uint64_t ticket)
     fixture->closed = ticket;
 }
 
+static void on_part_sent(void *context, uint64_t ticket, bool wants_more)
+{
+    (void)context, (void)ticket, (void)wants_more;
+}
+
 static int set_up(void **state)
 {
     static const char *const open_paths[] = {"/ready"};
@@ -85,6 +101,9 @@ static int set_up(void **state)
     struct fixture *fixture = calloc(1, sizeof(*fixture));
     fixture->loop = test_loop_new(LIMIT_MS);
     fixture->log = log_new_silent();
+    char *zeros = calloc(1, LARGE_SIZE);
+    fixture->large = http_body_new_part(zeros, LARGE_SIZE);
+    free(zeros);
     struct http_server_options options = {
         .address = "127.0.0.1:0",
         .open_paths = open_paths,
@@ -93,6 +112,7 @@ static int set_up(void **state)
         .handler = on_request,
         .stream_opened = on_opened,
         .stream_closed = on_stream_closed,
+        .part_sent = on_part_sent,
         .context = fixture,
         .log = fixture->log,
     };
@@ -107,6 +127,7 @@ static int tear_down(void **state)
     http_server_close(fixture->server);
     test_loop_free(fixture->loop);
     log_free(fixture->log);
+    http_body_unref(fixture->large);
     free(fixture);
     return 0;
 }
@@ -252,6 +273,20 @@ UNIT_TEST(heads_that_can_be_read_in_two_ways_are_refused, set_up, tear_down)
         assert_answer(fixture, cases[i].text, cases[i].answer);
 }
 
+// Without the guard in on_target, some of these sizes crash libmicrohttpd 1.0.1 (Debian 13).
+UNIT_TEST(long_request_line_that_ends_in_a_bare_argument_is_survived, set_up, tear_down)
+{
+    struct fixture *fixture = *state;
+    char line[34000];
+    for (int size = 8000; size <= 33000; size += 500) {
+        int client = dial(fixture);
+        snprintf(line, sizeof(line), "GET /%0*d?b HTTP/1.0\r\n\r\n", size, 0);
+        say(client, line);
+        assert_ended(fixture, client);
+    }
+    assert_answer(fixture, GET("/a?b"), "/a 0 ");
+}
+
 static void dial_many(struct fixture *fixture, int *clients, size_t count, const char *text)
 {
     for (size_t i = 0; i < count; i++) {
@@ -285,11 +320,150 @@ UNIT_TEST(who_began_to_ask_long_ago_gives_way_to_who_asks, set_up, tear_down)
         close(clients[i]);
 }
 
+#define DOWNLOADS_MAX (HTTP_UNSENT_MAX / LARGE_SIZE)
+
+// Returns the client when the head of its answer has been read.
+static int begin_download(struct fixture *fixture, const char *target)
+{
+    char text[64], last[4] = "";
+    int client = dial(fixture);
+    snprintf(text, sizeof(text), "GET %s HTTP/1.0\r\n\r\n", target);
+    say(client, text);
+    while (memcmp(last, "\r\n\r\n", 4) != 0) {
+        ssize_t count = recv(client, text, 1, MSG_DONTWAIT);
+        assert_int_not_equal(count, 0);
+        if (count < 0) {
+            test_loop_run_for(fixture->loop, 1);
+            continue;
+        }
+        memmove(last, last + 1, 3);
+        last[3] = text[0];
+    }
+    return client;
+}
+
+// Returns fewer bytes if the server closes the connection.
+static size_t download(int client, size_t wanted)
+{
+    char piece[65536];
+    size_t size = 0;
+    while (size < wanted) {
+        poll(&(struct pollfd){.fd = client, .events = POLLIN}, 1, LIMIT_MS);
+        ssize_t count =
+            recv(client, piece, wanted - size < sizeof(piece) ? wanted - size : sizeof(piece), 0);
+        if (count <= 0)
+            break;
+        size += (size_t)count;
+    }
+    return size;
+}
+
+// Ends the downloads, and counts those that the server has not closed.
+static size_t count_whole(const int *clients, size_t count)
+{
+    size_t whole = 0;
+    for (size_t i = 0; i < count; i++) {
+        whole += download(clients[i], LARGE_SIZE) == LARGE_SIZE;
+        close(clients[i]);
+    }
+    return whole;
+}
+
+UNIT_TEST(slow_visitors_keep_limited_memory_and_the_owner_is_served, set_up, tear_down)
+{
+    struct fixture *fixture = *state;
+    int visitors[250];
+    int owner = begin_download(fixture, "/copy?own");
+    for (size_t i = 0; i < 250; i++)
+        visitors[i] = begin_download(fixture, "/unread");
+    assert_served(fixture);
+    assert_int_equal(count_whole(&owner, 1), 1);
+    size_t kept = 0;
+    for (size_t i = 0; i < 250; i++) {
+        kept += download(visitors[i], UNREAD_SIZE) == UNREAD_SIZE ? UNREAD_SIZE : 0;
+        close(visitors[i]);
+    }
+    assert_int_equal(kept, HTTP_UNSENT_MAX - LARGE_SIZE);
+}
+
+UNIT_TEST(slowest_download_is_closed_even_if_a_faster_one_is_older, set_up, tear_down)
+{
+    struct fixture *fixture = *state;
+    int slow[DOWNLOADS_MAX - 1];
+    uint64_t began_ns = net_clock_ns();
+    int fast = begin_download(fixture, "/copy");
+    for (size_t i = 0; i < DOWNLOADS_MAX - 1; i++)
+        slow[i] = begin_download(fixture, "/copy");
+    // So the ages differ by at most a factor of two, however long the beginning took.
+    test_loop_run_for(fixture->loop, (int64_t)((net_clock_ns() - began_ns) / 1000000));
+    assert_int_equal(download(fast, LARGE_SIZE / 2), LARGE_SIZE / 2);
+    int newest = begin_download(fixture, "/copy");
+    assert_int_equal(download(fast, LARGE_SIZE), LARGE_SIZE / 2);
+    assert_int_equal(count_whole(&newest, 1), 1);
+    assert_int_equal(count_whole(slow, DOWNLOADS_MAX - 1), DOWNLOADS_MAX - 2);
+    close(fast);
+}
+
+UNIT_TEST(body_that_many_clients_read_counts_once, set_up, tear_down)
+{
+    struct fixture *fixture = *state;
+    int clients[2 * DOWNLOADS_MAX];
+    for (size_t i = 0; i < 2 * DOWNLOADS_MAX; i++)
+        clients[i] = begin_download(fixture, "/shared");
+    assert_int_equal(count_whole(clients, 2 * DOWNLOADS_MAX), 2 * DOWNLOADS_MAX);
+}
+
+UNIT_TEST(signed_in_clients_have_twice_the_limit_and_leave_no_room_then, set_up, tear_down)
+{
+    struct fixture *fixture = *state;
+    int clients[3 * DOWNLOADS_MAX];
+    for (size_t i = 0; i < 3 * DOWNLOADS_MAX; i++)
+        clients[i] = begin_download(fixture, "/copy?own");
+    int visitor = dial(fixture);
+    say(visitor, GET("/copy"));
+    assert_ended(fixture, visitor);
+    assert_served(fixture);
+    assert_int_equal(count_whole(clients, 3 * DOWNLOADS_MAX), 2 * DOWNLOADS_MAX);
+}
+
+UNIT_TEST(download_of_the_owner_does_not_give_way_to_new_connections, set_up, tear_down)
+{
+    struct fixture *fixture = *state;
+    int clients[HTTP_CONNECTIONS_MAX];
+    int owner = begin_download(fixture, "/copy?own");
+    dial_many(fixture, clients, HTTP_CONNECTIONS_MAX, "GET /half HT");
+    assert_served(fixture);
+    assert_int_equal(count_whole(&owner, 1), 1);
+    for (size_t i = 0; i < HTTP_CONNECTIONS_MAX; i++)
+        close(clients[i]);
+}
+
+UNIT_TEST(broken_answer_ends_with_a_reset_because_old_clients_have_no_chunks, set_up, tear_down)
+{
+    static const char request[] = "GET /parts HTTP/1.0\r\n\r\n";
+    struct fixture *fixture = *state;
+    for (int is_whole = 0; is_whole <= 1; is_whole++) {
+        char bytes[64];
+        size_t size;
+        ssize_t count;
+        int client = dial(fixture);
+        assert_int_equal(send(client, request, strlen(request), 0), strlen(request));
+        free(hear(fixture, client, "first", &size));
+        http_server_send_part(fixture->server, fixture->ticket,
+                              is_whole ? http_body_new_part("last", 4) : NULL, true);
+        while ((count = recv(client, bytes, sizeof(bytes), MSG_DONTWAIT)) > 0 ||
+               (count < 0 && errno == EAGAIN))
+            turn(fixture);
+        assert_int_equal(count < 0 ? errno : 0, is_whole ? 0 : ECONNRESET);
+        close(client);
+    }
+}
+
 UNIT_TEST(clients_that_do_not_read_their_answers_give_way, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     int clients[HTTP_CONNECTIONS_MAX];
-    dial_many(fixture, clients, HTTP_CONNECTIONS_MAX, GET("/unread"));
+    dial_many(fixture, clients, HTTP_CONNECTIONS_MAX, GET("/shared"));
     for (size_t i = 0; i < HTTP_CONNECTIONS_MAX; i++) {
         char first;
         while (recv(clients[i], &first, 1, MSG_PEEK | MSG_DONTWAIT) != 1)

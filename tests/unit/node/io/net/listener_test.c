@@ -216,6 +216,13 @@ UNIT_TEST(lack_of_descriptors_refuses_newcomers_and_keeps_the_rest)
     tcp_pair_clear(&pair);
 }
 
+static void count_starved(void *context, const struct net_connection *connection)
+{
+    (void)context;
+    assert_int_equal(net_connection_peer(connection)->ip.family, IP_V4);
+    function_called();
+}
+
 UNIT_TEST(miners_leave_descriptors_to_other_listeners)
 {
     struct rlimit before;
@@ -229,10 +236,12 @@ UNIT_TEST(miners_leave_descriptors_to_other_listeners)
     const struct net_listen_options options = {.address = "127.0.0.1:0",
                                                .is_patient = true,
                                                .accepted = tcp_pair_accept,
+                                               .starved = count_starved,
                                                .context = &pair,
                                                .log = pair.log};
     struct net_listener *miners = net_listener_open(pair.loop, &options, &error);
     assert_int_equal(setrlimit(RLIMIT_NOFILE, &before), 0);
+    expect_function_call(count_starved);
     do // up to the limit of the miners, which is 8 below that of the others
         files[count] = dup(STDERR_FILENO);
     while (files[count++] < 47);

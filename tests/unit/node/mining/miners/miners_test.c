@@ -301,11 +301,13 @@ UNIT_TEST(last_share_before_a_disconnect_is_counted, set_up, tear_down)
                                                  .kind = "test",
                                                  .team = "",
                                                  .payout = &payout};
+    const struct stratum_share found = {.payee = &(struct payee){.payout = payout}};
     const struct stratum_checked_share share = {.channel = {7},
                                                 .worker = "worker",
                                                 .payout = &payout,
                                                 .verdict = STRATUM_ACCEPTED,
-                                                .difficulty = 1000};
+                                                .difficulty = 1000,
+                                                .share = &found};
     struct stratum_events events;
     struct worker_view worker;
     miners_fill_events(&node->mining.miners, &events);

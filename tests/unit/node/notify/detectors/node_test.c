@@ -27,7 +27,7 @@ static void restart(struct farm *farm, struct detector_node *detector)
     detector_node_save(detector, &codec);
     *detector = (struct detector_node){.happened = farm_happened, .context = farm};
     codec = codec_reader(CODEC_PACKED, saved.data, saved.size);
-    detector_node_load(detector, &codec, farm->now);
+    detector_node_load(detector, &codec, false, farm->now);
     assert_true(codec_is_done(&codec));
     buffer_clear(&saved);
 }

@@ -51,7 +51,7 @@ static void restart(struct fixture *fixture, int64_t down_ms)
     fixture->detector =
         detector_workers_new(&fixture->farm.env, farm_happened, &fixture->farm, fixture->farm.now);
     codec = codec_reader(CODEC_PACKED, saved.data, saved.size);
-    detector_workers_load(fixture->detector, &codec, false, fixture->farm.now);
+    detector_workers_load(fixture->detector, &codec, false, false, fixture->farm.now);
     assert_true(codec_is_done(&codec));
     buffer_clear(&saved);
 }
@@ -513,7 +513,7 @@ UNIT_TEST(forgotten_worker_without_a_reported_trouble_is_not_saved, set_up, tear
 static void load(struct fixture *fixture, struct buffer *saved)
 {
     struct codec codec = codec_reader(CODEC_PACKED, saved->data, saved->size);
-    detector_workers_load(fixture->detector, &codec, false, fixture->farm.now);
+    detector_workers_load(fixture->detector, &codec, false, false, fixture->farm.now);
     assert_true(codec_is_done(&codec));
     buffer_clear(saved);
 }

@@ -69,6 +69,19 @@ UNIT_TEST(solo_block_belongs_to_its_miner_alone)
            "blocks follow.");
 }
 
+UNIT_TEST(count_of_blocks_names_their_coin)
+{
+    static const char *const kinds[] = {"block", "lost_block"};
+    struct notify_message message;
+    struct notify_fact facts[] = {worker_fact("rig1", 1), worker_fact("rig2", 1)};
+    for (size_t i = 0; i < 2; i++)
+        snprintf(facts[i].coin, sizeof(facts[i].coin), "DOGE");
+    for (size_t i = 0; i < 2; i++) {
+        assert_true(make(kinds[i], facts, 2, NULL, &message));
+        assert_non_null(strstr(message.title, "DOGE"));
+    }
+}
+
 UNIT_TEST(blocks_come_with_the_first_known_reason_for_solo_mining)
 {
     struct notify_message message;

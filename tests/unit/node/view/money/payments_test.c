@@ -33,11 +33,74 @@ UNIT_TEST(recorded_payments_of_a_period_are_sorted_by_time_and_then_by_height,
     }
     struct view_payments paid = {
         .since_s = 100, .end_s = 400, .payees = {{.coin = COIN_OWN, .script = output.script}}};
-    assert_int_equal(view_payments_read(fixture->node.view, &paid), FOUND_YES);
+    assert_int_equal(view_payments_begin(fixture->node.view, &paid), FOUND_YES);
+    assert_int_equal(view_payments_next(fixture->node.view, &paid), FOUND_YES);
     const struct payment *items = paid.payees[0].list.items;
     assert_int_equal(paid.payees[0].list.count, 3);
     assert_true(items[0].height == 2 && items[1].height == 3 && items[2].height == 1);
     view_payments_clear(&paid);
+}
+
+// Returns the number of payments, and counts the batches and the payments that come too late.
+static size_t read_batches(const struct view *view, struct view_payments *paid, size_t *batches,
+                           size_t *late)
+{
+    size_t count = 0;
+    uint32_t last = 0;
+    assert_int_equal(view_payments_begin(view, paid), FOUND_YES);
+    for (*batches = *late = 0; !paid->is_done; ++*batches) {
+        const struct view_paid *payee = &paid->payees[0];
+        assert_int_equal(view_payments_next(view, paid), FOUND_YES);
+        assert_in_range(payee->list.count, 0, 1000);
+        for (size_t i = 0; i < payee->ready; i++, count++) {
+            *late += payee->list.items[i].time < last;
+            last = payee->list.items[i].time;
+        }
+    }
+    view_payments_clear(paid);
+    return count;
+}
+
+UNIT_TEST(long_history_comes_in_small_batches_and_a_short_period_skips_the_rest,
+          node_fixture_set_up, node_fixture_tear_down)
+{
+    enum { COUNT = 30000, BEGIN_S = 1000000000, HOUR_S = 3600 };
+    struct node_fixture *fixture = *state;
+    struct coinbase_output output = {1000, maker_script(1)};
+    size_t batches, late;
+    for (uint32_t i = 0; i < COUNT; i++) {
+        // Two clocks were wrong by decades, at the end of a page.
+        uint32_t time = i == 399 ? UINT32_MAX : i == 999 ? 1 : BEGIN_S + (i ^ 7) * HOUR_S;
+        const struct ledger_block block = {
+            .height = i + 1, .time = time, .outputs = &output, .outputs_count = 1};
+        assert_true(payments_set(fixture->node.store, &block, true));
+    }
+    struct view_payments all = {.end_s = INT64_MAX, .payees = {{.script = output.script}}};
+    struct view_payments day = all;
+    assert_int_equal(read_batches(fixture->node.view, &all, &batches, &late), COUNT);
+    assert_int_equal(late, 1);
+    day.since_s = BEGIN_S + COUNT / 2 * HOUR_S;
+    day.end_s = day.since_s + INT64_C(24) * HOUR_S;
+    assert_int_equal(read_batches(fixture->node.view, &day, &batches, &late), 24);
+    assert_int_equal(batches, 1);
+}
+
+UNIT_TEST(payments_after_some_with_a_late_time_stay_in_their_period, node_fixture_set_up,
+          node_fixture_tear_down)
+{
+    enum { COUNT = 300, BEGIN_S = 1000000000, DAY_S = 86400 };
+    struct node_fixture *fixture = *state;
+    struct coinbase_output output = {1000, maker_script(1)};
+    size_t batches, late;
+    for (uint32_t i = 0; i < COUNT; i++) {
+        uint32_t time = BEGIN_S + (i >= 20 && i < 30 ? i + 400 : i) * DAY_S;
+        const struct ledger_block block = {
+            .height = i + 1, .time = time, .outputs = &output, .outputs_count = 1};
+        assert_true(payments_set(fixture->node.store, &block, true));
+    }
+    struct view_payments year = {
+        .since_s = BEGIN_S, .end_s = BEGIN_S + 365 * DAY_S, .payees = {{.script = output.script}}};
+    assert_int_equal(read_batches(fixture->node.view, &year, &batches, &late), COUNT - 10);
 }
 
 UNIT_TEST(auxiliary_output_belongs_to_each_miner_that_names_its_address, node_fixture_set_up_merged,
@@ -133,7 +196,8 @@ static void assert_both_sources_have(const struct node_fixture *fixture,
     struct seen seen = {.count = 0};
     view_each_recent_payment(view, &(struct view_payment_filter){.payout = &payee->script}, see,
                              &seen);
-    assert_int_equal(view_payments_read(view, &paid), FOUND_YES);
+    assert_int_equal(view_payments_begin(view, &paid), FOUND_YES);
+    assert_int_equal(view_payments_next(view, &paid), FOUND_YES);
     assert_true(seen.count == 1 && payee->list.count == 1);
     struct view_payment recorded =
         view_recorded_payment(view, payee->coin, &payee->script, &payee->list.items[0]);

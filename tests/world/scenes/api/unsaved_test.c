@@ -1,0 +1,156 @@
+// Each action of the table says if the disk lacks a change that it has made.
+#include <string.h>
+#include "node/api/actions/action.h"
+#include "tests/world/actors/inbox.h"
+#include "tests/world/actors/scene.h"
+#include "tests/world/client.h"
+
+#define ONLY_V1  "one protocol is enough"
+#define STRANGER "{'address':'192.0.2.7'}"
+#define NO_HASH  "0000000000000000000000000000000000000000000000000000000000000000"
+
+struct bench {
+    struct scene scene;
+    struct client *admin;
+    const char *visited; // " name " of each action that has run
+    bool has_room;
+};
+
+static const struct api_route *find_route(const char *name)
+{
+    const struct api_route *route;
+    for (size_t i = 0; (route = action_route(i)) != NULL; i++) {
+        if (strcmp(route->name, name) == 0)
+            break;
+    }
+    assert_non_null(route);
+    return route;
+}
+
+// `value` is that of the parameter in the path.
+static struct json_value act(struct bench *bench, const char *name, const char *value,
+                             const char *body)
+{
+    struct world *world = bench->scene.world;
+    const struct api_route *route = find_route(name);
+    const char *path = route->path;
+    if (value != NULL)
+        path = world_text(world, "%.*s%s%s", (int)strcspn(path, "{"), path, value,
+                          strchr(path, '}') + 1);
+    world_advance(world, SECOND); // stays below the rate limit
+    size_t puts = shoal_puts(bench->scene.node);
+    struct answer answer = client_send(bench->admin, route->method, path, body);
+    if (answer.status != 200)
+        fail_msg("%s: %s", name, answer.text);
+    bool has_written = shoal_puts(bench->scene.node) != puts;
+    bool is_reported = json_exists(json_get(answer.json, "is_on_disk"));
+    bool is_unsaved = is_reported && !truth_at(answer.json, "is_on_disk");
+    // The flag puts the member into the API's description.
+    if ((has_written && !is_reported) || is_reported != route->changes_store ||
+        is_unsaved != (has_written && !bench->has_room))
+        fail_msg("%s %s to the store: %s", name, has_written ? "writes" : "does not write",
+                 answer.text);
+    bench->visited = world_text(world, "%s%s ", bench->visited, name);
+    return answer.json;
+}
+
+static void act_on_miners(struct bench *bench)
+{
+    struct world *world = bench->scene.world;
+    const char *own = world_text(world, "{'address':'%s'}", rig_address(bench->scene.rig));
+    int session = (int)integer_at(client_read(bench->admin, "miners"), "miners.0.session");
+    act(bench, "miners/ban", NULL, STRANGER);
+    act(bench, "miners/unban", NULL, STRANGER);
+    act(bench, "miners/record", NULL, "{'device':'rig'}");
+    act(bench, "workers/reset-best", NULL, own);
+    act(bench, "miners/disconnect", world_text(world, "%d", session), NULL);
+    act(bench, "drain", NULL, NULL);
+    act(bench, "workers/remove", NULL, own);
+    act(bench, "undrain", NULL, NULL);
+}
+
+static void act_on_node(struct bench *bench)
+{
+    const char *id =
+        text_at(act(bench, "notifications/add", NULL, "{'url':'http://hook/x'}"), "id");
+    act(bench, "notifications/test", id, NULL);
+    act(bench, "notifications/remove", id, NULL);
+    act(bench, "peers/ban", NULL, STRANGER);
+    act(bench, "peers/unban", NULL, STRANGER);
+    act(bench, "log-level", NULL, "{'level':'warn'}");
+    shoal_configure(bench->scene.node, "notify = http://hook/y");
+    act(bench, "config/reload", NULL, NULL);
+    act(bench, "new-block", NO_HASH, NULL);
+    act(bench, "rejoin", NULL, NULL);
+    act(bench, "first-node", NULL, "{'state':'off'}");
+}
+
+// A change that restarts the node is only tested.
+static void act_on_settings(struct bench *bench)
+{
+    const struct scene *scene = &bench->scene;
+    assert_false(truth_at(act(bench, "settings/seeds", NULL, "{'first_node':'1'}"), "is_on_disk"));
+    act(bench, "settings", NULL, NULL);
+    act(bench, "settings/daemon", NULL,
+        world_text(scene->world, "{'url':'%s'}", coin_daemon_url(scene->daemon)));
+    act(bench, "settings/aux-daemon", NULL,
+        world_text(scene->world, "{'url':'%s'}", coin_daemon_url(scene->aux_daemon)));
+    act(bench, "settings/fall-back", NULL, "{'urls':'pool'}");
+    act(bench, "settings/templates", NULL, "{'lend':'1'}");
+    act(bench, "settings/prices", NULL, "{'coin_price':'2'}");
+    act(bench, "settings/hosts", NULL, "{'stratum_address':'node'}");
+    act(bench, "settings/tried-devices", NULL, "{'add':'NiceHash'}");
+    act(bench, "settings/ports", NULL, "{'mode':'test'}");
+    act(bench, "settings/proxy", NULL, "{'mode':'test','use':'0'}");
+    act(bench, "settings/public", NULL, "{'mode':'test','public':'1'}");
+    act(bench, "settings/pool", NULL,
+        "{'mode':'test','pool':'new','pool_name':'orchard','hashrate':'5 TH/s'}");
+}
+
+static struct bench begin_on_full_disk(struct world *world)
+{
+    struct bench bench = {.scene = scene_prepare_merged(world), .visited = " "};
+    inbox_new(world, "hook");
+    scene_use_setup(&bench.scene);
+    scene_start(&bench.scene);
+    bench.admin = client_with_role(bench.scene.node, "admin");
+    rig_submit(bench.scene.rig, SHARE_PLAIN);
+    world_advance(world, 2 * MINUTE);
+    shoal_fill_disk(bench.scene.node, true);
+    return bench;
+}
+
+WORLD_TEST_V1(each_action_that_writes_to_the_store_reports_it, ONLY_V1)
+{
+    struct bench bench = begin_on_full_disk(world);
+    const struct api_route *route;
+    act_on_miners(&bench);
+    act_on_node(&bench);
+    act_on_settings(&bench);
+    shoal_fill_disk(bench.scene.node, false); // a full disk prevents an upgrade
+    bench.has_room = true;
+    world_advance(world, MINUTE);
+    act(&bench, "upgrade", NULL, NULL);
+    for (size_t i = 0; (route = action_route(i)) != NULL; i++) {
+        if (strstr(bench.visited, world_text(world, " %s ", route->name)) == NULL)
+            fail_msg("the action %s needs a sample request", route->name);
+    }
+}
+
+WORLD_TEST_V1(repeated_request_is_still_unsaved, ONLY_V1)
+{
+    struct bench bench = begin_on_full_disk(world);
+    for (int i = 0; i < 2; i++) {
+        struct answer answer = client_post(bench.admin, "first-node", "{'state':'off'}");
+        assert_false(truth_at(answer.json, "is_on_disk"));
+    }
+}
+
+WORLD_TEST_V1(unsaved_change_that_restarts_the_node_is_answered, ONLY_V1)
+{
+    struct bench bench = begin_on_full_disk(world);
+    struct answer answer =
+        client_post(bench.admin, "settings/seeds", "{'first_node':'0','private':'1'}");
+    assert_true(truth_at(answer.json, "restarts"));
+    assert_false(truth_at(answer.json, "is_on_disk"));
+}
