@@ -59,3 +59,6 @@ foreach(name life_bench start_bench tax_bench)
 endforeach()
 target_sources(life_bench PRIVATE life_years.c)
 target_sources(tax_bench PRIVATE job_watch.c)
+
+# For width.mjs, with grow_pool and life_probe.
+add_dependencies(benches add_payments)

@@ -1,23 +1,73 @@
-// The traffic of an open overview in Chromium: all bytes of its connections, in both directions and
-// with header fields, after the page has loaded. One miner sends 15 shares a minute, two of them
-// links. The time until the page counts a share shows whether it is as fresh as the baseline's.
+// The traffic of each open page in Chromium: all bytes of its connections, in both directions and
+// with header fields, after the page has loaded. The pool has 10,000 addresses and two coins. One
+// miner sends 15 shares a minute, two of them links. The time until the overview counts a share
+// shows whether it is as fresh as the baseline's.
 //
 // Usage: SHOAL_BASELINE=PROGRAM node tests/bench/open_overview.mjs [SECONDS]. Needs the targets
-// shoal and devchain in build/, and the packages of tests/e2e. Both programs run at the same time.
+// shoal, devchain and grow_pool in build/, and the packages of tests/e2e. Each page is open for
+// SECONDS, five pages at a time. Both programs run at the same time.
 import { execFileSync } from 'node:child_process';
+import { renameSync } from 'node:fs';
 import { connect, createServer } from 'node:net';
+import { join } from 'node:path';
 import { WatchedPage, withBrowser } from '../e2e/lib/browser.mjs';
 import { check, script, sleep } from '../e2e/lib/checks.mjs';
-import { Scene } from '../e2e/lib/devchain_scene.mjs';
-import { freePort } from '../e2e/lib/processes.mjs';
+import { Devchain } from '../e2e/lib/daemons.mjs';
+import { MergedScene } from '../e2e/lib/devchain_scene.mjs';
+import { BIN, folder, freePort, runCommand } from '../e2e/lib/processes.mjs';
+import { readPoolFile } from '../e2e/lib/shoal.mjs';
 import { benchSize, checkGoal } from './sizes.mjs';
 
-const SECONDS = Number(process.argv[2] ?? benchSize(300, 3));
+const SECONDS = Number(process.argv[2] ?? benchSize(108, 3));
 const SHARE_MS = 3870; // no multiple of the page's intervals
 const SHARES_PER_LINK = 7;
 const SETTLE_MS = 5000;
 const DAY_MB_MAX = 100;
+const TIMES_OVERVIEW_MAX = 1.5;
+const TABS = 5;
+const PAYEES_MIN = 10000;
+// Each share is of a random address, so some addresses have none.
+const GROWTH = { coin: 'litecoin', addresses: 14000, links: benchSize(1300, 20) };
+const GROWTH_MS = 600000;
 const ACCOUNT = { name: 'admin', password: 'correct horse battery' };
+
+class GrownScene extends MergedScene {
+    async startDaemons(name) {
+        const place = folder(`${name}-pool`), path = join(place, 'pool');
+        const flags = Object.entries(GROWTH).flatMap(([key, value]) => [`--${key}`, `${value}`]);
+        const made = await runCommand(join(BIN, '../tests/bench/grow_pool'), [place, ...flags],
+                                      { timeoutMs: GROWTH_MS });
+        if (made.code !== 0)
+            throw new Error(`grow_pool: ${made.error}`);
+        this.daemon = await Devchain.make(`${name}-devchain`, made.out.trim().split(' ').slice(1));
+        this.auxDaemon = await Devchain.make(`${name}-aux`, ['--aux', '--bits', this.bits.aux]);
+        await Promise.all([this.daemon.start(), this.auxDaemon.start()]);
+        this.pool = { ...readPoolFile(path), path };
+        this.data = folder(`${name}-data`);
+        renameSync(join(place, 'chain'), join(this.data, 'chain'));
+    }
+
+    startNode(name, flags) {
+        return super.startNode(name, { data: this.data, ...flags });
+    }
+}
+
+/** A link that is no block. Its hash has a margin, because quick links raise the difficulty. */
+function findLink(rig) {
+    return rig.advance((pow) => pow <= rig.linkTarget * 3n / 5n && pow > rig.blockTarget());
+}
+
+/** The name and the address of each page, the overview first. */
+async function pagesOf(scene, rig) {
+    const address = scene.address('p2wpkh');
+    const { blocks: [block] } = await scene.node.ask('blocks');
+    return Object.entries({
+        overview: '', miner: `miner/${address}`, worker: `miner/${address}/rig`,
+        payments: `payments/${address}`, block: `block/${block.id}`,
+        share: `share/${rig.shares.at(-1).id}`,
+        ...Object.fromEntries(['miners', 'pool', 'blocks', 'chain', 'standings', 'peers', 'history',
+                               'settings', 'manual'].map((name) => [name, name])) });
+}
 
 /** Passes connections on to the port, and counts their bytes. */
 async function startCounter(port) {
@@ -32,11 +82,15 @@ async function startCounter(port) {
     return counter;
 }
 
-async function signIn({ node }, { page, url }) {
-    execFileSync(node.program, ['account', 'add', ACCOUNT.name, '--role', 'admin',
-                                '--data', node.data], { input: `${ACCOUNT.password}\n` });
-    await page.request.post(`${url}api/v1/session`, { data: ACCOUNT, failOnStatusCode: true });
-    await page.reload();
+async function openTab(browser, scene, isPublic) {
+    const counter = await startCounter(scene.port);
+    const watched = await WatchedPage.open(browser, `http://127.0.0.1:${counter.port}/`);
+    if (!isPublic) {
+        await watched.page.request.post(`${watched.url}api/v1/session`,
+                                        { data: ACCOUNT, failOnStatusCode: true });
+        await watched.page.reload();
+    }
+    return { counter, watched };
 }
 
 // Runs in the page. Notes when the figure "Shares" first reaches each number.
@@ -51,29 +105,47 @@ function watchShares() {
     }).observe(card, { subtree: true, childList: true, characterData: true });
 }
 
-async function measure(browser, name, flags) {
-    const scene = await Scene.begin(name, { rendezvous: 0, 'log-level': 'info', ...flags });
-    const rig = await scene.connect('rig', 'p2wpkh');
-    await scene.mine([rig], 12); // fills the lists of links, blocks and payments
-    const counter = await startCounter(scene.port);
-    const watched = await WatchedPage.open(browser, `http://127.0.0.1:${counter.port}/`);
-    if (flags['http-public'] === 0)
-        await signIn(scene, watched);
-    await watched.waitUntilAt('');
-    await watched.page.evaluate(watchShares);
+/** Mines for SECONDS, and returns the traffic of each tab in MB a day. */
+async function mineWatched(rig, tabs) {
     await sleep(SETTLE_MS);
-    const [begin, first] = [Date.now(), rig.shares.length];
-    counter.bytes = 0;
+    const begin = Date.now();
+    tabs.forEach(({ counter }) => { counter.bytes = 0; });
     for (let i = 1; Date.now() - begin < SECONDS * 1000; i++) {
-        await (i % SHARES_PER_LINK === 0 ? rig.link() : rig.grain());
+        await (i % SHARES_PER_LINK === 1 ? findLink(rig) : rig.grain());
         await sleep(begin + i * SHARE_MS - Date.now());
     }
-    const dayMb = counter.bytes / 1e6 * 86400000 / (Date.now() - begin);
-    await sleep(SETTLE_MS);
-    const shownAt = await watched.page.evaluate(() => globalThis.shownAt);
-    const delays = rig.shares.map(({ sentAt }, i) => shownAt[i] - sentAt).slice(first);
-    await watched.close();
-    await scene.node.process.stop();
+    return tabs.map(({ counter }) => counter.bytes / 1e6 * 86400000 / (Date.now() - begin));
+}
+
+async function measure(browser, name, flags) {
+    const scene = await GrownScene.begin(name, { rendezvous: 0, 'log-level': 'info', ...flags });
+    const { node } = scene;
+    const rig = await scene.connect('rig', 'p2wpkh', scene.auxAddress('rig'));
+    await scene.mine([rig], 12); // fills the lists of links, blocks and payments
+    const { upcoming, aux } = await node.ask('payouts');
+    const payees = Math.min(upcoming.payees_count, aux.upcoming.payees_count);
+    checkGoal(`${name}: each coin has ${payees} addresses`, payees >= PAYEES_MIN);
+    execFileSync(node.program, ['account', 'add', ACCOUNT.name, '--role', 'admin',
+                                '--data', node.data], { input: `${ACCOUNT.password}\n` });
+    const [pages, tabs, dayMb, delays] = [await pagesOf(scene, rig), [], {}, []];
+    while (tabs.length < TABS)
+        tabs.push(await openTab(browser, scene, flags['http-public'] === 1));
+    for (let at = 0; at < pages.length; at += TABS) {
+        const shown = pages.slice(at, at + TABS), first = rig.shares.length;
+        await Promise.all(shown.map(([, hash], i) => tabs[i].watched.goTo(hash)));
+        const { page } = tabs[0].watched;
+        if (at === 0)
+            await page.evaluate(watchShares);
+        const traffic = await mineWatched(rig, tabs);
+        shown.forEach(([title], i) => { dayMb[title] = traffic[i]; });
+        if (at > 0)
+            continue;
+        await sleep(SETTLE_MS);
+        const shownAt = await page.evaluate(() => globalThis.shownAt);
+        delays.push(...rig.shares.map(({ sentAt }, i) => shownAt[i] - sentAt).slice(first));
+    }
+    await Promise.all(tabs.map(({ watched }) => watched.close()));
+    await node.process.stop();
     return { dayMb, delayS: delays.reduce((sum, ms) => sum + ms) / delays.length / 1000 };
 }
 
@@ -85,12 +157,18 @@ await script('open_overview', () => withBrowser(async (browser) => {
         const both = await Promise.all([measure(browser, `own-${isPublic}`, flags),
             program && measure(browser, `baseline-${isPublic}`, { ...flags, program })]);
         const cells = (show) => both.map((each) => (each ? show(each) : ''));
-        rows.push([`${who}: traffic a day`, ...cells(({ dayMb }) => `${dayMb.toFixed(0)} MB`),
-                   `at most ${DAY_MB_MAX} MB`],
-                  [`${who}: mean time until a share shows`,
+        const { dayMb: own, delayS: ownDelayS } = both[0];
+        for (const page of Object.keys(own)) {
+            const most = page === 'overview' ? DAY_MB_MAX : TIMES_OVERVIEW_MAX * own.overview;
+            const goal = `at most ${most.toFixed(0)} MB`;
+            rows.push([`${who}: traffic a day, ${page}`,
+                       ...cells(({ dayMb }) => `${dayMb[page].toFixed(0)} MB`), goal]);
+            checkGoal(`${who}, ${page}: ${own[page].toFixed(0)} MB a day, ${goal}`,
+                      own[page] <= most);
+        }
+        rows.push([`${who}: mean time until a share shows`,
                    ...cells(({ delayS }) => `${delayS.toFixed(1)} s`), '']);
-        checkGoal(`${who}: at most ${DAY_MB_MAX} MB a day`, both[0].dayMb <= DAY_MB_MAX);
-        check(`${who}: the page shows every share`, both[0].delayS > 0);
+        check(`${who}: the page shows every share`, ownDelayS > 0);
     }
     console.log(rows.map((row) => `| ${row.join(' | ')} |`).join('\n'));
 }));
