@@ -20,7 +20,8 @@ void node_client_close(struct node_client *client); // accepts NULL
 // Begins the request {"command": ...}; the caller may write more members.
 struct json_writer *node_client_request(struct node_client *client, const char *command);
 // Sends the request and waits. Returns the answer, to be freed with json_free; its text stays valid
-// until the next request. NULL with an error, also if the node answers with one.
+// until the next request. NULL with an error, also if the node answers with one. Warns on
+// standard error of a change that is not on the disk.
 struct json *node_client_answer(struct node_client *client, struct error *error);
 // Sends a request that has only a command, and waits as node_client_answer does.
 struct json *node_client_get(struct node_client *client, const char *command, struct error *error);

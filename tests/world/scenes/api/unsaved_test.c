@@ -4,6 +4,7 @@
 #include "tests/world/actors/inbox.h"
 #include "tests/world/actors/scene.h"
 #include "tests/world/client.h"
+#include "tests/world/command.h"
 
 #define ONLY_V1  "one protocol is enough"
 #define STRANGER "{'address':'192.0.2.7'}"
@@ -144,6 +145,16 @@ WORLD_TEST_V1(repeated_request_is_still_unsaved, ONLY_V1)
         struct answer answer = client_post(bench.admin, "first-node", "{'state':'off'}");
         assert_false(truth_at(answer.json, "is_on_disk"));
     }
+}
+
+WORLD_TEST_V1(command_warns_of_an_unsaved_change, ONLY_V1)
+{
+    struct bench bench = begin_on_full_disk(world);
+    act(&bench, "notifications/add", NULL, "{'url':'http://hook/x'}");
+    assert_string_not_equal(shoal_try(bench.scene.node, "notify-test").error, "");
+    shoal_fill_disk(bench.scene.node, false);
+    world_advance(world, MINUTE);
+    assert_string_equal(shoal_try(bench.scene.node, "notify-test").error, "");
 }
 
 WORLD_TEST_V1(unsaved_change_that_restarts_the_node_is_answered, ONLY_V1)
