@@ -287,8 +287,8 @@ static bool test(struct settings_change *change, bool is_aux)
     }
     if (daemons->urls.count == 0 && !is_aux)
         return settings_refuse(change, 400, "url",
-                               "No %s was found on this machine. Enter its URL.",
-                               chain->daemon_product);
+                               "No %s was found on this machine. Enter its URL%s.",
+                               chain->daemon_product, local_remote_advice(chain));
     if (daemons->urls.count == 0) {
         snprintf(change->result, sizeof(change->result), "The node has no URL of %s.%s",
                  chain->daemon_product, effect);

@@ -28,6 +28,7 @@ bool daemon_client_init(struct daemon_client *client, const struct backend_daemo
     snprintf(client->shown, sizeof(client->shown), "%.127s", client->url.url);
     if (!config->is_local || !local_configured_url(params, client->other_url))
         client->other_url[0] = '\0';
+    client->remote_advice = config->is_local ? local_remote_advice(params) : NULL;
     snprintf(client->usual_url, sizeof(client->usual_url), "%.31s", client->shown);
     const char *password = config->password != NULL ? config->password : "";
     bool has_cookie_file = config->cookie_file != NULL && config->cookie_file[0] != '\0';
@@ -79,8 +80,8 @@ static void describe_refused(const struct daemon_client *client, struct error *e
               client->shown);
     if (params->daemon_site != NULL)
         error_append(error, "install it (%s) and ", params->daemon_site);
-    error_append(error, "start it%s%s, or enter its URL (set %s)", with, option,
-                 local_config_key(params));
+    error_append(error, "start it%s%s, or enter its URL (set %s)%s", with, option,
+                 local_config_key(params), client->remote_advice);
 }
 
 // A port that speaks only TLS hangs up on a plain request, or answers with an error page.

@@ -33,6 +33,7 @@ struct daemon_client {
     // Until a local daemon is found: its usual address, and another one from its configuration.
     char usual_url[LOCAL_URL_SIZE], other_url[LOCAL_URL_SIZE];
     bool is_at_other;
+    const char *remote_advice; // only if is_local
 };
 
 // False with a message in `error` if the configuration is wrong. Does not read the cookie file.

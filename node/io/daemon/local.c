@@ -72,6 +72,15 @@ bool local_configured_url(const struct chain_params *params, char url[LOCAL_URL_
     return has_port && port != params->rpc_port;
 }
 
+const char *local_remote_advice(const struct chain_params *params)
+{
+    char host[VALUE_SIZE] = "localhost";
+    read_setting(params, "rpcconnect", host);
+    return strcmp(host, "localhost") == 0 || strncmp(host, "127.", 4) == 0
+               ? ""
+               : ", because shoal does not follow rpcconnect in its configuration file";
+}
+
 // folder: that of the network in the daemon's data directory.
 static void home_cookie_path(const struct chain_params *params, const char *folder, char *path,
                              size_t size)

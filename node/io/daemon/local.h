@@ -13,9 +13,11 @@
 
 void local_url(const struct chain_params *params, char url[LOCAL_URL_SIZE]);
 // The address with the rpcport of the daemon's configuration file in the home directory; false if
-// that is the usual one. Blocks on the disk. rpcconnect is not followed, because the search would
-// send all logins of this machine there.
+// that is the usual one. Blocks on the disk.
 bool local_configured_url(const struct chain_params *params, char url[LOCAL_URL_SIZE]);
+// Words to follow "enter its URL" if that file has rpcconnect with another host, else "". The
+// search stays on this machine, because it tries all logins that it finds here. Blocks on the disk.
+const char *local_remote_advice(const struct chain_params *params);
 // The word in the names of the daemon's directories: "bitcoin" for bitcoind.
 void local_coin_word(const struct chain_params *params, char word[LOCAL_WORD_SIZE]);
 // Usual path i of the cookie file, i < LOCAL_COOKIES_COUNT. The second is the configuration file in

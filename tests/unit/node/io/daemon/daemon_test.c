@@ -413,7 +413,7 @@ static bool is_sought_in_vain(struct harness *harness)
 }
 
 // Daemon 0 has the usual port, and daemon 1 that of bitcoin.conf. Neither runs.
-static struct test_folder start_search(struct harness *harness)
+static struct test_folder start_search(struct harness *harness, const char *host)
 {
     const struct test_folder home = test_folder_new();
     char path[TEST_PATH_SIZE];
@@ -425,7 +425,7 @@ static struct test_folder start_search(struct harness *harness)
     assert_int_equal(mkdir(path, 0700), 0);
     test_folder_file(&home, ".bitcoin/bitcoin.conf", path);
     FILE *file = fopen(path, "w");
-    fprintf(file, "[regtest]\nrpcport=%u\n", (unsigned)harness->ports[1]);
+    fprintf(file, "rpcconnect=%s\n[regtest]\nrpcport=%u\n", host, (unsigned)harness->ports[1]);
     fclose(file);
     harness_kill(harness, 0);
     harness_kill(harness, 1);
@@ -437,17 +437,30 @@ static struct test_folder start_search(struct harness *harness)
 UNIT_TEST(local_daemon_is_found_at_the_port_of_its_configuration)
 {
     struct harness harness;
-    const struct test_folder home = start_search(&harness);
+    const struct test_folder home = start_search(&harness, "127.0.0.1");
     harness_revive(&harness, 1, 3, 0);
     harness_run_until(&harness, has_work);
     harness_clear(&harness);
     test_folder_remove(&home);
 }
 
+UNIT_TEST(failed_search_names_the_setting_for_another_host_that_it_does_not_follow)
+{
+    static const char *const hosts[] = {"daemon.invalid", "127.0.0.1", "localhost"};
+    for (size_t i = 0; i < 3; i++) {
+        struct harness harness;
+        const struct test_folder home = start_search(&harness, hosts[i]);
+        const struct error error = harness_daemon_view(&harness, 0).error;
+        assert_int_equal(strstr(error.text, "rpcconnect") != NULL, i == 0);
+        harness_clear(&harness);
+        test_folder_remove(&home);
+    }
+}
+
 UNIT_TEST(daemon_at_the_usual_port_is_found_and_kept_despite_that_configuration)
 {
     struct harness harness;
-    const struct test_folder home = start_search(&harness);
+    const struct test_folder home = start_search(&harness, "127.0.0.1");
     harness_revive(&harness, 0, 3, 0);
     harness_run_until(&harness, has_work);
     harness_kill(&harness, 0);
