@@ -116,6 +116,14 @@ static void note_share(struct books *books, const struct stratum_checked_share *
         ledger_add_pair(books->ledger, checked->share->payee);
 }
 
+// A login makes no address the owner's, but the tax file names it.
+static void note_login(struct books *books, const struct stratum_session_view *miner)
+{
+    miner_book_connected(books->miner_book, miner, now_of(books));
+    if (!miner->is_guest && miner->aux_payout != NULL)
+        ledger_add_pair(books->ledger, &(struct payee){.aux = *miner->aux_payout});
+}
+
 void books_apply(struct books *books, const struct event *event)
 {
     if (event->kind == EVENT_SHARE)
@@ -123,7 +131,7 @@ void books_apply(struct books *books, const struct event *event)
     else if (event->kind == EVENT_GRAIN && books->ledger != NULL)
         note_grain(books, event->grain);
     else if (event->kind == EVENT_MINER_UP)
-        miner_book_connected(books->miner_book, event->miner, now_of(books));
+        note_login(books, event->miner);
     else if (event->kind == EVENT_MINER_DOWN && event->is_sent_away)
         miner_book_sent_away(books->miner_book, event->miner->channel, now_of(books));
     else if (event->kind == EVENT_MINER_DOWN)

@@ -47,6 +47,7 @@ enum record_kind {
     RECORD_PAYMENT,         // books/payments/payments.h
     RECORD_PAIR,            // books/payments/payments.h
     RECORD_REVERSE_PAIR,    // books/payments/payments.h
+    RECORD_AUX_LOGIN,       // books/payments/payments.h
     RECORD_UNPAIRED,        // books/payments/payments.h
     RECORD_COINBASE,        // books/payments/coinbases.h
     RECORD_COINBASE_SEARCH, // books/payments/coinbases.h

@@ -246,7 +246,10 @@ enum found document_find_miner(const struct document_sources *sources,
             see_miner(sources, &last, row);
         }
     }
-    return row->has_miner ? FOUND_YES : FOUND_NO;
+    enum found login =
+        row->has_logged_in ? FOUND_YES : payments_find_aux_login(sources->store, row->payee.script);
+    row->has_logged_in = login == FOUND_YES;
+    return login == FOUND_NO && row->has_miner ? FOUND_YES : login;
 }
 
 static void put_page_payees(struct sink *sink, const void *parent)

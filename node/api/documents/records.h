@@ -34,10 +34,10 @@ const char *document_coin_label(const struct document_sources *sources, enum coi
 struct document_paid_payee {
     struct view_payee payee;
     bool has_miner, is_known_here;
-    bool has_logged_in; // one of its miners has, with or without a share
+    bool has_logged_in; // the address or one of its miners has, with or without a share
     bool is_own;        // one of its miners is known here, and is no guest
 };
-// Sets the other members from `payee`. FOUND_NO: the records name no miner for that address.
+// Sets the other members from `payee`. FOUND_NO: the records have neither a miner nor a login.
 MUST_USE enum found document_find_miner(const struct document_sources *sources,
                                         struct document_paid_payee *row);
 

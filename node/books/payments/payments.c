@@ -240,8 +240,18 @@ void payments_add_pair(struct store *store, const struct payee *payee)
 {
     if (store == NULL || payee->aux.size == 0)
         return;
+    if (payee->payout.size == 0) {
+        record_put(store, RECORD_AUX_LOGIN, (struct bytes_view){payee->aux.bytes, payee->aux.size},
+                   RECORD_NO_KEY);
+        return;
+    }
     put_pair(store, RECORD_PAIR, &payee->payout, &payee->aux);
     put_pair(store, RECORD_REVERSE_PAIR, &payee->aux, &payee->payout);
+}
+
+enum found payments_find_aux_login(struct store *store, const struct script *aux)
+{
+    return record_any(store, RECORD_AUX_LOGIN, (struct bytes_view){aux->bytes, aux->size});
 }
 
 static MUST_USE enum found read_pairs(struct store *store, enum record_kind kind,

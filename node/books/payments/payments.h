@@ -66,7 +66,10 @@ MUST_USE enum found payments_read_payees(struct store *store, enum coin coin,
 // Records that a miner has named these two addresses together:
 //   RECORD_PAIR           size of payout || payout || size of aux || aux -> version
 //   RECORD_REVERSE_PAIR   size of aux || aux || size of payout || payout -> version
+// Without a payout script, it records only that a login has named the auxiliary one:
+//   RECORD_AUX_LOGIN      aux -> nothing
 void payments_add_pair(struct store *store, const struct payee *payee);
+MUST_USE enum found payments_find_aux_login(struct store *store, const struct script *aux);
 // Reads the auxiliary scripts that were ever named with a payout script, as above.
 MUST_USE enum found payments_read_aux_scripts(struct store *store, const struct script *payout,
                                               const struct script *after,

@@ -184,7 +184,16 @@ WORLD_TEST(login_with_the_address_of_the_owner_adds_no_auxiliary_address)
     rig_submit(both.scene.rig, SHARE_PLAIN);
     struct rig *rig = rig_new(node, &(struct rig_options){.name = "ana.two", .aux_name = "ben"});
     assert_true(rig_connect(rig));
-    assert_null(strstr(shoal_run(node, "payouts --csv"), both.aux_txid));
+    for (int starts = 0; starts < 2; starts++) {
+        const struct command_output output = shoal_try(node, "payouts --csv --format koinly");
+        assert_contains(output.error, rig_aux_address(rig));
+        assert_null(strstr(shoal_run(node, "payouts --csv"), both.aux_txid));
+        rig_disconnect(rig);
+        shoal_stop(node);
+        shoal_start(node);
+        scene_await_work(node);
+    }
+    assert_true(rig_connect(rig));
     rig_submit(rig, SHARE_PLAIN);
     assert_contains(shoal_run(node, "payouts --csv"), both.aux_txid);
 }
