@@ -97,7 +97,12 @@ struct MHD_Response *http_parts_begin(struct http_connection *connection, struct
     uint64_t size = is_last ? first->size : MHD_SIZE_UNKNOWN;
     reset_at_close(connection, true);
     set_part(connection, first, is_last);
-    return MHD_create_response_from_callback(size, BLOCK_SIZE, give_part, connection, NULL);
+    struct MHD_Response *response =
+        MHD_create_response_from_callback(size, BLOCK_SIZE, give_part, connection, NULL);
+    // libmicrohttpd 0.9.75 sends a last chunk even for HEAD, and it passes for the next answer.
+    if (response != NULL && !is_last && connection->request.method == HTTP_HEAD)
+        MHD_set_response_options(response, MHD_RF_HTTP_1_0_COMPATIBLE_STRICT, MHD_RO_END);
+    return response;
 }
 
 void http_parts_add(struct http_core *core, uint64_t ticket, struct http_body *body, bool is_last)

@@ -459,6 +459,20 @@ UNIT_TEST(broken_answer_ends_with_a_reset_because_old_clients_have_no_chunks, se
     }
 }
 
+UNIT_TEST(head_of_an_answer_in_parts_is_followed_by_no_chunk, set_up, tear_down)
+{
+    struct fixture *fixture = *state;
+    size_t size;
+    int client = dial(fixture);
+    say(client, "HEAD /parts HTTP/1.1\r\nHost: localhost\r\n\r\n" GET("/next"));
+    char *text = hear(fixture, client, "/next 0 ", &size);
+    const char *rest = strstr(text, "\r\n\r\n") + 4;
+    assert_non_null(strstr(text, " 200 "));
+    assert_true(rest[0] == '\0' || strncmp(rest, "HTTP/", 5) == 0);
+    free(text);
+    close(client);
+}
+
 UNIT_TEST(clients_that_do_not_read_their_answers_give_way, set_up, tear_down)
 {
     struct fixture *fixture = *state;
