@@ -134,7 +134,12 @@ struct miner_times miner_book_times(const struct miner_book *book, const struct 
     if (group == NULL || book->groups_count == 0)
         return (struct miner_times){0};
     const struct tally *tally = worker == NULL ? &group->tally : &worker->tally;
-    return (struct miner_times){came_at_s(tally, span->now), wall_seconds(tally->share_at)};
+    int64_t share_ms = tally->share_at.ms;
+    for (size_t i = 0; group == book->whole && i < book->groups_count; i++) {
+        if (book->groups[i]->tally.share_at.ms > share_ms)
+            share_ms = book->groups[i]->tally.share_at.ms;
+    }
+    return (struct miner_times){came_at_s(tally, span->now), share_ms / 1000};
 }
 
 static int64_t clamp(int64_t value, int64_t low, int64_t high)

@@ -65,6 +65,19 @@ UNIT_TEST(history_of_the_node_begins_with_its_first_miner, set_up, tear_down)
     }
 }
 
+UNIT_TEST(history_of_the_node_ends_with_the_last_share_of_any_address, set_up, tear_down)
+{
+    struct fixture *fixture = *state;
+    mine(fixture, 45);
+    judge(fixture, 2, STRATUM_ACCEPTED, 3);
+    for (int i = 0; i < 2; i++) {
+        pass_s(fixture, 100);
+        const struct miner_span span = {.now = fixture->now};
+        assert_int_equal(miner_book_times(fixture->book, NULL, &span).share_at, BEGIN_S + 45);
+        restart(fixture, 10);
+    }
+}
+
 UNIT_TEST(restart_keeps_the_last_hour_and_shows_the_stop, set_up, tear_down)
 {
     struct fixture *fixture = *state;
