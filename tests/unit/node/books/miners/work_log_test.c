@@ -815,3 +815,21 @@ UNIT_TEST(statements_stay_exact_in_any_order_of_failures, set_up, tear_down)
         open_book(fixture);
     }
 }
+
+// The last address is moved right behind the key, where only a visit of all addresses finds it.
+UNIT_TEST(step_to_the_next_work_of_a_day_visits_only_its_neighbours, set_up, tear_down)
+{
+    struct fixture *fixture = *state;
+    for (uint32_t i = 1; i <= 4; i++) {
+        connect_as(fixture, i, 2 * i, "a");
+        submit(fixture, i, 2 * i, "a");
+    }
+    struct work_address *last = fixture->book->days->table.sorted[3];
+    struct work_key key = {today(fixture), maker_script(2)};
+    const struct script neighbour = maker_script(4);
+    last->payout = maker_script(3);
+    const enum found found = work_days_next(fixture->book->days, &key);
+    last->payout = maker_script(8);
+    assert_int_equal(found, FOUND_YES);
+    assert_true(script_equal(&key.payout, &neighbour));
+}
