@@ -7,9 +7,10 @@
 #include "node/view/work/hashrate.h"
 #include "node/view/state.h"
 
-#define SPACING_BLOCKS 100 // over which the pace of a chain for development is measured
-#define RATE_LINKS     60  // over which the hashrate of the pool is measured
-#define SHORT_PAUSE_S  300 // ten usual times between links, or a restart
+#define SPACING_BLOCKS  100          // over which the pace of a chain for development is measured
+#define RATE_LINKS      60           // over which the hashrate of the pool is measured
+#define SHORT_PAUSE_S   300          // ten usual times between links, or a restart
+#define SURELY_MATURE_S (30 * 86400) // each coin needs less than a day
 // Dogecoin's difficulty changes with each block, but by much less than this factor within weeks.
 #define CLAIM_EASIER_MAX 16
 
@@ -114,8 +115,9 @@ struct view_maturity view_paid_maturity(const struct view *view, enum coin coin,
     }
     const struct ledger *ledger = view->books->ledger;
     struct view_maturity maturity = by_depth(view, coin, height);
-    // The tip may be too low, but a block is at least as deep as a later one.
-    if (!view_is_mature(maturity) && ledger_has_mature_from(ledger, coin, height))
+    // The tip may be too low. The block's age then decides, or the depth of a later block.
+    bool is_old = wall_seconds(view_now(view).wall) - time >= SURELY_MATURE_S;
+    if (!view_is_mature(maturity) && (is_old || ledger_has_mature_from(ledger, coin, height)))
         return mature(ledger_maturity(ledger, coin, height));
     return maturity;
 }

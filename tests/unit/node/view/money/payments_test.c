@@ -232,10 +232,12 @@ UNIT_TEST(payment_of_either_source_is_mature_from_when_the_daemon_names_its_bloc
     assert_both_sources_have(fixture, block, "mature");
 }
 
-static bool is_mature_without_block(const struct node_fixture *fixture, int64_t height)
+static bool is_mature_without_block(const struct node_fixture *fixture, int64_t height,
+                                    int64_t age_days)
 {
     const struct script payout = maker_script(1);
-    const struct payment payment = {.id = {{9}}, .height = height};
+    const int64_t time_s = wall_seconds(view_now(fixture->node.view).wall) - age_days * 86400;
+    const struct payment payment = {.id = {{9}}, .height = height, .time = (uint32_t)time_s};
     return view_is_mature(
         view_recorded_payment(fixture->node.view, COIN_OWN, &payout, &payment).maturity);
 }
@@ -251,11 +253,20 @@ UNIT_TEST(payment_below_a_mature_block_is_mature_before_the_daemon_answers,
                                        .is_solo = true};
     struct ledger_block *block = ledger_add_found(fixture->node.books.ledger, &facts);
     node_fixture_place(fixture, block, 1);
-    assert_false(is_mature_without_block(fixture, 4));
+    assert_false(is_mature_without_block(fixture, 4, 0));
     node_fixture_place(fixture, block, 1000);
     node_fixture_reopen_ledger(fixture);
-    assert_true(is_mature_without_block(fixture, 4));
-    assert_false(is_mature_without_block(fixture, 6));
+    assert_true(is_mature_without_block(fixture, 4, 0));
+    assert_false(is_mature_without_block(fixture, 6, 0));
+}
+
+UNIT_TEST(old_payment_is_mature_while_the_daemon_catches_up, node_fixture_set_up_merged,
+          node_fixture_tear_down)
+{
+    struct node_fixture *fixture = *state;
+    ledger_set_tip(fixture->node.books.ledger, COIN_OWN, &(struct chain_query_tip){.height = 5});
+    assert_true(is_mature_without_block(fixture, 900, 30));
+    assert_false(is_mature_without_block(fixture, 900, 29));
 }
 
 static void count_payment(void *count, const struct view_payment *payment)
