@@ -277,17 +277,23 @@ static void note_import(struct payment_csv *file)
         note_imported_values(file, coin);
 }
 
-static void note_sheet_values(struct payment_csv *file, enum coin coin)
+// A plain download gets no such note, because programs take one for a defect in the records.
+static void note_values(struct payment_csv *file, enum coin coin)
 {
     const struct prices *prices = &file->prices[coin];
-    if (prices->currency != NULL)
+    const bool is_sheet = file->csv.form != CSV_PLAIN;
+    char advice[100] = "they are older than its first price";
+    if (is_sheet && prices->currency != NULL)
         payment_csv_add_note(file, "Prices and values of %s are in %s.", file->labels[coin],
                              prices->currency);
-    if (prices->count > 0 && file->unpriced[coin] > 0)
-        payment_csv_add_note(file,
-                             "Payments of %s without a price have an empty value (%zu): they are "
-                             "older than its first price.",
-                             file->labels[coin], file->unpriced[coin]);
+    if (file->unpriced[coin] == 0 || !(is_sheet || file->is_of_command))
+        return;
+    if (prices->count == 0)
+        snprintf(advice, sizeof(advice),
+                 file->is_of_command ? "add --price %s=PRICE" : "give a price for %s, too",
+                 file->labels[coin]);
+    payment_csv_add_note(file, "Payments of %s without a price have an empty value (%zu): %s.",
+                         file->labels[coin], file->unpriced[coin], advice);
 }
 
 static void note_old_prices(struct payment_csv *file, enum coin coin)
@@ -370,8 +376,8 @@ void payment_csv_write(struct payment_csv *file, struct buffer *out)
     if (file->program != TAX_PROGRAM_NONE)
         note_import(file);
     for (enum coin coin = COIN_OWN; coin < COINS_RECORDED_MAX; coin++) {
-        if (file->csv.form != CSV_PLAIN)
-            note_sheet_values(file, coin);
+        if (file->program == TAX_PROGRAM_NONE)
+            note_values(file, coin);
         note_old_prices(file, coin);
         note_unused_lines(file, coin);
     }

@@ -46,6 +46,7 @@ struct payment_csv {
     // If no coin has prices, the file omits the columns price and value.
     struct prices prices[COINS_RECORDED_MAX];
     void (*drain)(struct buffer *out); // may take the text after each row; NULL: none
+    bool is_of_command;                // the notes are for the user of a command
     bool only_counts;                  // rows count for the notes, but are not written
     int64_t mature_at_s;               // when all added payments should be mature; 0: they are
     // The added rows that are not written yet

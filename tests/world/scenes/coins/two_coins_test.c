@@ -144,7 +144,10 @@ WORLD_TEST(price_belongs_to_one_coin)
     assert_priced(&paid, one.out, 0, "90");
     assert_priced(&paid, one.out, 1, NULL);
     assert_contains(one.error, "empty value (1): add --price devchain-aux=PRICE");
-    assert_contains(one.out, download(scene, address, "price=90"));
+    const char *file = download(scene, address, "price=90"), *note = strstr(file, "\"Note: ");
+    assert_non_null(note);
+    assert_contains(note, "empty value (1)");
+    assert_contains(one.out, world_text(world, "%.*s", (int)(note - file), file));
 
     struct command_output both =
         shoal_try(scene->node, "payouts --csv %s --price DOGE=0.2 --price 90", address);
