@@ -368,7 +368,7 @@ static void put_payments(const struct document_sources *sources, struct document
     }
     if (document_stepped(call, paid->is_done))
         document_found(call,
-                       payment_walk_add_txids(sources->store, paid->payees[0].coin, &page->rows));
+                       payment_walk_add_txids(sources->store, &paid->payees[0].walk, &page->rows));
     if (call->status == 200)
         SINK_PUT(sink, page);
 }

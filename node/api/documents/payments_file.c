@@ -15,6 +15,7 @@
 #include "node/view/node/node.h"
 
 #define WHOLE_SIZE_MAX (32u << 10) // a larger file is sent in parts
+#define STRANGERS_MAX  50          // seeks that cost about as much as a list of all miners
 
 static_assert(ADDRESS_SIZE_MAX <= PAYMENT_CSV_ADDRESS_SIZE, "a row holds any address");
 
@@ -134,6 +135,7 @@ static void read_address_page(const struct document_sources *sources, struct doc
 struct own_miners {
     const struct document_sources *sources;
     enum coin coin;
+    size_t strangers;
     struct document_scripts known;
 };
 
@@ -142,32 +144,24 @@ static bool is_script_before(const void *item, const void *key)
     return payments_compare_scripts(item, key) < 0;
 }
 
-static enum found filter_payouts(void *context, const struct script *script, struct script *next)
+// Accepts the addresses of this node's miners in either coin. An auxiliary address without any
+// recorded miner usually belongs to another shoal pool. Only a page that meets many addresses of
+// strangers lists the miners, to seek past the others.
+static enum found filter_miners(void *context, const struct script *script, struct script *next)
 {
-    const struct document_scripts *known = &((const struct own_miners *)context)->known;
+    struct own_miners *miners = context;
+    struct document_scripts *known = &miners->known;
+    struct document_paid_payee payee = {.payee = {miners->coin, script}};
+    enum found found = document_find_miner(miners->sources, &payee);
+    if (found != FOUND_YES || payee.is_known_here || payee.has_logged_in)
+        return found;
+    if (document_coins_is_aux(miners->sources, miners->coin) || ++miners->strangers < STRANGERS_MAX)
+        return FOUND_NO;
+    if (miners->strangers == STRANGERS_MAX)
+        document_list_known_here(miners->sources, known);
     size_t i = sorted_index(script, known->items, known->count, sizeof(*script), is_script_before);
     *next = i < known->count ? known->items[i] : (struct script){.size = 0};
-    return script_equal(next, script) ? FOUND_YES : FOUND_NO;
-}
-
-// Accepts the auxiliary addresses that are paired with a miner of this node. An address without any
-// recorded miner usually belongs to another shoal pool.
-static enum found filter_by_pairs(void *context, const struct script *script, struct script *next)
-{
-    const struct own_miners *miners = context;
-    struct document_paid_payee payee = {.payee = {miners->coin, script}};
-    (void)next;
-    enum found found = document_find_miner(miners->sources, &payee);
-    return found == FOUND_YES && !payee.is_known_here && !payee.has_logged_in ? FOUND_NO : found;
-}
-
-static payment_walk_filter *choose_filter(struct own_miners *miners, enum coin coin)
-{
-    miners->coin = coin;
-    if (document_coins_is_aux(miners->sources, coin))
-        return filter_by_pairs;
-    document_list_known_here(miners->sources, &miners->known);
-    return filter_payouts;
+    return FOUND_NO;
 }
 
 static void add_guest(const struct document_sources *sources, struct view_payee payee,
@@ -252,7 +246,8 @@ static void read_miners_page(const struct document_sources *sources, struct docu
     const struct api_value *after = document_value(call, "after");
     struct document_period period;
     struct own_miners miners = {.sources = sources};
-    struct payment_walk walk = {.context = &miners};
+    struct payment_walk walk = {.context = &miners,
+                                .txids = ledger_export_txids(sources->books->ledger)};
     if (!document_period_read(call, &period))
         return;
     document_period_bounds(&period, &walk.since_s, &walk.end_s);
@@ -261,8 +256,8 @@ static void read_miners_page(const struct document_sources *sources, struct docu
         return;
     }
     page->omits_guests = strcmp(document_value(call, "miners")->text, "own") == 0;
-    if (strcmp(document_value(call, "miners")->text, "all") != 0)
-        walk.filter = choose_filter(&miners, walk.coin);
+    miners.coin = walk.coin;
+    walk.filter = strcmp(document_value(call, "miners")->text, "all") == 0 ? NULL : filter_miners;
     page->scope = scope_of(sources, call, walk.filter == NULL);
     add_miners(sources, call, &walk, page);
     for (enum coin coin = COIN_OWN; coin < COINS_RECORDED_MAX; coin++) {

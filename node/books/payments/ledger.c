@@ -62,6 +62,7 @@ void ledger_free(struct ledger *ledger)
     }
     hash_set_clear(&ledger->pairs);
     earlier_book_clear(&ledger->earlier);
+    free(ledger->export_txids);
     free(ledger);
 }
 
@@ -242,4 +243,9 @@ int64_t ledger_tip_height(const struct ledger *ledger, enum coin coin)
 const struct earlier_book *ledger_earlier(const struct ledger *ledger)
 {
     return &ledger->earlier;
+}
+
+struct known_txid **ledger_export_txids(struct ledger *ledger)
+{
+    return &ledger->export_txids;
 }

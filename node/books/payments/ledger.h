@@ -275,6 +275,7 @@ MUST_USE enum found ledger_read_gaps(struct store *store, enum coin coin, int64_
 // if the store cannot be read.
 bool ledger_read_scanned(struct store *store, enum coin coin, int64_t *until_s);
 const struct earlier_book *ledger_earlier(const struct ledger *ledger);
+struct known_txid **ledger_export_txids(struct ledger *ledger); // for payment_walk.h
 
 // The average number of hashes for a block with these bits; 0 if they are invalid.
 double ledger_block_work(uint32_t bits);

@@ -139,6 +139,7 @@ struct ledger {
     bool are_pairs_checked;
     struct coin_book books[COINS_COUNT];
     struct earlier_book earlier;
+    struct known_txid *export_txids;
     // New shares with false auxiliary bits, whose hashes are still to be read.
     struct suspect_share {
         struct hash256 id;

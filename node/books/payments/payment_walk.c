@@ -14,8 +14,7 @@
 #define COUNT_GROWTH 8
 #define COUNT_MAX    512
 
-#define MARGIN_S  PAYMENT_WALK_MARGIN_S
-#define WITNESSES PAYMENT_WALK_WITNESSES
+#define KNOWN_MAX (1 << 17) // txids of one export: 8 MB at most
 
 struct walking {
     struct payment_walk *walk;
@@ -26,7 +25,7 @@ struct walking {
     bool has_jumped, is_late;
     // Consecutive payments of one script that are far before or after the period.
     size_t early, later;
-    uint32_t heights[WITNESSES]; // of the last early ones
+    uint32_t heights[PAYMENTS_WITNESSES]; // of the last early ones
 };
 
 // Moves the cursor to the first payment of this script at this height or above. UINT32_MAX passes
@@ -81,18 +80,20 @@ static enum found filter_script(void *context, const struct script *script, stru
     return script_equal(context, script) ? FOUND_YES : FOUND_NO;
 }
 
-// Narrows the heights that can belong to the period, after WITNESSES payments in a row whose times
-// are far outside it.
+// Narrows the heights that can belong to the period, after several payments in a row far outside
+// it.
 static void learn_heights(struct walking *walking, const struct payment *payment)
 {
     struct payment_walk *walk = walking->walk;
-    walking->early = (int64_t)payment->time + MARGIN_S < walk->since_s ? walking->early + 1 : 0;
-    walking->later = (int64_t)payment->time - MARGIN_S >= walk->end_s ? walking->later + 1 : 0;
-    walking->heights[walking->early % WITNESSES] = (uint32_t)payment->height;
-    if (walking->early >= WITNESSES)
-        walk->cursor.height_min = walking->heights[(walking->early + 1) % WITNESSES];
+    walking->early =
+        (int64_t)payment->time + PAYMENTS_MARGIN_S < walk->since_s ? walking->early + 1 : 0;
+    walking->later =
+        (int64_t)payment->time - PAYMENTS_MARGIN_S >= walk->end_s ? walking->later + 1 : 0;
+    walking->heights[walking->early % PAYMENTS_WITNESSES] = (uint32_t)payment->height;
+    if (walking->early >= PAYMENTS_WITNESSES)
+        walk->cursor.height_min = walking->heights[(walking->early + 1) % PAYMENTS_WITNESSES];
     // The file of one address is the one to trust, and reading on costs it little.
-    if (walking->later >= (walk->filter == filter_script ? COUNT_MAX : WITNESSES))
+    if (walking->later >= (walk->filter == filter_script ? COUNT_MAX : PAYMENTS_WITNESSES))
         walk->cursor.height_max = (uint32_t)payment->height;
 }
 
@@ -154,7 +155,7 @@ static bool count_early(void *context, struct bytes_view key, struct bytes_view 
     struct payment payment;
     walking->early += payments_decode(key, value, &script, &payment) &&
                       script_equal(&script, &walking->wanted) &&
-                      (int64_t)payment.time + MARGIN_S < walking->walk->since_s;
+                      (int64_t)payment.time + PAYMENTS_MARGIN_S < walking->walk->since_s;
     return true;
 }
 
@@ -172,10 +173,11 @@ static void skip_early(struct store *store, struct walking *walking)
         walking->early = 0;
         enum found found = record_each(store, &(struct record_walk){.kind = RECORD_PAYMENT,
                                                                     .from = {bytes, key.size},
-                                                                    .count_max = WITNESSES,
+                                                                    .count_max = PAYMENTS_WITNESSES,
                                                                     .visitor = count_early,
                                                                     .context = walking});
-        *(found == FOUND_YES && walking->early == WITNESSES ? &cursor->height_min : &high) = middle;
+        *(found == FOUND_YES && walking->early == PAYMENTS_WITNESSES ? &cursor->height_min
+                                                                     : &high) = middle;
     }
     walking->early = 0;
 }
@@ -188,19 +190,35 @@ static int compare_heights(const void *a, const void *b)
     return memcmp(left->id.bytes, right->id.bytes, sizeof(left->id.bytes));
 }
 
+struct known_txid {
+    struct hash256 block, txid;
+};
+
 // The addresses of a page are paid by the same blocks, so one pass over the records of these blocks
 // completes all payments.
-enum found payment_walk_add_txids(struct store *store, enum coin coin, struct payment_list *list)
+enum found payment_walk_add_txids(struct store *store, const struct payment_walk *walk,
+                                  struct payment_list *list)
 {
-    struct payment *sorted = memory_copy(list->items, list->count * sizeof(*sorted));
-    qsort(sorted, list->count, sizeof(*sorted), compare_heights);
-    enum found found = coinbases_complete(store, coin, sorted, list->count);
+    struct known_txid *known = walk->txids == NULL ? NULL : *walk->txids;
+    struct payment *missing = memory_new(list->count, sizeof(*missing));
+    size_t count = 0;
     for (size_t i = 0; i < list->count; i++) {
-        const struct payment *same =
-            bsearch(&list->items[i], sorted, list->count, sizeof(*sorted), compare_heights);
-        list->items[i].txid = same->txid;
+        struct payment *at = &list->items[i];
+        if (known != NULL && hash_equal(&known[at->height % KNOWN_MAX].block, &at->id))
+            at->txid = known[at->height % KNOWN_MAX].txid;
+        if (hash_is_zero(&at->txid))
+            missing[count++] = *at;
     }
-    free(sorted);
+    qsort(missing, count, sizeof(*missing), compare_heights);
+    enum found found = coinbases_complete(store, walk->coin, missing, count);
+    for (size_t i = 0; i < list->count; i++) {
+        struct payment *at = &list->items[i];
+        const struct payment *same = bsearch(at, missing, count, sizeof(*at), compare_heights);
+        at->txid = same != NULL ? same->txid : at->txid;
+        if (known != NULL)
+            known[at->height % KNOWN_MAX] = (struct known_txid){at->id, at->txid};
+    }
+    free(missing);
     return found;
 }
 
@@ -210,9 +228,9 @@ static MUST_USE enum found may_have_payments(struct store *store, const struct p
 {
     if (walk->cursor.key_size > 1)
         return FOUND_YES;
-    return coinbases_may_have_time(store, walk->coin,
-                                   walk->since_s > 0 ? walk->since_s - MARGIN_S : 0,
-                                   walk->end_s < UINT32_MAX ? walk->end_s + MARGIN_S : INT64_MAX);
+    return coinbases_may_have_time(
+        store, walk->coin, walk->since_s > 0 ? walk->since_s - PAYMENTS_MARGIN_S : 0,
+        walk->end_s < UINT32_MAX ? walk->end_s + PAYMENTS_MARGIN_S : INT64_MAX);
 }
 
 enum found payment_walk_read(struct store *store, struct payment_walk *walk,
@@ -250,9 +268,14 @@ enum found payment_walk_read(struct store *store, struct payment_walk *walk,
     bool has_moved = walk->cursor.key_size != begin.key_size ||
                      memcmp(walk->cursor.key, begin.key, begin.key_size) != 0;
     if ((walking.is_late && !has_moved) ||
-        (!walk->omits_txids &&
-         payment_walk_add_txids(store, walk->coin, &page->payments) == FOUND_LATER))
+        (!walk->omits_txids && payment_walk_add_txids(store, walk, &page->payments) == FOUND_LATER))
         return FOUND_LATER;
+    if (walk->txids != NULL && walk->is_done) {
+        free(*walk->txids);
+        *walk->txids = NULL;
+    } else if (walk->txids != NULL && *walk->txids == NULL) {
+        *walk->txids = memory_new(KNOWN_MAX, sizeof(**walk->txids));
+    }
     return page->runs_count > 0 ? FOUND_YES : FOUND_NO;
 }
 

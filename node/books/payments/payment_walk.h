@@ -14,8 +14,8 @@
 // The time of a block can be hours before that of the previous one. An earlier release also saved
 // solo payments with the time of the node's clock. A limit of heights therefore comes from
 // several payments, and is right if one of their times is.
-#define PAYMENT_WALK_MARGIN_S  (2 * 86400)
-#define PAYMENT_WALK_WITNESSES 4
+#define PAYMENTS_MARGIN_S  (2 * 86400)
+#define PAYMENTS_WITNESSES 4
 
 // Where a walk continues.
 struct payment_cursor {
@@ -35,6 +35,9 @@ struct payment_walk {
     payment_walk_filter *filter; // NULL: all scripts
     void *context;
     bool omits_txids;
+    // Keeps txids between the pages, or each payment of a long history would cost a read of the
+    // store. Walks may share it, and the last page frees it. NULL: none are kept.
+    struct known_txid **txids;
     size_t count_max; // of a page; 0: PAYMENT_WALK_PAGE_MAX
     struct payment_cursor cursor;
     bool is_done;
@@ -64,7 +67,7 @@ MUST_USE enum found payment_walk_read(struct store *store, struct payment_walk *
                                       struct payment_page *page);
 void payment_page_clear(struct payment_page *page);
 // Sets the txids that are known, of payments in any order.
-MUST_USE enum found payment_walk_add_txids(struct store *store, enum coin coin,
+MUST_USE enum found payment_walk_add_txids(struct store *store, const struct payment_walk *walk,
                                            struct payment_list *list);
 
 #endif

@@ -218,14 +218,14 @@ static bool read_page(struct store *store, struct view_paid *payee, size_t *cost
     for (size_t i = 0; i < count; i++) {
         const struct payment *payment = &page.payments.items[i];
         insert_by_time(&payee->list, payment);
-        if (i + PAYMENT_WALK_WITNESSES >= count && payment->time < oldest_s)
+        if (i + PAYMENTS_WITNESSES >= count && payment->time < oldest_s)
             oldest_s = payment->time;
     }
     payment_page_clear(&page);
     if (!is_read)
         return false;
     if (walk.is_done || count > 0)
-        payee->read_until_s = walk.is_done ? TIME_END_S : oldest_s - PAYMENT_WALK_MARGIN_S;
+        payee->read_until_s = walk.is_done ? TIME_END_S : oldest_s - PAYMENTS_MARGIN_S;
     payee->walk = walk;
     payee->total += count;
     *cost += walk.is_done ? WALK_COST + count : BATCH_COUNT;

@@ -128,6 +128,24 @@ UNIT_TEST(address_that_is_named_between_two_pages_repeats_no_row, node_fixture_s
     payment_csv_clear(&reading.file);
 }
 
+// Without a seek to the next miner, a page would end after 200 strangers.
+UNIT_TEST(file_of_the_miners_here_passes_many_strangers_in_one_page, node_fixture_set_up_merged,
+          node_fixture_tear_down)
+{
+    struct node_fixture *fixture = *state;
+    struct reading reading = {.members = "\"miners\":\"here\""};
+    for (uint32_t i = 0; i < 1000; i++)
+        pay(fixture, COIN_OWN, maker_script(i), 1, 1);
+    for (uint8_t i = 1; i <= 101; i += 50)
+        ledger_add_found(
+            fixture->node.books.ledger,
+            &(struct ledger_block){.id = {{i}}, .height = i, .payout_script = maker_script(i)});
+    assert_true(read_page(fixture, &reading));
+    assert_int_equal(reading.file.rows_count, 3);
+    assert_false(read_page(fixture, &reading)); // the auxiliary coin
+    payment_csv_clear(&reading.file);
+}
+
 static size_t count_notes(const struct payment_csv *file, const char *part)
 {
     size_t count = 0;

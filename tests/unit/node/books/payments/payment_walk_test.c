@@ -180,6 +180,31 @@ static void pay_one(struct store *store, struct script script, uint32_t height, 
     assert_true(payments_set(store, &block, true));
 }
 
+// Each address has payments of distant blocks, which share no read of their txids.
+UNIT_TEST(txid_of_a_block_is_read_once_for_all_pages)
+{
+    struct store *store = store_memory_new();
+    struct known_txid *txids = NULL;
+    struct hanging_store hanging;
+    for (uint32_t height = 1; height <= 250; height++) {
+        for (uint32_t address = 0; address < (height % 10 == 0 ? 200 : 1); address++)
+            pay_one(store, maker_script(height % 10 == 0 ? address : 255), height, BEGIN_S);
+    }
+    store_end_start(store);
+    hanging_store_delay(&hanging, store, 100000);
+    hanging.reads = 1;
+    struct payment_walk walk = {.coin = COIN_AUX, .end_s = INT64_MAX};
+    assert_int_equal(walk_all(store, walk, NULL).count, 25 * 200 + 225);
+    const size_t without = hanging.reads;
+    hanging.reads = 1;
+    walk.txids = &txids;
+    assert_int_equal(walk_all(store, walk, NULL).count, 25 * 200 + 225);
+    assert_true(hanging.reads <= without - 8 * 25);
+    assert_null(txids);
+    hanging_store_respond(&hanging, store);
+    store_close(store);
+}
+
 UNIT_TEST(period_has_its_first_second_and_not_its_end)
 {
     struct store *store = store_memory_new();
