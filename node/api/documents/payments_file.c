@@ -467,7 +467,6 @@ static struct file_pass *find_notes(const struct document_sources *sources,
         (call->accepts_parts && pass->dropped_size + pass->kept.size > WHOLE_SIZE_MAX)) {
         pass->dropped_size += pass->kept.size;
         buffer_clear(&pass->kept);
-        pass->file.only_counts = size_max == SIZE_MAX;
     }
     if (call->status != 200 || !document_stepped(call, pass->payments.paid.is_done))
         return NULL;

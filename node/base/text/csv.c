@@ -87,7 +87,7 @@ static void end_row(struct csv *csv)
 
 static bool has_column(const struct csv *csv, const struct column *column)
 {
-    return csv->form == CSV_PLAIN || column->csv_head != NULL;
+    return csv->form == CSV_PLAIN ? column->name[0] != '\0' : column->csv_head != NULL;
 }
 
 static void write_plain(const struct column *column, const struct cell *cell, char text[CELL_SIZE])

@@ -34,7 +34,7 @@ enum csv_form csv_form(const char *word);
 // spreadsheet would calculate or convert, such as "=1+1", "007" or "1-2", gets an apostrophe in
 // front. Parts are in percent.
 //
-// A plain file has all columns under their names, amounts without "_sats", and no notes. Text and
+// A plain file has the columns that have a name, amounts without "_sats", and no notes. Text and
 // numbers are those of JSON, an empty text is quoted, times are those of UTC in ISO 8601, and lines
 // end with a line feed. Someone may open it in a spreadsheet all the same, so a formula keeps its
 // apostrophe. No worker name has an apostrophe of its own, so a program can remove the added one.

@@ -24,20 +24,20 @@ static const struct column first_columns[] = {
 };
 static const struct schema first_schema = SCHEMA(payment_csv_row, first_columns);
 
+static const struct column row_columns[] = {
+    INLINE_SELF(payment_csv_row, first_schema),
+    COLUMN("txid", payment_csv_row, txid, BLOCK_ID,
+           "Id of the transaction, as explorers show it; null: unknown.", .null = IF_ZERO),
+};
+const struct schema payment_csv_row_schema = SCHEMA(payment_csv_row, row_columns);
+
 // These follow the prices, so that the columns of earlier releases keep their places. A new column
 // belongs at the end of this table.
 static const struct column last_columns[] = {
-    COLUMN("txid", payment_csv_row, txid, BLOCK_ID,
-           "Id of the transaction, as explorers show it; null: unknown.", .null = IF_ZERO,
-           .csv_head = "txid"),
+    COLUMN("txid", payment_csv_row, txid, BLOCK_ID, NULL, .null = IF_ZERO, .csv_head = "txid"),
+    COLUMN("", payment_csv_row, is_mature, BOOL, NULL, .csv_head = "mature"),
 };
 static const struct schema last_schema = SCHEMA(payment_csv_row, last_columns);
-
-static const struct column row_columns[] = {
-    INLINE_SELF(payment_csv_row, first_schema),
-    INLINE_SELF(payment_csv_row, last_schema),
-};
-const struct schema payment_csv_row_schema = SCHEMA(payment_csv_row, row_columns);
 
 struct priced_row {
     struct payment_csv_row payment;
@@ -55,17 +55,11 @@ static const struct column priced_columns[] = {
 };
 static const struct schema priced_schema = SCHEMA(priced_row, priced_columns);
 
-// Spreadsheets get a last column that plain files have in the middle.
-static const struct column sheet_columns[] = {
-    INLINE(priced_row, payment, payment_csv_row_schema),
-    COLUMN("mature", priced_row, payment.is_mature, BOOL, NULL, .csv_head = "mature"),
+static const struct column unpriced_columns[] = {
+    INLINE(priced_row, payment, first_schema),
+    INLINE(priced_row, payment, last_schema),
 };
-static const struct column priced_sheet_columns[] = {
-    INLINE_SELF(priced_row, priced_schema),
-    COLUMN("mature", priced_row, payment.is_mature, BOOL, NULL, .csv_head = "mature"),
-};
-static const struct schema sheet_schema = SCHEMA(priced_row, sheet_columns);
-static const struct schema priced_sheet_schema = SCHEMA(priced_row, priced_sheet_columns);
+static const struct schema unpriced_schema = SCHEMA(priced_row, unpriced_columns);
 
 static const struct column note_columns[] = {COLUMN("text", payment_csv_note, text, TEXT, NULL)};
 const struct schema payment_csv_note_schema = SCHEMA(payment_csv_note, note_columns);
@@ -194,12 +188,7 @@ static struct priced_row price_row(struct payment_csv *file, const struct paymen
 static size_t write_row(struct payment_csv *file, const struct payment_csv_row *payment)
 {
     const struct priced_row row = price_row(file, payment);
-    if (file->only_counts)
-        return 1;
-    if (file->csv.schema == &payment_csv_row_schema)
-        CSV_ADD(&file->csv, &row.payment);
-    else
-        CSV_ADD(&file->csv, &row);
+    CSV_ADD(&file->csv, &row);
     return 1;
 }
 
@@ -226,8 +215,7 @@ static size_t write_income(struct payment_csv *file, const void *const *rows, si
                                       .addresses_count = count,
                                       .value = priced.value,
                                       .currency = priced.currency};
-    if (!file->only_counts)
-        tax_program_add(file->program, &file->csv, &income);
+    tax_program_add(file->program, &file->csv, &income);
     file->has_sums |= count > 1;
     file->without_txid += income.txid == NULL;
     return count;
@@ -342,9 +330,7 @@ static const struct schema *schema_of(const struct payment_csv *file)
 {
     if (file->program != TAX_PROGRAM_NONE)
         return tax_program_schema(file->program);
-    if (file->csv.form == CSV_PLAIN)
-        return has_prices(file) ? &priced_schema : &payment_csv_row_schema;
-    return has_prices(file) ? &priced_sheet_schema : &sheet_schema;
+    return has_prices(file) ? &priced_schema : &unpriced_schema;
 }
 
 void payment_csv_write_rows(struct payment_csv *file, struct buffer *out)

@@ -30,7 +30,7 @@ struct payment_csv_row {
     char address[PAYMENT_CSV_ADDRESS_SIZE];
     bool is_mature;
 };
-// The columns of a file without prices, and the members of a row in JSON.
+// The members of a row in JSON.
 extern const struct schema payment_csv_row_schema;
 
 struct payment_csv_note {
@@ -47,7 +47,6 @@ struct payment_csv {
     struct prices prices[COINS_RECORDED_MAX];
     void (*drain)(struct buffer *out); // may take the text after each row; NULL: none
     bool is_of_command;                // the notes are for the user of a command
-    bool only_counts;                  // rows count for the notes, but are not written
     int64_t mature_at_s;               // when all added payments should be mature; 0: they are
     // The added rows that are not written yet
     struct payment_csv_row *rows;
