@@ -59,14 +59,22 @@ bool document_write_unpaired(const char *coin, const struct document_period *per
     return until_s != 0 && period->first_day <= last_day;
 }
 
-void document_payments_each_note(const struct document_sources *sources,
-                                 const struct document_payments *payments, document_note_seen *seen,
-                                 void *context)
+static void mark_coin(void *has_payment, const struct view_payment *payment)
 {
+    ((bool *)has_payment)[payment->is_aux ? COIN_AUX : COIN_OWN] = true;
+}
+
+void document_payments_each_note(const struct document_sources *sources,
+                                 const struct document_payments *payments, bool is_first,
+                                 document_note_seen *seen, void *context)
+{
+    const struct view_payments *paid = &payments->paid;
     struct payment_csv_note note;
+    bool has_unconfirmed[COINS_COUNT] = {false};
+    if (is_first)
+        view_each_unrecorded_payment(sources->view, paid, false, mark_coin, has_unconfirmed);
     for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++) {
-        if (view_each_unrecorded_payment(sources->view, &payments->paid,
-                                         (struct view_unrecorded){coin, false}, NULL, NULL) == 0)
+        if (!has_unconfirmed[coin])
             continue;
         snprintf(note.text, sizeof(note.text),
                  "Unconfirmed payments of %s are left out of sums and files until a full node of "
@@ -76,34 +84,26 @@ void document_payments_each_note(const struct document_sources *sources,
     }
     if (!has_aux_side(payments))
         return;
-    const char *coin = document_coin_label(sources, payments->paid.other);
-    if (payments->paid.count == 1 || payments->paid.has_more) {
+    const char *coin = document_coin_label(sources, paid->other);
+    if (is_first && (paid->count == 1 || paid->has_more)) {
         snprintf(note.text, sizeof(note.text),
                  "Payments of %s may be missing because the records have %s for this miner. "
                  "Request them by the address that received them.",
-                 coin, payments->paid.has_more ? "too many such addresses" : "no such address");
+                 coin, paid->has_more ? "too many such addresses" : "no such address");
         seen(context, &note);
-    } else if (document_write_unpaired(coin, &payments->period, payments->paid.unpaired_until_s,
-                                       &note)) {
+    } else if (is_first &&
+               document_write_unpaired(coin, &payments->period, paid->unpaired_until_s, &note)) {
         seen(context, &note);
     }
-}
-
-void document_payments_each_shared(const struct document_sources *sources,
-                                   const struct document_payments *payments,
-                                   document_note_seen *seen, void *context)
-{
-    struct payment_csv_note note;
-    for (size_t i = 1; i < payments->paid.count; i++) {
-        const struct view_paid *payee = &payments->paid.payees[i];
+    for (const struct view_paid *at = paid->payees + 1; at < paid->payees + paid->count; at++) {
         char address[ADDRESS_SIZE_MAX] = "";
-        if (!payee->is_shared || payee->total == 0)
+        if (!at->is_shared || at->total == 0)
             continue;
-        address_encode(document_chain_params(sources, payee->coin), &payee->script, address);
+        address_encode(document_chain_params(sources, at->coin), &at->script, address);
         snprintf(note.text, sizeof(note.text),
                  "The payments of %s to %s are also for the work of other payout addresses. Count "
                  "them only once.",
-                 document_coin_label(sources, payee->coin), address);
+                 coin, address);
         seen(context, &note);
     }
 }
@@ -124,8 +124,8 @@ struct payments_page {
     struct document_payments call;
     enum calendar_unit unit; // of the sums
     struct sums sums[1 + PAYMENTS_SCRIPTS_MAX];
-    size_t first, end;        // indices of the payments on the page
-    struct payment_list rows; // a ring with the last ones before `end`
+    size_t first;             // index of the oldest payment on the page
+    struct payment_list rows; // a ring with that one and the later ones
 };
 
 // The sums of one address.
@@ -203,7 +203,7 @@ static void put_page_payments(struct sink *sink, const void *parent)
     const struct payments_page *page = parent;
     const struct document_sources *sources = sink->context;
     const struct view_paid *asked = &page->call.paid.payees[0];
-    for (size_t i = page->end; i > page->first; i--) {
+    for (size_t i = page->first + page->rows.count; i > page->first; i--) {
         struct view_payment row =
             view_recorded_payment(sources->view, asked->coin, &asked->script,
                                   &page->rows.items[(i - 1) % page->rows.count]);
@@ -222,23 +222,18 @@ static void put_payment(void *sink, const struct view_payment *payment)
     SINK_PUT(sink, payment);
 }
 
-static void put_unrecorded(struct sink *sink, const struct payments_page *page, bool is_orphaned)
-{
-    const struct document_sources *sources = sink->context;
-    for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++)
-        view_each_unrecorded_payment(sources->view, &page->call.paid,
-                                     (struct view_unrecorded){coin, is_orphaned}, put_payment,
-                                     sink);
-}
-
 static void put_unconfirmed(struct sink *sink, const void *parent)
 {
-    put_unrecorded(sink, parent, false);
+    const struct document_sources *sources = sink->context;
+    const struct payments_page *page = parent;
+    view_each_unrecorded_payment(sources->view, &page->call.paid, false, put_payment, sink);
 }
 
 static void put_orphaned(struct sink *sink, const void *parent)
 {
-    put_unrecorded(sink, parent, true);
+    const struct document_sources *sources = sink->context;
+    const struct payments_page *page = parent;
+    view_each_unrecorded_payment(sources->view, &page->call.paid, true, put_payment, sink);
 }
 
 static void put_asked(struct sink *sink, const void *parent)
@@ -270,8 +265,7 @@ static void put_note(void *sink, const struct payment_csv_note *note)
 static void put_notes(struct sink *sink, const void *parent)
 {
     const struct payments_page *page = parent;
-    document_payments_each_note(sink->context, &page->call, put_note, sink);
-    document_payments_each_shared(sink->context, &page->call, put_note, sink);
+    document_payments_each_note(sink->context, &page->call, true, put_note, sink);
 }
 
 static const struct column payments_columns[] = {
@@ -334,13 +328,15 @@ static void add_batch(const struct document_call *call, struct payments_page *pa
         for (size_t n = 0; n < payees[i].ready; n++)
             add_to_sums(page, &page->sums[i], &payees[i].list.items[n]);
     }
-    for (size_t n = 0; n < payees[0].ready && (from == 0 || page->end < from); n++) {
+    for (size_t n = 0; n < payees[0].ready && (from == 0 || page->first + rows->count < from);
+         n++) {
         if (rows->count < limit)
             rows->items =
                 memory_grow(rows->items, rows->count++, &rows->capacity, sizeof(*rows->items));
-        rows->items[page->end++ % limit] = payees[0].list.items[n];
+        else
+            page->first++;
+        rows->items[(page->first + rows->count - 1) % limit] = payees[0].list.items[n];
     }
-    page->first = page->end - rows->count;
 }
 
 static void clear_page(void *state)

@@ -89,9 +89,7 @@ static void add_address_notes(const struct document_sources *sources,
                               struct payment_csv *file)
 {
     document_payments_each_gap(sources, payments, is_first ? add_gap : add_later_gap, file);
-    if (is_first)
-        document_payments_each_note(sources, payments, add_note, file);
-    document_payments_each_shared(sources, payments, add_note, file);
+    document_payments_each_note(sources, payments, is_first, add_note, file);
 }
 
 static void refuse_cursor(struct document_call *call)

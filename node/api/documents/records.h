@@ -97,13 +97,10 @@ void document_payments_each_gap(const struct document_sources *sources,
                                 const struct document_payments *payments, document_gap_seen *seen,
                                 void *context);
 typedef void document_note_seen(void *context, const struct payment_csv_note *note);
-// The notes on payments that the records leave out.
+// The notes on payments that the records leave out, if this is the first page. Then those on the
+// payments read so far that belong to several payout addresses.
 void document_payments_each_note(const struct document_sources *sources,
-                                 const struct document_payments *payments, document_note_seen *seen,
-                                 void *context);
-// The notes on the payments read so far that belong to several payout addresses.
-void document_payments_each_shared(const struct document_sources *sources,
-                                   const struct document_payments *payments,
-                                   document_note_seen *seen, void *context);
+                                 const struct document_payments *payments, bool is_first,
+                                 document_note_seen *seen, void *context);
 
 #endif

@@ -297,9 +297,16 @@ void view_payments_clear(struct view_payments *payments)
         free(payments->payees[i].list.items);
 }
 
-static int compare_scripts(const void *a, const void *b)
+static size_t sort_read_scripts(const struct view_payments *payments, enum coin coin,
+                                struct script *scripts)
 {
-    return script_compare(a, b);
+    size_t count = 0;
+    for (size_t i = 0; i < payments->count; i++) {
+        if (payments->payees[i].coin == coin && payments->payees[i].is_read)
+            scripts[count++] = payments->payees[i].script;
+    }
+    qsort(scripts, count, sizeof(*scripts), payments_compare_scripts);
+    return count;
 }
 
 static bool is_unrecorded(const struct view *view, const struct ledger_block *block,
@@ -311,34 +318,28 @@ static bool is_unrecorded(const struct view *view, const struct ledger_block *bl
     return !block_is_paying(block) && maturity.state != NULL; // only "orphaned" outside the chain
 }
 
-size_t view_each_unrecorded_payment(const struct view *view, const struct view_payments *payments,
-                                    struct view_unrecorded wanted, view_payment_visit *visit,
-                                    void *context)
+void view_each_unrecorded_payment(const struct view *view, const struct view_payments *payments,
+                                  bool is_orphaned, view_payment_visit *visit, void *context)
 {
-    const enum coin coin = wanted.coin;
-    struct script scripts[1 + PAYMENTS_SCRIPTS_MAX];
-    size_t scripts_count = 0, count = 0;
-    for (size_t i = 0; i < payments->count; i++) {
-        if (payments->payees[i].coin == coin && payments->payees[i].is_read)
-            scripts[scripts_count++] = payments->payees[i].script;
-    }
-    qsort(scripts, scripts_count, sizeof(scripts[0]), compare_scripts);
-    struct ledger_list blocks = ledger_blocks(view->books->ledger, coin);
-    for (size_t i = blocks.count; i > 0 && scripts_count > 0 && count < RECENT_MAX; i--) {
-        const struct ledger_block *block = blocks.items[i - 1];
-        if (block->time < payments->since_s || block->time >= payments->end_s ||
-            !is_unrecorded(view, block, wanted.is_orphaned))
-            continue;
-        for (size_t n = 0; n < block->outputs_count; n++) {
-            const struct coinbase_output *output = &block->outputs[n];
-            if (bsearch(&output->script, scripts, scripts_count, sizeof(scripts[0]),
-                        compare_scripts) == NULL)
-                continue;
-            struct view_payment payment = payment_of(view, block, output);
-            if (visit != NULL)
+    for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++) {
+        struct script scripts[1 + PAYMENTS_SCRIPTS_MAX];
+        const size_t scripts_count = sort_read_scripts(payments, coin, scripts);
+        struct ledger_list blocks = ledger_blocks(view->books->ledger, coin);
+        for (size_t i = blocks.count, count = 0; i > 0 && scripts_count > 0 && count < RECENT_MAX;
+             i--) {
+            const struct ledger_block *block = blocks.items[i - 1];
+            const bool is_wanted = block->time >= payments->since_s &&
+                                   block->time < payments->end_s &&
+                                   is_unrecorded(view, block, is_orphaned);
+            for (size_t n = 0; is_wanted && n < block->outputs_count; n++) {
+                const struct coinbase_output *output = &block->outputs[n];
+                if (bsearch(&output->script, scripts, scripts_count, sizeof(scripts[0]),
+                            payments_compare_scripts) == NULL)
+                    continue;
+                const struct view_payment payment = payment_of(view, block, output);
                 visit(context, &payment);
-            count++;
+                count++;
+            }
         }
     }
-    return count;
 }

@@ -92,14 +92,9 @@ struct view_payment view_recorded_payment(const struct view *view, enum coin coi
                                           const struct script *script,
                                           const struct payment *payment);
 // Visits the unconfirmed or the orphaned payments to the addresses of `payments` in its period, for
-// one coin of this pool. Order and limit are those of view_each_recent_payment. No record has them.
-// Returns their number; visit may be NULL.
-struct view_unrecorded {
-    enum coin coin;
-    bool is_orphaned;
-};
-size_t view_each_unrecorded_payment(const struct view *view, const struct view_payments *payments,
-                                    struct view_unrecorded wanted, view_payment_visit *visit,
-                                    void *context);
+// each coin of this pool. Order and limit are those of view_each_recent_payment. No record has
+// them.
+void view_each_unrecorded_payment(const struct view *view, const struct view_payments *payments,
+                                  bool is_orphaned, view_payment_visit *visit, void *context);
 
 #endif
