@@ -204,6 +204,9 @@ struct access_list {
     const char *owner; // of the listed tokens; NULL: any
 };
 extern const struct schema access_accounts_schema, access_tokens_schema;
+// Changes whenever the document "tokens" of this caller does.
+uint64_t access_tokens_mark(const struct access *access, const struct api_identity *who,
+                            struct now now);
 
 // Whether this is a valid account name: 1 to 32 of a-z 0-9 . _ -, beginning with a letter or digit.
 bool access_name_is_right(const char *name);

@@ -35,6 +35,7 @@ struct access_task {
     struct access_change change; // if its problem is set, the task is refused at its turn
     struct api_identity who;     // change.who points to it
     struct buffer document;
+    char version[HTTP_VERSION_SIZE]; // of the document, for HTTP; "": none
 
     // Called first, once per loop turn until it returns true. May set change.problem and the
     // members below.

@@ -1,6 +1,7 @@
 // API tokens, and the documents about accounts and tokens.
 #include <sodium.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include "node/api/accounts/access_state.h"
 #include "node/base/encoding/hex.h"
@@ -187,6 +188,19 @@ static void put_tokens(struct sink *sink, const void *parent)
         if (list->owner == NULL || strcmp(token->owner, list->owner) == 0)
             SINK_PUT(sink, &row);
     }
+}
+
+uint64_t access_tokens_mark(const struct access *access, const struct api_identity *who,
+                            struct now now)
+{
+    uint64_t mark = 0;
+    for (size_t i = 0; i < access->book->tokens_count; i++) {
+        const struct access_token *token = &access->book->tokens[i];
+        if (who->role == API_ADMIN || strcmp(token->owner, who->name) == 0)
+            mark += strtoull(token->id, NULL, 16) + (uint64_t)token->used_at +
+                    access_token_is_expired(token, now);
+    }
+    return mark;
 }
 
 static const struct column tokens_columns[] = {

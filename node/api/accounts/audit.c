@@ -22,8 +22,13 @@ struct audit {
     atomic_uint_fast64_t dropped_count; // notes that were not queued; they leave a gap
     pthread_mutex_t mutex;              // guards the members below; held during writes
     int file;                           // -1 if it could not be reopened
-    uint64_t next_number;
+    atomic_uint_fast64_t next_number;   // may be read without the mutex
 };
+
+uint64_t audit_next_number(const struct audit *audit)
+{
+    return audit->next_number;
+}
 
 static bool fail(struct api_problem *problem, const struct audit *audit, int error)
 {

@@ -3,8 +3,8 @@
 // Line numbers continue across files and restarts.
 //
 // A caller writes the line before it makes a change, and makes no change if that fails;
-// may_stay_unsaved in access.h is the exception. All functions except audit_note may block on the
-// disk: a node calls them off the event loop.
+// may_stay_unsaved in access.h is the exception. All functions except audit_note and
+// audit_next_number may block on the disk: a node calls them off the event loop.
 #ifndef SHOAL_NODE_API_ACCOUNTS_AUDIT_H
 #define SHOAL_NODE_API_ACCOUNTS_AUDIT_H
 
@@ -35,6 +35,7 @@ struct audit_entry {
 struct audit *audit_open(const char *path, uint64_t size_max, struct net_lane *writer,
                          struct error *error);
 void audit_close(struct audit *audit); // NULL is allowed
+uint64_t audit_next_number(const struct audit *audit);
 
 // Writes a line behind the queued ones and waits until it is on disk. False (503) if it could not
 // be written completely; then the log is unchanged.

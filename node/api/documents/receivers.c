@@ -72,6 +72,7 @@ const struct document notifications_document = {
               .role = API_OPERATOR,
               .summary = "Receivers of notifications, without their secrets.",
               .schema = &notifications_schema},
+    .life_ms = 1, // without a life, it would get no patches
 };
 
 struct secret_page {

@@ -5,12 +5,14 @@
 #include "node/api/actions/action.h"
 #include "node/api/routing/route.h"
 #include "node/api/server/dashboard.h"
+#include "node/api/server/web_changes.h"
 #include "node/api/server/web_server.h"
 
 static void fill(void *context, struct http_reply *reply)
 {
     const struct access_task *task = context;
     http_reply_keep_back(reply);
+    memcpy(reply->version, task->version, sizeof(reply->version));
     if (task->change.problem.status != 0)
         api_problem_reply(&task->change.problem, reply);
     else
@@ -26,6 +28,7 @@ static void hold(const struct api_call *call, struct access_task *task, void *da
                  struct http_reply *reply)
 {
     reply->is_held = true;
+    web_changes_mark(dashboard, call, call->route->name, task->version);
     task->caller = (struct access_caller){
         .answer = on_answer, .context = dashboard, .ticket = call->request->ticket};
 }

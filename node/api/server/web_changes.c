@@ -5,22 +5,28 @@
 #include <stdlib.h>
 #include <string.h>
 #include "node/api/accounts/access.h"
+#include "node/api/actions/action.h"
 #include "node/api/documents/document.h"
 #include "node/api/server/dashboard.h"
 #include "node/api/server/web_documents.h"
 #include "node/api/server/web_held.h"
 #include "node/api/server/web_versions.h"
+#include "node/base/encoding/hex.h"
 #include "node/base/memory.h"
 
 #define VERSIONS_MAX 16
 // An answer of this size gets no further patch: unlike a cached document, it takes memory for each
 // client.
 #define FULL_SIZE (256u << 10)
+// Limits how long a mark hides a change that no action has made, such as an edit of a file.
+#define MARK_MS 300000
 
 struct changes_request {
     struct web_documents *documents;
     enum api_role role;
     char versions[VERSIONS_MAX][HTTP_VERSION_SIZE];
+    char marks[2][HTTP_VERSION_SIZE]; // of "tokens", and of the other tasks
+    int64_t now_s;
     size_t count, done;
     struct buffer text; // the answer so far
     bool has_secret;
@@ -60,12 +66,14 @@ size_t web_changes_cost(const struct http_request *request)
 static bool write_next_change(struct changes_request *request)
 {
     struct web_renewal renewal = {.patch = NULL};
+    const char *version = request->versions[request->done];
     if (request->text.size < FULL_SIZE)
-        renewal = web_documents_renew(request->documents, request->versions[request->done],
-                                      request->role);
+        renewal = web_documents_renew(request->documents, version, request->role);
     const struct web_patch *patch = renewal.patch;
     write_text(&request->text, request->done++ == 0 ? "" : ",");
-    if (patch == NULL) {
+    if (strcmp(version, request->marks[0]) == 0 || strcmp(version, request->marks[1]) == 0) {
+        write_format(&request->text, "[\"%s\",{\"1\":%" PRId64 "}]", version, request->now_s);
+    } else if (patch == NULL) {
         write_text(&request->text, "null");
     } else {
         write_format(&request->text, "[\"%s\",", patch->version);
@@ -126,6 +134,25 @@ static void write_session_mark(const struct web_changes *changes, const struct a
     json_write_hex(writer, "session", hash, 4);
 }
 
+void web_changes_mark(const struct node_dashboard *dashboard, const struct api_call *call,
+                      const char *route, char out[HTTP_VERSION_SIZE])
+{
+    const struct api_identity *who = &call->identity;
+    uint64_t facts[4] = {who->session, (uint64_t)(call->now.wall.ms / MARK_MS)};
+    uint8_t hash[crypto_generichash_BYTES_MIN];
+    if (who->session != 0 && strcmp(route, "tokens") == 0) {
+        facts[2] = access_tokens_mark(dashboard->access, who, call->now);
+    } else if (who->session != 0 && who->role == API_ADMIN && dashboard->actions != NULL &&
+               http_list_has("accounts, audit, settings", route)) {
+        facts[2] = audit_next_number(access_audit(dashboard->access)); // each change has a line
+        facts[3] = swarm_is_first_node(dashboard->actions->mining->swarm) ? 1 : 2;
+    } else {
+        return;
+    }
+    crypto_generichash(hash, sizeof(hash), (const uint8_t *)facts, sizeof(facts), NULL, 0);
+    hex_encode(hash, HTTP_VERSION_SIZE / 2, out);
+}
+
 void web_changes_answer(void *context, const struct api_call *call, struct http_reply *reply)
 {
     struct web_changes *changes = context;
@@ -140,6 +167,9 @@ void web_changes_answer(void *context, const struct api_call *call, struct http_
     }
     request->documents = changes->documents;
     request->role = call->identity.role;
+    request->now_s = wall_seconds(call->now.wall);
+    web_changes_mark(changes->dashboard, call, "tokens", request->marks[0]);
+    web_changes_mark(changes->dashboard, call, "audit", request->marks[1]);
     buffer_init(&request->text, DOCUMENT_SIZE_MAX);
     json_writer_init(&writer, &request->text);
     json_begin_object(&writer, NULL);

@@ -19,6 +19,11 @@ api_answer web_changes_answer;
 struct web_changes *web_changes_new(struct node_dashboard *dashboard,
                                     struct web_documents *documents, struct web_held *held);
 void web_changes_free(struct web_changes *changes);
+// The documents that are tasks (access_task.h) are not kept. For a session, their version is a mark
+// of what they depend on, and their patch has only the time. Leaves `out` as it is for other
+// routes.
+void web_changes_mark(const struct node_dashboard *dashboard, const struct api_call *call,
+                      const char *route, char out[HTTP_VERSION_SIZE]);
 // For the rate limit: how many requests this one replaces; 1 for other routes. From any thread.
 size_t web_changes_cost(const struct http_request *request);
 

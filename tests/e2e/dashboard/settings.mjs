@@ -4,7 +4,7 @@ import { appendFileSync, readFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { join } from 'node:path';
 import { shoalWithInput } from '../lib/api_client.mjs';
-import { check, checkEqual, part } from '../lib/checks.mjs';
+import { check, checkEqual, checkReached, part, WAIT_S } from '../lib/checks.mjs';
 import { MockPool } from '../lib/mock_pool.mjs';
 import { openSettings, submitCard } from '../lib/settings_steps.mjs';
 import { judgeLook } from '../lib/setup.mjs';
@@ -392,6 +392,7 @@ async function judgeAccounts(scene, watched) {
     await fill(watched, 'accounts', { name: 'third', role: 'viewer', password: PASSWORD });
     await press(watched, '#accounts', 'Add account');
     await watched.waitForText('#accounts table', 'third');
+    appendFileSync(join(scene.node.data, 'audit.log'), '{"number":1000000}\n');
     await press(watched, '#accounts', 'Remove third');
     await press(watched, 'dialog', 'Remove');
     await watched.until('the account to go', async () =>
@@ -400,9 +401,17 @@ async function judgeAccounts(scene, watched) {
     await watched.waitForText('#audit', 'accounts/remove');
     await watched.waitForText('#audit', 'notifications/add');
     check('all of it is in the audit log', true);
-    appendFileSync(join(scene.node.data, 'audit.log'), '{"number":1000000}\n');
     await watched.waitForText('#audit', 'unknown');
     check('the page shows a damaged entry of the audit log', true);
+    const asked = [];
+    const note = (sent) => asked.push(new URL(sent.url()).pathname.split('/').at(-1));
+    watched.page.on('request', note);
+    await checkReached('the open page requests nothing but changes', WAIT_S, () =>
+        asked.slice(-4).join() === 'changes,changes,changes,changes');
+    watched.page.off('request', note);
+    addAccount(scene.node, 'operator');
+    await watched.checkText('and still shows a change from elsewhere', '#accounts table',
+                            (text) => text.includes('operator'));
 }
 
 // The node's daemon and pool come from flags.

@@ -285,3 +285,39 @@ WORLD_TEST(viewer_lists_only_its_own_tokens)
     assert_int_equal(count_at(client_read(ada, "tokens"), "tokens"), 2);
     assert_null(strstr(shoal_run(scene.node, "token list"), "never"));
 }
+
+static bool is_current(struct world *world, struct client *client, const struct answer *read)
+{
+    const char *path = world_text(world, "changes?since=%s", read->reply.version);
+    return !json_is_null(value_at(client_read(client, path), "changes.0"));
+}
+
+WORLD_TEST(documents_of_settings_are_read_again_only_after_a_change)
+{
+    static const char *const paths[] = {"accounts", "audit", "settings", "tokens"};
+    struct scene scene = scene_prepare(world);
+    struct client *ada = begin_as_ada(&scene), *bob = client_new(scene.node, "bob");
+    struct client *program = client_new(scene.node, "program");
+    shoal_run(scene.node, "account add bob --role viewer <" PASSWORD);
+    assert_int_equal(client_sign_in(bob, "bob", PASSWORD, NULL).status, 200);
+    struct answer of_bob = client_get(bob, "tokens");
+    for (size_t i = 0; i < sizeof(paths) / sizeof(*paths); i++) {
+        struct answer read = client_get(ada, paths[i]);
+        world_advance(world, SECOND);
+        assert_true(is_current(world, ada, &read));
+        assert_false(is_current(world, bob, &read));
+        struct answer made = client_post(ada, "tokens", "{'label':'x','role':'admin'}");
+        assert_false(is_current(world, ada, &read));
+        client_set_token(program, text_at(made.json, "token"));
+    }
+    struct answer tokens = client_get(ada, "tokens"), audit = client_get(ada, "audit");
+    assert_string_equal(client_get(program, "tokens").reply.version, "");
+    assert_false(is_current(world, ada, &tokens));
+    assert_true(is_current(world, ada, &audit));
+    assert_true(is_current(world, bob, &of_bob)); // it learns nothing about the tokens of others
+    struct answer receivers = client_get(ada, "notifications");
+    assert_true(is_current(world, ada, &receivers));
+    assert_false(is_current(world, bob, &receivers));
+    world_advance(world, 5 * MINUTE);
+    assert_false(is_current(world, ada, &audit));
+}
