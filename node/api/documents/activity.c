@@ -30,6 +30,8 @@ static const struct column best_columns[] = {
     COLUMN("difficulty", best_share, difficulty, NUMBER, "Difficulty that its hash reached."),
     COLUMN("at", best_share, at, TIME, "When the share came."),
     COLUMN("worker", best_share, worker, TEXT, "Worker name; empty: none."),
+    INLINE_AT(best_share, payout, document_payee_schema, .omit = IF_UNSET,
+              .doc = "Payout address; it and `script` are missing in a request for one address."),
 };
 static const struct schema best_schema = SCHEMA(best_share, best_columns);
 

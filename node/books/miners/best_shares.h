@@ -12,6 +12,7 @@ struct best_share {
     double difficulty; // the difficulty that its hash reached
     struct wall_time at;
     char worker[LIMIT_WORKER_NAME + 1]; // "" for none
+    const struct script *payout;        // only in the list of all addresses
 };
 
 struct best_shares {

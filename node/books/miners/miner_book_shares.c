@@ -178,7 +178,7 @@ void group_add_best(struct payout_group *group, double difficulty, struct wall_t
 {
     if (!(difficulty > group->best_bar))
         return;
-    struct best_share share = {difficulty, at, ""};
+    struct best_share share = {.difficulty = difficulty, .at = at};
     snprintf(share.worker, sizeof(share.worker), "%s", worker);
     if (group->best == NULL)
         group->best = memory_new(1, sizeof(*group->best));

@@ -90,8 +90,11 @@ void miner_book_best_shares(const struct miner_book *book, const struct script *
     for (size_t i = 0; payout == NULL && i < book->groups_count; i++) {
         const struct best_shares *part = book->groups[i]->best;
         for (size_t n = 0; part != NULL && n < part->count && part->items[n].difficulty > best->bar;
-             n++)
-            best_shares_add(best, &part->items[n]);
+             n++) {
+            struct best_share share = part->items[n];
+            share.payout = &book->groups[i]->payout;
+            best_shares_add(best, &share);
+        }
     }
 }
 

@@ -161,14 +161,15 @@ export function makeBest() {
         if (card.hidden)
             return;
         const best = shares[0].difficulty;
-        const hasNames = new Set(shares.map(({ worker }) => worker)).size > 1;
+        const finders = shares.map(({ worker: name, address }) => ({ name, address }));
+        const names = finders.map((finder) => nameAmong(finder, finders));
         const isNew = (/** @type {{ at: number }} */ { at }) => now - at < DAY_S;
         // A mark on all of them would tell nothing.
         const hasMarks = shares.some(isNew) && !shares.every(isNew);
         legend.hidden = !hasMarks;
-        rebuild(partOf(body, 'ol'), shares.map((share) => ({
+        rebuild(partOf(body, 'ol'), shares.map((share, i) => ({
             value: difficulty(share.difficulty), part: share.difficulty / best,
-            worker: hasNames ? share.worker || 'unnamed' : '', isNew: hasMarks && isNew(share),
+            worker: new Set(names).size > 1 ? names[i] : '', isNew: hasMarks && isNew(share),
             at: share.at, when: shortlyAgo(share.at, now),
         })), (rows) => rows.map(makeBestRow));
         setText(partOf(body, '.after'), distanceWords(best, status.network_difficulty));

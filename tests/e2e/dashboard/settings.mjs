@@ -263,6 +263,17 @@ async function judgeRemoval(scene, watched) {
     await watched.goTo('miners');
     await watched.checkText('namesakes have the ends of their addresses', '#workers', (text) =>
         addresses.every((address) => text.includes(`twin (…${address.slice(-6)})`)));
+    await watched.page.evaluate(() => localStorage.removeItem('address')); // the whole node
+    const { best_shares: best } = await scene.node.ask('activity');
+    checkEqual('a best share of the node has its address',
+               best.find(({ worker }) => worker === 'ben').address, addresses[1]);
+    await watched.whileChanged(({ best_shares: shares = [] }) =>
+        shares.forEach((share) => { share.worker = 'twin'; }), async () => {
+        await watched.goTo('');
+        await watched.checkText('and so have namesakes in Best shares', '#best', (text) =>
+            best.every(({ address }) => text.includes(`twin (…${address.slice(-6)})`)));
+    });
+    await watched.goTo('miners');
     await watched.resize(320);
     const name = page.locator('#workers .worker-name').first();
     check('a narrow phone has room for a name', (await name.boundingBox()).width > 200);
