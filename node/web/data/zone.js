@@ -35,10 +35,10 @@ export function zoneWords() {
 }
 
 /**
- * As "2026-12", in the zone.
+ * As "2026-12-31", in the zone.
  * @param {number} seconds
  */
-export function monthOf(seconds) {
+export function dayOf(seconds) {
     const behind = zone() === NAME ? new Date(seconds * 1000).getTimezoneOffset() : minutesBehind();
-    return new Date((seconds - behind * 60) * 1000).toISOString().slice(0, 7);
+    return new Date((seconds - behind * 60) * 1000).toISOString().slice(0, 10);
 }

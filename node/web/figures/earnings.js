@@ -10,7 +10,7 @@ import { firstWords, GAIN_MIN, oddsFigures, oddsWords } from './odds.js';
 import { hashrateCell, isPaid } from '../widgets/parts.js';
 import { ago, AUX_MONEY, average, chance, count, counted, difficulty, hashrate, OWN_MONEY, percent,
          roughly, shortlyAgo, worth } from './units.js';
-import { monthOf, zone } from '../data/zone.js';
+import { dayOf, zone } from '../data/zone.js';
 
 const RARE_S = 3 * 86400;
 const MEASURED_S = 600; // the node's hashrate by the share-chain is too low in a shorter time
@@ -48,11 +48,11 @@ export function paymentsPathOf(address) {
  * @param {{ sums: Api['Payments']['sums'] }[]} payees
  * @param {number} now
  */
-function received(payees, now) {
+export function received(payees, now) {
     const sums = payees.flatMap((payee) => payee.sums);
     const add = (/** @type {typeof sums} */ list) =>
         Number(list.reduce((sum, { amount_sats: sats }) => sum + BigInt(sats), 0n));
-    return { month: add(sums.filter(({ period }) => period === monthOf(now))), all: add(sums) };
+    return { month: add(sums.filter(({ period }) => dayOf(now).startsWith(period))), all: add(sums) };
 }
 
 /** @param {Api['Payments']} payments - Without a confirmed one. @returns {Figure} */

@@ -3,13 +3,15 @@
 // and unconfirmed ones, which the notice marks as unconfirmed. The notice of a block that is lost
 // later goes away.
 import { byId, make, rebuild } from '../widgets/dom.js';
-import { ADDRESSES_PATH, pathOf } from '../figures/earnings.js';
+import { dayOf } from '../data/zone.js';
+import { ADDRESSES_PATH, pathOf, paymentsPathOf, received } from '../figures/earnings.js';
 import { blockLink, isPaid, ownerAddress } from '../widgets/parts.js';
 import { ago, AUX_MONEY, count, counted, OWN_MONEY, worth } from '../figures/units.js';
 
 const FIRST_VISIT_S = 7 * 86400; // how far a browser looks back when it first opens the page
 const ID_DIGITS = 12;            // from the end of a hash, whose beginning is zeros
 const DISMISSED_MAX = 1000;      // more than the documents list
+const LISTED_MIN = 100;          // payments of a coin in a list that may lack older ones
 const SPARKS = 14;
 
 /**
@@ -17,13 +19,16 @@ const SPARKS = 14;
  * @typedef {{ id: string, height: number, found_at: number, place: string | null, isAux: boolean,
  *     is_unconfirmed: boolean, sats?: number, finder?: string }} News
  */
-/** @typedef {{ since: number, dismissed: string[] }} Memory */
+/** @typedef {{ since: number, dismissed: string[], dismissedAt?: number }} Memory */
+
+let firstDay = ''; // of the news, while they have more payments than the node lists
 
 /** @param {Known} documents @returns {Paths} */
 export function newsDocuments(documents) {
     const address = ownerAddress(documents);
     return { addresses: ADDRESSES_PATH, blocks: 'blocks?limit=5', history: 'payouts/history?limit=1',
-             ...(address === null ? {} : { own: pathOf(address) }) };
+             ...(address === null ? {} : { own: pathOf(address) }),
+             ...(address && firstDay ? { ownPayments: `${paymentsPathOf(address)}&since=${firstDay}` } : {}) };
 }
 
 /** @param {string} key @param {Memory} memory */
@@ -38,9 +43,9 @@ function save(key, memory) {
 /** @param {string} key @param {number} now @returns {Memory} */
 function load(key, now) {
     try {
-        const { since, dismissed } = JSON.parse(localStorage.getItem(key) ?? '');
+        const { since, dismissed, dismissedAt } = JSON.parse(localStorage.getItem(key) ?? '');
         // The node's clock may have been ahead at the first visit.
-        return { since: Math.min(since, now - FIRST_VISIT_S), dismissed: [...dismissed] };
+        return { since: Math.min(since, now - FIRST_VISIT_S), dismissed: [...dismissed], dismissedAt };
     } catch {
         const memory = { since: now - FIRST_VISIT_S, dismissed: [] };
         save(key, memory);
@@ -69,14 +74,15 @@ function newsOf({ own, blocks, history }) {
         .sort((a, b) => b.found_at - a.found_at);
 }
 
-/** @param {News[]} news - At least one. @param {number} now */
-function wordsOf(news, now) {
+/** @param {News[]} news - At least one. @param {Known['ownPayments']} sums @param {number} now */
+function wordsOf(news, sums, now) {
     const found = news.find(({ finder }) => finder !== undefined);
     const paid = news.filter(({ sats }) => sats !== undefined);
     const first = found ?? paid[0] ?? news[0];
     const chain = (first.isAux ? AUX_MONEY : OWN_MONEY).chain();
-    const [own, aux] = [false, true].map((isAux) =>
-        paid.reduce((sum, each) => sum + (each.isAux === isAux ? each.sats ?? 0 : 0), 0));
+    const [own, aux] = sums ? [[sums], sums.related].map((payees) => received(payees, now).all) :
+        [false, true].map((isAux) =>
+            paid.reduce((sum, each) => sum + (each.isAux === isAux ? each.sats ?? 0 : 0), 0));
     const title = found ? `${found.finder || 'A miner here'} found a ${chain} block!` :
         paid.length > 0 ? 'You were paid!' : `The pool found a ${chain} block!`;
     const isUnconfirmed = [first, ...paid].some((each) => each.is_unconfirmed);
@@ -86,8 +92,8 @@ function wordsOf(news, now) {
         when: ago(first.found_at, now), worth: paid.length > 0 ? worth(own, aux) : '',
         amounts: [own && OWN_MONEY.roughly(own), aux && AUX_MONEY.roughly(aux)].filter(Boolean)
             .map((amount) => `+${amount}`),
-        // The node lists only about 100 payments of each coin.
-        more: paid.length > 1 ? `The sum of your latest ${counted(paid.length, 'payment')}. ` : '' };
+        more: sums ? `The sum of your confirmed payments since ${firstDay}. ` :
+            paid.length > 1 ? `The sum of your latest ${counted(paid.length, 'payment')}. ` : '' };
 }
 
 /** @param {Omit<ReturnType<typeof wordsOf>, 'when'>} words */
@@ -120,19 +126,24 @@ export function makeNews() {
             return;
         }
         const key = `news ${documents.status.pool.id}`;
-        const { since, dismissed } = memory ??= load(key, now);
-        const news = newsOf(documents).filter(({ id, found_at: at }) =>
-            at >= since && !dismissed.includes(id.slice(-ID_DIGITS)));
+        const { since, dismissed, dismissedAt = since } = memory ??= load(key, now);
+        const isNew = (/** @type {{ id: string, found_at: number }} */ { id, found_at: at }) =>
+            at >= since && !dismissed.includes(id.slice(-ID_DIGITS));
+        const news = newsOf(documents).filter(isNew);
+        // Unconfirmed payments are in no sum of the node.
+        const isCut = [documents.own?.paid, documents.own?.aux?.paid].some((paid = []) =>
+            paid.length >= LISTED_MIN && paid.every(isNew) && paid.some(isPaid));
+        firstDay = isCut ? dayOf(Math.min(dismissedAt, now)) : '';
         card.hidden = news.length === 0;
         if (card.hidden)
             return;
-        const { when, ...words } = wordsOf(news, now);
+        const { when, ...words } = wordsOf(news, isCut ? documents.ownPayments : null, now);
         rebuild(head, words, newsChildren);
         rebuild(detail, { when, ...words }, () =>
             [words.more, make('a', { href: words.href }, words.block), `, ${when}.`]);
         dismiss.onclick = () => {
             memory = { since, dismissed: [...news.map(({ id }) => id.slice(-ID_DIGITS)), ...dismissed]
-                .slice(0, DISMISSED_MAX) };
+                .slice(0, DISMISSED_MAX), dismissedAt: now };
             save(key, memory);
             card.hidden = true;
             byId('page-title').focus();

@@ -181,6 +181,27 @@ async function judgeClub(address, watched) {
     });
 }
 
+// The node lists about 100 payments of a coin. Here each of them is tiny.
+async function judgeLongNews({ node }, address, watched) {
+    const change = (document) => {
+        if (document.document === 'address') {
+            document.paid = Array.from({ length: 100 }, (_, i) =>
+                ({ ...document.paid[0], id: String(i).padStart(64, '0'), amount_sats: '1' }));
+        }
+    };
+    const { sums } = await node.ask('payments', { address });
+    const sum = await watched.page.evaluate(async (sats) =>
+        (await import(new URL('figures/units.js', location.href))).roughly(sats),
+                                            Number(sums[0].amount_sats));
+    await watched.page.evaluate((own) => localStorage.setItem('address', own), address);
+    await watched.whileChanged(change, async () => {
+        await watched.goTo('');
+        await watched.checkText('the news sum more payments than the node lists', '#news',
+                                (text) => text.includes(`+${sum}`));
+    });
+    await watched.page.evaluate(() => localStorage.removeItem('address'));
+}
+
 async function judgeAlone(address, watched) {
     await watched.resize(1280); // with all steps of the checklist
     await watched.whileChanged(asOwner(OWNERS.alone, address), async () => {
@@ -197,6 +218,7 @@ export async function judgeOverview(scene, watched, browser) {
     await part('smoothing', () => judgeSmoothing(watched));
     await part('the icon', () => judgeIcon(scene, watched));
     await part('a real node', () => judgeRealNode(watched));
+    await part('long news', () => judgeLongNews(scene, address, watched));
     await part('what the browser remembers', () => judgeMemory(scene, browser));
     await part('a miner that has left', () => judgeStopped(address, watched));
     await part('a small miner in a pool', () => judgeClub(address, watched));
