@@ -160,8 +160,11 @@ async function judgePayments(watched, scene) {
     await watched.unfold('payments-file');
     await page.fill('#payments-file input[name=price]', '90');
     await page.fill('#payments-file input[name=aux_price]', '0.2');
+    for (const name of ['since', 'until'])
+        await page.fill(`#payments-file input[name=${name}]`, '');
     const [both] = await Promise.all([page.waitForEvent('download'),
                                       page.click('#payments-file button')]);
+    checkEqual('a file without dates has a plain name', both.suggestedFilename(), 'payments.csv');
     const rows = readFileSync(await both.path(), 'utf8');
     check('the file of a payout address has each coin at its own price',
           rows.includes(`${scene.address('p2wpkh')},90,`) && rows.includes(`${address},0.2,`),
