@@ -2,11 +2,12 @@
 // state, and unfolded with its fields and the buttons Test and Save.
 import { send } from '../data/documents.js';
 import { make, partOf, setText, setTone } from '../widgets/dom.js';
-import { isMeant, makeOutcome, problemWords, revealProblem, warnIfUnsaved } from '../widgets/forms.js';
+import { isMeant, makeOutcome, revealProblem, warnIfUnsaved } from '../widgets/forms.js';
 import { makeFold, setLead, setTitle } from '../widgets/parts.js';
 import { setMessage } from '../widgets/remedies.js';
 import { CardForm } from './form.js';
 import { movedPage } from './kinds/all.js';
+import { sentence } from '../figures/units.js';
 
 /** @typedef {import('./kinds/all.js').Sources} Sources */
 /**
@@ -59,8 +60,6 @@ export class SettingsCard {
     /** @param {Sources | null} sources */
     show(sources) {
         this.sources = sources;
-        if (['config', 'settings', 'status'].every((path) => this.context.isAfter(path, this.savedAt)))
-            this.form.release();
         const state = sources && this.form.show(
             (typed, wrong) => this.kind.state?.(sources, typed, wrong) ?? null, sources.settings.locked);
         this.card.hidden = state === null;
@@ -68,6 +67,8 @@ export class SettingsCard {
             return;
         this.guide?.show(sources, this.form.typed());
         this.stored = state.values;
+        if (['config', 'settings', 'status'].every((path) => this.context.isAfter(path, this.savedAt)))
+            this.form.release(state.values);
         setTitle(this.parts, state.title);
         setLead(this.parts, state.lead);
         setText(this.parts.note, state.note ?? '');
@@ -85,12 +86,8 @@ export class SettingsCard {
 
     /** @param {Problem} problem */
     showProblem(problem) {
-        // The checks of the whole configuration name a key.
-        const keyed = this.kind.fields.find(({ key, type }) =>
-            type !== 'switch' && problem.detail.startsWith(`${key}: `));
-        const parameter = problem.parameter ?? keyed?.name ?? '';
-        const text = problemWords(problem, (name) =>
-            this.form.entries.get(name === keyed?.key ? keyed.name : name)?.label.textContent);
+        const parameter = problem.parameter ?? this.form.keyedField(problem.detail) ?? '';
+        const text = sentence(this.form.withLabels(problem));
         this.form.wrong = parameter;
         this.show(this.sources);
         const isAtField = this.form.showProblem(parameter, text);
@@ -125,9 +122,8 @@ export class SettingsCard {
             this.outcome.append(' This page has moved to ', make('a', { href: moved }, moved));
         if (document.is_saved) {
             this.form.wrong = '';
-            this.form.hold(typed);
-            // The documents lack a value that is not in force.
-            this.savedAt = document.problem === null ? performance.now() : Infinity;
+            this.form.hold(typed, document.problem === null);
+            this.savedAt = performance.now();
         }
         this.context.renew();
     }

@@ -2,7 +2,7 @@
 // They keep what the operator has typed, and say which values are set outside the browser.
 import { make, rebuild, setText } from '../widgets/dom.js';
 import { setFieldHint, setFieldProblem } from '../widgets/field_notes.js';
-import { makeField } from '../widgets/forms.js';
+import { makeField, withLabels } from '../widgets/forms.js';
 
 /**
  * @typedef {Field & { key?: string, id?: string }} CardField - key: of the configuration; its lock
@@ -29,6 +29,7 @@ import { makeField } from '../widgets/forms.js';
  * @property {Element} label
  * @property {string} [stored] - The value that the node or the card last gave it.
  * @property {string} [saved] - Stands in for the node's value, while documents may have an older one.
+ * @property {string} [replaced] - The node's value, while the saved one is not in force.
  * @property {boolean} [isChosen] - By the operator, so another default does not replace it.
  */
 
@@ -132,6 +133,7 @@ export class CardForm {
         this.element = make('div', { class: 'form is-settings' },
                             ...[...this.entries.values()].map(({ place }) => place), this.locks);
         this.wrong = ''; // the field that the last problem named
+        this.isInForce = true; // the last save
         for (const entry of this.entries.values()) {
             entry.place.addEventListener('input', () => {
                 entry.isChosen = !isFirstStart; // the setup keeps the answers in its own state
@@ -217,9 +219,11 @@ export class CardForm {
     }
 
     /** After saving: the fields keep these values until `release`, except secrets and files.
-     * @param {Values} typed - As they were sent. */
-    hold(typed) {
+     * @param {Values} typed - As they were sent. @param {boolean} isInForce */
+    hold(typed, isInForce) {
+        this.isInForce = isInForce;
         for (const [name, entry] of this.entries) {
+            entry.replaced = undefined;
             entry.isChosen = name in typed && valueOf(entry) !== typed[name]; // edited meanwhile
             if (['password', 'file'].includes(entry.input.type))
                 entry.input.value = '';
@@ -228,9 +232,26 @@ export class CardForm {
         }
     }
 
-    // The next call of show fills the fields from the node, except those edited since the save.
-    release() {
-        for (const entry of this.entries.values())
-            entry.saved = entry.isChosen ? entry.saved : undefined;
+    /** The fields follow the node again, except those edited since the save. The node does not show
+     * a value that is not in force, so that one stays until the node's changes.
+     * @param {Record<string, string>} values - Of the node, read after the save. */
+    release(values) {
+        for (const [name, entry] of this.entries) {
+            entry.replaced ??= values[name];
+            if (!entry.isChosen && (this.isInForce || entry.replaced !== values[name]))
+                entry.saved = undefined;
+        }
+    }
+
+    /** The checks of the whole configuration name a key instead of a field.
+     * @param {string} detail - Of a problem. @returns {string | undefined} The field that has it. */
+    keyedField(detail) {
+        return this.fields.find(({ key, type }) => type !== 'switch' && detail.startsWith(`${key}: `))?.name;
+    }
+
+    /** @param {{ detail: string, parameter?: string }} problem */
+    withLabels(problem) {
+        return withLabels(problem, (name) =>
+            this.entries.get(this.keyedField(`${name}: `) ?? name)?.label.textContent);
     }
 }

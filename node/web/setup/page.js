@@ -102,6 +102,13 @@ function clearFaults(cards) {
  */
 function addFaults(faults) {
     const { steps: states } = stateOf(inputs);
+    for (const fault of faults.filter(({ field }) => !field)) {
+        for (const [card, { form }] of Object.entries(steps)) {
+            const field = form.keyedField(fault.detail) ?? '';
+            if (field in states[card].typed)
+                Object.assign(fault, { card, field });
+        }
+    }
     const placed = faults.filter((fault) => states[cardOf(fault)]?.content);
     for (const fault of placed) {
         inputs.faults.push(fault);

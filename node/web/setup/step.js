@@ -71,9 +71,10 @@ export class Step {
             setText(this.fold.note, content.note ?? Object.values(content.values).join(', '));
         for (const [name, { input }] of this.form.entries) {
             if (name in problems || input.hasAttribute('aria-invalid'))
-                setFieldProblem(input, sentenceOf(problems[name] ?? ''));
+                setFieldProblem(input, sentenceOf(
+                    this.form.withLabels({ detail: problems[name] ?? '', parameter: name })));
         }
-        showOutcome(this.outcome, outcome.text, outcome.tone);
+        showOutcome(this.outcome, this.form.withLabels({ detail: outcome.text }), outcome.tone);
         this.buttons.hidden = (typed.password ?? typed.proxy) === undefined || !this.buttons.hasChildNodes();
     }
 

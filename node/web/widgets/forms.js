@@ -49,16 +49,16 @@ export function makeOutcome() {
 }
 
 /**
- * The sentence of a problem, with labels of fields in place of the names of the API.
+ * The text of a problem, with labels of fields in place of the names of the API.
  * @param {{ detail: string, parameter?: string }} problem
  * @param {(name: string) => string | null | undefined} labelOf
  */
-export function problemWords({ detail, parameter }, labelOf) {
+export function withLabels({ detail, parameter }, labelOf) {
     const short = (/** @type {string} */ name) => labelOf(name)?.replace(/([,:]| \().*/, '');
-    return sentence(detail.startsWith(`"${parameter}"`) ?
+    return detail.startsWith(`"${parameter}"`) ?
         detail.replace(/(?<! is )"(\w+)"/g, (all, name) => `"${short(name) ?? name}"`) :
         detail.replace(/^([\w-]+): /, (all, name) =>
-            (short(name) ? `${short(name)}: ` : name === parameter ? '' : all)));
+            (short(name) ? `${short(name)}: ` : name === parameter ? '' : all));
 }
 
 /** @param {HTMLElement} outcome @param {string} text - Its problem. */
@@ -71,8 +71,8 @@ export function revealProblem(outcome, text) {
 
 /** @param {HTMLElement} outcome @param {{ detail: string, parameter?: string }} problem */
 export function showFailure(outcome, problem) {
-    const text = problemWords(problem, (name) =>
-        outcome.closest('form')?.querySelector(`[name="${name}"]`)?.previousSibling?.textContent);
+    const text = sentence(withLabels(problem, (name) =>
+        outcome.closest('form')?.querySelector(`[name="${name}"]`)?.previousSibling?.textContent));
     setTone(outcome, 'bad');
     setMessage(outcome, text);
     revealProblem(outcome, text);

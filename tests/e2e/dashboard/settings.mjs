@@ -465,6 +465,21 @@ async function judgeCards(watched) {
     await openSettings(watched);
 }
 
+async function judgeSaveWithProblem(node, watched) {
+    const { page } = watched;
+    const shows = (name, value) => async () =>
+        await page.inputValue(`#set-prices-${name}`) === value;
+    await page.route('**/settings/prices', (route) => route.fulfill({ json: {
+        result: '', is_saved: true, restarts: false, problem: 'a reason' } }), { times: 1 });
+    await submitCard(watched, 'prices', { currency: 'USD' }, 'Save');
+    await node.ask('settings/prices', { mode: 'save', power_price: '0.4' });
+    await watched.checkReached('after a save that is not in force, other fields follow the node',
+                               shows('power_price', '0.4'));
+    check('the saved field keeps its value', await shows('currency', 'USD')());
+    await node.ask('settings/prices', { mode: 'save', currency: 'GBP' });
+    await watched.checkReached('until the node’s changes', shows('currency', 'GBP'));
+}
+
 async function judgeSaves({ node }, watched) {
     const { page } = watched;
     const valueOf = async (key) =>
@@ -483,6 +498,7 @@ async function judgeSaves({ node }, watched) {
     await node.ask('settings/prices', { mode: 'save', currency: 'CHF' });
     await watched.checkReached('later, the fields follow the node again', async () =>
         await page.inputValue('#set-prices-currency') === 'CHF');
+    await judgeSaveWithProblem(node, watched);
     const refusal = await submitCard(watched, 'prices', { temperature_limit: '70' }, 'Test');
     check('a refusal names the field', refusal.startsWith('Temperature limit'), refusal);
     const [first, second] = await Promise.all([1, 2].map(() => new MockPool({}).listen()));
