@@ -58,7 +58,7 @@ static bool open_parts(struct access *access, const char *data, struct error *er
         return false;
     access->logins = lockout_new(access->env);
     access->tokens = lockout_new(access->env);
-    access_read_locks(access);
+    access_read_locks_and_uses(access);
     return true;
 }
 
@@ -80,6 +80,8 @@ void access_close(struct access *access)
     if (access == NULL)
         return;
     bool is_idle = access_tasks_close(access, LAST_WAIT_MS);
+    if (access->has_uses)
+        access_keep_uses(access);
     if (access->writer != NULL && is_idle)
         (void)net_lane_wait(access->writer, LAST_WAIT_MS);
     // Leak `access` if a thread that hangs on the disk still uses it. The process is about to end.

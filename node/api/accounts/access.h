@@ -22,6 +22,7 @@
 
 #define ACCESS_ACCOUNTS_MAX   64
 #define ACCESS_TOKENS_MAX     256
+#define ACCESS_USES_FILE      "token-uses"
 #define ACCESS_SESSIONS_MAX   64 // at the limit, the longest-idle session ends
 #define ACCESS_SESSIONS_OWN   8  // per account; the longest-idle one ends
 #define ACCESS_NAME_SIZE      33 // these sizes include the final zero

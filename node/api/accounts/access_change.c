@@ -88,7 +88,7 @@ bool access_change_save(const struct access *access, struct access_change *chang
 void access_change_apply(struct access *access, struct access_change *change)
 {
     if (change->book != NULL) {
-        // Times of use are not saved: tokens may have been used during the save.
+        // Tokens may have been used during the save.
         for (size_t i = 0; i < change->book->tokens_count; i++) {
             const struct access_token *token =
                 access_token_find(access->book, change->book->tokens[i].id);

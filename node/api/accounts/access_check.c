@@ -5,8 +5,9 @@
 #include <strings.h>
 #include "node/api/accounts/access_state.h"
 
-#define TOKEN_BEGIN "shoal_"
-#define SCHEME      "Bearer "
+#define TOKEN_BEGIN  "shoal_"
+#define SCHEME       "Bearer "
+#define USES_SAVED_S 3600 // also at a stop
 
 void access_hash(const char *text, uint8_t hash[ACCESS_HASH_SIZE])
 {
@@ -144,7 +145,11 @@ static enum access_result check_token(struct access *access,
     struct access_token *token =
         token_of_text(access, credentials->authorization + sizeof(SCHEME) - 1, now);
     if (token != NULL) {
+        bool is_due = token->used_at / USES_SAVED_S != wall_seconds(now.wall) / USES_SAVED_S;
         token->used_at = wall_seconds(now.wall);
+        access->has_uses = true;
+        if (is_due)
+            access_keep_uses(access);
         identity->role = token->role;
         snprintf(identity->name, sizeof(identity->name), "%s", token->owner);
         snprintf(identity->token, sizeof(identity->token), "%s", token->id);

@@ -1,7 +1,7 @@
 // Internal to access*.c. Each file uses only those after it: access.c (opening and closing),
 // access_task.c (the order of changes), access_account.c, access_token.c and access_login.c
 // (changes), access_change.c (saving them), access_check.c (the client of a request),
-// access_locks.c (lock-outs), access_file.c (accounts.json).
+// access_locks.c (lock-outs, uses of tokens), access_file.c (accounts.json).
 #ifndef SHOAL_NODE_API_ACCOUNTS_ACCESS_STATE_H
 #define SHOAL_NODE_API_ACCOUNTS_ACCESS_STATE_H
 
@@ -36,7 +36,7 @@ struct access_token {
     uint8_t hash[ACCESS_HASH_SIZE];
     int64_t created_at;
     int64_t expires_at; // Unix time, or ACCESS_TOKEN_NEVER
-    int64_t used_at;    // not saved; 0 if unused since the start
+    int64_t used_at;    // 0: no use is known
 };
 
 // The content of accounts.json, always replaced as a whole.
@@ -83,6 +83,7 @@ struct access {
     struct buffer saved_locks;       // as read at the start; empty after the first use
     struct mono_time unknown_since;  // start of the period that counts sign-ins with unknown names
     unsigned unknown_count;
+    bool has_uses; // a token was used since the start
     struct web_session sessions[ACCESS_SESSIONS_MAX];
     uint64_t next_session;
     struct totp_begun totp_begun[ACCESS_ACCOUNTS_MAX];
@@ -120,12 +121,13 @@ bool access_token_is_expired(const struct access_token *token, struct now now);
 
 // access_locks.c.
 
-void access_read_locks(struct access *access);
+void access_read_locks_and_uses(struct access *access);
 // Wrong attempts to sign in, including saved lock-outs.
 struct lockout *access_logins(struct access *access, struct now now);
 // Saves the lock-outs. Call it after each new one. If the disk fails, they last until the process
 // ends.
 void access_keep_locks(struct access *access, struct now now);
+void access_keep_uses(struct access *access);
 
 // access_login.c.
 

@@ -173,8 +173,8 @@ static const struct column token_columns[] = {
            .null = IF_ZERO, .head = "expires"),
     COLUMN("is_expired", token_row, is_expired, BOOL, NULL),
     COLUMN("used_at", token_row, token.used_at, TIME,
-           "When it was used last since the start of the node; null: not yet.", .null = IF_ZERO,
-           .head = "last used"),
+           "When it was used last; after a crash, up to an hour earlier. Null: no use is known.",
+           .null = IF_ZERO, .head = "last used"),
 };
 static const struct schema token_schema = SCHEMA(token_row, token_columns);
 

@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
+#include "node/api/accounts/access.h"
 #include "node/base/json/json.h"
 #include "node/base/memory.h"
 #include "node/config/proxy.h"
@@ -75,7 +76,7 @@ bool backup_is_left_out(const char *name)
            strcmp(name, CONFIG_PROXY_COPY) == 0 || strcmp(name, DATA_STORE_RESTORED_FILE) == 0 ||
            strcmp(name, DATA_STORE_UNSAVED_FILE) == 0 ||
            strcmp(name, DATA_STORE_CHANGING_FILE) == 0 ||
-           strcmp(name, IDENTITY_PROXY_FILE_NAME) == 0;
+           strcmp(name, IDENTITY_PROXY_FILE_NAME) == 0 || strcmp(name, ACCESS_USES_FILE) == 0;
 }
 
 void backup_part_name(size_t number, char out[BACKUP_NAME_SIZE])

@@ -33,7 +33,7 @@ static const struct show_cell tokens_layout[] = {
     {.member = "role"},
     {.member = "owner"},
     {.member = "expires_at", .fit = "<", .add = add_expiry},
-    {.member = "used_at", .fit = "<", .if_null = "not since start"},
+    {.member = "used_at", .fit = "<", .if_null = "none known"},
     {.member = NULL},
 };
 

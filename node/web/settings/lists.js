@@ -30,7 +30,7 @@ const tokenColumns = [
     { label: 'Token', kind: 'text', cell: (token) => ({
         main: token.label, note: `${token.role}, owner ${token.owner}` }) },
     { label: 'Last used', kind: 'text', cell: (token) => ({
-        main: token.used_at === null ? 'not since the node’s start' : ago(token.used_at, token.now),
+        main: token.used_at === null ? 'no use known' : ago(token.used_at, token.now),
         time: token.used_at }) },
     { label: 'Expires', kind: 'text', cell: (token) => ({
         main: token.is_expired ? 'expired' : token.expires_at === null ? 'never' :

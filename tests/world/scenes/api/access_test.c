@@ -286,6 +286,32 @@ WORLD_TEST(viewer_lists_only_its_own_tokens)
     assert_null(strstr(shoal_run(scene.node, "token list"), "never"));
 }
 
+static int64_t last_use(struct shoal *node)
+{
+    return integer_at(shoal_ask(node, "tokens"), "tokens.0.used_at");
+}
+
+WORLD_TEST(last_use_of_a_token_outlasts_a_stop_and_but_for_an_hour_a_kill)
+{
+    struct scene scene = scene_begin(world);
+    struct client *viewer = client_with_role(scene.node, "viewer");
+    for (int i = 0; i < 3; i++) {
+        world_advance(world, MINUTE);
+        client_read(viewer, "config");
+    }
+    int64_t used_at = last_use(scene.node);
+    shoal_stop(scene.node);
+    shoal_start(scene.node);
+    assert_int_equal(last_use(scene.node), used_at);
+    world_advance(world, HOUR);
+    client_read(viewer, "config");
+    used_at = last_use(scene.node);
+    world_advance(world, SECOND);
+    shoal_kill(scene.node);
+    shoal_start(scene.node);
+    assert_int_equal(last_use(scene.node), used_at);
+}
+
 static bool is_current(struct world *world, struct client *client, const struct answer *read)
 {
     const char *path = world_text(world, "changes?since=%s", read->reply.version);
