@@ -107,13 +107,12 @@ void entry_free(struct sharechain *chain, struct entry *entry)
 void sharechain_free_one(struct sharechain *chain)
 {
     size_t cursor = 0;
-    struct hash256 id;
     void *entry;
     while (chain->sources != NULL)
         sharechain_forget_source(chain, chain->sources->number);
     while (chain->recent_oldest != NULL)
         body_entry_free(chain, chain->recent_oldest);
-    while (map_next(chain->entries, &cursor, &id, &entry))
+    while ((entry = map_next(chain->entries, &cursor)) != NULL)
         entry_free(chain, entry);
     map_free(chain->entries);
     for (size_t i = 0; i < WAIT_KINDS_COUNT; i++)
@@ -160,7 +159,6 @@ static void entry_remove(struct sharechain *chain, struct entry *entry)
 bool chain_dismantle(struct sharechain *chain, size_t count_max)
 {
     size_t left = count_max, cursor = 0;
-    struct hash256 id;
     void *entry;
     for (; left > 0 && chain->links_count > 0; left--) {
         struct link *link = chain->links[chain->links_count - 1];
@@ -175,7 +173,7 @@ bool chain_dismantle(struct sharechain *chain, size_t count_max)
         free(link);
     }
     // The shares on link 0 and the root's own share have no anchor among those links.
-    for (; left > 0 && map_next(chain->entries, &cursor, &id, &entry); left--)
+    for (; left > 0 && (entry = map_next(chain->entries, &cursor)) != NULL; left--)
         entry_remove(chain, entry);
     return left > 0;
 }

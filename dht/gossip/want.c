@@ -396,10 +396,8 @@ static void tick_wants(struct gossip *gossip, struct gossip_peer *peer, struct n
 static void tick_announced(struct gossip *gossip, struct now now)
 {
     size_t cursor = 0;
-    struct hash256 id;
-    void *value;
-    while (map_next(gossip->announced, &cursor, &id, &value)) {
-        struct announced *announced = value;
+    struct announced *announced;
+    while ((announced = map_next(gossip->announced, &cursor)) != NULL) {
         if (announced->until.ms <= now.mono.ms) {
             remove_announced(gossip, announced);
             continue;
@@ -444,17 +442,15 @@ static bool change_owner(struct gossip *gossip, struct announced *announced)
 void gossip_want_peer_closed(struct gossip *gossip, struct gossip_peer *peer, struct now now)
 {
     size_t cursor = 0;
-    struct hash256 id;
-    void *value;
+    struct announced *announced;
     peer->wants_count = 0;
     peer->unsent_count = 0;
-    while (map_next(gossip->announced, &cursor, &id, &value)) {
-        struct announced *announced = value;
+    while ((announced = map_next(gossip->announced, &cursor)) != NULL) {
         peer_set_remove(&announced->has, peer->slot);
         peer_set_remove(&announced->to_request, peer->slot);
         peer_set_remove(&announced->sent, peer->slot);
         if (announced->owner == peer->slot && !change_owner(gossip, announced)) {
-            map_remove(gossip->announced, &id);
+            map_remove_current(gossip->announced, cursor);
             free(announced);
             continue;
         }
@@ -466,9 +462,8 @@ void gossip_want_peer_closed(struct gossip *gossip, struct gossip_peer *peer, st
 void gossip_want_forget_all(struct gossip *gossip)
 {
     size_t cursor = 0;
-    struct hash256 id;
     void *value;
-    while (map_next(gossip->announced, &cursor, &id, &value))
+    while ((value = map_next(gossip->announced, &cursor)) != NULL)
         remove_announced(gossip, value);
     for (unsigned i = 0; i < gossip->slots_used; i++) {
         if (gossip->slots[i] == NULL)

@@ -125,18 +125,17 @@ static bool is_swept(const struct header_chain *chain, const struct header_node 
 void header_cache_sweep(struct header_chain *chain, int64_t height)
 {
     struct header_cache *cache = chain->cache;
-    struct hash256 id;
     void *value;
-    for (size_t cursor = 0; map_next(cache->nodes, &cursor, &id, &value);) {
+    for (size_t cursor = 0; (value = map_next(cache->nodes, &cursor)) != NULL;) {
         struct header_node *node = value;
         if (is_swept(chain, node->parent, height))
             node->parent = NULL;
         if (is_swept(chain, node->skip, height))
             node->skip = NULL;
     }
-    for (size_t cursor = 0; map_next(cache->nodes, &cursor, &id, &value);) {
+    for (size_t cursor = 0; (value = map_next(cache->nodes, &cursor)) != NULL;) {
         if (is_swept(chain, value, height))
-            free(map_remove(cache->nodes, &id));
+            free(map_remove_current(cache->nodes, cursor));
     }
     if (height > cache->lowest)
         cache->lowest = height;

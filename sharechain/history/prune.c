@@ -223,10 +223,8 @@ static enum found skeletons_put(struct sharechain *chain, uint32_t height)
 static void copies_forget(struct sharechain *chain)
 {
     size_t cursor = 0;
-    struct hash256 object;
-    void *value;
-    while (map_next(chain->copies, &cursor, &object, &value)) {
-        struct waiting_copy *waiting = value;
+    struct waiting_copy *waiting;
+    while ((waiting = map_next(chain->copies, &cursor)) != NULL) {
         if (waiting->share.info.link_height <= chain->root->height)
             waiting_copy_free(chain, waiting);
     }

@@ -101,14 +101,13 @@ static void early_forget(struct sharechain *chain)
 {
     struct map *early = chain->trust.early;
     size_t cursor = 0;
-    struct hash256 id;
-    void *value;
+    struct inclusion *inclusions;
     if (chain->root->height >= chain->trust.whole_from) {
         early_clear(chain);
         return;
     }
-    while (early != NULL && map_next(early, &cursor, &id, &value)) {
-        struct inclusion *inclusions = value;
+    while (early != NULL && (inclusions = map_next(early, &cursor)) != NULL) {
+        const struct hash256 id = map_current_key(early, cursor);
         inclusions_forget_dead(&inclusions);
         if (inclusions != NULL)
             map_set(early, &id, inclusions);

@@ -462,10 +462,8 @@ void chain_free(struct chain *chain)
         return;
     coins_free(chain->coins);
     size_t cursor = 0;
-    struct hash256 id;
-    void *value;
-    while (map_next(chain->entries, &cursor, &id, &value)) {
-        struct block_entry *entry = value;
+    struct block_entry *entry;
+    while ((entry = map_next(chain->entries, &cursor)) != NULL) {
         // Owned by this file; block.bytes is const for other readers.
         uint8_t *bytes;
         memcpy(&bytes, &entry->block.bytes, sizeof bytes);
@@ -565,9 +563,7 @@ const struct block_entry *chain_find(const struct chain *chain, const struct has
 
 const struct block_entry *chain_next(const struct chain *chain, size_t *cursor)
 {
-    struct hash256 id;
-    void *entry;
-    return map_next(chain->entries, cursor, &id, &entry) ? entry : NULL;
+    return map_next(chain->entries, cursor);
 }
 
 uint64_t chain_size(const struct chain *chain)

@@ -27,12 +27,7 @@ void coins_free(struct coins *coins)
 {
     if (coins == NULL)
         return;
-    size_t cursor = 0;
-    struct hash256 key;
-    void *set;
-    while (map_next(coins->sets, &cursor, &key, &set))
-        free(set);
-    map_free(coins->sets);
+    map_free_with_values(coins->sets);
     free(coins);
 }
 
@@ -66,10 +61,10 @@ bool coins_next(const struct coins *coins, struct coins_walk *walk, struct unspe
                 return true;
             continue;
         }
-        void *set;
-        if (!map_next(coins->sets, &walk->cursor, &walk->txid, &set))
+        walk->set = map_next(coins->sets, &walk->cursor);
+        if (walk->set == NULL)
             return false;
-        walk->set = set;
+        walk->txid = map_current_key(coins->sets, walk->cursor);
         walk->index = UINT32_MAX; // the increment above turns it into 0
     }
 }

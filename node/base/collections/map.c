@@ -229,16 +229,26 @@ void *map_remove_number(struct map *map, uint64_t key)
 }
 
 // The cursor is the position (index plus one) of the entry returned last.
-bool map_next(const struct map *map, size_t *cursor, struct hash256 *key, void **value)
+void *map_next(const struct map *map, size_t *cursor)
 {
     size_t position = *cursor == 0 ? map->count : *cursor - 1;
     if (position == 0)
-        return false;
-    *key = key_of(0);
-    memcpy(key, key_at(map, position), key_size(map));
-    *value = map->values[position - 1];
+        return NULL;
     *cursor = position;
-    return true;
+    return map->values[position - 1];
+}
+
+struct hash256 map_current_key(const struct map *map, size_t cursor)
+{
+    struct hash256 key = key_of(0);
+    memcpy(&key, key_at(map, cursor), key_size(map));
+    return key;
+}
+
+void *map_remove_current(struct map *map, size_t cursor)
+{
+    const struct hash256 key = map_current_key(map, cursor);
+    return map_remove(map, &key);
 }
 
 void hash_set_init(struct hash_set *set, const struct env *env, size_t capacity)

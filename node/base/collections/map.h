@@ -38,9 +38,13 @@ void *map_remove_number(struct map *map, uint64_t key);
 // with a chance of 2^-64.
 uint64_t map_number_of(const struct map *map, const void *bytes, size_t size);
 
-// Iterates over all entries in arbitrary order; start with cursor 0. During the iteration the map
-// must not change, except that the entry just returned may be removed or replaced.
-bool map_next(const struct map *map, size_t *cursor, struct hash256 *key, void **value);
+// Iterates over all values in arbitrary order; start with cursor 0. NULL at the end. During the
+// iteration the map must not change, except that the entry just returned may be removed or
+// replaced.
+void *map_next(const struct map *map, size_t *cursor);
+// For the entry that map_next has just returned.
+struct hash256 map_current_key(const struct map *map, size_t cursor);
+void *map_remove_current(struct map *map, size_t cursor);
 
 // A bounded set of hashes: a new one replaces the oldest. It remembers verdicts on objects of
 // peers, who can invent any number of them.

@@ -67,10 +67,8 @@ static void release_guest_group(struct miner_book *book, struct now now)
             (least == NULL || group->tally.work_accepted < least->tally.work_accepted))
             least = group;
     }
-    struct hash256 key;
-    void *at;
-    for (size_t cursor = 0; map_next(book->sessions, &cursor, &key, &at);) {
-        const struct session_owner *owner = at;
+    const struct session_owner *owner;
+    for (size_t cursor = 0; (owner = map_next(book->sessions, &cursor)) != NULL;) {
         if (owner->group == least)
             miner_book_gone(book, owner->channel, now);
     }

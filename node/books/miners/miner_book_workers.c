@@ -193,10 +193,8 @@ static bool forget_idlest_guest(struct miner_book *book)
 static void release_guest(struct miner_book *book, struct now now)
 {
     struct worker *guest = NULL;
-    struct hash256 key;
-    void *at;
-    for (size_t cursor = 0; map_next(book->sessions, &cursor, &key, &at);) {
-        struct session_owner *owner = at;
+    struct session_owner *owner;
+    for (size_t cursor = 0; (owner = map_next(book->sessions, &cursor)) != NULL;) {
         if (guest == NULL && owner->worker != NULL && owner->worker->origin == ORIGIN_GUEST)
             guest = owner->worker;
         if (guest == NULL || owner->worker != guest)

@@ -132,11 +132,10 @@ static bool is_copied(const struct work_records *records, const struct day_key *
 void work_records_free(struct work_records *records)
 {
     size_t cursor = 0;
-    struct hash256 hash;
     void *remainder;
     if (records == NULL)
         return;
-    while (map_next(records->remainders, &cursor, &hash, &remainder))
+    while ((remainder = map_next(records->remainders, &cursor)) != NULL)
         remainder_free(remainder);
     map_free(records->remainders);
     drop_copy(records);
@@ -209,13 +208,11 @@ static size_t put_day(struct work_records *records, const struct work_remainder 
 bool work_records_settle(struct work_records *records)
 {
     size_t cursor = 0;
-    struct hash256 hash;
-    void *item;
+    const struct work_remainder *remainder;
     bool is_read = true;
     for (size_t done = 0;
-         done < SETTLED_AT_ONCE && map_next(records->remainders, &cursor, &hash, &item);
+         done < SETTLED_AT_ONCE && (remainder = map_next(records->remainders, &cursor)) != NULL;
          done += RECORD_WEIGHT) {
-        const struct work_remainder *remainder = item;
         struct buffer day;
         buffer_init(&day, VALUE_SIZE_MAX);
         if (record_get(records->store, RECORD_WORK_DAY, day_key_view(&remainder->key), &day) ==
@@ -223,7 +220,7 @@ bool work_records_settle(struct work_records *records)
             is_read = false;
         } else {
             done += put_day(records, remainder, (struct bytes_view){day.data, day.size});
-            remainder_free(map_remove(records->remainders, &hash));
+            remainder_free(map_remove_current(records->remainders, cursor));
         }
         buffer_clear(&day);
     }
@@ -238,9 +235,8 @@ bool work_records_is_settled(const struct work_records *records)
 void work_records_each_remainder(const struct work_records *records, record_visitor *visitor,
                                  void *context)
 {
-    struct hash256 hash;
     void *remainder;
-    for (size_t cursor = 0; map_next(records->remainders, &cursor, &hash, &remainder);)
+    for (size_t cursor = 0; (remainder = map_next(records->remainders, &cursor)) != NULL;)
         visitor(context, day_key_view(&((struct work_remainder *)remainder)->key), RECORD_NO_KEY);
 }
 

@@ -300,9 +300,7 @@ bool aux_book_is_current(const struct aux_book *book)
 
 const struct aux_pair *aux_book_next(const struct aux_book *book, size_t *cursor)
 {
-    struct hash256 key;
-    void *pair;
-    return map_next(book->pairs, cursor, &key, &pair) ? pair : NULL;
+    return map_next(book->pairs, cursor);
 }
 
 double aux_book_paid_part(const struct aux_book *book, const struct script *payout)

@@ -409,17 +409,15 @@ static void on_timer(void *context, struct now now)
 {
     struct devices *devices = context;
     size_t cursor = 0;
-    struct hash256 key;
-    void *value;
+    struct device *device;
     if (!look_further(devices)) {
         net_timer_start(devices->timer, now.mono);
         return;
     }
-    while (map_next(devices->all, &cursor, &key, &value)) {
-        struct device *device = value;
+    while ((device = map_next(devices->all, &cursor)) != NULL) {
         bool is_pending = device->exchange != NULL || device->call != NULL;
         if (device->look != devices->look)
-            free_device(map_remove(devices->all, &key));
+            free_device(map_remove_current(devices->all, cursor));
         else if (!is_pending && devices->asked < REQUESTS_AT_ONCE &&
                  mono_is_due(device->next_at, now))
             begin_round(device);
@@ -451,11 +449,10 @@ struct devices *devices_new(const struct devices_options *options)
 void devices_free(struct devices *devices)
 {
     size_t cursor = 0;
-    struct hash256 key;
     void *device;
     if (devices == NULL)
         return;
-    while (map_next(devices->all, &cursor, &key, &device))
+    while ((device = map_next(devices->all, &cursor)) != NULL)
         free_device(device);
     clear_candidates(&devices->candidates);
     map_free(devices->all);

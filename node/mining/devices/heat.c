@@ -130,8 +130,7 @@ void heat_follow(struct heat *heat, double limit_c, struct now now)
 {
     const struct record_walk walk = {RECORD_HOT_DEVICE, .visitor = load_record, .context = heat};
     struct stratum_totals totals;
-    struct hash256 key;
-    void *value;
+    struct hot_device *device;
     if (!mono_is_due(heat->look_at, now))
         return;
     heat->look_at = mono_after(now.mono, LOOK_MS);
@@ -141,11 +140,10 @@ void heat_follow(struct heat *heat, double limit_c, struct now now)
     heat->limit_c = limit_c;
     heat->count = 0;
     stratum_totals(heat->stratum, now, &totals);
-    for (size_t cursor = 0; map_next(heat->devices, &cursor, &key, &value);) {
-        struct hot_device *device = value;
+    for (size_t cursor = 0; (device = map_next(heat->devices, &cursor)) != NULL;) {
         if (totals.admitting_ms == 0 || device->gone_at.ms == 0)
             device->gone_at = mono_after(now.mono, RETURN_MS);
         if (!judge(heat, device, now))
-            free(map_remove(heat->devices, &key));
+            free(map_remove_current(heat->devices, cursor));
     }
 }

@@ -418,10 +418,8 @@ void miners_fill_events(struct node_miners *miners, struct stratum_events *event
 void miners_pause(struct node_miners *miners, bool is_paused)
 {
     size_t cursor = 0;
-    struct hash256 key;
-    void *value;
-    while (map_next(miners->sockets, &cursor, &key, &value)) {
-        const struct miner_socket *socket = value;
+    const struct miner_socket *socket;
+    while ((socket = map_next(miners->sockets, &cursor)) != NULL) {
         if (!tls_stream_is(socket->connection) && !socket->is_paused)
             net_connection_pause(socket->connection, is_paused);
     }
@@ -627,10 +625,8 @@ bool miners_open(struct node_miners *miners, struct error *error)
 static void close_sockets(struct node_miners *miners)
 {
     size_t cursor = 0;
-    struct hash256 key;
-    void *value;
-    while (map_next(miners->sockets, &cursor, &key, &value)) {
-        struct miner_socket *socket = value;
+    struct miner_socket *socket;
+    while ((socket = map_next(miners->sockets, &cursor)) != NULL) {
         forget_session(socket);
         net_connection_reset(socket->connection);
     }

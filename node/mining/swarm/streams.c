@@ -341,11 +341,9 @@ void swarm_close_listeners(struct swarm *swarm)
 void swarm_close_sockets(struct swarm *swarm)
 {
     size_t cursor = 0;
-    struct hash256 key;
-    void *value;
-    while (swarm->streams != NULL && map_next(swarm->streams, &cursor, &key, &value)) {
-        struct swarm_stream *stream = value;
-        map_remove(swarm->streams, &key);
+    struct swarm_stream *stream;
+    while (swarm->streams != NULL && (stream = map_next(swarm->streams, &cursor)) != NULL) {
+        map_remove_current(swarm->streams, cursor);
         stream->number = 0;
         net_connection_reset(stream->connection);
     }

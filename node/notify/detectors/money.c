@@ -425,10 +425,8 @@ void detector_money_look(struct detector_money *detector, const struct look *loo
     look_for_summary(&check, zone_s);
     // Remove addresses that the node has forgotten: strangers can invent any number.
     size_t cursor = 0;
-    struct hash256 key;
-    void *at;
-    while (map_next(detector->payees, &cursor, &key, &at)) {
-        const struct payee_day *payee = at;
+    const struct payee_day *payee;
+    while ((payee = map_next(detector->payees, &cursor)) != NULL) {
         if (payee->look != detector->look)
             free(map_remove(detector->payees, &payee->key));
     }
@@ -483,11 +481,9 @@ static bool payee_fields(struct codec *codec, struct payee_day *payee)
 void detector_money_save(struct detector_money *detector, struct codec *codec)
 {
     size_t cursor = 0;
-    struct hash256 key;
-    void *at;
+    struct payee_day *payee;
     progress_fields(codec, detector);
-    while (map_next(detector->payees, &cursor, &key, &at)) {
-        struct payee_day *payee = at;
+    while ((payee = map_next(detector->payees, &cursor)) != NULL) {
         if (payee->payments > 0)
             payee_fields(codec, payee);
     }

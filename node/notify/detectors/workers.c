@@ -177,10 +177,9 @@ static void end_pass(struct detector_workers *detector)
 static void visit_watched(struct detector_workers *detector)
 {
     struct look_progress *progress = &detector->progress;
-    struct hash256 key;
     void *watched;
     detector->visits_left--;
-    if (!map_next(detector->watched, &progress->cursor, &key, &watched)) {
+    if ((watched = map_next(detector->watched, &progress->cursor)) == NULL) {
         end_pass(detector);
     } else if (progress->pass == FORGOTTEN) {
         watched_examine_forgotten(detector, watched);

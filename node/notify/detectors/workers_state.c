@@ -39,11 +39,10 @@ struct detector_workers *detector_workers_new(const struct env *env, notify_happ
 void detector_workers_free(struct detector_workers *detector)
 {
     size_t cursor = 0;
-    struct hash256 key;
     void *watched;
     if (detector == NULL)
         return;
-    while (map_next(detector->watched, &cursor, &key, &watched))
+    while ((watched = map_next(detector->watched, &cursor)) != NULL)
         watched_free(detector, watched);
     map_free(detector->watched);
     digest_clear(&detector->progress.digest);
@@ -251,10 +250,9 @@ static void save_watched(struct detector_workers *detector, struct watched *watc
 bool detector_workers_prepare(struct detector_workers *detector)
 {
     struct save_progress *saving = &detector->saving;
-    struct hash256 key;
     void *at;
     for (size_t i = 0; i < DETECTOR_WORKERS_AT_ONCE && saving->origin < ORIGINS_COUNT; i++) {
-        if (!map_next(detector->watched, &saving->cursor, &key, &at)) {
+        if ((at = map_next(detector->watched, &saving->cursor)) == NULL) {
             saving->origin++;
             saving->cursor = 0;
         } else if (((const struct watched *)at)->origin == saving->origin) {

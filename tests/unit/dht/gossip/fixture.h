@@ -176,10 +176,8 @@ static inline void toy_chain_init(struct toy_chain *chain, const struct env *env
 static inline void toy_chain_clear(struct toy_chain *chain)
 {
     size_t cursor = 0;
-    struct hash256 id;
-    for (void *value; map_next(chain->shares, &cursor, &id, &value);) {
-        struct toy_share *share = value;
-        map_remove(chain->shares, &id);
+    for (struct toy_share *share; (share = map_next(chain->shares, &cursor)) != NULL;) {
+        map_remove_current(chain->shares, cursor);
         free(share->body);
         free(share);
     }

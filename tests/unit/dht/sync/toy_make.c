@@ -34,9 +34,8 @@ static void free_shares(struct toy_share *share)
 void toy_clear(struct toy_chain *toy)
 {
     size_t cursor = 0;
-    struct hash256 key;
     void *value;
-    while (map_next(toy->bodies, &cursor, &key, &value))
+    while ((value = map_next(toy->bodies, &cursor)) != NULL)
         free(value);
     free_shares(toy->first);
     free_shares(toy->waiting);

@@ -71,7 +71,8 @@ static void assert_same_content(const struct map *map, const struct model *model
     size_t count = 0;
     struct hash256 key;
     void *value;
-    for (; map_next(map, &cursor, &key, &value); count++) {
+    for (; (value = map_next(map, &cursor)) != NULL; count++) {
+        key = map_current_key(map, cursor);
         size_t number = number_of(&key);
         assert_false(seen[number]);
         seen[number] = true;
@@ -107,12 +108,13 @@ UNIT_TEST(entry_just_returned_may_be_removed_during_a_walk)
         size_t count = 0;
         struct hash256 key;
         void *value;
-        for (; map_next(map, &cursor, &key, &value); count++) {
+        for (; (value = map_next(map, &cursor)) != NULL; count++) {
+            key = map_current_key(map, cursor);
             size_t number = number_of(&key);
             assert_false(seen[number]);
             seen[number] = true;
             if ((number * 7 + seed) % 3 != 0)
-                assert_ptr_equal(map_remove(map, &key), value_of(number));
+                assert_ptr_equal(map_remove_current(map, cursor), value_of(number));
         }
         assert_int_equal(count, 300);
         for (size_t i = 0; i < 300; i++) {
@@ -131,14 +133,13 @@ UNIT_TEST(walk_that_removes_everything_ends_with_an_empty_map)
         map_set(map, &key, value_of(i));
     }
     size_t cursor = 0;
-    struct hash256 key;
     void *value;
-    while (map_next(map, &cursor, &key, &value))
-        assert_ptr_equal(map_remove(map, &key), value);
+    while ((value = map_next(map, &cursor)) != NULL)
+        assert_ptr_equal(map_remove_current(map, cursor), value);
     assert_int_equal(map_count(map), 0);
-    assert_false(map_next(map, &cursor, &key, &value)); // stays at its end
+    assert_null(map_next(map, &cursor)); // stays at its end
     cursor = 0;
-    assert_false(map_next(map, &cursor, &key, &value));
+    assert_null(map_next(map, &cursor));
     map_free(map);
 }
 
