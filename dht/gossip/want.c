@@ -155,9 +155,8 @@ static bool request(struct gossip *gossip, struct announced *announced, struct n
     peer_set_remove(&announced->to_request, peer->slot);
     announced->state = ANNOUNCED_REQUESTED;
     announced->requested = peer->slot;
-    peer->wants =
-        memory_grow(peer->wants, peer->wants_count, &peer->wants_capacity, sizeof *peer->wants);
-    peer->wants[peer->wants_count++] = (struct want){.id = announced->id};
+    MEMORY_APPEND(peer->wants, peer->wants_count, peer->wants_capacity,
+                  (struct want){.id = announced->id});
     peer->unsent_count++;
     gossip->has_unsent_wants = true;
     return true;

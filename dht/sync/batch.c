@@ -236,9 +236,8 @@ void sync_batch_list_side_bodies(struct batch *batch, const struct fetching *fet
         if (batch->side_bodies_count == most || !chain->side_anchor(fetching->proof, &share, &id) ||
             chain->has_link(chain->context, &id) || find_body(batch, &id) != NULL)
             continue;
-        batch->side_bodies = memory_grow(batch->side_bodies, batch->side_bodies_count, &capacity,
-                                         sizeof *batch->side_bodies);
-        batch->side_bodies[batch->side_bodies_count++] = (struct item){.id = id};
+        MEMORY_APPEND(batch->side_bodies, batch->side_bodies_count, capacity,
+                      (struct item){.id = id});
     }
     if (batch->side_bodies_count == 0)
         batch->stage = BATCH_RECEIVED;

@@ -13,6 +13,12 @@ void *memory_copy(const void *data, size_t size);
 void *memory_resize(void *array, size_t count, size_t size);
 // Doubles the capacity of a full array (at least 16 elements).
 void *memory_grow(void *array, size_t count, size_t *capacity, size_t size);
+// Appends the last argument to an array, which grows if it is full.
+#define MEMORY_APPEND(array, count, capacity, ...)                                                 \
+    do {                                                                                           \
+        (array) = memory_grow(array, count, &(capacity), sizeof(*(array)));                        \
+        (array)[(count)++] = __VA_ARGS__;                                                          \
+    } while (0)
 
 // Prefetches all cache lines of an object. With thousands of miners, their state is not in the CPU
 // cache, and each member access would stall on memory.

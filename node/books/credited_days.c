@@ -50,8 +50,7 @@ static void add_due(void *context, const struct miner_view *miner)
     struct credited_days *days = context;
     if (miner->is_guest)
         return;
-    days->due = memory_grow(days->due, days->due_count, &days->due_capacity, sizeof(*days->due));
-    days->due[days->due_count++] = miner->payout;
+    MEMORY_APPEND(days->due, days->due_count, days->due_capacity, miner->payout);
 }
 
 static void copy_address(const struct credited_days *days, const struct script *payout)

@@ -72,8 +72,7 @@ void own_breakdowns_free(struct own_breakdowns *book)
 
 static void add_script(struct script_list *list, const struct script *script)
 {
-    list->items = memory_grow(list->items, list->count, &list->capacity, sizeof(*script));
-    list->items[list->count++] = *script;
+    MEMORY_APPEND(list->items, list->count, list->capacity, *script);
 }
 
 static void sort_scripts(struct script_list *list)
@@ -105,10 +104,8 @@ static void list_due(struct own_breakdowns *book, struct ledger_list blocks)
             !breakdown_is_possible(book->chain, &block->share))
             continue;
         hash_set_add(&book->listed, &block->id);
-        round->blocks =
-            memory_grow(round->blocks, round->count, &round->capacity, sizeof(*round->blocks));
-        round->blocks[round->count++] =
-            (struct due_block){block->id, {.coin = block->coin, .share = block->share}};
+        MEMORY_APPEND(round->blocks, round->count, round->capacity,
+                      (struct due_block){block->id, {.coin = block->coin, .share = block->share}});
     }
 }
 

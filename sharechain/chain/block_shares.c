@@ -42,8 +42,7 @@ void block_shares_add(struct sharechain *chain, const struct copy *copy)
         return;
     if (list->count == list->capacity)
         drop_pruned(chain);
-    list->items = memory_grow(list->items, list->count, &list->capacity, sizeof(item));
-    list->items[list->count++] = item;
+    MEMORY_APPEND(list->items, list->count, list->capacity, item);
     keep_whole(list, copy, item.is_block[COIN_OWN] ? COIN_OWN : COIN_AUX);
 }
 

@@ -54,9 +54,7 @@ static bool load_body(void *context, struct bytes_view key, struct bytes_view va
         sharechain_add_body(load->chain, value.data, value.size, SHARECHAIN_OWN);
     if (load->is_at_end || record < load->first_share)
         return !load->is_at_end;
-    load->bodies = memory_grow(load->bodies, load->bodies_count, &load->bodies_capacity,
-                               sizeof(*load->bodies));
-    load->bodies[load->bodies_count++] = record;
+    MEMORY_APPEND(load->bodies, load->bodies_count, load->bodies_capacity, record);
     return true;
 }
 

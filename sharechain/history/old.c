@@ -174,9 +174,7 @@ void old_remove(struct sharechain *chain, uint32_t height)
 
 static void serial_end(struct chain_home *home, uint32_t serial)
 {
-    home->ended_serials = memory_grow(home->ended_serials, home->ended_count, &home->ended_capacity,
-                                      sizeof(*home->ended_serials));
-    home->ended_serials[home->ended_count++] = serial;
+    MEMORY_APPEND(home->ended_serials, home->ended_count, home->ended_capacity, serial);
 }
 
 void sharechain_proof_end(struct sharechain *chain, uint32_t serial)

@@ -43,16 +43,12 @@ void tidy_clear(struct tidy *tidy)
 
 void tidy_add_retired(struct tidy *tidy, struct sharechain *chain)
 {
-    tidy->retired = memory_grow(tidy->retired, tidy->retired_count, &tidy->retired_capacity,
-                                sizeof(struct sharechain *));
-    tidy->retired[tidy->retired_count++] = chain;
+    MEMORY_APPEND(tidy->retired, tidy->retired_count, tidy->retired_capacity, chain);
 }
 
 void tidy_add_lost(struct tidy *tidy, uint64_t record)
 {
-    tidy->lost =
-        memory_grow(tidy->lost, tidy->lost_count, &tidy->lost_capacity, sizeof(*tidy->lost));
-    tidy->lost[tidy->lost_count++] = record;
+    MEMORY_APPEND(tidy->lost, tidy->lost_count, tidy->lost_capacity, record);
 }
 
 bool tidy_has_records(const struct tidy *tidy)

@@ -47,16 +47,16 @@ void trail_add(struct trail *trail, const struct skeleton_walk *walk)
 {
     if (trail->count == 0)
         trail->first = walk->height;
-    trail->links = memory_grow(trail->links, trail->count, &trail->capacity, sizeof(*trail->links));
-    trail->links[trail->count++] = (struct trail_link){
-        .id = walk->id,
-        .tip = walk->tip->id,
-        .work = walk->work,
-        .tip_height = walk->tip->height,
-        .tip_level = header_level(walk->tip),
-        .bits = walk->link_bits,
-        .time = walk->time,
-    };
+    MEMORY_APPEND(trail->links, trail->count, trail->capacity,
+                  (struct trail_link){
+                      .id = walk->id,
+                      .tip = walk->tip->id,
+                      .work = walk->work,
+                      .tip_height = walk->tip->height,
+                      .tip_level = header_level(walk->tip),
+                      .bits = walk->link_bits,
+                      .time = walk->time,
+                  });
 }
 
 void trail_clear(struct trail *trail)

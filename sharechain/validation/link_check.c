@@ -165,9 +165,7 @@ static void credits_make(const struct sharechain *chain, const struct entry *ent
 
 void links_append(struct sharechain *chain, struct link *link)
 {
-    chain->links = memory_grow(chain->links, chain->links_count, &chain->links_capacity,
-                               sizeof(struct link *));
-    chain->links[chain->links_count++] = link;
+    MEMORY_APPEND(chain->links, chain->links_count, chain->links_capacity, link);
 }
 
 static void link_sum_up(const struct sharechain *chain, struct link *link,
@@ -437,8 +435,7 @@ struct link_stack {
 
 static void stack_push(struct link_stack *stack, struct link *link)
 {
-    stack->links = memory_grow(stack->links, stack->count, &stack->capacity, sizeof(struct link *));
-    stack->links[stack->count++] = link;
+    MEMORY_APPEND(stack->links, stack->count, stack->capacity, link);
 }
 
 // Walks only the branches that have not expired, so the cost does not grow with the history.
@@ -546,9 +543,7 @@ static void consider(const struct sharechain *chain, struct entry *grain, struct
 {
     if (!grain_is_wanted(chain, grain, anchor))
         return;
-    list->choices =
-        memory_grow(list->choices, list->count, &list->capacity, sizeof(*list->choices));
-    list->choices[list->count++] = choice_of(grain, anchor);
+    MEMORY_APPEND(list->choices, list->count, list->capacity, choice_of(grain, anchor));
 }
 
 // The loose list lacks the shares that only the best branch has credited. Without them, they would

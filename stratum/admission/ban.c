@@ -108,9 +108,7 @@ static void list_entry(struct ban_table *table, struct ban_entry *entry)
 {
     if (entry->is_listed)
         return;
-    table->listed = memory_grow(table->listed, table->listed_count, &table->listed_capacity,
-                                sizeof(struct ban_entry *));
-    table->listed[table->listed_count++] = entry;
+    MEMORY_APPEND(table->listed, table->listed_count, table->listed_capacity, entry);
     entry->is_listed = true;
 }
 

@@ -24,8 +24,7 @@ struct recorded_session {
 static void append(struct transcript *list, struct transcript_entry entry, struct text_span text)
 {
     entry.text = memcpy(memory_new(text.size + 1, 1), text.at, text.size);
-    list->entries = memory_grow(list->entries, list->count, &list->capacity, sizeof(entry));
-    list->entries[list->count++] = entry;
+    MEMORY_APPEND(list->entries, list->count, list->capacity, entry);
     list->size += text.size;
 }
 

@@ -87,9 +87,7 @@ static struct claim *renew_claim(struct spaces *spaces, const struct channel *ch
     *claim = (struct claim){.space = space, .round = spaces->round};
     for (size_t i = space.first >> SECTION_SHIFT; i <= space.last >> SECTION_SHIFT; i++) {
         struct section *section = &spaces->sections[i];
-        section->items =
-            memory_grow(section->items, section->count, &section->capacity, sizeof(space));
-        section->items[section->count++] = space;
+        MEMORY_APPEND(section->items, section->count, section->capacity, space);
     }
     return claim;
 }

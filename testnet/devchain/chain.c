@@ -183,9 +183,7 @@ static enum block_verdict connect_entry(struct chain *chain, struct block_entry 
     enum block_verdict verdict = connect_txs(chain, &entry->block);
     if (verdict != VERDICT_OK)
         return verdict;
-    chain->active = memory_grow(chain->active, chain->active_count, &chain->active_capacity,
-                                sizeof *chain->active);
-    chain->active[chain->active_count++] = entry;
+    MEMORY_APPEND(chain->active, chain->active_count, chain->active_capacity, entry);
     entry->is_active = entry->was_connected = true;
     return VERDICT_OK;
 }

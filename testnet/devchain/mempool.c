@@ -187,9 +187,7 @@ static void add(struct mempool *mempool, const struct tx_view *tx, uint64_t fee)
         map_set(mempool->spenders, &key, pool_tx);
     }
     map_set(mempool->by_txid, &pool_tx->tx.summary.txid, pool_tx);
-    mempool->txs =
-        memory_grow(mempool->txs, mempool->count, &mempool->capacity, sizeof *mempool->txs);
-    mempool->txs[mempool->count++] = pool_tx;
+    MEMORY_APPEND(mempool->txs, mempool->count, mempool->capacity, pool_tx);
     mempool->size += tx->summary.size;
     mempool->changes++;
 }

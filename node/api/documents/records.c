@@ -184,9 +184,7 @@ bool document_is_guest(const struct document_sources *sources, const struct scri
 
 static void add_script(struct document_scripts *scripts, const struct script *script)
 {
-    scripts->items =
-        memory_grow(scripts->items, scripts->count, &scripts->capacity, sizeof(*script));
-    scripts->items[scripts->count++] = *script;
+    MEMORY_APPEND(scripts->items, scripts->count, scripts->capacity, *script);
 }
 
 static void add_miner(void *scripts, const struct miner_view *view)

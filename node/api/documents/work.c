@@ -96,8 +96,7 @@ static MUST_USE bool add_rows(const struct document_sources *sources, const stru
     page->cursor.key = *key;
     for (size_t i = 0; i < list->count; i++) {
         row.work = list->items[i];
-        page->rows = memory_grow(page->rows, page->count, &page->capacity, sizeof(row));
-        page->rows[page->count++] = row;
+        MEMORY_APPEND(page->rows, page->count, page->capacity, row);
         memcpy(page->cursor.worker, row.work.name, sizeof(page->cursor.worker));
     }
     return true;

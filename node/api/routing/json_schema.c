@@ -58,8 +58,7 @@ static void refer(struct json_schema *out, struct component component)
         if (strcmp(out->components[i].name, component.name) == 0)
             return;
     }
-    out->components = memory_grow(out->components, out->count, &out->capacity, sizeof(component));
-    out->components[out->count++] = component;
+    MEMORY_APPEND(out->components, out->count, out->capacity, component);
 }
 
 static void write_doc(struct json_writer *writer, const char *doc)

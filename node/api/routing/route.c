@@ -113,9 +113,8 @@ void api_router_add(struct api_router *router, const struct api_route *route, ap
         return;
     assert(route->parameters_count <= API_PARAMETERS_MAX);
     assert(route->parameters_count >= api_route_path_count(route));
-    router->entries =
-        memory_grow(router->entries, router->count, &router->capacity, sizeof(*router->entries));
-    router->entries[router->count++] = (struct router_entry){route, answer, context};
+    MEMORY_APPEND(router->entries, router->count, router->capacity,
+                  (struct router_entry){route, answer, context});
 }
 
 // Whether the path matches the pattern; copies the part for {name} to *name.

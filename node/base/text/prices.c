@@ -114,8 +114,7 @@ static bool add_row(struct reading *reading, struct text_span typed)
     if (typed_number_is_unclear(result))
         row.typed = typed;
     reading->prices.is_utc |= date->has_zone;
-    reading->rows = memory_grow(reading->rows, reading->count, &reading->capacity, sizeof(row));
-    reading->rows[reading->count++] = row;
+    MEMORY_APPEND(reading->rows, reading->count, reading->capacity, row);
     return true;
 }
 

@@ -12,20 +12,14 @@ static bool load_miner(void *context, struct bytes_view key, struct bytes_view v
     if (!script_from_bytes(&payout, key.data, key.size))
         return true;
     if (value.size > 0 && value.data[0] == MINED_NOTHING) {
-        book->logins = memory_grow(book->logins, book->logins_count, &book->logins_capacity,
-                                   sizeof(*book->logins));
-        book->logins[book->logins_count++] = payout;
+        MEMORY_APPEND(book->logins, book->logins_count, book->logins_capacity, payout);
         return true;
     }
-    book->miners = memory_grow(book->miners, book->miners_count, &book->miners_capacity,
-                               sizeof(*book->miners));
-    book->miners[book->miners_count++] = payout;
+    MEMORY_APPEND(book->miners, book->miners_count, book->miners_capacity, payout);
     book->has_guests |= value.size > 0 && value.data[0] == MINED_AS_GUEST;
     if (value.size == 0 || value.data[0] == MINED_AS_GUEST)
         return true;
-    book->owners = memory_grow(book->owners, book->owners_count, &book->owners_capacity,
-                               sizeof(*book->owners));
-    book->owners[book->owners_count++] = payout;
+    MEMORY_APPEND(book->owners, book->owners_count, book->owners_capacity, payout);
     return true;
 }
 

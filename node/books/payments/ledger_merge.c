@@ -143,9 +143,8 @@ static bool list_find(void *context, struct bytes_view key, struct bytes_view va
     coin->last_number = number;
     if (!reader_is_done(&name) || !decode_find(coin, value, &find))
         return true;
-    coin->known =
-        memory_grow(coin->known, coin->known_count, &coin->known_capacity, sizeof(*coin->known));
-    coin->known[coin->known_count++] = (struct known_find){find.id, number};
+    MEMORY_APPEND(coin->known, coin->known_count, coin->known_capacity,
+                  (struct known_find){find.id, number});
     return true;
 }
 

@@ -66,9 +66,7 @@ struct standings_row *state_row(struct standings_state *state, enum standings_su
         row->script = *script;
     if (subject != STANDINGS_ADDRESSES)
         row->team = *team;
-    state->rows = memory_grow(state->rows, state->rows_count, &state->rows_capacity,
-                              sizeof(struct standings_row *));
-    state->rows[state->rows_count++] = row;
+    MEMORY_APPEND(state->rows, state->rows_count, state->rows_capacity, row);
     state->counts[subject]++;
     map_set(state->keys, &key, row);
     return row;

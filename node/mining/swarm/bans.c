@@ -62,8 +62,7 @@ static bool load_ban(void *context, struct bytes_view key, struct bytes_view val
     ban_fields(&codec, &ban.address, &ban.until_s);
     if (!codec_is_done(&codec))
         return true;
-    list->items = memory_grow(list->items, list->count, &list->capacity, sizeof(ban));
-    list->items[list->count++] = ban;
+    MEMORY_APPEND(list->items, list->count, list->capacity, ban);
     return true;
 }
 

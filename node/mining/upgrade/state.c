@@ -58,9 +58,7 @@ static void connection_fields(struct codec *codec, struct miners_connection *con
 static void append(struct upgrade_connections *connections,
                    const struct miners_connection *connection)
 {
-    connections->items = memory_grow(connections->items, connections->count, &connections->capacity,
-                                     sizeof(*connections->items));
-    connections->items[connections->count++] = *connection;
+    MEMORY_APPEND(connections->items, connections->count, connections->capacity, *connection);
 }
 
 bool upgrade_connections_add(struct upgrade_connections *connections,

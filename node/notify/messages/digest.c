@@ -32,8 +32,7 @@ static void fold(struct notify_digest *digest)
 
 void digest_keep(struct notify_digest *digest, const struct notify_fact *fact)
 {
-    digest->facts = memory_grow(digest->facts, digest->count, &digest->capacity, sizeof(*fact));
-    digest->facts[digest->count++] = *fact;
+    MEMORY_APPEND(digest->facts, digest->count, digest->capacity, *fact);
 }
 
 void digest_add(struct notify_digest *digest, const struct notify_fact *fact)

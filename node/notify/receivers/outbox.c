@@ -127,9 +127,7 @@ static struct outbox_item *item_new(const struct waiting_message *waiting, struc
 
 static void append(struct outbox *outbox, struct outbox_item *item)
 {
-    outbox->items =
-        memory_grow(outbox->items, outbox->count, &outbox->capacity, sizeof(struct outbox_item *));
-    outbox->items[outbox->count++] = item;
+    MEMORY_APPEND(outbox->items, outbox->count, outbox->capacity, item);
 }
 
 // Puts the record into the store, and returns a new item with it.

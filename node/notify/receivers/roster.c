@@ -43,8 +43,7 @@ static void entry_fields(struct codec *codec, struct roster_entry *entry)
 
 static void append(struct roster *roster, struct roster_entry entry)
 {
-    roster->entries = memory_grow(roster->entries, roster->count, &roster->capacity, sizeof(entry));
-    roster->entries[roster->count++] = entry;
+    MEMORY_APPEND(roster->entries, roster->count, roster->capacity, entry);
 }
 
 static void save(struct roster *roster)

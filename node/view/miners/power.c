@@ -63,10 +63,8 @@ static void add_device(void *context, const struct view_worker *worker)
     // the sum over all devices becomes unknown, too.
     day.income =
         day.cost > 0 && !view_is_work_divided(now.hashrate, device.hashrate) ? day.income : NAN;
-    power->devices =
-        memory_grow(power->devices, power->count, &sum->capacity, sizeof(*power->devices));
-    power->devices[power->count++] =
-        (struct view_device_margin){worker->book.name, device, make_margin(&now, day)};
+    MEMORY_APPEND(power->devices, power->count, sum->capacity,
+                  (struct view_device_margin){worker->book.name, device, make_margin(&now, day)});
     if (isnan(device.watts))
         return;
     sum->energy_use.watts += now.watts;

@@ -15,8 +15,7 @@ static const struct script *own_side(const struct view_beside *beside, const str
 
 static void add_pair(struct view_beside *beside, const struct aux_pair *pair)
 {
-    beside->pairs = memory_grow(beside->pairs, beside->count, &beside->capacity, sizeof(*pair));
-    beside->pairs[beside->count++] = *pair;
+    MEMORY_APPEND(beside->pairs, beside->count, beside->capacity, *pair);
 }
 
 static void add_loose(void *context, const struct share_view *share)

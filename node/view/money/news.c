@@ -54,8 +54,7 @@ static void clear_walk(struct news_walk *walk)
 
 static void add_pair(struct pair_list *list, const struct aux_pair *pair)
 {
-    list->items = memory_grow(list->items, list->count, &list->capacity, sizeof(*pair));
-    list->items[list->count++] = *pair;
+    MEMORY_APPEND(list->items, list->count, list->capacity, *pair);
 }
 
 static void sort_pairs(struct pair_list *list)
