@@ -239,7 +239,7 @@ static void answer_knock(struct stream *stream, struct stream_knock_keys *keys, 
     struct mono_time since = stream->since;
     buffer_init_fixed(&records, bytes, sizeof bytes);
     network_write_records(network, STREAM_KNOCK_RECORDS_MAX, now, &records);
-    stream_knock_answer(keys, (struct bytes_view){bytes, records.size}, &network->env, answer);
+    stream_knock_answer(keys, buffer_view(&records), &network->env, answer);
     network->bytes_received += STREAM_KNOCK_SIZE;
     network_stream_write(stream, answer, sizeof answer);
     network_stream_handshake(stream, now);

@@ -132,6 +132,11 @@ void buffer_clear(struct buffer *buffer);
 void buffer_reset(struct buffer *buffer);
 // Drops the first `size` bytes (size <= buffer->size).
 void buffer_consume(struct buffer *buffer, size_t size);
+// The content, borrowed until the buffer changes.
+static inline struct bytes_view buffer_view(const struct buffer *buffer)
+{
+    return (struct bytes_view){buffer->data, buffer->size};
+}
 // Only for buffer_reserve: called if the capacity is too small.
 bool buffer_grow(struct buffer *buffer, size_t size);
 // Makes room for `size` more bytes at data + size. False, and `failed` is set, if that exceeds the

@@ -65,8 +65,7 @@ static void copy_address(const struct credited_days *days, const struct script *
         buffer_init_fixed(&value, bytes, sizeof(bytes));
         struct codec codec = codec_writer(CODEC_PACKED, &value);
         day_fields(&codec, &credited);
-        record_put(days->store, RECORD_CREDITED_DAY, day_key_view(&key),
-                   (struct bytes_view){value.data, value.size});
+        record_put(days->store, RECORD_CREDITED_DAY, day_key_view(&key), buffer_view(&value));
     }
 }
 

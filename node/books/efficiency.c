@@ -203,7 +203,7 @@ void efficiency_save(struct efficiency_book *book, struct now now)
         struct codec codec = codec_writer(CODEC_PACKED, &value);
         record_fields(&codec, &book->coins[coin], &now.wall);
         record_put(book->store, RECORD_EFFICIENCY, (struct bytes_view){&key, 1},
-                   (struct bytes_view){value.data, value.size});
+                   buffer_view(&value));
         buffer_clear(&value);
         book->coins[coin].is_changed = false;
     }

@@ -184,7 +184,7 @@ bool intake_forget(struct store *store)
         enum found found = record_each(store, &walk);
         if (found != FOUND_YES)
             return found == FOUND_NO;
-        record_remove(store, RECORD_TAKEN, (struct bytes_view){bytes, stamp.size});
+        record_remove(store, RECORD_TAKEN, buffer_view(&stamp));
     }
 }
 

@@ -98,8 +98,7 @@ static void renew(struct repair *repair, struct ledger *ledger, struct now now)
     buffer_init_fixed(&value, bytes, sizeof(bytes));
     struct codec codec = codec_writer(CODEC_PACKED, &value);
     repair_fields(&codec, repair);
-    record_put(repair->store, RECORD_REPAIRED, RECORD_NO_KEY,
-               (struct bytes_view){bytes, value.size});
+    record_put(repair->store, RECORD_REPAIRED, RECORD_NO_KEY, buffer_view(&value));
     repair->lost_tables = 0;
     repair->step = REPAIR_REMOVE_MARKS;
 }

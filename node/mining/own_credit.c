@@ -35,8 +35,7 @@ void own_credit_save(struct own_credit *credit)
     buffer_init(&value, SIZE_MAX);
     struct codec codec = codec_writer(CODEC_PACKED, &value);
     credit_watch_fields(&codec, &credit->watch);
-    record_put(credit->work->core->store, RECORD_CREDIT_WATCH, RECORD_NO_KEY,
-               (struct bytes_view){value.data, value.size});
+    record_put(credit->work->core->store, RECORD_CREDIT_WATCH, RECORD_NO_KEY, buffer_view(&value));
     buffer_clear(&value);
 }
 

@@ -53,7 +53,7 @@ void header_store_put(const struct header_chain *chain, const struct header_node
     if (has_pace)
         write_u8(&record, PACE_MARK);
     record_put(chain->store, RECORD_HEADER, (struct bytes_view){key, sizeof(key)},
-               (struct bytes_view){bytes, record.size});
+               buffer_view(&record));
 }
 
 enum header_form header_store_parse(const struct header_chain *chain, struct bytes_view record,
@@ -121,8 +121,7 @@ enum found header_store_get(const struct header_chain *chain, const struct heade
     if (!header_index_is_lost(chain->index, ref))
         found =
             record_get(chain->store, RECORD_HEADER, (struct bytes_view){key, sizeof(key)}, &record);
-    if (found == FOUND_YES &&
-        (record.failed || !decode(chain, ref, (struct bytes_view){bytes, record.size}, node)))
+    if (found == FOUND_YES && (record.failed || !decode(chain, ref, buffer_view(&record), node)))
         found = FOUND_NO;
     if (found == FOUND_NO)
         note_lost(chain, ref);
@@ -185,7 +184,7 @@ void header_store_save_index(struct header_chain *chain)
     while (header_index_take_changed(chain->index, header_recent_height(chain), &number, &page)) {
         make_page_key(number, key);
         record_put(chain->store, RECORD_HEADER_INDEX, (struct bytes_view){key, sizeof(key)},
-                   (struct bytes_view){page.data, page.size});
+                   buffer_view(&page));
         buffer_reset(&page);
     }
     buffer_clear(&page);
@@ -202,8 +201,8 @@ bool header_store_load_index(struct header_chain *chain, uint32_t *pages_count)
         buffer_reset(&page);
         found = record_get(chain->store, RECORD_HEADER_INDEX, (struct bytes_view){key, sizeof(key)},
                            &page);
-        if (found != FOUND_YES || !header_index_restore(chain->index, *pages_count,
-                                                        (struct bytes_view){page.data, page.size}))
+        if (found != FOUND_YES ||
+            !header_index_restore(chain->index, *pages_count, buffer_view(&page)))
             break;
     }
     buffer_clear(&page);

@@ -37,8 +37,7 @@ void root_save(struct sharechain *chain)
     struct buffer buffer;
     buffer_init_fixed(&buffer, bytes, sizeof(bytes));
     write_root(chain, &buffer);
-    chain->sequence = record_put(chain->store, RECORD_ROOT, RECORD_NO_KEY,
-                                 (struct bytes_view){bytes, buffer.size});
+    chain->sequence = record_put(chain->store, RECORD_ROOT, RECORD_NO_KEY, buffer_view(&buffer));
 }
 
 // The parts of a root besides its spec.
@@ -196,8 +195,7 @@ void root_save_other(struct sharechain *own)
     write_u32(&buffer, home->common_height);
     write_u64(&buffer, (uint64_t)home->other_used.ms);
     write_root(home->other, &buffer);
-    own->sequence = record_put(own->store, RECORD_OTHER_CHAIN, RECORD_NO_KEY,
-                               (struct bytes_view){bytes, buffer.size});
+    own->sequence = record_put(own->store, RECORD_OTHER_CHAIN, RECORD_NO_KEY, buffer_view(&buffer));
 }
 
 // Checks that the skeletons of the saved other chain still exist. If an earlier release has run

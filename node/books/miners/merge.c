@@ -121,8 +121,8 @@ static bool merge_day(void *context, struct bytes_view key, struct bytes_view va
         days->merge->result = POOL_MERGE_READ_FAILED;
     buffer_init(&record, SIZE_MAX);
     if (pool_merge_get(days->merge, days_of(days->coin.to), key, &record) == FOUND_YES) {
-        work_list_decode(&day, (struct bytes_view){record.data, record.size});
-        mark = work_list_decode_mark((struct bytes_view){record.data, record.size});
+        work_list_decode(&day, buffer_view(&record));
+        mark = work_list_decode_mark(buffer_view(&record));
     }
     if (!days->adds)
         subtract(&more, &day);
@@ -130,8 +130,7 @@ static bool merge_day(void *context, struct bytes_view key, struct bytes_view va
     buffer_reset(&record);
     work_list_encode(&day, (struct bytes_view){NULL, 0}, mark, &record);
     if (more.count > 0)
-        pool_merge_put(days->merge, days_of(days->coin.to), key,
-                       (struct bytes_view){record.data, record.size});
+        pool_merge_put(days->merge, days_of(days->coin.to), key, buffer_view(&record));
     buffer_clear(&record);
     work_list_clear(&more);
     work_list_clear(&day);

@@ -204,7 +204,7 @@ static void put(const struct miner_book *book, enum record_kind kind, struct byt
                 const struct buffer *value)
 {
     if (!value->failed)
-        record_put(book->options.store, kind, key, (struct bytes_view){value->data, value->size});
+        record_put(book->options.store, kind, key, buffer_view(value));
 }
 
 void miner_book_keep_group(const struct miner_book *book, struct payout_group *group,

@@ -81,7 +81,7 @@ static void put_quarter(struct store *store, struct bytes_view key, struct chart
         if (shares_of(&quarter->steps[i]) > 0)
             step_fields(&codec, &i, &quarter->steps[i]);
     }
-    record_put(store, RECORD_WORKER_CHART, key, (struct bytes_view){bytes, value.size});
+    record_put(store, RECORD_WORKER_CHART, key, buffer_view(&value));
 }
 
 // The record of a quarter, merged with the periods of the log. False if the read is pending.
@@ -95,7 +95,7 @@ static bool read_quarter(struct store *store, struct bytes_view key, const struc
     buffer_init_fixed(&value, bytes, sizeof(bytes));
     enum found found = record_get(store, RECORD_WORKER_CHART, key, &value);
     if (found == FOUND_YES)
-        decode_quarter((struct bytes_view){bytes, value.size}, quarter);
+        decode_quarter(buffer_view(&value), quarter);
     return found != FOUND_LATER;
 }
 

@@ -189,7 +189,7 @@ static struct bytes_view key_of(uint64_t number, uint8_t bytes[sizeof(uint64_t)]
     struct buffer key;
     buffer_init_fixed(&key, bytes, sizeof(uint64_t));
     write_u64_be(&key, number);
-    return (struct bytes_view){bytes, key.size};
+    return buffer_view(&key);
 }
 
 uint64_t work_log_mark(struct work_log *log)
@@ -221,7 +221,7 @@ void work_log_put_open_period(struct work_log *log, uint32_t period)
     log->open_period = period;
     buffer_init_fixed(&value, bytes, sizeof(bytes));
     write_u32(&value, period);
-    record_put(log->store, RECORD_WORK_LOG, RECORD_NO_KEY, (struct bytes_view){bytes, value.size});
+    record_put(log->store, RECORD_WORK_LOG, RECORD_NO_KEY, buffer_view(&value));
 }
 
 bool work_log_remove_before(struct work_log *log, uint64_t mark)

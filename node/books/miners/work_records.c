@@ -76,8 +76,7 @@ static bool read_mark(const struct work_records *records, struct bytes_view key,
     struct buffer value;
     buffer_init(&value, VALUE_SIZE_MAX);
     enum found found = record_get(records->store, RECORD_WORK_DAY, key, &value);
-    *mark =
-        found == FOUND_YES ? work_list_decode_mark((struct bytes_view){value.data, value.size}) : 0;
+    *mark = found == FOUND_YES ? work_list_decode_mark(buffer_view(&value)) : 0;
     buffer_clear(&value);
     return found != FOUND_LATER;
 }
@@ -198,7 +197,7 @@ static size_t put_day(struct work_records *records, const struct work_remainder 
         drop_copy(records);
     if (!value.failed)
         record_put(records->store, RECORD_WORK_DAY, day_key_view(&remainder->key),
-                   (struct bytes_view){value.data, value.size});
+                   buffer_view(&value));
     if (remainder->is_stored)
         record_remove(records->store, RECORD_WORK_REMAINDER, day_key_view(&remainder->key));
     buffer_clear(&value);
@@ -219,7 +218,7 @@ bool work_records_settle(struct work_records *records)
             FOUND_LATER) {
             is_read = false;
         } else {
-            done += put_day(records, remainder, (struct bytes_view){day.data, day.size});
+            done += put_day(records, remainder, buffer_view(&day));
             remainder_free(map_remove_current(records->remainders, cursor));
         }
         buffer_clear(&day);

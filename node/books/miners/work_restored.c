@@ -23,7 +23,7 @@ enum found work_restored_read(struct store *store, const struct work_key *key,
     struct buffer value;
     buffer_init(&value, SIZE_MAX);
     enum found found = record_get(store, RECORD_WORK_RESTORED, day_key_view(&stored), &value);
-    work_list_decode_part(list, (struct bytes_view){value.data, value.size}, part);
+    work_list_decode_part(list, buffer_view(&value), part);
     buffer_clear(&value);
     return found;
 }
@@ -77,8 +77,7 @@ static bool copy_days(struct store *store, struct work_days *days, int64_t first
         const struct day_key stored = work_key_encode(&key.payout, key.day);
         buffer_reset(&value);
         work_list_encode(&list, (struct bytes_view){NULL, 0}, 0, &value);
-        record_put(store, RECORD_WORK_RESTORED, day_key_view(&stored),
-                   (struct bytes_view){value.data, value.size});
+        record_put(store, RECORD_WORK_RESTORED, day_key_view(&stored), buffer_view(&value));
     }
     buffer_clear(&value);
     work_list_clear(&list);
@@ -99,7 +98,6 @@ bool work_restored_renew(struct store *store, struct work_days *days, struct now
     buffer_init_fixed(&value, bytes, sizeof(bytes));
     write_u64(&value, (uint64_t)now.wall.ms);
     write_u32(&value, (uint32_t)first_day);
-    record_put(store, RECORD_WORK_RESTORED, RECORD_NO_KEY,
-               (struct bytes_view){value.data, value.size});
+    record_put(store, RECORD_WORK_RESTORED, RECORD_NO_KEY, buffer_view(&value));
     return true;
 }

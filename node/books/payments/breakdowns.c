@@ -111,8 +111,7 @@ void breakdowns_save(struct store *store, const struct hash256 *block, struct br
     buffer_init(&value, VALUE_SIZE_MAX);
     struct codec codec = codec_writer(CODEC_PACKED, &value);
     breakdown_fields(&codec, own);
-    record_put(store, RECORD_BREAKDOWN, make_key(own->coin, block, key),
-               (struct bytes_view){value.data, value.size});
+    record_put(store, RECORD_BREAKDOWN, make_key(own->coin, block, key), buffer_view(&value));
     buffer_clear(&value);
 }
 

@@ -58,8 +58,7 @@ void coinbases_put(struct store *store, const struct block_coinbase *coinbase)
     buffer_init_fixed(&value, bytes, sizeof(bytes));
     struct codec codec = codec_writer(CODEC_PACKED, &value);
     coinbase_fields(&codec, &fields);
-    record_put(store, RECORD_COINBASE, (struct bytes_view){key, sizeof(key)},
-               (struct bytes_view){value.data, value.size});
+    record_put(store, RECORD_COINBASE, (struct bytes_view){key, sizeof(key)}, buffer_view(&value));
 }
 
 void coinbases_save(struct store *store, const struct ledger_block *block)
@@ -80,7 +79,7 @@ enum found coinbases_get(struct store *store, struct block_coinbase *coinbase)
     enum found found = record_get(store, RECORD_COINBASE, name, &value);
     if (found != FOUND_YES)
         return found;
-    if (!decode(name, (struct bytes_view){value.data, value.size}, &read))
+    if (!decode(name, buffer_view(&value), &read))
         return FOUND_NO;
     *coinbase = read;
     return FOUND_YES;

@@ -54,7 +54,7 @@ static void put_record(struct store *store, struct gaps_record *record)
     record_fields(&codec, record);
     for (size_t i = 0; i < COPIES; i++)
         record_put(store, kinds[i], (struct bytes_view){record->key, KEY_SIZE},
-                   (struct bytes_view){bytes, value.size});
+                   buffer_view(&value));
 }
 
 static bool decode(struct bytes_view value, struct gaps_record *record)
@@ -117,8 +117,7 @@ static bool put_if_later(struct store *store, struct gaps_record *record, enum g
         record_get(store, RECORD_EARLIER_GAPS, (struct bytes_view){record->key, KEY_SIZE}, &value);
     if (found == FOUND_LATER)
         return false;
-    if (!decode((struct bytes_view){bytes, value.size}, &known) ||
-        known.as_of_s < record->as_of_s ||
+    if (!decode(buffer_view(&value), &known) || known.as_of_s < record->as_of_s ||
         (known.as_of_s == record->as_of_s && (known.is_doubted || !record->is_doubted)))
         put_record(store, record);
     return true;

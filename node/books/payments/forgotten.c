@@ -10,7 +10,7 @@ void forgotten_add(struct store *store, int64_t since_s, int64_t until_s)
     buffer_init_fixed(&key, bytes, sizeof(bytes));
     write_u32_be(&key, (uint32_t)since_s);
     write_u32_be(&key, (uint32_t)until_s);
-    record_put(store, RECORD_FORGOTTEN, (struct bytes_view){key.data, key.size}, RECORD_NO_KEY);
+    record_put(store, RECORD_FORGOTTEN, buffer_view(&key), RECORD_NO_KEY);
 }
 
 enum found forgotten_date(struct store *store, int64_t since_s, int64_t until_s)

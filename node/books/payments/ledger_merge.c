@@ -29,11 +29,6 @@ struct coin_merge {
     struct buffer value;
 };
 
-static struct bytes_view view_of(const struct buffer *buffer)
-{
-    return (struct bytes_view){buffer->data, buffer->size};
-}
-
 static struct merge_place blocks_of(enum coin coin)
 {
     if (coin >= COINS_COUNT)
@@ -113,7 +108,7 @@ static bool merge_block(void *context, struct bytes_view key, struct bytes_view 
         buffer_reset(&coin->value);
         codec = codec_writer(CODEC_PACKED, &coin->value);
         ledger_block_fields(&codec, &block);
-        pool_merge_add(coin->merge, blocks_of(coin->coin.to), key, view_of(&coin->value));
+        pool_merge_add(coin->merge, blocks_of(coin->coin.to), key, buffer_view(&coin->value));
         if (merge_state(coin, key) == BLOCK_ORPHANED)
             remove_payments(coin, block);
     }
@@ -178,8 +173,9 @@ static bool merge_find(void *context, struct bytes_view earlier_key, struct byte
         return true;
     buffer_init_fixed(&key, bytes, sizeof(bytes));
     write_find_key(coin, &find, &key);
-    bool is_known = pool_merge_get(coin->merge, place, view_of(&key), &coin->value) == FOUND_YES &&
-                    decode_find(coin, view_of(&coin->value), &own);
+    bool is_known =
+        pool_merge_get(coin->merge, place, buffer_view(&key), &coin->value) == FOUND_YES &&
+        decode_find(coin, buffer_view(&coin->value), &own);
     find.find.is_carried = !is_known || own.find.is_carried;
     if (is_known && !is_later(find.state, own.state)) {
         find.state = own.state;
@@ -187,7 +183,7 @@ static bool merge_find(void *context, struct bytes_view earlier_key, struct byte
         buffer_reset(&coin->value);
         struct codec codec = codec_writer(CODEC_PACKED, &coin->value);
         ledger_find_fields(&codec, &find);
-        pool_merge_put(coin->merge, place, view_of(&key), view_of(&coin->value));
+        pool_merge_put(coin->merge, place, buffer_view(&key), buffer_view(&coin->value));
     }
     // The finder has mined at this node. The book of miners may not know that, because a crash
     // loses its last minute.
@@ -220,7 +216,7 @@ static bool merge_coinbase(void *context, struct bytes_view key, struct bytes_vi
     struct coin_merge *coin = context;
     const struct merge_place place = {RECORD_COINBASE, true, coin->coin.to};
     enum found own = pool_merge_get(coin->merge, place, key, &coin->value);
-    if (own == FOUND_NO || (own == FOUND_YES && !coinbases_has_txid(view_of(&coin->value)) &&
+    if (own == FOUND_NO || (own == FOUND_YES && !coinbases_has_txid(buffer_view(&coin->value)) &&
                             coinbases_has_txid(value)))
         pool_merge_put(coin->merge, place, key, value);
     return true;

@@ -185,7 +185,7 @@ static void put_fields(struct ledger *ledger, enum record_kind kind, struct reco
     buffer_init_fixed(&value, bytes, sizeof(bytes));
     struct codec codec = codec_writer(CODEC_PACKED, &value);
     fields(&codec, block);
-    record_put(ledger->store, kind, name_of(&key), (struct bytes_view){value.data, value.size});
+    record_put(ledger->store, kind, name_of(&key), buffer_view(&value));
 }
 
 void ledger_store_block(struct ledger *ledger, struct ledger_block *block)
@@ -287,8 +287,7 @@ static void put_progress(struct ledger *ledger, struct coin_book *book, enum pro
     buffer_init_fixed(&value, bytes, sizeof(bytes));
     struct codec codec = codec_writer(CODEC_PACKED, &value);
     progress_fields(&codec, book, part);
-    record_put(ledger->store, progress_kinds[part], name_of(&key),
-               (struct bytes_view){value.data, value.size});
+    record_put(ledger->store, progress_kinds[part], name_of(&key), buffer_view(&value));
 }
 
 void ledger_store_progress(struct ledger *ledger, struct coin_book *book, enum progress_part part)

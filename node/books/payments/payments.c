@@ -7,11 +7,6 @@
 #define PREFIX_SIZE_MAX (2 + SCRIPT_SIZE_MAX)
 #define VALUE_SIZE      (1 + 4 + 8)
 
-static struct bytes_view view_of(const struct buffer *buffer)
-{
-    return (struct bytes_view){buffer->data, buffer->size};
-}
-
 static void write_script(struct buffer *key, const struct script *script)
 {
     write_u8(key, script->size);
@@ -124,7 +119,7 @@ bool payments_set(struct store *store, const struct ledger_block *block, bool is
         payment_fields(
             &codec, &(struct payment){.time = time, .amount_sats = block->outputs[i - 1].amount});
         if (is_in_chain)
-            record_put(store, RECORD_PAYMENT, name, view_of(&value));
+            record_put(store, RECORD_PAYMENT, name, buffer_view(&value));
         else
             record_remove(store, RECORD_PAYMENT, name);
     }
@@ -154,7 +149,7 @@ enum found payments_find_any(struct store *store, enum coin coin, const struct s
     struct buffer prefix;
     buffer_init_fixed(&prefix, bytes, sizeof(bytes));
     write_prefix(&prefix, coin, script);
-    return record_any(store, RECORD_PAYMENT, view_of(&prefix));
+    return record_any(store, RECORD_PAYMENT, buffer_view(&prefix));
 }
 
 // A walk over the scripts in keys of the form prefix || size of script || script || more.
@@ -191,7 +186,7 @@ static MUST_USE enum found next_script(struct store *store, struct script_keys *
         write_u32_be(&from, UINT32_MAX); // above every height
         enum found found = record_each(store, &(struct record_walk){.kind = keys->kind,
                                                                     .prefix = keys->prefix,
-                                                                    .from = view_of(&from),
+                                                                    .from = buffer_view(&from),
                                                                     .count_max = 1,
                                                                     .visitor = read_script,
                                                                     .context = keys});
@@ -233,7 +228,7 @@ static void put_pair(struct store *store, enum record_kind kind, const struct sc
     buffer_init_fixed(&key, bytes, sizeof(bytes));
     write_script(&key, script);
     write_script(&key, other);
-    record_put(store, kind, view_of(&key), (struct bytes_view){&version, sizeof(version)});
+    record_put(store, kind, buffer_view(&key), (struct bytes_view){&version, sizeof(version)});
 }
 
 void payments_add_pair(struct store *store, const struct payee *payee)
@@ -262,7 +257,7 @@ static MUST_USE enum found read_pairs(struct store *store, enum record_kind kind
     struct buffer prefix;
     buffer_init_fixed(&prefix, bytes, sizeof(bytes));
     write_script(&prefix, script);
-    return read_scripts(store, (struct script_keys){.kind = kind, .prefix = view_of(&prefix)},
+    return read_scripts(store, (struct script_keys){.kind = kind, .prefix = buffer_view(&prefix)},
                         after, page);
 }
 
@@ -291,7 +286,7 @@ void payments_mark_unpaired(struct store *store, int64_t until_s)
     buffer_init_fixed(&value, bytes, sizeof(bytes));
     struct codec codec = codec_writer(CODEC_PACKED, &value);
     unpaired_fields(&codec, &until_s);
-    record_put(store, RECORD_UNPAIRED, RECORD_NO_KEY, view_of(&value));
+    record_put(store, RECORD_UNPAIRED, RECORD_NO_KEY, buffer_view(&value));
 }
 
 enum found payments_read_unpaired(struct store *store, int64_t *until_s)

@@ -207,7 +207,7 @@ static bool save_copy(struct store *store, enum record_kind kind, const struct p
         return found == FOUND_YES;
     buffer_init(&text, LIMIT_POOL_FILE_SIZE);
     pool_write_text(pool, &text);
-    record_put(store, kind, RECORD_NO_KEY, (struct bytes_view){text.data, text.size});
+    record_put(store, kind, RECORD_NO_KEY, buffer_view(&text));
     buffer_clear(&text);
     return true;
 }

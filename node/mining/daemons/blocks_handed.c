@@ -84,7 +84,7 @@ void blocks_handed_add(struct blocks_handed *handed, int64_t height, struct byte
     struct codec codec = codec_writer(CODEC_PACKED, &value);
     kept_fields(&codec, &block);
     record_put(store, RECORD_HANDED, write_key(handed, PART_FACTS, &block.id, &key),
-               (struct bytes_view){value.data, value.size});
+               buffer_view(&value));
     block.sequence =
         record_put(store, RECORD_HANDED, write_key(handed, PART_BYTES, &block.id, &key), bytes);
     store_flush(store);

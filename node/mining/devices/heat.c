@@ -53,7 +53,7 @@ static void save(struct heat *heat, struct bytes_view key, struct hot_device *de
         codec_wall(&codec, "heated_at", &heat->heated_at);
     else
         device_fields(&codec, device);
-    record_put(heat->store, RECORD_HOT_DEVICE, key, (struct bytes_view){value.data, value.size});
+    record_put(heat->store, RECORD_HOT_DEVICE, key, buffer_view(&value));
     buffer_clear(&value);
 }
 

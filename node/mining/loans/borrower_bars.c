@@ -28,8 +28,7 @@ static void save(struct borrower_bars *bars)
     codec_version(&codec, VERSION);
     for (size_t i = 0; i < bars->count; i++)
         bar_fields(&codec, &bars->items[i]);
-    record_put(store, RECORD_BARRED, (struct bytes_view){&key, 1},
-               (struct bytes_view){value.data, value.size});
+    record_put(store, RECORD_BARRED, (struct bytes_view){&key, 1}, buffer_view(&value));
     store_flush(store);
     buffer_clear(&value);
 }

@@ -53,8 +53,7 @@ static bool begin(struct borrower_offers *offers, struct empty_offer *offer,
     if (bytes->size > LOAN_BLOCK_MAX ||
         !handed_block_decode_empty(bytes->data, bytes->size, &empty))
         return false;
-    offer->is_offered = swarm_offer_block(
-        offers->swarm, (struct bytes_view){bytes->data, bytes->size}, block->is_solo);
+    offer->is_offered = swarm_offer_block(offers->swarm, buffer_view(bytes), block->is_solo);
     if (offer->is_offered)
         buffer_clear(bytes);
     // An earlier process has already reported the block as missing.

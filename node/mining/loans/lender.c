@@ -229,8 +229,7 @@ static bool submit(const struct lender *lender, const struct handed_block *block
     buffer_init(&whole, LIMIT_RPC_REPLY_SIZE);
     bool is_written = handed_block_complete(block, block_template, &whole);
     if (is_written) {
-        blocks_handed_add(lender->handed, block_template->height,
-                          (struct bytes_view){whole.data, whole.size});
+        blocks_handed_add(lender->handed, block_template->height, buffer_view(&whole));
         hash_to_display(&block->id, hash);
         log_event(lender->core->log, LOG_INFO, "lender",
                   "block of a borrower completed, submitting to daemons",

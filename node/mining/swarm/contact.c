@@ -52,8 +52,7 @@ static void put(struct swarm *swarm)
     buffer_init_fixed(&value, bytes, sizeof(bytes));
     struct codec codec = codec_writer(CODEC_PACKED, &value);
     fields(&codec, &swarm->contact);
-    record_put(swarm->core->store, RECORD_CONTACT, RECORD_NO_KEY,
-               (struct bytes_view){value.data, value.size});
+    record_put(swarm->core->store, RECORD_CONTACT, RECORD_NO_KEY, buffer_view(&value));
 }
 
 void swarm_contact_note(struct swarm *swarm)

@@ -68,7 +68,7 @@ bool swarm_offer_block(struct swarm *swarm, struct bytes_view block, bool is_sol
     buffer_init_fixed(&encoded, bytes, sizeof(bytes));
     if (stored == FOUND_YES)
         share_encode(&share, &encoded);
-    offer.share = (struct bytes_view){bytes, encoded.size};
+    offer.share = buffer_view(&encoded);
     network_offer_block(swarm->network, &offer);
     return true;
 }

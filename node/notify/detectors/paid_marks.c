@@ -142,7 +142,7 @@ void paid_marks_save(struct paid_marks *marks, struct store *store,
     buffer_init(&out, SIZE_MAX);
     struct codec codec = codec_writer(CODEC_PACKED, &out);
     marks_fields(&codec, marks);
-    record_put(store, RECORD_NOTIFY_PAID, key_of(chain), (struct bytes_view){out.data, out.size});
+    record_put(store, RECORD_NOTIFY_PAID, key_of(chain), buffer_view(&out));
     buffer_clear(&out);
     marks->has_changed = false;
 }

@@ -106,7 +106,7 @@ static void add_message(struct notify_history *history, const struct script *pay
     if (!entry_fields(&codec, &whose, &entry))
         return;
     record_put(history->store, RECORD_NOTIFY_HISTORY, make_key(++history->last_number, key),
-               (struct bytes_view){out.data, out.size});
+               buffer_view(&out));
     uint64_t displaced = keep(history, payout, entry.is_guest, out.data, out.size);
     if (displaced != 0)
         record_remove(history->store, RECORD_NOTIFY_HISTORY, make_key(displaced, key));

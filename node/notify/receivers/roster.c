@@ -56,8 +56,7 @@ static void save(struct roster *roster)
     for (size_t i = 0; i < roster->count; i++)
         entry_fields(&codec, &roster->entries[i]);
     if (codec_is_ok(&codec))
-        record_put(roster->store, RECORD_NOTIFY_ROSTER, RECORD_NO_KEY,
-                   (struct bytes_view){out.data, out.size});
+        record_put(roster->store, RECORD_NOTIFY_ROSTER, RECORD_NO_KEY, buffer_view(&out));
     store_flush(roster->store);
     buffer_clear(&out);
 }
