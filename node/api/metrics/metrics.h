@@ -2,9 +2,9 @@
 // metric in its column (columns.c); the others come from the view.
 //
 // Labels are fixed words, never an address, user or peer, so the number of series is bounded.
-// Series for each worker are served separately, at /metrics/workers. docs/monitoring/README.md
-// lists all metrics; tests/docs/run writes that list. Created by node.c; all functions run on the
-// loop's thread.
+// Series for each worker are served separately, at /metrics/workers. tests/docs/run writes the
+// list of all metrics in docs/reference/api-reference.md. Created by node.c; all functions run on
+// the loop's thread.
 #ifndef SHOAL_NODE_API_METRICS_METRICS_H
 #define SHOAL_NODE_API_METRICS_METRICS_H
 
