@@ -68,7 +68,7 @@ add_test(NAME world_repeats COMMAND sh -c [[
     test "$first" != "$(export WORLD_SEED=0; run "$@")"
   ]] sh ${CMAKE_CROSSCOMPILING_EMULATOR} $<TARGET_FILE:world_test>)
 shoal_label_test(world_repeats world_test)
-shoal_test_data(world_test docs/farms/pausing.md docs/reference/platforms.md docs/site/README.md
+shoal_test_data(world_test docs/farms/pausing.md docs/reference/configuration.md
   node/packaging/compose.yaml tests/released tests/world/actors/firmware.py)
 
 # The kept stories of the search; `tests/run --all` also runs the seeds 1 to 1000. Each comment has

@@ -670,9 +670,9 @@ WORLD_TEST(each_saved_key_of_the_old_pool_stops_the_change)
     shoal_start(node);
 }
 
-WORLD_TEST(command_of_each_guide_for_containers_removes_the_saved_keys)
+WORLD_TEST(command_of_each_guide_removes_the_saved_keys)
 {
-    static const char *const guides[] = {"docs/reference/platforms.md", "docs/site/README.md",
+    static const char *const guides[] = {"docs/reference/configuration.md",
                                          "node/packaging/compose.yaml"};
     struct scene scene = begin_with_file(world);
     struct shoal *node = scene.node;
