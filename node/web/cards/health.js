@@ -40,7 +40,7 @@ function behindRow({ choice, upstream }, isAux) {
     const isReplaced = (isAux ? choice.aux_source : choice.source) === 'peers' ||
         (upstream?.pool && (isAux ? choice.merged_supply : choice.supply) !== 'own');
     return { label: '', tone: isReplaced ? 'warn' : 'bad', words: 'behind: no new blocks arrive',
-             href: '#/manual/choice-of-work' };
+             href: '#/manual/choice-of-work?at=a-full-node-that-is-behind' };
 }
 
 /**

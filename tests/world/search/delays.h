@@ -30,7 +30,7 @@
 // borrowing.md, "Found blocks"
 #define DELAY_HANDED_BLOCK (45 * SECOND) // until a block counts as not delivered
 
-// choice-of-work.md, "Switching"
+// fall-back.md, "When miners switch"
 #define DELAY_FALL_BACK_AFTER  (20 * SECOND)
 #define DELAY_FALL_BACK_RETURN (5 * MINUTE) // the default, and the longest that a story sets
 #define DELAY_FALL_BACK_NONE   MINUTE // until miners without work are disconnected, or mine solo

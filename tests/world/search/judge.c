@@ -73,7 +73,7 @@ static unsigned supports_of(const struct judge *judge, size_t site)
     return bits << 1 | own->has_work.is_on;
 }
 
-// choice-of-work.md, "Switching": the node forgets its failures an hour after the devices' return.
+// fall-back.md, "When miners switch": the node forgets failures an hour after the devices' return.
 static void count_outage(struct judge *judge, size_t number, bool is_new)
 {
     const struct site_sources *own = &judge->sources.sites[number];
@@ -225,7 +225,7 @@ bool judge_mentions(struct json_value document, const char *id)
     return memmem(text, size, id, strlen(id)) != NULL;
 }
 
-// choice-of-work.md, "Switching": each further failure doubles `upstream-back`.
+// fall-back.md, "When miners switch": each further failure doubles `upstream-back`.
 int64_t judge_return_ms(const struct judge *judge, const struct site *site)
 {
     return site->settings.back_s * SECOND << doublings_of(&judge->outages[site->number]);
