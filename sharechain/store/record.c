@@ -125,12 +125,14 @@ uint64_t record_put(struct store *store, enum record_kind kind, struct bytes_vie
                     struct bytes_view value)
 {
     struct whole_key whole = whole_key(kind, key);
+    store->payment_changes_count += kind >= RECORD_PAYMENT && kind <= RECORD_UNPAIRED;
     return store_put(store, kinds[kind].table, whole.bytes, whole.size, value.data, value.size);
 }
 
 uint64_t record_remove(struct store *store, enum record_kind kind, struct bytes_view key)
 {
     struct whole_key whole = whole_key(kind, key);
+    store->payment_changes_count += kind >= RECORD_PAYMENT && kind <= RECORD_UNPAIRED;
     return store_remove(store, kinds[kind].table, whole.bytes, whole.size);
 }
 

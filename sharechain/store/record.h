@@ -44,7 +44,7 @@ enum record_kind {
     RECORD_AUX_BLOCK,       // books/payments/ledger_store.c
     RECORD_SCAN,            // books/payments/ledger_store.c
     RECORD_GAPS,            // books/payments/ledger_store.c
-    RECORD_PAYMENT,         // books/payments/payments.h
+    RECORD_PAYMENT,         // books/payments/payments.h; its five kinds stay together
     RECORD_PAIR,            // books/payments/payments.h
     RECORD_REVERSE_PAIR,    // books/payments/payments.h
     RECORD_AUX_LOGIN,       // books/payments/payments.h

@@ -173,9 +173,10 @@ struct store_kind {
 
 struct store {
     const struct store_kind *kind;
-    uint64_t changes_count; // puts and removals so far
-    bool is_held;           // see store_hold
-    bool has_started;       // see store_end_start
+    uint64_t changes_count;         // puts and removals so far
+    uint64_t payment_changes_count; // of these, for the records of books/payments/payments.h
+    bool is_held;                   // see store_hold
+    bool has_started;               // see store_end_start
 };
 
 // One put or removal that an implementation keeps in memory, with its key and value in the same

@@ -228,7 +228,8 @@ enum found document_attempt(const struct document_sources *sources, struct docum
     else
         write_json(sources, call, out);
     call->progress = NULL;
-    if (call->status != DOCUMENT_LATE && !call->has_parts)
+    if (call->status != DOCUMENT_LATE && !call->has_parts &&
+        !(call->status == 200 && call->keeps_state))
         document_progress_clear(progress);
     if (call->status == 200 && out->failed)
         document_fail(call, 500, NULL, "the document is too large");

@@ -64,6 +64,7 @@ struct document_call {
     struct error detail;                         // a sentence, unless status is 200
     size_t notes_count; // number of notes on a CSV file, even if its format omits them
     bool accepts_parts; // set by a caller that can send the answer in parts
+    bool keeps_state;   // set by a caller that takes the state after a success, for the next call
     bool has_parts;     // the answer is not complete: the next attempt writes its next part
     struct document_progress *progress; // during an attempt
 };
@@ -73,8 +74,9 @@ typedef void document_csv_writer(const struct document_sources *sources, struct 
 
 struct document {
     struct api_route route;
-    int64_t life_ms;       // how long an answer may be cached
-    bool has_private_part; // higher roles see more than the public
+    int64_t life_ms;        // how long an answer may be cached
+    bool has_private_part;  // higher roles see more than the public
+    bool has_lasting_state; // it depends only on the parameters and on the payment records
     // Puts the row of the route's schema, or calls document_fail. The sink's context is `sources`.
     // NULL if all columns have functions: the call itself is then the row.
     void (*put)(const struct document_sources *sources, struct document_call *call,

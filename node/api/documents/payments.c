@@ -390,5 +390,6 @@ const struct document payments_document = {
               API_PARAMETERS(payments_parameters),
               .schema = &payments_schema},
     .life_ms = 1000,
+    .has_lasting_state = true,
     .put = put_payments,
 };

@@ -15,6 +15,8 @@
 
 #define CACHE_MAX       64
 #define CACHE_BYTES_MAX DOCUMENT_SIZE_MAX
+#define STATES_MAX      16
+#define STATE_LIFE_MS   600000 // a repair of the store removes records without counting that
 
 // A cached answer.
 struct cached_document {
@@ -26,9 +28,18 @@ struct cached_document {
     struct mono_time good_until;
 };
 
+// What a document with has_lasting_state has read. An open page asks every two seconds, and would
+// otherwise have all payments of its address summed each time.
+struct kept_state {
+    struct cached_document key; // without a body
+    uint64_t changes_count;     // of the payment records, when the reading began
+    struct document_progress progress;
+};
+
 struct document_request {
     struct web_documents *documents;
     struct document_call call;
+    struct kept_state reading;
     bool has_missed_cache;
 };
 
@@ -40,6 +51,7 @@ struct web_documents {
     struct cached_document cache[CACHE_MAX];
     size_t cache_count;
     size_t cache_bytes;
+    struct kept_state states[STATES_MAX];
 };
 
 static void forget(struct web_documents *documents, size_t i)
@@ -73,14 +85,18 @@ static void hash_question(const struct document_call *call, uint8_t out[16])
     crypto_generichash_final(&state, out, 16);
 }
 
+static bool is_same(const struct cached_document *a, const struct cached_document *b)
+{
+    return a->document == b->document && a->role == b->role &&
+           memcmp(a->question, b->question, sizeof(a->question)) == 0;
+}
+
 static const struct cached_document *find(const struct web_documents *documents,
                                           const struct cached_document *wanted)
 {
     for (size_t i = 0; i < documents->cache_count; i++) {
-        const struct cached_document *cached = &documents->cache[i];
-        if (cached->document == wanted->document && cached->role == wanted->role &&
-            memcmp(cached->question, wanted->question, sizeof(cached->question)) == 0)
-            return cached;
+        if (is_same(&documents->cache[i], wanted))
+            return &documents->cache[i];
     }
     return NULL;
 }
@@ -117,6 +133,45 @@ static bool is_public(const struct web_documents *documents, const struct docume
             !call->document->has_private_part);
 }
 
+// The place that has this question's state, or else the one that ends first.
+static struct kept_state *find_state(struct web_documents *documents,
+                                     const struct cached_document *wanted)
+{
+    struct kept_state *oldest = documents->states;
+    for (struct kept_state *at = oldest; at < documents->states + STATES_MAX; at++) {
+        if (is_same(&at->key, wanted))
+            return at;
+        oldest = at->key.good_until.ms < oldest->key.good_until.ms ? at : oldest;
+    }
+    return oldest;
+}
+
+static enum found attempt(struct document_request *request, const struct cached_document *wanted,
+                          struct document_progress *progress, struct buffer *text)
+{
+    const struct document_sources *sources = request->documents->sources;
+    const struct mono_time now = view_now(sources->view).mono;
+    struct kept_state *kept = find_state(request->documents, wanted), *own = &request->reading;
+    request->call.keeps_state = wanted->document->has_lasting_state;
+    if (request->call.keeps_state && progress->state == NULL) {
+        *own = (struct kept_state){*wanted, sources->store->payment_changes_count, *progress};
+        own->key.good_until = mono_after(now, STATE_LIFE_MS);
+        if (is_same(&kept->key, wanted) && kept->changes_count == own->changes_count &&
+            kept->key.good_until.ms > now.ms) {
+            *own = *kept;
+            *progress = kept->progress;
+            *kept = (struct kept_state){.changes_count = 0};
+        }
+    }
+    enum found found = document_attempt(sources, &request->call, progress, text);
+    if (found == FOUND_YES && request->call.keeps_state) {
+        document_progress_clear(&kept->progress);
+        *kept = (struct kept_state){own->key, own->changes_count, *progress};
+        *progress = (struct document_progress){.state = NULL};
+    }
+    return found;
+}
+
 // Fills the reply with the document or a problem. False if the document needs another attempt.
 static bool fill(void *state, struct document_progress *progress, struct http_reply *reply)
 {
@@ -135,7 +190,7 @@ static bool fill(void *state, struct document_progress *progress, struct http_re
     const struct cached_document *cached = has_begun ? NULL : find(documents, &wanted);
     if (cached == NULL) {
         request->has_missed_cache = true;
-        enum found found = document_attempt(documents->sources, call, progress, reply->text);
+        enum found found = attempt(request, &wanted, progress, reply->text);
         if (found == FOUND_NO) {
             http_reply_fail(reply, call->status, call->parameter, call->detail.text);
             reply->retry_after_s = call->status == 429 ? 1 : 0;
@@ -222,6 +277,8 @@ void web_documents_free(struct web_documents *documents)
         return;
     while (documents->cache_count > 0)
         forget(documents, 0);
+    for (size_t i = 0; i < STATES_MAX; i++)
+        document_progress_clear(&documents->states[i].progress);
     web_versions_free(documents->versions);
     free(documents);
 }

@@ -77,6 +77,21 @@ WORLD_TEST(pages_and_sums_follow_the_times_of_blocks)
                      24);
 }
 
+// A renewal has only one turn, which is too short to sum these payments.
+WORLD_TEST(open_page_gets_patches_for_a_long_history_and_sees_a_new_payment_at_once)
+{
+    const struct scene scene = begin_with_payments(world, 10000);
+    struct client *page = client_new(scene.node, "page");
+    const struct answer whole = get(&scene, "?limit=1");
+    world_advance(world, 2 * SECOND);
+    const struct json_value changes = client_read(page, "changes?since=%s", whole.reply.version);
+    assert_false(json_is_null(value_at(changes, "changes.0")));
+    assert_int_equal(integer_at(get(&scene, "?limit=1").json, "total"), 10000);
+    rig_submit(rig_start(scene.node, "ana"), SHARE_BLOCK);
+    world_advance(world, 10 * SECOND);
+    assert_int_equal(integer_at(get(&scene, "?limit=1").json, "total"), 10001);
+}
+
 WORLD_TEST(only_the_file_in_a_document_has_a_limit)
 {
     const struct scene scene = begin_with_payments(world, 80000);
