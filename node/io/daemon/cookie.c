@@ -7,7 +7,6 @@
 #include "node/config/values/text_file.h"
 #include "node/io/daemon/conf.h"
 #include "node/io/daemon/conf_file.h"
-#include "node/io/daemon/local.h"
 
 #define FILE_SIZE_MAX 384
 
@@ -155,8 +154,13 @@ static void search(struct cookie *cookie)
 
 void cookie_read(struct cookie *cookie)
 {
-    if (cookie->is_searched)
+    if (cookie->reads_conf) {
+        if (!local_configured_url(cookie->params, cookie->other_url))
+            cookie->other_url[0] = '\0';
+        cookie->remote_advice = local_remote_advice(cookie->params);
+    } else if (cookie->is_searched) {
         search(cookie);
-    else
+    } else {
         (void)read_path(cookie);
+    }
 }

@@ -7,6 +7,7 @@
 
 #include "node/base/error.h"
 #include "node/io/daemon/backend.h"
+#include "node/io/daemon/local.h"
 #include "node/io/http/client.h"
 
 #define COOKIE_PATH_SIZE 512
@@ -20,6 +21,9 @@ struct cookie {
     char user[HTTP_SECRET_SIZE], password[HTTP_SECRET_SIZE];
     size_t file;        // after a search: the number of `path` among the usual ones; else 0
     struct error error; // empty: the file was read
+    bool reads_conf;    // in place of a login, cookie_read sets the next two (local.h)
+    char other_url[LOCAL_URL_SIZE]; // empty: none
+    const char *remote_advice;
 };
 
 // Reads the file, and blocks meanwhile. A search begins at `path` and takes the first file with

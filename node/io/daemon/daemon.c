@@ -26,9 +26,8 @@ bool daemon_client_init(struct daemon_client *client, const struct backend_daemo
                          params->daemon_product, (unsigned)params->rpc_port);
     }
     snprintf(client->shown, sizeof(client->shown), "%.127s", client->url.url);
-    if (!config->is_local || !local_configured_url(params, client->other_url))
-        client->other_url[0] = '\0';
-    client->remote_advice = config->is_local ? local_remote_advice(params) : NULL;
+    client->needs_conf = config->is_local;
+    client->remote_advice = "";
     snprintf(client->usual_url, sizeof(client->usual_url), "%.31s", client->shown);
     const char *password = config->password != NULL ? config->password : "";
     bool has_cookie_file = config->cookie_file != NULL && config->cookie_file[0] != '\0';
@@ -305,6 +304,11 @@ static void continue_call(struct daemon_call *call, const struct error *error)
     struct buffer empty = {0};
     const struct http_answer refused = {.result = HTTP_OK, .status = 401, .body = &empty};
     bool has_new = call->cookie != call->client->cookies_count;
+    if (call->was_refused) {
+        call->was_refused = false;
+        on_answer(call, &(struct http_answer){.result = HTTP_REFUSED, .body = &empty});
+        return;
+    }
     if (has_new && send_call(call))
         return;
     if (has_new || error_is_set(error)) {
@@ -330,9 +334,15 @@ static void on_cookie(void *context, void *data)
     struct daemon_client *client = context;
     struct cookie *cookie = data;
     struct error error = {0};
+    const bool had_conf = cookie != NULL && cookie->reads_conf;
     client->is_reading = false;
     if (cookie == NULL) {
         describe_blocked(client, &error);
+    } else if (had_conf) {
+        if (client->needs_conf)
+            memcpy(client->other_url, cookie->other_url, sizeof(client->other_url));
+        client->remote_advice = cookie->remote_advice;
+        cookie_free(cookie);
     } else {
         error = cookie->error;
         if (client->searches_cookie && error_is_set(&error)) // only a refusal starts a search
@@ -350,6 +360,8 @@ static void on_cookie(void *context, void *data)
         }
         cookie_free(cookie);
     }
+    if (cookie == NULL || had_conf)
+        client->needs_conf = false;
     // A callback may start further calls, which wait for the next reading, and cancel others.
     LIST_HEAD(, daemon_call) calls = {LIST_FIRST(&client->waiting)};
     LIST_INIT(&client->waiting);
@@ -376,6 +388,7 @@ static bool wait_for_cookie(struct daemon_call *call, struct error *error)
         memcpy(cookie->data, client->data, sizeof(cookie->data));
         cookie->params = client->params;
         cookie->is_searched = client->searches_cookie;
+        cookie->reads_conf = call->was_refused;
         memcpy(cookie->user, client->url.user, sizeof(cookie->user));
         memcpy(cookie->password, client->url.password, sizeof(cookie->password));
         const struct net_task task = {.run = read_cookie,
@@ -445,6 +458,10 @@ static void on_answer(void *context, const struct http_answer *answer)
     struct daemon_client *client = call->client;
     struct error error;
     call->exchange = NULL;
+    call->was_refused = answer->result == HTTP_REFUSED && client->needs_conf;
+    if (call->was_refused && wait_for_cookie(call, &error))
+        return;
+    call->was_refused = false;
     if (answer->result == HTTP_REFUSED && retry_other_url(call))
         return;
     bool has_file = client->cookie_file[0] != '\0' || client->searches_cookie;

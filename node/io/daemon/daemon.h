@@ -32,6 +32,7 @@ struct daemon_client {
     struct mono_time login_at[LOCAL_COOKIES_COUNT]; // by file: until then, calls omit its login
     // Until a local daemon is found: its usual address, and another one from its configuration.
     char usual_url[LOCAL_URL_SIZE], other_url[LOCAL_URL_SIZE];
+    bool needs_conf; // the first refused call has `reader` look for that one
     bool is_at_other;
     const char *remote_advice; // only if is_local
 };
@@ -60,6 +61,7 @@ typedef void daemon_answered(void *context, const struct daemon_answer *answer);
 struct daemon_call {
     struct daemon_client *client;
     struct http_exchange *exchange; // NULL: nothing is being sent
+    bool was_refused;               // it waits for the daemon's configuration, not for a cookie
     LIST_ENTRY(daemon_call) waiting_entry;
     bool is_waiting; // waits for the cookie file
     const char *body;

@@ -72,7 +72,8 @@ static void note_found(struct coin_daemon *daemon)
         return;
     daemon->is_found = true;
     daemon->client.other_url[0] = '\0'; // a call must not move to a daemon that was not checked
-    error_clear(&daemon->logged);       // in place of "works again"
+    daemon->client.needs_conf = false;
+    error_clear(&daemon->logged); // in place of "works again"
     log_event(daemon->backend->env->log, LOG_INFO, "backend", "coin daemon found on this machine",
               LOG_TEXT("chain", daemon->backend->config.params->name),
               LOG_TEXT("daemon", daemon->client.shown),

@@ -444,6 +444,31 @@ UNIT_TEST(local_daemon_is_found_at_the_port_of_its_configuration)
     test_folder_remove(&home);
 }
 
+UNIT_TEST(blocked_configuration_of_the_daemon_does_not_block_the_search)
+{
+    struct harness harness;
+    const struct test_folder home = test_folder_new();
+    char path[TEST_PATH_SIZE];
+    setenv("HOME", home.path, 1);
+    test_folder_file(&home, ".bitcoin", path);
+    assert_int_equal(mkdir(path, 0700), 0);
+    test_folder_file(&home, ".bitcoin/bitcoin.conf", path);
+    assert_int_equal(mkfifo(path, 0600), 0);
+    harness_init(&harness, 1);
+    harness.config.connect_timeout_ms = 100;
+    harness.config.daemons[0].is_local = true;
+    harness_kill(&harness, 0);
+    harness_start(&harness);
+    harness_run_until(&harness, is_sought_in_vain);
+    harness_revive(&harness, 0, 3, 0);
+    harness_run_until(&harness, has_work);
+    int pipe = open(path, O_WRONLY | O_CLOEXEC);
+    assert_int_equal(unlink(path), 0);
+    close(pipe); // the blocked thread ends
+    harness_clear(&harness);
+    test_folder_remove(&home);
+}
+
 UNIT_TEST(failed_search_names_the_setting_for_another_host_that_it_does_not_follow)
 {
     static const char *const hosts[] = {"daemon.invalid", "127.0.0.1", "localhost"};
