@@ -162,7 +162,9 @@ static bool change_pool(struct data_store *data, const struct data_store_options
         struct pool left;
         pool_kept_identify(data->store, data->folder, &stored, &left);
         if (!pool_earlier_check_change(options->config, &left, options->pool, error) ||
-            !pool_secret_check_change(data->store, options->config, &stored, options->pool, error))
+            !pool_secret_check_change(data->store, options->config,
+                                      has_marker(data, DATA_STORE_RESTORED_FILE), &stored,
+                                      options->pool, error))
             return false;
     }
     if (options->lock > 0)

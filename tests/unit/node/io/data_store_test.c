@@ -206,3 +206,18 @@ UNIT_TEST(failed_start_without_the_secret_does_not_open_the_pool, set_up, tear_d
     set_secret(test, 'a');
     assert_false(start(test, 2, 1));
 }
+
+UNIT_TEST(secret_that_a_restore_has_kept_enters_no_other_pool, set_up, tear_down)
+{
+    struct test *test = *state;
+    char path[TEST_PATH_SIZE];
+    set_secret(test, 'a');
+    assert_true(start(test, 1, 0));
+    set_secret(test, 'b');
+    test_folder_file(&test->folder, DATA_STORE_RESTORED_FILE, path);
+    close(open(path, O_WRONLY | O_CREAT | O_CLOEXEC, 0600));
+    assert_false(start(test, 2, 1));
+    assert_true(start(test, 1, 0));
+    set_secret(test, 'c');
+    assert_true(start(test, 2, 1));
+}
