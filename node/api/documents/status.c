@@ -471,8 +471,8 @@ static void put_status(const struct document_sources *sources, struct document_c
     view_network(view, &page.network);
     view_stratum(view, &page.stratum);
     struct ip host;
-    if (!document_is_private(call) && !sources->config->stratum_public &&
-        ip_parse(page.stratum.host, &host) && !ip_is_home(&host))
+    if (!document_may_see_address(sources, call) && ip_parse(page.stratum.host, &host) &&
+        !ip_is_home(&host))
         page.stratum.host[0] = '\0';
     view_daemons(view, COIN_OWN, &page.daemons);
     view_daemons(view, COIN_AUX, &page.aux_daemons);

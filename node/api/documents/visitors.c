@@ -16,6 +16,8 @@ static const char *find_private(const char *text)
     const char *first = NULL;
     for (size_t i = 0; i < sizeof(marks) / sizeof(marks[0]); i++) {
         const char *mark = strstr(text, marks[i].mark);
+        while (mark != NULL && marks[i].kept == 0 && mark[strlen(marks[i].mark)] == ' ')
+            mark = strstr(mark + 1, marks[i].mark); // only a scheme, as in "use an https:// URL"
         if (mark != NULL && (first == NULL || mark + marks[i].kept < first))
             first = mark + marks[i].kept;
     }

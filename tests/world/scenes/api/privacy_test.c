@@ -83,7 +83,7 @@ WORLD_TEST(visitors_get_address_and_identity_only_from_a_public_node_without_a_h
                                    text_at(dht, "own.dht_key")};
     struct client *visitor = client_new(node, "visitor");
     assert_null(strstr(client_get(visitor, "dht").text, secrets[0]));
-    shoal_configure(node, "stratum-public = 1");
+    shoal_configure(node, "stratum-public = 1\nstratum-address = %s:3333", secrets[0]);
     assert_true(shoal_upgrade(node));
     world_until(world, truth_at(shoal_ask(node, "dht"), "own.is_reachable"), 5 * MINUTE);
     for (size_t j = 0; j < sizeof(secrets) / sizeof(secrets[0]); j++)

@@ -229,6 +229,9 @@ WORLD_TEST_V1(no_problem_of_a_full_node_shows_its_url, ONLY_V1)
         world_advance(world, 3 * MINUTE);
         assert_alert(&walk, "daemon");
         visit_all(&walk);
+        // Advice that names only a scheme is nothing private.
+        assert_int_equal(strstr(client_get(walk.visitor, "status").text, "https:// ") != NULL,
+                         strstr(client_get(walk.owner, "status").text, "https:// ") != NULL);
     }
 
     // The history of notifications still has the earlier URL.
