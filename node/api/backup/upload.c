@@ -212,7 +212,7 @@ static bool write_client(const struct backup_upload *upload, const struct api_id
 // The texts are empty if the file is lost.
 static struct api_identity read_client(const char *folder, struct backup_document *document)
 {
-    uint64_t kept = 0;
+    uint64_t kept = KEPT_ACCOUNTS | KEPT_AUDIT; // the client may have had only a token
     struct api_identity who = {.role = API_ADMIN};
     struct buffer text;
     struct error ignored;
