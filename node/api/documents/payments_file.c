@@ -79,9 +79,13 @@ static void add_note(void *file, const struct payment_csv_note *note)
 // The file of one address
 
 // The file of an auxiliary address has only that coin.
-static size_t count_payees(const struct view_payments *paid)
+static bool begin_file(const struct document_sources *sources, struct document_call *call,
+                       struct document_payments *payments)
 {
-    return paid->is_aux ? 1 : paid->count;
+    const bool has_begun = document_payments_begin(sources, call, payments);
+    if (has_begun && payments->paid.is_aux)
+        payments->paid.count = 1;
+    return has_begun;
 }
 
 static void add_address_notes(const struct document_sources *sources,
@@ -102,9 +106,9 @@ static void read_address_page(const struct document_sources *sources, struct doc
 {
     const struct api_value *after = document_value(call, "after");
     struct document_payments payments = {.has_begun = false};
-    if (!document_payments_begin(sources, call, &payments))
+    if (!begin_file(sources, call, &payments))
         return;
-    struct view_paid *paid = payments.paid.payees, *end = paid + count_payees(&payments.paid);
+    struct view_paid *paid = payments.paid.payees, *end = paid + payments.paid.count;
     out->chain = document_chain_params(sources, paid->coin)->name;
     while (after->is_given && paid < end &&
            !payment_walk_resume_script(&paid->walk, &paid->script, after->text))
@@ -427,7 +431,7 @@ static bool begin_pass(const struct document_sources *sources, struct document_c
     for (enum coin coin = COIN_OWN; coin < COINS_RECORDED_MAX; coin++)
         file->labels[coin] =
             document_coins_has(sources, coin) ? document_coin_label(sources, coin) : NULL;
-    return document_payments_begin(sources, call, &pass->payments) &&
+    return begin_file(sources, call, &pass->payments) &&
            read_prices(sources, call, &pass->payments, file);
 }
 
@@ -441,7 +445,7 @@ static struct file_pass *write_batch(const struct document_sources *sources,
     if ((!pass->payments.has_begun && !begin_pass(sources, call, pass)) ||
         !document_found(call, view_payments_next(sources->view, paid)))
         return NULL;
-    for (const struct view_paid *at = paid->payees; at < paid->payees + count_payees(paid); at++)
+    for (const struct view_paid *at = paid->payees; at < paid->payees + paid->count; at++)
         add_rows(sources, (struct view_payee){at->coin, &at->script}, at->list.items, at->ready,
                  &pass->file);
     if (paid->is_done)
