@@ -73,6 +73,7 @@ WORLD_TEST(payments_are_listed_oldest_first_without_orphans_and_those_of_others)
     assert_int_equal(integer_at(page, "sums.0.payments"), 2);
     assert_int_equal(count_at(page, "orphaned"), 1);
     assert_string_equal(text_at(page, "orphaned.0.id"), orphan.id);
+    assert_contains(shoal_run(scene.node, "payouts %s", address), "\norphaned");
     const char *of_all = shoal_run(scene.node, "payouts --csv");
     assert_memory_equal(of_all, file, strlen(file));
     assert_contains(of_all + strlen(file), rig_address(ben));

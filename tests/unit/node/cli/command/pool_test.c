@@ -149,6 +149,7 @@ UNIT_TEST(pool_new_refuses_what_is_wrong)
          "write 1200 for thousands, or 1.2000 for decimals"},
         {ARGV("new", "x", "--chain", "regtest", "--daemon", "8332"), EXIT_FAILED,
          "neither a URL nor HOST:PORT"},
+        {ARGV("new", "x", "--chain", "bitcoin", "--hashrate", "40"), EXIT_MISUSED, "hashrate: add"},
         {ARGV("new", "x", "--hashrate", "fast"), EXIT_MISUSED, "hashrate: \"fast\""},
         {ARGV("new", "x", "--hashrate", "1T", "--easiest-bits", "1d00ffff", "--chain", "regtest"),
          EXIT_MISUSED, "not both"},
