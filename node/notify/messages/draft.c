@@ -79,8 +79,13 @@ static void write_name(const struct draft *draft, const struct notify_fact *fact
     char name[NOTIFY_NAME_SIZE], address[32];
     draft_clean_name(fact->name, name);
     draft_short_address(draft, &fact->payout, address);
+    bool has_namesake = false;
+    for (size_t i = 0; i < draft->count; i++)
+        has_namesake |= strcmp(draft->facts[i]->name, fact->name) == 0 &&
+                        !script_equal(&draft->facts[i]->payout, &fact->payout);
     if (name[0] != '\0')
-        snprintf(out, DRAFT_NAME_SIZE, "%s", name);
+        snprintf(out, DRAFT_NAME_SIZE, "%s%s%s", name, has_namesake ? " of " : "",
+                 has_namesake ? address : "");
     else
         snprintf(out, DRAFT_NAME_SIZE, "%s miner of %s", article, address);
 }

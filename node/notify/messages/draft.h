@@ -8,7 +8,7 @@
 #include "node/base/text/units.h"
 #include "sharechain/pool/pool.h"
 
-#define DRAFT_NAME_SIZE (NOTIFY_NAME_SIZE + 32)
+#define DRAFT_NAME_SIZE (NOTIFY_NAME_SIZE + 36)
 
 struct draft {
     const struct notify_event *event;

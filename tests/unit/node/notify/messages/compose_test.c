@@ -91,6 +91,16 @@ UNIT_TEST(blocks_come_with_the_first_known_reason_for_solo_mining)
     assert_non_null(strstr(message.text, facts[1].solo_text));
 }
 
+UNIT_TEST(namesakes_of_different_addresses_are_told_apart)
+{
+    struct notify_message message;
+    struct notify_fact facts[] = {worker_fact("rig1", 1), worker_fact("rig1", 2),
+                                  worker_fact("rig2", 1)};
+    assert_true(make("worker_away", facts, 3, NULL, &message));
+    assert_non_null(strstr(message.text, "rig1 of "));
+    assert_null(strstr(message.text, "rig2 of "));
+}
+
 UNIT_TEST(many_workers_are_one_message_with_the_first_names)
 {
     struct notify_message message;
