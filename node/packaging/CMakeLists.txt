@@ -93,6 +93,8 @@ set(CPACK_INSTALL_DEFAULT_DIRECTORY_PERMISSIONS
 set(CPACK_DEBIAN_FILE_NAME shoal.deb) # replaces an older one
 set(CPACK_DEBIAN_PACKAGE_SECTION net)
 set(CPACK_DEBIAN_PACKAGE_PRIORITY optional)
+# A wrong clock can cost credit, and a node with few peers cannot detect it.
+set(CPACK_DEBIAN_PACKAGE_RECOMMENDS "systemd-timesyncd | time-daemon")
 set(CPACK_DEBIAN_PACKAGE_DEPENDS "adduser, ca-certificates, init-system-helpers (>= 1.52), tzdata")
 set(CPACK_DEBIAN_PACKAGE_SUGGESTS python3) # for shoal-check-payout
 set(CPACK_DEBIAN_PACKAGE_SHLIBDEPS ON)

@@ -14,7 +14,7 @@ services:
     # Miners and peers reach the node at the addresses of this machine. The node reaches a full
     # node on this machine at 127.0.0.1.
     network_mode: host
-    restart: unless-stopped
+    restart: always
     stop_grace_period: 1m
     # Rotates the log. podman refuses the driver "local".
     logging: {driver: json-file, options: {max-size: 50m, max-file: "2"}}
