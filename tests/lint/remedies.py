@@ -67,6 +67,8 @@ EXEMPT = {
     "node/mining/swarm/identity.c": ["the salt of"],
     "node/io/pool/secret.c": ["secret: "],
     "sharechain/pool/pool.c": ["unknown key"],
+    # Only the command gets this advice.
+    "node/base/text/payment_csv.c": ["add --price"],
     # Only a command names a folder.
     "node/api/backup/document.c": ['"%.300s" has no complete backup'],
     # They reach only the log.

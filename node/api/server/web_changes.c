@@ -138,7 +138,7 @@ void web_changes_mark(const struct node_dashboard *dashboard, const struct api_c
                       const char *route, char out[HTTP_VERSION_SIZE])
 {
     const struct api_identity *who = &call->identity;
-    uint64_t facts[4] = {who->session, (uint64_t)(call->now.wall.ms / MARK_MS)};
+    uint64_t facts[5] = {who->session, (uint64_t)(call->now.wall.ms / MARK_MS)};
     uint8_t hash[crypto_generichash_BYTES_MIN];
     if (who->session != 0 && strcmp(route, "tokens") == 0) {
         facts[2] = access_tokens_mark(dashboard->access, who, call->now);
@@ -146,6 +146,7 @@ void web_changes_mark(const struct node_dashboard *dashboard, const struct api_c
                http_list_has("accounts, audit, settings", route)) {
         facts[2] = audit_next_number(access_audit(dashboard->access)); // each change has a line
         facts[3] = swarm_is_first_node(dashboard->actions->mining->swarm) ? 1 : 2;
+        facts[4] = (uint64_t)dashboard->actions->core->started.wall.ms; // a start reads the files
     } else {
         return;
     }

@@ -108,7 +108,7 @@ static bool test_fall_back(struct settings_change *change)
     }
     snprintf(change->result, sizeof(change->result),
              tried.count == 0
-                 ? "The node has no %sfall-back pool."
+                 ? "There is no %sfall-back pool to test."
                  : "Each %spool accepts a connection and a subscription. User name and "
                    "password were not tested.",
              tried.count < urls->count ? "new " : "");

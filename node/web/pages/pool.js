@@ -4,7 +4,7 @@ import { fillChart, makeChart } from '../charts/time_series.js';
 import { make } from '../widgets/dom.js';
 import { waitWords } from '../figures/odds.js';
 import { fillFigures, makeCard, makeChoice, makeFigures, markChoice, minerLink, nameOf,
-         namesByAddress, payeeCell, setLead, setTitle } from '../widgets/parts.js';
+         namesByAddress, payeeCell, setLead, setTitle, showProblem } from '../widgets/parts.js';
 import { fillPager, makePager, pathAt, startOf } from '../widgets/pager.js';
 import { makePublicNodes } from '../cards/public_nodes.js';
 import { smoothed } from '../charts/smoothing.js';
@@ -124,16 +124,18 @@ function workersOf(addresses, address) {
  * @param {HTMLElement} root
  * @param {string} id - Also the name of its list in the page address.
  * @param {Money} money - Of the coin.
- * @returns {(payouts: Payouts | null | undefined, documents: Shown, places: URLSearchParams) => void}
+ * @returns {(payouts: Payouts | null | undefined, documents: Shown, places: URLSearchParams,
+ *     problem?: { detail: string } | null) => void}
  */
 function makePayouts(root, id, money) {
-    const card = makeCard(id, '');
+    const card = makeCard(id, 'Payouts');
     const place = makeTablePlace(card.body, 'Payouts of the pool’s next block',
                                  payoutColumnsOf(money));
     const pager = makePager(card.body, id, `Pages of ${money === AUX_MONEY ? 'second-coin ' : ''}payouts`);
     root.append(card.card);
-    return (payouts, { miners, addresses, status }, places) => {
-        card.card.hidden = !payouts;
+    return (payouts, { miners, addresses, status }, places, problem = null) => {
+        card.card.hidden = !payouts && !problem;
+        showProblem(card, problem);
         if (!payouts)
             return;
         const names = namesByAddress(miners?.miners ?? []);
@@ -157,14 +159,18 @@ function makePayouts(root, id, money) {
     };
 }
 
+/** @param {URLSearchParams} places */
+function payoutsPath(places) {
+    return pathAt(pathAt(`payouts?limit=${PAGE_ROWS}`, places, 'payouts'), places, 'aux-payouts', 'aux_from');
+}
+
 /** @type {Page} */
 export const pool = {
     section: '#/pool',
     title: () => 'Pool',
     documents: (parameter, known, places) => ({
         miners: 'miners', addresses: 'addresses?limit=25',
-        payouts: pathAt(pathAt(`payouts?limit=${PAGE_ROWS}`, places, 'payouts'), places,
-                        'aux-payouts', 'aux_from'),
+        payouts: payoutsPath(places),
         hashrates: `hashrate?span=${spanOf(places)}`, publicNodes: 'public-nodes' }),
 
     make(root, context) {
@@ -183,7 +189,7 @@ export const pool = {
         return (documents) => {
             publicNodes.show(documents.publicNodes);
             fillFigures(figures, figuresOf(documents.status));
-            showOwn(documents.payouts, documents, context.places);
+            showOwn(documents.payouts, documents, context.places, context.problem(payoutsPath(context.places)));
             showAux(documents.payouts?.aux, documents, context.places);
             showHashrate({ chart, spans }, documents, context.places, context.now());
         };

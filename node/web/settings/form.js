@@ -223,7 +223,8 @@ export class CardForm {
     hold(typed, isInForce) {
         this.isInForce = isInForce;
         for (const [name, entry] of this.entries) {
-            entry.replaced = undefined;
+            // A field that the save has not changed still shows the node's value.
+            entry.replaced = entry.saved === undefined && typed[name] === entry.stored ? entry.stored : undefined;
             entry.isChosen = name in typed && valueOf(entry) !== typed[name]; // edited meanwhile
             if (['password', 'file'].includes(entry.input.type))
                 entry.input.value = '';

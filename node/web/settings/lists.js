@@ -28,7 +28,7 @@ function makeList(id, title, lead, columns) {
 /** @type {Column<Api['Tokens']['tokens'][number] & Now>[]} */
 const tokenColumns = [
     { label: 'Token', kind: 'text', cell: (token) => ({
-        main: token.label, note: `${token.role}, owner ${token.owner}` }) },
+        main: token.label, note: `${token.role}, owner ${token.owner}, id ${token.id}` }) },
     { label: 'Last used', kind: 'text', cell: (token) => ({
         main: token.used_at === null ? 'no use known' : ago(token.used_at, token.now),
         time: token.used_at }) },
@@ -56,7 +56,7 @@ export function makeTokens(context) {
     const place = make('div', {});
     list.body.append(place);
     followActions(list.card, list.outcome, context.csrf, { revoke: {
-        question: () => 'Revoke this token? Programs that use it lose access.',
+        question: (id) => `Revoke the token ${id}? Programs that use it lose access.`,
         method: 'DELETE', path: (id) => `tokens/${encodeURIComponent(id)}`, done: 'Revoked.',
         onDone: () => context.renew('tokens', 'audit') } });
     return { ...list, showForm: (/** @type {Api['Role']} */ role) =>

@@ -324,13 +324,13 @@ WORLD_TEST(split_needs_a_pool_and_applies_at_once)
 {
     struct owner owner = begin(scene_prepare(world));
     struct foreign_pool *pool = foreign_pool_new(world, "pool");
-    assert_refused(post(&owner, "fall-back", "{'share':'90'}"), 400, "needs a pool");
+    assert_refused(post(&owner, "fall-back", "{'share':'90'}"), 400, "upstream-share: ");
     assert_saved(post(&owner, "fall-back", "{'urls':'pool:3333','share':' 100 %%'}"));
     assert_string_equal(value_of(&owner, "upstream-share"), "100");
     assert_refused(post(&owner, "fall-back", "{'share':'101%%'}"), 400, "from 0 to 100");
     assert_refused(post(&owner, "fall-back", "{'share':'0.9'}"), 400, "not a whole number");
     assert_refused(post(&owner, "fall-back", "{'share':'%%'}"), 400, "not a whole number");
-    assert_refused(post(&owner, "fall-back", "{'urls':''}"), 400, "needs a pool");
+    assert_refused(post(&owner, "fall-back", "{'urls':''}"), 400, "upstream-share: ");
     struct rig *rig = rig_start(owner.scene.node, "ben");
     world_until(world, rig_works_on(rig, foreign_pool_tip(pool)), SECOND);
     assert_saved(post(&owner, "fall-back", "{'share':''}"));
