@@ -1,5 +1,5 @@
 // The route "changes": renews several documents with one request, and sends only the values that
-// have changed (docs/reference/api.md, Changes). Created by web_server.c.
+// have changed (docs/reference/api-reference.md, Patches). Created by web_server.c.
 //
 // ETags cannot do that: nearly every document has a figure that changes each second, and the header
 // fields of a page's separate requests are several times as large as all its changes.

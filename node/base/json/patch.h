@@ -1,5 +1,5 @@
-// Describes how a JSON value differs from an earlier one. docs/reference/api.md, Changes, has the
-// format, and node/web/data/patch.js applies it. The time is linear in the size of the values.
+// Describes how a JSON value differs from an earlier one. node/web/data/patch.js applies the patch.
+// docs/reference/api-reference.md, Patches, has its format. The time is linear in the values' size.
 #ifndef SHOAL_NODE_BASE_JSON_PATCH_H
 #define SHOAL_NODE_BASE_JSON_PATCH_H
 

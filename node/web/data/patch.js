@@ -1,4 +1,5 @@
-// Applies the patches of the request "changes". docs/reference/api.md, Changes, has their format.
+// Applies the patches of the request "changes". docs/reference/api-reference.md, Patches, has their
+// format.
 
 /** @param {any} before - Stays unchanged. @param {any} patch @returns {any} The new value. */
 export function patched(before, patch) {
