@@ -6,8 +6,7 @@
 
 int main(int argc, char **argv)
 {
-    struct buffer text;
-    buffer_init(&text, OPENAPI_SIZE_MAX);
+    struct buffer text = buffer_init(OPENAPI_SIZE_MAX);
     openapi_write(web_route_get, &text);
     FILE *file = argc == 2 && !text.failed ? fopen(argv[1], "w") : NULL;
     bool is_written = file != NULL && fwrite(text.data, 1, text.size, file) == text.size;

@@ -47,7 +47,7 @@ static void chain_init(struct sharechain *chain)
     chain->queue_last = &chain->queue_first;
     chain->first_header = INT64_MAX;
     chain->fallen_header = INT64_MAX;
-    buffer_init(&chain->scratch, coinbase_prefix_size_max(COINBASE_OUTPUTS_MAX));
+    chain->scratch = buffer_init(coinbase_prefix_size_max(COINBASE_OUTPUTS_MAX));
     chain->pow_memory = pow_memory_new(chain->pool->chain->pow);
     chain->entries = map_new_of_keyed(env);
     chain->script_indices = map_new(env);
@@ -72,7 +72,7 @@ struct sharechain *sharechain_new(const struct env *env, const struct pool *pool
     struct header_chain_events header_events = {home, on_header_good, on_header_invalid};
     *home = (struct chain_home){.own = chain, .daemon_height = -1};
     tidy_init(&home->tidy);
-    buffer_init(&home->late_headers, SIZE_MAX);
+    home->late_headers = buffer_init(SIZE_MAX);
     chain->env = env;
     chain->pool = pool;
     chain->store = store;
@@ -382,9 +382,8 @@ static bool is_object_of(const struct sharechain *chain, struct entry *entry,
 {
     if (!entry->has_object) {
         uint8_t bytes[SHARE_SIZE_MAX];
-        struct buffer buffer;
         struct hash256 hash;
-        buffer_init_fixed(&buffer, bytes, sizeof(bytes));
+        struct buffer buffer = buffer_init_fixed(bytes, sizeof(bytes));
         if (sharechain_share_bytes(chain, &entry->id, &buffer) != FOUND_YES)
             return false; // the copy is then checked like a new one
         entry->has_object = true;

@@ -81,10 +81,10 @@ struct stratum *stratum_new(const struct env *env, const struct stratum_events *
     service_init(&stratum->service);
     stratum->send_max = LIMIT_SESSION_SEND_BYTES;
     stratum->now.mono.ms = INT64_MIN;
-    buffer_init(&stratum->out, OUT_SIZE_MAX);
-    buffer_init(&stratum->out_spare, OUT_SIZE_MAX);
-    buffer_init_fixed(&stratum->nowhere, NULL, 0);
-    buffer_init(&stratum->payload, V2_FRAME_PAYLOAD_MAX);
+    stratum->out = buffer_init(OUT_SIZE_MAX);
+    stratum->out_spare = buffer_init(OUT_SIZE_MAX);
+    stratum->nowhere = buffer_init_fixed(NULL, 0);
+    stratum->payload = buffer_init(V2_FRAME_PAYLOAD_MAX);
     stratum->own = stratum_feed_open(&own);
     stratum->entrance.bans = ban_table_new(env, &stratum->config);
     stratum->guests.entrance.bans = ban_table_new(env, &stratum->config);

@@ -105,10 +105,8 @@ static void answer(struct gossip *gossip, const struct gossip_peer *peer, const 
                    struct seen_entry *entry)
 {
     const struct network_chain *chain = gossip->chain;
-    struct buffer share;
-    struct buffer body;
-    buffer_init(&share, CHAIN_SHARE_MAX);
-    buffer_init(&body, CHAIN_BODY_MAX);
+    struct buffer share = buffer_init(CHAIN_SHARE_MAX);
+    struct buffer body = buffer_init(CHAIN_BODY_MAX);
     peer_set_remove(&entry->offered, peer->slot);
     enum found found = chain->share_bytes(chain->context, id, &share);
     enum found of_body =

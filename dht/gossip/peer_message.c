@@ -409,9 +409,8 @@ void peer_message_encode(const struct peer_message *message, struct buffer *out)
 
 struct shared_bytes *peer_message_pack(const struct peer_message *message)
 {
-    struct buffer out;
     struct shared_bytes *bytes = NULL;
-    buffer_init(&out, peer_message_size_max((uint8_t)message->type));
+    struct buffer out = buffer_init(peer_message_size_max((uint8_t)message->type));
     peer_message_encode(message, &out);
     if (!out.failed)
         bytes = shared_bytes_new(out.data, out.size);

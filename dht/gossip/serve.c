@@ -64,8 +64,8 @@ static enum found find_objects(const struct network_chain *chain,
 {
     size_t id_size = request->type == PEER_GET_BODIES ? sizeof(struct hash256) : 0;
     enum found found = FOUND_YES;
-    struct buffer object;
-    buffer_init(&object, request->type == PEER_GET_BODIES ? CHAIN_BODY_MAX : CHAIN_SHARE_MAX);
+    struct buffer object =
+        buffer_init(request->type == PEER_GET_BODIES ? CHAIN_BODY_MAX : CHAIN_SHARE_MAX);
     for (; draft->ids_done < peer_ids_count(&request->ids); draft->ids_done++) {
         found = read_object(chain, request, draft->ids_done, &object);
         if (found == FOUND_LATER) {
@@ -166,8 +166,8 @@ static bool complete(const struct network_chain *chain, const struct peer_messag
 static struct serve_draft *draft_new(enum peer_message_type type)
 {
     struct serve_draft *draft = memory_new(1, sizeof *draft);
-    buffer_init(&draft->items, ITEMS_SIZE_MAX - (type == PEER_GET_LINKS ? sizeof draft->from : 0));
-    buffer_init(&draft->ids, PEER_LOOSE_IDS_MAX * sizeof(struct hash256));
+    draft->items = buffer_init(ITEMS_SIZE_MAX - (type == PEER_GET_LINKS ? sizeof draft->from : 0));
+    draft->ids = buffer_init(PEER_LOOSE_IDS_MAX * sizeof(struct hash256));
     return draft;
 }
 

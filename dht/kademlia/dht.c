@@ -123,8 +123,7 @@ void dht_save(const struct dht *dht, struct buffer *out)
 {
     static const uint8_t none[] = {1, 0, 0};
     for (unsigned i = 0; i < TABLES_COUNT; i++) {
-        struct buffer part;
-        buffer_init(&part, ROUTING_SAVED_SIZE_MAX);
+        struct buffer part = buffer_init(ROUTING_SAVED_SIZE_MAX);
         if (dht->tables[i] != NULL)
             routing_table_encode(dht->tables[i], &part);
         else
@@ -241,7 +240,6 @@ void dht_set_work(struct dht *dht, const struct hash256 *share_id,
 
 void dht_renew_own(struct dht *dht, struct now now)
 {
-    struct buffer out;
     int64_t left = (int64_t)dht->own.expiry - wall_seconds(now.wall);
     // The wall clock may have been set since the record was signed; other nodes would refuse it.
     bool is_of_time = left > RECORD_LIFETIME_SECONDS / 2 &&
@@ -254,7 +252,7 @@ void dht_renew_own(struct dht *dht, struct now now)
     if (dht->own.expiry > dht->own_expiry_max)
         dht->own_expiry_max = dht->own.expiry;
     record_sign(&dht->own, dht->config.identity);
-    buffer_init_fixed(&out, dht->own_bytes, sizeof dht->own_bytes);
+    struct buffer out = buffer_init_fixed(dht->own_bytes, sizeof dht->own_bytes);
     record_encode(&dht->own, &out);
     assert(!out.failed);
     dht->own_size = out.size;

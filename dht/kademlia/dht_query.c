@@ -36,8 +36,6 @@ static bool send_query(struct dht *dht, const struct query *query, uint64_t toke
     uint8_t message[MESSAGE_SIZE_MAX];
     uint8_t datagram[DATAGRAM_SIZE_MAX];
     struct pair_key key;
-    struct buffer encoded;
-    struct buffer out;
     struct dht_request request = {.method = query->method,
                                   .flags = flags_of(dht, query),
                                   .key = query->key,
@@ -55,9 +53,9 @@ static bool send_query(struct dht *dht, const struct query *query, uint64_t toke
         dht_renew_own(dht, now);
         request.value = (struct bytes_view){dht->own_bytes, dht->own_size};
     }
-    buffer_init_fixed(&encoded, message, sizeof message);
+    struct buffer encoded = buffer_init_fixed(message, sizeof message);
     dht_request_encode(&request, &encoded);
-    buffer_init_fixed(&out, datagram, sizeof datagram);
+    struct buffer out = buffer_init_fixed(datagram, sizeof datagram);
     struct datagram_sealing sealing = {&key, &dht->env, padded_size(query, token)};
     if (!datagram_seal(&head, &sealing, encoded.data, encoded.size, &out))
         return false;

@@ -42,10 +42,9 @@ static bool rate_allows(struct dht *dht, const struct ip *address, bool is_unkno
 static void answer_retry(struct dht *dht, const struct asked *asked)
 {
     uint8_t bytes[DATAGRAM_RETRY_SIZE];
-    struct buffer out;
     if (dht->config.membership->is_private)
         return;
-    buffer_init_fixed(&out, bytes, sizeof bytes);
+    struct buffer out = buffer_init_fixed(bytes, sizeof bytes);
     datagram_retry(&asked->head->transaction, token_make(&dht->token_keys, &asked->from->address),
                    &out);
     dht->stats.retries_sent++;
@@ -79,16 +78,14 @@ static void send_answer(struct dht *dht, const struct asked *asked, struct dht_a
 {
     uint8_t message[MESSAGE_SIZE_MAX];
     uint8_t datagram[DATAGRAM_SIZE_MAX];
-    struct buffer encoded;
-    struct buffer out;
     struct datagram_head head = {.kind = DATAGRAM_ANSWER, .transaction = asked->head->transaction};
     struct datagram_sealing sealing = {&asked->key, &dht->env, 0};
     // Until the address has returned a token, the answer must not be larger than the request.
     size_t room = asked->has_token ? DATAGRAM_SIZE_MAX : asked->size;
     answer->token = token_make(&dht->token_keys, &asked->from->address);
     answer->requester = *asked->from;
-    buffer_init_fixed(&encoded, message, sizeof message);
-    buffer_init_fixed(&out, datagram, sizeof datagram);
+    struct buffer encoded = buffer_init_fixed(message, sizeof message);
+    struct buffer out = buffer_init_fixed(datagram, sizeof datagram);
     if (!dht_answer_encode(answer, room - DATAGRAM_ANSWER_OVERHEAD, &encoded) ||
         !datagram_seal(&head, &sealing, encoded.data, encoded.size, &out))
         return;

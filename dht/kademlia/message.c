@@ -25,8 +25,7 @@ static void pack_nodes(msgpack_packer *packer, const struct dht_answer *answer,
                        enum ip_family family)
 {
     uint8_t bytes[MESSAGE_NODES_MAX * NODE_IPV6_SIZE];
-    struct buffer nodes;
-    buffer_init_fixed(&nodes, bytes, sizeof bytes);
+    struct buffer nodes = buffer_init_fixed(bytes, sizeof bytes);
     for (size_t i = 0; i < answer->nodes_count; i++) {
         const struct hint *hint = &answer->nodes[i];
         if (hint->endpoint.address.family != family)
@@ -43,8 +42,7 @@ static void encode_answer(const struct dht_answer *answer, struct buffer *out)
 {
     msgpack_packer packer;
     uint8_t bytes[18];
-    struct buffer requester;
-    buffer_init_fixed(&requester, bytes, sizeof bytes);
+    struct buffer requester = buffer_init_fixed(bytes, sizeof bytes);
     endpoint_write(&answer->requester, &requester);
     msgpack_packer_init(&packer, out, envelope_append);
     msgpack_pack_array(&packer, 7);
@@ -81,8 +79,7 @@ bool dht_answer_encode(const struct dht_answer *answer, size_t size_max, struct 
 {
     struct dht_answer remainder = *answer;
     uint8_t bytes[4 * MESSAGE_SIZE_MAX];
-    struct buffer encoded;
-    buffer_init_fixed(&encoded, bytes, sizeof bytes);
+    struct buffer encoded = buffer_init_fixed(bytes, sizeof bytes);
     for (encode_answer(&remainder, &encoded); encoded.size > size_max;
          encode_answer(&remainder, &encoded)) {
         if (!shorten(&remainder, encoded.size - size_max))

@@ -526,9 +526,8 @@ static size_t encode_round(const struct routing_table *table, size_t k, size_t c
 void routing_table_encode(const struct routing_table *table, struct buffer *out)
 {
     uint8_t bytes[ROUTING_SAVED_SIZE_MAX];
-    struct buffer nodes;
     size_t count = 0;
-    buffer_init_fixed(&nodes, bytes, sizeof bytes);
+    struct buffer nodes = buffer_init_fixed(bytes, sizeof bytes);
     for (size_t k = 0; k < ROUTING_BUCKET_0_MAX; k++)
         count += encode_round(table, k, ROUTING_SAVED_MAX - count, &nodes);
     assert(!nodes.failed);

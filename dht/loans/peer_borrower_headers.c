@@ -113,7 +113,7 @@ void peer_borrower_receive_headers(struct peer_borrower *borrower, struct loan *
         use_answer(borrower, loan, headers, now);
         return;
     }
-    buffer_init(&bulk->held, headers->size);
+    bulk->held = buffer_init(headers->size);
     write_bytes(&bulk->held, headers->data, headers->size);
     for (size_t offset = 0; offset < headers->size; offset += CHAIN_HEADER_SIZE)
         bulk->hashes = chain->hash_ahead(chain->context, headers->data + offset);

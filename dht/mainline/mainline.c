@@ -174,8 +174,7 @@ static void send_query(struct mainline *mainline, const struct endpoint *to,
 {
     const struct mainline_events *events = &mainline->config.events;
     uint8_t bytes[KRPC_QUERY_SIZE_MAX];
-    struct buffer out;
-    buffer_init_fixed(&out, bytes, sizeof bytes);
+    struct buffer out = buffer_init_fixed(bytes, sizeof bytes);
     krpc_query_encode(query, &out);
     assert(!out.failed);
     events->send(events->context, to, bytes, out.size);

@@ -191,10 +191,9 @@ static void answer(struct stream *stream, struct now now)
     const struct stored_request *request = stream->requests;
     struct peer_message message;
     enum peer_message_type type;
-    struct buffer out;
     stream->answered = now.mono;
     network_touch(stream);
-    buffer_init(&out, PEER_ANSWER_BYTES_MAX + FRAME_PAYLOAD_MAX);
+    struct buffer out = buffer_init(PEER_ANSWER_BYTES_MAX + FRAME_PAYLOAD_MAX);
     bool is_request = peer_message_decode(request->type, request->data, request->size, &message);
     assert(is_request); // requests are decoded on arrival
     if (serve_answer(stream->network->config.chain, &message, &stream->serve, &type, &out) ==

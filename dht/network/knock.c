@@ -235,9 +235,8 @@ static void answer_knock(struct stream *stream, struct stream_knock_keys *keys, 
 {
     struct network *network = stream->network;
     uint8_t bytes[STREAM_KNOCK_RECORDS_SIZE], answer[STREAM_KNOCK_ANSWER_SIZE];
-    struct buffer records;
     struct mono_time since = stream->since;
-    buffer_init_fixed(&records, bytes, sizeof bytes);
+    struct buffer records = buffer_init_fixed(bytes, sizeof bytes);
     network_write_records(network, STREAM_KNOCK_RECORDS_MAX, now, &records);
     stream_knock_answer(keys, buffer_view(&records), &network->env, answer);
     network->bytes_received += STREAM_KNOCK_SIZE;

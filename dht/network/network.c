@@ -66,11 +66,9 @@ static bool load(struct network *network, struct now now)
 
 static void save(struct network *network, struct now now)
 {
-    struct buffer out;
-    struct buffer part;
     uint8_t sum[SAVED_CHECKSUM];
-    buffer_init(&out, SAVED_SIZE_MAX);
-    buffer_init(&part, SAVED_SIZE_MAX);
+    struct buffer out = buffer_init(SAVED_SIZE_MAX);
+    struct buffer part = buffer_init(SAVED_SIZE_MAX);
     write_u8(&out, SAVED_VERSION);
     dht_save(network->dht, &part);
     write_u32(&out, (uint32_t)part.size);

@@ -76,8 +76,7 @@ void network_add_record_bytes(void *context, const struct node_record *record, c
 void network_add_record(struct network *network, const struct node_record *record, struct now now)
 {
     uint8_t bytes[RECORD_SIZE_MAX];
-    struct buffer out;
-    buffer_init_fixed(&out, bytes, sizeof bytes);
+    struct buffer out = buffer_init_fixed(bytes, sizeof bytes);
     record_encode(record, &out);
     network_add_record_bytes(network, record, bytes, out.size, now);
 }
@@ -167,8 +166,7 @@ void network_write_records(struct network *network, size_t count_max, struct now
                            struct buffer *out)
 {
     uint8_t own[RECORD_SIZE_MAX];
-    struct buffer record;
-    buffer_init_fixed(&record, own, sizeof own);
+    struct buffer record = buffer_init_fixed(own, sizeof own);
     dht_own_record(network->dht, &record, now);
     peer_item_write(PEER_PEERS, own, record.size, out);
     if (!network->config.is_proxied)
@@ -177,8 +175,7 @@ void network_write_records(struct network *network, size_t count_max, struct now
 
 static void send_records(struct stream *stream, struct now now)
 {
-    struct buffer items;
-    buffer_init(&items, PEER_RECORDS_MAX * (2 + RECORD_SIZE_MAX));
+    struct buffer items = buffer_init(PEER_RECORDS_MAX * (2 + RECORD_SIZE_MAX));
     network_write_records(stream->network, PEER_RECORDS_MAX, now, &items);
     const struct peer_message message = {.type = PEER_PEERS, .items = {items.data, items.size}};
     if (!items.failed)

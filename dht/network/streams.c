@@ -122,7 +122,6 @@ void network_stream_handshake(struct stream *stream, struct now now)
 {
     const struct network *network = stream->network;
     uint8_t record[RECORD_SIZE_MAX];
-    struct buffer out;
     struct transport_config config = {.env = &network->env,
                                       .membership = network->config.membership,
                                       .identity = network->config.identity,
@@ -130,7 +129,7 @@ void network_stream_handshake(struct stream *stream, struct now now)
                                       .events = &transport_handlers,
                                       .context = stream};
     if (stream->kind == STREAM_OUTBOUND && !stream->lets_peer_begin) {
-        buffer_init_fixed(&out, record, sizeof record);
+        struct buffer out = buffer_init_fixed(record, sizeof record);
         dht_own_record(network->dht, &out, now);
         config.peer = &stream->dial.key;
         config.record = record;
@@ -309,9 +308,8 @@ static void write_piece(struct stream *stream, size_t size, struct now now)
 {
     struct network *network = stream->network;
     uint8_t bytes[WRITE_PIECE + FRAME_SIZE_MAX + TRANSPORT_HANDSHAKE_3];
-    struct buffer piece;
     assert(size <= WRITE_PIECE);
-    buffer_init_fixed(&piece, bytes, sizeof bytes);
+    struct buffer piece = buffer_init_fixed(bytes, sizeof bytes);
     transport_pull(stream->transport, &piece, size, now);
     if (piece.size > 0)
         stream->queued =

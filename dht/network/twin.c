@@ -20,9 +20,8 @@ static const struct token_limit notices_allowed = {.count = 1, .per_ms = 600000,
 static void send_notice(struct stream *stream, const struct node_record *record)
 {
     uint8_t bytes[RECORD_SIZE_MAX], item[2 + RECORD_SIZE_MAX];
-    struct buffer encoded, items;
-    buffer_init_fixed(&encoded, bytes, sizeof bytes);
-    buffer_init_fixed(&items, item, sizeof item);
+    struct buffer encoded = buffer_init_fixed(bytes, sizeof bytes);
+    struct buffer items = buffer_init_fixed(item, sizeof item);
     record_encode(record, &encoded);
     peer_item_write(PEER_PEERS, bytes, encoded.size, &items);
     struct shared_bytes *packed =

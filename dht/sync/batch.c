@@ -16,7 +16,7 @@ struct batch *sync_batch_new(uint64_t serial)
 {
     struct batch *batch = memory_new(1, sizeof *batch);
     batch->serial = serial;
-    buffer_init(&batch->bytes, BATCH_BYTES_MAX);
+    batch->bytes = buffer_init(BATCH_BYTES_MAX);
     return batch;
 }
 
@@ -259,9 +259,8 @@ void sync_batch_suspect(struct batch *batch, size_t link)
 // stored body yet, the suspect counts as correct.
 bool sync_suspect_is_false(const struct suspect *suspect, const struct network_chain *chain)
 {
-    struct buffer body;
     struct hash256 hash = suspect->hash;
-    buffer_init(&body, CHAIN_BODY_MAX);
+    struct buffer body = buffer_init(CHAIN_BODY_MAX);
     if (chain->has_link(chain->context, &suspect->link) &&
         chain->body_bytes(chain->context, &suspect->link, &body) == FOUND_YES)
         sha256_once(body.data, body.size, &hash);

@@ -276,8 +276,8 @@ static void begin(struct sync *sync, const struct sync_peer *peer, struct now no
     proving->peer = peer->number;
     proving->claim = peer->claim;
     proving->started = now.mono;
-    buffer_init(&proving->remainder, PEER_ANSWER_BYTES_MAX);
-    buffer_init(&proving->headers, PEER_ANSWER_BYTES_MAX);
+    proving->remainder = buffer_init(PEER_ANSWER_BYTES_MAX);
+    proving->headers = buffer_init(PEER_ANSWER_BYTES_MAX);
     request_links(sync, now);
 }
 
@@ -286,8 +286,7 @@ static void begin(struct sync *sync, const struct sync_peer *peer, struct now no
 static void keep_remainder(struct proving *proving, const struct peer_message *message,
                            size_t offset, struct bytes_view item)
 {
-    struct buffer remainder;
-    buffer_init(&remainder, PEER_ANSWER_BYTES_MAX);
+    struct buffer remainder = buffer_init(PEER_ANSWER_BYTES_MAX);
     do
         peer_item_write(PEER_LINKS, item.data, item.size, &remainder);
     while (peer_item_next(message, &offset, &item));
@@ -454,7 +453,7 @@ static void follow_remainder(struct sync *sync, struct now now)
     struct buffer remainder = proving->remainder;
     struct peer_message message = {.type = PEER_LINKS, .items = {remainder.data, remainder.size}};
     proving->step = PROOF_WANTS_LINKS;
-    buffer_init(&proving->remainder, PEER_ANSWER_BYTES_MAX);
+    proving->remainder = buffer_init(PEER_ANSWER_BYTES_MAX);
     follow_answer(sync, &message, proving->is_remainder_short, now);
     buffer_clear(&remainder);
 }
@@ -530,7 +529,7 @@ static void release(struct sync *sync, struct now now)
         return;
     // The wait was caused by this node, so it must not make the peer count as slow.
     proving->started.ms += now.mono.ms - proving->held_since.ms;
-    buffer_init(&proving->headers, PEER_ANSWER_BYTES_MAX);
+    proving->headers = buffer_init(PEER_ANSWER_BYTES_MAX);
     if (proving->step == PROOF_HOLDS_RESULT) {
         finish(sync, now);
     } else if (proving->step == PROOF_HOLDS_HEADERS) {

@@ -35,8 +35,7 @@ static void hash_labelled(const char *label, const struct sign_key *key, uint64_
                           struct hash256 *out)
 {
     uint8_t bytes[64];
-    struct buffer buffer;
-    buffer_init_fixed(&buffer, bytes, sizeof bytes);
+    struct buffer buffer = buffer_init_fixed(bytes, sizeof bytes);
     write_text(&buffer, label);
     write_bytes(&buffer, key->bytes, sizeof key->bytes);
     write_u64(&buffer, pow_nonce);
@@ -112,8 +111,7 @@ static void checksum(const void *data, uint8_t out[CHECKSUM_SIZE])
 
 void identity_encode(const struct identity *identity, uint8_t out[IDENTITY_KEY_FILE_SIZE])
 {
-    struct buffer buffer;
-    buffer_init_fixed(&buffer, out, SUMMED_SIZE);
+    struct buffer buffer = buffer_init_fixed(out, SUMMED_SIZE);
     write_bytes(&buffer, MAGIC, MAGIC_SIZE);
     write_u8(&buffer, VERSION);
     write_bytes(&buffer, identity->sign_secret, 32);
@@ -166,8 +164,7 @@ enum identity_result identity_decode(const void *data, size_t size, unsigned puz
 static size_t join(const char *label, const void *message, size_t size,
                    uint8_t out[IDENTITY_SIGNED_MAX])
 {
-    struct buffer buffer;
-    buffer_init_fixed(&buffer, out, IDENTITY_SIGNED_MAX);
+    struct buffer buffer = buffer_init_fixed(out, IDENTITY_SIGNED_MAX);
     write_text(&buffer, label);
     write_bytes(&buffer, message, size);
     assert(!buffer.failed);

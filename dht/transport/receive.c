@@ -166,7 +166,7 @@ static void handle_first(struct transport *transport, const uint8_t *payload, si
         return;
     }
     struct transport_assembly *assembly = &transport->assemblies[lane];
-    buffer_init(&assembly->bytes, size);
+    assembly->bytes = buffer_init(size);
     assembly->size = size;
     assembly->type = type;
     assemble(assembly, reader.at, reader.left);

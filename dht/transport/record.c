@@ -69,8 +69,7 @@ static void write_signed_part(const struct node_record *record, struct buffer *o
 void record_sign(struct node_record *record, const struct identity *identity)
 {
     uint8_t bytes[RECORD_SIZE_MAX];
-    struct buffer out;
-    buffer_init_fixed(&out, bytes, sizeof bytes);
+    struct buffer out = buffer_init_fixed(bytes, sizeof bytes);
     write_signed_part(record, &out);
     assert(!out.failed);
     identity_sign(identity, LABEL, bytes, out.size, record->signature);

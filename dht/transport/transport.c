@@ -153,8 +153,7 @@ static bool queue_message(struct transport *transport, enum transport_lane lane,
 // Makes a frame of a large message, beginning at offset `sent`.
 static void make_chunk(const struct queued_message *message, size_t sent, struct send_frame *frame)
 {
-    struct buffer head;
-    buffer_init_fixed(&head, frame->head, sizeof frame->head);
+    struct buffer head = buffer_init_fixed(frame->head, sizeof frame->head);
     write_u8(&head, (uint8_t)frame->lane);
     frame->type = SEND_TYPE_NEXT;
     if (sent == 0) {
@@ -269,9 +268,9 @@ struct transport *transport_new(const struct transport_config *config, struct no
     transport->events = config->events;
     transport->context = config->context;
     transport->started = now.mono;
-    buffer_init(&transport->in, FRAME_SIZE_MAX);
-    buffer_init(&transport->pending,
-                TRANSPORT_HANDSHAKE_1 + TRANSPORT_HANDSHAKE_2 + TRANSPORT_HANDSHAKE_3);
+    transport->in = buffer_init(FRAME_SIZE_MAX);
+    transport->pending =
+        buffer_init(TRANSPORT_HANDSHAKE_1 + TRANSPORT_HANDSHAKE_2 + TRANSPORT_HANDSHAKE_3);
     transport->queue.bytes_max =
         config->queue_bytes_max == 0 ? TRANSPORT_QUEUE_BYTES : config->queue_bytes_max;
     begin_noise(transport, config);

@@ -26,14 +26,14 @@ uint64_t read_varint(struct reader *reader)
     return value;
 }
 
-void buffer_init(struct buffer *buffer, size_t size_max)
+struct buffer buffer_init(size_t size_max)
 {
-    *buffer = (struct buffer){.size_max = size_max};
+    return (struct buffer){.size_max = size_max};
 }
 
-void buffer_init_fixed(struct buffer *buffer, void *array, size_t capacity)
+struct buffer buffer_init_fixed(void *array, size_t capacity)
 {
-    *buffer = (struct buffer){
+    return (struct buffer){
         .data = array, .capacity = capacity, .size_max = capacity, .is_fixed = true};
 }
 

@@ -123,9 +123,9 @@ struct buffer {
 };
 
 // An empty growing buffer with a limit of size_max bytes.
-void buffer_init(struct buffer *buffer, size_t size_max);
+struct buffer buffer_init(size_t size_max);
 // A buffer that uses the caller's array.
-void buffer_init_fixed(struct buffer *buffer, void *array, size_t capacity);
+struct buffer buffer_init_fixed(void *array, size_t capacity);
 // Frees its own memory and leaves an empty buffer of the same kind. Accepts a zeroed struct.
 void buffer_clear(struct buffer *buffer);
 // Clears the content and the failure, keeps the memory.

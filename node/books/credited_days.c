@@ -61,8 +61,7 @@ static void copy_address(const struct credited_days *days, const struct script *
             continue;
         const struct day_key key = work_key_encode(payout, day);
         uint8_t bytes[VALUE_SIZE_MAX];
-        struct buffer value;
-        buffer_init_fixed(&value, bytes, sizeof(bytes));
+        struct buffer value = buffer_init_fixed(bytes, sizeof(bytes));
         struct codec codec = codec_writer(CODEC_PACKED, &value);
         day_fields(&codec, &credited);
         record_put(days->store, RECORD_CREDITED_DAY, day_key_view(&key), buffer_view(&value));
@@ -124,8 +123,7 @@ enum found credited_days_read(const struct credited_days *days, const struct scr
     if (credited->shares > 0)
         return FOUND_YES;
     const struct day_key key = work_key_encode(payout, day);
-    struct buffer value;
-    buffer_init(&value, VALUE_SIZE_MAX);
+    struct buffer value = buffer_init(VALUE_SIZE_MAX);
     enum found found = record_get(days->store, RECORD_CREDITED_DAY, day_key_view(&key), &value);
     if (found == FOUND_YES) {
         struct codec codec = codec_reader(CODEC_PACKED, value.data, value.size);

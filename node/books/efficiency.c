@@ -160,8 +160,7 @@ static void load(struct efficiency_book *book, enum coin coin, struct now now)
     const uint8_t key = (uint8_t)coin;
     struct efficiency_tally *tally = &book->coins[coin];
     struct wall_time saved_at = {0};
-    struct buffer value;
-    buffer_init(&value, SIZE_MAX);
+    struct buffer value = buffer_init(SIZE_MAX);
     if (record_get(book->store, RECORD_EFFICIENCY, (struct bytes_view){&key, 1}, &value) ==
         FOUND_YES) {
         struct codec codec = codec_reader(CODEC_PACKED, value.data, value.size);
@@ -198,8 +197,7 @@ void efficiency_save(struct efficiency_book *book, struct now now)
         if (!book->coins[coin].is_changed)
             continue;
         const uint8_t key = (uint8_t)coin;
-        struct buffer value;
-        buffer_init(&value, SIZE_MAX);
+        struct buffer value = buffer_init(SIZE_MAX);
         struct codec codec = codec_writer(CODEC_PACKED, &value);
         record_fields(&codec, &book->coins[coin], &now.wall);
         record_put(book->store, RECORD_EFFICIENCY, (struct bytes_view){&key, 1},

@@ -14,8 +14,7 @@
 
 static struct bytes_view stamp_of(const struct pool_kept *kept, uint8_t bytes[STAMP_SIZE])
 {
-    struct buffer key;
-    buffer_init_fixed(&key, bytes, STAMP_SIZE);
+    struct buffer key = buffer_init_fixed(bytes, STAMP_SIZE);
     write_bytes(&key, kept->id, sizeof(kept->id));
     write_u64(&key, kept->bytes);
     write_u64(&key, (uint64_t)kept->changed_ns);
@@ -177,8 +176,7 @@ bool intake_forget(struct store *store)
 {
     for (;;) {
         uint8_t bytes[STORE_KEY_SIZE_MAX];
-        struct buffer stamp;
-        buffer_init_fixed(&stamp, bytes, sizeof(bytes));
+        struct buffer stamp = buffer_init_fixed(bytes, sizeof(bytes));
         const struct record_walk walk = {
             .kind = RECORD_TAKEN, .count_max = 1, .visitor = read_stamp, .context = &stamp};
         enum found found = record_each(store, &walk);

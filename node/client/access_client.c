@@ -53,8 +53,8 @@ static bool open_files(struct access_client *client, const char *data, struct er
 struct access_client *access_client_open(const char *data, struct error *error)
 {
     struct access_client *client = memory_new(1, sizeof(*client));
-    buffer_init(&client->request, REQUEST_SIZE_MAX);
-    buffer_init(&client->answer, DOCUMENT_SIZE_MAX);
+    client->request = buffer_init(REQUEST_SIZE_MAX);
+    client->answer = buffer_init(DOCUMENT_SIZE_MAX);
     client->node = node_client_open(data, error);
     if (client->node != NULL || open_files(client, data, error))
         return client;

@@ -378,8 +378,7 @@ static void explain(const struct chain_params *params, const char *text, struct 
 
 void address_typed_explain(const struct chain_params *params, const char *text, struct error *why)
 {
-    struct buffer out;
-    buffer_init(&out, ERROR_TEXT_SIZE);
+    struct buffer out = buffer_init(ERROR_TEXT_SIZE);
     explain(params, text, &out);
     error_set(why, "%.*s", (int)out.size, (const char *)out.data);
     buffer_clear(&out);

@@ -38,8 +38,7 @@ static void read_txs(struct codec *list, struct template_txs *txs)
         size += tx->size;
     }
     txs->bytes = memory_resize(NULL, size, 1);
-    struct buffer bytes;
-    buffer_init_fixed(&bytes, txs->bytes, size);
+    struct buffer bytes = buffer_init_fixed(txs->bytes, size);
     for (size_t i = 0; i < txs->count; i++) {
         const uint8_t *saved = txs->txs[i].data;
         txs->txs[i].data = txs->bytes + bytes.size;

@@ -20,10 +20,9 @@ static bool is_chosen(enum chain_choice choice, const struct chain_params *chain
 struct chain_names chain_names_of(enum chain_choice choice)
 {
     struct chain_names names;
-    struct buffer out;
     const struct chain_params *chain;
     size_t left = 0;
-    buffer_init_fixed(&out, names.text, sizeof(names.text) - 1);
+    struct buffer out = buffer_init_fixed(names.text, sizeof(names.text) - 1);
     for (size_t i = 0; (chain = row_of(choice, i)) != NULL; i++)
         left += is_chosen(choice, chain) ? 1 : 0;
     for (size_t i = 0; (chain = row_of(choice, i)) != NULL; i++) {

@@ -214,8 +214,7 @@ void coinbase_write(const struct coinbase_prefix *prefix, const struct coinbase_
 void coinbase_message(const struct coinbase_prefix *prefix, const struct coinbase_end *end,
                       struct roots_message *message)
 {
-    struct buffer out;
-    buffer_init_fixed(&out, message->tail, sizeof message->tail);
+    struct buffer out = buffer_init_fixed(message->tail, sizeof message->tail);
     write_end(prefix, end, &out);
     assert(!out.failed);
     message->tail_size = out.size;

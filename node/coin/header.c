@@ -19,8 +19,7 @@ void header_decode(const uint8_t bytes[HEADER_SIZE], struct header *header)
 
 void header_encode(const struct header *header, uint8_t bytes[HEADER_SIZE])
 {
-    struct buffer out;
-    buffer_init_fixed(&out, bytes, HEADER_SIZE);
+    struct buffer out = buffer_init_fixed(bytes, HEADER_SIZE);
     write_u32(&out, header->version);
     write_bytes(&out, header->prev.bytes, sizeof header->prev.bytes);
     write_bytes(&out, header->merkle_root.bytes, sizeof header->merkle_root.bytes);

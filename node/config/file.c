@@ -255,9 +255,8 @@ static bool read_lines(struct ini_source *source, const struct buffer *text)
 bool config_file_read(struct config_reader *reader, const char *path)
 {
     struct ini_source source = {.reader = reader, .path = path};
-    struct buffer text;
     struct error wrong;
-    buffer_init(&text, 2 * LIMIT_CONFIG_FILE_SIZE);
+    struct buffer text = buffer_init(2 * LIMIT_CONFIG_FILE_SIZE);
     bool is_whole = text_file_read(path, LIMIT_CONFIG_FILE_SIZE, &text, &wrong);
     // The lines before a damaged one are read in any case, because they may set the proxy.
     bool is_read = read_lines(&source, &text);

@@ -32,8 +32,7 @@ static bool read_copy(const char *path, struct config *config, struct error *wro
 {
     const struct config_row *row = config_row_find("proxy");
     char text[CONFIG_TEXT_SIZE] = "";
-    struct buffer out;
-    buffer_init_fixed(&out, text, sizeof(text) - 1);
+    struct buffer out = buffer_init_fixed(text, sizeof(text) - 1);
     bool is_read = text_file_read_bytes(path, sizeof(text), &out, wrong);
     if (is_read && (!config_row_set(row, text, config, wrong) || config->proxy[0] == '\0'))
         is_read = error_set(wrong, "it is damaged");
@@ -90,10 +89,9 @@ static bool switch_off(struct config *config, const char *name, const char *off)
 bool config_apply_proxy(struct config_reader *reader)
 {
     char text[160] = "";
-    struct buffer names;
     if (reader->config->proxy[0] == '\0')
         return true;
-    buffer_init_fixed(&names, text, sizeof(text) - 1);
+    struct buffer names = buffer_init_fixed(text, sizeof(text) - 1);
     for (size_t i = 0; i < sizeof(revealing) / sizeof(revealing[0]); i++) {
         if (switch_off(reader->config, revealing[i].name, revealing[i].off))
             write_format(&names, "%s%s", names.size > 0 ? ", " : "", revealing[i].name);

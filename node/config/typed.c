@@ -25,7 +25,6 @@ bool typed_daemon_url(char url[CONFIG_TEXT_SIZE], const char *user, const char *
 {
     char typed[CONFIG_TEXT_SIZE];
     struct error wrong;
-    struct buffer whole;
     if (url[0] == '\0')
         return true;
     // A URL has = only behind its scheme or its user, so a line such as rpcconnect=HOST is not a
@@ -44,7 +43,7 @@ bool typed_daemon_url(char url[CONFIG_TEXT_SIZE], const char *user, const char *
         return true;
     memcpy(typed, url, sizeof(typed));
     const char *host = url_split(typed).remainder.at;
-    buffer_init_fixed(&whole, url, CONFIG_TEXT_SIZE);
+    struct buffer whole = buffer_init_fixed(url, CONFIG_TEXT_SIZE);
     write_bytes(&whole, typed, (size_t)(host - typed));
     hex_percent_write(&whole, user);
     write_text(&whole, ":");

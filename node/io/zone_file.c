@@ -73,9 +73,8 @@ static bool find(const char *name, struct zone_path *path)
 static bool read_named(const char *name, struct zone *zone)
 {
     struct zone_path path = database();
-    struct buffer file;
     struct error wrong;
-    buffer_init(&file, FILE_SIZE_MAX);
+    struct buffer file = buffer_init(FILE_SIZE_MAX);
     bool is_read = find(name, &path) &&
                    text_file_read_bytes(path.text, FILE_SIZE_MAX, &file, &wrong) &&
                    zone_decode(zone, file.data, file.size);

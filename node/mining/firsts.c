@@ -39,8 +39,7 @@ static unsigned presume(const struct node_core *core, bool has_run)
 
 static void load(struct firsts *firsts, const struct node_core *core)
 {
-    struct buffer value;
-    buffer_init(&value, SIZE_MAX);
+    struct buffer value = buffer_init(SIZE_MAX);
     enum found found = record_get(core->store, RECORD_FIRSTS, RECORD_NO_KEY, &value);
     if (found == FOUND_YES && value.size > 0) {
         *firsts = (struct firsts){.is_loaded = true, .reached = value.data[0]};
@@ -101,8 +100,7 @@ void firsts_merge(struct pool_merge *merge)
     const struct pool *from = merge->from_pool, *to = merge->to_pool;
     unsigned carried = (from->chain == to->chain ? OWN_WORK | FIRST_SYNC : 0) |
                        (from->aux_chain == to->aux_chain ? AUX_WORK | FIRST_AUX_SYNC : 0);
-    struct buffer value;
-    buffer_init(&value, SIZE_MAX);
+    struct buffer value = buffer_init(SIZE_MAX);
     if (pool_merge_get_earlier(merge, place, RECORD_NO_KEY, &value) == FOUND_YES) {
         uint8_t reached = (uint8_t)(first_byte(&value) & carried);
         if (pool_merge_get(merge, place, RECORD_NO_KEY, &value) == FOUND_YES)

@@ -13,8 +13,7 @@ void own_credit_init(struct own_credit *credit, const struct node_core *core,
 bool own_credit_load(struct own_credit *credit, struct error *error)
 {
     const struct node_core *core = credit->work->core;
-    struct buffer value;
-    buffer_init(&value, SIZE_MAX);
+    struct buffer value = buffer_init(SIZE_MAX);
     enum found found = record_get(core->store, RECORD_CREDIT_WATCH, RECORD_NO_KEY, &value);
     struct codec codec = codec_reader(CODEC_PACKED, value.data, value.size);
     if (found == FOUND_YES && !credit_watch_fields(&codec, &credit->watch))
@@ -31,8 +30,7 @@ void own_credit_save(struct own_credit *credit)
 {
     if (!credit->is_loaded || !credit_watch_applies(&credit->watch))
         return;
-    struct buffer value;
-    buffer_init(&value, SIZE_MAX);
+    struct buffer value = buffer_init(SIZE_MAX);
     struct codec codec = codec_writer(CODEC_PACKED, &value);
     credit_watch_fields(&codec, &credit->watch);
     record_put(credit->work->core->store, RECORD_CREDIT_WATCH, RECORD_NO_KEY, buffer_view(&value));

@@ -85,9 +85,8 @@ static void on_done(void *context, void *data)
 {
     struct setup *setup = context;
     struct waiting_request *held = data;
-    struct buffer text;
     struct http_reply reply;
-    buffer_init(&text, REPLY_SIZE_MAX);
+    struct buffer text = buffer_init(REPLY_SIZE_MAX);
     http_reply_init(&reply, &text);
     if (setup_task_answer(held->task, &reply)) {
         setup->is_complete = true;

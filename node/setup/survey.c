@@ -295,8 +295,7 @@ static void write_ports(struct json_writer *writer, const struct config *config)
 static void write_proxy(struct json_writer *writer, const struct config *config)
 {
     char shown[CONFIG_TEXT_SIZE] = "";
-    struct buffer out;
-    buffer_init_fixed(&out, shown, sizeof(shown) - 1);
+    struct buffer out = buffer_init_fixed(shown, sizeof(shown) - 1);
     config_row_write(config_row_find("proxy"), config, &out);
     json_write_text(writer, "proxy", shown);
     json_write_text(writer, "proxy_public", PROXY_PUBLIC);

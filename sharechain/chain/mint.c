@@ -73,8 +73,7 @@ static void mint_body(struct sharechain *chain, struct link *anchor, struct mint
     // In a surge, most mints are just below the best link, and the search would be too slow.
     bool is_side = anchor != chain->best && !mint->is_best_ahead;
     struct hash256 *ids = mint->is_alone ? NULL : loose_choose(chain, anchor, is_side, &count);
-    struct buffer bytes;
-    buffer_init(&bytes, 9 + 32 * count);
+    struct buffer bytes = buffer_init(9 + 32 * count);
     body_encode(ids, count, &bytes);
     free(ids);
     mint->grains_count = (uint32_t)count;
@@ -283,8 +282,7 @@ static const uint8_t *aux_of(const struct mint *mint, const struct payee *payee,
     if (!mint->has_aux_work)
         return NULL;
     uint8_t header[HEADER_SIZE];
-    struct buffer coinbase;
-    buffer_init(&coinbase, coinbase_prefix_size_max(COINBASE_OUTPUTS_MAX));
+    struct buffer coinbase = buffer_init(coinbase_prefix_size_max(COINBASE_OUTPUTS_MAX));
     mint_aux_block(mint, payee, &coinbase, header);
     aux_commitment(header, commitment);
     buffer_clear(&coinbase);

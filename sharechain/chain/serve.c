@@ -24,9 +24,8 @@ size_t sharechain_link_locator(const struct sharechain *chain, uint32_t lowest, 
 static enum found below_root(struct sharechain *chain, struct hash256 *id, uint32_t *height)
 {
     uint8_t bytes[SKELETON_SIZE_MAX];
-    struct buffer buffer;
     struct skeleton skeleton;
-    buffer_init_fixed(&buffer, bytes, sizeof(bytes));
+    struct buffer buffer = buffer_init_fixed(bytes, sizeof(bytes));
     enum found found = skeleton_at(chain, chain->root->height, &buffer);
     if (found == FOUND_YES && skeleton_decode(chain->pool, bytes, buffer.size, &skeleton))
         *id = skeleton.info.anchor;
@@ -71,8 +70,7 @@ enum found sharechain_skeletons_from(struct sharechain *chain, uint32_t height, 
     size_t count = 0;
     uint8_t bytes[SKELETON_SIZE_MAX];
     for (; count < count_max && height <= chain->best->height; height++) {
-        struct buffer one;
-        buffer_init_fixed(&one, bytes, sizeof(bytes));
+        struct buffer one = buffer_init_fixed(bytes, sizeof(bytes));
         enum found found = skeleton_at(chain, height, &one);
         if (found == FOUND_LATER)
             return found;

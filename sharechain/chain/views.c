@@ -99,7 +99,7 @@ static MUST_USE enum found link_body(const struct sharechain *chain, const struc
                                      struct buffer *bytes, struct body *body)
 {
     size_t grains_max = chain->pool->body_grains_max;
-    buffer_init(bytes, 16 + sizeof(struct hash256) * grains_max);
+    *bytes = buffer_init(16 + sizeof(struct hash256) * grains_max);
     enum found found = sharechain_body_bytes(chain, id, bytes);
     return found == FOUND_YES && !body_decode(bytes->data, bytes->size, grains_max, body) ? FOUND_NO
                                                                                           : found;

@@ -120,14 +120,13 @@ enum found header_chain_id_at(const struct header_chain *chain, const struct hea
 {
     struct descent walk = {.chain = chain};
     uint8_t bytes[HEADER_SIZE];
-    struct buffer header;
     if (height == chain->anchor->height)
         tip = chain->anchor;
     enum found found = descend(tip, height, &walk);
     *id = walk.at.id;
     if (found != FOUND_YES || walk.at.height == height)
         return found;
-    buffer_init_fixed(&header, bytes, sizeof(bytes));
+    struct buffer header = buffer_init_fixed(bytes, sizeof(bytes));
     found = header_store_read_best(chain, height, 1, &header);
     if (found == FOUND_YES)
         header_id(bytes, id);
@@ -235,7 +234,7 @@ enum found header_chain_after(const struct header_chain *chain, const struct has
                               const struct locator *locator, size_t count_max, struct buffer *out)
 {
     struct coin_branch branch;
-    buffer_init(&branch.side, SIZE_MAX);
+    branch.side = buffer_init(SIZE_MAX);
     enum found found = trace_branch(chain, wanted != NULL ? wanted : &chain->best->id, &branch);
     if (found == FOUND_YES) {
         int64_t first = common_height(chain, &branch, locator) + 1;

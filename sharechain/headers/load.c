@@ -119,9 +119,8 @@ static bool load_from(struct header_chain *chain, int64_t height, bool is_first)
 static enum found resume_at(struct header_chain *chain, int64_t height)
 {
     uint8_t bytes[HEADER_SIZE];
-    struct buffer header;
     struct hash256 id;
-    buffer_init_fixed(&header, bytes, sizeof(bytes));
+    struct buffer header = buffer_init_fixed(bytes, sizeof(bytes));
     enum found found = header_store_read_best(chain, height, 1, &header);
     if (found != FOUND_YES)
         return found;

@@ -25,8 +25,7 @@ void header_chain_use_store(struct header_chain *chain, struct store *store)
 
 void header_store_key(const struct header_ref *ref, uint8_t key[HEADER_KEY_SIZE])
 {
-    struct buffer buffer;
-    buffer_init_fixed(&buffer, key, HEADER_KEY_SIZE);
+    struct buffer buffer = buffer_init_fixed(key, HEADER_KEY_SIZE);
     write_u32_be(&buffer, (uint32_t)ref->height);
     write_bytes(&buffer, ref->id.bytes, sizeof(ref->id.bytes));
 }
@@ -37,10 +36,9 @@ void header_store_put(const struct header_chain *chain, const struct header_node
         return;
     uint8_t key[HEADER_KEY_SIZE], bytes[RECORD_SIZE_MAX], work[32];
     struct header_ref ref = header_ref_of(node);
-    struct buffer record;
     header_store_key(&ref, key);
     u256_to_bytes_le(&node->chainwork, work);
-    buffer_init_fixed(&record, bytes, sizeof(bytes));
+    struct buffer record = buffer_init_fixed(bytes, sizeof(bytes));
     bool has_pace = pace_is_set(node->pace);
     if (has_pace)
         write_u32(&record, node->pace.stays_slow ? STAYS_SLOW : (uint32_t)node->pace.fast_above);
@@ -114,10 +112,9 @@ enum found header_store_get(const struct header_chain *chain, const struct heade
     if (chain->store == NULL)
         return FOUND_NO;
     uint8_t key[HEADER_KEY_SIZE], bytes[RECORD_SIZE_MAX];
-    struct buffer record;
     enum found found = FOUND_NO;
     header_store_key(ref, key);
-    buffer_init_fixed(&record, bytes, sizeof(bytes));
+    struct buffer record = buffer_init_fixed(bytes, sizeof(bytes));
     if (!header_index_is_lost(chain->index, ref))
         found =
             record_get(chain->store, RECORD_HEADER, (struct bytes_view){key, sizeof(key)}, &record);
@@ -168,8 +165,7 @@ enum found header_store_read_best(const struct header_chain *chain, int64_t heig
 
 static void make_page_key(uint32_t number, uint8_t key[PAGE_KEY_SIZE])
 {
-    struct buffer buffer;
-    buffer_init_fixed(&buffer, key, PAGE_KEY_SIZE);
+    struct buffer buffer = buffer_init_fixed(key, PAGE_KEY_SIZE);
     write_u32_be(&buffer, number);
 }
 
@@ -179,8 +175,7 @@ void header_store_save_index(struct header_chain *chain)
         return;
     uint8_t key[PAGE_KEY_SIZE];
     uint32_t number;
-    struct buffer page;
-    buffer_init(&page, SIZE_MAX);
+    struct buffer page = buffer_init(SIZE_MAX);
     while (header_index_take_changed(chain->index, header_recent_height(chain), &number, &page)) {
         make_page_key(number, key);
         record_put(chain->store, RECORD_HEADER_INDEX, (struct bytes_view){key, sizeof(key)},
@@ -193,8 +188,7 @@ void header_store_save_index(struct header_chain *chain)
 bool header_store_load_index(struct header_chain *chain, uint32_t *pages_count)
 {
     enum found found;
-    struct buffer page;
-    buffer_init(&page, SIZE_MAX);
+    struct buffer page = buffer_init(SIZE_MAX);
     for (*pages_count = 0;; ++*pages_count) {
         uint8_t key[PAGE_KEY_SIZE];
         make_page_key(*pages_count, key);

@@ -116,9 +116,8 @@ void beside_hand_over(struct sharechain *chain)
         home->handed_to = chain->root->height;
     for (size_t i = 0; i < HANDED_AT_ONCE && beside_awaits_skeletons(home); i++) {
         uint8_t bytes[SKELETON_SIZE_MAX];
-        struct buffer buffer;
         uint32_t height = home->handed_to + 1;
-        buffer_init_fixed(&buffer, bytes, sizeof(bytes));
+        struct buffer buffer = buffer_init_fixed(bytes, sizeof(bytes));
         if (skeleton_at(chain, height, &buffer) != FOUND_YES)
             return;
         sharechain_proof_put(chain, old_serial(chain, height), height,

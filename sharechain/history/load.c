@@ -196,10 +196,9 @@ static bool load_share(void *context, struct bytes_view key, struct bytes_view v
 static bool body_complete(struct sharechain *chain, const struct entry *entry)
 {
     uint8_t byte;
-    struct buffer none;
     struct share share;
     struct hash256 pow;
-    buffer_init_fixed(&none, &byte, 0);
+    struct buffer none = buffer_init_fixed(&byte, 0);
     enum found found = persist_get(chain, RECORD_BODY, entry, &none);
     if (found != FOUND_NO)
         return found == FOUND_YES;
@@ -218,9 +217,8 @@ static bool links_complete(struct sharechain *chain)
 {
     for (size_t i = 0; i < chain->links_count; i++) {
         uint8_t bytes[SKELETON_SIZE_MAX];
-        struct buffer skeleton;
         const struct entry *entry = chain->links[i]->entry;
-        buffer_init_fixed(&skeleton, bytes, sizeof(bytes));
+        struct buffer skeleton = buffer_init_fixed(bytes, sizeof(bytes));
         // Both store a skeleton that they have to build.
         enum found found = link_is_ancestor(entry->link, chain->best)
                                ? skeleton_at(chain, entry->link->height, &skeleton)
@@ -233,8 +231,7 @@ static bool links_complete(struct sharechain *chain)
 
 enum found stored_pool_read(struct store *store, struct hash256 *id)
 {
-    struct buffer buffer;
-    buffer_init_fixed(&buffer, id->bytes, sizeof(id->bytes));
+    struct buffer buffer = buffer_init_fixed(id->bytes, sizeof(id->bytes));
     enum found found = record_get(store, RECORD_POOL, RECORD_NO_KEY, &buffer);
     if (found == FOUND_NO)
         found = record_get(store, RECORD_POOL_SPARE, RECORD_NO_KEY, &buffer);
@@ -260,8 +257,7 @@ static bool fail_to_read(struct error *error)
 static bool check_pool(struct sharechain *chain, struct error *error)
 {
     uint8_t kept[32];
-    struct buffer buffer;
-    buffer_init_fixed(&buffer, kept, sizeof(kept));
+    struct buffer buffer = buffer_init_fixed(kept, sizeof(kept));
     enum found found = record_get(chain->store, RECORD_POOL, RECORD_NO_KEY, &buffer);
     if (found == FOUND_LATER)
         return fail_to_read(error);

@@ -14,8 +14,7 @@
 
 static void make_key(uint32_t serial, uint32_t height, uint8_t key[OLD_KEY_SIZE])
 {
-    struct buffer buffer;
-    buffer_init_fixed(&buffer, key, OLD_KEY_SIZE);
+    struct buffer buffer = buffer_init_fixed(key, OLD_KEY_SIZE);
     write_u32_be(&buffer, serial);
     write_u32_be(&buffer, height);
 }
@@ -68,8 +67,7 @@ enum found old_skeleton_of(const struct sharechain *chain, const struct link *li
 enum found old_id(const struct sharechain *chain, uint32_t height, struct hash256 *id)
 {
     uint8_t bytes[SKELETON_SIZE_MAX];
-    struct buffer buffer;
-    buffer_init_fixed(&buffer, bytes, sizeof(bytes));
+    struct buffer buffer = buffer_init_fixed(bytes, sizeof(bytes));
     enum found found =
         height > chain->root->height ? FOUND_NO : old_skeleton(chain, height, &buffer);
     if (found != FOUND_YES)
@@ -96,8 +94,7 @@ static struct bytes_view index_key(const struct hash256 *id)
 enum found old_height(const struct sharechain *chain, const struct hash256 *id, uint32_t *height)
 {
     uint8_t value[4];
-    struct buffer buffer;
-    buffer_init_fixed(&buffer, value, sizeof(value));
+    struct buffer buffer = buffer_init_fixed(value, sizeof(value));
     if (chain->root == chain->genesis || chain->pool->version >= 3)
         return FOUND_NO;
     enum found found = record_get(chain->store, RECORD_OLD_LINK, index_key(id), &buffer);
@@ -123,8 +120,7 @@ uint32_t sharechain_root_height(const struct sharechain *chain)
 
 static void make_proof_key(uint32_t serial, uint8_t key[PROOF_KEY_SIZE])
 {
-    struct buffer buffer;
-    buffer_init_fixed(&buffer, key, PROOF_KEY_SIZE);
+    struct buffer buffer = buffer_init_fixed(key, PROOF_KEY_SIZE);
     write_u32_be(&buffer, serial);
 }
 
@@ -151,14 +147,13 @@ void sharechain_proof_put(struct sharechain *chain, uint32_t serial, uint32_t he
     uint8_t key[OLD_KEY_SIZE];
     uint8_t value[4];
     struct hash256 id;
-    struct buffer buffer;
     make_key(serial, height, key);
     chain->sequence =
         record_put(chain->store, RECORD_OLD_LINK, (struct bytes_view){key, sizeof(key)}, *skeleton);
     if (chain->pool->version >= 3)
         return;
     header_id(skeleton->data + SKELETON_ID_AT, &id);
-    buffer_init_fixed(&buffer, value, sizeof(value));
+    struct buffer buffer = buffer_init_fixed(value, sizeof(value));
     write_u32_be(&buffer, height);
     chain->sequence = record_put(chain->store, RECORD_OLD_LINK, index_key(&id),
                                  (struct bytes_view){value, sizeof(value)});

@@ -70,8 +70,7 @@ void persist_drop(struct sharechain *chain, const struct entry *entry)
 static enum found share_read(const struct sharechain *chain, const struct hash256 *id,
                              uint8_t value[STORED_SHARE_SIZE_MAX], struct bytes_view *share)
 {
-    struct buffer buffer;
-    buffer_init_fixed(&buffer, value, STORED_SHARE_SIZE_MAX);
+    struct buffer buffer = buffer_init_fixed(value, STORED_SHARE_SIZE_MAX);
     enum found found = persist_get(chain, RECORD_SHARE, map_find(chain->entries, id), &buffer);
     if (found != FOUND_YES)
         return found;
@@ -146,10 +145,9 @@ uint64_t sharechain_sequence(const struct sharechain *chain)
 static bool skeleton_build(struct sharechain *chain, const struct entry *entry,
                            const struct share *share, struct buffer *out)
 {
-    struct buffer coinbase;
     struct skeleton skeleton;
-    buffer_init(&coinbase, coinbase_size(coinbase_prefix_size_max(COINBASE_OUTPUTS_MAX)) +
-                               COINBASE_EARLY_SIZE);
+    struct buffer coinbase = buffer_init(
+        coinbase_size(coinbase_prefix_size_max(COINBASE_OUTPUTS_MAX)) + COINBASE_EARLY_SIZE);
     bool is_whole = coinbase_rebuild(chain, entry, share, &coinbase);
     if (is_whole)
         skeleton_make(share, coinbase.data, coinbase.size, &skeleton);
@@ -157,8 +155,7 @@ static bool skeleton_build(struct sharechain *chain, const struct entry *entry,
     if (!is_whole)
         return false;
     uint8_t bytes[SKELETON_SIZE_MAX];
-    struct buffer buffer;
-    buffer_init_fixed(&buffer, bytes, sizeof(bytes));
+    struct buffer buffer = buffer_init_fixed(bytes, sizeof(bytes));
     skeleton_encode(&skeleton, &buffer);
     persist_put(chain, RECORD_SKELETON, entry, bytes, buffer.size);
     if (out != NULL)
@@ -212,8 +209,7 @@ void sharechain_check_stored(struct sharechain *chain, const struct hash256 *id)
 {
     const struct entry *entry = map_find(chain->entries, id);
     uint8_t byte;
-    struct buffer none;
-    buffer_init_fixed(&none, &byte, 0);
+    struct buffer none = buffer_init_fixed(&byte, 0);
     if (entry == NULL || entry->record == 0)
         return;
     if (persist_get(chain, RECORD_SHARE, entry, &none) == FOUND_NO)

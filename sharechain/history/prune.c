@@ -204,8 +204,7 @@ static enum found skeletons_put(struct sharechain *chain, uint32_t height)
 {
     uint32_t first = chain->pool->version >= 3 ? height : chain->root->height + 1;
     size_t count = height + 1 - first;
-    struct buffer all;
-    buffer_init(&all, count * (2 + SKELETON_SIZE_MAX));
+    struct buffer all = buffer_init(count * (2 + SKELETON_SIZE_MAX));
     enum found found = sharechain_skeletons_from(chain, first, count, &all);
     if (found == FOUND_YES && skeletons_count(&all) < count)
         found = FOUND_NO;

@@ -34,8 +34,7 @@ static void write_root(const struct sharechain *chain, struct buffer *out)
 void root_save(struct sharechain *chain)
 {
     uint8_t bytes[ROOT_SIZE_MAX];
-    struct buffer buffer;
-    buffer_init_fixed(&buffer, bytes, sizeof(bytes));
+    struct buffer buffer = buffer_init_fixed(bytes, sizeof(bytes));
     write_root(chain, &buffer);
     chain->sequence = record_put(chain->store, RECORD_ROOT, RECORD_NO_KEY, buffer_view(&buffer));
 }
@@ -50,9 +49,8 @@ static enum found root_read(struct sharechain *chain, const struct root_spec *sp
                             struct root_parts *parts)
 {
     uint8_t bytes[SKELETON_SIZE_MAX];
-    struct buffer buffer;
     struct header header;
-    buffer_init_fixed(&buffer, bytes, sizeof(bytes));
+    struct buffer buffer = buffer_init_fixed(bytes, sizeof(bytes));
     enum found found = sharechain_proof_get(chain, spec->serial, spec->height, &buffer);
     if (found != FOUND_YES)
         return found;
@@ -170,8 +168,7 @@ static enum found restore_root(struct sharechain *chain, struct reader *reader)
 enum found root_load(struct sharechain *chain)
 {
     uint8_t bytes[ROOT_SIZE_MAX];
-    struct buffer value;
-    buffer_init_fixed(&value, bytes, sizeof(bytes));
+    struct buffer value = buffer_init_fixed(bytes, sizeof(bytes));
     enum found found = record_get(chain->store, RECORD_ROOT, RECORD_NO_KEY, &value);
     if (found != FOUND_YES) // without the record, the chain starts at link 0
         return found == FOUND_NO ? FOUND_YES : FOUND_LATER;
@@ -183,12 +180,11 @@ void root_save_other(struct sharechain *own)
 {
     const struct chain_home *home = own->home;
     uint8_t bytes[OTHER_SIZE_MAX];
-    struct buffer buffer;
     if (home->other == NULL) {
         own->sequence = record_remove(own->store, RECORD_OTHER_CHAIN, RECORD_NO_KEY);
         return;
     }
-    buffer_init_fixed(&buffer, bytes, sizeof(bytes));
+    struct buffer buffer = buffer_init_fixed(bytes, sizeof(bytes));
     write_bytes(&buffer, link_id(home->other, home->other->root)->bytes, 32);
     write_u32(&buffer, home->other->trust.trusted_to);
     write_bytes(&buffer, home->common.bytes, 32);
@@ -215,9 +211,8 @@ enum found root_load_other(struct sharechain *own, struct sharechain **result)
 {
     struct chain_home *home = own->home;
     uint8_t bytes[OTHER_SIZE_MAX];
-    struct buffer value;
     struct hash256 root, common;
-    buffer_init_fixed(&value, bytes, sizeof(bytes));
+    struct buffer value = buffer_init_fixed(bytes, sizeof(bytes));
     *result = NULL;
     enum found found = record_get(own->store, RECORD_OTHER_CHAIN, RECORD_NO_KEY, &value);
     if (found != FOUND_YES)

@@ -40,12 +40,11 @@ enum verdict trust_check_link(const struct sharechain *chain, const struct copy 
 {
     const struct share_info *info = &copy->share->info;
     uint8_t bytes[SKELETON_SIZE_MAX];
-    struct buffer buffer;
     struct skeleton skeleton;
     struct hash256 hash, proven;
     if (chain->is_loading || !target_bits_are_met(&copy->pow, info->link_bits))
         return VERDICT_VALID;
-    buffer_init_fixed(&buffer, bytes, sizeof(bytes));
+    struct buffer buffer = buffer_init_fixed(bytes, sizeof(bytes));
     enum found found = old_skeleton(chain, info->link_height, &buffer);
     if (found != FOUND_YES)
         return found == FOUND_LATER ? VERDICT_LATER : VERDICT_VALID;

@@ -57,7 +57,7 @@ struct store_copy *store_copy_of_view(struct lmdb_view *view, uint64_t sequence,
     copy->waits_left = WAITS_MAX;
     copy->range.bytes_max = RANGE_BYTES;
     copy->range.skips_damage = true;
-    buffer_init(&copy->log, SIZE_MAX);
+    copy->log = buffer_init(SIZE_MAX);
     return copy;
 }
 
@@ -110,7 +110,7 @@ static bool add_entries(struct store_copy *copy, struct buffer *out)
 {
     struct lmdb_range *range = &copy->range;
     struct lmdb_item item = {.key_size = 0};
-    buffer_init(&range->entries, SIZE_MAX);
+    range->entries = buffer_init(SIZE_MAX);
     bool is_read = lmdb_view_read(copy->view, range);
     count_loss(copy);
     struct reader entries = reader_init(range->entries.data, range->entries.size);

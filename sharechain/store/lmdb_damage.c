@@ -282,9 +282,8 @@ void lmdb_damage_describe(const struct lmdb_loss *loss, struct store_notice *not
         [STORE_OLD_LINKS] = "old links",
     };
     const uint64_t *lost = loss->records;
-    struct buffer text;
     memset(notice->lost, 0, sizeof notice->lost);
-    buffer_init_fixed(&text, notice->lost, sizeof notice->lost - 1);
+    struct buffer text = buffer_init_fixed(notice->lost, sizeof notice->lost - 1);
     if (loss->may_include_commit)
         write_text(&text, "possibly the last commit with own records such as payments (it may be "
                           "intact)");

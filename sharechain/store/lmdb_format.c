@@ -401,10 +401,9 @@ int lmdb_pages_search(const struct lmdb_pages *pages, uint64_t number, lmdb_visi
                       void *context)
 {
     uint8_t *page = memory_resize(NULL, 1, pages->size);
-    struct buffer value;
     struct page_node node;
     size_t index = 0;
-    buffer_init(&value, SIZE_MAX);
+    struct buffer value = buffer_init(SIZE_MAX);
     int result = lmdb_pages_read(pages, number * pages->size, page, pages->size);
     while (result == 0 && guess_node(pages, page, &index, &node)) {
         result = read_value(pages, &node, &value);
@@ -541,7 +540,7 @@ int lmdb_tree_walk(const struct lmdb_snapshot *snapshot, const struct lmdb_walk 
     if (walker.result != 0 || root.height == 0)
         return walker.result;
     walker.path = memory_resize(NULL, root.height, snapshot->pages.size);
-    buffer_init(&walker.value, SIZE_MAX);
+    walker.value = buffer_init(SIZE_MAX);
     walk_page(&walker, &root, walk->from);
     buffer_clear(&walker.value);
     free(walker.path);

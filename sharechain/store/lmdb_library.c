@@ -54,8 +54,7 @@ static MDB_val borrow(const void *data, size_t size)
 static int write_schema(MDB_txn *txn, MDB_dbi meta, uint32_t schema)
 {
     uint8_t bytes[4];
-    struct buffer out;
-    buffer_init_fixed(&out, bytes, sizeof bytes);
+    struct buffer out = buffer_init_fixed(bytes, sizeof bytes);
     write_u32(&out, schema);
     MDB_val key = borrow(STORE_SCHEMA_KEY, strlen(STORE_SCHEMA_KEY));
     MDB_val value = borrow(bytes, sizeof bytes);
@@ -75,8 +74,7 @@ static int write_record(const struct lmdb_env *env, MDB_txn *txn, enum store_tab
                          MDB_RESERVE | (env->keeps_values ? MDB_NOOVERWRITE : 0));
     if (result != 0)
         return result == MDB_KEYEXIST ? 0 : result;
-    struct buffer out;
-    buffer_init_fixed(&out, value.mv_data, value.mv_size);
+    struct buffer out = buffer_init_fixed(value.mv_data, value.mv_size);
     write_bytes(&out, item->value, item->value_size);
     write_u64(&out, lmdb_checksum_compute(table, item));
     return 0;

@@ -92,7 +92,7 @@ static void request_range(struct lmdb_reader *reader, const struct lmdb_range *w
         return;
     struct request *request = memory_new(1, sizeof *request);
     request->range = *wanted;
-    buffer_init(&request->range.entries, SIZE_MAX);
+    request->range.entries = buffer_init(SIZE_MAX);
     pthread_mutex_lock(&reader->thread.mutex);
     if (reader->answered == reader->requested)
         reader->waiting_since_us = thread_clock_us();
@@ -308,7 +308,7 @@ void lmdb_cursor_init(struct lmdb_cursor *cursor, struct lmdb_reader *reader,
     if (range->from_size > 0)
         memcpy(cursor->remainder.first, range->from, range->from_size);
     end_behind_prefix(&cursor->remainder, range->prefix_size);
-    buffer_init(&cursor->remainder.entries, SIZE_MAX);
+    cursor->remainder.entries = buffer_init(SIZE_MAX);
 }
 
 void lmdb_cursor_clear(struct lmdb_cursor *cursor)

@@ -290,7 +290,7 @@ bool lmdb_view_begin_log(struct lmdb_view *view, size_t size_max, const struct s
     pthread_mutex_lock(&view->log_mutex);
     bool is_free = view->log_state == LOG_NONE;
     if (is_free) {
-        buffer_init(&view->log, size_max);
+        view->log = buffer_init(size_max);
         view->lost_tables = 0;
         view->log_state = LOG_COMPLETE;
         view->waiting_until = first == NULL ? 0 : last->sequence;

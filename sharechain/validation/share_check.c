@@ -166,7 +166,7 @@ static const struct coinbase_prefix *prefix_find(struct sharechain *chain,
     }
     struct prefix_slot *slot = &chain->prefixes[ring_push(&chain->prefixes_ring, PREFIX_SLOTS)];
     slot_clear(slot);
-    buffer_init(&slot->bytes, coinbase_prefix_size_max(COINBASE_OUTPUTS_MAX));
+    slot->bytes = buffer_init(coinbase_prefix_size_max(COINBASE_OUTPUTS_MAX));
     write_prefix(chain, share, context, &slot->bytes);
     slot->epoch = epoch_name(context);
     slot->prev = context->prev->id;
@@ -457,15 +457,14 @@ enum found sharechain_aux_block(struct sharechain *chain, const struct hash256 *
 {
     struct share share;
     struct coinbase_context context;
-    struct buffer parent;
     uint8_t header[HEADER_SIZE];
     enum found found = find_share(chain, id, &share, &context);
     if (found != FOUND_YES)
         return found;
     if (!share.has_aux_work)
         return FOUND_NO;
-    buffer_init(&parent, coinbase_prefix_size_max(COINBASE_OUTPUTS_MAX) + COINBASE_EARLY_SIZE +
-                             COINBASE_TAIL_SIZE);
+    struct buffer parent = buffer_init(coinbase_prefix_size_max(COINBASE_OUTPUTS_MAX) +
+                                       COINBASE_EARLY_SIZE + COINBASE_TAIL_SIZE);
     bool is_made = coinbase_rebuild(chain, map_find(chain->entries, id), &share, &parent);
     size_t outputs_count = list_aux_outputs(chain, &share, &context);
     buffer_reset(&chain->scratch);

@@ -68,7 +68,7 @@ void sharechain_retry(struct sharechain *chain)
 {
     struct chain_home *home = chain->home;
     struct buffer headers = home->late_headers;
-    buffer_init(&home->late_headers, SIZE_MAX);
+    home->late_headers = buffer_init(SIZE_MAX);
     sharechain_add_daemon_headers(home->own, headers.data, headers.size / HEADER_SIZE);
     buffer_clear(&headers);
     waiting_wake(home->own, WAIT_DISK, &disk_key, false);

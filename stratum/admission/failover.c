@@ -35,7 +35,7 @@ static void withhold(struct session *session, struct mono_time until)
 {
     if (session->withheld == NULL) {
         session->withheld = memory_new(1, sizeof(*session->withheld));
-        buffer_init(&session->withheld->answers, session->engine->send_max);
+        session->withheld->answers = buffer_init(session->engine->send_max);
     }
     session->withheld->until = until;
     session_reschedule(session);

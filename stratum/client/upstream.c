@@ -884,8 +884,8 @@ struct upstream *upstream_new(const struct upstream_events *events,
     snprintf(upstream->user, sizeof(upstream->user), "%s", options->user);
     snprintf(upstream->password, sizeof(upstream->password), "%s", options->password);
     snprintf(upstream->agent, sizeof(upstream->agent), "%s", options->agent);
-    buffer_init(&upstream->in, UPSTREAM_LINE_MAX);
-    buffer_init(&upstream->out, OUTPUT_SIZE_MAX);
+    upstream->in = buffer_init(UPSTREAM_LINE_MAX);
+    upstream->out = buffer_init(OUTPUT_SIZE_MAX);
     send_configure(upstream);
     struct json_writer json;
     begin_request(upstream, &json, UPSTREAM_SUBSCRIBE, "mining.subscribe");

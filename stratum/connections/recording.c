@@ -140,8 +140,7 @@ void recording_note_connection(struct stratum *stratum, const struct stratum_pee
 static bool is_named(const struct user_name *name, const char *device)
 {
     char safe[LIMIT_USER_NAME + USER_NAME_SLACK + 1] = "";
-    struct buffer out;
-    buffer_init_fixed(&out, safe, sizeof(safe) - 1);
+    struct buffer out = buffer_init_fixed(safe, sizeof(safe) - 1);
     user_name_write_safe(text_span_of(device), LIMIT_USER_NAME, &out);
     return strcasecmp(safe, name->text) == 0 ||
            strcasecmp(safe, name->text + name->worker_at) == 0 ||
@@ -212,11 +211,10 @@ void recording_note_line(struct session *session, const char *text, size_t size)
 {
     static const char login[] = "mining.authorize";
     struct line line;
-    struct buffer out;
     if (!is_running(session->engine) ||
         (session->recorded == NULL && memmem(text, size, login, strlen(login)) == NULL))
         return;
-    buffer_init(&out, RECORDING_SIZE_MAX);
+    struct buffer out = buffer_init(RECORDING_SIZE_MAX);
     bool is_request = line_parse(text, size, &line) && line.method.kind == LINE_TEXT;
     const char *id = is_request && line.id.size > 0 ? line.id.text : "null";
     int id_size = id == line.id.text ? line.id.size : 4;
@@ -273,7 +271,6 @@ void recording_note_verdict(struct session *session, const struct submit *submit
 void recording_note_frame(struct session *session, const struct v2_frame *frame, enum recorded kind)
 {
     struct v2_message message;
-    struct buffer out;
     bool is_login = frame->extension == 0 && (frame->type == V2_OPEN_STANDARD_CHANNEL ||
                                               frame->type == V2_OPEN_EXTENDED_CHANNEL);
     if (!is_running(session->engine) || (session->recorded == NULL && !is_login))
@@ -285,7 +282,7 @@ void recording_note_frame(struct session *session, const struct v2_frame *frame,
             session, &(struct line_value){LINE_TEXT, (uint32_t)name->size, .text = name->data});
         *name = (struct v2_bytes){user.at, user.size};
     }
-    buffer_init(&out, RECORDING_SIZE_MAX);
+    struct buffer out = buffer_init(RECORDING_SIZE_MAX);
     if (is_read)
         v2_message_describe(&message, &out);
     else

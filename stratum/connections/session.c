@@ -213,7 +213,7 @@ static void send_out(struct stratum *stratum)
     struct buffer sending = stratum->out;
     stratum->out_session = NULL;
     stratum->out = stratum->out_spare;
-    buffer_init(&stratum->out_spare, sending.size_max);
+    stratum->out_spare = buffer_init(sending.size_max);
     if (session->state != SESSION_CLOSED && !sending.failed && sending.size > 0) {
         if (stratum->recording != NULL)
             recording_note_output(session, &sending);

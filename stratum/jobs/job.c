@@ -71,8 +71,7 @@ static struct workbase workbase_of(const struct stratum_work *source)
 struct workbase *workbase_new(const struct stratum_work *source, uint64_t era, struct mono_time now)
 {
     char tail[TAIL_SIZE_MAX];
-    struct buffer out;
-    buffer_init_fixed(&out, tail, sizeof(tail));
+    struct buffer out = buffer_init_fixed(tail, sizeof(tail));
     write_tail(source, &out);
     size_t bytes = source->prefix_size + source->suffix_size;
     // hex_encode also writes a terminating zero.
@@ -193,8 +192,7 @@ uint64_t job_keyed_hash(const struct job_secret *secret, const void *data, size_
 static uint32_t hash_of(const struct job *job, const struct job_secret *secret)
 {
     uint8_t bytes[2 * sizeof(uint64_t) + 2 * SCRIPT_SIZE_MAX];
-    struct buffer out;
-    buffer_init_fixed(&out, bytes, sizeof(bytes));
+    struct buffer out = buffer_init_fixed(bytes, sizeof(bytes));
     write_bytes(&out, job->commitment.share_info_hash.bytes, sizeof(uint64_t));
     write_u64(&out, job->commitment.tag);
     write_bytes(&out, job->payee.payout.bytes, job->payee.payout.size);

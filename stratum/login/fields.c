@@ -64,8 +64,7 @@ static void list_ignored(struct parser *parser, struct text_span word,
                          const struct text_span *value)
 {
     char entry[ENTRY_SIZE + USER_NAME_SLACK];
-    struct buffer out;
-    buffer_init_fixed(&out, entry, sizeof(entry) - 1);
+    struct buffer out = buffer_init_fixed(entry, sizeof(entry) - 1);
     user_name_write_safe(word, SHOWN_SIZE_MAX, &out);
     if (value != NULL) {
         write_u8(&out, '=');
@@ -503,9 +502,8 @@ static void write_typed(const struct option_text *text, size_t begin, size_t end
 static struct text_span read_name(struct parser *parser, const struct option_text *text,
                                   const struct name_parts *parts, char *joined)
 {
-    struct buffer out;
     struct option_item item = {.end = parts->options};
-    buffer_init_fixed(&out, joined, sizeof(text->typed));
+    struct buffer out = buffer_init_fixed(joined, sizeof(text->typed));
     if (parts->comma != NOWHERE) {
         write_typed(text, parts->begin, parts->comma, &out);
         write_u8(&out, ',');

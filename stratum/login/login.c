@@ -275,10 +275,9 @@ static void ignore_further(struct channel *channel, const struct miner_options *
                                   .start = wanted->start != wishes->start ? wanted->start : 0,
                                   .min = wanted->min != wishes->min ? wanted->min : 0};
     char text[MINER_OPTIONS_TEXT_SIZE];
-    struct buffer out;
     if (strcmp(wanted->team.name, channel->team.name) != 0)
         other.team = wanted->team;
-    buffer_init_fixed(&out, text, sizeof(text) - 1);
+    struct buffer out = buffer_init_fixed(text, sizeof(text) - 1);
     miner_options_write(&other, NULL, &out);
     text[out.size] = '\0';
     if (strcmp(text, "x") != 0)

@@ -116,12 +116,11 @@ struct text_span user_name_read(struct text_span typed, struct login_chains chai
                                 struct user_name *name, char aux_address[ADDRESS_SIZE_MAX + 1])
 {
     struct address_typed address;
-    struct buffer out;
     char text[LIMIT_USER_NAME + USER_NAME_SLACK + 1];
     memset(name, 0, sizeof(*name));
     aux_address[0] = '\0';
     read_addresses(typed.at, typed.size, chains, &address, aux_address);
-    buffer_init_fixed(&out, text, sizeof(text));
+    struct buffer out = buffer_init_fixed(text, sizeof(text));
     user_name_write_safe((struct text_span){address.text, address.size}, ADDRESS_SIZE_MAX, &out);
     name->address_size = (uint8_t)out.size;
     if (address.separator != '\0')

@@ -539,8 +539,7 @@ static void configure_extension(struct session *session, const struct line *line
 static void method_configure(struct session *session, const struct line *line)
 {
     char text[EXTENSIONS_MAX * (EXTENSION_SIZE_MAX + 64)];
-    struct buffer results;
-    buffer_init_fixed(&results, text, sizeof(text));
+    struct buffer results = buffer_init_fixed(text, sizeof(text));
     struct line_value ignored;
     struct line_value name;
     if (line->params_count == 0 || line->params[0].kind != LINE_ARRAY) {

@@ -12,8 +12,7 @@
 void v2_certificate_encode(const struct v2_certificate *certificate,
                            uint8_t bytes[V2_CERTIFICATE_SIZE])
 {
-    struct buffer buffer;
-    buffer_init_fixed(&buffer, bytes, V2_CERTIFICATE_SIZE);
+    struct buffer buffer = buffer_init_fixed(bytes, V2_CERTIFICATE_SIZE);
     write_u16(&buffer, certificate->version);
     write_u32(&buffer, certificate->valid_from);
     write_u32(&buffer, certificate->valid_until);

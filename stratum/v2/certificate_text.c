@@ -31,8 +31,7 @@ void v2_certificate_text_write(const struct v2_whole_certificate *certificate,
 {
     uint8_t bytes[WHOLE_SIZE];
     char digits[DIGITS + 1];
-    struct buffer buffer;
-    buffer_init_fixed(&buffer, bytes, sizeof bytes);
+    struct buffer buffer = buffer_init_fixed(bytes, sizeof bytes);
     write_u16(&buffer, certificate->sent.version);
     write_u32(&buffer, certificate->sent.valid_from);
     write_u32(&buffer, certificate->sent.valid_until);
@@ -83,8 +82,7 @@ bool v2_certificate_text_read(const void *data, size_t size,
     const struct text_span text = {data, size};
     uint8_t bytes[WHOLE_SIZE];
     char collected[DIGITS];
-    struct buffer digits;
-    buffer_init_fixed(&digits, collected, sizeof collected);
+    struct buffer digits = buffer_init_fixed(collected, sizeof collected);
     if (!plain_text_check(text, text, wrong))
         return error_prefix(wrong, "cannot be read: ");
     if (!collect_digits(text, &digits) || digits.failed)

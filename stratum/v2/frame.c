@@ -25,8 +25,7 @@ static size_t block_size(const struct v2_frame *frame, size_t offset)
 // Four zeros and the counter.
 static void make_nonce(uint64_t count, uint8_t nonce[12])
 {
-    struct buffer buffer;
-    buffer_init_fixed(&buffer, nonce, 12);
+    struct buffer buffer = buffer_init_fixed(nonce, 12);
     write_u32(&buffer, 0);
     write_u64(&buffer, count);
 }
@@ -118,8 +117,7 @@ bool v2_frame_seal(struct v2_frame_cipher *cipher, const struct v2_frame *frame,
     assert(frame->size <= V2_FRAME_PAYLOAD_MAX);
     if (!buffer_reserve(out, SEALED_HEADER_SIZE + sealed_size(frame->size)))
         return false;
-    struct buffer buffer;
-    buffer_init_fixed(&buffer, header, HEADER_SIZE);
+    struct buffer buffer = buffer_init_fixed(header, HEADER_SIZE);
     write_u16(&buffer, (uint16_t)(frame->extension | (frame->has_channel ? CHANNEL_BIT : 0)));
     write_u8(&buffer, frame->type);
     write_u16(&buffer, (uint16_t)frame->size);
@@ -135,7 +133,7 @@ void v2_frame_reader_init(struct v2_frame_reader *reader, const uint8_t key[V2_N
 {
     *reader = (struct v2_frame_reader){.payload_max = payload_max};
     v2_frame_cipher_init(&reader->cipher, key);
-    buffer_init(&reader->sealed, SEALED_HEADER_SIZE + sealed_size(payload_max));
+    reader->sealed = buffer_init(SEALED_HEADER_SIZE + sealed_size(payload_max));
 }
 
 void v2_frame_reader_clear(struct v2_frame_reader *reader)

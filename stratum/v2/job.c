@@ -124,10 +124,9 @@ static void add_to_batch(struct channel *channel, const struct sent_job *sent, b
 static void write_extended_job(struct channel *channel, uint32_t receiver,
                                const struct sent_job *sent, bool is_future)
 {
-    struct buffer before, after;
     size_t size_max = job_coinbase_size(sent->job);
-    buffer_init(&before, size_max);
-    buffer_init(&after, size_max);
+    struct buffer before = buffer_init(size_max);
+    struct buffer after = buffer_init(size_max);
     job_write_coinbase(sent, channel->number, &before, &after);
     const struct merkle_branch *branch = &sent->job->work->branch;
     struct v2_message message = {
@@ -323,10 +322,9 @@ static const struct user_name *find_user(struct channel *channel, const struct v
     const struct user_name *user = &channel->user;
     struct v2_bytes worker;
     char text[WORKER_IDENTITY_MAX];
-    struct buffer identity;
     if (channel->is_standard || !find_worker(&message->remainder, &worker))
         return user;
-    buffer_init_fixed(&identity, text, sizeof(text));
+    struct buffer identity = buffer_init_fixed(text, sizeof(text));
     write_bytes(&identity, user->text, user->address_size);
     write_u8(&identity, '.');
     write_bytes(&identity, worker.data, worker.size);

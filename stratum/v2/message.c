@@ -379,8 +379,7 @@ static void describe_field(struct json_writer *writer, const char *name, enum ki
     char hex[65];
     if (kind == U8 || kind == U16 || kind == U32 || kind == U64) {
         uint8_t wire[8] = {0};
-        struct buffer number;
-        buffer_init_fixed(&number, wire, sizeof(wire));
+        struct buffer number = buffer_init_fixed(wire, sizeof(wire));
         write_field(&number, kind, at);
         json_write_u64(writer, name, read_u64(&(struct reader){wire, .left = sizeof(wire)}));
     } else if (kind == BITS32 || (kind == OPTION_U32 && option->is_set)) {

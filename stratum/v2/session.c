@@ -58,8 +58,7 @@ static void set_device(struct session *session, const struct v2_setup_connection
 {
     const struct v2_bytes parts[] = {setup->vendor, setup->hardware_version, setup->firmware};
     char text[SESSION_USER_AGENT_MAX];
-    struct buffer out;
-    buffer_init_fixed(&out, text, sizeof(text));
+    struct buffer out = buffer_init_fixed(text, sizeof(text));
     for (size_t i = 0; i < sizeof(parts) / sizeof(parts[0]); i++) {
         size_t size = parts[i].size < DEVICE_PART_MAX ? parts[i].size : DEVICE_PART_MAX;
         size_t room = sizeof(text) - out.size - 1;

@@ -239,8 +239,7 @@ int options_end(const struct option_set *set, enum options_result result, const 
         fprintf(stderr, "%s: %s\n", set->program, error);
         return STATUS_USAGE;
     }
-    struct buffer help;
-    buffer_init(&help, 1 << 16);
+    struct buffer help = buffer_init(1 << 16);
     options_write_help(set, &help);
     fwrite(help.data, 1, help.size, stdout);
     buffer_clear(&help);

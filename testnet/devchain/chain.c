@@ -420,8 +420,7 @@ void chain_reject_next(struct chain *chain)
 
 static void insert_genesis(struct chain *chain)
 {
-    struct buffer bytes;
-    buffer_init(&bytes, GENESIS_SIZE_MAX);
+    struct buffer bytes = buffer_init(GENESIS_SIZE_MAX);
     genesis_write(chain->options.params->name, chain->options.bits, chain->options.genesis_time,
                   &bytes);
     assert(!bytes.failed);

@@ -162,8 +162,7 @@ static bool mine_and_submit(struct daemon *daemon, const struct template *templa
                             const struct mine_options *mine, struct wall_time now,
                             struct hash256 *id)
 {
-    struct buffer block;
-    buffer_init(&block, 2 * chain_size_limit(daemon->chain, template->parent));
+    struct buffer block = buffer_init(2 * chain_size_limit(daemon->chain, template->parent));
     bool is_taken = template_mine(daemon->chain, template, daemon->env, mine, &block);
     if (is_taken) {
         header_id(block.data, id);

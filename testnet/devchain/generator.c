@@ -266,8 +266,7 @@ static bool add_one(struct generator *generator, const struct chain *chain, stru
     if (mempool_count(mempool) >= JOINS_UNTIL)
         plan.purses_count = 1;
     uint8_t bytes[TX_SIZE_MAX];
-    struct buffer out;
-    buffer_init_fixed(&out, bytes, sizeof bytes);
+    struct buffer out = buffer_init_fixed(bytes, sizeof bytes);
     // First pass to determine the size, which does not depend on the fee
     write_tx(generator, &plan, &out);
     plan.fee = out.size * (1 + env_random_below(generator->env, FEE_RATE_MAX));
@@ -299,9 +298,8 @@ size_t generator_fill(struct generator *generator, const struct chain *chain,
                                                 : remainder <= 0x10002 ? 3
                                                                        : 5),
                         .fee = size};
-    struct buffer out;
     size_t added = 0;
-    buffer_init(&out, size);
+    struct buffer out = buffer_init(size);
     for (; added < count; added++) {
         buffer_reset(&out);
         write_tx(generator, &plan, &out);

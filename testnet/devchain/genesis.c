@@ -51,8 +51,7 @@ static void write_coinbase(const char *text, struct buffer *out)
 
 void genesis_write(const char *text, uint32_t bits, uint32_t time, struct buffer *out)
 {
-    struct buffer coinbase;
-    buffer_init(&coinbase, 1 << 20);
+    struct buffer coinbase = buffer_init(1 << 20);
     write_coinbase(text, &coinbase);
     struct reader reader = reader_init(coinbase.data, coinbase.size);
     struct tx_view tx;

@@ -68,7 +68,7 @@ static bool call_again(struct http *http, const struct long_poll *held)
     struct buffer text;
     struct rpc_request request = {held->body, held->size, held->arrived};
     struct http_reply reply = {.cache_control = "no-store", .text = &text};
-    buffer_init(&text, RPC_REPLY_MAX);
+    text = buffer_init(RPC_REPLY_MAX);
     bool is_answered = call_rpc(http, &request, &reply) == RPC_ANSWER;
     if (is_answered)
         http_server_answer(http->server, held->ticket, &reply);

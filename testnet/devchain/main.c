@@ -122,9 +122,8 @@ int main(int argc, char **argv)
     if (result != OPTIONS_OK)
         return options_end(&settings_options, result, error.text);
     if (settings.is_print_anchor) {
-        struct buffer block;
         char hex[2 * HEADER_SIZE + 1];
-        buffer_init(&block, 1 << 20);
+        struct buffer block = buffer_init(1 << 20);
         genesis_write(settings.daemon.params->name, settings.daemon.bits,
                       settings.daemon.genesis_time, &block);
         const uint8_t *header = settings.daemon.genesis_header;

@@ -122,8 +122,7 @@ static unsigned http_status(int code)
 static enum call_end answer_call(const struct answering *answering, struct json_value request,
                                  unsigned *status)
 {
-    struct buffer result;
-    buffer_init(&result, RPC_REPLY_MAX);
+    struct buffer result = buffer_init(RPC_REPLY_MAX);
     struct rpc_call call = {.daemon = answering->daemon,
                             .now = answering->now,
                             .arrived = answering->request->arrived,

@@ -174,8 +174,7 @@ static void write_help_line(struct buffer *out, const struct rpc_method *method)
 void rpc_help(struct rpc_call *call)
 {
     char name[64] = "";
-    struct buffer text;
-    buffer_init(&text, 1 << 16);
+    struct buffer text = buffer_init(1 << 16);
     json_to_text(rpc_param(call, 0, "command"), name, sizeof name);
     const struct rpc_method *asked = rpc_method_find(name);
     if (asked != NULL)

@@ -213,9 +213,8 @@ void block_file_close(struct block_file *store)
 
 bool block_file_append(struct block_file *store, const uint8_t *bytes, size_t size)
 {
-    struct buffer record;
     uint8_t sum[4];
-    buffer_init(&record, RECORD_HEAD + size);
+    struct buffer record = buffer_init(RECORD_HEAD + size);
     checksum(bytes, size, sum);
     write_u32(&record, (uint32_t)size);
     write_bytes(&record, sum, sizeof sum);

@@ -206,8 +206,7 @@ static bool find_nonce(const struct chain *chain, struct header *header, uint64_
 bool template_mine(const struct chain *chain, const struct template *template,
                    const struct env *env, const struct mine_options *options, struct buffer *out)
 {
-    struct buffer coinbase;
-    buffer_init(&coinbase, COINBASE_SIZE_MAX);
+    struct buffer coinbase = buffer_init(COINBASE_SIZE_MAX);
     write_coinbase(template, env, options, &coinbase);
     struct reader reader = reader_init(coinbase.data, coinbase.size);
     struct tx_view tx;

@@ -25,8 +25,8 @@ struct miner_client *miner_client_new(const struct client_config *config, size_t
     client->v2.channels = memory_new(client->channels_count, sizeof *client->v2.channels);
     for (size_t i = 0; i < client->channels_count; i++)
         client->channels[i].keeps_counter = config->settings->keeps_counter;
-    buffer_init(&client->input, CLIENT_MESSAGE_MAX);
-    buffer_init(&client->output, CLIENT_OUTPUT_MAX);
+    client->input = buffer_init(CLIENT_MESSAGE_MAX);
+    client->output = buffer_init(CLIENT_OUTPUT_MAX);
     if (config->settings->pools.list[0].is_v2)
         v2_prepare(client);
     return client;

@@ -403,8 +403,7 @@ static size_t count_working(struct miner_sockets *network)
 static void report(struct miner_sockets *network, const char *event, size_t connections)
 {
     struct miner *miner = network->miner;
-    struct buffer line;
-    buffer_init(&line, 1 << 16);
+    struct buffer line = buffer_init(1 << 16);
     pthread_mutex_lock(&miner->lock);
     struct stats_moment moment = {.event = event,
                                   .seconds = (double)(network->now_ms - network->started_ms) / 1000,

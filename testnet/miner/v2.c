@@ -14,9 +14,8 @@
 static bool send_message(struct miner_client *client, const struct v2_message *message)
 {
     uint8_t bytes[V2_FRAME_MINER_PAYLOAD_MAX];
-    struct buffer payload;
     struct v2_frame frame;
-    buffer_init_fixed(&payload, bytes, sizeof bytes);
+    struct buffer payload = buffer_init_fixed(bytes, sizeof bytes);
     // A full output buffer ends the connection at the next tick.
     return v2_message_encode(message, &payload, &frame) &&
            (v2_frame_seal(&client->v2.cipher, &frame, &client->output) || client->output.failed);
@@ -43,13 +42,12 @@ static bool open_channel(struct miner_client *client, size_t channel)
 {
     const struct miner_settings *settings = client->settings;
     char text[SETTINGS_USER_SIZE + SETTINGS_PASSWORD_SIZE + 1];
-    struct buffer identity;
     size_t devices = settings->connections * settings->channels;
     struct u256 easiest = u256_max();
     if (settings->suggest_difficulty > 0)
         easiest =
             target_from_difficulty(settings->suggest_difficulty, pow_algorithm(settings->pow));
-    buffer_init_fixed(&identity, text, sizeof text);
+    struct buffer identity = buffer_init_fixed(text, sizeof text);
     // The user, with options that would be in the password of Stratum V1: "ADDRESS.WORKER+d=0.001".
     char user[SETTINGS_USER_SIZE], password[SETTINGS_PASSWORD_SIZE];
     settings_password(client->settings, password);

@@ -92,9 +92,8 @@ static void add_turn(struct cost *cost, double begin_ns)
 static int ask(struct bench_pool *pool, struct document_call *call, size_t block, struct cost *cost)
 {
     struct document_progress progress = {.state = NULL};
-    struct buffer out;
     char id[65];
-    buffer_init(&out, DOCUMENT_SIZE_MAX);
+    struct buffer out = buffer_init(DOCUMENT_SIZE_MAX);
     hash_to_display(&pool->blocks[block % BLOCKS], id);
     document_set(call, "id", id, strlen(id));
     for (enum found found = FOUND_LATER; found == FOUND_LATER;) {

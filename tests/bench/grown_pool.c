@@ -130,12 +130,11 @@ static void choose_pool(const struct grown_spec *spec, struct pool *pool)
 static void write_pool(struct growth *growth)
 {
     char path[PROCESS_PATH_SIZE];
-    struct buffer text;
     struct pool_error error;
     header_at(growth, 0, growth->pool.anchor_header);
     if (!pool_finish(&growth->pool, &error))
         process_fail("pool: %s", error.cause.text);
-    buffer_init(&text, POOL_TEXT_SIZE);
+    struct buffer text = buffer_init(POOL_TEXT_SIZE);
     pool_write_text(&growth->pool, &text);
     path_of(growth->folder, "pool", path);
     FILE *file = fopen(path, "w");
@@ -178,7 +177,7 @@ static void job_init(struct growth *growth, struct job *job)
     enum mint_result result = sharechain_mint(growth->chain, &spec, &job->mint);
     if (result != MINT_OK || !target_expand(job->mint->header_bits, &job->block_target))
         process_fail("cannot mint: %s", mint_result_text(result));
-    buffer_init(&job->prefix_bytes, coinbase_prefix_size_max(COINBASE_OUTPUTS_MAX));
+    job->prefix_bytes = buffer_init(coinbase_prefix_size_max(COINBASE_OUTPUTS_MAX));
 }
 
 // A share of a random address, complete but for its nonce.
@@ -215,8 +214,7 @@ static void add_share(struct growth *growth, const struct job *job, const struct
                       const struct hash256 *pow)
 {
     uint8_t bytes[SHARE_SIZE_MAX];
-    struct buffer encoded;
-    buffer_init_fixed(&encoded, bytes, sizeof bytes);
+    struct buffer encoded = buffer_init_fixed(bytes, sizeof bytes);
     share_encode(share, &encoded);
     bool is_link = target_is_met(pow, &job->mint->link_target);
     const struct share_arrival arrival = {.bytes = bytes,

@@ -84,10 +84,9 @@ static double receive_ms(struct scene *scene)
 static double serve_ms(struct scene *scene)
 {
     struct hash256 ids[LOCATOR_IDS];
-    struct buffer out;
     scene->env.random(scene->env.context, ids, sizeof ids);
     ids[LOCATOR_IDS - 1] = scene->old_id;
-    buffer_init(&out, SIZE_MAX);
+    struct buffer out = buffer_init(SIZE_MAX);
     double begin = process_cpu_ns(getpid());
     if (header_chain_after(scene->chain, NULL, &(struct locator){ids, LOCATOR_IDS}, BATCH, &out) !=
             FOUND_YES ||

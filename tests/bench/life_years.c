@@ -55,8 +55,7 @@ static void put_unread(struct store *store, uint32_t count)
     const uint8_t value[VALUE_SIZE] = {0};
     for (uint32_t i = 0; i < count; i++) {
         uint8_t key[KEY_SIZE] = {0};
-        struct buffer id;
-        buffer_init_fixed(&id, key + 4, sizeof key - 4);
+        struct buffer id = buffer_init_fixed(key + 4, sizeof key - 4);
         write_u32_be(&id, i);
         record_put(store, RECORD_HEADER, (struct bytes_view){key, sizeof key},
                    (struct bytes_view){value, sizeof value});
@@ -70,12 +69,11 @@ static void put_unread(struct store *store, uint32_t count)
 static void add_headers(const char *path, uint32_t count)
 {
     struct error error;
-    struct buffer saved;
     struct store *store =
         store_lmdb_open(&(struct store_lmdb_options){.path = path, .delay_ms = UINT_MAX}, &error);
     if (store == NULL)
         process_fail("%s", error.text);
-    buffer_init(&saved, SIZE_MAX);
+    struct buffer saved = buffer_init(SIZE_MAX);
     const struct record_walk walk = {
         .kind = RECORD_HEADER, .visitor = save_header, .context = &saved};
     if (record_each(store, &walk) == FOUND_LATER)

@@ -43,7 +43,7 @@ void load_init(struct load *load, uint16_t port, bool is_echo)
 {
     *load = (struct load){.port = port, .is_echo = is_echo, .epoll = epoll_create1(EPOLL_CLOEXEC)};
     load->users_per_address = 1;
-    buffer_init(&load->recorded, RECORDED_MAX);
+    load->recorded = buffer_init(RECORDED_MAX);
     load->connections = memory_new(CONNECTIONS_MAX, sizeof *load->connections);
     if (load->epoll < 0)
         process_fail("epoll: %s", strerror(errno));
@@ -394,10 +394,9 @@ static bool begin_tls(struct load_connection *connection)
 static bool send_message(int fd, struct v2_frame_cipher *cipher, const struct v2_message *message)
 {
     uint8_t plain[V2_FRAME_MINER_PAYLOAD_MAX], sealed[V2_FRAME_MINER_PAYLOAD_MAX];
-    struct buffer payload, out;
     struct v2_frame frame;
-    buffer_init_fixed(&payload, plain, sizeof plain);
-    buffer_init_fixed(&out, sealed, sizeof sealed);
+    struct buffer payload = buffer_init_fixed(plain, sizeof plain);
+    struct buffer out = buffer_init_fixed(sealed, sizeof sealed);
     return v2_message_encode(message, &payload, &frame) && v2_frame_seal(cipher, &frame, &out) &&
            send(fd, out.data, out.size, MSG_NOSIGNAL) == (ssize_t)out.size;
 }

@@ -209,7 +209,7 @@ static void scene_open(struct scene *scene, const char *folder)
     default_pool(&scene->pool);
     maker_env_init(&node->env, &scene->random, 5);
     scene->clock_s = scene->pool.genesis_time + 10;
-    buffer_init(&scene->out, DOCUMENT_SIZE_MAX);
+    scene->out = buffer_init(DOCUMENT_SIZE_MAX);
     node->config = &scene->config;
     node->pool = &scene->pool;
     node->store = store_lmdb_open(&options, &error);

@@ -87,7 +87,7 @@ static struct farm *farm_new(size_t count)
     node->store = store_memory_new();
     node->sharechain = sharechain_new(&node->env, node->pool, node->store, NULL);
     idle_node_open(node);
-    buffer_init(&farm->out, METRICS_WORKERS_SIZE_MAX);
+    farm->out = buffer_init(METRICS_WORKERS_SIZE_MAX);
     farm->payout = maker_script(1);
     address_encode(farm->pool.chain, &farm->payout, farm->address);
     farm->count = count;

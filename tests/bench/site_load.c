@@ -175,7 +175,7 @@ static void receive_line(struct site_load *load, struct site_miner *miner, const
     const char *method = memmem(line, (size_t)(head_end - line), "\"method\":\"", 10);
     if (method != NULL && strncmp(method + 10, "mining.notify", 13) == 0) {
         struct site_job *job = memory_new(1, sizeof *job);
-        buffer_init(&job->line, BUFFER_MAX);
+        job->line = buffer_init(BUFFER_MAX);
         write_bytes(&job->line, line, size);
         start_job(load, miner, job, memcmp(line + size - 6, "true]}", 6) == 0);
         return;
@@ -212,9 +212,8 @@ static size_t receive_lines(struct site_load *load, struct site_connection *conn
 static void write_message(struct site_connection *connection, const struct v2_message *message)
 {
     uint8_t bytes[V2_FRAME_MINER_PAYLOAD_MAX];
-    struct buffer payload;
     struct v2_frame frame;
-    buffer_init_fixed(&payload, bytes, sizeof bytes);
+    struct buffer payload = buffer_init_fixed(bytes, sizeof bytes);
     if (!v2_message_encode(message, &payload, &frame) ||
         !v2_frame_seal(&connection->proxy->cipher, &frame, &connection->out))
         process_fail("the node does not read a proxy");
@@ -448,8 +447,8 @@ static void dial(struct site_load *load, size_t index)
         bind(fd, (const struct sockaddr *)&from, sizeof from) != 0 ||
         (connect(fd, (const struct sockaddr *)&to, sizeof to) != 0 && errno != EINPROGRESS))
         process_fail("connection %zu: %s", index, strerror(errno));
-    buffer_init(&connection->in, BUFFER_MAX);
-    buffer_init(&connection->out, BUFFER_MAX);
+    connection->in = buffer_init(BUFFER_MAX);
+    connection->out = buffer_init(BUFFER_MAX);
     struct site_proxy *proxy = connection->proxy;
     if (proxy != NULL) {
         *proxy = (struct site_proxy){.is_extended = index % 2 == 1};

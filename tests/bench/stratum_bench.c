@@ -79,7 +79,6 @@ static void make_work(struct bench_engine *engine)
 {
     struct coinbase_output outputs[OUTPUTS];
     struct hash256 commitment = {{1}};
-    struct buffer prefix;
     for (size_t i = 0; i < OUTPUTS; i++) {
         outputs[i].amount = 6000000 + i;
         outputs[i].script = (struct script){.size = 34, .bytes = {0x51, 0x20, (uint8_t)i}};
@@ -88,7 +87,7 @@ static void make_work(struct bench_engine *engine)
                                  .outputs = outputs,
                                  .outputs_count = OUTPUTS,
                                  .witness_commitment = &commitment};
-    buffer_init_fixed(&prefix, engine->prefix, sizeof(engine->prefix));
+    struct buffer prefix = buffer_init_fixed(engine->prefix, sizeof(engine->prefix));
     coinbase_write_prefix(&spec, &prefix);
     assert(!prefix.failed);
     engine->work = (struct stratum_work){.height = 840000,
@@ -226,8 +225,7 @@ static bool check_openssl(void *context)
     uint8_t coinbase[4200];
     uint8_t pair[64];
     for (size_t i = 0; i < BATCH; i++) {
-        struct buffer out;
-        buffer_init_fixed(&out, coinbase, sizeof(coinbase));
+        struct buffer out = buffer_init_fixed(coinbase, sizeof(coinbase));
         engine->solution.nonce = engine->nonce++;
         engine->solution.extranonce[7] = (uint8_t)engine->hash.bytes[0];
         write_bytes(&out, engine->prefix, engine->work.prefix_size);

@@ -50,9 +50,8 @@ void v2_miner_receive(struct v2_miner *miner, uint64_t session, const void *byte
 static void write_message(struct v2_miner *miner, const struct v2_message *message)
 {
     uint8_t bytes[V2_FRAME_MINER_PAYLOAD_MAX];
-    struct buffer payload;
     struct v2_frame frame;
-    buffer_init_fixed(&payload, bytes, sizeof bytes);
+    struct buffer payload = buffer_init_fixed(bytes, sizeof bytes);
     if (!v2_message_encode(message, &payload, &frame) ||
         !v2_frame_seal(&miner->cipher, &frame, &miner->out))
         abort();
@@ -72,7 +71,7 @@ static void connect_miner(struct bench_engine *engine, struct v2_miner *miner)
     const struct v2_noise_keys keys = {{0}, {0}};
     const struct stratum_peer peer = {.ip = {IP_V4, {127, 0, 0, 1}}};
     *miner = (struct v2_miner){.session = 0};
-    buffer_init(&miner->out, 1 << 20);
+    miner->out = buffer_init(1 << 20);
     if (stratum_connected(engine->stratum, &peer, engine->now, &miner->session) !=
         STRATUM_CONNECTED)
         abort();

@@ -156,8 +156,7 @@ static struct block_template *template_of(const struct data_file *file,
                                           const struct real_block *block)
 {
     const struct coinbase_needs needs = {.weight = (uint32_t)tx_weight(&block->coinbase.summary)};
-    struct buffer text;
-    buffer_init(&text, SIZE_MAX);
+    struct buffer text = buffer_init(SIZE_MAX);
     write_template(file, block, &text);
     struct json *json = json_parse((const char *)text.data, text.size, TOKENS_MAX);
     struct block_template *made = NULL;
@@ -189,8 +188,7 @@ static void write_aux_head(const struct real_proof *real, const uint8_t header[H
 {
     const struct aux_proof proof = {real->coinbase.bytes, real->coinbase.summary.size,
                                     &real->branch, real->parent};
-    struct buffer own;
-    buffer_init(&own, SIZE_MAX);
+    struct buffer own = buffer_init(SIZE_MAX);
     aux_block_write_begin(header, &proof, &own);
     memcpy(own.data + HEADER_SIZE + proof.coinbase_size, real->parent_hash, HASH_SIZE);
     write_bytes(out, own.data, own.size - ONE_CHAIN_SIZE - HEADER_SIZE);
@@ -210,8 +208,7 @@ static void build(const struct real_block *block, const struct block_template *m
                             .nonce = block->header.nonce};
     uint8_t bytes[HEADER_SIZE];
     struct hash256 txid;
-    struct buffer coinbase;
-    buffer_init(&coinbase, SIZE_MAX);
+    struct buffer coinbase = buffer_init(SIZE_MAX);
     write_without_witness(&block->coinbase, &coinbase);
     sha256d(coinbase.data, coinbase.size, &txid);
     merkle_branch_root(&made->branch, &txid, &header.merkle_root);
@@ -279,8 +276,7 @@ bool blocks_check(const struct data_file *file)
     if (made == NULL)
         return false;
     size_t txs_count = made->txs_count + 1;
-    struct buffer built;
-    buffer_init(&built, SIZE_MAX);
+    struct buffer built = buffer_init(SIZE_MAX);
     build(&block, made, &built);
     block_template_release(made);
     bool is_good = check_bytes(file, &built) && check_work(file, &block);

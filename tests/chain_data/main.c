@@ -127,7 +127,7 @@ static void check_file(struct data_file *file, const char *folder, struct totals
             continue;
         char path[PATH_MAX];
         snprintf(path, sizeof path, "%s/%s", folder, file->name);
-        buffer_init(&file->content, FILE_SIZE_MAX);
+        file->content = buffer_init(FILE_SIZE_MAX);
         bool is_good = data_file_read(file, path) && forms[i].check(file);
         buffer_clear(&file->content);
         totals->passed += is_good;

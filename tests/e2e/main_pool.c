@@ -176,8 +176,7 @@ static void print_document(struct main_pool *pool, struct json_writer *texts, co
                            const char *request)
 {
     struct answer answer;
-    struct buffer text;
-    buffer_init(&text, 1 << 20);
+    struct buffer text = buffer_init(1 << 20);
     ask(&pool->fixture.node, &answer, request);
     printf("%.*s\n", (int)answer.text.size, answer.text.data);
     struct show_out out = {&text, .coin = pool->fixture.pool.chain->coin, .aux_coin = "DOGE",
@@ -192,11 +191,10 @@ static void print_all(struct main_pool *pool)
 {
     const struct script payout = maker_aux_script(0);
     char address[ADDRESS_SIZE_MAX], request[200];
-    struct buffer line;
     struct json_writer out;
     assert_true(address_encode(pool->fixture.pool.chain, &payout, address));
     snprintf(request, sizeof(request), "{\"command\":\"address\",\"address\":\"%s\"}", address);
-    buffer_init(&line, 1 << 20);
+    struct buffer line = buffer_init(1 << 20);
     json_writer_init(&out, &line);
     json_begin_object(&out, NULL);
     print_document(pool, &out, "status", "{\"command\":\"status\"}");

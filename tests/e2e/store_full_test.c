@@ -63,8 +63,7 @@ static void put_numbers(struct store *store, uint32_t first, uint32_t end)
 static bool has_number(struct store *store, uint32_t n)
 {
     uint32_t key = __builtin_bswap32(n), value[VALUE_SIZE / 4] = {n, ~n};
-    struct buffer out;
-    buffer_init(&out, VALUE_SIZE);
+    struct buffer out = buffer_init(VALUE_SIZE);
     bool is_right = raw_get(store, STORE_SHARES, &key, sizeof key, &out) &&
                     out.size == VALUE_SIZE && memcmp(out.data, value, VALUE_SIZE) == 0;
     buffer_clear(&out);

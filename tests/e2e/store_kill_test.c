@@ -166,8 +166,7 @@ static bool has_value(struct store *store, enum store_table table, uint32_t key_
 {
     uint8_t key[4], value[VALUE_SIZE_MAX];
     size_t size = value_of(n, part, value);
-    struct buffer out;
-    buffer_init(&out, VALUE_SIZE_MAX);
+    struct buffer out = buffer_init(VALUE_SIZE_MAX);
     key_of(key_number, key);
     bool is_right = raw_get(store, table, key, sizeof key, &out) && out.size == size &&
                     memcmp(out.data, value, size) == 0;
@@ -178,8 +177,7 @@ static bool has_value(struct store *store, enum store_table table, uint32_t key_
 static bool has_key(struct store *store, enum store_table table, uint32_t key_number)
 {
     uint8_t key[4];
-    struct buffer out;
-    buffer_init(&out, VALUE_SIZE_MAX);
+    struct buffer out = buffer_init(VALUE_SIZE_MAX);
     key_of(key_number, key);
     bool is_there = raw_get(store, table, key, sizeof key, &out);
     buffer_clear(&out);
@@ -208,9 +206,8 @@ static uint64_t count_of(struct store *store, enum store_table table)
 // Number of steps in the store, from the last stored number and the records after it.
 static uint64_t find_steps(struct store *store)
 {
-    struct buffer out;
     uint32_t last = WINDOW - 1;
-    buffer_init(&out, 4);
+    struct buffer out = buffer_init(4);
     if (raw_get(store, STORE_META, "last", 4, &out))
         memcpy(&last, out.data, 4);
     buffer_clear(&out);

@@ -28,10 +28,9 @@ static struct access_book *decode(const struct buffer *text)
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
-    struct buffer text, again, third;
-    buffer_init(&text, TEXT_MAX);
-    buffer_init(&again, TEXT_MAX);
-    buffer_init(&third, TEXT_MAX);
+    struct buffer text = buffer_init(TEXT_MAX);
+    struct buffer again = buffer_init(TEXT_MAX);
+    struct buffer third = buffer_init(TEXT_MAX);
     write_bytes(&text, data, size);
     struct access_book *book = decode(&text);
     if (book != NULL) {

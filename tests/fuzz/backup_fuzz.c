@@ -63,7 +63,7 @@ static void make_document(struct buffer *out)
     struct json_writer writer;
     if (!pool_parse((const char *)text->data, text->size, &pool, &wrong))
         abort();
-    buffer_init(out, SIZE_MAX);
+    *out = buffer_init(SIZE_MAX);
     json_writer_init(&writer, out);
     json_begin_object(&writer, NULL);
     json_write_text(&writer, "document", "backup");
@@ -98,7 +98,7 @@ int LLVMFuzzerInitialize(int *argc, char ***argv)
     (void)argc;
     (void)argv;
     files[POOL] = scratch_read(RELEASE BACKUP_POOL);
-    buffer_init(&files[CONFIG], SIZE_MAX);
+    files[CONFIG] = buffer_init(SIZE_MAX);
     write_text(&files[CONFIG], "upnp = 0\n");
     for (size_t i = CONFIG + 1; i < FILES_COUNT; i++) {
         snprintf(path, sizeof path, RELEASE "node/%s", names[i]);
@@ -117,8 +117,7 @@ int LLVMFuzzerInitialize(int *argc, char ***argv)
 // The records have no checksums, so the changed ones reach the code that loads a share-chain.
 static void write_changed_store(struct reader *input)
 {
-    struct buffer file;
-    buffer_init(&file, SIZE_MAX);
+    struct buffer file = buffer_init(SIZE_MAX);
     write_bytes(&file, originals()[STORE].data, originals()[STORE].size);
     for (size_t i = 0; i < CHANGES_MAX && input->left >= CHANGE_SIZE; i++) {
         uint32_t change = read_u32(input);

@@ -28,10 +28,9 @@ static void encode(struct bencode value, struct buffer *out)
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
     struct bencode value;
-    struct buffer out;
     if (!bencode_decode(data, size, &value))
         return 0;
-    buffer_init(&out, size + 1);
+    struct buffer out = buffer_init(size + 1);
     encode(value, &out);
     assert(!out.failed && out.size == size && memcmp(out.data, data, size) == 0);
     buffer_clear(&out);

@@ -19,8 +19,7 @@ static void check_block(const struct block_template *made)
         size += made->txs[i].size;
     size += made->mweb != NULL ? 1 + made->mweb_size : 0;
 
-    struct buffer out;
-    buffer_init(&out, LIMIT_RPC_REPLY_SIZE);
+    struct buffer out = buffer_init(LIMIT_RPC_REPLY_SIZE);
     if (!block_template_write_block(made, header, coinbase, sizeof coinbase, &out) ||
         out.size != size)
         abort();
@@ -49,8 +48,7 @@ static void check_template(const struct chain_params *params, struct json_value 
 static void check_sieve(const char *text, size_t size, size_t first_size)
 {
     struct template_sieve sieve = {0};
-    struct buffer body;
-    buffer_init(&body, LIMIT_RPC_REPLY_SIZE);
+    struct buffer body = buffer_init(LIMIT_RPC_REPLY_SIZE);
     template_sieve_write(&sieve, text, first_size, &body);
     template_sieve_write(&sieve, text + first_size, size - first_size, &body);
     if (body.size != size || (size > 0 && memcmp(body.data, text, size) != 0))

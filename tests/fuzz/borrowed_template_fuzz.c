@@ -11,9 +11,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     if (made == NULL)
         return 0;
     uint8_t bytes[TEMPLATE_ENCODED_SIZE_MAX];
-    struct buffer out;
     struct u256 target;
-    buffer_init_fixed(&out, bytes, sizeof(bytes));
+    struct buffer out = buffer_init_fixed(bytes, sizeof(bytes));
     block_template_encode(made, &out);
     if (out.failed || out.size != size || memcmp(bytes, data, size) != 0 ||
         !target_expand(made->bits, &target))

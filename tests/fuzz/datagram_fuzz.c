@@ -26,10 +26,9 @@ static void try_request(const uint8_t *data, size_t size)
     struct dht_request request;
     struct dht_request again;
     uint8_t bytes[2 * MESSAGE_SIZE_MAX];
-    struct buffer out;
     if (!dht_request_decode(data, size, &request))
         return;
-    buffer_init_fixed(&out, bytes, sizeof bytes);
+    struct buffer out = buffer_init_fixed(bytes, sizeof bytes);
     dht_request_encode(&request, &out);
     assert(!out.failed && dht_request_decode(bytes, out.size, &again));
     assert(again.method == request.method && again.flags == request.flags);
@@ -42,10 +41,9 @@ static void try_answer(const uint8_t *data, size_t size)
     struct dht_answer answer;
     struct dht_answer again;
     uint8_t bytes[2 * MESSAGE_SIZE_MAX];
-    struct buffer out;
     if (!dht_answer_decode(data, size, &answer))
         return;
-    buffer_init_fixed(&out, bytes, sizeof bytes);
+    struct buffer out = buffer_init_fixed(bytes, sizeof bytes);
     bool is_encoded = dht_answer_encode(&answer, MESSAGE_SIZE_MAX, &out);
     assert(is_encoded && dht_answer_decode(bytes, out.size, &again));
     assert(again.status == answer.status && again.token == answer.token);
@@ -85,8 +83,7 @@ static size_t deliver(struct door *door, const struct datagram_head *head, const
                       size_t size)
 {
     uint8_t bytes[DATAGRAM_SIZE_MAX];
-    struct buffer out;
-    buffer_init_fixed(&out, bytes, sizeof bytes);
+    struct buffer out = buffer_init_fixed(bytes, sizeof bytes);
     door->sent_size = 0;
     if (datagram_seal(head, &(struct datagram_sealing){&door->key, &door->env, 0}, data, size,
                       &out))

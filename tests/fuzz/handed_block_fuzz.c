@@ -11,7 +11,6 @@ static void complete(const uint8_t *data, size_t size, enum coin coin)
     static const struct block_template empty;
     static const struct hash256 pow;
     struct handed_block block;
-    struct buffer whole;
     if (!handed_block_decode(data, size, coin, &block))
         return;
     if (block.head + block.head_size != block.coinbase ||
@@ -19,7 +18,7 @@ static void complete(const uint8_t *data, size_t size, enum coin coin)
         block.coinbase + block.coinbase_size != data + size)
         abort();
     (void)aux_pow_fault(block.head, block.head_size, &pow);
-    buffer_init(&whole, size + 1);
+    struct buffer whole = buffer_init(size + 1);
     if (!handed_block_complete(&block, &empty, &whole) || whole.size != size + 1)
         abort();
     buffer_clear(&whole);

@@ -19,12 +19,11 @@ static void check_pool(const struct invitation *invitation)
     struct pool pool;
     struct pool_error error;
     uint8_t bytes[INVITATION_FIELD_MAX];
-    struct buffer again;
     if (!pool_canonical_read(invitation->pool, invitation->pool_size, &pool, &error)) {
         assert(error.cause.text[0] != '\0');
         return;
     }
-    buffer_init_fixed(&again, bytes, sizeof(bytes));
+    struct buffer again = buffer_init_fixed(bytes, sizeof(bytes));
     pool_write_canonical(&pool, &again);
     assert(again.size == invitation->pool_size && memcmp(bytes, invitation->pool, again.size) == 0);
 }
@@ -50,9 +49,8 @@ static void check_text(struct text_span text)
 
 static void check_file(const uint8_t *data, size_t size)
 {
-    struct buffer text;
     struct error wrong;
-    buffer_init(&text, 2 * size + 1);
+    struct buffer text = buffer_init(2 * size + 1);
     assert(text_file_decode(data, size, &text, &wrong) || wrong.code == ERROR_NOT_UTF8);
     assert(text.size == 0 || memchr(text.data, '\0', text.size) == NULL);
     buffer_clear(&text);

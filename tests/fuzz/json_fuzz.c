@@ -100,9 +100,8 @@ static void fuzz_document(const char *text, size_t size)
     struct json *json = json_parse(text, size, TOKENS_MAX);
     if (json == NULL)
         return;
-    struct buffer buffer;
     struct json_writer writer;
-    buffer_init(&buffer, 16 << 20);
+    struct buffer buffer = buffer_init(16 << 20);
     json_writer_init(&writer, &buffer);
     rewrite(json_root(json), NULL, &writer);
     require(!buffer.failed);
@@ -115,9 +114,8 @@ static void fuzz_document(const char *text, size_t size)
 
 static void fuzz_string(const char *bytes, size_t size)
 {
-    struct buffer buffer;
     struct json_writer writer;
-    buffer_init(&buffer, 16 << 20);
+    struct buffer buffer = buffer_init(16 << 20);
     json_writer_init(&writer, &buffer);
     json_write_text_sized(&writer, NULL, bytes, size);
     struct json *json = json_parse((const char *)buffer.data, buffer.size, 1);

@@ -132,8 +132,7 @@ static bool check_record(void *context, const void *key, size_t key_size, const 
                make_value(n, expected) == value_size && memcmp(value, expected, value_size) == 0);
     if (((const uint8_t *)key)[key_size - 1] % 16 != 0) // each read waits for another thread
         return true;
-    struct buffer out;
-    buffer_init(&out, SIZE_MAX);
+    struct buffer out = buffer_init(SIZE_MAX);
     enum found found = store_get(reading->store, reading->table, key, key_size, &out);
     assert(found == FOUND_YES && out.size == value_size);
     assert(value_size == 0 || memcmp(out.data, value, value_size) == 0);
@@ -165,8 +164,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
     struct reader input = reader_init(data, size);
     enum origin origin = (enum origin)(read_u8(&input) % ORIGINS_COUNT);
-    struct buffer file;
-    buffer_init(&file, SIZE_MAX);
+    struct buffer file = buffer_init(SIZE_MAX);
     if (origin == INPUT) {
         write_bytes(&file, data + 1, size - 1);
     } else {

@@ -21,9 +21,8 @@ static void check_shown(const char *text)
 static void check_canonical(const struct miner_options *options)
 {
     char text[MINER_OPTIONS_TEXT_SIZE];
-    struct buffer out;
     struct login_fields again;
-    buffer_init_fixed(&out, text, sizeof(text));
+    struct buffer out = buffer_init_fixed(text, sizeof(text));
     miner_options_write(options, NULL, &out);
     struct line_value user = text_of("a", 1), password = text_of(text, out.size);
     login_fields_parse(&user, &password, (struct login_chains){.aux = NULL}, (struct login_cuts){0},
@@ -37,10 +36,9 @@ static void check_canonical(const struct miner_options *options)
 
 static void check_solo(const struct line_value *field, const struct aux_chain *aux)
 {
-    struct buffer text;
     struct login_fields read;
     char bytes[2048];
-    buffer_init_fixed(&text, bytes, sizeof(bytes));
+    struct buffer text = buffer_init_fixed(bytes, sizeof(bytes));
     write_u8(&text, 'a');
     write_bytes(&text, field->text, field->size < 2000 ? field->size : 2000);
     write_text(&text, ",solo");

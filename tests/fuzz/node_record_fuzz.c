@@ -11,8 +11,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 static void must_write_back(const struct node_record *record, const uint8_t *data, size_t size)
 {
     uint8_t bytes[RECORD_SIZE_MAX];
-    struct buffer out;
-    buffer_init_fixed(&out, bytes, sizeof bytes);
+    struct buffer out = buffer_init_fixed(bytes, sizeof bytes);
     record_encode(record, &out);
     assert(!out.failed && out.size == size && memcmp(bytes, data, size) == 0);
 }
@@ -32,12 +31,11 @@ static void try_signed(struct node_record *record)
     struct membership membership = {.puzzle_bits = IDENTITY_PUZZLE_BITS_TEST};
     const struct identity identity = make_identity();
     uint8_t bytes[RECORD_SIZE_MAX];
-    struct buffer out;
     memcpy(membership.pool_id.bytes, record->pool_prefix, sizeof record->pool_prefix);
     record->sign_key = identity.sign_key;
     record->pow_nonce = identity.pow_nonce;
     record_sign(record, &identity);
-    buffer_init_fixed(&out, bytes, sizeof bytes);
+    struct buffer out = buffer_init_fixed(bytes, sizeof bytes);
     record_encode(record, &out);
     const struct wall_time wall = {((int64_t)record->expiry - 1) * 1000};
     struct node_record read;

@@ -31,11 +31,10 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
     struct peer_message message;
     struct peer_message again;
-    struct buffer out;
     if (size == 0 || !peer_message_decode(data[0], data + 1, size - 1, &message))
         return 0;
     assert(size - 1 <= peer_message_size_max(data[0]));
-    buffer_init(&out, TRANSPORT_MESSAGE_MAX);
+    struct buffer out = buffer_init(TRANSPORT_MESSAGE_MAX);
     peer_message_encode(&message, &out);
     assert(!out.failed && out.size <= peer_message_size_max(data[0]));
     bool is_decoded = peer_message_decode(data[0], out.data, out.size, &again);

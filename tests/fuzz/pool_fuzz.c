@@ -16,8 +16,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
         assert(strlen(error.cause.text) > 0);
         return 0;
     }
-    struct buffer text;
-    buffer_init(&text, LIMIT_POOL_FILE_SIZE);
+    struct buffer text = buffer_init(LIMIT_POOL_FILE_SIZE);
     pool_write_text(&pool, &text);
     bool is_read = pool_parse((const char *)text.data, text.size, &again, &error);
     assert(is_read && hash_equal(&pool.id, &again.id));

@@ -61,11 +61,10 @@ void scratch_write(const char *name, const void *data, size_t size)
 
 struct buffer scratch_read(const char *path)
 {
-    struct buffer file;
     uint8_t bytes[4096];
     int fd = open(path, O_RDONLY);
     assert(fd >= 0);
-    buffer_init(&file, SIZE_MAX);
+    struct buffer file = buffer_init(SIZE_MAX);
     for (ssize_t size; (size = read(fd, bytes, sizeof bytes)) > 0;)
         write_bytes(&file, bytes, (size_t)size);
     close(fd);

@@ -10,10 +10,9 @@ static void try_share(const struct pool *pool, const uint8_t *data, size_t size)
 {
     struct share share;
     uint8_t bytes[SHARE_SIZE_MAX];
-    struct buffer out;
     if (!share_decode(pool, data, size, &share))
         return;
-    buffer_init_fixed(&out, bytes, sizeof(bytes));
+    struct buffer out = buffer_init_fixed(bytes, sizeof(bytes));
     share_encode(&share, &out);
     assert(!out.failed && out.size == size && memcmp(bytes, data, size) == 0);
 }

@@ -229,8 +229,7 @@ static void flood(struct trial *trial, const struct step *step)
         return;
     for (size_t i = 0; i < FLOOD_COPIES; i++) {
         uint8_t bytes[SHARE_SIZE_MAX];
-        struct buffer out;
-        buffer_init_fixed(&out, bytes, sizeof(bytes));
+        struct buffer out = buffer_init_fixed(bytes, sizeof(bytes));
         trial->flood_serial++;
         memcpy(share.info.anchor.bytes, &trial->flood_serial, sizeof(trial->flood_serial));
         share_encode(&share, &out);

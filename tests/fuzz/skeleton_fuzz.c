@@ -13,11 +13,9 @@ static void must_read_back(const struct pool *pool, const struct skeleton *skele
 {
     uint8_t bytes[2048];
     uint8_t second[2048];
-    struct buffer out;
-    struct buffer again;
     struct skeleton decoded;
-    buffer_init_fixed(&out, bytes, sizeof(bytes));
-    buffer_init_fixed(&again, second, sizeof(second));
+    struct buffer out = buffer_init_fixed(bytes, sizeof(bytes));
+    struct buffer again = buffer_init_fixed(second, sizeof(second));
     skeleton_encode(skeleton, &out);
     bool is_read = skeleton_decode(pool, out.data, out.size, &decoded);
     assert(is_read);
@@ -34,13 +32,12 @@ static void try_made(const struct pool *pool, const uint8_t *data, size_t size)
     struct hash256 txid;
     struct header header = {.version = 1};
     uint8_t coinbase[COINBASE_SIZE_MAX] = {0};
-    struct buffer out;
     struct skeleton skeleton;
     static const uint8_t extranonce[COINBASE_EXTRANONCE_SIZE] = {1, 2, 3};
     static const uint8_t output[] = {0, 0, 0, 0, 0, 0, 0, 0, 0x32, 0x6a, 0x30, 'S', 'H', 'L', '1'};
     if (!share_info_decode(pool, &reader, &share.info) || reader.left < 64 || reader.left > 3000)
         return;
-    buffer_init_fixed(&out, coinbase, sizeof(coinbase));
+    struct buffer out = buffer_init_fixed(coinbase, sizeof(coinbase));
     write_bytes(&out, reader.at, reader.left);
     write_bytes(&out, output, sizeof(output));
     share_info_hash(&share.info, &hash);

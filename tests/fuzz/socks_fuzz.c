@@ -24,11 +24,11 @@ static struct outcome shake_hands(const uint8_t *data, size_t size, size_t piece
     while (outcome.result == SOCKS_MORE && outcome.read_size < size) {
         size_t left = size - outcome.read_size, piece = left < piece_max ? left : piece_max;
         struct reader in = reader_init(data + outcome.read_size, piece);
-        struct buffer out;
         assert(outcome.sent_size + SOCKS_MESSAGE_SIZE <= sizeof(outcome.sent) ||
                socks.step == SOCKS_AT_REPLY);
-        buffer_init_fixed(&out, outcome.sent + outcome.sent_size,
-                          socks.step == SOCKS_AT_REPLY ? 0 : SOCKS_MESSAGE_SIZE);
+        struct buffer out =
+            buffer_init_fixed(outcome.sent + outcome.sent_size,
+                              socks.step == SOCKS_AT_REPLY ? 0 : SOCKS_MESSAGE_SIZE);
         outcome.result = socks_receive(&socks, &in, &out);
         assert(!out.failed && in.left < piece);
         outcome.read_size += piece - in.left;

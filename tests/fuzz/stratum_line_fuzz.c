@@ -132,7 +132,7 @@ static void try_report(const struct stratum *stratum, struct now now, const uint
     char *text = strndup(size > 0 ? (const char *)data : "", size);
     struct buffer out;
     struct labels labels = {.out = &out};
-    buffer_init(&out, SIZE_MAX);
+    out = buffer_init(SIZE_MAX);
     conversation_write(stratum_recording(stratum), now, &labels, &out);
     labels_write_member(&labels, members[size % 4], text);
     for (size_t i = 0; i < out.size; i++)

@@ -84,7 +84,7 @@ static bool on_send(void *context, uint32_t peer, enum transport_lane lane,
     struct asked *asked = &trial->asked[trial->asked_count++];
     asked->peer = peer;
     asked->type = (uint8_t)type;
-    buffer_init(&asked->bytes, bytes->size);
+    asked->bytes = buffer_init(bytes->size);
     write_bytes(&asked->bytes, bytes->data, bytes->size);
     return true;
 }
@@ -147,10 +147,9 @@ static void answer(struct trial *trial, size_t at, struct toy_chain *toy, uint8_
     struct serve serve = {0};
     struct peer_message message;
     enum peer_message_type type;
-    struct buffer out;
     bool is_right = peer_message_decode(asked.type, asked.bytes.data, asked.bytes.size, &message);
     assert(is_right);
-    buffer_init(&out, TRANSPORT_MESSAGE_MAX);
+    struct buffer out = buffer_init(TRANSPORT_MESSAGE_MAX);
     bool is_request = serve_answer(&table, &message, &serve, &type, &out) == FOUND_YES;
     assert(is_request && !out.failed && out.size > 0);
     if (change != 0)

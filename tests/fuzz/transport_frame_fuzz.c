@@ -97,10 +97,9 @@ static void open_pair(struct two_nodes *pair)
     }
     struct node_record record;
     uint8_t bytes[RECORD_SIZE_MAX];
-    struct buffer out;
     record_init(&record, &pair->identities[0], &pair->membership, 1, pair->now.wall);
     record_sign(&record, &pair->identities[0]);
-    buffer_init_fixed(&out, bytes, sizeof bytes);
+    struct buffer out = buffer_init_fixed(bytes, sizeof bytes);
     record_encode(&record, &out);
     for (unsigned i = 0; i < 2; i++) {
         const struct transport_config config = {
@@ -127,8 +126,7 @@ static void close_pair(struct two_nodes *pair)
 
 static void carry(struct two_nodes *pair, unsigned from)
 {
-    struct buffer out;
-    buffer_init(&out, 1 << 20);
+    struct buffer out = buffer_init(1 << 20);
     transport_pull(pair->owners[from].link, &out, SIZE_MAX, pair->now);
     transport_receive(pair->owners[1 - from].link, out.data, out.size, pair->now);
     buffer_clear(&out);
@@ -162,7 +160,6 @@ static void derive_sender(const struct two_nodes *pair, struct frame_cipher *sen
     struct noise_keys keys;
     uint8_t lengths[2][32];
     struct node_record record;
-    struct buffer out;
     memcpy(prologue + 7, pair->membership.pool_id.bytes, 32);
     for (unsigned i = 0; i < 2; i++) {
         uint8_t ephemeral[32];
@@ -180,13 +177,13 @@ static void derive_sender(const struct two_nodes *pair, struct frame_cipher *sen
     }
     record_init(&record, &pair->identities[0], &pair->membership, 1, pair->now.wall);
     record_sign(&record, &pair->identities[0]);
-    buffer_init_fixed(&out, payload + 1, 255);
+    struct buffer out = buffer_init_fixed(payload + 1, 255);
     record_encode(&record, &out);
     payload[0] = (uint8_t)out.size;
     for (unsigned i = 0; i < NOISE_MESSAGES; i++) {
         size_t taken;
         uint8_t plain[256];
-        buffer_init_fixed(&out, room, sizeof room);
+        out = buffer_init_fixed(room, sizeof room);
         noise_write(&sides[i % 2], payload, i == 2 ? sizeof payload : 0, &out);
         bool is_read = noise_read(&sides[1 - i % 2], out.data, out.size, plain, &taken);
         assert(is_read);
@@ -203,11 +200,10 @@ static void feed_frames(struct two_nodes *pair, const uint8_t *data, size_t size
     struct frame_cipher sender;
     struct owner *owner = &pair->owners[1];
     struct reader reader = reader_init(data, size);
-    struct buffer out;
     uint8_t *payload = malloc(FRAME_PAYLOAD_MAX);
     assert(payload != NULL);
     derive_sender(pair, &sender);
-    buffer_init(&out, FRAME_SIZE_MAX);
+    struct buffer out = buffer_init(FRAME_SIZE_MAX);
     for (unsigned i = 0; i < 600 && reader.left > 0; i++) {
         uint8_t type = read_u8(&reader);
         size_t wanted = read_u16(&reader) % (FRAME_PAYLOAD_MAX + 1);
@@ -241,8 +237,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     if (mode >= 2) {
         carry(&pair, 0);
         carry(&pair, 1);
-        struct buffer out;
-        buffer_init(&out, TRANSPORT_HANDSHAKE_3);
+        struct buffer out = buffer_init(TRANSPORT_HANDSHAKE_3);
         transport_pull(pair.owners[0].link, &out, 1, pair.now); // without the ping
         transport_receive(pair.owners[1].link, out.data, out.size, pair.now);
         buffer_clear(&out);

@@ -18,7 +18,7 @@ static void try_message(const struct v2_frame *frame)
     if (v2_message_decode(frame, &message) != V2_MESSAGE_OK)
         return;
     for (size_t i = 0; i < 2; i++) {
-        buffer_init(&buffers[i], frame->size);
+        buffers[i] = buffer_init(frame->size);
         assert(v2_message_encode(&message, &buffers[i], &frames[i]));
         assert(v2_message_decode(&frames[i], &message) == V2_MESSAGE_OK);
     }
@@ -39,8 +39,7 @@ static void try_frame(const uint8_t *data, size_t size, size_t piece)
     struct v2_frame_cipher cipher;
     struct v2_frame_reader reader;
     struct v2_frame read;
-    struct buffer sealed;
-    buffer_init(&sealed, 2 * size + 100);
+    struct buffer sealed = buffer_init(2 * size + 100);
     v2_frame_cipher_init(&cipher, key);
     assert(v2_frame_seal(&cipher, &frame, &sealed));
     v2_frame_reader_init(&reader, key, frame.size);

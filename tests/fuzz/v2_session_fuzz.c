@@ -319,12 +319,11 @@ static void settle(struct fuzzed_server *fuzzed)
 // Neither engine may send during the hand-over, or a failed upgrade would use a nonce twice.
 static void upgrade(struct fuzzed_server *fuzzed)
 {
-    struct buffer state;
     if (fuzzed->depth > 1)
         return;
     settle(fuzzed);
     fuzzed->is_handing_over = true;
-    buffer_init(&state, SIZE_MAX);
+    struct buffer state = buffer_init(SIZE_MAX);
     struct codec codec = codec_writer(CODEC_NAMED, &state);
     stratum_save(fuzzed->stratum, &(struct stratum_saver){fuzzed, save_owner, is_passed_on},
                  &codec);
@@ -432,7 +431,6 @@ static struct v2_message make_message(struct fuzzed_server *fuzzed, const struct
 static bool send_damaged(struct fuzzed_server *fuzzed, struct v2_client *client,
                          struct buffer *payload, struct v2_frame *frame)
 {
-    struct buffer out;
     uint8_t damage = read_u8(&fuzzed->input);
     size_t times = damage == 1 ? 40 : damage == 2 ? 2 : 1;
     if (damage == 3) {
@@ -445,7 +443,7 @@ static bool send_damaged(struct fuzzed_server *fuzzed, struct v2_client *client,
     }
     frame->payload = payload->data;
     frame->size = damage == 17 ? 0 : (uint32_t)payload->size;
-    buffer_init(&out, 1 << 20);
+    struct buffer out = buffer_init(1 << 20);
     for (size_t i = 0; i < times; i++)
         assert(v2_frame_seal(&client->cipher, frame, &out));
     if (damage == 18)
@@ -464,7 +462,6 @@ static bool send_damaged(struct fuzzed_server *fuzzed, struct v2_client *client,
 
 static void send_message(struct fuzzed_server *fuzzed, size_t i)
 {
-    struct buffer payload;
     struct v2_frame frame;
     struct v2_client *client = &fuzzed->clients[i];
     if (client->session == 0 || client->hello_left > 0 || fuzzed->is_paused[i])
@@ -472,7 +469,7 @@ static void send_message(struct fuzzed_server *fuzzed, size_t i)
     struct v2_message message = make_message(fuzzed, client);
     for (size_t j = 0; j < client->channels_count; j++)
         client->channels[j].shares += 40; // more than any message contains
-    buffer_init(&payload, 1 << 20);
+    struct buffer payload = buffer_init(1 << 20);
     assert(v2_message_encode(&message, &payload, &frame));
     bool is_sent = send_damaged(fuzzed, client, &payload, &frame);
     if (message.type == V2_CLOSE_CHANNEL)

@@ -19,11 +19,10 @@ static unsigned read_in(size_t piece, const uint8_t *data, size_t size, struct b
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
-    struct buffer whole, pieces;
     if (size < 2)
         return 0;
-    buffer_init(&whole, 1 << 20);
-    buffer_init(&pieces, 1 << 20);
+    struct buffer whole = buffer_init(1 << 20);
+    struct buffer pieces = buffer_init(1 << 20);
     unsigned code = read_in(size, data + 1, size - 1, &whole);
     assert(code == read_in(data[0] % 16 + 1u, data + 1, size - 1, &pieces));
     assert(whole.size == pieces.size && whole.size <= size + 4);

@@ -34,24 +34,21 @@ void dht_liar_answer(struct dht_node *liar, const struct endpoint *from, const u
     uint8_t message[MESSAGE_SIZE_MAX];
     struct datagram_head head;
     struct pair_key key;
-    struct buffer record;
-    struct buffer encoded;
-    struct buffer out;
     size_t opened;
     if (!datagram_head_decode(data, size, &head) || head.kind != DATAGRAM_REQUEST ||
         !pair_key_derive(&liar->identity, &liar->net->membership, &head.dht_key, &key) ||
         !datagram_open(data, size, &key, bytes, &opened))
         return;
-    buffer_init_fixed(&record, record_bytes, sizeof record_bytes);
+    struct buffer record = buffer_init_fixed(record_bytes, sizeof record_bytes);
     encode_record(liar, now, &record);
     // Status DHT_OK also pretends that a record was stored.
     struct dht_answer answer = {.token = 1, .record = {record.data, record.size}};
     name_liars(liar, &answer);
     struct datagram_head answer_head = {.kind = DATAGRAM_ANSWER, .transaction = head.transaction};
     struct datagram_sealing sealing = {&key, &liar->host->env, 0};
-    buffer_init_fixed(&encoded, message, sizeof message);
+    struct buffer encoded = buffer_init_fixed(message, sizeof message);
     dht_answer_encode(&answer, size - DATAGRAM_ANSWER_OVERHEAD, &encoded);
-    buffer_init_fixed(&out, bytes, sizeof bytes);
+    struct buffer out = buffer_init_fixed(bytes, sizeof bytes);
     if (datagram_seal(&answer_head, &sealing, encoded.data, encoded.size, &out))
         host_send(liar->host, from, out.data, out.size);
 }

@@ -9,8 +9,7 @@ static void answer(void *context, const struct endpoint *from, const uint8_t *da
     const struct mainline_host *at = context;
     const struct model_arrival arrival = {*from, {data, size}, now.mono};
     uint8_t bytes[MODEL_ANSWER_MAX];
-    struct buffer out;
-    buffer_init_fixed(&out, bytes, sizeof bytes);
+    struct buffer out = buffer_init_fixed(bytes, sizeof bytes);
     if (mainline_model_answer(at->model, at->node, &arrival, &out))
         host_send(at->host, from, bytes, out.size);
 }

@@ -31,8 +31,7 @@ void node_watch_load(struct full_node *node)
 
 static void save(struct node_watch *watch)
 {
-    struct buffer out;
-    buffer_init_fixed(&out, watch->record.bytes, sizeof watch->record.bytes);
+    struct buffer out = buffer_init_fixed(watch->record.bytes, sizeof watch->record.bytes);
     struct codec codec = codec_writer(CODEC_PACKED, &out);
     if (!credit_watch_fields(&codec, &watch->engine))
         abort();

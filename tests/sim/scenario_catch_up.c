@@ -98,8 +98,7 @@ static double proof_bytes(const struct full_node *node)
 static double skeleton_bytes(const struct full_node *node)
 {
     struct link_view tip;
-    struct buffer skeleton;
-    buffer_init(&skeleton, sizeof(uint16_t) + CHAIN_SKELETON_MAX);
+    struct buffer skeleton = buffer_init(sizeof(uint16_t) + CHAIN_SKELETON_MAX);
     sharechain_tip(node->chain, &tip);
     if (sharechain_skeletons_from(node->chain, tip.height, 1, &skeleton) == FOUND_LATER)
         abort();

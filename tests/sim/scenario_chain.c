@@ -70,8 +70,8 @@ static struct delivery *collect(const struct full_net *net)
     if (deliveries == NULL)
         abort();
     for (size_t i = 0; i < net->made_count; i++) {
-        buffer_init(&deliveries[i].share, CHAIN_SHARE_MAX);
-        buffer_init(&deliveries[i].body, CHAIN_BODY_MAX);
+        deliveries[i].share = buffer_init(CHAIN_SHARE_MAX);
+        deliveries[i].body = buffer_init(CHAIN_BODY_MAX);
         if (sharechain_share_bytes(net->nodes[0]->chain, &net->made[i].id, &deliveries[i].share) ==
                 FOUND_LATER ||
             sharechain_body_bytes(net->nodes[0]->chain, &net->made[i].id, &deliveries[i].body) ==

@@ -108,7 +108,7 @@ void scenario_churn(const struct scenario_run *run)
     dht_net_fill(&net, run->nodes, JOINS_PER_SEC);
     for (size_t i = DHT_NET_SEEDS; i < net.count; i++) {
         comings[i].node = net.nodes[i];
-        buffer_init(&comings[i].saved, DHT_SAVED_SIZE_MAX);
+        comings[i].saved = buffer_init(DHT_SAVED_SIZE_MAX);
         sim_at(sim, sim->now_us + chance_us(&sim->random, SESSION_US), turn, &comings[i]);
     }
     sim_run_ms(sim, CHURN_MS);

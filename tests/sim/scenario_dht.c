@@ -162,9 +162,8 @@ void scenario_join(const struct scenario_run *run)
     struct histogram again;
     histogram_init(&again);
     for (size_t i = first; i < net.count; i++) {
-        struct buffer saved;
         struct dht_node *node = net.nodes[i];
-        buffer_init(&saved, DHT_SAVED_SIZE_MAX);
+        struct buffer saved = buffer_init(DHT_SAVED_SIZE_MAX);
         dht_save(node->dht, &saved);
         dht_node_stop(node);
         dht_node_start(node, &saved);

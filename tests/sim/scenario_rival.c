@@ -349,10 +349,8 @@ static void twist_serves_both(struct full_node *node, struct network_chain *tabl
 static void find_and_send(struct full_node *finder, struct full_node *sender, enum maker_want want)
 {
     struct full_net *net = finder->net;
-    struct buffer bytes;
-    struct buffer body;
-    buffer_init(&bytes, CHAIN_SHARE_MAX);
-    buffer_init(&body, CHAIN_BODY_MAX);
+    struct buffer bytes = buffer_init(CHAIN_SHARE_MAX);
+    struct buffer body = buffer_init(CHAIN_BODY_MAX);
     if (!miner_find(finder, want))
         abort();
     struct new_share share = {.id = net->made[net->made_count - 1].id, .is_own = true};

@@ -56,7 +56,7 @@ struct swarm_node *swarm_add(struct swarm *swarm, const struct host_options *opt
     node->host = sim_add_host(swarm->sim, options);
     node->met_us = -1;
     node->is_first = node->host->index == 0 && !swarm->is_built_in;
-    buffer_init(&node->saved, SAVED_MAX);
+    node->saved = buffer_init(SAVED_MAX);
     identity_begin(&node->identity, &node->host->env);
     if (!identity_search(&node->identity, swarm->membership.puzzle_bits, IDENTITY_TRIES))
         abort();

@@ -238,7 +238,7 @@ static struct typed read_options(int argc, char **argv)
     case OPTIONS_OK:
         return typed;
     case OPTIONS_HELP:
-        buffer_init(&help, 1 << 16);
+        help = buffer_init(1 << 16);
         options_write_help(&option_set, &help);
         fwrite(help.data, 1, help.size, stdout);
         buffer_clear(&help);

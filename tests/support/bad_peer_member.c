@@ -43,8 +43,7 @@ static bool tell(struct member *member, uint8_t type, const void *data, size_t s
 
 static bool say(struct member *member, const struct peer_message *message)
 {
-    struct buffer out;
-    buffer_init(&out, 1u << 20);
+    struct buffer out = buffer_init(1u << 20);
     peer_message_encode(message, &out);
     bool is_told = tell(member, (uint8_t)message->type, out.data, out.size);
     buffer_clear(&out);
@@ -172,14 +171,13 @@ static void make_transport(struct member *member, struct now now)
     const struct bad_peer *peer = member->peer;
     struct node_record record;
     uint8_t bytes[RECORD_SIZE_MAX];
-    struct buffer out;
     identity_begin(&member->identity, peer->env);
     while (!identity_search(&member->identity, peer->membership.puzzle_bits, PUZZLE_TRIES))
         continue;
     record_init(&record, &member->identity, &peer->membership, (uint64_t)wall_seconds(now.wall),
                 now.wall);
     record_sign(&record, &member->identity);
-    buffer_init_fixed(&out, bytes, sizeof bytes);
+    struct buffer out = buffer_init_fixed(bytes, sizeof bytes);
     record_encode(&record, &out);
     const struct transport_config config = {.env = peer->env,
                                             .membership = &peer->membership,
@@ -224,7 +222,7 @@ static void begin(struct member *member, struct bad_peer *peer)
     *member = (struct member){.peer = peer, .fd = bad_peer_dial(peer)};
     if (member->fd < 0)
         return;
-    buffer_init(&member->out, 4u << 20);
+    member->out = buffer_init(4u << 20);
     make_transport(member, clock_now());
     if (!member->is_gone)
         say(member, &hello);

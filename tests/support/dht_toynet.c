@@ -205,14 +205,13 @@ static void lie(struct toynet_node *node, const struct toynet_node *requester,
     size_t size;
     struct pair_key key;
     struct node_record record;
-    struct buffer out;
     if (!pair_key_derive(&node->identity, &toynet->membership, &head->dht_key, &key) ||
         !datagram_open(flight->data, flight->size, &key, bytes, &size))
         return;
     struct dht_answer answer = {.token = 1};
     record_init(&record, &node->identity, &toynet->membership, 1, toynet->now.wall);
     record_sign(&record, &node->identity);
-    buffer_init_fixed(&out, record_bytes, sizeof record_bytes);
+    struct buffer out = buffer_init_fixed(record_bytes, sizeof record_bytes);
     if (node->robs == NULL)
         record_encode(&record, &out);
     else
@@ -227,10 +226,9 @@ static void lie(struct toynet_node *node, const struct toynet_node *requester,
     struct datagram_head answer_head = {.kind = DATAGRAM_ANSWER, .transaction = head->transaction};
     struct datagram_sealing sealing = {&key, &toynet->env, 0};
     uint8_t message[MESSAGE_SIZE_MAX];
-    struct buffer encoded;
-    buffer_init_fixed(&encoded, message, sizeof message);
+    struct buffer encoded = buffer_init_fixed(message, sizeof message);
     dht_answer_encode(&answer, flight->size - DATAGRAM_ANSWER_OVERHEAD, &encoded);
-    buffer_init_fixed(&out, bytes, sizeof bytes);
+    out = buffer_init_fixed(bytes, sizeof bytes);
     if (datagram_seal(&answer_head, &sealing, encoded.data, encoded.size, &out))
         send_datagram(node, &requester->endpoint, out.data, out.size);
 }

@@ -325,9 +325,8 @@ static void write_reply(struct fake_daemon *daemon, struct json_value call,
 static void answer_call(struct fake_daemon *daemon, struct fake_http_exchange *exchange,
                         struct json_value call)
 {
-    struct buffer out;
     struct json_writer writer;
-    buffer_init(&out, ANSWER_MAX);
+    struct buffer out = buffer_init(ANSWER_MAX);
     json_writer_init(&writer, &out);
     write_reply(daemon, call, &writer);
     fake_http_answer(exchange, 200, (const char *)out.data, out.size);
@@ -369,10 +368,9 @@ static void answer_late(struct fake_daemon *daemon, struct fake_http_exchange *e
 static void answer_batch(struct fake_daemon *daemon, struct fake_http_exchange *exchange,
                          struct json_value batch)
 {
-    struct buffer out;
     struct json_writer writer;
     size_t left = json_size(batch) - (daemon->settings.batch == BATCH_SHORT ? 1 : 0);
-    buffer_init(&out, ANSWER_MAX);
+    struct buffer out = buffer_init(ANSWER_MAX);
     json_writer_init(&writer, &out);
     if (daemon->settings.batch == BATCH_REFUSED || daemon->settings.batch == BATCH_RESETS) {
         json_begin_object(&writer, NULL);
@@ -526,7 +524,7 @@ struct fake_daemon *fake_daemon_new(struct net_loop *loop, uint16_t port)
     daemon->loop = loop;
     daemon->http = fake_http_new(loop, &options);
     daemon->late_timer = net_timer_new(loop, on_late, daemon);
-    buffer_init(&daemon->late_answer, ANSWER_MAX);
+    daemon->late_answer = buffer_init(ANSWER_MAX);
     daemon->height = -1;
     for (size_t i = 0; i < FAKE_METHODS; i++)
         daemon->calls[i].name = methods[i].name;

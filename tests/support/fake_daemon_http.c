@@ -162,7 +162,7 @@ static void on_accepted(void *context, struct net_connection *connection)
     assert(exchange != NULL);
     exchange->http = http;
     exchange->connection = connection;
-    buffer_init(&exchange->in, REQUEST_MAX);
+    exchange->in = buffer_init(REQUEST_MAX);
     exchange->next = http->exchanges;
     http->exchanges = exchange;
     http->exchanges_count++;

@@ -47,8 +47,7 @@ void net_attacker_write(struct net_attacker *attacker, const void *data, size_t 
 static void flush(struct net_attacker *attacker)
 {
     while (transport_has_output(attacker->transport) && attacker->stream != 0) {
-        struct buffer out;
-        buffer_init(&out, 16u << 20);
+        struct buffer out = buffer_init(16u << 20);
         transport_pull(attacker->transport, &out, 1u << 16, attacker->toynet->now);
         net_attacker_write(attacker, out.data, out.size);
         buffer_clear(&out);
@@ -61,11 +60,10 @@ static void make_transport(struct net_attacker *attacker)
     struct network_toynet *toynet = attacker->toynet;
     struct node_record record;
     uint8_t bytes[RECORD_SIZE_MAX];
-    struct buffer out;
     record_init(&record, &attacker->identity, &attacker->membership,
                 (uint64_t)wall_seconds(toynet->now.wall), toynet->now.wall);
     record_sign(&record, &attacker->identity);
-    buffer_init_fixed(&out, bytes, sizeof bytes);
+    struct buffer out = buffer_init_fixed(bytes, sizeof bytes);
     record_encode(&record, &out);
     const struct transport_config config = {.env = &toynet->env,
                                             .membership = &attacker->membership,
@@ -111,8 +109,7 @@ void net_attacker_send(struct net_attacker *attacker, uint8_t type, const void *
 
 void net_attacker_say(struct net_attacker *attacker, const struct peer_message *message)
 {
-    struct buffer out;
-    buffer_init(&out, 16u << 20);
+    struct buffer out = buffer_init(16u << 20);
     peer_message_encode(message, &out);
     net_attacker_send(attacker, (uint8_t)message->type, out.data, out.size);
     buffer_clear(&out);

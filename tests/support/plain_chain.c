@@ -19,9 +19,8 @@ struct chain_proof {
 void plain_share_make(uint8_t bytes[PLAIN_SHARE_SIZE], bool is_link, uint32_t height,
                       const struct hash256 *previous, uint32_t nonce)
 {
-    struct buffer out;
     memset(bytes, 0, PLAIN_SHARE_SIZE);
-    buffer_init_fixed(&out, bytes, PLAIN_SHARE_SIZE);
+    struct buffer out = buffer_init_fixed(bytes, PLAIN_SHARE_SIZE);
     write_u8(&out, 1);
     write_u8(&out, is_link);
     write_u32(&out, height);

@@ -80,8 +80,7 @@ void maker_fill(const struct mint *mint, const struct maker_spec *spec, struct s
     share->branch.count = spec->branch_count;
     for (size_t i = 0; i < spec->branch_count; i++)
         share->branch.hashes[i].bytes[0] = (uint8_t)(i + 1);
-    struct buffer bytes;
-    buffer_init(&bytes, coinbase_prefix_size_max(COINBASE_OUTPUTS_MAX));
+    struct buffer bytes = buffer_init(coinbase_prefix_size_max(COINBASE_OUTPUTS_MAX));
     mint_write_prefix(mint, &payee, &bytes);
     struct coinbase_prefix prefix;
     coinbase_prefix_init(&prefix, bytes.data, bytes.size, share->is_early);
@@ -148,8 +147,7 @@ struct mint *maker_mint(struct sharechain *chain, const struct maker_spec *spec)
 
 void maker_encode(const struct mint *mint, const struct share *share, struct made_share *made)
 {
-    struct buffer bytes;
-    buffer_init_fixed(&bytes, made->bytes, sizeof(made->bytes));
+    struct buffer bytes = buffer_init_fixed(made->bytes, sizeof(made->bytes));
     share_encode(share, &bytes);
     header_id(share->header, &made->id);
     made->pow = made->id;

@@ -77,7 +77,7 @@ struct crowd {
 static void add_channel(struct crowd *crowd, const char *first, const char *request, size_t count)
 {
     struct channel *channel = &crowd->channels[crowd->channels_count++];
-    buffer_init(&channel->words, 1 << 16);
+    channel->words = buffer_init(1 << 16);
     write_text(&channel->words, first);
     for (size_t i = 0; i < count; i++)
         write_text(&channel->words, request);

@@ -29,8 +29,8 @@ struct chain_run {
 static bool read_object(struct chain_run *run, struct json_value value, struct object *object)
 {
     const struct vector_case *c = run->c;
-    buffer_init(&object->bytes, 1u << 20);
-    buffer_init(&object->body, 1u << 20);
+    object->bytes = buffer_init(1u << 20);
+    object->body = buffer_init(1u << 20);
     if (json_is_present(json_get(value, "header"))) {
         object->kind = OBJECT_HEADER;
         return vector_read_blob(c, value, "header", &object->bytes) &&
@@ -171,8 +171,7 @@ struct credit_lines {
 static void add_credit_line(void *context, const struct script *script, const struct u256 *weight)
 {
     struct credit_lines *lines = context;
-    struct buffer line;
-    buffer_init(&line, 512);
+    struct buffer line = buffer_init(512);
     char decimal[80];
     u256_to_decimal(weight, decimal);
     for (size_t i = 0; i < script->size; i++)

@@ -105,11 +105,10 @@ static bool read_outputs(const struct vector_case *c, struct json_value inputs, 
 static bool read_flags(const struct vector_case *c, struct json_value inputs, struct parts *parts)
 {
     uint64_t flags;
-    struct buffer aux;
     uint8_t bytes[sizeof(parts->aux) + 1]; // the reader needs room for one more
     if (!json_exists(json_get(inputs, "flags")))
         return true;
-    buffer_init_fixed(&aux, bytes, sizeof(bytes));
+    struct buffer aux = buffer_init_fixed(bytes, sizeof(bytes));
     if (!vector_read_u64(c, inputs, "flags", &flags) || !vector_read_blob(c, inputs, "aux", &aux))
         return false;
     parts->is_early = (flags & 2) != 0;
@@ -138,7 +137,6 @@ static void write_coinbase(const struct parts *parts, const struct share_info *i
                            struct buffer *out, struct hash256 *txid)
 {
     struct hash256 hash;
-    struct buffer bytes;
     struct coinbase_prefix prefix;
     struct coinbase_spec spec = {
         .height = parts->height,
@@ -150,7 +148,7 @@ static void write_coinbase(const struct parts *parts, const struct share_info *i
         .witness_commitment = parts->has_witness ? &parts->witness_commitment : NULL,
     };
     struct coinbase_end end = {&hash, parts->extranonce, parts->height};
-    buffer_init(&bytes, coinbase_prefix_size_max(parts->outputs_count));
+    struct buffer bytes = buffer_init(coinbase_prefix_size_max(parts->outputs_count));
     coinbase_write_prefix(&spec, &bytes);
     share_info_hash(info, &hash);
     if (bytes.failed)
@@ -194,8 +192,7 @@ static void check_ids(const struct vector_case *c, const struct share_info *info
 bool vector_read_info(const struct vector_case *c, const struct pool *pool, struct share_info *info)
 {
     uint8_t bytes[SHARE_SIZE_MAX];
-    struct buffer buffer;
-    buffer_init_fixed(&buffer, bytes, sizeof(bytes));
+    struct buffer buffer = buffer_init_fixed(bytes, sizeof(bytes));
     if (!vector_read_blob(c, c->inputs, "share_info", &buffer))
         return false;
     struct reader reader = reader_init(buffer.data, buffer.size);
@@ -207,9 +204,8 @@ bool vector_read_info(const struct vector_case *c, const struct pool *pool, stru
 static void check_coinbase(const struct vector_case *c, const struct parts *parts,
                            const struct share_info *info)
 {
-    struct buffer coinbase;
     struct hash256 hash, txid;
-    buffer_init(&coinbase, SIZE_MAX_OF_COINBASE);
+    struct buffer coinbase = buffer_init(SIZE_MAX_OF_COINBASE);
     write_coinbase(parts, info, &coinbase, &txid);
     sha256_once(coinbase.data, coinbase.size, &hash);
     vector_known_keys(c, c->expect,
@@ -271,10 +267,9 @@ enum case_outcome vector_aux_case(const struct vector_case *c)
 {
     struct parts parts = {.height = 0};
     struct aux_work aux;
-    struct buffer coinbase;
     struct hash256 txid, hash;
     uint8_t header_bytes[HEADER_SIZE], commitment[COINBASE_AUX_SIZE];
-    buffer_init(&coinbase, SIZE_MAX_OF_COINBASE);
+    struct buffer coinbase = buffer_init(SIZE_MAX_OF_COINBASE);
     if (vector_read_aux_work(c, json_get(c->inputs, "aux_work"), &aux) &&
         read_outputs(c, c->inputs, &parts)) {
         struct header header;
@@ -303,12 +298,11 @@ enum case_outcome vector_aux_case(const struct vector_case *c)
 
 enum case_outcome vector_aux_block_case(const struct vector_case *c)
 {
-    struct buffer coinbase, aux_coinbase, block;
     struct merkle_branch branch;
     uint8_t header[HEADER_SIZE], aux_header[HEADER_SIZE];
-    buffer_init(&coinbase, SIZE_MAX_OF_COINBASE);
-    buffer_init(&aux_coinbase, SIZE_MAX_OF_COINBASE);
-    buffer_init(&block, 3 * SIZE_MAX_OF_COINBASE);
+    struct buffer coinbase = buffer_init(SIZE_MAX_OF_COINBASE);
+    struct buffer aux_coinbase = buffer_init(SIZE_MAX_OF_COINBASE);
+    struct buffer block = buffer_init(3 * SIZE_MAX_OF_COINBASE);
     if (vector_read_hex(c, c->inputs, "aux_header", aux_header, sizeof(aux_header)) &&
         vector_read_hex(c, c->inputs, "header", header, sizeof(header)) &&
         vector_read_blob(c, c->inputs, "coinbase", &coinbase) &&

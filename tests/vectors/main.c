@@ -49,8 +49,7 @@ static void run_file(struct run *run, const char *path)
         fail_path(run, path, strerror(errno));
         return;
     }
-    struct buffer text;
-    buffer_init(&text, FILE_SIZE_MAX);
+    struct buffer text = buffer_init(FILE_SIZE_MAX);
     if (read_all(file, &text))
         vector_run_text(path, (const char *)text.data, text.size, &run->env, &run->totals);
     else

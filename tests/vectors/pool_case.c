@@ -8,10 +8,9 @@
 
 static void check_text_reads_back(const struct vector_case *c, const struct pool *pool)
 {
-    struct buffer text;
     struct pool again;
     struct pool_error error;
-    buffer_init(&text, LIMIT_POOL_FILE_SIZE);
+    struct buffer text = buffer_init(LIMIT_POOL_FILE_SIZE);
     pool_write_text(pool, &text);
     if (!pool_parse((const char *)text.data, text.size, &again, &error))
         vector_malformed(c, "text as written", error.cause.text);
@@ -24,10 +23,9 @@ static enum case_outcome check_pool(const struct vector_case *c, bool accepted,
                                     const struct pool *pool)
 {
     uint8_t bytes[256];
-    struct buffer canonical;
     if (!vector_agrees_to_accept(c, accepted))
         return vector_outcome(c);
-    buffer_init_fixed(&canonical, bytes, sizeof(bytes));
+    struct buffer canonical = buffer_init_fixed(bytes, sizeof(bytes));
     pool_write_canonical(pool, &canonical);
     vector_known_keys(c, c->expect, "canonical pool_id");
     vector_check_hex(c, c->expect, "canonical", canonical.data, canonical.size);
@@ -101,9 +99,8 @@ enum case_outcome vector_pool_file_case(const struct vector_case *c)
     struct pool pool;
     struct pool_error error;
     struct error wrong;
-    struct buffer file, text;
-    buffer_init(&file, LIMIT_POOL_FILE_SIZE);
-    buffer_init(&text, 2 * LIMIT_POOL_FILE_SIZE);
+    struct buffer file = buffer_init(LIMIT_POOL_FILE_SIZE);
+    struct buffer text = buffer_init(2 * LIMIT_POOL_FILE_SIZE);
     if (vector_read_blob(c, c->inputs, "file", &file)) {
         bool accepted = text_file_decode(file.data, file.size, &text, &wrong) &&
                         pool_parse((const char *)text.data, text.size, &pool, &error);

@@ -76,7 +76,6 @@ static void check_share(const struct vector_case *c, const struct share *share)
     struct header header;
     struct hash256 id;
     struct hash256 info_hash;
-    struct buffer again;
     vector_known_keys(c, c->expect, "id prev header_time header_bits share_info_hash fields");
     header_decode(share->header, &header);
     header_id(share->header, &id);
@@ -87,7 +86,7 @@ static void check_share(const struct vector_case *c, const struct share *share)
     vector_check_bits(c, c->expect, "header_bits", header.bits);
     vector_check_hash(c, c->expect, "share_info_hash", &info_hash);
     check_fields(c, share);
-    buffer_init(&again, BLOB_MAX);
+    struct buffer again = buffer_init(BLOB_MAX);
     share_encode(share, &again);
     vector_check_hex(c, c->inputs, "hex", again.data, again.size);
     if (again.size > SHARE_SIZE_MAX)
@@ -97,10 +96,9 @@ static void check_share(const struct vector_case *c, const struct share *share)
 
 enum case_outcome vector_share_case(const struct vector_case *c)
 {
-    struct buffer bytes;
     struct share share;
     struct pool pool;
-    buffer_init(&bytes, BLOB_MAX);
+    struct buffer bytes = buffer_init(BLOB_MAX);
     if (vector_read_form(c, &pool) && vector_read_blob(c, c->inputs, "hex", &bytes) &&
         vector_agrees_to_accept(c, share_decode(&pool, bytes.data, bytes.size, &share)))
         check_share(c, &share);
@@ -130,7 +128,6 @@ static void check_body(const struct vector_case *c, const struct buffer *bytes,
                        const struct body *body)
 {
     struct hash256 root;
-    struct buffer again;
     vector_known_keys(c, c->expect, "grain_count grains body_root");
     body_root(bytes->data, bytes->size, &root);
     vector_check_u64(c, c->expect, "grain_count", body->count);
@@ -141,7 +138,7 @@ static void check_body(const struct vector_case *c, const struct buffer *bytes,
         return;
     for (size_t i = 0; i < body->count; i++)
         body_id_at(body, i, &ids[i]);
-    buffer_init(&again, BLOB_MAX);
+    struct buffer again = buffer_init(BLOB_MAX);
     body_encode(ids, body->count, &again);
     vector_check_hex(c, c->inputs, "hex", again.data, again.size);
     buffer_clear(&again);
@@ -150,10 +147,9 @@ static void check_body(const struct vector_case *c, const struct buffer *bytes,
 
 enum case_outcome vector_body_case(const struct vector_case *c)
 {
-    struct buffer bytes;
     struct body body;
     uint32_t grains_max;
-    buffer_init(&bytes, BLOB_MAX);
+    struct buffer bytes = buffer_init(BLOB_MAX);
     if (vector_read_blob(c, c->inputs, "hex", &bytes) &&
         vector_read_u32(c, c->inputs, "body_grains_max", &grains_max) &&
         vector_agrees_to_accept(c, body_decode(bytes.data, bytes.size, grains_max, &body)))
@@ -165,18 +161,16 @@ enum case_outcome vector_body_case(const struct vector_case *c)
 static void check_varint(const struct vector_case *c, uint64_t value)
 {
     uint8_t bytes[9];
-    struct buffer again;
     vector_known_keys(c, c->expect, "value");
     vector_check_u64(c, c->expect, "value", value);
-    buffer_init_fixed(&again, bytes, sizeof(bytes));
+    struct buffer again = buffer_init_fixed(bytes, sizeof(bytes));
     write_varint(&again, value);
     vector_check_hex(c, c->inputs, "hex", again.data, again.size);
 }
 
 enum case_outcome vector_varint_case(const struct vector_case *c)
 {
-    struct buffer bytes;
-    buffer_init(&bytes, BLOB_MAX);
+    struct buffer bytes = buffer_init(BLOB_MAX);
     if (vector_read_blob(c, c->inputs, "hex", &bytes)) {
         struct reader reader = reader_init(bytes.data, bytes.size);
         uint64_t value = read_varint(&reader);

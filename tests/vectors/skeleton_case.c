@@ -31,8 +31,7 @@ static void check_encoding(const struct vector_case *c, const struct pool *pool,
                            const struct skeleton *skeleton)
 {
     struct skeleton again;
-    struct buffer bytes;
-    buffer_init(&bytes, BLOB_MAX);
+    struct buffer bytes = buffer_init(BLOB_MAX);
     skeleton_encode(skeleton, &bytes);
     vector_known_keys(c, c->expect, "skeleton blocks rest height id");
     vector_check_hex(c, c->expect, "skeleton", bytes.data, bytes.size);
@@ -49,8 +48,7 @@ enum case_outcome vector_skeleton_encode_case(const struct vector_case *c)
     struct share share = {.coinbase_value = 0};
     struct skeleton skeleton;
     struct pool pool;
-    struct buffer coinbase;
-    buffer_init(&coinbase, BLOB_MAX);
+    struct buffer coinbase = buffer_init(BLOB_MAX);
     if (vector_read_form(c, &pool) &&
         vector_read_hex(c, c->inputs, "header", share.header, sizeof(share.header)) &&
         vector_read_branch(c, c->inputs, "merkle_branch", &share.branch) &&
@@ -70,8 +68,7 @@ enum case_outcome vector_skeleton_read_case(const struct vector_case *c)
 {
     struct skeleton skeleton;
     struct pool pool;
-    struct buffer bytes;
-    buffer_init(&bytes, BLOB_MAX);
+    struct buffer bytes = buffer_init(BLOB_MAX);
     if (vector_read_form(c, &pool) && vector_read_blob(c, c->inputs, "hex", &bytes) &&
         vector_agrees_to_accept(c, skeleton_decode(&pool, bytes.data, bytes.size, &skeleton))) {
         vector_known_keys(c, c->expect, "blocks rest height id");
@@ -100,8 +97,7 @@ static bool take_skeleton(struct skeleton_walk *walk, struct pow_memory *memory,
 {
     struct skeleton skeleton;
     struct hash256 pow;
-    struct buffer bytes;
-    buffer_init(&bytes, BLOB_MAX);
+    struct buffer bytes = buffer_init(BLOB_MAX);
     bool follows = vector_value_blob(value, &bytes) &&
                    skeleton_decode(walk->pool, bytes.data, bytes.size, &skeleton);
     if (follows) {

@@ -226,8 +226,7 @@ bool vector_read_any_script(const struct vector_case *c, struct json_value objec
                             struct script *out)
 {
     uint8_t bytes[SCRIPT_SIZE_MAX + 1];
-    struct buffer buffer;
-    buffer_init_fixed(&buffer, bytes, sizeof(bytes));
+    struct buffer buffer = buffer_init_fixed(bytes, sizeof(bytes));
     if (!vector_read_blob(c, object, name, &buffer))
         return false;
     *out = (struct script){.size = (uint8_t)buffer.size};
@@ -239,8 +238,7 @@ bool vector_read_script(const struct vector_case *c, struct json_value object, c
                         struct script *out)
 {
     uint8_t bytes[SCRIPT_SIZE_MAX + 1];
-    struct buffer buffer;
-    buffer_init_fixed(&buffer, bytes, sizeof(bytes));
+    struct buffer buffer = buffer_init_fixed(bytes, sizeof(bytes));
     bool is_read = vector_value_blob(json_get(object, name), &buffer) &&
                    script_from_bytes(out, buffer.data, buffer.size);
     return read_or_report(c, name, is_read);
@@ -463,8 +461,7 @@ void vector_outputs_sha256(const struct coinbase_output *outputs, size_t count,
     sha256_init(&sha);
     for (size_t i = 0; i < count; i++) {
         uint8_t bytes[8 + 1 + SCRIPT_SIZE_MAX];
-        struct buffer buffer;
-        buffer_init_fixed(&buffer, bytes, sizeof(bytes));
+        struct buffer buffer = buffer_init_fixed(bytes, sizeof(bytes));
         write_u64(&buffer, outputs[i].amount);
         write_varint(&buffer, outputs[i].script.size);
         write_bytes(&buffer, outputs[i].script.bytes, outputs[i].script.size);

@@ -231,8 +231,7 @@ struct json_value stream_events(struct stream *stream, const char *kind)
 {
     const char *begin =
         kind == NULL ? "\ndata: " : world_text(stream->world, "event: %s\ndata: ", kind);
-    struct buffer array;
-    buffer_init(&array, TEXT_MAX);
+    struct buffer array = buffer_init(TEXT_MAX);
     write_text(&array, "[");
     for (const char *at = stream_text(stream); (at = strstr(at, begin)) != NULL;) {
         at += strlen(begin);

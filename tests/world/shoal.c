@@ -199,7 +199,7 @@ struct shoal *shoal_new(struct world *world, const char *name, const struct pool
     const char *late_seed = getenv("WORLD_LATE");
     if (late_seed != NULL)
         shoal_delay_reads(shoal, strtoull(late_seed, NULL, 10));
-    buffer_init(&shoal->log, SIZE_MAX);
+    shoal->log = buffer_init(SIZE_MAX);
     append_log(shoal, "", 0);
     STAILQ_INSERT_TAIL(&shoals, shoal, link);
     world_keep(world, shoal_free, shoal);
@@ -232,12 +232,11 @@ static bool has_key_of(const char *lines, const char *line)
 void shoal_configure(struct shoal *shoal, const char *format, ...)
 {
     char changes[8192];
-    struct buffer text;
     va_list arguments;
     va_start(arguments, format);
     assert_in_range(vsnprintf(changes, sizeof(changes), format, arguments), 0, sizeof(changes) - 1);
     va_end(arguments);
-    buffer_init(&text, SIZE_MAX);
+    struct buffer text = buffer_init(SIZE_MAX);
     for (const char *line = shoal->settings; *line != '\0'; line = next_line(line)) {
         if (!has_key_of(changes, line))
             write_bytes(&text, line, (size_t)(next_line(line) - line));

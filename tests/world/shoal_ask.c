@@ -64,7 +64,7 @@ struct json_value shoal_ask(struct shoal *shoal, const char *format, ...)
     struct question question = {.line = text[0] == '{'
                                             ? world_text(world, "%s\n", text)
                                             : world_text(world, "{\"command\":\"%s\"}\n", text)};
-    buffer_init(&question.answer, SIZE_MAX);
+    question.answer = buffer_init(SIZE_MAX);
     ask(shoal, &question);
     if (question.answer.size == 0) // an upgrade closes the connection
         ask(shoal, &question);

@@ -68,7 +68,7 @@ struct access *access_open(const char *data, const struct env *env, struct error
     access->env = env;
     access->lock = -1;
     access->next_session = 1;
-    buffer_init(&access->saved_locks, LOCKOUT_SAVED_MAX);
+    access->saved_locks = buffer_init(LOCKOUT_SAVED_MAX);
     if (open_parts(access, data, error))
         return access;
     access_close(access);

@@ -208,8 +208,7 @@ struct access_book *access_book_read(const char *path, struct log *log, struct e
 {
     struct error reason;
     struct access_book *book = memory_new(1, sizeof(*book));
-    struct buffer text;
-    buffer_init(&text, FILE_SIZE_MAX);
+    struct buffer text = buffer_init(FILE_SIZE_MAX);
     bool is_right = false;
     switch (private_file_read(path, "password hashes", log, &text, &reason)) {
     case PRIVATE_FILE_MISSING:
@@ -291,8 +290,7 @@ bool access_book_prepare(const char *path, const struct access_book *book,
                          struct api_problem *problem)
 {
     struct error reason = {.text = "the file is too large"};
-    struct buffer text;
-    buffer_init(&text, FILE_SIZE_MAX);
+    struct buffer text = buffer_init(FILE_SIZE_MAX);
     access_book_encode(book, &text);
     bool is_done = !text.failed && private_file_prepare(path, text.data, text.size, &reason);
     secret_clear(&text);

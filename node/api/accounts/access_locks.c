@@ -27,8 +27,7 @@ static void read_file(const struct access *access, const char *name, struct buff
 
 void access_read_locks_and_uses(struct access *access)
 {
-    struct buffer uses;
-    buffer_init(&uses, LOCKOUT_SAVED_MAX);
+    struct buffer uses = buffer_init(LOCKOUT_SAVED_MAX);
     read_file(access, "lockouts", &access->saved_locks);
     read_file(access, ACCESS_USES_FILE, &uses);
     for (struct reader in = reader_init(uses.data, uses.size); !in.failed;) {
@@ -87,16 +86,14 @@ static void keep(struct access *access, const char *name, const struct buffer *b
 
 void access_keep_locks(struct access *access, struct now now)
 {
-    struct buffer bytes;
-    buffer_init(&bytes, LOCKOUT_SAVED_MAX);
+    struct buffer bytes = buffer_init(LOCKOUT_SAVED_MAX);
     lockout_save(access->logins, now, &bytes);
     keep(access, "lockouts", &bytes);
 }
 
 void access_keep_uses(struct access *access)
 {
-    struct buffer bytes;
-    buffer_init(&bytes, LOCKOUT_SAVED_MAX);
+    struct buffer bytes = buffer_init(LOCKOUT_SAVED_MAX);
     for (size_t i = 0; i < access->book->tokens_count; i++) {
         write_bytes(&bytes, access->book->tokens[i].id, ACCESS_TOKEN_ID_SIZE - 1);
         write_u64(&bytes, (uint64_t)access->book->tokens[i].used_at);

@@ -17,7 +17,7 @@ void *access_task_new(size_t size, const struct api_identity *who, struct now no
     task->who = *who;
     task->change.who = &task->who;
     task->change.now = now;
-    buffer_init(&task->document, TASK_ANSWER_SIZE_MAX);
+    task->document = buffer_init(TASK_ANSWER_SIZE_MAX);
     return task;
 }
 

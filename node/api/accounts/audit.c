@@ -63,7 +63,7 @@ struct lines {
 // text: holds the lines; the caller clears it.
 static struct lines lines_open(const char *path, uint64_t size_max, struct buffer *text)
 {
-    buffer_init(text, size_max);
+    *text = buffer_init(size_max);
     read_tail(path, size_max, text);
     return (struct lines){(const char *)text->data, text->size};
 }
@@ -255,8 +255,7 @@ static void write_note(void *data, struct net_call *call)
 void audit_note(struct audit *audit, const struct audit_entry *entry, struct now now)
 {
     uint8_t bytes[AUDIT_LINE_SIZE_MAX - NUMBER_SIZE];
-    struct buffer line;
-    buffer_init_fixed(&line, bytes, sizeof(bytes));
+    struct buffer line = buffer_init_fixed(bytes, sizeof(bytes));
     write_line(entry, now, &line);
     struct audit_note *note = memory_new(1, sizeof(*note) + line.size);
     *note = (struct audit_note){audit, line.size};
@@ -280,8 +279,7 @@ bool audit_write(struct audit *audit, const struct audit_entry *entry, struct no
                  struct api_problem *problem)
 {
     uint8_t bytes[AUDIT_LINE_SIZE_MAX - NUMBER_SIZE];
-    struct buffer line;
-    buffer_init_fixed(&line, bytes, sizeof(bytes));
+    struct buffer line = buffer_init_fixed(bytes, sizeof(bytes));
     write_line(entry, now, &line);
     if (line.failed)
         return fail(problem, audit, EMSGSIZE);

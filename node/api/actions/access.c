@@ -198,7 +198,7 @@ static void list_audit(struct access *access, struct access_call *call)
     page->limit = call->values[0].number;
     page->from = call->values[1].number;
     page->now = task->change.now;
-    buffer_init(&page->document, call->task.document.size_max);
+    page->document = buffer_init(call->task.document.size_max);
     task->files = page;
     task->read = read_page;
     task->free_files = free_page;

@@ -14,8 +14,7 @@
 // The given parameters for the log: "address=192.0.2.1 seconds=3600".
 static void write_what(const struct operation *operation, char what[ACCESS_WHAT_SIZE])
 {
-    struct buffer out;
-    buffer_init_fixed(&out, what, ACCESS_WHAT_SIZE);
+    struct buffer out = buffer_init_fixed(what, ACCESS_WHAT_SIZE);
     for (size_t i = 0; i < operation->action->route.parameters_count; i++) {
         bool is_shown = operation->values[i].is_given && !operation->action->has_secret;
         if (is_shown)

@@ -132,9 +132,8 @@ static void write_secret_text(struct json_writer *writer, const char *name, stru
 
 static void write_files(const struct node_actions *actions, struct json_writer *writer)
 {
-    struct buffer config, pool;
-    buffer_init(&config, LIMIT_CONFIG_FILE_SIZE);
-    buffer_init(&pool, LIMIT_POOL_FILE_SIZE);
+    struct buffer config = buffer_init(LIMIT_CONFIG_FILE_SIZE);
+    struct buffer pool = buffer_init(LIMIT_POOL_FILE_SIZE);
     config_write_setup(actions->config, &config);
     pool_write_text(actions->core->pool, &pool);
     json_write_u64(writer, "schema", STORE_SCHEMA);
@@ -151,9 +150,9 @@ static struct backup_part *make_part(struct node_actions *actions, bool is_first
     actions->archive = NULL;
     // Allocate the buffers here: memory allocated by the reading thread would stay in that thread's
     // malloc arena.
-    buffer_init(&part->entries, DOCUMENT_SIZE_MAX);
-    buffer_init(&part->document,
-                part->archive != NULL ? BACKUP_ARCHIVE_PIECE_MAX : DOCUMENT_SIZE_MAX);
+    part->entries = buffer_init(DOCUMENT_SIZE_MAX);
+    part->document =
+        buffer_init(part->archive != NULL ? BACKUP_ARCHIVE_PIECE_MAX : DOCUMENT_SIZE_MAX);
     (void)buffer_reserve(&part->document, ENTRIES_BYTES * 3 / 2);
     if (part->archive != NULL)
         return part;

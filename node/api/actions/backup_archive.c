@@ -153,7 +153,7 @@ struct backup_archive *backup_archive_new(const struct config *config, const str
     memcpy(archive->data, config->data, sizeof(archive->data));
     archive->pool = *pool;
     archive->time_s = wall_seconds(now);
-    buffer_init(&archive->content, BACKUP_ARCHIVE_PIECE_MAX / 4 * 3);
+    archive->content = buffer_init(BACKUP_ARCHIVE_PIECE_MAX / 4 * 3);
     config_write_setup(config, &archive->content);
     return archive;
 }

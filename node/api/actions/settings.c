@@ -137,7 +137,7 @@ static void describe(const struct operation *operation, char what[ACCESS_WHAT_SI
 {
     const struct settings_change *change = ((struct settings_turn *)operation->task.files)->change;
     struct what_writer writer;
-    buffer_init_fixed(&writer.out, what, ACCESS_WHAT_SIZE - 1);
+    writer.out = buffer_init_fixed(what, ACCESS_WHAT_SIZE - 1);
     write_format(&writer.out, "mode=%s", operation->values[0].text);
     if (change != NULL && change->fresh.data[0] != '\0') {
         writer.config = &change->fresh;

@@ -78,11 +78,10 @@ static void fill_configuration(const struct settings_view *view, const struct ch
                                struct settings_daemon_row *row)
 {
     char word[LOCAL_WORD_SIZE];
-    struct buffer out;
     local_coin_word(chain, word);
     snprintf(row->file, sizeof(row->file), "~/.%s/%s.conf", word, word);
     row->problem = view->files->login_problem.text;
-    buffer_init_fixed(&out, row->configuration, sizeof(row->configuration) - 1);
+    struct buffer out = buffer_init_fixed(row->configuration, sizeof(row->configuration) - 1);
     if (!error_is_set(&view->files->login_problem))
         own_login_write_conf(&view->files->login, chain, view->config->proxy, &out);
 }

@@ -175,7 +175,7 @@ bool backup_copy(const char *folder, struct backup_file *file, int to, struct er
 
 bool backup_read(const char *folder, const char *name, struct buffer *out, struct error *error)
 {
-    buffer_init(out, backup_is_part(name) ? BACKUP_ARCHIVE_PIECE_MAX : BACKUP_SMALL_MAX);
+    *out = buffer_init(backup_is_part(name) ? BACKUP_ARCHIVE_PIECE_MAX : BACKUP_SMALL_MAX);
     int file = backup_open(folder, name, error);
     if (file < 0)
         return false;

@@ -209,8 +209,7 @@ static bool write_lines(const char *data, const struct backup_files *files, stru
 static bool write_journal(const struct replacement *replacement, struct error *error)
 {
     const char *data = replacement->data;
-    struct buffer journal;
-    buffer_init(&journal, BACKUP_SMALL_MAX);
+    struct buffer journal = buffer_init(BACKUP_SMALL_MAX);
     bool is_written = write_lines(data, &replacement->added, &journal, error) &&
                       write_lines(data, &replacement->removed, &journal, error) &&
                       backup_write(data, BACKUP_JOURNAL, &journal, error);

@@ -139,8 +139,7 @@ static void keep_proxy(struct fitting *fitting)
 static bool write_setup(const char *folder, const char *name, const struct config *setup,
                         struct error *error)
 {
-    struct buffer text;
-    buffer_init(&text, LIMIT_CONFIG_FILE_SIZE);
+    struct buffer text = buffer_init(LIMIT_CONFIG_FILE_SIZE);
     write_text(&text, BACKUP_OVERRIDES_DUE "\n");
     config_setup_write(setup, folder, &text);
     bool is_written = backup_write(folder, name, &text, error);
@@ -259,14 +258,13 @@ static void note_overridden(void *context, const char *key)
 static void fit_daemon(struct fitting *fitting)
 {
     char shown[200];
-    struct buffer text;
     struct error ignored;
     if (fitting->fresh.daemon.urls.count == 0 && fitting->fresh.setup &&
         !config_setup_needs_no_daemon(&fitting->fresh)) {
         (void)config_setup_set(&fitting->setup, "daemon", LOCAL_DAEMON, &ignored);
         config_copy_key(&fitting->fresh, &fitting->setup, "daemon");
     }
-    buffer_init_fixed(&text, shown, sizeof(shown));
+    struct buffer text = buffer_init_fixed(shown, sizeof(shown));
     config_row_write(config_row_find("daemon"), &fitting->fresh, &text);
     if (text.size > 0)
         error_append(fitting->note,

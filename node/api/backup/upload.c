@@ -130,7 +130,6 @@ static bool renew_document(const struct backup_upload *upload, const struct back
 {
     char path[BACKUP_PATH_SIZE];
     struct backup_files files = {.count = 0};
-    struct buffer text;
     backup_files_add(&files, BACKUP_STORE);
     for (size_t i = 0; i < before->count; i++) {
         const char *name = before->items[i].name;
@@ -144,7 +143,7 @@ static bool renew_document(const struct backup_upload *upload, const struct back
     bool is_good = true;
     for (size_t i = 0; is_good && i < files.count; i++)
         is_good = backup_measure(upload->folder, &files.items[i], error);
-    buffer_init(&text, BACKUP_SMALL_MAX);
+    struct buffer text = buffer_init(BACKUP_SMALL_MAX);
     backup_files_write(upload->folder, pool, STORE_SCHEMA, &files, &text);
     is_good = is_good && backup_write(upload->folder, BACKUP_DOCUMENT, &text, error);
     buffer_clear(&text);
@@ -193,9 +192,8 @@ bool backup_upload_check(struct backup_upload *upload, struct error *note, struc
 static bool write_client(const struct backup_upload *upload, const struct api_identity *who,
                          struct error *error)
 {
-    struct buffer text;
     struct json_writer writer;
-    buffer_init(&text, BACKUP_SMALL_MAX);
+    struct buffer text = buffer_init(BACKUP_SMALL_MAX);
     json_writer_init(&writer, &text);
     json_begin_object(&writer, NULL);
     json_write_text(&writer, "name", who->name);

@@ -275,15 +275,14 @@ static void put_evidence(const struct document_sources *sources, struct document
     struct breakdown_request *request = begin_request(sources, call);
     const struct breakdown *whole = make_whole(sources, call, request);
     uint8_t bytes[SHARE_SIZE_MAX];
-    struct buffer share, pool_file;
     struct share_view view;
-    buffer_init_fixed(&share, bytes, sizeof(bytes));
+    struct buffer share = buffer_init_fixed(bytes, sizeof(bytes));
     if (whole == NULL || !sharechain_share(sources->sharechain, &whole->share, &view) ||
         !document_found(call, sharechain_share_bytes(sources->sharechain, &whole->share, &share))) {
         refuse(sources, call, request);
         return;
     }
-    buffer_init(&pool_file, POOL_TEXT_MAX);
+    struct buffer pool_file = buffer_init(POOL_TEXT_MAX);
     pool_write_text(sources->pool, &pool_file);
     write_u8(&pool_file, '\0');
     struct breakdown_page page = make_page(call, request, whole);

@@ -32,8 +32,7 @@ static void put_values(struct sink *sink, const void *parent)
     const struct config_row *row;
     (void)parent;
     for (size_t i = 0; (row = config_row(i)) != NULL; i++) {
-        struct buffer text;
-        buffer_init(&text, CONFIG_LIST_MAX * (CONFIG_TEXT_SIZE + 2) + 1);
+        struct buffer text = buffer_init(CONFIG_LIST_MAX * (CONFIG_TEXT_SIZE + 2) + 1);
         if (row->offset == offsetof(struct config, borrow)) // clients expect 0 or 1, never auto
             write_text(&text, config_borrows(sources->config) ? "1" : "0");
         else

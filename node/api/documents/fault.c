@@ -28,11 +28,10 @@ static void clear_collection(void *state)
 static void collect_part(const struct document_sources *sources, struct fault_facts *collection)
 {
     struct document_call call = {0};
-    struct buffer text;
     document_call_init(&call, parts[collection->parts_done], API_VIEWER);
     if (call.document == &workers_document)
         (void)document_set(&call, "limit", "20", 2);
-    buffer_init(&text, DOCUMENT_SIZE_MAX);
+    struct buffer text = buffer_init(DOCUMENT_SIZE_MAX);
     if (document_attempt(sources, &call, &collection->progress, &text) == FOUND_YES)
         write_format(&collection->facts, "\"%s\":%.*s,", call.document->route.name, (int)text.size,
                      (const char *)text.data);
@@ -79,10 +78,10 @@ static void put_report(const struct document_sources *sources, struct document_c
                        struct sink *sink)
 {
     struct fault_facts *collection = document_state(call, sizeof(*collection), clear_collection);
-    struct buffer *facts = &collection->facts, text;
+    struct buffer *facts = &collection->facts;
     struct json_writer writer;
     if (facts->size == 0) {
-        buffer_init(facts, DOCUMENT_SIZE_MAX);
+        *facts = buffer_init(DOCUMENT_SIZE_MAX);
         write_text(facts, "{");
     }
     if (!document_stepped(call, collection->parts_done == sizeof(parts) / sizeof(parts[0]))) {
@@ -98,7 +97,7 @@ static void put_report(const struct document_sources *sources, struct document_c
                  (unsigned)sources->pool->version);
     view_write_warnings(sources->view, facts);
     write_text(facts, "}");
-    buffer_init(&text, DOCUMENT_SIZE_MAX);
+    struct buffer text = buffer_init(DOCUMENT_SIZE_MAX);
     fault_report_write(sources->config, facts, view_recording(sources->view),
                        view_now(sources->view), &text);
     put_and_clear(sink, &text);
@@ -116,9 +115,8 @@ const struct document fault_document = {
 static void put_recording(const struct document_sources *sources, struct document_call *call,
                           struct sink *sink)
 {
-    struct buffer text;
     (void)call;
-    buffer_init(&text, DOCUMENT_SIZE_MAX);
+    struct buffer text = buffer_init(DOCUMENT_SIZE_MAX);
     write_text(&text, "PRIVATE: do not publish this file. It links your payout address and shares "
                       "to your devices.\nThe fault report has a version without these.\n\n");
     conversation_write(view_recording(sources->view), view_now(sources->view), NULL, &text);

@@ -83,8 +83,7 @@ static bool add_own_seed(const struct view_discovery *own, const struct document
 
 static void add_pool(const struct document_sources *sources, struct invitation *invitation)
 {
-    struct buffer canonical;
-    buffer_init_fixed(&canonical, invitation->pool, sizeof(invitation->pool));
+    struct buffer canonical = buffer_init_fixed(invitation->pool, sizeof(invitation->pool));
     pool_write_canonical(sources->pool, &canonical);
     invitation->pool_size = canonical.size;
     memcpy(invitation->secret, sources->config->secret, sizeof(invitation->secret));

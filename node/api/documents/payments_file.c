@@ -425,7 +425,7 @@ static bool begin_pass(const struct document_sources *sources, struct document_c
                        struct file_pass *pass)
 {
     struct payment_csv *file = &pass->file;
-    buffer_init(&pass->kept, SIZE_MAX);
+    pass->kept = buffer_init(SIZE_MAX);
     file->csv.zone = &pass->payments.period.zone;
     payment_csv_set_format(file, document_value(call, "format")->text);
     for (enum coin coin = COIN_OWN; coin < COINS_RECORDED_MAX; coin++)

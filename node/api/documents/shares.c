@@ -329,8 +329,7 @@ static void put_share(const struct document_sources *sources, struct document_ca
     page.difficulty = target_to_difficulty(&reached, pow_algorithm(sources->pool->chain->pow));
 
     uint8_t bytes[SHARE_SIZE_MAX];
-    struct buffer raw;
-    buffer_init_fixed(&raw, bytes, sizeof(bytes));
+    struct buffer raw = buffer_init_fixed(bytes, sizeof(bytes));
     if (document_found(call, sharechain_share_bytes(sources->sharechain, &id, &raw)))
         page.raw = (struct column_bytes){raw.data, raw.size};
     SINK_PUT(sink, &page);

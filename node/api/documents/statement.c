@@ -255,7 +255,7 @@ static bool run_stage(const struct document_sources *sources, struct document_ca
 {
     switch (statement->stage) {
     case UNBEGUN:
-        buffer_init(&statement->text, DOCUMENT_SIZE_MAX);
+        statement->text = buffer_init(DOCUMENT_SIZE_MAX);
         if (!document_script(sources, call, "address", &statement->script) ||
             !read_method(call, statement) || !read_days(sources, call, statement))
             return false;

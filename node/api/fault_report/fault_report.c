@@ -210,7 +210,6 @@ static void write_setting(struct labels *labels, const struct config_row *row, c
 
 static void write_head(struct labels *labels, const struct config *config)
 {
-    struct buffer value;
     struct utsname system = {0};
     const struct config_row *row;
     (void)uname(&system);
@@ -224,7 +223,7 @@ static void write_head(struct labels *labels, const struct config *config)
         system.release, system.machine, net_cores_granted(""),
         sysconf(_SC_PHYS_PAGES) / (1048576 / sysconf(_SC_PAGESIZE)));
     for (size_t i = 0; (row = config_row(i)) != NULL; i++) {
-        buffer_init(&value, sizeof(*config));
+        struct buffer value = buffer_init(sizeof(*config));
         if (row->kind == CONFIG_PATH) // in the form in which error messages quote it
             config_row_write(row, config, &value);
         else

@@ -66,7 +66,7 @@ struct api_events *api_events_new(size_t history_max, size_t bytes_max, api_even
     events->sent = sent;
     events->context = context;
     events->first_number = events->next_number = now.wall.ms > 1 ? (uint64_t)now.wall.ms : 2;
-    buffer_init(&events->text, HTTP_MESSAGE_SIZE_MAX);
+    events->text = buffer_init(HTTP_MESSAGE_SIZE_MAX);
     return events;
 }
 
@@ -237,9 +237,8 @@ uint64_t api_events_last_number(const struct api_events *events)
 static struct http_message *missed_new(uint64_t number, const char *cause, struct now now)
 {
     char bytes[128];
-    struct buffer text;
     struct json_writer writer;
-    buffer_init_fixed(&text, bytes, sizeof(bytes));
+    struct buffer text = buffer_init_fixed(bytes, sizeof(bytes));
     json_writer_init(&writer, &text);
     begin_event(&writer, API_EVENT_MISSED,
                 &(struct event_head){.number = number, .at_ms = now.wall.ms});

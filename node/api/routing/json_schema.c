@@ -307,8 +307,7 @@ void json_schema_write_components(struct json_schema *out)
 {
     // Components refer to further ones. A first pass, into a buffer without room, finds them all.
     struct json_writer *writer = out->writer, discarded;
-    struct buffer nowhere;
-    buffer_init(&nowhere, 0);
+    struct buffer nowhere = buffer_init(0);
     json_writer_init(&discarded, &nowhere);
     out->writer = &discarded;
     for (size_t i = 0; i < out->count; i++)

@@ -78,8 +78,7 @@ static bool refuse(const struct api_parameter *parameter, const char *text, size
     for (size_t i = 0; i < shown; i++)
         given[i] = (char)(text[i] >= 0x20 && text[i] < 0x7f ? text[i] : '?');
     given[shown] = '\0';
-    struct buffer out;
-    buffer_init(&out, ERROR_TEXT_SIZE);
+    struct buffer out = buffer_init(ERROR_TEXT_SIZE);
     describe(parameter, &out);
     error_set(detail, "\"%s\" is \"%s%s\", but must be %.*s", parameter->name, given,
               shown < size ? "..." : "", (int)out.size, (const char *)out.data);

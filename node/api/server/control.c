@@ -137,8 +137,7 @@ static void on_answer(struct access_task *task)
 // False if the document needs another attempt; the request then stays at the start of the input.
 static bool answer_document(struct control_client *client)
 {
-    struct buffer out;
-    buffer_init(&out, DOCUMENT_SIZE_MAX);
+    struct buffer out = buffer_init(DOCUMENT_SIZE_MAX);
     bool is_answered =
         control_documents_answer(client->control->actions->sources, client->input.data,
                                  line_size(client), &client->wait.progress, &out) != FOUND_LATER;
@@ -162,8 +161,7 @@ static bool repeat_document(void *context)
 static void refuse_document(void *context, const struct api_problem *problem)
 {
     struct control_client *client = context;
-    struct buffer out;
-    buffer_init(&out, DOCUMENT_SIZE_MAX);
+    struct buffer out = buffer_init(DOCUMENT_SIZE_MAX);
     document_progress_clear(&client->wait.progress);
     api_problem_write(problem->detail.text, &out);
     remove_line(client);
@@ -279,7 +277,7 @@ static void on_accepted(void *context, struct net_connection *connection)
     control->last_number++;
     client->number = control->last_number;
     client->connection = connection;
-    buffer_init(&client->input, INPUT_SIZE_MAX);
+    client->input = buffer_init(INPUT_SIZE_MAX);
     client->idle = net_timer_new(control->actions->core->loop, on_idle, client);
     if (control->clients_count >= CONNECTIONS_MAX)
         client_drop(TAILQ_LAST(&control->clients, control_clients));

@@ -171,7 +171,7 @@ void web_changes_answer(void *context, const struct api_call *call, struct http_
     request->now_s = wall_seconds(call->now.wall);
     web_changes_mark(changes->dashboard, call, "tokens", request->marks[0]);
     web_changes_mark(changes->dashboard, call, "audit", request->marks[1]);
-    buffer_init(&request->text, DOCUMENT_SIZE_MAX);
+    request->text = buffer_init(DOCUMENT_SIZE_MAX);
     json_writer_init(&writer, &request->text);
     json_begin_object(&writer, NULL);
     write_session_mark(changes, &call->identity, &writer);

@@ -31,9 +31,8 @@ static void request_free(struct held_request *request)
 // False if the request must keep waiting.
 static bool answer_late(struct held_request *request, const struct api_problem *problem)
 {
-    struct buffer text;
     struct http_reply reply = request->reply;
-    buffer_init(&text, DOCUMENT_SIZE_MAX);
+    struct buffer text = buffer_init(DOCUMENT_SIZE_MAX);
     reply.text = &text;
     if (problem != NULL)
         api_problem_reply(problem, &reply);

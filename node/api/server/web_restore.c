@@ -180,9 +180,8 @@ static void write_reply(const struct web_restore *restore, struct http_reply *re
 
 static void answer_later(const struct web_restore *restore, uint64_t ticket)
 {
-    struct buffer text;
     struct http_reply reply;
-    buffer_init(&text, REPLY_SIZE_MAX);
+    struct buffer text = buffer_init(REPLY_SIZE_MAX);
     http_reply_init(&reply, &text);
     write_reply(restore, &reply);
     http_server_answer(restore->options.http, ticket, &reply);

@@ -55,9 +55,8 @@ void web_server_answer(const struct node_dashboard *dashboard, uint64_t ticket,
 {
     if (dashboard->server == NULL)
         return;
-    struct buffer text;
     struct http_reply reply;
-    buffer_init(&text, DOCUMENT_SIZE_MAX);
+    struct buffer text = buffer_init(DOCUMENT_SIZE_MAX);
     http_reply_init(&reply, &text);
     begin_api_reply(&reply);
     fill(context, &reply);

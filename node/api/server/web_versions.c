@@ -108,7 +108,7 @@ void web_versions_add(struct web_versions *versions, const struct document_call 
         version = memory_new(1, sizeof(*version) + values_size(document));
         memcpy(version->name, reply->version, sizeof(version->name));
         version->body = http_body_ref(reply->body);
-        buffer_init(&version->patch.text, DOCUMENT_SIZE_MAX);
+        version->patch.text = buffer_init(DOCUMENT_SIZE_MAX);
         version->document = document;
         version->role = call->role;
         memcpy(version->values, call->values, values_size(document));
@@ -145,7 +145,7 @@ static void write_patch(struct web_version *version, const struct http_reply *re
     struct json *before = parse(version->body), *after = parse(reply->body);
     memcpy(patch->version, reply->version, sizeof(patch->version));
     buffer_clear(&patch->text);
-    buffer_init(&patch->text, DOCUMENT_SIZE_MAX);
+    patch->text = buffer_init(DOCUMENT_SIZE_MAX);
     if (before != NULL && after != NULL)
         patch->has_words = json_patch_write(&patch->text, json_root(before), json_root(after));
     json_free(before);

@@ -6,8 +6,7 @@
 
 static struct http_body *make_part(const struct web_workers *workers, struct metrics_place *place)
 {
-    struct buffer text;
-    buffer_init(&text, METRICS_WORKERS_SIZE_MAX);
+    struct buffer text = buffer_init(METRICS_WORKERS_SIZE_MAX);
     metrics_write_workers(workers->sources, place, &text);
     struct http_body *body = http_body_new_part(text.data, text.size);
     buffer_clear(&text);

@@ -249,8 +249,7 @@ static bool fail_daemon(struct settings_change *change, const struct trial_daemo
 static void write_answered(struct settings_change *change, const struct chain_params *chain,
                            const struct pool_daemon_state *state)
 {
-    struct buffer out;
-    buffer_init_fixed(&out, change->result, sizeof(change->result) - 1);
+    struct buffer out = buffer_init_fixed(change->result, sizeof(change->result) - 1);
     write_format(&out, "The full node answers, on the chain %s at block %" PRId64 ".", chain->name,
                  state->height);
     if (state->is_syncing)

@@ -26,8 +26,7 @@ struct pool_wish {
 static void write_value(const struct pool *pool, char out[INVITATION_TEXT_SIZE])
 {
     struct invitation invitation = {.pool_size = 0};
-    struct buffer canonical;
-    buffer_init_fixed(&canonical, invitation.pool, sizeof(invitation.pool));
+    struct buffer canonical = buffer_init_fixed(invitation.pool, sizeof(invitation.pool));
     pool_write_canonical(pool, &canonical);
     invitation.pool_size = canonical.size;
     if (pool_is_built_in(pool) || !invitation_encode(&invitation, out))

@@ -16,8 +16,7 @@ bool settings_proxy_is_set(const struct settings_change *change)
 static bool is_as_shown(const struct settings_change *change, const char *text)
 {
     char shown[CONFIG_TEXT_SIZE] = "";
-    struct buffer out;
-    buffer_init_fixed(&out, shown, sizeof(shown) - 1);
+    struct buffer out = buffer_init_fixed(shown, sizeof(shown) - 1);
     config_row_write(config_row_find("proxy"), &change->before, &out);
     return strcmp(shown, text) == 0;
 }

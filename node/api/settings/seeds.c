@@ -19,8 +19,8 @@ static void describe(struct settings_change *change, const struct trial_seeds *t
                      bool has_answer)
 {
     char *end = change->result + strlen(change->result);
-    struct buffer out;
-    buffer_init_fixed(&out, end, sizeof(change->result) - (size_t)(end - change->result) - 1);
+    struct buffer out =
+        buffer_init_fixed(end, sizeof(change->result) - (size_t)(end - change->result) - 1);
     write_text(&out, end == change->result ? "" : " ");
     for (size_t i = 0; i < trial->seeds->count; i++) {
         const char *seed = trial->seeds->items[i];

@@ -216,8 +216,7 @@ bool settings_set_list(struct settings_change *change, const char *member, const
                        const struct config_list *list)
 {
     char text[CONFIG_LIST_MAX * (CONFIG_TEXT_SIZE + 1)];
-    struct buffer out;
-    buffer_init_fixed(&out, text, sizeof(text));
+    struct buffer out = buffer_init_fixed(text, sizeof(text));
     for (size_t i = 0; i < list->count; i++)
         write_format(&out, "%s%s", i == 0 ? "" : ",", list->items[i]);
     write_u8(&out, '\0');
@@ -234,8 +233,7 @@ bool settings_read_certificate(struct settings_change *change)
 static bool prepare(struct settings_change *change, const char *path, const struct config *setup)
 {
     struct error error = {.text = "the settings are too large"};
-    struct buffer text;
-    buffer_init(&text, LIMIT_CONFIG_FILE_SIZE);
+    struct buffer text = buffer_init(LIMIT_CONFIG_FILE_SIZE);
     config_setup_write(setup, change->running.data, &text);
     bool is_written = !text.failed && private_file_prepare(path, text.data, text.size, &error);
     secret_clear(&text);
@@ -255,8 +253,7 @@ bool settings_rewrite(const char *data, void (*edit)(void *context, struct confi
 {
     char path[CONFIG_PATH_SIZE];
     struct config *setup = memory_new(1, sizeof(*setup));
-    struct buffer text;
-    buffer_init(&text, LIMIT_CONFIG_FILE_SIZE);
+    struct buffer text = buffer_init(LIMIT_CONFIG_FILE_SIZE);
     snprintf(path, sizeof(path), "%s/" CONFIG_SETUP_FILE, data);
     bool is_good = config_setup_read(path, setup, error);
     if (is_good) {
@@ -438,7 +435,7 @@ struct settings_change *settings_change_new(const struct settings_card *const *c
     struct settings_change *change = memory_new(1, sizeof(*change));
     change->cards = cards;
     change->cards_count = count;
-    buffer_init(&change->request_text, request.size);
+    change->request_text = buffer_init(request.size);
     write_bytes(&change->request_text, request.at, request.size);
     change->request = json_parse((const char *)change->request_text.data, request.size, TOKENS_MAX);
     return change;

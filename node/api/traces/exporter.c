@@ -217,7 +217,7 @@ static void write_request(const struct exporter *exporter, const struct trace *t
         // Read the clock itself: the loop's cached time is from the start of its turn.
         .unix_offset_ns = (uint64_t)net_wall_clock(NULL).ms * 1000000 - net_clock_ns(),
     };
-    buffer_init(out, OTLP_REQUEST_SIZE_MAX);
+    *out = buffer_init(OTLP_REQUEST_SIZE_MAX);
     otlp_write_request(trace, &origin, out);
 }
 

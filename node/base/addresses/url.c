@@ -124,8 +124,7 @@ bool url_set_scheme(char *text, size_t size, const char *scheme)
         return false;
     memmove(text + before, remainder.at, remainder.size);
     memset(text + before + remainder.size, 0, size - before - remainder.size);
-    struct buffer start;
-    buffer_init_fixed(&start, text, before);
+    struct buffer start = buffer_init_fixed(text, before);
     write_text(&start, scheme);
     write_text(&start, "://");
     return true;

@@ -340,8 +340,7 @@ void codec_end(struct codec *nested)
         return;
     // Overwrites the size 0 that codec_begin wrote.
     size_t size = nested->out->size - nested->start;
-    struct buffer head;
-    buffer_init_fixed(&head, nested->out->data + nested->start - 4, 4);
+    struct buffer head = buffer_init_fixed(nested->out->data + nested->start - 4, 4);
     write_u32(&head, (uint32_t)size);
     nested->out->failed = size > UINT32_MAX;
 }

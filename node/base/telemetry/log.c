@@ -108,8 +108,7 @@ static void format_time(struct wall_time time, char *out, size_t capacity)
     time_t seconds = (time_t)(ms / 1000);
     struct tm parts = {.tm_mday = 1, .tm_year = 70};
     gmtime_r(&seconds, &parts); // leaves 1970-01-01 for a time outside the calendar
-    struct buffer text;
-    buffer_init_fixed(&text, out, capacity);
+    struct buffer text = buffer_init_fixed(out, capacity);
     write_format(&text, "%04d-%02d-%02dT%02d:%02d:%02d.%03dZ", parts.tm_year + 1900,
                  parts.tm_mon + 1, parts.tm_mday, parts.tm_hour, parts.tm_min, parts.tm_sec,
                  (int)(ms % 1000));
@@ -222,11 +221,10 @@ static void keep_warning(struct log *log, const char *part, const char *event,
                          struct log_fields fields)
 {
     struct warning warning = {.at = log->clock(log->context)};
-    struct buffer line;
     struct json_writer writer;
     size_t i = 0;
     snprintf(warning.event, sizeof warning.event, "%s: %s", part, event);
-    buffer_init_fixed(&line, warning.line, sizeof warning.line);
+    struct buffer line = buffer_init_fixed(warning.line, sizeof warning.line);
     json_writer_init(&writer, &line);
     json_write_text(&writer, "event", warning.event);
     write_fields(LOG_FORM_JSON, &writer, fields, &(bool){false});
@@ -261,10 +259,9 @@ void log_write(struct log *log, enum log_level level, const char *part, const ch
     if (!log_wants(log, level))
         return;
     char text[LINE_SIZE_MAX];
-    struct buffer line;
     struct json_writer writer;
     bool lost = false;
-    buffer_init_fixed(&line, text, sizeof text);
+    struct buffer line = buffer_init_fixed(text, sizeof text);
     json_writer_init(&writer, &line);
     write_head(log, &writer, level, part, event);
     write_fields(log->form, &writer, fields, &lost);

@@ -60,7 +60,7 @@ static void add_column(struct text_table *table, const char *heading, size_t siz
 struct text_table *text_table_new(const char *columns)
 {
     struct text_table *table = memory_new(1, sizeof(*table));
-    buffer_init(&table->texts, TABLE_SIZE_MAX);
+    table->texts = buffer_init(TABLE_SIZE_MAX);
     for (;;) {
         size_t size = strcspn(columns, "|");
         add_column(table, columns, size);

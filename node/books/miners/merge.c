@@ -11,8 +11,7 @@ static const struct merge_place mined_here = {.kind = RECORD_MINED_HERE};
 static bool has_mined(struct pool_merge *merge, struct bytes_view script)
 {
     uint8_t mark = MINED_AS_GUEST;
-    struct buffer value;
-    buffer_init_fixed(&value, &mark, 1);
+    struct buffer value = buffer_init_fixed(&mark, 1);
     return pool_merge_get(merge, mined_here, script, &value) != FOUND_NO && mark != MINED_NOTHING;
 }
 
@@ -113,13 +112,12 @@ static bool merge_day(void *context, struct bytes_view key, struct bytes_view va
     const struct days_merge *days = context;
     struct work_list more = {0}, day = {0};
     struct work_key place;
-    struct buffer record;
     uint64_t mark = 0;
     if (days->coin.from != COIN_OWN || !work_key_decode(key, &place))
         work_list_decode(&more, value);
     else if (work_days_read(days->earlier, &place.payout, place.day, &more) == FOUND_LATER)
         days->merge->result = POOL_MERGE_READ_FAILED;
-    buffer_init(&record, SIZE_MAX);
+    struct buffer record = buffer_init(SIZE_MAX);
     if (pool_merge_get(days->merge, days_of(days->coin.to), key, &record) == FOUND_YES) {
         work_list_decode(&day, buffer_view(&record));
         mark = work_list_decode_mark(buffer_view(&record));
@@ -142,8 +140,7 @@ static bool merge_day(void *context, struct bytes_view key, struct bytes_view va
 static bool merge_remainder(void *context, struct bytes_view key, struct bytes_view value)
 {
     const struct days_merge *days = context;
-    struct buffer record;
-    buffer_init(&record, SIZE_MAX);
+    struct buffer record = buffer_init(SIZE_MAX);
     if (pool_merge_get_earlier(days->merge, days_of(COIN_OWN), key, &record) == FOUND_NO)
         merge_day(context, key, value);
     buffer_clear(&record);
@@ -156,8 +153,7 @@ static bool begin_adding(struct pool_merge *merge)
     const struct merge_place marks = {.kind = RECORD_WORK_ADDED};
     const struct hash256 *id = &merge->from_pool->id;
     const struct bytes_view key = {id->bytes, sizeof(id->bytes)};
-    struct buffer value;
-    buffer_init(&value, 0);
+    struct buffer value = buffer_init(0);
     if (hash_equal(id, &merge->to_pool->id) ||
         pool_merge_get(merge, marks, key, &value) != FOUND_NO)
         return false;

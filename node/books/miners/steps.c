@@ -100,7 +100,6 @@ void steps_add(struct steps **list, uint32_t number, struct bucket more)
     size_t size = walk.codec.in.left, at = 0;
     uint32_t before = number;
     uint8_t bytes[2 * STEP_SIZE_MAX];
-    struct buffer out;
     bool has_next;
     if ((more.accepted + more.rejected == 0 && more.work <= 0) || size + sizeof(bytes) > UINT16_MAX)
         return;
@@ -110,7 +109,7 @@ void steps_add(struct steps **list, uint32_t number, struct bucket more)
     }
     if (has_next && walk.number == number)
         bucket_add(&more, walk.bucket);
-    buffer_init_fixed(&out, bytes, sizeof(bytes));
+    struct buffer out = buffer_init_fixed(bytes, sizeof(bytes));
     write_step(&out, before - number, more);
     if (has_next && walk.number < number)
         write_step(&out, number - walk.number, walk.bucket);

@@ -32,8 +32,7 @@ struct stored_key stored_key_of(const struct script *payout, const char *name)
 static struct bytes_view key_of(const struct stored_key *owner, int64_t quarter,
                                 struct chart_key *key)
 {
-    struct buffer out;
-    buffer_init_fixed(&out, key->bytes, sizeof(key->bytes));
+    struct buffer out = buffer_init_fixed(key->bytes, sizeof(key->bytes));
     write_u32_be(&out, (uint32_t)quarter);
     write_bytes(&out, owner->bytes, owner->size);
     key->size = out.size;
@@ -73,8 +72,7 @@ static void decode_quarter(struct bytes_view value, struct chart_quarter *quarte
 static void put_quarter(struct store *store, struct bytes_view key, struct chart_quarter *quarter)
 {
     uint8_t bytes[VALUE_SIZE];
-    struct buffer value;
-    buffer_init_fixed(&value, bytes, sizeof(bytes));
+    struct buffer value = buffer_init_fixed(bytes, sizeof(bytes));
     struct codec codec = codec_writer(CODEC_PACKED, &value);
     codec_version(&codec, VERSION);
     for (size_t i = 0; i < QUARTER_STEPS; i++) {
@@ -89,10 +87,9 @@ static bool read_quarter(struct store *store, struct bytes_view key, const struc
                          int64_t number, struct chart_quarter *quarter)
 {
     uint8_t bytes[VALUE_SIZE];
-    struct buffer value;
     memset(quarter, 0, sizeof(*quarter));
     steps_read(list, number * QUARTER_STEPS, quarter->steps, QUARTER_STEPS);
-    buffer_init_fixed(&value, bytes, sizeof(bytes));
+    struct buffer value = buffer_init_fixed(bytes, sizeof(bytes));
     enum found found = record_get(store, RECORD_WORKER_CHART, key, &value);
     if (found == FOUND_YES)
         decode_quarter(buffer_view(&value), quarter);
@@ -129,8 +126,7 @@ static bool read_rings(struct store *store, const struct chart_query *query, str
 {
     const struct bytes_view key = {query->owner.bytes, query->owner.size};
     uint8_t bytes[VALUE_SIZE];
-    struct buffer value;
-    buffer_init_fixed(&value, bytes, sizeof(bytes));
+    struct buffer value = buffer_init_fixed(bytes, sizeof(bytes));
     enum found found = record_get(store, RECORD_WORKER_HISTORY, key, &value);
     struct codec codec = codec_reader(CODEC_PACKED, bytes, value.size);
     if (found != FOUND_YES || !codec_version(&codec, RINGS_VERSION))

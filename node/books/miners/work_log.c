@@ -121,7 +121,7 @@ void work_log_init(struct work_log *log, const struct env *env, struct store *st
     env_random_bytes(env, &random, sizeof(random));
     *log = (struct work_log){.store = store};
     log->first = log->next = LENGTH_MAX + random / 2;
-    buffer_init(&log->page, SIZE_MAX);
+    log->page = buffer_init(SIZE_MAX);
 }
 
 void work_log_clear(struct work_log *log)
@@ -186,8 +186,7 @@ void work_log_append(struct work_log *log, const struct logged_row *row)
 
 static struct bytes_view key_of(uint64_t number, uint8_t bytes[sizeof(uint64_t)])
 {
-    struct buffer key;
-    buffer_init_fixed(&key, bytes, sizeof(uint64_t));
+    struct buffer key = buffer_init_fixed(bytes, sizeof(uint64_t));
     write_u64_be(&key, number);
     return buffer_view(&key);
 }
@@ -215,11 +214,10 @@ bool work_log_is_included(struct work_log *log, uint64_t mark)
 void work_log_put_open_period(struct work_log *log, uint32_t period)
 {
     uint8_t bytes[sizeof(period)];
-    struct buffer value;
     if (period == log->open_period)
         return;
     log->open_period = period;
-    buffer_init_fixed(&value, bytes, sizeof(bytes));
+    struct buffer value = buffer_init_fixed(bytes, sizeof(bytes));
     write_u32(&value, period);
     record_put(log->store, RECORD_WORK_LOG, RECORD_NO_KEY, buffer_view(&value));
 }

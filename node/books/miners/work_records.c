@@ -29,8 +29,7 @@ struct work_records {
 struct day_key work_key_encode(const struct script *payout, int64_t day)
 {
     struct day_key key;
-    struct buffer out;
-    buffer_init_fixed(&out, key.bytes, sizeof(key.bytes));
+    struct buffer out = buffer_init_fixed(key.bytes, sizeof(key.bytes));
     write_u32_be(&out, (uint32_t)day);
     write_bytes(&out, payout->bytes, payout->size);
     key.size = out.size;
@@ -73,8 +72,7 @@ static void remainder_free(struct work_remainder *remainder)
 
 static bool read_mark(const struct work_records *records, struct bytes_view key, uint64_t *mark)
 {
-    struct buffer value;
-    buffer_init(&value, VALUE_SIZE_MAX);
+    struct buffer value = buffer_init(VALUE_SIZE_MAX);
     enum found found = record_get(records->store, RECORD_WORK_DAY, key, &value);
     *mark = found == FOUND_YES ? work_list_decode_mark(buffer_view(&value)) : 0;
     buffer_clear(&value);
@@ -147,7 +145,7 @@ static MUST_USE enum found read_record(struct work_records *records, const struc
     enum found found = FOUND_YES;
     if (part.after == NULL || !is_copied(records, key)) {
         drop_copy(records);
-        buffer_init(&records->copy, VALUE_SIZE_MAX);
+        records->copy = buffer_init(VALUE_SIZE_MAX);
         records->copied = *key;
         found = record_get(records->store, RECORD_WORK_DAY, day_key_view(key), &records->copy);
     }
@@ -189,8 +187,7 @@ void work_records_add(struct work_records *records, const struct work_key *day,
 static size_t put_day(struct work_records *records, const struct work_remainder *remainder,
                       struct bytes_view stored)
 {
-    struct buffer value;
-    buffer_init(&value, VALUE_SIZE_MAX);
+    struct buffer value = buffer_init(VALUE_SIZE_MAX);
     work_list_encode(&remainder->work, stored, remainder->mark, &value);
     size_t size = value.size;
     if (is_copied(records, &remainder->key))
@@ -212,8 +209,7 @@ bool work_records_settle(struct work_records *records)
     for (size_t done = 0;
          done < SETTLED_AT_ONCE && (remainder = map_next(records->remainders, &cursor)) != NULL;
          done += RECORD_WEIGHT) {
-        struct buffer day;
-        buffer_init(&day, VALUE_SIZE_MAX);
+        struct buffer day = buffer_init(VALUE_SIZE_MAX);
         if (record_get(records->store, RECORD_WORK_DAY, day_key_view(&remainder->key), &day) ==
             FOUND_LATER) {
             is_read = false;

@@ -7,8 +7,7 @@
 enum found work_restored_find(struct store *store, struct work_restore *restore)
 {
     uint8_t bytes[sizeof(uint64_t) + sizeof(uint32_t)];
-    struct buffer value;
-    buffer_init_fixed(&value, bytes, sizeof(bytes));
+    struct buffer value = buffer_init_fixed(bytes, sizeof(bytes));
     enum found found = record_get(store, RECORD_WORK_RESTORED, RECORD_NO_KEY, &value);
     struct reader reader = reader_init(value.data, value.size);
     restore->at_ms = (int64_t)read_u64(&reader);
@@ -20,8 +19,7 @@ enum found work_restored_read(struct store *store, const struct work_key *key,
                               struct work_part part, struct work_list *list)
 {
     const struct day_key stored = work_key_encode(&key->payout, key->day);
-    struct buffer value;
-    buffer_init(&value, SIZE_MAX);
+    struct buffer value = buffer_init(SIZE_MAX);
     enum found found = record_get(store, RECORD_WORK_RESTORED, day_key_view(&stored), &value);
     work_list_decode_part(list, buffer_view(&value), part);
     buffer_clear(&value);
@@ -69,9 +67,8 @@ static bool copy_days(struct store *store, struct work_days *days, int64_t first
 {
     struct work_key key = {.day = first_day};
     struct work_list list = {0};
-    struct buffer value;
     enum found found;
-    buffer_init(&value, SIZE_MAX);
+    struct buffer value = buffer_init(SIZE_MAX);
     while ((found = work_days_next(days, &key)) == FOUND_YES &&
            work_days_read(days, &key.payout, key.day, &list) != FOUND_LATER) {
         const struct day_key stored = work_key_encode(&key.payout, key.day);
@@ -87,7 +84,6 @@ static bool copy_days(struct store *store, struct work_days *days, int64_t first
 bool work_restored_renew(struct store *store, struct work_days *days, struct now now)
 {
     uint8_t bytes[sizeof(uint64_t) + sizeof(uint32_t)];
-    struct buffer value;
     int64_t first_day;
     enum found restored = record_any(store, RECORD_RESTORED, RECORD_NO_KEY);
     if (restored != FOUND_YES)
@@ -95,7 +91,7 @@ bool work_restored_renew(struct store *store, struct work_days *days, struct now
     if (!remove_copy(store) || !find_first_day(days, &first_day) ||
         !copy_days(store, days, first_day))
         return false;
-    buffer_init_fixed(&value, bytes, sizeof(bytes));
+    struct buffer value = buffer_init_fixed(bytes, sizeof(bytes));
     write_u64(&value, (uint64_t)now.wall.ms);
     write_u32(&value, (uint32_t)first_day);
     record_put(store, RECORD_WORK_RESTORED, RECORD_NO_KEY, buffer_view(&value));

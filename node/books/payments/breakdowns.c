@@ -107,8 +107,7 @@ static struct bytes_view make_key(enum coin coin, const struct hash256 *block,
 void breakdowns_save(struct store *store, const struct hash256 *block, struct breakdown *own)
 {
     uint8_t key[KEY_SIZE];
-    struct buffer value;
-    buffer_init(&value, VALUE_SIZE_MAX);
+    struct buffer value = buffer_init(VALUE_SIZE_MAX);
     struct codec codec = codec_writer(CODEC_PACKED, &value);
     breakdown_fields(&codec, own);
     record_put(store, RECORD_BREAKDOWN, make_key(own->coin, block, key), buffer_view(&value));
@@ -119,9 +118,8 @@ enum found breakdowns_read(struct store *store, enum coin coin, const struct has
                            struct breakdown *own)
 {
     uint8_t key[KEY_SIZE];
-    struct buffer value;
     *own = (struct breakdown){.coin = coin};
-    buffer_init(&value, VALUE_SIZE_MAX);
+    struct buffer value = buffer_init(VALUE_SIZE_MAX);
     enum found found = record_get(store, RECORD_BREAKDOWN, make_key(coin, block, key), &value);
     if (found == FOUND_YES) {
         struct codec codec = codec_reader(CODEC_PACKED, value.data, value.size);

@@ -16,8 +16,7 @@
 
 static void write_key(const struct block_coinbase *coinbase, uint8_t key[KEY_SIZE])
 {
-    struct buffer out;
-    buffer_init_fixed(&out, key, KEY_SIZE);
+    struct buffer out = buffer_init_fixed(key, KEY_SIZE);
     write_u8(&out, (uint8_t)coinbase->coin);
     write_u32_be(&out, ~(uint32_t)coinbase->height);
     write_bytes(&out, coinbase->id.bytes, sizeof(coinbase->id.bytes));
@@ -53,9 +52,8 @@ void coinbases_put(struct store *store, const struct block_coinbase *coinbase)
 {
     uint8_t key[KEY_SIZE], bytes[VALUE_SIZE];
     struct block_coinbase fields = *coinbase;
-    struct buffer value;
     write_key(coinbase, key);
-    buffer_init_fixed(&value, bytes, sizeof(bytes));
+    struct buffer value = buffer_init_fixed(bytes, sizeof(bytes));
     struct codec codec = codec_writer(CODEC_PACKED, &value);
     coinbase_fields(&codec, &fields);
     record_put(store, RECORD_COINBASE, (struct bytes_view){key, sizeof(key)}, buffer_view(&value));
@@ -73,9 +71,8 @@ enum found coinbases_get(struct store *store, struct block_coinbase *coinbase)
     uint8_t key[KEY_SIZE], bytes[VALUE_SIZE];
     const struct bytes_view name = {key, sizeof(key)};
     struct block_coinbase read = {.time = 0};
-    struct buffer value;
     write_key(coinbase, key);
-    buffer_init_fixed(&value, bytes, sizeof(bytes));
+    struct buffer value = buffer_init_fixed(bytes, sizeof(bytes));
     enum found found = record_get(store, RECORD_COINBASE, name, &value);
     if (found != FOUND_YES)
         return found;
@@ -170,8 +167,7 @@ static bool search_payment(void *context, struct bytes_view key, struct bytes_vi
 // search has ended. False if the read is pending.
 static bool load_search(struct store *store, const uint8_t *coin, struct coinbase_search *search)
 {
-    struct buffer value;
-    buffer_init_fixed(&value, search->last, sizeof(search->last) - 1);
+    struct buffer value = buffer_init_fixed(search->last, sizeof(search->last) - 1);
     search->is_loaded = record_get(store, RECORD_COINBASE_SEARCH, (struct bytes_view){coin, 1},
                                    &value) != FOUND_LATER;
     search->last_size = value.size;

@@ -48,8 +48,7 @@ static void record_fields(struct codec *codec, struct gaps_record *record)
 static void put_record(struct store *store, struct gaps_record *record)
 {
     uint8_t bytes[VALUE_SIZE_MAX];
-    struct buffer value;
-    buffer_init_fixed(&value, bytes, sizeof(bytes));
+    struct buffer value = buffer_init_fixed(bytes, sizeof(bytes));
     struct codec codec = codec_writer(CODEC_PACKED, &value);
     record_fields(&codec, record);
     for (size_t i = 0; i < COPIES; i++)
@@ -110,9 +109,8 @@ static bool put_if_later(struct store *store, struct gaps_record *record, enum g
 {
     uint8_t bytes[VALUE_SIZE_MAX];
     struct gaps_record known = {.as_of_s = 0};
-    struct buffer value;
     doubt(record, lack);
-    buffer_init_fixed(&value, bytes, sizeof(bytes));
+    struct buffer value = buffer_init_fixed(bytes, sizeof(bytes));
     enum found found =
         record_get(store, RECORD_EARLIER_GAPS, (struct bytes_view){record->key, KEY_SIZE}, &value);
     if (found == FOUND_LATER)

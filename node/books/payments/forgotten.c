@@ -6,8 +6,7 @@
 void forgotten_add(struct store *store, int64_t since_s, int64_t until_s)
 {
     uint8_t bytes[2 * sizeof(uint32_t)];
-    struct buffer key;
-    buffer_init_fixed(&key, bytes, sizeof(bytes));
+    struct buffer key = buffer_init_fixed(bytes, sizeof(bytes));
     write_u32_be(&key, (uint32_t)since_s);
     write_u32_be(&key, (uint32_t)until_s);
     record_put(store, RECORD_FORGOTTEN, buffer_view(&key), RECORD_NO_KEY);
@@ -15,8 +14,7 @@ void forgotten_add(struct store *store, int64_t since_s, int64_t until_s)
 
 enum found forgotten_date(struct store *store, int64_t since_s, int64_t until_s)
 {
-    struct buffer value;
-    buffer_init(&value, SIZE_MAX);
+    struct buffer value = buffer_init(SIZE_MAX);
     enum found undated = record_get(store, RECORD_FORGOTTEN, RECORD_NO_KEY, &value);
     buffer_clear(&value);
     if (undated != FOUND_YES)

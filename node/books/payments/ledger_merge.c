@@ -167,11 +167,10 @@ static bool merge_find(void *context, struct bytes_view earlier_key, struct byte
     const struct merge_place place = finds_of(coin->coin.to);
     struct ledger_block find, own;
     uint8_t bytes[BLOCK_KEY_SIZE];
-    struct buffer key;
     (void)earlier_key;
     if (!decode_find(coin, value, &find))
         return true;
-    buffer_init_fixed(&key, bytes, sizeof(bytes));
+    struct buffer key = buffer_init_fixed(bytes, sizeof(bytes));
     write_find_key(coin, &find, &key);
     bool is_known =
         pool_merge_get(coin->merge, place, buffer_view(&key), &coin->value) == FOUND_YES &&
@@ -240,7 +239,7 @@ void ledger_merge(struct pool_merge *merge)
         if (!pool_merge_coin(merge, i, &coin.coin))
             continue;
         coin.role = chain_params_is_aux(coin.coin.chain) ? COIN_AUX : COIN_OWN;
-        buffer_init(&coin.value, SIZE_MAX);
+        coin.value = buffer_init(SIZE_MAX);
         pool_merge_each(merge, (struct merge_place){RECORD_COINBASE, true, coin.coin.from},
                         merge_coinbase, &coin);
         pool_merge_each(merge, blocks_of(coin.coin.from), merge_block, &coin);

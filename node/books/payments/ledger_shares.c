@@ -136,8 +136,7 @@ static bool is_known(const struct coin_book *book, const struct ledger_block *fa
 static void make_aux_block(struct ledger_block *block, const struct share *share,
                            uint8_t header[HEADER_SIZE])
 {
-    struct buffer coinbase;
-    buffer_init(&coinbase, coinbase_prefix_size_max(COINBASE_OUTPUTS_MAX));
+    struct buffer coinbase = buffer_init(coinbase_prefix_size_max(COINBASE_OUTPUTS_MAX));
     aux_block_make(&share->aux_work, block->outputs, block->outputs_count, &coinbase, header);
     header_id(header, &block->id);
     sha256d(coinbase.data, coinbase.size, &block->txid);
@@ -183,8 +182,7 @@ static MUST_USE enum found find_txid(struct ledger *ledger, const struct share *
                                            share->has_witness ? &share->witness_commitment : NULL};
     struct coinbase_prefix prefix;
     struct hash256 info_hash;
-    struct buffer bytes;
-    buffer_init(&bytes, coinbase_prefix_size_max(COINBASE_OUTPUTS_MAX));
+    struct buffer bytes = buffer_init(coinbase_prefix_size_max(COINBASE_OUTPUTS_MAX));
     coinbase_write_prefix(&spec, &bytes);
     coinbase_prefix_init(&prefix, bytes.data, bytes.size, share->is_early);
     share_info_hash(&share->info, &info_hash);

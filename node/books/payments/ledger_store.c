@@ -58,8 +58,7 @@ static struct bytes_view name_after(const struct record_key *key)
 static struct record_key block_key(const struct ledger_block *block)
 {
     struct record_key key = {.size = 0};
-    struct buffer out;
-    buffer_init_fixed(&out, key.bytes, sizeof(key.bytes));
+    struct buffer out = buffer_init_fixed(key.bytes, sizeof(key.bytes));
     write_u32_be(&out, (uint32_t)block->height);
     write_bytes(&out, block->id.bytes, sizeof(block->id.bytes));
     key.size = out.size;
@@ -181,8 +180,7 @@ static void put_fields(struct ledger *ledger, enum record_kind kind, struct reco
                        struct ledger_block *block)
 {
     uint8_t bytes[BLOCK_SIZE_MAX];
-    struct buffer value;
-    buffer_init_fixed(&value, bytes, sizeof(bytes));
+    struct buffer value = buffer_init_fixed(bytes, sizeof(bytes));
     struct codec codec = codec_writer(CODEC_PACKED, &value);
     fields(&codec, block);
     record_put(ledger->store, kind, name_of(&key), buffer_view(&value));
@@ -283,8 +281,7 @@ static void put_progress(struct ledger *ledger, struct coin_book *book, enum pro
 {
     const struct record_key key = progress_key(book, part);
     uint8_t bytes[PROGRESS_SIZE_MAX];
-    struct buffer value;
-    buffer_init_fixed(&value, bytes, sizeof(bytes));
+    struct buffer value = buffer_init_fixed(bytes, sizeof(bytes));
     struct codec codec = codec_writer(CODEC_PACKED, &value);
     progress_fields(&codec, book, part);
     record_put(ledger->store, progress_kinds[part], name_of(&key), buffer_view(&value));
@@ -395,8 +392,7 @@ static bool load_part(struct store *store, struct coin_book *book, enum progress
 {
     const struct record_key key = progress_key(book, part);
     uint8_t bytes[PROGRESS_SIZE_MAX];
-    struct buffer value;
-    buffer_init_fixed(&value, bytes, sizeof(bytes));
+    struct buffer value = buffer_init_fixed(bytes, sizeof(bytes));
     enum found found = record_get(store, progress_kinds[part], name_of(&key), &value);
     if (found != FOUND_YES)
         return found == FOUND_NO;

@@ -33,8 +33,7 @@ struct walking {
 static void jump(struct walking *walking, const struct script *script, uint32_t height)
 {
     struct payment_cursor *cursor = &walking->walk->cursor;
-    struct buffer key;
-    buffer_init_fixed(&key, cursor->key, sizeof(cursor->key));
+    struct buffer key = buffer_init_fixed(cursor->key, sizeof(cursor->key));
     payments_write_key(&key, walking->walk->coin, script, height);
     cursor->key_size = key.size;
     walking->has_jumped = true;
@@ -167,8 +166,7 @@ static void skip_early(struct store *store, struct walking *walking)
     for (uint32_t high = cursor->height_max; high > cursor->height_min + 1;) {
         const uint32_t middle = cursor->height_min + (high - cursor->height_min) / 2;
         uint8_t bytes[PAYMENTS_KEY_SIZE_MAX];
-        struct buffer key;
-        buffer_init_fixed(&key, bytes, sizeof(bytes));
+        struct buffer key = buffer_init_fixed(bytes, sizeof(bytes));
         payments_write_key(&key, walking->walk->coin, &walking->wanted, middle);
         walking->early = 0;
         enum found found = record_each(store, &(struct record_walk){.kind = RECORD_PAYMENT,
@@ -320,8 +318,7 @@ bool payment_walk_resume_script(struct payment_walk *walk, struct script *script
 void payment_walk_write_cursor(const struct payment_walk *walk, char out[PAYMENT_WALK_CURSOR_SIZE])
 {
     uint8_t bytes[PAYMENT_WALK_CURSOR_SIZE / 2];
-    struct buffer fields;
-    buffer_init_fixed(&fields, bytes, sizeof(bytes));
+    struct buffer fields = buffer_init_fixed(bytes, sizeof(bytes));
     write_u32_be(&fields, walk->cursor.height_min);
     write_u32_be(&fields, walk->cursor.height_max);
     write_bytes(&fields, walk->cursor.key, walk->cursor.key_size);

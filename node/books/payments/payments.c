@@ -41,8 +41,7 @@ struct payment_key {
 static struct payment_key key_of(const struct ledger_block *block, size_t output)
 {
     struct payment_key key;
-    struct buffer out;
-    buffer_init_fixed(&out, key.bytes, sizeof(key.bytes));
+    struct buffer out = buffer_init_fixed(key.bytes, sizeof(key.bytes));
     payments_write_key(&out, block->coin, &block->outputs[output].script, (uint32_t)block->height);
     write_u8(&out, (uint8_t)(output >> 8));
     write_u8(&out, (uint8_t)output);
@@ -74,10 +73,9 @@ static MUST_USE enum found find_output(struct store *store, const struct ledger_
                                        size_t output, uint32_t *time)
 {
     uint8_t bytes[VALUE_SIZE];
-    struct buffer value;
     struct payment payment = {.time = 0};
     struct payment_key key = key_of(block, output);
-    buffer_init_fixed(&value, bytes, sizeof(bytes));
+    struct buffer value = buffer_init_fixed(bytes, sizeof(bytes));
     enum found found =
         record_get(store, RECORD_PAYMENT, (struct bytes_view){key.bytes, key.size}, &value);
     if (found != FOUND_YES)
@@ -97,7 +95,6 @@ enum found payments_find(struct store *store, const struct ledger_block *block, 
 bool payments_set(struct store *store, const struct ledger_block *block, bool is_in_chain)
 {
     uint8_t bytes[VALUE_SIZE];
-    struct buffer value;
     uint32_t time = block->time;
     // Outputs are saved and removed from the last to the first. If a crash has interrupted that,
     // the store has either the first output or the last, but not both.
@@ -114,7 +111,7 @@ bool payments_set(struct store *store, const struct ledger_block *block, bool is
     for (size_t i = block->outputs_count; i > 0; i--) {
         struct payment_key key = key_of(block, i - 1);
         const struct bytes_view name = {key.bytes, key.size};
-        buffer_init_fixed(&value, bytes, sizeof(bytes));
+        struct buffer value = buffer_init_fixed(bytes, sizeof(bytes));
         struct codec codec = codec_writer(CODEC_PACKED, &value);
         payment_fields(
             &codec, &(struct payment){.time = time, .amount_sats = block->outputs[i - 1].amount});
@@ -146,8 +143,7 @@ bool payments_decode(struct bytes_view key, struct bytes_view value, struct scri
 enum found payments_find_any(struct store *store, enum coin coin, const struct script *script)
 {
     uint8_t bytes[PREFIX_SIZE_MAX];
-    struct buffer prefix;
-    buffer_init_fixed(&prefix, bytes, sizeof(bytes));
+    struct buffer prefix = buffer_init_fixed(bytes, sizeof(bytes));
     write_prefix(&prefix, coin, script);
     return record_any(store, RECORD_PAYMENT, buffer_view(&prefix));
 }
@@ -179,8 +175,7 @@ static MUST_USE enum found next_script(struct store *store, struct script_keys *
     do {
         const struct script last = keys->script;
         uint8_t bytes[STORE_KEY_SIZE_MAX];
-        struct buffer from;
-        buffer_init_fixed(&from, bytes, sizeof(bytes));
+        struct buffer from = buffer_init_fixed(bytes, sizeof(bytes));
         write_bytes(&from, keys->prefix.data, keys->prefix.size);
         write_script(&from, &last);
         write_u32_be(&from, UINT32_MAX); // above every height
@@ -224,8 +219,7 @@ static void put_pair(struct store *store, enum record_kind kind, const struct sc
 {
     static const uint8_t version = VERSION;
     uint8_t bytes[STORE_KEY_SIZE_MAX];
-    struct buffer key;
-    buffer_init_fixed(&key, bytes, sizeof(bytes));
+    struct buffer key = buffer_init_fixed(bytes, sizeof(bytes));
     write_script(&key, script);
     write_script(&key, other);
     record_put(store, kind, buffer_view(&key), (struct bytes_view){&version, sizeof(version)});
@@ -254,8 +248,7 @@ static MUST_USE enum found read_pairs(struct store *store, enum record_kind kind
                                       struct payments_scripts *page)
 {
     uint8_t bytes[PREFIX_SIZE_MAX];
-    struct buffer prefix;
-    buffer_init_fixed(&prefix, bytes, sizeof(bytes));
+    struct buffer prefix = buffer_init_fixed(bytes, sizeof(bytes));
     write_script(&prefix, script);
     return read_scripts(store, (struct script_keys){.kind = kind, .prefix = buffer_view(&prefix)},
                         after, page);
@@ -282,8 +275,7 @@ static void unpaired_fields(struct codec *codec, int64_t *until_s)
 void payments_mark_unpaired(struct store *store, int64_t until_s)
 {
     uint8_t bytes[VALUE_SIZE];
-    struct buffer value;
-    buffer_init_fixed(&value, bytes, sizeof(bytes));
+    struct buffer value = buffer_init_fixed(bytes, sizeof(bytes));
     struct codec codec = codec_writer(CODEC_PACKED, &value);
     unpaired_fields(&codec, &until_s);
     record_put(store, RECORD_UNPAIRED, RECORD_NO_KEY, buffer_view(&value));
@@ -292,9 +284,8 @@ void payments_mark_unpaired(struct store *store, int64_t until_s)
 enum found payments_read_unpaired(struct store *store, int64_t *until_s)
 {
     uint8_t bytes[VALUE_SIZE];
-    struct buffer value;
     *until_s = 0;
-    buffer_init_fixed(&value, bytes, sizeof(bytes));
+    struct buffer value = buffer_init_fixed(bytes, sizeof(bytes));
     enum found found = record_get(store, RECORD_UNPAIRED, RECORD_NO_KEY, &value);
     if (found != FOUND_YES)
         return found;

@@ -33,8 +33,7 @@ static void row_key(enum standings_subject subject, const struct script *script,
                     const struct team *team, struct hash256 *key)
 {
     uint8_t bytes[1 + sizeof(struct team) + SCRIPT_SIZE_MAX];
-    struct buffer buffer;
-    buffer_init_fixed(&buffer, bytes, sizeof(bytes));
+    struct buffer buffer = buffer_init_fixed(bytes, sizeof(bytes));
     write_u8(&buffer, (uint8_t)subject);
     if (subject != STANDINGS_ADDRESSES)
         write_bytes(&buffer, team->name, sizeof(team->name));

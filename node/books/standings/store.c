@@ -16,8 +16,7 @@
 
 static struct bytes_view piece_key(unsigned slot, uint32_t number, uint8_t key[KEY_SIZE])
 {
-    struct buffer out;
-    buffer_init_fixed(&out, key, KEY_SIZE);
+    struct buffer out = buffer_init_fixed(key, KEY_SIZE);
     write_u8(&out, '/');
     write_u8(&out, (uint8_t)slot);
     write_u32_be(&out, number);
@@ -48,8 +47,7 @@ static MUST_USE enum found read_pieces(struct store *store, unsigned slot, struc
 static MUST_USE enum found read_state(struct saved_states *saved, unsigned source,
                                       struct standings_state *state)
 {
-    struct buffer bytes;
-    buffer_init(&bytes, STATE_SIZE_MAX);
+    struct buffer bytes = buffer_init(STATE_SIZE_MAX);
     enum found found = source < SLOTS_COUNT ? read_pieces(saved->store, source, &bytes)
                                             : record_get(saved->store, RECORD_STANDINGS,
                                                          whole_key(source - SLOTS_COUNT), &bytes);
@@ -108,8 +106,7 @@ static void put_piece(const struct saved_states *saved, uint32_t number, const u
 static void finish(struct saved_states *saved)
 {
     uint8_t bytes[4];
-    struct buffer count;
-    buffer_init_fixed(&count, bytes, sizeof(bytes));
+    struct buffer count = buffer_init_fixed(bytes, sizeof(bytes));
     write_u32(&count, saved->pieces_count);
     put_piece(saved, 0, count.data, count.size);
     for (unsigned i = 0; saved->has_wholes && i < WHOLES_COUNT; i++)
@@ -121,9 +118,8 @@ static void finish(struct saved_states *saved)
 
 void saved_step(struct saved_states *saved, const struct standings_state *state)
 {
-    struct buffer bytes;
     bool has_more = true;
-    buffer_init(&bytes, STATE_SIZE_MAX);
+    struct buffer bytes = buffer_init(STATE_SIZE_MAX);
     while (has_more && bytes.size < PIECES_AT_ONCE * PIECE_SIZE)
         has_more = state_encode_next(state, &saved->encoder, &bytes);
     for (size_t at = 0; at < bytes.size; at += PIECE_SIZE) {

@@ -48,9 +48,8 @@ static int create(const struct command_line *line, const struct env *env,
 // File modes only cause a warning: the usual file system of a USB stick has none.
 static bool read_key(const char *path, uint8_t secret[CURVE_SECRET_SIZE], struct error *error)
 {
-    struct buffer bytes;
     struct stat status;
-    buffer_init(&bytes, FILE_MAX);
+    struct buffer bytes = buffer_init(FILE_MAX);
     bool is_read = text_file_read_bytes(path, FILE_MAX, &bytes, error);
     bool is_key = is_read && v2_keys_decode_secret(&bytes, secret, error);
     secret_clear(&bytes);
@@ -70,9 +69,8 @@ static bool read_key(const char *path, uint8_t secret[CURVE_SECRET_SIZE], struct
 static int print_certificate(const struct v2_whole_certificate *certificate, const char *authority)
 {
     char text[V2_CERTIFICATE_TEXT_SIZE], from[CALENDAR_TEXT_SIZE], until[CALENDAR_TEXT_SIZE];
-    struct buffer out;
     v2_certificate_text_write(certificate, text);
-    buffer_init(&out, sizeof(text));
+    struct buffer out = buffer_init(sizeof(text));
     write_text(&out, text);
     int status = command_print(&out);
     if (status != EXIT_OK)

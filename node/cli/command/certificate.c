@@ -79,12 +79,11 @@ static bool save(const struct command_line *line, struct node_client *node,
 static bool read_input(struct v2_whole_certificate *certificate, struct error *error)
 {
     uint8_t bytes[V2_CERTIFICATE_FILE_MAX], decoded[2 * sizeof(bytes)];
-    struct buffer text;
     size_t size = 0;
     ssize_t part;
     while ((part = read(STDIN_FILENO, bytes + size, sizeof(bytes) - size)) > 0)
         size += (size_t)part;
-    buffer_init_fixed(&text, decoded, sizeof(decoded));
+    struct buffer text = buffer_init_fixed(decoded, sizeof(decoded));
     if (!text_file_decode(bytes, size, &text, error))
         return error_prefix(error, "the input cannot be read: ");
     return v2_certificate_text_read(decoded, text.size, certificate, error) ||

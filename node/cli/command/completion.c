@@ -376,8 +376,7 @@ static void fish_flag(struct buffer *out, const struct completion_flag *flag)
 static void fish_flags(struct buffer *out, const struct command *command,
                        const struct command_verb *verb, const char *condition)
 {
-    struct buffer lines;
-    buffer_init(&lines, COMMAND_TEXT_MAX);
+    struct buffer lines = buffer_init(COMMAND_TEXT_MAX);
     visit_flags(command, verb, fish_flag, &lines);
     for (size_t at = 0, size; !lines.failed && at < lines.size; at += size) {
         const char *line = (const char *)lines.data + at;
@@ -442,8 +441,7 @@ static void write_fish(const struct command *commands, struct buffer *out)
 
 int command_completion(struct command_line *line)
 {
-    struct buffer text;
-    buffer_init(&text, COMMAND_TEXT_MAX);
+    struct buffer text = buffer_init(COMMAND_TEXT_MAX);
     const char *shell = line->arguments[0];
     if (strcmp(shell, "bash") == 0)
         write_bash(line->commands, &text);

@@ -46,8 +46,7 @@ int command_config(struct command_line *line)
     for (size_t i = 0; i < config->warnings.count; i++)
         fprintf(stderr, "shoal: warning: %s\n", config->warnings.items[i].text);
     warn_of_files(config);
-    struct buffer text;
-    buffer_init(&text, LIMIT_CONFIG_FILE_SIZE);
+    struct buffer text = buffer_init(LIMIT_CONFIG_FILE_SIZE);
     config_write_values(config, &text);
     return command_print(&text);
 }

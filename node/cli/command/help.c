@@ -26,8 +26,7 @@ static const char *const common_names[] = {"node",    "status", "top",    "worke
 // "  name        meaning": the meaning is wrapped within its column.
 static void write_row(const char *name, const char *meaning, struct buffer *out, size_t width)
 {
-    struct buffer text;
-    buffer_init(&text, COMMAND_TEXT_MAX);
+    struct buffer text = buffer_init(COMMAND_TEXT_MAX);
     text_wrap(&text, meaning, NAME_COLUMN + 2, width);
     write_u8(&text, '\0');
     write_text(out, "  ");
@@ -185,8 +184,7 @@ static void write_topic_help(const struct config_topic *topic, struct buffer *ou
 
 static void write_command_help(const struct command *command, struct buffer *out, size_t width)
 {
-    struct buffer usage;
-    buffer_init(&usage, COMMAND_TEXT_MAX);
+    struct buffer usage = buffer_init(COMMAND_TEXT_MAX);
     write_format(out, "shoal %s: %s\n\n", command->name, command->meaning);
     if (command->verbs == NULL) {
         write_text(&usage, "Usage: shoal ");
@@ -284,8 +282,7 @@ int command_unknown(const struct command *commands, const char *name)
 
 int command_help(struct command_line *line)
 {
-    struct buffer text;
-    buffer_init(&text, COMMAND_TEXT_MAX);
+    struct buffer text = buffer_init(COMMAND_TEXT_MAX);
     const char *name = line->arguments[0];
     const struct command *command = name == NULL ? NULL : command_find(line->commands, name);
     const struct config_topic *topic = name == NULL ? NULL : config_topic_find(name);

@@ -43,8 +43,7 @@ static void write_roff(struct buffer *out, const char *text)
 // line begins a paragraph.
 static void write_paragraphs(struct buffer *out, const char *text)
 {
-    struct buffer lines;
-    buffer_init(&lines, COMMAND_TEXT_MAX);
+    struct buffer lines = buffer_init(COMMAND_TEXT_MAX);
     text_wrap(&lines, text, 0, SOURCE_WIDTH);
     const char *line = (const char *)lines.data, *end = line + lines.size;
     while (!lines.failed && line < end) {
@@ -106,8 +105,7 @@ static void write_options(struct buffer *out, const struct command_option *optio
 static void write_command_usage(struct buffer *out, const struct command *command,
                                 const struct command_verb *verb)
 {
-    struct buffer usage;
-    buffer_init(&usage, COMMAND_TEXT_MAX);
+    struct buffer usage = buffer_init(COMMAND_TEXT_MAX);
     command_write_usage(command, verb, &usage);
     size_t name_size = strlen(command->name);
     write_text(out, ".TP 8\n\\fBshoal ");
@@ -240,14 +238,13 @@ static void write_shoal_page(const struct command *commands, struct buffer *out)
 
 static void write_key(struct buffer *out, const struct config_row *row)
 {
-    struct buffer text;
     size_t skipped = row->section[0] == '\0' ? 0 : strlen(row->section) + 1;
     write_text(out, ".TP 8\n\\fB");
     write_roff(out, row->name + skipped);
     write_text(out, "\\fR = \\fI");
     write_roff(out, row->value_name);
     write_text(out, "\\fR\n");
-    buffer_init(&text, COMMAND_TEXT_MAX);
+    struct buffer text = buffer_init(COMMAND_TEXT_MAX);
     config_row_write_help(row, &text);
     write_u8(&text, '\0');
     if (!text.failed)
@@ -292,8 +289,7 @@ static void write_conf_page(struct buffer *out)
 
 int command_man(struct command_line *line)
 {
-    struct buffer text;
-    buffer_init(&text, COMMAND_TEXT_MAX);
+    struct buffer text = buffer_init(COMMAND_TEXT_MAX);
     if (line->arguments[0] != NULL && strcmp(line->arguments[0], "shoal.conf") == 0)
         write_conf_page(&text);
     else

@@ -39,8 +39,7 @@ static bool read_line(char out[PASSWORD_PROMPT_SIZE], struct error *wrong)
 {
     char bytes[BYTES_MAX];
     size_t size;
-    struct buffer plain;
-    buffer_init_fixed(&plain, out, PASSWORD_PROMPT_SIZE - 1);
+    struct buffer plain = buffer_init_fixed(out, PASSWORD_PROMPT_SIZE - 1);
     bool is_read = read_raw(bytes, &size) && text_file_decode(bytes, size, &plain, wrong);
     explicit_bzero(bytes, sizeof(bytes));
     struct text_span remainder = {out, plain.size}, line = plain_text_line(&remainder);

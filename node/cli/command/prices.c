@@ -108,7 +108,6 @@ static bool read_file(const char *path, struct buffer *text, struct error *error
 static bool read_given(const char *given, const struct command_chains *chains, enum coin coin,
                        struct prices *prices, struct error *error)
 {
-    struct buffer text;
     const char *slash = strrchr(given, '/');
     struct coin_prices_input input = {given, "", chains->of, coin};
     if (coin_prices_read(prices, &input, error))
@@ -117,8 +116,8 @@ static bool read_given(const char *given, const struct command_chains *chains, e
     bool is_numeric = given[0] == '\0' || strchr("0123456789.,-$", given[0]) != NULL;
     if (is_numeric && (slash == NULL || strpbrk(given, LETTERS) == NULL) &&
         access(given, F_OK) != 0)
-        return false;                        // prices in a wrong form
-    buffer_init(&text, 2 * PRICES_SIZE_MAX); // UTF-16 can grow by half
+        return false;                                      // prices in a wrong form
+    struct buffer text = buffer_init(2 * PRICES_SIZE_MAX); // UTF-16 can grow by half
     bool is_read = read_file(given, &text, error);
     input.text = (const char *)text.data;
     input.file_name = slash == NULL ? given : slash + 1;
@@ -132,8 +131,7 @@ static bool read_given(const char *given, const struct command_chains *chains, e
 static bool refuse_coin(const struct command_chains *chains, struct text_span name)
 {
     char labels[COINS_RECORDED_MAX * NAME_SIZE] = "";
-    struct buffer out;
-    buffer_init_fixed(&out, labels, sizeof(labels) - 1);
+    struct buffer out = buffer_init_fixed(labels, sizeof(labels) - 1);
     for (enum coin coin = COIN_OWN; coin < COINS_RECORDED_MAX; coin++) {
         if (chains->of[coin] != NULL)
             write_format(&out, "%s%s", coin == COIN_OWN ? "" : " or ",

@@ -34,7 +34,6 @@ int command_report(struct command_line *line)
 {
     char notice[SETUP_NOTICE_SIZE];
     struct error reason = line->config_error, failure;
-    struct buffer facts, text;
     struct json_writer writer;
     bool knows_data = !error_is_set(&reason);
     if (knows_data && print_document(line, &reason) == EXIT_OK)
@@ -43,8 +42,8 @@ int command_report(struct command_line *line)
     if (knows_data && access(line->config.data, F_OK) != 0 && line->config.config_file[0] != '\0' &&
         line->argc > 0 && !config_read(line->argc, line->argv, &line->config, &failure))
         reason = failure;
-    buffer_init(&facts, SIZE_MAX);
-    buffer_init(&text, SIZE_MAX);
+    struct buffer facts = buffer_init(SIZE_MAX);
+    struct buffer text = buffer_init(SIZE_MAX);
     json_writer_init(&writer, &facts);
     json_begin_object(&writer, NULL);
     json_begin_object(&writer, "unreached");

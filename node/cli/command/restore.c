@@ -151,7 +151,6 @@ static void warn_of_service(const struct restore *restore)
 
 static int print_result(const struct command_line *line, struct restore *restore)
 {
-    struct buffer out;
     struct config *restored = memory_new(1, sizeof(*restored));
     struct error error, keys = {.text = ""};
     const char *const flags[] = {"--data", restore->data};
@@ -172,7 +171,7 @@ static int print_result(const struct command_line *line, struct restore *restore
         fprintf(stderr, "shoal: warning: this backup lacks damaged records (%s)\n",
                 restore->document.files.lost);
     warn_of_service(restore);
-    buffer_init(&out, BACKUP_PATH_SIZE * 16);
+    struct buffer out = buffer_init(BACKUP_PATH_SIZE * 16);
     if (command_line_has(line, "json"))
         write_document(restore, &out);
     else

@@ -31,11 +31,10 @@ static struct json *get_statement(const struct command_line *line, struct node_c
 
 static int print_csv(const struct command_line *line, struct json_value statement)
 {
-    struct buffer text;
     char scope[SCOPE_SIZE_MAX];
     bool is_incomplete;
     struct csv csv = {.form = csv_form(command_line_value(line, "format"))};
-    buffer_init(&text, TEXT_SIZE_MAX);
+    struct buffer text = buffer_init(TEXT_SIZE_MAX);
     csv_begin(&csv, schema_get(document_find("statement")->route.schema, "workers")->schema, &text);
     struct json_value workers = json_get(statement, "workers");
     for (struct json_value v = json_first(workers); json_exists(v); v = json_next(v))

@@ -38,8 +38,7 @@ int command_print(struct buffer *text)
 
 int command_print_table(struct text_table *table, const char *empty)
 {
-    struct buffer text;
-    buffer_init(&text, TABLE_TEXT_MAX);
+    struct buffer text = buffer_init(TABLE_TEXT_MAX);
     text_table_write(
         table, &(struct text_table_look){console_width(), console_has_colours(), empty}, &text);
     text_table_free(table);
@@ -57,7 +56,7 @@ int command_print_answer(const struct command_line *line, const struct command_a
                            coins == NULL ? NULL : coins->aux,
                            coins == NULL ? NULL : coins->aux_name,
                            coins != NULL && coins->has_fast_blocks};
-    buffer_init(&text, ANSWER_TEXT_MAX);
+    text = buffer_init(ANSWER_TEXT_MAX);
     if (command_line_has(line, "json") || !show_document(answer->name, answer->document, &out)) {
         write_bytes(&text, answer->text->data, answer->text->size);
         write_text(&text, "\n");

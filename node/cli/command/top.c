@@ -23,8 +23,7 @@ struct watching {
 
 static void draw(struct watching *watching)
 {
-    struct buffer text;
-    buffer_init(&text, 16u << 20);
+    struct buffer text = buffer_init(16u << 20);
     top_draw(watching->top, &text);
     bool is_there = !text.failed && (text.size == 0 ||
                                      net_terminal_write(watching->terminal, text.data, text.size));

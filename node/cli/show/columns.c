@@ -111,8 +111,7 @@ struct show_list show_list_begin(const struct schema *schema, const struct show_
 {
     const struct schema_members members = schema_members(schema);
     struct show_list list = {.cells_count = 0};
-    struct buffer headings;
-    buffer_init(&headings, (size_t)TEXT_TABLE_COLUMNS_MAX * 2 * HEAD_SIZE);
+    struct buffer headings = buffer_init((size_t)TEXT_TABLE_COLUMNS_MAX * 2 * HEAD_SIZE);
     for (const struct show_cell *cell = layout; cell->member != NULL; cell++) {
         if (cell->is_shown == NULL || cell->is_shown(rows->list))
             choose(&list, schema_get(schema, cell->member), cell, rows->coin, &headings);

@@ -223,9 +223,8 @@ static const char *const colours[] = {[SHOW_PLAIN] = "",
 static void write_labelled(struct show_out *out, const char *label, const char *colour,
                            const char *text)
 {
-    struct buffer safe, lines;
-    buffer_init(&safe, SIZE_MAX);
-    buffer_init(&lines, SIZE_MAX);
+    struct buffer safe = buffer_init(SIZE_MAX);
+    struct buffer lines = buffer_init(SIZE_MAX);
     text_write_safe(&safe, text);
     write_u8(&safe, '\0');
     size_t width = out->width > 2 * LABEL_WIDTH ? out->width : LINE_SIZE_MAX;
@@ -285,13 +284,12 @@ void show_text_of(struct show_out *out, const char *label, enum show_tone tone,
 void show_headline(struct show_out *out, enum show_tone tone, const char *format, ...)
 {
     char text[LINE_SIZE_MAX];
-    struct buffer safe, lines;
     va_list args;
     va_start(args, format);
     vsnprintf(text, sizeof(text), format, args);
     va_end(args);
-    buffer_init(&safe, SIZE_MAX);
-    buffer_init(&lines, SIZE_MAX);
+    struct buffer safe = buffer_init(SIZE_MAX);
+    struct buffer lines = buffer_init(SIZE_MAX);
     text_write_safe(&safe, text);
     write_u8(&safe, '\0');
     text_wrap(&lines, (const char *)safe.data, 0, out->width > 0 ? out->width : LINE_SIZE_MAX);

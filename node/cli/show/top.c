@@ -38,9 +38,9 @@ struct top *top_new(bool has_colours)
     for (size_t i = 0; i < VIEWS_COUNT; i++)
         top->sorts[i] = top_views[i].sort;
     for (size_t i = 0; i < DOCUMENTS_COUNT; i++)
-        buffer_init(&top->texts[i], DOCUMENT_MAX);
+        top->texts[i] = buffer_init(DOCUMENT_MAX);
     for (size_t i = 0; i < 2; i++)
-        buffer_init(&top->frames[i], FRAME_MAX);
+        top->frames[i] = buffer_init(FRAME_MAX);
     top_resize(top, 80, 24);
     return top;
 }
@@ -164,9 +164,8 @@ static void add_text(struct drawing *drawing, const char *text, size_t size)
 // A line over the whole width. style: parameters of the SGR sequence.
 static void add_bar(struct drawing *drawing, const char *style, const char *text)
 {
-    struct buffer line, safe;
-    buffer_init(&safe, 16384);
-    buffer_init(&line, 16384);
+    struct buffer safe = buffer_init(16384);
+    struct buffer line = buffer_init(16384);
     text_write_safe(&safe, text);
     write_u8(&safe, '\0');
     write_format(&line, "\x1b[%sm", style);
@@ -220,7 +219,6 @@ static void add_rates(struct drawing *drawing)
 {
     static const char *const bars[] = {"▁", "▂", "▃", "▄", "▅", "▆", "▇", "█"};
     const struct top *top = drawing->top;
-    struct buffer line;
     char rate[UNITS_TEXT_SIZE];
     double most = 0;
     size_t room = top->columns > 40 ? top->columns - 40 : 0;
@@ -229,7 +227,7 @@ static void add_rates(struct drawing *drawing)
         most = top->rates[i] > most ? top->rates[i] : most;
     if (most <= 0)
         return;
-    buffer_init(&line, 4096);
+    struct buffer line = buffer_init(4096);
     write_text(&line, "hashrate     ");
     for (size_t i = first; i < top->rates_count; i++) {
         int height = top->rates[i] <= 0 ? 0 : (int)(7 * top->rates[i] / most);
@@ -247,7 +245,7 @@ static void add_overview(struct drawing *drawing)
     struct buffer text;
     struct show_out out = {
         .text = &text, .width = drawing->top->columns, .has_colours = drawing->top->has_colours};
-    buffer_init(&text, FRAME_MAX);
+    text = buffer_init(FRAME_MAX);
     if (json_is_object(root_of(drawing->top, STATUS)) && !error_is_set(&drawing->top->problem))
         show_verdict(root_of(drawing->top, STATUS), &out); // a stale verdict could hide a problem
     add_lines(drawing, &text, 0);
@@ -274,8 +272,7 @@ static void add_keys(struct drawing *drawing)
         "Ctrl-L              redraw the screen\n"
         "Ctrl-Z              suspend; \"fg\" in the shell resumes\n"
         "q, Ctrl-C           quit\n";
-    struct buffer lines;
-    buffer_init(&lines, sizeof(text));
+    struct buffer lines = buffer_init(sizeof(text));
     write_text(&lines, text);
     add_lines(drawing, &lines, 0);
     buffer_clear(&lines);
@@ -300,7 +297,6 @@ static const char *empty_text(const struct top *top, bool is_aux)
 static void add_table(struct drawing *drawing, struct text_table *table, const char *empty)
 {
     struct top *top = drawing->top;
-    struct buffer text;
     if (drawing->rows_left == 0) {
         text_table_free(table);
         return;
@@ -312,7 +308,7 @@ static void add_table(struct drawing *drawing, struct text_table *table, const c
         top->scroll_most = most;
     if (sort < text_table_columns(table)) // some columns exist only with rows
         text_table_sort(table, sort, top->is_reversed[top->view]);
-    buffer_init(&text, FRAME_MAX);
+    struct buffer text = buffer_init(FRAME_MAX);
     text_table_write(table, &look, &text);
     const char *newline = text.size == 0 ? NULL : memchr(text.data, '\n', text.size);
     if (newline != NULL) // the headings do not scroll
@@ -384,9 +380,8 @@ static void add_footer(struct drawing *drawing)
 static void add_problem(struct drawing *drawing)
 {
     const struct top *top = drawing->top;
-    struct buffer safe, lines;
-    buffer_init(&safe, 4 * ERROR_TEXT_SIZE);
-    buffer_init(&lines, 8 * ERROR_TEXT_SIZE);
+    struct buffer safe = buffer_init(4 * ERROR_TEXT_SIZE);
+    struct buffer lines = buffer_init(8 * ERROR_TEXT_SIZE);
     text_write_safe(&safe, top->problem.text);
     write_u8(&safe, '\0');
     if (!safe.failed)

@@ -28,14 +28,13 @@ static bool parse(const char *text, uint16_t default_port, struct http_url *out,
 {
     const struct url url = url_split(text);
     char host[HTTP_HOST_SIZE];
-    struct buffer target;
     memset(out, 0, sizeof(*out));
     if (url.host.size == 0) // libcurl would take the beginning of the path for it
         return error_set(wrong, "has no host");
     if (!url_read_login(&url, out->user, out->password, HTTP_SECRET_SIZE))
         return error_set(wrong, "has a user or password with a control character, or over %d bytes",
                          HTTP_SECRET_SIZE - 1);
-    buffer_init_fixed(&target, out->url, sizeof(out->url) - 1);
+    struct buffer target = buffer_init_fixed(out->url, sizeof(out->url) - 1);
     for (size_t i = 0; i < url.scheme.size; i++)
         write_u8(&target, (uint8_t)tolower((unsigned char)url.scheme.at[i]));
     write_text(&target, "://");

@@ -80,8 +80,7 @@ static void write_fields(const struct invitation *invitation, struct buffer *out
 bool invitation_encode(const struct invitation *invitation, char out[INVITATION_TEXT_SIZE])
 {
     uint8_t bytes[DATA_SIZE_MAX], values[INVITATION_VALUES_MAX];
-    struct buffer data;
-    buffer_init_fixed(&data, bytes, sizeof(bytes));
+    struct buffer data = buffer_init_fixed(bytes, sizeof(bytes));
     write_fields(invitation, &data);
     if (!data.failed)
         bech32_write(BECH32M, INVITATION_PREFIX, values,

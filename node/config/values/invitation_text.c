@@ -217,10 +217,9 @@ static enum invitation_result read_file(const char *path, struct invitation *inv
                                         struct error *error)
 {
     static const char pool_key[] = "anchor_header"; // each pool file has it
-    struct buffer text;
-    struct error ignored; // the reader of pool files reports it
+    struct error ignored;                           // the reader of pool files reports it
     enum invitation_result result = INVITATION_ABSENT;
-    buffer_init(&text, 2 * LIMIT_POOL_FILE_SIZE);
+    struct buffer text = buffer_init(2 * LIMIT_POOL_FILE_SIZE);
     if (text_file_read(path, LIMIT_POOL_FILE_SIZE, &text, &ignored) && text.size > 0 &&
         memmem(text.data, text.size, pool_key, sizeof(pool_key) - 1) == NULL)
         result = invitation_text_read((struct text_span){(const char *)text.data, text.size},

@@ -58,8 +58,7 @@ bool text_file_decode(const void *data, size_t size, struct buffer *text, struct
 
 bool text_file_read(const char *path, size_t size_max, struct buffer *text, struct error *wrong)
 {
-    struct buffer file;
-    buffer_init(&file, size_max);
+    struct buffer file = buffer_init(size_max);
     bool is_read = text_file_read_bytes(path, size_max, &file, wrong) &&
                    text_file_decode(file.data, file.size, text, wrong);
     secret_clear(&file);

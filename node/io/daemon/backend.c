@@ -30,7 +30,7 @@ void backend_wake(struct backend *backend)
 
 static void call_slot_init(struct call_slot *slot)
 {
-    buffer_init(&slot->body, CALL_BODY_MAX);
+    slot->body = buffer_init(CALL_BODY_MAX);
 }
 
 void call_slot_clear(struct call_slot *slot)

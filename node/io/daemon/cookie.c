@@ -77,9 +77,8 @@ static void take_file(struct cookie *cookie, const char *bytes, size_t size)
 {
     bool is_conf = is_configuration(cookie->path);
     char *text = memory_new(2 * size + 1, 1);
-    struct buffer plain;
     struct error wrong = {0};
-    buffer_init_fixed(&plain, text, 2 * size + 1);
+    struct buffer plain = buffer_init_fixed(text, 2 * size + 1);
     bool is_taken =
         text_file_decode(bytes, size, &plain, &wrong) &&
         (is_conf ? take_settings : take_line)(cookie, (struct text_span){text, plain.size}, &wrong);

@@ -14,7 +14,7 @@ void many_init(struct many *many)
     memset(many, 0, sizeof(*many));
     for (size_t i = 0; i < MANY_SLOTS; i++) {
         many->slots[i].many = many;
-        buffer_init(&many->slots[i].body, BODY_SIZE_MAX);
+        many->slots[i].body = buffer_init(BODY_SIZE_MAX);
     }
 }
 

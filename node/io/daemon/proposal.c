@@ -86,7 +86,7 @@ void proposal_free(struct proposal *proposal)
 void proposal_write(struct proposal *proposal, const uint8_t *block, size_t size)
 {
     struct json_writer writer;
-    buffer_init(&proposal->body, 2 * size + CALL_SIZE_MAX);
+    proposal->body = buffer_init(2 * size + CALL_SIZE_MAX);
     json_writer_init(&writer, &proposal->body);
     rpc_begin_call(&writer, 1, "getblocktemplate");
     json_begin_object(&writer, NULL);

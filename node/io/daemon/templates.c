@@ -435,7 +435,7 @@ static bool parse(struct backend *backend, const struct call_slot *slot,
         return false;
     }
     backend->parser_jobs++;
-    buffer_init(answer->body, LIMIT_RPC_REPLY_SIZE); // the job owns its memory now
+    *answer->body = buffer_init(LIMIT_RPC_REPLY_SIZE); // the job owns its memory now
     templates->get_job = is_longpoll ? templates->get_job : job;
     return true;
 }

@@ -51,8 +51,7 @@ static void add_policy(const struct http_server_options *options, const struct h
                        struct MHD_Response *response)
 {
     char text[POLICY_SIZE];
-    struct buffer policy;
-    buffer_init_fixed(&policy, text, sizeof(text));
+    struct buffer policy = buffer_init_fixed(text, sizeof(text));
     write_text(&policy, "default-src 'none'; ");
     if (strcmp(reply->content_type, "application/json") != 0) // JSON loads no resources
         write_text(&policy,

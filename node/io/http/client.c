@@ -365,7 +365,7 @@ static bool set_bounds(struct http_exchange *exchange, const struct http_call *r
     size_t size_max = request->reply_size_max > 0 ? request->reply_size_max : LIMIT_RPC_REPLY_SIZE;
     long timeout_ms = (long)client_route_limit_ms(&exchange->route, request->timeout_ms);
     long connect_ms = (long)client_route_limit_ms(&exchange->route, request->connect_timeout_ms);
-    buffer_init(&exchange->body, size_max);
+    exchange->body = buffer_init(size_max);
     exchange->cuts_reply = request->cuts_reply;
     exchange->sift = request->sift;
     return curl_easy_setopt(easy, CURLOPT_PROTOCOLS_STR, "http,https") == CURLE_OK &&

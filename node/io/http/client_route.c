@@ -12,9 +12,8 @@ static void write_proxy_url(const struct net_proxy *proxy, const char *host,
                             char url[CLIENT_ROUTE_URL_SIZE])
 {
     char user[PROXY_URL_PART_SIZE], password[PROXY_URL_PART_SIZE];
-    struct buffer out;
     net_proxy_login(proxy, host, user, password);
-    buffer_init_fixed(&out, url, CLIENT_ROUTE_URL_SIZE);
+    struct buffer out = buffer_init_fixed(url, CLIENT_ROUTE_URL_SIZE);
     write_text(&out, "socks5h://");
     hex_percent_write(&out, user);
     write_text(&out, ":");

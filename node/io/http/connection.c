@@ -197,7 +197,7 @@ static bool read_head(struct http_connection *connection, const struct http_requ
     // parsed as a request.
     if (status != 0)
         return http_answer_problem(connection, status, wrong);
-    buffer_init(&connection->body, size_max);
+    connection->body = buffer_init(size_max);
     http_connection_wait(connection, HTTP_READING, BODY_MS);
     return true;
 }

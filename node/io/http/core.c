@@ -278,8 +278,8 @@ struct http_core *http_core_open(struct http_server *server, struct net_loop *lo
     if (options->held_ms == 0)
         core->options.held_ms = HELD_MS;
     core->next_ticket = net_clock_ns(); // differs from the tickets of earlier servers
-    buffer_init(&core->text, PROBLEM_SIZE_MAX);
-    buffer_init(&core->scratch, SCRATCH_SIZE);
+    core->text = buffer_init(PROBLEM_SIZE_MAX);
+    core->scratch = buffer_init(SCRATCH_SIZE);
     core->sweep = net_timer_new(loop, on_sweep, core);
     core->flush = net_timer_new(loop, on_flush, core);
     core->turn = net_timer_new(loop, on_turn, core);

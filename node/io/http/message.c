@@ -25,8 +25,7 @@ static struct http_message *message_of(const struct buffer *text, uint64_t numbe
 struct http_message *http_message_new(const char *event, uint64_t number, const void *json,
                                       size_t size)
 {
-    struct buffer text;
-    buffer_init(&text, HTTP_MESSAGE_SIZE_MAX);
+    struct buffer text = buffer_init(HTTP_MESSAGE_SIZE_MAX);
     if (number > 0)
         write_format(&text, "id: %llu\n", (unsigned long long)number);
     write_format(&text, "event: %s\ndata: ", event);
@@ -45,8 +44,7 @@ struct http_message *http_message_new(const char *event, uint64_t number, const 
 struct http_message *http_message_new_id(uint64_t number)
 {
     char bytes[32];
-    struct buffer text;
-    buffer_init_fixed(&text, bytes, sizeof(bytes));
+    struct buffer text = buffer_init_fixed(bytes, sizeof(bytes));
     write_format(&text, "id: %llu\n\n", (unsigned long long)number);
     return message_of(&text, number);
 }

@@ -423,7 +423,7 @@ struct http_server *http_server_open(struct net_loop *loop,
     STAILQ_INIT(&server->asked);
     STAILQ_INIT(&server->to_owner);
     STAILQ_INIT(&server->to_core);
-    buffer_init(&server->text, options->reply_size_max);
+    server->text = buffer_init(options->reply_size_max);
     if (open_core(server, error))
         return server;
     http_server_close(server);

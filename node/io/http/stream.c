@@ -143,8 +143,7 @@ static void receive(struct http_socket *socket, const uint8_t *data, size_t size
         http_stream_end(connection);
         return;
     }
-    struct buffer answer;
-    buffer_init(&answer, 2 * RECEIVED_BYTES_MAX);
+    struct buffer answer = buffer_init(2 * RECEIVED_BYTES_MAX);
     unsigned code = web_socket_read(&stream->reader, data, size, &answer);
     // Skip the pong if the client has not read the earlier output.
     if (answer.size > 0 && !answer.failed && net_connection_queued(socket->socket) == 0)
@@ -277,7 +276,7 @@ bool http_stream_begin(struct http_connection *connection, const struct http_rep
     struct http_stream *stream = memory_new(1, sizeof(*stream));
     stream->kinds = reply->stream_kinds;
     stream->sent_at = stream->received_at = net_loop_now(connection->core->loop).mono;
-    buffer_init(&stream->remainder, EVENTS_PIECE_SIZE + 2 * HTTP_MESSAGE_SIZE_MAX);
+    stream->remainder = buffer_init(EVENTS_PIECE_SIZE + 2 * HTTP_MESSAGE_SIZE_MAX);
     connection->stream = stream;
     connection->state = HTTP_STREAMING;
     connection->core->counts.streams++;

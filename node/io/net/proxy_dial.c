@@ -68,9 +68,8 @@ static void on_timeout(void *context, struct now now)
 static void on_connected(void *context, struct net_connection *connection)
 {
     uint8_t bytes[SOCKS_MESSAGE_SIZE];
-    struct buffer out;
     (void)context;
-    buffer_init_fixed(&out, bytes, sizeof(bytes));
+    struct buffer out = buffer_init_fixed(bytes, sizeof(bytes));
     socks_begin(&out);
     net_connection_write(connection, out.data, out.size);
 }
@@ -95,9 +94,8 @@ static void pass_on(struct handshake *handshake, struct reader *remainder)
 static enum socks_result take_answer(struct handshake *handshake, struct reader *in)
 {
     uint8_t bytes[SOCKS_MESSAGE_SIZE];
-    struct buffer out;
     enum socks_step before = handshake->socks.step;
-    buffer_init_fixed(&out, bytes, sizeof(bytes));
+    struct buffer out = buffer_init_fixed(bytes, sizeof(bytes));
     enum socks_result result = socks_receive(&handshake->socks, in, &out);
     if (before != SOCKS_AT_REPLY && handshake->socks.step == SOCKS_AT_REPLY) {
         net_proxy_note(handshake->loop, NET_PROXY_UP, "");

@@ -20,8 +20,8 @@ struct tls_identity {
 // Returns NULL, or the problem. PowerShell writes UTF-16 when it joins files.
 static const char *read_file(const char *path, char text[FILE_SIZE_MAX + 1], struct error *error)
 {
-    struct buffer plain;
-    buffer_init_fixed(&plain, text, FILE_SIZE_MAX); // a zero follows, since `text` is zeroed
+    struct buffer plain =
+        buffer_init_fixed(text, FILE_SIZE_MAX); // a zero follows, since `text` is zeroed
     return text_file_read(path, FILE_SIZE_MAX, &plain, error) ? NULL : error->text;
 }
 

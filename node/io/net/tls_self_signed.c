@@ -183,11 +183,10 @@ static bool make_second(struct extension *extension, const struct tls_names *nam
 static struct tls_identity *join(const struct extension *extension)
 {
     uint8_t bytes[2][PEM_SIZE_MAX];
-    struct buffer first, second;
     struct tls_identity *identity = NULL;
     bool is_swapped = extension->has_new_address;
-    buffer_init_fixed(&first, bytes[0], PEM_SIZE_MAX);
-    buffer_init_fixed(&second, bytes[1], PEM_SIZE_MAX);
+    struct buffer first = buffer_init_fixed(bytes[0], PEM_SIZE_MAX);
+    struct buffer second = buffer_init_fixed(bytes[1], PEM_SIZE_MAX);
     if (write_both(extension->first, extension->key, &first) &&
         write_both(extension->second, extension->key, &second))
         identity = tls_identity_parse(is_swapped ? &second : &first);

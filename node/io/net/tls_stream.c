@@ -306,7 +306,7 @@ bool tls_stream_begin(struct tls_server *server, struct tls_identity *identity,
                                   .context = connection->context,
                                   .identity = tls_identity_ref(identity)};
     server->streams_count++;
-    buffer_init(&stream->out, OUT_SIZE_MAX);
+    stream->out = buffer_init(OUT_SIZE_MAX);
     if (!open_session(stream)) {
         free_stream(stream);
         return false;

@@ -73,9 +73,8 @@ static void apply(struct store *store, const struct buffer *records, bool remove
 bool pool_carried_save(struct store *store, const char *data, struct error *error)
 {
     char path[PRIVATE_FILE_PATH_SIZE];
-    struct buffer records;
     snprintf(path, sizeof(path), PATH_FORMAT, data);
-    buffer_init(&records, SIZE_MAX);
+    struct buffer records = buffer_init(SIZE_MAX);
     bool is_saved = collect(store, CARRY_REPLACE, &records, error) &&
                     private_file_write(path, records.data, records.size, error);
     buffer_clear(&records);
@@ -84,8 +83,7 @@ bool pool_carried_save(struct store *store, const char *data, struct error *erro
 
 static bool replace(struct store *store, const struct buffer *saved, struct error *error)
 {
-    struct buffer own; // a store cannot be changed during a walk
-    buffer_init(&own, SIZE_MAX);
+    struct buffer own = buffer_init(SIZE_MAX); // a store cannot be changed during a walk
     bool is_read =
         collect(store, CARRY_REPLACE, &own, error) && collect(store, CARRY_RESET, &own, error);
     if (is_read) {
@@ -99,9 +97,8 @@ static bool replace(struct store *store, const struct buffer *saved, struct erro
 bool pool_carried_apply(struct store *store, const char *data, struct log *log, struct error *error)
 {
     char path[PRIVATE_FILE_PATH_SIZE];
-    struct buffer saved;
     snprintf(path, sizeof(path), PATH_FORMAT, data);
-    buffer_init(&saved, SIZE_MAX);
+    struct buffer saved = buffer_init(SIZE_MAX);
     enum private_file state = private_file_read(path, "passwords", log, &saved, error);
     bool is_applied = state == PRIVATE_FILE_READ && replace(store, &saved, error);
     if (is_applied) {

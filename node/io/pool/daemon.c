@@ -58,7 +58,7 @@ static void on_answered(void *context, const struct daemon_answer *answer)
         return;
     }
     client->body = *answer->body; // the reply is a view of it
-    buffer_init(answer->body, client->body.size_max);
+    *answer->body = buffer_init(client->body.size_max);
     client->result = reply.result;
     client->is_accepted = true;
     client->is_good = true;
@@ -83,11 +83,10 @@ static void forget_reply(struct rpc_client *client)
 static bool call(struct rpc_client *client, const char *method, const struct parameter *parameters,
                  size_t count)
 {
-    struct buffer body;
     struct json_writer writer;
     struct error problem;
     forget_reply(client);
-    buffer_init(&body, 4096);
+    struct buffer body = buffer_init(4096);
     json_writer_init(&writer, &body);
     rpc_begin_call(&writer, 1, method);
     for (size_t i = 0; i < count; i++) {

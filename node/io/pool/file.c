@@ -52,9 +52,8 @@ static bool parse(const char *path, const struct buffer *text, struct pool *pool
 
 bool pool_file_read(const char *path, struct pool *pool, struct error *error)
 {
-    struct buffer text;
     struct error reason;
-    buffer_init(&text, 2 * LIMIT_POOL_FILE_SIZE);
+    struct buffer text = buffer_init(2 * LIMIT_POOL_FILE_SIZE);
     bool is_good =
         text_file_read(path, LIMIT_POOL_FILE_SIZE, &text, &reason)
             ? parse(path, &text, pool, error)
@@ -79,8 +78,7 @@ static bool write_new(const char *path, const struct buffer *text, struct error 
 
 bool pool_file_write(const char *path, const struct pool *pool, struct error *error)
 {
-    struct buffer text;
-    buffer_init(&text, LIMIT_POOL_FILE_SIZE);
+    struct buffer text = buffer_init(LIMIT_POOL_FILE_SIZE);
     pool_write_text(pool, &text);
     assert(!text.failed);
     bool is_written = strcmp(path, "-") == 0

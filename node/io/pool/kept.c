@@ -127,9 +127,8 @@ static enum found read_losses(struct pool_kept *kept)
 
 static enum found read_copy(struct store *store, enum record_kind kind, struct pool *pool)
 {
-    struct buffer text;
     struct pool_error error;
-    buffer_init(&text, LIMIT_POOL_FILE_SIZE);
+    struct buffer text = buffer_init(LIMIT_POOL_FILE_SIZE);
     enum found found = record_get(store, kind, RECORD_NO_KEY, &text);
     if (found == FOUND_YES && !pool_parse((const char *)text.data, text.size, pool, &error))
         found = FOUND_NO;
@@ -201,11 +200,10 @@ void pool_kept_read_active(const char *data, struct pool *pool)
 static bool save_copy(struct store *store, enum record_kind kind, const struct pool *pool)
 {
     struct pool saved;
-    struct buffer text;
     enum found found = read_copy(store, kind, &saved);
     if (found != FOUND_NO)
         return found == FOUND_YES;
-    buffer_init(&text, LIMIT_POOL_FILE_SIZE);
+    struct buffer text = buffer_init(LIMIT_POOL_FILE_SIZE);
     pool_write_text(pool, &text);
     record_put(store, kind, RECORD_NO_KEY, buffer_view(&text));
     buffer_clear(&text);

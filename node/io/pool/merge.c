@@ -40,8 +40,7 @@ struct place_key {
 static struct bytes_view key_at(struct merge_place place, struct bytes_view key,
                                 struct place_key *out)
 {
-    struct buffer whole;
-    buffer_init_fixed(&whole, out->bytes, sizeof(out->bytes));
+    struct buffer whole = buffer_init_fixed(out->bytes, sizeof(out->bytes));
     if (place.has_coin)
         write_u8(&whole, (uint8_t)place.coin);
     write_bytes(&whole, key.data, key.size);
@@ -171,8 +170,7 @@ void pool_merge_put(struct pool_merge *merge, struct merge_place place, struct b
 void pool_merge_add(struct pool_merge *merge, struct merge_place place, struct bytes_view key,
                     struct bytes_view value)
 {
-    struct buffer known;
-    buffer_init(&known, SIZE_MAX);
+    struct buffer known = buffer_init(SIZE_MAX);
     if (pool_merge_get(merge, place, key, &known) == FOUND_NO)
         pool_merge_put(merge, place, key, value);
     buffer_clear(&known);

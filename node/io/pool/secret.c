@@ -47,13 +47,12 @@ bool pool_secret_check_change(struct store *store, const struct config *config, 
 {
     char path[CONFIG_PATH_SIZE];
     struct hash256 before = {{0}}, after = hash_secret(config);
-    struct buffer value;
     // Only the browser keeps the settings of a pool, and it has asked about the secret.
     if (is_meant(config, next) || (config_layer_of(config, "pool") <= CONFIG_LAYER_SETUP &&
                                    (pool_earlier_path(config->data, left, path) ||
                                     pool_earlier_path(config->data, &next->id, path))))
         return true;
-    buffer_init_fixed(&value, before.bytes, sizeof(before.bytes));
+    struct buffer value = buffer_init_fixed(before.bytes, sizeof(before.bytes));
     if (record_get(store, RECORD_SECRET, RECORD_NO_KEY, &value) != FOUND_YES ||
         (is_restored && !hash_is_zero(&after) && !hash_equal(&before, &after)))
         return error_set(error, "pool: before you change the pool, start this release once in the "

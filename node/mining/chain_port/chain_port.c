@@ -35,7 +35,7 @@ static struct chain_port *port_new(const struct env *env, const struct pool *poo
     port->hashes = hashes;
     port->easiest_id = easiest_id(port->pool);
     port->held_last = &port->held_first;
-    buffer_init(&port->late_headers, SIZE_MAX);
+    port->late_headers = buffer_init(SIZE_MAX);
     port->pow_memory = pow_memory_new(port->pool->chain->pow);
     return port;
 }

@@ -217,7 +217,7 @@ enum verdict port_add_headers(void *context, uint32_t source, const uint8_t *hea
 void port_retry_headers(struct chain_port *port, struct now now)
 {
     struct buffer headers = port->late_headers;
-    buffer_init(&port->late_headers, SIZE_MAX);
+    port->late_headers = buffer_init(SIZE_MAX);
     (void)port_add_headers(port, SHARECHAIN_OWN, headers.data, headers.size / HEADER_SIZE, now);
     buffer_clear(&headers);
 }

@@ -112,7 +112,7 @@ struct chain_proof *port_proof_new(void *context, const struct hash256 *from)
         free(proof);
         return NULL;
     }
-    buffer_init(&proof->skeletons, (size_t)SKELETONS_IN_MEMORY * (2 + SKELETON_SIZE_MAX));
+    proof->skeletons = buffer_init((size_t)SKELETONS_IN_MEMORY * (2 + SKELETON_SIZE_MAX));
     proof->from_height = proof->walk.height;
     proof->next = port->proofs;
     port->proofs = proof;

@@ -43,8 +43,7 @@ void blocks_submit_relayed(struct node_blocks *blocks, const struct hash256 *id,
 void blocks_relay_aux(struct swarm *swarm, const struct hash256 *share,
                       const struct block_template *block_template)
 {
-    struct buffer txs;
-    buffer_init(&txs, PEER_AUX_SIZE_MAX);
+    struct buffer txs = buffer_init(PEER_AUX_SIZE_MAX);
     write_varint(&txs, block_template->txs_count);
     for (size_t i = 0; i < block_template->txs_count; i++)
         write_bytes(&txs, block_template->txs[i].data, block_template->txs[i].size);
@@ -59,8 +58,7 @@ static void offer_again(struct node_blocks *blocks, struct ledger_block *block,
 {
     const char *reason = due == OFFER_DUE_MISSING ? "not on the full node's chain"
                                                   : "no full node has accepted it yet";
-    struct buffer bytes;
-    buffer_init(&bytes, LIMIT_RPC_REPLY_SIZE);
+    struct buffer bytes = buffer_init(LIMIT_RPC_REPLY_SIZE);
     enum found kept = ledger_read_bytes(blocks->books->ledger, block, &bytes);
     if (kept == FOUND_YES) {
         log_event(blocks->core->log, LOG_WARN, "blocks", "submitting a found block again",

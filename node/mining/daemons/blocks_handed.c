@@ -79,8 +79,7 @@ void blocks_handed_add(struct blocks_handed *handed, int64_t height, struct byte
     struct store *store = store_of(handed);
     struct handed_key key;
     uint8_t facts[16];
-    struct buffer value;
-    buffer_init_fixed(&value, facts, sizeof(facts));
+    struct buffer value = buffer_init_fixed(facts, sizeof(facts));
     struct codec codec = codec_writer(CODEC_PACKED, &value);
     kept_fields(&codec, &block);
     record_put(store, RECORD_HANDED, write_key(handed, PART_FACTS, &block.id, &key),
@@ -164,8 +163,7 @@ void blocks_handed_result(struct blocks_handed *handed, const struct block_repor
 static bool offer_again(const struct blocks_handed *handed, struct kept_block *block)
 {
     struct handed_key key;
-    struct buffer bytes;
-    buffer_init(&bytes, LIMIT_RPC_REPLY_SIZE);
+    struct buffer bytes = buffer_init(LIMIT_RPC_REPLY_SIZE);
     enum found kept = record_get(store_of(handed), RECORD_HANDED,
                                  write_key(handed, PART_BYTES, &block->id, &key), &bytes);
     bool is_whole = kept == FOUND_YES && !bytes.failed && bytes.size >= HEADER_SIZE;

@@ -242,7 +242,7 @@ static void request_cgminer(struct device *device)
     struct cgminer_call *call = memory_new(1, sizeof(*call));
     call->device = device;
     call->request = cgminer_requests[device->round.way];
-    buffer_init(&call->reply, REPLY_SIZE_MAX);
+    call->reply = buffer_init(REPLY_SIZE_MAX);
     call->timer = net_timer_new(loop, on_too_late, call);
     call->connection = net_connect(loop, &options, &call_events, call);
     net_timer_start(call->timer, mono_after(now_of(devices).mono, TIMEOUT_MS));

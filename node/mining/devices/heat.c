@@ -46,8 +46,7 @@ static bool load_record(void *context, struct bytes_view key, struct bytes_view 
 // device: NULL for the record of heated_at.
 static void save(struct heat *heat, struct bytes_view key, struct hot_device *device)
 {
-    struct buffer value;
-    buffer_init(&value, SIZE_MAX);
+    struct buffer value = buffer_init(SIZE_MAX);
     struct codec codec = codec_writer(CODEC_PACKED, &value);
     if (device == NULL)
         codec_wall(&codec, "heated_at", &heat->heated_at);

@@ -22,8 +22,7 @@ static void save(struct borrower_bars *bars)
 {
     struct store *store = bars->blocks->core->store;
     const uint8_t key = (uint8_t)bars->blocks->coin;
-    struct buffer value;
-    buffer_init(&value, SIZE_MAX);
+    struct buffer value = buffer_init(SIZE_MAX);
     struct codec codec = codec_writer(CODEC_PACKED, &value);
     codec_version(&codec, VERSION);
     for (size_t i = 0; i < bars->count; i++)
@@ -36,8 +35,7 @@ static void save(struct borrower_bars *bars)
 static void load(struct borrower_bars *bars)
 {
     const uint8_t key = (uint8_t)bars->blocks->coin;
-    struct buffer value;
-    buffer_init(&value, SIZE_MAX);
+    struct buffer value = buffer_init(SIZE_MAX);
     enum found found =
         record_get(bars->blocks->core->store, RECORD_BARRED, (struct bytes_view){&key, 1}, &value);
     bars->is_loaded = found != FOUND_LATER;

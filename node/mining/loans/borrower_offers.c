@@ -32,7 +32,7 @@ void borrower_offers_add(struct borrower_offers *offers, const struct hash256 *i
     struct empty_offer *offer = &offers->items[offers->count++];
     *offer = (struct empty_offer){
         .id = *id, .height = height, .missing_at = mono_after(now, MISSING_MS)};
-    buffer_init(&offer->bytes, LIMIT_RPC_REPLY_SIZE);
+    offer->bytes = buffer_init(LIMIT_RPC_REPLY_SIZE);
     if (bytes.size > 0)
         write_bytes(&offer->bytes, bytes.data, bytes.size);
     offers->look_at = now;

@@ -86,8 +86,7 @@ static void offer(struct lender *lender, struct block_template *newest, struct m
     offered.time = newest->time;
     offered.min_time = newest->min_time;
     uint8_t bytes[TEMPLATE_ENCODED_SIZE_MAX];
-    struct buffer encoded;
-    buffer_init_fixed(&encoded, bytes, sizeof(bytes));
+    struct buffer encoded = buffer_init_fixed(bytes, sizeof(bytes));
     block_template_encode(&offered, &encoded);
     swarm_lend(lender->swarm, lender->coin, &(struct bytes_view){bytes, encoded.size});
 }
@@ -158,8 +157,7 @@ static void relay(const struct lender *lender, const struct completed_block *com
         blocks_relay_aux(lender->swarm, &completed->share, block_template);
         return;
     }
-    struct buffer whole;
-    buffer_init(&whole, LIMIT_RPC_REPLY_SIZE);
+    struct buffer whole = buffer_init(LIMIT_RPC_REPLY_SIZE);
     if (handed_block_complete(&block, block_template, &whole))
         swarm_block_found(lender->swarm, &completed->share,
                           &(struct chain_block){COIN_OWN, whole.data, whole.size});
@@ -224,9 +222,8 @@ static bool has_work(struct lender *lender, const struct handed_block *block)
 static bool submit(const struct lender *lender, const struct handed_block *block,
                    const struct block_template *block_template)
 {
-    struct buffer whole;
     char hash[65];
-    buffer_init(&whole, LIMIT_RPC_REPLY_SIZE);
+    struct buffer whole = buffer_init(LIMIT_RPC_REPLY_SIZE);
     bool is_written = handed_block_complete(block, block_template, &whole);
     if (is_written) {
         blocks_handed_add(lender->handed, block_template->height, buffer_view(&whole));
@@ -250,7 +247,7 @@ static void remember(struct lender *lender, const struct handed_block *block,
     completed->has_receipt = false;
     completed->prev = block->header.prev;
     header_id(block->proof, &completed->share);
-    buffer_init(&completed->handed, bytes->size);
+    completed->handed = buffer_init(bytes->size);
     write_bytes(&completed->handed, bytes->data, bytes->size);
     completed->wait_until = mono_after(net_loop_now(lender->core->loop).mono, SHARE_WAIT_MS);
     lender->waiting_count++;

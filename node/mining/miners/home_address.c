@@ -9,8 +9,7 @@
 
 static void load(struct home_address *home, struct store *store)
 {
-    struct buffer value;
-    buffer_init(&value, SIZE_MAX);
+    struct buffer value = buffer_init(SIZE_MAX);
     enum found found = record_get(store, RECORD_HOME_ADDRESS, RECORD_NO_KEY, &value);
     home->is_loaded = found != FOUND_LATER;
     if (found == FOUND_YES && value.size == ADDRESS_SIZE)

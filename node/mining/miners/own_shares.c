@@ -104,9 +104,8 @@ static void log_fault(struct node_own_shares *own, const struct buffer *block,
 static bool submit_aux_block(struct node_own_shares *own, const struct node_workbase *work,
                              const struct stratum_share *found)
 {
-    struct buffer bytes;
     bool is_news = false;
-    buffer_init(&bytes, LIMIT_RPC_REPLY_SIZE);
+    struct buffer bytes = buffer_init(LIMIT_RPC_REPLY_SIZE);
     if (share_block_write(found, COIN_AUX, &bytes)) {
         struct hash256 id, txid = {{0}};
         header_id(bytes.data, &id);
@@ -184,8 +183,7 @@ static void add_to_chain(struct node_own_shares *own, const struct node_workbase
     memcpy(share.header, found->header, HEADER_SIZE);
     memcpy(share.extranonce, found->extranonce, sizeof(share.extranonce));
     uint8_t bytes[SHARE_SIZE_MAX];
-    struct buffer encoded;
-    buffer_init_fixed(&encoded, bytes, sizeof(bytes));
+    struct buffer encoded = buffer_init_fixed(bytes, sizeof(bytes));
     share_encode(&share, &encoded);
     struct share_arrival arrival = {
         .source = SHARECHAIN_OWN,
@@ -246,8 +244,7 @@ uint64_t own_share_found(struct node_own_shares *own, const struct stratum_share
     // Peers need the share of a block, so a surge never drops it.
     if (found->is_grain && !found->is_block && !is_new_aux_block && !is_kept(own, found))
         return STRATUM_NOT_KEPT;
-    struct buffer block;
-    buffer_init(&block, LIMIT_RPC_REPLY_SIZE);
+    struct buffer block = buffer_init(LIMIT_RPC_REPLY_SIZE);
     if (found->is_block)
         submit_block(own, work, found, &id, &block);
     if (found->is_grain)

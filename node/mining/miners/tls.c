@@ -69,9 +69,8 @@ static struct tls_identity *served_identity(struct miners_tls *tls)
 // False if there is no file. The certificate stays NULL if the file is not usable.
 static bool read_certificate(struct miners_tls *tls, const char *path)
 {
-    struct buffer pem;
     struct error error;
-    buffer_init(&pem, FILE_SIZE_MAX);
+    struct buffer pem = buffer_init(FILE_SIZE_MAX);
     enum private_file found =
         private_file_read(path, "the key of a certificate", tls->log, &pem, &error);
     if (found == PRIVATE_FILE_READ) {
@@ -88,12 +87,11 @@ static bool read_certificate(struct miners_tls *tls, const char *path)
 
 static void make_certificate(struct miners_tls *tls, const char *path, bool is_saved)
 {
-    struct buffer pem;
     struct error error;
     struct host_names names;
     const char *items[NAMES_MAX];
     struct tls_names list = read_names(tls->config, &names, items);
-    buffer_init(&pem, FILE_SIZE_MAX);
+    struct buffer pem = buffer_init(FILE_SIZE_MAX);
     if (tls_self_signed_write(&list, &pem))
         tls->certificate = tls_identity_parse(&pem);
     if (is_saved && tls->certificate != NULL &&

@@ -56,9 +56,8 @@ bool v2_keys_decode_secret(const struct buffer *bytes, uint8_t secret[CURVE_SECR
                            struct error *wrong)
 {
     uint8_t decoded[FILE_SIZE_MAX];
-    struct buffer text;
     struct curve_x key;
-    buffer_init_fixed(&text, decoded, sizeof(decoded));
+    struct buffer text = buffer_init_fixed(decoded, sizeof(decoded));
     error_clear(wrong);
     bool is_text = text_file_decode(bytes->data, bytes->size, &text, wrong);
     const struct text_span all = {(const char *)decoded, text.size};
@@ -77,8 +76,7 @@ static bool read_secret(const char *data, const struct secret_file *file, struct
 {
     const struct key_path path = path_of(data, file->name);
     uint8_t content[FILE_SIZE_MAX];
-    struct buffer bytes;
-    buffer_init_fixed(&bytes, content, sizeof(content));
+    struct buffer bytes = buffer_init_fixed(content, sizeof(content));
     enum private_file result = private_file_read(path.text, file->holds, log, &bytes, error);
     bool is_good = result == PRIVATE_FILE_READ && v2_keys_decode_secret(&bytes, secret, error);
     sodium_memzero(content, sizeof(content));
@@ -115,8 +113,7 @@ bool v2_keys_create_secret(const char *path, const struct env *env,
 bool v2_keys_read_certificate(const char *path, struct v2_whole_certificate *certificate,
                               struct error *error)
 {
-    struct buffer bytes;
-    buffer_init(&bytes, 2 * V2_CERTIFICATE_FILE_MAX);
+    struct buffer bytes = buffer_init(2 * V2_CERTIFICATE_FILE_MAX);
     bool is_read = text_file_read(path, V2_CERTIFICATE_FILE_MAX, &bytes, error);
     bool is_good = is_read && v2_certificate_text_read(bytes.data, bytes.size, certificate, error);
     buffer_clear(&bytes);

@@ -19,7 +19,7 @@ struct self_check_sample *self_check_sample_new(const struct stratum_share *shar
     if (base->aux_template != NULL)
         block_template_hold(base->aux_template);
     struct buffer *bytes = &sample->base.prefix;
-    buffer_init(bytes, (size_t)prefix->head_size + prefix->remainder_size);
+    *bytes = buffer_init((size_t)prefix->head_size + prefix->remainder_size);
     write_bytes(bytes, prefix->head, prefix->head_size);
     write_bytes(bytes, prefix->remainder, prefix->remainder_size);
     sample->prefix.head = bytes->data;
@@ -78,9 +78,8 @@ struct self_check_sample *self_check_sample_new_fresh(struct node_work *work, en
     struct stratum_share share = {
         .user = "", .owner = base, .payee = &payee, .commitment = &commitment, .prefix = &prefix};
     uint8_t bytes[STRATUM_OWN_PREFIX_MAX];
-    struct buffer own;
     struct self_check_sample *sample = NULL;
-    buffer_init_fixed(&own, bytes, sizeof(bytes));
+    struct buffer own = buffer_init_fixed(bytes, sizeof(bytes));
     if (jobs_commitment(work, &request, &commitment, &own)) {
         choose_prefix(base, &own, &prefix);
         write_header(&share);

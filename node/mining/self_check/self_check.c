@@ -372,9 +372,8 @@ static void build(void *data, struct net_call *call)
 {
     struct self_check_attempt *attempt = data;
     bool is_aux_block = attempt->coin == COIN_AUX;
-    struct buffer block;
     (void)call;
-    buffer_init(&block, LIMIT_RPC_REPLY_SIZE);
+    struct buffer block = buffer_init(LIMIT_RPC_REPLY_SIZE);
     bool is_written = share_block_write(&attempt->sample->share, attempt->coin, &block);
     assert(is_written); // its transactions came in a reply of this limit, as hex
     // Dogecoin Core skips the AuxPoW of a proposal. A hash of zero meets every target.

@@ -18,8 +18,7 @@ struct ban_key {
 static struct ban_key make_key(const struct ip *address)
 {
     struct ban_key key;
-    struct buffer buffer;
-    buffer_init_fixed(&buffer, key.bytes, sizeof(key.bytes));
+    struct buffer buffer = buffer_init_fixed(key.bytes, sizeof(key.bytes));
     write_u64(&buffer, address_group_host(address).value);
     if (address->family == IP_V6)
         write_u8(&buffer, address->bytes[7]);
@@ -37,9 +36,8 @@ static void ban_fields(struct codec *codec, struct ip *address, int64_t *until_s
 void bans_keep(struct store *store, enum bans_kind kind, const struct ip *address, int64_t until_s)
 {
     uint8_t value[VALUE_SIZE];
-    struct buffer buffer;
     struct ban_key key = make_key(address);
-    buffer_init_fixed(&buffer, value, sizeof(value));
+    struct buffer buffer = buffer_init_fixed(value, sizeof(value));
     struct codec codec = codec_writer(CODEC_PACKED, &buffer);
     struct ip copy = *address;
     ban_fields(&codec, &copy, &until_s);

@@ -32,8 +32,7 @@ static struct hash256 hash_membership(const struct swarm *swarm)
 bool swarm_contact_load(struct swarm *swarm)
 {
     struct swarm_contact *contact = &swarm->contact;
-    struct buffer value;
-    buffer_init(&value, CONTACT_SIZE_MAX);
+    struct buffer value = buffer_init(CONTACT_SIZE_MAX);
     enum found found = record_get(swarm->core->store, RECORD_CONTACT, RECORD_NO_KEY, &value);
     struct codec codec = codec_reader(CODEC_PACKED, value.data, value.size);
     const struct hash256 current = hash_membership(swarm);
@@ -48,8 +47,7 @@ bool swarm_contact_load(struct swarm *swarm)
 static void put(struct swarm *swarm)
 {
     uint8_t bytes[CONTACT_SIZE_MAX];
-    struct buffer value;
-    buffer_init_fixed(&value, bytes, sizeof(bytes));
+    struct buffer value = buffer_init_fixed(bytes, sizeof(bytes));
     struct codec codec = codec_writer(CODEC_PACKED, &value);
     fields(&codec, &swarm->contact);
     record_put(swarm->core->store, RECORD_CONTACT, RECORD_NO_KEY, buffer_view(&value));

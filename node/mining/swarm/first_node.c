@@ -57,8 +57,7 @@ bool swarm_first_node_load(struct swarm *swarm)
 {
     const struct config *config = swarm->core->config;
     uint8_t value = FIRST_NODE_AS_SET;
-    struct buffer out;
-    buffer_init_fixed(&out, &value, 1);
+    struct buffer out = buffer_init_fixed(&value, 1);
     enum found renewed = record_get(swarm->core->store, RECORD_RENEWED, RECORD_NO_KEY, &out);
     if (renewed == FOUND_LATER ||
         record_get(swarm->core->store, RECORD_FIRST_NODE, RECORD_NO_KEY, &out) == FOUND_LATER)

@@ -152,11 +152,10 @@ static bool make_identity(struct swarm *swarm)
 static bool set_node_tag(struct swarm *swarm, struct error *error)
 {
     const struct node_core *core = swarm->core;
-    struct buffer value;
     if (!core->config->peer_proof)
         return true;
     swarm->proves_work = true;
-    buffer_init_fixed(&value, swarm->work_salt, sizeof(swarm->work_salt));
+    struct buffer value = buffer_init_fixed(swarm->work_salt, sizeof(swarm->work_salt));
     enum found found = record_get(core->store, RECORD_WORK_SALT, RECORD_NO_KEY, &value);
     if (found == FOUND_LATER)
         return error_set(error, "the salt of peer-proof" RECORD_UNREADABLE);

@@ -7,11 +7,10 @@ enum identity_file identity_file_read(const char *path, struct log *log, unsigne
                                       struct identity *identity, struct error *error)
 {
     struct error reason;
-    struct buffer bytes;
     enum identity_file result = IDENTITY_FILE_FAILED;
     enum identity_result decoded;
     // Larger than a valid file, so that a file with extra bytes is detected.
-    buffer_init(&bytes, 2 * IDENTITY_KEY_FILE_SIZE);
+    struct buffer bytes = buffer_init(2 * IDENTITY_KEY_FILE_SIZE);
     switch (private_file_read(path, "this node's keys", log, &bytes, &reason)) {
     case PRIVATE_FILE_MISSING:
         result = IDENTITY_FILE_MISSING;

@@ -20,8 +20,7 @@ uint32_t swarm_rules_switch(const struct swarm *swarm)
 bool swarm_rules_load(struct swarm *swarm)
 {
     uint8_t bytes[4];
-    struct buffer value;
-    buffer_init_fixed(&value, bytes, sizeof(bytes));
+    struct buffer value = buffer_init_fixed(bytes, sizeof(bytes));
     enum found found = record_get(swarm->core->store, RECORD_RULE_WARNING, RECORD_NO_KEY, &value);
     struct reader reader = reader_init(bytes, found == FOUND_YES ? value.size : 0);
     swarm->warned_level = read_u32(&reader);
@@ -31,8 +30,7 @@ bool swarm_rules_load(struct swarm *swarm)
 void swarm_rules_change(struct swarm *swarm, struct level level)
 {
     uint8_t bytes[4];
-    struct buffer value;
-    buffer_init_fixed(&value, bytes, sizeof(bytes));
+    struct buffer value = buffer_init_fixed(bytes, sizeof(bytes));
     swarm->warned_level = (uint32_t)level.number;
     write_u32(&value, swarm->warned_level);
     record_put(swarm->core->store, RECORD_RULE_WARNING, RECORD_NO_KEY,

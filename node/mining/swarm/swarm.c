@@ -32,8 +32,8 @@ static void on_save(void *context, const uint8_t *data, size_t size)
 static bool load_saved(struct swarm *swarm, struct error *error)
 {
     struct store *store = swarm->core->store;
-    buffer_init(&swarm->saved,
-                DHT_SAVED_SIZE_MAX + PEERS_SAVED_SIZE_MAX + MAINLINE_SAVED_SIZE_MAX + 4096);
+    swarm->saved =
+        buffer_init(DHT_SAVED_SIZE_MAX + PEERS_SAVED_SIZE_MAX + MAINLINE_SAVED_SIZE_MAX + 4096);
     enum found found = record_get(store, RECORD_NETWORK, saved_key(swarm), &swarm->saved);
     swarm->has_saved = found == FOUND_YES;
     if (found != FOUND_LATER && swarm_contact_load(swarm) && swarm_first_node_load(swarm) &&

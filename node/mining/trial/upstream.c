@@ -90,7 +90,7 @@ static void begin(struct upstream_run *run, struct asked_pool *pool, const char 
     struct pool_url url;
     struct error wrong;
     pool->run = run;
-    buffer_init(&pool->received, RECEIVED_MAX);
+    pool->received = buffer_init(RECEIVED_MAX);
     if (!pool_url_parse(text, &url, &wrong) || url.is_own_pool)
         return;
     const struct client_stream_options options = {.host = url.host,

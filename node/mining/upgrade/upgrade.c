@@ -83,8 +83,7 @@ static void fail_with_store(struct node_upgrade *upgrade)
 // such a line is only a warning, and would hide the cause.
 static void fail_with_last_line(struct node_upgrade *upgrade)
 {
-    struct buffer errors;
-    buffer_init(&errors, 1 << 20);
+    struct buffer errors = buffer_init(1 << 20);
     end_attempt(upgrade, &errors);
     size_t end = errors.size;
     while (end > 0 && errors.data[end - 1] == '\n')
@@ -117,10 +116,9 @@ void upgrade_outdate(struct node_upgrade *upgrade)
 
 void upgrade_close(struct node_upgrade *upgrade)
 {
-    struct buffer errors;
     if (upgrade->attempt == NULL)
         return;
-    buffer_init(&errors, 0);
+    struct buffer errors = buffer_init(0);
     end_attempt(upgrade, &errors);
     buffer_clear(&errors);
 }
@@ -215,8 +213,7 @@ static bool send_all(struct node_upgrade *upgrade, uint64_t frozen_ns)
 {
     int socket = upgrade->attempt->successor.socket;
     struct hand_over hand_over = {.upgrade = upgrade};
-    struct buffer state;
-    buffer_init(&state, SIZE_MAX);
+    struct buffer state = buffer_init(SIZE_MAX);
     save_all(&hand_over, frozen_ns, &state);
     bool is_sent = send_state(socket, &state) && send_connections(socket, &hand_over);
     free(hand_over.connections.items);

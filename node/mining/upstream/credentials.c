@@ -8,8 +8,7 @@
 static void write_options(const struct miner_options *options, const struct aux_chain *chain,
                           char text[MINER_OPTIONS_TEXT_SIZE])
 {
-    struct buffer out;
-    buffer_init_fixed(&out, text, MINER_OPTIONS_TEXT_SIZE - 1);
+    struct buffer out = buffer_init_fixed(text, MINER_OPTIONS_TEXT_SIZE - 1);
     miner_options_write(options, chain, &out);
     text[out.size] = '\0';
 }
@@ -57,8 +56,7 @@ static const char *find_value(const char *pattern, const struct credentials_mine
 static void expand(const char *pattern, const struct credentials_miner *miner, char *text,
                    size_t capacity)
 {
-    struct buffer out;
-    buffer_init_fixed(&out, text, capacity - 1);
+    struct buffer out = buffer_init_fixed(text, capacity - 1);
     for (; *pattern != '\0' && !out.failed; pattern++) {
         const char *value = find_value(pattern, miner);
         if (value == NULL) {

@@ -44,12 +44,11 @@ struct stratum_feed_events foreign_work_events(void)
 void foreign_work_set(struct stratum *stratum, struct stratum_feed *feed,
                       const struct upstream_job *job, enum pow_kind pow, struct now now)
 {
-    struct buffer before, after;
     size_t room = job->extranonce2_size < COINBASE_EXTRANONCE_SIZE ? job->extranonce2_size
                                                                    : COINBASE_EXTRANONCE_SIZE;
     const uint8_t zeros[UPSTREAM_EXTRANONCE_MAX] = {0};
-    buffer_init(&before, job->before_size + job->extranonce1_size);
-    buffer_init(&after, job->extranonce2_size + job->after_size);
+    struct buffer before = buffer_init(job->before_size + job->extranonce1_size);
+    struct buffer after = buffer_init(job->extranonce2_size + job->after_size);
     write_bytes(&before, job->before, job->before_size);
     write_bytes(&before, job->extranonce1, job->extranonce1_size);
     write_bytes(&after, zeros, job->extranonce2_size - room);

@@ -540,8 +540,7 @@ struct pool_logins *pool_logins_new(const struct upstreams_options *options,
 
 void pool_logins_load(struct pool_logins *logins)
 {
-    struct buffer value;
-    buffer_init_fixed(&value, &logins->stored_room, 1);
+    struct buffer value = buffer_init_fixed(&logins->stored_room, 1);
     if (record_get(logins->options->store, RECORD_UPSTREAM_ROOM, RECORD_NO_KEY, &value) ==
         FOUND_YES)
         stratum_expect_room(logins->options->stratum, logins->stored_room);

@@ -122,8 +122,7 @@ void merged_block_arrived(struct node_merged *merged, const struct hash256 *shar
     struct aux_txs txs = {.count = (size_t)read_varint(&reader)};
     txs.bytes = reader.at;
     txs.size = reader.left;
-    struct buffer whole;
-    buffer_init(&whole, LIMIT_RPC_REPLY_SIZE);
+    struct buffer whole = buffer_init(LIMIT_RPC_REPLY_SIZE);
     if (sharechain_aux_block(merged->core->sharechain, share, &txs, &whole) == FOUND_YES) {
         struct hash256 id;
         char hash[65];

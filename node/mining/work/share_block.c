@@ -9,9 +9,8 @@ static bool write_aux_block(const struct stratum_share *share, const struct buff
 {
     const struct node_workbase *work = share->owner;
     const struct payee paid = jobs_payee(work, share->payee);
-    struct buffer coinbase;
     uint8_t header[HEADER_SIZE];
-    buffer_init(&coinbase, coinbase_prefix_size_max(COINBASE_OUTPUTS_MAX));
+    struct buffer coinbase = buffer_init(coinbase_prefix_size_max(COINBASE_OUTPUTS_MAX));
     if (share->commitment->is_solo)
         solo_aux_block(work, &paid, &coinbase, header);
     else
@@ -32,9 +31,8 @@ bool share_block_write(const struct stratum_share *share, enum coin coin, struct
     const struct node_workbase *work = share->owner;
     const struct coinbase_end end = {&share->commitment->share_info_hash, share->extranonce,
                                      work->mint->height};
-    struct buffer coinbase;
-    buffer_init(&coinbase, coinbase_prefix_size_max(COINBASE_OUTPUTS_MAX) + COINBASE_EARLY_SIZE +
-                               COINBASE_TAIL_SIZE);
+    struct buffer coinbase = buffer_init(coinbase_prefix_size_max(COINBASE_OUTPUTS_MAX) +
+                                         COINBASE_EARLY_SIZE + COINBASE_TAIL_SIZE);
     coinbase_write(share->prefix, &end, &coinbase);
     bool is_written = coin == COIN_AUX
                           ? write_aux_block(share, &coinbase, out)

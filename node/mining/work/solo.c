@@ -21,8 +21,7 @@ static void write_prefix(const struct chain_params *chain, const struct node_wor
         .is_final = chain->fast_time != 0, // valid whenever the daemon changes to fast blocks
     };
     if (payee->aux.size > 0) {
-        struct buffer coinbase;
-        buffer_init_fixed(&coinbase, bytes, sizeof(bytes));
+        struct buffer coinbase = buffer_init_fixed(bytes, sizeof(bytes));
         solo_aux_block(work, payee, &coinbase, header);
         aux_commitment(header, commitment);
         spec.aux = commitment;

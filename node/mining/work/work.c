@@ -170,7 +170,7 @@ static void name_daemon(struct node_workbase *base, const struct node_daemons *d
 static struct node_workbase *work_new(const struct node_work *work, struct mint *mint)
 {
     struct node_workbase *base = memory_new(1, sizeof(*base));
-    buffer_init(&base->prefix, coinbase_prefix_size_max(COINBASE_OUTPUTS_MAX));
+    base->prefix = buffer_init(coinbase_prefix_size_max(COINBASE_OUTPUTS_MAX));
     // If each miner has its own prefix, this one is never served.
     static const struct payee no_payee;
     mint_write_prefix(mint, &no_payee, &base->prefix);

@@ -120,8 +120,7 @@ static struct bytes_view key_of(const struct chain_params *chain)
 bool paid_marks_load(struct paid_marks *marks, struct store *store,
                      const struct chain_params *chain)
 {
-    struct buffer saved;
-    buffer_init(&saved, SIZE_MAX);
+    struct buffer saved = buffer_init(SIZE_MAX);
     enum found found = record_get(store, RECORD_NOTIFY_PAID, key_of(chain), &saved);
     if (found == FOUND_YES) {
         struct codec codec = codec_reader(CODEC_PACKED, saved.data, saved.size);
@@ -136,10 +135,9 @@ bool paid_marks_load(struct paid_marks *marks, struct store *store,
 void paid_marks_save(struct paid_marks *marks, struct store *store,
                      const struct chain_params *chain)
 {
-    struct buffer out;
     if (!marks->has_changed)
         return;
-    buffer_init(&out, SIZE_MAX);
+    struct buffer out = buffer_init(SIZE_MAX);
     struct codec codec = codec_writer(CODEC_PACKED, &out);
     marks_fields(&codec, marks);
     record_put(store, RECORD_NOTIFY_PAID, key_of(chain), buffer_view(&out));

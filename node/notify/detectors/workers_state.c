@@ -13,8 +13,8 @@ static void reset_saving(struct save_progress *saving)
     buffer_clear(&saving->reported);
     buffer_clear(&saving->details);
     *saving = (struct save_progress){.origin = OF_OWNER};
-    buffer_init(&saving->reported, SIZE_MAX);
-    buffer_init(&saving->details, SIZE_MAX);
+    saving->reported = buffer_init(SIZE_MAX);
+    saving->details = buffer_init(SIZE_MAX);
 }
 
 struct detector_workers *detector_workers_new(const struct env *env, notify_happened *happened,

@@ -63,8 +63,7 @@ static bool decode(const void *bytes, size_t size, struct script *payout,
 
 static struct bytes_view make_key(uint64_t number, uint8_t key[KEY_SIZE])
 {
-    struct buffer buffer;
-    buffer_init_fixed(&buffer, key, KEY_SIZE);
+    struct buffer buffer = buffer_init_fixed(key, KEY_SIZE);
     write_u64_be(&buffer, number);
     return (struct bytes_view){key, KEY_SIZE};
 }
@@ -97,11 +96,10 @@ static void add_message(struct notify_history *history, const struct script *pay
                                   .is_guest = message->is_guest,
                                   .private_size = message->private_size};
     uint8_t key[KEY_SIZE], bytes[RECORD_SIZE_MAX];
-    struct buffer out;
     memcpy(entry.title, message->title, sizeof(entry.title));
     memcpy(entry.text, message->text, sizeof(entry.text));
     memcpy(entry.code, message->code, sizeof(entry.code));
-    buffer_init_fixed(&out, bytes, sizeof(bytes));
+    struct buffer out = buffer_init_fixed(bytes, sizeof(bytes));
     struct codec codec = codec_writer(CODEC_PACKED, &out);
     if (!entry_fields(&codec, &whose, &entry))
         return;

@@ -174,7 +174,6 @@ void delivery_send(struct notify_delivery *to, struct now now)
     const struct waiting_message *waiting = to->sender == NULL || awaits_commit(to, now)
                                                 ? NULL
                                                 : outbox_take(to->means->outbox, &to->queue, now);
-    struct buffer body;
     char click[RECEIVER_PART_SIZE];
     if (waiting == NULL)
         return;
@@ -188,7 +187,7 @@ void delivery_send(struct notify_delivery *to, struct now now)
         .number = waiting->number,
         .now = now,
     };
-    buffer_init(&body, BODY_SIZE_MAX);
+    struct buffer body = buffer_init(BODY_SIZE_MAX);
     format_message(&options, &waiting->message, &body);
     if (!body.failed && sender_start(to->sender, &body))
         return;
@@ -232,8 +231,7 @@ static struct roster_member member_of(struct notify_delivery *to)
 {
     struct roster_member member = {.queue = &to->queue};
     char name[RECEIVER_NAME_SIZE];
-    struct buffer text;
-    buffer_init(&text, BODY_SIZE_MAX);
+    struct buffer text = buffer_init(BODY_SIZE_MAX);
     write_format(&text, "%s %d ", receiver_kind_text(to->receiver.kind),
                  delivery_is_for_owners(to));
     write_bytes(&text, to->payout.bytes, to->payout.size);

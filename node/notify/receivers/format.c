@@ -57,8 +57,7 @@ static void write_message(const struct format_options *options,
                           const struct notify_message *message, bool has_title,
                           struct json_writer *writer)
 {
-    struct buffer text;
-    buffer_init(&text, 2 * PLAIN_SIZE_MAX);
+    struct buffer text = buffer_init(2 * PLAIN_SIZE_MAX);
     write_plain(options, message, has_title, &text);
     cut(&text, PLAIN_SIZE_MAX);
     write_member(writer, "message", &text);
@@ -236,8 +235,7 @@ static void write_entities(const struct buffer *buffer, struct json_writer *writ
 static void write_telegram(const struct format_options *options,
                            const struct notify_message *message, struct json_writer *writer)
 {
-    struct buffer text;
-    buffer_init(&text, 2 * PLAIN_SIZE_MAX);
+    struct buffer text = buffer_init(2 * PLAIN_SIZE_MAX);
     write_plain(options, message, true, &text);
     cut(&text, PLAIN_SIZE_MAX);
     json_write_text(writer, "chat_id", options->receiver->to);
@@ -265,9 +263,8 @@ static bool is_markdown(const struct buffer *text, size_t i)
 static void write_discord(const struct format_options *options,
                           const struct notify_message *message, struct json_writer *writer)
 {
-    struct buffer text, escaped;
-    buffer_init(&text, 2 * PLAIN_SIZE_MAX);
-    buffer_init(&escaped, 4 * PLAIN_SIZE_MAX);
+    struct buffer text = buffer_init(2 * PLAIN_SIZE_MAX);
+    struct buffer escaped = buffer_init(4 * PLAIN_SIZE_MAX);
     write_plain(options, message, true, &text);
     for (size_t i = 0; i < text.size; i++) {
         if (is_markdown(&text, i))
@@ -304,9 +301,8 @@ static void escape_for_slack(const struct buffer *text, struct buffer *out)
 static void write_slack(const struct format_options *options, const struct notify_message *message,
                         struct json_writer *writer)
 {
-    struct buffer text, escaped;
-    buffer_init(&text, 2 * PLAIN_SIZE_MAX);
-    buffer_init(&escaped, 4 * PLAIN_SIZE_MAX);
+    struct buffer text = buffer_init(2 * PLAIN_SIZE_MAX);
+    struct buffer escaped = buffer_init(4 * PLAIN_SIZE_MAX);
     write_plain(options, message, true, &text);
     escape_for_slack(&text, &escaped);
     write_member(writer, "text", &escaped);
@@ -353,8 +349,7 @@ static void write_code_span(const char *word, size_t size, struct buffer *out)
 // Mattermost finds a mention also after a backslash, but no reader of Markdown finds one in code.
 static void write_markdown(const struct buffer *text, const char *name, struct json_writer *writer)
 {
-    struct buffer escaped;
-    buffer_init(&escaped, 4 * PLAIN_SIZE_MAX);
+    struct buffer escaped = buffer_init(4 * PLAIN_SIZE_MAX);
     for (size_t at = 0, end = 0; at < text->size; at = ++end) {
         const char *word = (const char *)text->data + at;
         size_t size = measure_word(text, at, &end);
@@ -373,8 +368,7 @@ static void write_markdown(const struct buffer *text, const char *name, struct j
 static void write_mattermost(const struct format_options *options,
                              const struct notify_message *message, struct json_writer *writer)
 {
-    struct buffer text;
-    buffer_init(&text, 2 * PLAIN_SIZE_MAX);
+    struct buffer text = buffer_init(2 * PLAIN_SIZE_MAX);
     write_plain(options, message, true, &text);
     write_facts(options, message, writer);
     write_markdown(&text, "text", writer);
@@ -389,8 +383,7 @@ static void write_gotify(const struct format_options *options, const struct noti
 {
     // The app shows priorities from 1 on, sounds from 4 on, and interrupts from 8 on.
     int64_t priority = message->kind->level == NOTIFY_BAD ? 8 : 5;
-    struct buffer text;
-    buffer_init(&text, 2 * PLAIN_SIZE_MAX);
+    struct buffer text = buffer_init(2 * PLAIN_SIZE_MAX);
     write_plain(options, message, message->text[0] == '\0', &text);
     write_facts(options, message, writer);
     json_write_text(writer, "text", message->text);
@@ -435,7 +428,6 @@ static void write_mail(const struct format_options *options, const struct notify
                        struct buffer *out)
 {
     const struct receiver *receiver = options->receiver;
-    struct buffer text;
     static const char *const days[] = {"Sun", "Mon", "Tue", "Wed", "Thu", "Fri", "Sat"};
     static const char *const months[] = {"Jan", "Feb", "Mar", "Apr", "May", "Jun",
                                          "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"};
@@ -452,7 +444,7 @@ static void write_mail(const struct format_options *options, const struct notify
     write_text(out, "Auto-Submitted: auto-generated\r\nMIME-Version: 1.0\r\n"
                     "Content-Type: text/plain; charset=utf-8\r\n"
                     "Content-Transfer-Encoding: base64\r\n\r\n");
-    buffer_init(&text, 2 * PLAIN_SIZE_MAX);
+    struct buffer text = buffer_init(2 * PLAIN_SIZE_MAX);
     write_plain(options, message, true, &text);
     write_text(&text, "\n");
     for (size_t at = 0; at < text.size; at += LINE_BYTES) {

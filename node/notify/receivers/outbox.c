@@ -43,8 +43,7 @@ static bool is_same(const struct receiver_id *a, const struct receiver_id *b)
 
 static struct bytes_view make_key(uint64_t number, uint8_t key[KEY_SIZE])
 {
-    struct buffer buffer;
-    buffer_init_fixed(&buffer, key, KEY_SIZE);
+    struct buffer buffer = buffer_init_fixed(key, KEY_SIZE);
     write_u64_be(&buffer, number);
     return (struct bytes_view){key, KEY_SIZE};
 }
@@ -135,8 +134,7 @@ static struct outbox_item *save(const struct outbox *outbox, struct waiting_mess
 {
     static_assert(sizeof(*waiting) + 1024 < RECORD_SIZE_MAX, "every message fits");
     uint8_t key[KEY_SIZE], bytes[RECORD_SIZE_MAX];
-    struct buffer out;
-    buffer_init_fixed(&out, bytes, sizeof(bytes));
+    struct buffer out = buffer_init_fixed(bytes, sizeof(bytes));
     struct codec codec = codec_writer(CODEC_PACKED, &out);
     message_fields(&codec, waiting);
     codec_bool(&codec, "is_guest", &waiting->message.is_guest);

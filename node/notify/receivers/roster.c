@@ -48,8 +48,7 @@ static void append(struct roster *roster, struct roster_entry entry)
 
 static void save(struct roster *roster)
 {
-    struct buffer out;
-    buffer_init(&out, RECORD_SIZE_MAX);
+    struct buffer out = buffer_init(RECORD_SIZE_MAX);
     struct codec codec = codec_writer(CODEC_PACKED, &out);
     codec_version(&codec, VERSION);
     codec_count(&codec, "count", &roster->count, ENTRIES_MAX);
@@ -79,9 +78,8 @@ struct roster *roster_new(struct store *store, struct outbox *outbox,
                           const struct book_clock *clock)
 {
     struct roster *roster = memory_new(1, sizeof(*roster));
-    struct buffer saved;
     *roster = (struct roster){.store = store, .outbox = outbox, .clock = clock};
-    buffer_init(&saved, RECORD_SIZE_MAX);
+    struct buffer saved = buffer_init(RECORD_SIZE_MAX);
     enum found found = record_get(store, RECORD_NOTIFY_ROSTER, RECORD_NO_KEY, &saved);
     if (found == FOUND_YES)
         load(roster, &saved);

@@ -175,7 +175,7 @@ static bool start_job(struct sender *sender)
     client_route_find(http_client_loop(sender->client), NET_PARTY_OWN, job->receiver.url,
                       &job->route);
     job->text = sender->body;
-    buffer_init(&sender->body, 0);
+    sender->body = buffer_init(0);
     struct net_task task = {.run = job->receiver.kind == RECEIVER_MAIL ? run_mail : run_program,
                             .done = on_job,
                             .free_data = free_job,
@@ -194,6 +194,6 @@ bool sender_start(struct sender *sender, struct buffer *body)
 {
     buffer_clear(&sender->body);
     sender->body = *body;
-    buffer_init(body, body->size_max);
+    *body = buffer_init(body->size_max);
     return sender->lane != NULL ? start_job(sender) : start_http(sender);
 }

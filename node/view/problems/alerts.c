@@ -73,9 +73,9 @@ static void add(struct alerts *alerts, const struct view_problem *problem, const
                             .severity = problem->is_loss ? SEVERITY_LOSS
                                         : is_calm        ? SEVERITY_INFO
                                                          : SEVERITY_WARNING};
-    buffer_init(&alert->title, SIZE_MAX);
-    buffer_init(&alert->text, SIZE_MAX);
-    buffer_init(&alert->advice, SIZE_MAX);
+    alert->title = buffer_init(SIZE_MAX);
+    alert->text = buffer_init(SIZE_MAX);
+    alert->advice = buffer_init(SIZE_MAX);
     problem_begin_sentence(&alert->title, title);
     if (problem->coin == COIN_AUX)
         write_format(&alert->title, " (%s)", chain_title(pool_coins_chain(view->pool, COIN_AUX)));

@@ -41,8 +41,8 @@ static struct findings run(struct problem_search search, enum problem_list list)
     clock_view(&mining->clock, mining->work.block_template, &search.clock);
     feeds_view(mining->miners.feeds, &search.feeds);
     search.has_begun = !search.daemons.is_checking || mining->work.block_template != NULL;
-    buffer_init(&search.text, SIZE_MAX);
-    buffer_init(&search.advice, SIZE_MAX);
+    search.text = buffer_init(SIZE_MAX);
+    search.advice = buffer_init(SIZE_MAX);
     for (enum problem_kind kind = 0; kind < PROBLEM_KINDS_COUNT; kind++) {
         bool is_wanted = list == LIST_NONE || view_problem_row(kind)->list == list;
         for (enum coin coin = 0; coin < COINS_COUNT && is_wanted; coin++)
@@ -79,12 +79,11 @@ static void visit_first(void *context, const struct view_problem *problem)
 {
     struct first_problem *first = context;
     struct view_problem shown = *problem;
-    struct buffer text;
     char host[VIEW_HOST_SIZE];
     if (first->is_found || view_problem_row(problem->kind)->health == HEALTH_OMITS)
         return;
     first->is_found = true;
-    buffer_init(&text, SIZE_MAX);
+    struct buffer text = buffer_init(SIZE_MAX);
     write_text(&text, problem->text);
     if (!problem->names_upstream && view_upstream_host(first->view, host)) {
         write_format(&text, " Miners work for %s.", host);

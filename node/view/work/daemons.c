@@ -135,8 +135,7 @@ void view_daemons(const struct view *view, enum coin coin, struct view_daemons *
 struct view_quote view_quote(const char *foreign)
 {
     struct view_quote quote = {""};
-    struct buffer safe;
-    buffer_init(&safe, SIZE_MAX);
+    struct buffer safe = buffer_init(SIZE_MAX);
     text_write_safe(&safe, foreign);
     write_u8(&safe, 0);
     size_t end = (safe.size < sizeof(quote.text) ? safe.size : sizeof(quote.text)) - 1;

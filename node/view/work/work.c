@@ -251,8 +251,7 @@ static size_t measure_coinbase(const struct mint *mint)
 {
     // If each miner's own script receives everything: assume the largest kind of script.
     const struct payee own = {.payout = {.size = 34, .bytes = {0x51, 0x20}}};
-    struct buffer prefix;
-    buffer_init(&prefix, coinbase_prefix_size_max(COINBASE_OUTPUTS_MAX));
+    struct buffer prefix = buffer_init(coinbase_prefix_size_max(COINBASE_OUTPUTS_MAX));
     mint_write_prefix(mint, &own, &prefix);
     size_t size = prefix.failed ? 0 : coinbase_size(prefix.size);
     buffer_clear(&prefix);

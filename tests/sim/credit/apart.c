@@ -77,8 +77,7 @@ static void send_false_time(struct swarm_node *node, const struct wire_message *
     struct liar *liar = full->twist_data;
     struct wire_message sent = *message;
     struct peer_message hello;
-    struct buffer bytes;
-    buffer_init(&bytes, HELLO_BYTES);
+    struct buffer bytes = buffer_init(HELLO_BYTES);
     if (sent.type == PEER_HELLO && peer_message_decode(sent.type, sent.data, sent.size, &hello)) {
         struct link_view tip;
         sharechain_tip(full->chain, &tip);

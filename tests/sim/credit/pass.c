@@ -22,7 +22,6 @@ static void fetch_grain(void *context, const struct share_view *grain)
 static void fetch_share(struct fetch fetch, const struct hash256 *id)
 {
     struct share_view view;
-    struct buffer share, body;
     if (fetch.depth++ == FETCH_DEPTH || !sharechain_share(fetch.from, id, &view))
         return;
     if (view.is_link ? find_entry_link(fetch.to, id) != NULL : sharechain_has_share(fetch.to, id))
@@ -32,8 +31,8 @@ static void fetch_share(struct fetch fetch, const struct hash256 *id)
     if (find_entry_link(fetch.from, &view.anchor) != NULL &&
         find_entry_link(fetch.to, &view.anchor) == NULL)
         return;
-    buffer_init(&share, SHARE_SIZE_MAX);
-    buffer_init(&body, CHAIN_BODY_MAX);
+    struct buffer share = buffer_init(SHARE_SIZE_MAX);
+    struct buffer body = buffer_init(CHAIN_BODY_MAX);
     bool has_body = view.is_link &&
                     sharechain_each_included(fetch.from, id, fetch_grain, &fetch) == FOUND_YES &&
                     sharechain_body_bytes(fetch.from, id, &body) == FOUND_YES;

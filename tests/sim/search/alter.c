@@ -110,8 +110,7 @@ static void alter_items(const struct alteration *alteration, struct peer_message
 {
     size_t chosen = random_below(alteration->random, peer_items_count(message));
     struct bytes_view item;
-    struct buffer copy;
-    buffer_init(&copy, LIST_MAX);
+    struct buffer copy = buffer_init(LIST_MAX);
     for (size_t offset = 0, i = 0; peer_item_next(message, &offset, &item); i++) {
         if (alteration->plan->is_of_all || i == chosen) {
             buffer_reset(&copy);
@@ -223,11 +222,10 @@ bool alter_message(const struct alteration *alteration, struct wire_message *mes
     struct random *random = alteration->random;
     enum alter_target target = alteration->plan->target;
     struct peer_message decoded;
-    struct buffer items, ids;
     if (!peer_message_decode(message->type, message->data, message->size, &decoded))
         return false;
-    buffer_init(&items, LIST_MAX);
-    buffer_init(&ids, LIST_MAX);
+    struct buffer items = buffer_init(LIST_MAX);
+    struct buffer ids = buffer_init(LIST_MAX);
     if (target == ALTER_SHARE || target == ALTER_CONTENT)
         alter_part(alteration, &decoded, &items);
     if (target == ALTER_ELEMENT)

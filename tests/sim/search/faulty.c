@@ -201,7 +201,7 @@ static void tap(struct swarm_node *from, const struct wire_message *original)
         if (!applies(node, &search->faults[i], &message))
             continue;
         struct buffer *out = &payloads[payloads_count++];
-        buffer_init(out, PAYLOAD_MAX);
+        *out = buffer_init(PAYLOAD_MAX);
         int64_t ms = apply(node, &search->faults[i], &message, out);
         delay_ms = ms < 0 ? ms : delay_ms + ms;
     }
@@ -228,8 +228,7 @@ void faulty_push(struct search_node *node, const struct fault *fault,
                  const struct peer_message *message)
 {
     struct wire_message wire = {.lane = TRANSPORT_LANE_SHARE, .type = (uint8_t)message->type};
-    struct buffer payload;
-    buffer_init(&payload, PAYLOAD_MAX);
+    struct buffer payload = buffer_init(PAYLOAD_MAX);
     rewrite(&wire, message, &payload);
     send_to_victims(node, fault, wire, tap);
     buffer_clear(&payload);

@@ -40,10 +40,9 @@ static int compare_ids(const void *a, const void *b)
 
 void faulty_set_body(struct mint *mint, struct hash256 *ids, size_t count)
 {
-    struct buffer body;
     if (count > 0)
         qsort(ids, count, sizeof *ids, compare_ids);
-    buffer_init(&body, CHAIN_BODY_MAX);
+    struct buffer body = buffer_init(CHAIN_BODY_MAX);
     body_encode(ids, count, &body);
     free(mint->body);
     mint->body = body.data;

@@ -42,10 +42,9 @@ static inline size_t node_record_bytes(const struct identity *identity,
                                        uint8_t out[RECORD_SIZE_MAX])
 {
     struct node_record record;
-    struct buffer buffer;
     record_init(&record, identity, membership, seq, node_wall(0));
     record_sign(&record, identity);
-    buffer_init_fixed(&buffer, out, RECORD_SIZE_MAX);
+    struct buffer buffer = buffer_init_fixed(out, RECORD_SIZE_MAX);
     record_encode(&record, &buffer);
     return buffer.size;
 }

@@ -305,8 +305,7 @@ UNIT_TEST(damage_on_disk_is_said_aloud)
         struct peer *peer = &toynet.peers[1];
         assert_int_equal(complaints_of_load(&toynet, peer), 0);
         uint8_t key[64];
-        struct buffer kept;
-        buffer_init_fixed(&kept, key, sizeof(key));
+        struct buffer kept = buffer_init_fixed(key, sizeof(key));
         raw_each(peer->store, tables[i], NULL, 0, keep_first_key, &kept);
         assert_true(kept.size > 0);
         store_put(peer->store, tables[i], key, kept.size, "noise", 5);
@@ -404,8 +403,7 @@ UNIT_TEST(flood_of_unknown_shares_is_bounded_and_own_ones_stay)
         assert_true(share_decode(&toynet.pool, made.bytes, made.size, &share));
         memcpy(share.info.anchor.bytes, &i, sizeof(i));
         uint8_t bytes[SHARE_SIZE_MAX];
-        struct buffer buffer;
-        buffer_init_fixed(&buffer, bytes, sizeof(bytes));
+        struct buffer buffer = buffer_init_fixed(bytes, sizeof(bytes));
         share_encode(&share, &buffer);
         struct share_arrival arrival = {.bytes = bytes, .size = buffer.size, .source = 7};
         assert_int_equal(sharechain_add_share(peer->chain, &arrival), VERDICT_UNKNOWN);

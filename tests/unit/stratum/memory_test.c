@@ -97,8 +97,7 @@ UNIT_TEST(mining_channel_takes_2000_bytes_and_4000_in_a_hand_over)
         }
     }
     assert_int_equal(rig_totals(rig).shares[STRATUM_ACCEPTED], CHANNELS * 75);
-    struct buffer saved;
-    buffer_init(&saved, SIZE_MAX);
+    struct buffer saved = buffer_init(SIZE_MAX);
     struct codec codec = codec_writer(CODEC_NAMED, &saved);
     stratum_save(rig->stratum, &(struct stratum_saver){NULL, save_owner, is_passed_on}, &codec);
     int64_t before = heap()->bytes;

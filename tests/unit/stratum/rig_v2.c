@@ -43,10 +43,9 @@ void rig_v2_free(struct rig_v2 *v2)
 
 struct buffer rig_v2_seal(struct rig_v2 *v2, const struct v2_message *message)
 {
-    struct buffer payload, out;
     struct v2_frame frame;
-    buffer_init(&payload, 1 << 16);
-    buffer_init(&out, 1 << 17);
+    struct buffer payload = buffer_init(1 << 16);
+    struct buffer out = buffer_init(1 << 17);
     assert_true(v2_message_encode(message, &payload, &frame));
     write_bytes(&payload, message->remainder.data, message->remainder.size);
     frame.payload = payload.data;

@@ -70,9 +70,9 @@ struct cheat *cheat_new(struct shoal *node)
     struct cheat *cheat = memory_new(1, sizeof(*cheat));
     cheat->node = node;
     for (size_t i = 0; i < COINS_COUNT; i++) {
-        buffer_init(&cheat->coins[i].lent, LOAN_TEMPLATE_MAX);
-        buffer_init(&cheat->coins[i].borrowed, LOAN_TEMPLATE_MAX);
-        buffer_init(&cheat->coins[i].found, LOAN_BLOCK_MAX);
+        cheat->coins[i].lent = buffer_init(LOAN_TEMPLATE_MAX);
+        cheat->coins[i].borrowed = buffer_init(LOAN_TEMPLATE_MAX);
+        cheat->coins[i].found = buffer_init(LOAN_BLOCK_MAX);
     }
     LIST_INSERT_HEAD(&cheats, cheat, link);
     world_at_end(shoal_world(node), end, cheat);

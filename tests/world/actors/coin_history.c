@@ -42,8 +42,8 @@ static void add_block(struct chain *chain, uint32_t time)
                             .time = time,
                             .bits = chain_bits(chain),
                             .nonce = NONCE};
-    struct buffer coinbase;
-    buffer_init_fixed(&coinbase, bytes + HEADER_SIZE + 1, sizeof(bytes) - HEADER_SIZE - 1);
+    struct buffer coinbase =
+        buffer_init_fixed(bytes + HEADER_SIZE + 1, sizeof(bytes) - HEADER_SIZE - 1);
     write_coinbase(chain, &coinbase);
     sha256d(coinbase.data, coinbase.size, &header.merkle_root);
     header_encode(&header, bytes);

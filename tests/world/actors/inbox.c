@@ -42,9 +42,8 @@ static bool take(struct inbox *inbox, struct buffer *json)
 
 static bool take_request(struct inbox *inbox, const struct http_request *request)
 {
-    struct buffer json;
     struct json_writer writer;
-    buffer_init(&json, MESSAGE_SIZE);
+    struct buffer json = buffer_init(MESSAGE_SIZE);
     json_writer_init(&writer, &json);
     json_begin_object(&writer, NULL);
     json_write_text(&writer, "path", request->path);
@@ -73,7 +72,6 @@ static void on_request(void *context, const struct http_request *request, struct
 
 static bool take_mail(struct inbox *inbox, const struct mail *mail)
 {
-    struct buffer json;
     struct json_writer writer;
     uint8_t text[MESSAGE_SIZE];
     size_t size = 0;
@@ -83,7 +81,7 @@ static bool take_mail(struct inbox *inbox, const struct mail *mail)
                                        (size_t)(mail->text + mail->size - body), "\r\n", &size,
                                        NULL, sodium_base64_VARIANT_ORIGINAL),
                      0);
-    buffer_init(&json, MESSAGE_SIZE);
+    struct buffer json = buffer_init(MESSAGE_SIZE);
     json_writer_init(&writer, &json);
     json_begin_object(&writer, NULL);
     json_write_text(&writer, "from", mail->from);
@@ -127,13 +125,12 @@ struct mail_answer inbox_take_mail(const struct mail *mail)
 int inbox_take_input(const struct program_call *call, char answer[PROGRAM_ANSWER_SIZE])
 {
     char url[80];
-    struct buffer json;
     snprintf(url, sizeof(url), "://%s", strrchr(call->path, '/') + 1);
     struct inbox *inbox = find_by_url(url);
     assert_non_null(inbox);
     if (inbox->program != NULL)
         return inbox->program(inbox->context, call->input, answer);
-    buffer_init(&json, MESSAGE_SIZE);
+    struct buffer json = buffer_init(MESSAGE_SIZE);
     write_format(&json, "{\"body\":%.*s}", (int)call->input.size, (const char *)call->input.data);
     int status = take(inbox, &json) ? 0 : inbox->mode == INBOX_REFUSES ? 65 : 1;
     snprintf(answer, PROGRAM_ANSWER_SIZE, "exit status %d", status);
@@ -200,8 +197,7 @@ size_t inbox_attempts(const struct inbox *inbox)
 
 struct json_value inbox_messages(const struct inbox *inbox, const char *text)
 {
-    struct buffer array;
-    buffer_init(&array, TEXT_MAX);
+    struct buffer array = buffer_init(TEXT_MAX);
     write_text(&array, "[");
     for (size_t i = 0; i < inbox->count; i++) {
         if (strstr(inbox->messages[i], text) != NULL)

@@ -26,11 +26,10 @@ static void on_datagram(void *context, const struct net_address *from, const uin
 {
     const struct dht_host *host = context;
     uint8_t bytes[MODEL_ANSWER_MAX];
-    struct buffer out;
     const struct model_arrival arrival = {.from = {.address = from->ip, .port = from->port},
                                           .bytes = {data, size},
                                           .at = net_loop_now(host->loop).mono};
-    buffer_init_fixed(&out, bytes, sizeof(bytes));
+    struct buffer out = buffer_init_fixed(bytes, sizeof(bytes));
     if (mainline_model_answer(host->model, host->node, &arrival, &out))
         net_udp_send(host->udp, from, out.data, out.size);
 }

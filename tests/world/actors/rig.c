@@ -455,7 +455,7 @@ struct rig *rig_new(struct shoal *node, const struct rig_options *options)
     rig->habits_timer = net_timer_new(rig->loop, on_habits_timer, rig);
     rig->habits =
         (struct v1_habits){.model = &rig->model, .client = rig->client, .settings = &rig->settings};
-    buffer_init(&rig->input, CLIENT_MESSAGE_MAX);
+    rig->input = buffer_init(CLIENT_MESSAGE_MAX);
     world_at_end(world, end, rig);
     return rig;
 }

@@ -184,7 +184,6 @@ static bool is_late(struct disk *disk, enum store_table table, struct bytes_view
         uint64_t answer; // with which it arrives
         int64_t used_ms;
     } fetched;
-    struct buffer value;
     if (disk->random == 0)
         return false;
     if (!disk->store->has_started) { // the store repeats a read only a few times without progress
@@ -196,7 +195,7 @@ static bool is_late(struct disk *disk, enum store_table table, struct bytes_view
     size_t size = key.size < sizeof(name) ? key.size + 1 : sizeof(name);
     if (key.size > 0)
         memcpy(name + 1, key.data, size - 1);
-    buffer_init_fixed(&value, (uint8_t *)&fetched, sizeof(fetched));
+    struct buffer value = buffer_init_fixed((uint8_t *)&fetched, sizeof(fetched));
     if (store_get(disk->fetched, table, name, size, &value) != FOUND_YES ||
         the_world->elapsed_ms - fetched.used_ms > FETCHED_MS) {
         if (draw(disk, odds) != 0)

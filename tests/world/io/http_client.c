@@ -53,8 +53,7 @@ static void finish(struct http_exchange *exchange, enum http_result result)
 
 static void sift(const struct http_call *call, struct buffer *body)
 {
-    struct buffer kept;
-    buffer_init(&kept, body->size_max);
+    struct buffer kept = buffer_init(body->size_max);
     call->sift(call->context, (const char *)body->data, body->size, &kept);
     buffer_clear(body);
     *body = kept;

@@ -131,7 +131,7 @@ void http_server_answer(struct http_server *server, uint64_t ticket, struct http
     if (reply->has_parts) {
         if (served != NULL) {
             served->first = *reply;
-            buffer_init(&served->parts, SIZE_MAX);
+            served->parts = buffer_init(SIZE_MAX);
         }
         http_server_send_part(server, ticket, reply->body, false);
         reply->body = NULL;
@@ -241,7 +241,7 @@ struct http_server *http_server_open(struct net_loop *loop,
         server->options.held_ms = HELD_MS;
     server->is_secure = options->identity != NULL;
     TAILQ_INIT(&server->requests);
-    buffer_init(&server->text, options->reply_size_max);
+    server->text = buffer_init(options->reply_size_max);
     return server;
 }
 

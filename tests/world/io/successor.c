@@ -223,8 +223,7 @@ static void spoil_facts(struct buffer *state)
     upgrade_facts_record(&reader, &facts);
     facts.tip.bytes[0] ^= upgrade.fault != SUCCESSOR_GETS_OTHER_ROOT;
     facts.root += upgrade.fault == SUCCESSOR_GETS_OTHER_ROOT;
-    struct buffer out;
-    buffer_init_fixed(&out, state->data, state->size);
+    struct buffer out = buffer_init_fixed(state->data, state->size);
     struct codec writer = codec_writer(CODEC_NAMED, &out);
     upgrade_facts_record(&writer, &facts);
 }

@@ -34,7 +34,7 @@ static void make_room(struct visit *visit, const struct visit_options *options)
     size_t size = 3 * HTTP_URL_SIZE + IP_TEXT_SIZE + options->body_size;
     for (size_t i = 0; i < HTTP_FIELDS_COUNT; i++)
         size += options->fields[i] == NULL ? 1 : strlen(options->fields[i]) + 1;
-    buffer_init_fixed(&visit->texts, memory_resize(NULL, size, 1), size);
+    visit->texts = buffer_init_fixed(memory_resize(NULL, size, 1), size);
 }
 
 // The URL is normal: it has a scheme and a path.
@@ -132,7 +132,7 @@ struct visit *visit_begin(struct net_loop *loop, const struct visit_options *opt
     request->port = visit->address.port;
     request->is_loopback = ip_is_loopback(&visit->route.source.ip);
     request->is_home = ip_is_home(&visit->route.source.ip);
-    buffer_init(&visit->answer.body, SIZE_MAX);
+    visit->answer.body = buffer_init(SIZE_MAX);
     visit->timer = net_timer_new(loop, on_arrival, visit);
     timer_start_in(visit->timer, visit->route.delay_ms);
     return visit;

@@ -231,8 +231,7 @@ static void damage(struct stage *stage, struct site *site, const struct plan_eve
 // A request has no room for the comments of a pool file.
 static const char *request_for(struct world *world, const struct pool *pool)
 {
-    struct buffer text;
-    buffer_init(&text, SIZE_MAX);
+    struct buffer text = buffer_init(SIZE_MAX);
     pool_write_text(pool, &text);
     write_u8(&text, 0);
     const char *lines = "";

@@ -30,8 +30,7 @@ static void write_payments(struct json_value rows, struct buffer *out)
 
 const char *holdings_read(const struct stage *stage, const struct site *site, int64_t until_ms)
 {
-    struct buffer out;
-    buffer_init(&out, SIZE_MAX);
+    struct buffer out = buffer_init(SIZE_MAX);
     struct json_value page = shoal_ask(site->node, "payment_rows");
     write_payments(json_get(page, "payments"), &out);
     while (json_is_present(json_get(page, "next"))) {

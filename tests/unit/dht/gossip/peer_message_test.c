@@ -11,8 +11,7 @@ static const uint8_t hash_11[32] = {0x11, 1, 2, 3};
 
 static struct buffer encode(const struct peer_message *message)
 {
-    struct buffer out;
-    buffer_init(&out, TRANSPORT_MESSAGE_MAX);
+    struct buffer out = buffer_init(TRANSPORT_MESSAGE_MAX);
     peer_message_encode(message, &out);
     assert_false(out.failed);
     return out;
@@ -303,9 +302,8 @@ UNIT_TEST(largest_block_fits_a_message)
 static void try_items(struct peer_message *message, size_t item_size, size_t items_max)
 {
     uint8_t item[CHAIN_SKELETON_MAX] = {7};
-    struct buffer items;
     struct peer_message again;
-    buffer_init(&items, TRANSPORT_MESSAGE_MAX);
+    struct buffer items = buffer_init(TRANSPORT_MESSAGE_MAX);
     for (size_t i = 0; i < items_max; i++)
         peer_item_write(message->type, item, item_size, &items);
     message->items = (struct bytes_view){items.data, items.size};

@@ -86,7 +86,7 @@ static struct peer_message ask(struct library *library, const struct peer_messag
     struct peer_message answer;
     enum peer_message_type type;
     library->table.context = library;
-    buffer_init(out, PEER_ANSWER_BYTES_MAX + 1024);
+    *out = buffer_init(PEER_ANSWER_BYTES_MAX + 1024);
     assert_int_equal(serve_answer(&library->table, request, serve, &type, out), FOUND_YES);
     assert_false(out->failed);
     assert_true(peer_message_decode((uint8_t)type, out->data, out->size, &answer));
@@ -210,9 +210,8 @@ UNIT_TEST(other_messages_are_not_answered)
     struct library library = make_library();
     library.table.context = &library;
     struct serve serve = {0};
-    struct buffer out;
     enum peer_message_type type;
-    buffer_init(&out, 1024);
+    struct buffer out = buffer_init(1024);
     for (unsigned i = PEER_HELLO; i < PEER_TYPES_END; i++) {
         struct peer_message request = {.type = (enum peer_message_type)i};
         if (peer_message_answer(request.type) != PEER_TYPES_END)
@@ -226,7 +225,6 @@ UNIT_TEST(late_reads_are_not_charged_and_earlier_ones_not_repeated)
 {
     struct library library = make_library();
     struct serve serve = {0};
-    struct buffer out;
     struct bytes_view item;
     enum peer_message_type type;
     uint8_t ids[100][32];
@@ -234,7 +232,7 @@ UNIT_TEST(late_reads_are_not_charged_and_earlier_ones_not_repeated)
         memcpy(ids[i], (uint8_t[32]){10, 1, (uint8_t)(i + 1)}, 32);
     struct peer_message request = {.type = PEER_GET_SHARES, .ids = {ids[0], sizeof ids}};
     library.table.context = &library;
-    buffer_init(&out, PEER_ANSWER_BYTES_MAX);
+    struct buffer out = buffer_init(PEER_ANSWER_BYTES_MAX);
     for (library.late_from = 1; library.late_from <= 100; library.late_from++) {
         assert_int_equal(serve_answer(&library.table, &request, &serve, &type, &out), FOUND_LATER);
         assert_true(library.reads >= 100); // the first attempt asks the disk for all
@@ -253,13 +251,12 @@ UNIT_TEST(request_that_is_given_up_while_it_waits_is_charged)
 {
     struct library library = make_library();
     struct serve serve = {0};
-    struct buffer out;
     enum peer_message_type type;
     uint8_t id[32] = {10, 1, 100};
     struct peer_message request = {.type = PEER_GET_SHARES, .ids = {id, sizeof id}};
     library.table.context = &library;
     library.late_from = 1;
-    buffer_init(&out, PEER_ANSWER_BYTES_MAX);
+    struct buffer out = buffer_init(PEER_ANSWER_BYTES_MAX);
     assert_int_equal(serve_answer(&library.table, &request, &serve, &type, &out), FOUND_LATER);
     serve_drop_draft(&serve);
     assert_true(bytes_left(&serve) <= SERVE_BURST - PEER_ANSWER_BYTES_MAX);
@@ -304,9 +301,8 @@ UNIT_TEST(late_answer_continues_unless_the_best_chain_has_changed)
                                             .headers_after = headers_in_parts};
         struct peer_message message = {.type = PEER_GET_HEADERS, .max = 8};
         struct serve serve = {0};
-        struct buffer out;
         enum peer_message_type type;
-        buffer_init(&out, PEER_ANSWER_BYTES_MAX);
+        struct buffer out = buffer_init(PEER_ANSWER_BYTES_MAX);
         for (size_t i = 0; serve_answer(&table, &message, &serve, &type, &out) != FOUND_YES; i++) {
             assert_true(i < 5);
             branches.best = best;

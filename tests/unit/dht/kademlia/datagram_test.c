@@ -98,7 +98,6 @@ static const char text[] = "message";
 
 static void seal(struct rig *rig, enum datagram_kind kind, size_t size_min)
 {
-    struct buffer out;
     rig->head = (struct datagram_head){.kind = kind, .token = 5, .pow_nonce = 6};
     memset(rig->head.transaction.bytes, 1, 8);
     memset(rig->head.sign_key.bytes, 2, 32);
@@ -107,7 +106,7 @@ static void seal(struct rig *rig, enum datagram_kind kind, size_t size_min)
     rig->seeded = (struct seeded){1};
     rig->env = (struct env){.random = seeded_random, .context = &rig->seeded};
     struct datagram_sealing sealing = {&rig->key, &rig->env, size_min};
-    buffer_init_fixed(&out, rig->bytes, sizeof rig->bytes);
+    struct buffer out = buffer_init_fixed(rig->bytes, sizeof rig->bytes);
     assert_true(datagram_seal(&rig->head, &sealing, text, sizeof text, &out));
     rig->size = out.size;
 }
@@ -187,8 +186,7 @@ UNIT_TEST(retry_is_17_bytes_and_no_more)
     uint8_t bytes[32] = {0};
     struct transaction transaction = {{1, 2, 3, 4, 5, 6, 7, 8}};
     struct datagram_head head;
-    struct buffer out;
-    buffer_init_fixed(&out, bytes, sizeof bytes);
+    struct buffer out = buffer_init_fixed(bytes, sizeof bytes);
     datagram_retry(&transaction, 9, &out);
     assert_int_equal(out.size, DATAGRAM_RETRY_SIZE);
     assert_true(datagram_head_decode(bytes, out.size, &head));
@@ -203,11 +201,10 @@ UNIT_TEST(message_that_makes_a_datagram_too_large_is_not_sealed)
 {
     struct rig rig;
     uint8_t message[DATAGRAM_SIZE_MAX] = {0};
-    struct buffer out;
     seal(&rig, DATAGRAM_ANSWER, 0);
     struct datagram_sealing sealing = {&rig.key, &rig.env, 0};
     size_t most = DATAGRAM_SIZE_MAX - DATAGRAM_ANSWER_OVERHEAD;
-    buffer_init_fixed(&out, rig.bytes, sizeof rig.bytes);
+    struct buffer out = buffer_init_fixed(rig.bytes, sizeof rig.bytes);
     assert_false(datagram_seal(&rig.head, &sealing, message, most + 1, &out));
     assert_int_equal(out.size, 0);
     assert_true(datagram_seal(&rig.head, &sealing, message, most, &out));

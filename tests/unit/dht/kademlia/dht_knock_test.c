@@ -42,9 +42,8 @@ static size_t deliver(struct door *door, const struct datagram_head *head,
                       const struct buffer *message, size_t size_min)
 {
     uint8_t bytes[DATAGRAM_SIZE_MAX];
-    struct buffer out;
     const struct datagram_sealing sealing = {&door->key, &door->toynet->env, size_min};
-    buffer_init_fixed(&out, bytes, sizeof bytes);
+    struct buffer out = buffer_init_fixed(bytes, sizeof bytes);
     assert_true(datagram_seal(head, &sealing, message->data, message->size, &out));
     door->toynet->stray_size = 0;
     toynet_inject(door->node, &door->outside, bytes, out.size);
@@ -54,13 +53,12 @@ static size_t deliver(struct door *door, const struct datagram_head *head,
 static size_t knock(struct door *door, unsigned method, size_t size)
 {
     uint8_t bytes[MESSAGE_SIZE_MAX];
-    struct buffer message;
     const struct dht_request request = {.method = method, .flags = DHT_WANTS_RECORD};
     const struct datagram_head head = {.kind = DATAGRAM_KNOCK,
                                        .sign_key = door->stranger.sign_key,
                                        .pow_nonce = door->stranger.pow_nonce,
                                        .dht_key = door->stranger.dht_key};
-    buffer_init_fixed(&message, bytes, sizeof bytes);
+    struct buffer message = buffer_init_fixed(bytes, sizeof bytes);
     dht_request_encode(&request, &message);
     return deliver(door, &head, &message, size);
 }
@@ -69,16 +67,15 @@ static size_t knock(struct door *door, unsigned method, size_t size)
 static size_t answer(struct door *door, const struct identity *owner)
 {
     uint8_t bytes[MESSAGE_SIZE_MAX], record_bytes[RECORD_SIZE_MAX];
-    struct buffer message, encoded;
     struct datagram_head head;
     struct node_record record;
     assert_true(datagram_head_decode(door->toynet->stray, door->toynet->stray_size, &head));
     head.kind = DATAGRAM_ANSWER;
     record_init(&record, owner, &door->toynet->membership, 1, door->toynet->now.wall);
     record_sign(&record, owner);
-    buffer_init_fixed(&encoded, record_bytes, sizeof record_bytes);
+    struct buffer encoded = buffer_init_fixed(record_bytes, sizeof record_bytes);
     record_encode(&record, &encoded);
-    buffer_init_fixed(&message, bytes, sizeof bytes);
+    struct buffer message = buffer_init_fixed(bytes, sizeof bytes);
     assert_true(dht_answer_encode(&(struct dht_answer){.record = {encoded.data, encoded.size}},
                                   sizeof bytes, &message));
     return deliver(door, &head, &message, 0);
@@ -171,10 +168,9 @@ UNIT_TEST(knock_is_repeated_with_the_token_of_a_retry)
     struct door door = door_open(false);
     struct datagram_head head;
     uint8_t bytes[DATAGRAM_RETRY_SIZE];
-    struct buffer retry;
     assert_true(dht_knock(door.node->dht, &door.outside, door.toynet->now));
     assert_true(datagram_head_decode(door.toynet->stray, door.toynet->stray_size, &head));
-    buffer_init_fixed(&retry, bytes, sizeof bytes);
+    struct buffer retry = buffer_init_fixed(bytes, sizeof bytes);
     datagram_retry(&head.transaction, 77, &retry);
     for (unsigned i = 0; i < 3; i++)
         toynet_inject(door.node, &door.outside, bytes, retry.size);

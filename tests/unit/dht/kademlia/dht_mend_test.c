@@ -107,11 +107,10 @@ UNIT_TEST(own_record_is_of_time_after_the_clock_jumped)
     struct toynet_node *node = toynet_add(toynet);
     for (size_t i = 0; i < sizeof jumps_ms / sizeof jumps_ms[0]; i++) {
         uint8_t bytes[RECORD_SIZE_MAX];
-        struct buffer out;
         struct node_record record;
         toynet_run(toynet, 1000);
         toynet->now.wall.ms += jumps_ms[i];
-        buffer_init_fixed(&out, bytes, sizeof bytes);
+        struct buffer out = buffer_init_fixed(bytes, sizeof bytes);
         dht_own_record(node->dht, &out, toynet->now);
         assert_int_equal(
             record_verify(bytes, out.size, &toynet->membership, toynet->now.wall, &record),

@@ -202,9 +202,8 @@ UNIT_TEST(entry_points_are_found_under_the_topic_of_the_block)
 UNIT_TEST(restart_joins_by_saved_nodes_without_a_seed)
 {
     struct dht_toynet *toynet = toynet_new(7);
-    struct buffer saved;
     struct toynet_node *node = &toynet->nodes[9];
-    buffer_init(&saved, DHT_SAVED_SIZE_MAX);
+    struct buffer saved = buffer_init(DHT_SAVED_SIZE_MAX);
     toynet_fill(toynet, 30);
     dht_save(node->dht, &saved);
     assert_false(saved.failed);
@@ -261,8 +260,7 @@ static void request_sealed_for_another_pool_learns_no_more(bool is_private)
                                  .dht_key = stranger->identity.dht_key};
     struct datagram_sealing sealing = {&key, &toynet->env, DATAGRAM_SIZE_MAX};
     uint8_t bytes[DATAGRAM_SIZE_MAX];
-    struct buffer out;
-    buffer_init_fixed(&out, bytes, sizeof bytes);
+    struct buffer out = buffer_init_fixed(bytes, sizeof bytes);
     assert_true(datagram_seal(&head, &sealing, "\x95\x01\x02\xc4\x00\x00\xc4\x00", 8, &out));
     toynet_inject(&toynet->nodes[0], &stranger->endpoint, bytes, out.size);
     assert_int_equal(stats_of(&toynet->nodes[0]).requests_answered, answered + !is_private);
@@ -285,8 +283,6 @@ static size_t make_request(struct dht_toynet *toynet, const struct identity *fro
                            const struct toynet_node *to, size_t size_min, uint8_t bytes[1200])
 {
     struct pair_key key;
-    struct buffer message;
-    struct buffer out;
     uint8_t bytes_view[512];
     struct dht_request request = {.method = DHT_FIND,
                                   .flags = DHT_WANTS_RECORD | DHT_WANTS_IPV4 | DHT_CAN_BE_REACHED,
@@ -298,9 +294,9 @@ static size_t make_request(struct dht_toynet *toynet, const struct identity *fro
     struct datagram_sealing sealing = {&key, &toynet->env, size_min};
     seeded_bytes(&toynet->seeded, head.transaction.bytes, 8);
     assert_true(pair_key_derive(from, &toynet->membership, &to->identity.dht_key, &key));
-    buffer_init_fixed(&message, bytes_view, sizeof bytes_view);
+    struct buffer message = buffer_init_fixed(bytes_view, sizeof bytes_view);
     dht_request_encode(&request, &message);
-    buffer_init_fixed(&out, bytes, 1200);
+    struct buffer out = buffer_init_fixed(bytes, 1200);
     assert_true(datagram_seal(&head, &sealing, message.data, message.size, &out));
     return out.size;
 }

@@ -6,8 +6,7 @@
 
 static size_t encode_request(const struct dht_request *request, uint8_t out[MESSAGE_SIZE_MAX])
 {
-    struct buffer buffer;
-    buffer_init_fixed(&buffer, out, MESSAGE_SIZE_MAX);
+    struct buffer buffer = buffer_init_fixed(out, MESSAGE_SIZE_MAX);
     dht_request_encode(request, &buffer);
     assert_false(buffer.failed);
     return buffer.size;
@@ -97,8 +96,7 @@ static struct dht_answer make_answer(size_t ipv4_count, size_t ipv6_count)
 static size_t encode_answer(const struct dht_answer *answer, size_t size_max,
                             uint8_t out[MESSAGE_SIZE_MAX])
 {
-    struct buffer buffer;
-    buffer_init_fixed(&buffer, out, MESSAGE_SIZE_MAX);
+    struct buffer buffer = buffer_init_fixed(out, MESSAGE_SIZE_MAX);
     return dht_answer_encode(answer, size_max, &buffer) ? buffer.size : 0;
 }
 

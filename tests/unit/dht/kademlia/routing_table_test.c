@@ -366,7 +366,6 @@ UNIT_TEST(saved_nodes_come_back_from_all_buckets_in_turns)
 {
     struct routing_table *table = make_table(false);
     struct contact found[8];
-    struct buffer out;
     size_t count;
     for (unsigned bucket = 0; bucket < 4; bucket++) {
         for (unsigned i = 0; i < 3; i++)
@@ -374,7 +373,7 @@ UNIT_TEST(saved_nodes_come_back_from_all_buckets_in_turns)
     }
     struct contact suspect = make_contact(1, 0);
     routing_table_lost(table, &suspect.id, at(0));
-    buffer_init(&out, ROUTING_SAVED_SIZE_MAX);
+    struct buffer out = buffer_init(ROUTING_SAVED_SIZE_MAX);
     routing_table_encode(table, &out);
     assert_true(routing_contacts_decode(out.data, out.size, found, 8, &count));
     assert_int_equal(count, 8);
@@ -392,11 +391,10 @@ UNIT_TEST(damaged_saved_nodes_are_refused)
 {
     struct routing_table *table = make_table(false);
     struct contact found[4];
-    struct buffer out;
     size_t count;
     add(table, make_contact(0, 1), 0);
     add(table, make_contact(0, 2), 0);
-    buffer_init(&out, ROUTING_SAVED_SIZE_MAX);
+    struct buffer out = buffer_init(ROUTING_SAVED_SIZE_MAX);
     routing_table_encode(table, &out);
     for (size_t size = 0; size < out.size; size++)
         assert_false(routing_contacts_decode(out.data, size, found, 4, &count));

@@ -111,8 +111,7 @@ static void send_half(struct net_attacker *attacker, enum transport_lane lane,
     const struct peer_message message = {
         .type = type, .share = {bytes, PLAIN_SHARE_SIZE}, .body = {bytes, sizeof bytes}};
     struct shared_bytes *whole = peer_message_pack(&message);
-    struct buffer part;
-    buffer_init(&part, 2 * sizeof bytes);
+    struct buffer part = buffer_init(2 * sizeof bytes);
     assert_true(transport_send_shared(attacker->transport, lane, (uint8_t)type, whole));
     transport_pull(attacker->transport, &part, sizeof bytes / 2, attacker->toynet->now);
     net_attacker_write(attacker, part.data, part.size);

@@ -9,8 +9,7 @@
 static void assert_encodes(const struct krpc_query *query, const char *text)
 {
     uint8_t bytes[KRPC_QUERY_SIZE_MAX];
-    struct buffer out;
-    buffer_init_fixed(&out, bytes, sizeof bytes);
+    struct buffer out = buffer_init_fixed(bytes, sizeof bytes);
     krpc_query_encode(query, &out);
     assert_int_equal(out.size, strlen(text));
     assert_memory_equal(bytes, text, out.size);
@@ -72,8 +71,7 @@ UNIT_TEST(queries_and_incomplete_answers_are_refused)
 UNIT_TEST(large_answers_are_cut_and_those_above_1500_bytes_refused)
 {
     struct krpc_answer answer;
-    struct buffer out;
-    buffer_init(&out, 2000);
+    struct buffer out = buffer_init(2000);
     for (int size = 1500; size <= 1501; size++) {
         buffer_reset(&out);
         write_format(&out, RESULT "5:nodes260:%260s5:token65:%65s6:valuesl", "", "");

@@ -120,8 +120,7 @@ static void deliver(struct rig *rig, struct datagram datagram)
 {
     const struct model_arrival arrival = {rig->own, {datagram.bytes, datagram.size}, rig->now.mono};
     uint8_t bytes[MODEL_ANSWER_MAX];
-    struct buffer out;
-    buffer_init_fixed(&out, bytes, sizeof bytes);
+    struct buffer out = buffer_init_fixed(bytes, sizeof bytes);
     for (size_t i = 0; i < rig->model.count && !rig->is_offline; i++) {
         struct model_node *node = &rig->model.nodes[i];
         if (endpoint_equal(&node->node.endpoint, &datagram.to) &&
@@ -326,8 +325,7 @@ UNIT_TEST(knocks_repeat_at_addresses_that_two_nodes_named_until_the_next_round)
 
 static void restart(struct rig *rig)
 {
-    struct buffer saved;
-    buffer_init(&saved, MAINLINE_SAVED_SIZE_MAX);
+    struct buffer saved = buffer_init(MAINLINE_SAVED_SIZE_MAX);
     mainline_save(rig->mainline, &saved);
     mainline_free(rig->mainline);
     start(rig);

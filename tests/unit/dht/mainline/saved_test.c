@@ -41,8 +41,7 @@ UNIT_TEST(silent_nodes_go_first_then_spies_then_the_oldest)
 UNIT_TEST(loading_keeps_one_node_per_network_and_no_private_one)
 {
     struct mainline_saved saved = {.scope = MAINLINE_TEST}, loaded = {0};
-    struct buffer out;
-    buffer_init(&out, MAINLINE_SAVED_SIZE_MAX);
+    struct buffer out = buffer_init(MAINLINE_SAVED_SIZE_MAX);
     add(&saved, (struct mainline_node){.endpoint = endpoint_at("127.0.0.1", 6881)});
     add(&saved, (struct mainline_node){.endpoint = endpoint_at("20.0.1.200", 6881)});
     add(&saved, valid_node(1));

@@ -116,8 +116,7 @@ UNIT_TEST(byte_a_second_ends_in_silence)
     struct net_node *node = &toynet->nodes[0];
     struct net_attacker *attacker = greeted(node);
     static uint8_t large[FRAME_PAYLOAD_MAX];
-    struct buffer frame;
-    buffer_init(&frame, 1u << 16);
+    struct buffer frame = buffer_init(1u << 16);
     transport_send(attacker->transport, TRANSPORT_LANE_URGENT, UNKNOWN_TYPE, large, sizeof large);
     transport_pull(attacker->transport, &frame, 1, toynet->now);
     size_t before = stats_of(node).memory;

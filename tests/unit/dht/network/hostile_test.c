@@ -99,8 +99,7 @@ UNIT_TEST(large_answer_that_nobody_asked_for_is_not_taken)
     struct net_node *node = &toynet->nodes[0];
     static uint8_t large[1 << 20];
     struct net_attacker *attacker = greeted(node);
-    struct buffer start;
-    buffer_init(&start, 1u << 16);
+    struct buffer start = buffer_init(1u << 16);
     size_t before = stats_of(node).memory;
     transport_send(attacker->transport, TRANSPORT_LANE_BULK, PEER_SHARES, large, sizeof large);
     transport_pull(attacker->transport, &start, 1, toynet->now);
@@ -264,10 +263,8 @@ UNIT_TEST(unfinished_message_ends_the_connection)
     uint8_t share[PLAIN_SHARE_SIZE] = {1};
     const struct peer_message message = {
         .type = PEER_LINK, .share = {share, sizeof share}, .body = {body, sizeof body}};
-    struct buffer out;
-    struct buffer start;
-    buffer_init(&out, 1u << 18);
-    buffer_init(&start, 1u << 18);
+    struct buffer out = buffer_init(1u << 18);
+    struct buffer start = buffer_init(1u << 18);
     peer_message_encode(&message, &out);
     transport_send(attacker->transport, TRANSPORT_LANE_BULK, PEER_LINK, out.data, out.size);
     transport_pull(attacker->transport, &start, 1u << 16, toynet->now);
@@ -361,13 +358,12 @@ static void send_block(struct net_node *node, enum peer_message_type type, size_
 {
     static uint8_t block[PEER_AUX_SIZE_MAX];
     uint8_t bytes[PLAIN_SHARE_SIZE];
-    struct buffer whole, part;
     plain_share_make(bytes, true, 1, &node->chain.pool_id, 5);
     memcpy(block, bytes + 1, CHAIN_HEADER_SIZE);
     const struct peer_message message = {
         .type = type, .share = {bytes, sizeof bytes}, .body = {block, sizeof block}};
-    buffer_init(&whole, 2u << 20);
-    buffer_init(&part, 2u << 20);
+    struct buffer whole = buffer_init(2u << 20);
+    struct buffer part = buffer_init(2u << 20);
     peer_message_encode(&message, &whole);
     struct net_attacker *peer = greeted(node);
     transport_send(peer->transport, TRANSPORT_LANE_URGENT, (uint8_t)type, whole.data, whole.size);

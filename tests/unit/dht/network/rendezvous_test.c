@@ -40,13 +40,12 @@ static void on_send(void *context, const struct endpoint *to, const uint8_t *dat
     rig->private_datagrams += !ip_is_public(&to->address);
     rig->send_to_toynet(context, to, data, size);
     for (size_t i = 0; i < DHT_NODES; i++) {
-        struct buffer out;
         if (!endpoint_equal(&rig->model.nodes[i].node.endpoint, to))
             continue;
         rig->answers = memory_grow(rig->answers, rig->answers_count, &rig->answers_capacity,
                                    sizeof *rig->answers);
         struct answer *answer = &rig->answers[rig->answers_count];
-        buffer_init_fixed(&out, answer->bytes, sizeof answer->bytes);
+        struct buffer out = buffer_init_fixed(answer->bytes, sizeof answer->bytes);
         rig->answers_count +=
             mainline_model_answer(&rig->model, &rig->model.nodes[i], &arrival, &out);
         answer->to = node;

@@ -66,9 +66,8 @@ static struct node_record record_of(const struct net_node *node, int64_t later_m
 static void notify(struct net_node *node, const struct node_record *record)
 {
     uint8_t bytes[RECORD_SIZE_MAX], item[2 + RECORD_SIZE_MAX];
-    struct buffer encoded, items;
-    buffer_init_fixed(&encoded, bytes, sizeof bytes);
-    buffer_init_fixed(&items, item, sizeof item);
+    struct buffer encoded = buffer_init_fixed(bytes, sizeof bytes);
+    struct buffer items = buffer_init_fixed(item, sizeof item);
     record_encode(record, &encoded);
     peer_item_write(PEER_PEERS, bytes, encoded.size, &items);
     struct net_attacker *peer = greeted(node);

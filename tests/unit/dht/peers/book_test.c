@@ -153,11 +153,10 @@ UNIT_TEST(full_book_gives_up_who_fails_before_all_others)
 UNIT_TEST(sample_is_random_bounded_and_well_formed)
 {
     struct pool pool;
-    struct buffer out;
     unsigned seen[40] = {0};
     pool_open(&pool, NULL);
     hear_many(&pool, 0, 40);
-    buffer_init(&out, 1 << 20);
+    struct buffer out = buffer_init(1 << 20);
     for (unsigned round = 0; round < 50; round++) {
         struct node_record record;
         uint64_t in_this = 0;
@@ -177,8 +176,7 @@ UNIT_TEST(sample_is_random_bounded_and_well_formed)
     for (unsigned n = 0; n < 40; n++)
         assert_in_range(seen[n], 5, 40); // 20 are expected
     uint8_t small[100];
-    struct buffer fixed;
-    buffer_init_fixed(&fixed, small, sizeof small);
+    struct buffer fixed = buffer_init_fixed(small, sizeof small);
     assert_int_equal(peers_sample(pool.peers, 16, pool.now, &fixed), 0);
     assert_false(fixed.failed);
     buffer_clear(&out);
@@ -187,8 +185,7 @@ UNIT_TEST(sample_is_random_bounded_and_well_formed)
 
 static size_t count_sample(struct pool *pool)
 {
-    struct buffer out;
-    buffer_init(&out, 1 << 20);
+    struct buffer out = buffer_init(1 << 20);
     size_t count = peers_sample(pool->peers, 1000, pool->now, &out);
     buffer_clear(&out);
     return count;

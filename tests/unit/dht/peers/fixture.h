@@ -97,8 +97,7 @@ static inline struct node_id id_of(unsigned n)
 static inline bool hear_record(struct pool *pool, const struct node_record *record)
 {
     uint8_t bytes[RECORD_SIZE_MAX];
-    struct buffer out;
-    buffer_init_fixed(&out, bytes, sizeof bytes);
+    struct buffer out = buffer_init_fixed(bytes, sizeof bytes);
     record_encode(record, &out);
     return peers_add_record(pool->peers, record, bytes, out.size, pool->now);
 }

@@ -157,7 +157,6 @@ UNIT_TEST(called_node_is_listed_with_the_address_that_has_answered)
 {
     struct pool pool;
     struct peers_dial dial;
-    struct buffer saved;
     uint32_t peer;
     pool_open(&pool, NULL);
     struct identity identity;
@@ -178,7 +177,7 @@ UNIT_TEST(called_node_is_listed_with_the_address_that_has_answered)
     peers_closed(pool.peers, peer, pool.now);
     assert_confirmed_at(&pool, host6(1, 1, 1, 1));
 
-    buffer_init(&saved, 4096);
+    struct buffer saved = buffer_init(4096);
     peers_save(pool.peers, &saved);
     pool_close(&pool);
     pool_open(&pool, NULL);

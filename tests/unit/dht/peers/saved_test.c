@@ -49,7 +49,7 @@ static void save_after_run(const struct signed_nodes *nodes, int best[2], struct
         best[i] = index_of(nodes, &dial.key);
         peers_delivered(pool.peers, peer, pool.now);
     }
-    buffer_init(out, PEERS_SAVED_SIZE_MAX);
+    *out = buffer_init(PEERS_SAVED_SIZE_MAX);
     peers_save(pool.peers, out);
     assert_false(out->failed);
     pool_close(&pool);
@@ -86,7 +86,6 @@ UNIT_TEST(after_a_long_sleep_only_the_best_are_left_and_told_to_nobody)
 {
     struct signed_nodes nodes;
     struct buffer saved;
-    struct buffer told;
     struct pool pool;
     struct peers_dial dial;
     int best[2];
@@ -96,7 +95,7 @@ UNIT_TEST(after_a_long_sleep_only_the_best_are_left_and_told_to_nobody)
     pool_wait(&pool, INT64_C(86400) * 30 * 1000);
     assert_true(peers_load(pool.peers, saved.data, saved.size, pool.now));
     assert_int_equal(peers_book_count(pool.peers), 8);
-    buffer_init(&told, 1 << 16);
+    struct buffer told = buffer_init(1 << 16);
     assert_int_equal(peers_sample(pool.peers, 16, pool.now, &told), 0);
     assert_true(peers_next_dial(pool.peers, pool.now, &dial));
     assert_int_equal(dial.role, PEER_ROLE_KEPT);
@@ -184,7 +183,6 @@ UNIT_TEST(loaded_records_are_verified)
 UNIT_TEST(who_called_us_is_not_kept_for_it)
 {
     struct signed_nodes nodes;
-    struct buffer saved;
     struct pool pool;
     uint32_t evicted;
     make_nodes(&nodes);
@@ -199,7 +197,7 @@ UNIT_TEST(who_called_us_is_not_kept_for_it)
         assert_int_equal(peers_opened(pool.peers, &connection, pool.now, &evicted), PEERS_ADMITTED);
         peers_delivered(pool.peers, i + 1, pool.now);
     }
-    buffer_init(&saved, PEERS_SAVED_SIZE_MAX);
+    struct buffer saved = buffer_init(PEERS_SAVED_SIZE_MAX);
     peers_save(pool.peers, &saved);
     pool_close(&pool);
     pool_open(&pool, NULL);

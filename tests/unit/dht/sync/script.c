@@ -270,7 +270,7 @@ int script_set_up(void **state)
         make_share(n, bytes);
         assert_true(peer_share_id(&(struct bytes_view){bytes, sizeof bytes}, &script->ids[n]));
     }
-    buffer_init(&script->items, SIZE_MAX);
+    script->items = buffer_init(SIZE_MAX);
     const struct sync_events events = {script, on_send, on_fault, on_phase, list_voters};
     script->sync = sync_new(&(struct sync_config){&script->chain, events});
     script_set_own(script, 0);
@@ -380,8 +380,7 @@ static struct peer_message message_of(const struct script *script, enum peer_mes
 struct peer_message script_bodies(struct script *script, uint32_t first, uint32_t count,
                                   uint32_t grains)
 {
-    struct buffer body;
-    buffer_init(&body, CHAIN_BODY_MAX);
+    struct buffer body = buffer_init(CHAIN_BODY_MAX);
     write_varint(&body, grains);
     for (uint32_t i = 0; i < grains; i++)
         write_bytes(&body, &script->ids[200 + i % (SCRIPT_IDS - 200)], sizeof(struct hash256));

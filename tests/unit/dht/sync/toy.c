@@ -67,9 +67,8 @@ static int compare_ids(const void *a, const void *b)
 
 size_t toy_make_body(struct hash256 *ids, size_t count, uint8_t *out)
 {
-    struct buffer buffer;
     qsort(ids, count, sizeof *ids, compare_ids);
-    buffer_init_fixed(&buffer, out, TOY_BODY_MAX);
+    struct buffer buffer = buffer_init_fixed(out, TOY_BODY_MAX);
     write_varint(&buffer, count);
     for (size_t i = 0; i < count; i++)
         write_bytes(&buffer, ids[i].bytes, 32);

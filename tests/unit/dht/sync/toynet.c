@@ -67,8 +67,7 @@ static void post(struct sync_toynet *toynet, size_t from, size_t to, uint8_t typ
 void toynet_send(struct sync_toynet *toynet, size_t from, size_t to,
                  const struct peer_message *message)
 {
-    struct buffer out;
-    buffer_init(&out, TRANSPORT_MESSAGE_MAX);
+    struct buffer out = buffer_init(TRANSPORT_MESSAGE_MAX);
     peer_message_encode(message, &out);
     assert(!out.failed);
     post(toynet, from, to, (uint8_t)message->type, &out);
@@ -80,11 +79,10 @@ static bool on_send(void *context, uint32_t peer, enum transport_lane lane,
 {
     struct toynet_node *node = context;
     size_t to = peer - 1;
-    struct buffer view;
     assert(to < node->toynet->count && node->is_connected[to] && lane == TRANSPORT_LANE_SHARE);
     if (node->is_full)
         return false;
-    buffer_init_fixed(&view, (uint8_t *)(uintptr_t)bytes->data, bytes->size);
+    struct buffer view = buffer_init_fixed((uint8_t *)(uintptr_t)bytes->data, bytes->size);
     view.size = bytes->size;
     node->requests[type - PEER_HELLO]++;
     node->requests_of[to]++;
@@ -198,11 +196,10 @@ static void answer(struct sync_toynet *toynet, struct toynet_node *node, size_t 
 {
     struct serve serve = {0};
     enum peer_message_type type;
-    struct buffer out;
     if (node->answers_left == 0)
         return;
     node->answers_left -= node->answers_left > 0;
-    buffer_init(&out, TRANSPORT_MESSAGE_MAX);
+    struct buffer out = buffer_init(TRANSPORT_MESSAGE_MAX);
     bool is_request = serve_answer(&node->served, request, &serve, &type, &out) == FOUND_YES;
     assert(is_request && !out.failed);
     post(toynet, node->number, asker, (uint8_t)type, &out);

@@ -87,8 +87,7 @@ UNIT_TEST(groups_are_the_first_bits_of_a_family)
 UNIT_TEST(missing_endpoint_is_written_as_no_bytes)
 {
     uint8_t bytes[18];
-    struct buffer out;
-    buffer_init_fixed(&out, bytes, sizeof bytes);
+    struct buffer out = buffer_init_fixed(bytes, sizeof bytes);
     endpoint_write(&(struct endpoint){0}, &out);
     assert_int_equal(out.size, 0);
 }

@@ -100,7 +100,7 @@ static inline struct end *end_new(uint64_t seed)
     end->env = seeded_env(&end->seeded);
     end->membership = node_membership();
     node_identity(&end->identity, seed);
-    buffer_init(&end->last, TRANSPORT_MESSAGE_MAX);
+    end->last = buffer_init(TRANSPORT_MESSAGE_MAX);
     return end;
 }
 
@@ -150,8 +150,7 @@ static inline void end_call(struct end *end, const struct transport_key *peer)
 // All data that one end has to send.
 static inline struct buffer end_pull(struct end *end, struct now now)
 {
-    struct buffer out;
-    buffer_init(&out, 64u << 20);
+    struct buffer out = buffer_init(64u << 20);
     transport_pull(end->transport, &out, SIZE_MAX, now);
     return out;
 }
@@ -206,7 +205,6 @@ static inline void raw_call(struct raw_end *raw, struct end *listener,
     uint8_t prologue[39] = "shoal/1";
     uint8_t room[TRANSPORT_HANDSHAKE_3];
     uint8_t ephemeral[32];
-    struct buffer out;
     size_t size;
     memcpy(prologue + 7, listener->membership.pool_id.bytes, 32);
     memset(ephemeral, 0x42, sizeof ephemeral);
@@ -220,7 +218,7 @@ static inline void raw_call(struct raw_end *raw, struct end *listener,
         .remote_static = listener->identity.transport_key.bytes,
     };
     noise_init(&raw->noise, &config);
-    buffer_init_fixed(&out, room, sizeof room);
+    struct buffer out = buffer_init_fixed(room, sizeof room);
     noise_write(&raw->noise, NULL, 0, &out);
     transport_receive(listener->transport, out.data, out.size, end_now(0));
     struct buffer answer = end_pull(listener, end_now(0));
@@ -252,9 +250,8 @@ static inline void raw_call_well(struct raw_end *raw, struct end *listener,
 static inline void raw_send_at(struct raw_end *raw, struct end *listener, uint8_t type,
                                const void *payload, size_t size, struct now now)
 {
-    struct buffer out;
     const struct frame_payload parts = {.body = payload, .body_size = size};
-    buffer_init(&out, FRAME_SIZE_MAX);
+    struct buffer out = buffer_init(FRAME_SIZE_MAX);
     frame_seal(&raw->sender, type, &parts, &out);
     transport_receive(listener->transport, out.data, out.size, now);
     buffer_clear(&out);

@@ -38,7 +38,7 @@ static void seal_all(struct stream *stream)
     struct frame_cipher cipher;
     uint8_t body[300];
     init_cipher(&cipher);
-    buffer_init(&stream->bytes, 1 << 20);
+    stream->bytes = buffer_init(1 << 20);
     for (size_t i = 0; i < FRAMES_COUNT; i++) {
         memset(body, (int)(i & 255), sizeof body);
         size_t size = frame_size(i);
@@ -156,11 +156,10 @@ UNIT_TEST(frame_without_room_uses_nothing_up)
 {
     struct frame_cipher cipher;
     uint8_t room[FRAME_OVERHEAD + 10];
-    struct buffer out;
     const struct frame_payload payload = {.body = "eleven byte", .body_size = 11};
     init_cipher(&cipher);
     const struct frame_cipher before = cipher;
-    buffer_init_fixed(&out, room, sizeof room);
+    struct buffer out = buffer_init_fixed(room, sizeof room);
     assert_false(frame_seal(&cipher, 1, &payload, &out));
     assert_memory_equal(&cipher, &before, sizeof cipher);
     assert_int_equal(out.size, 0);
@@ -173,11 +172,10 @@ UNIT_TEST(largest_and_smallest_frame_pass)
     for (unsigned i = 0; i < 3; i++) {
         struct frame_cipher sender;
         struct frame_cipher receiver;
-        struct buffer out;
         const struct frame_payload payload = {.body = body, .body_size = sizes[i]};
         init_cipher(&sender);
         init_cipher(&receiver);
-        buffer_init(&out, FRAME_SIZE_MAX);
+        struct buffer out = buffer_init(FRAME_SIZE_MAX);
         assert_true(frame_seal(&sender, 200, &payload, &out));
         assert_int_equal(out.size, sizes[i] + FRAME_OVERHEAD);
         assert_int_equal(frame_peek_length(&receiver, out.data), sizes[i]);

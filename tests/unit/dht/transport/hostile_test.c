@@ -262,10 +262,9 @@ static void call_with_record(const struct node_record *record, const struct iden
 {
     uint8_t payload[256] = {0};
     struct raw_end raw;
-    struct buffer out;
     struct node_record copy = *record;
     record_sign(&copy, signer);
-    buffer_init_fixed(&out, payload + 1, 255);
+    struct buffer out = buffer_init_fixed(payload + 1, 255);
     record_encode(&copy, &out);
     payload[0] = (uint8_t)out.size;
     end_listen(b);

@@ -127,8 +127,7 @@ static void open_pair(struct pair *pair, const struct vector *vector)
 static void write_message(struct noise_handshake *from, const struct bytes *payload,
                           struct bytes *wire)
 {
-    struct buffer out;
-    buffer_init_fixed(&out, wire->data, sizeof wire->data);
+    struct buffer out = buffer_init_fixed(wire->data, sizeof wire->data);
     assert_true(noise_is_our_turn(from));
     assert_true(noise_write(from, payload->data, payload->size, &out));
     wire->size = out.size;
@@ -296,7 +295,6 @@ UNIT_TEST(keys_that_make_every_secret_zero_are_refused)
     static const uint8_t zero[32] = {0};
     static const uint8_t secret[32] = {1, 2, 3};
     uint8_t room[NOISE_OVERHEAD_1];
-    struct buffer out;
     struct noise_handshake handshake;
     const struct noise_config config = {
         .role = NOISE_INITIATOR,
@@ -305,7 +303,7 @@ UNIT_TEST(keys_that_make_every_secret_zero_are_refused)
         .ephemeral_secret = secret,
         .remote_static = zero,
     };
-    buffer_init_fixed(&out, room, sizeof room);
+    struct buffer out = buffer_init_fixed(room, sizeof room);
     noise_init(&handshake, &config);
     assert_false(noise_write(&handshake, NULL, 0, &out));
     assert_int_equal(out.size, 0);
@@ -316,8 +314,7 @@ UNIT_TEST(nobody_speaks_out_of_turn)
     struct pair pair;
     uint8_t room[512];
     size_t size;
-    struct buffer out;
-    buffer_init_fixed(&out, room, sizeof room);
+    struct buffer out = buffer_init_fixed(room, sizeof room);
     open_pair(&pair, &xk);
     assert_false(noise_write(&pair.sides[NOISE_RESPONDER], NULL, 0, &out));
     open_pair(&pair, &xk);

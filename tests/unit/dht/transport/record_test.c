@@ -29,8 +29,7 @@ static void must_equal_hex(const void *data, size_t size, const char *hex)
 
 static size_t encode(const struct node_record *record, uint8_t out[RECORD_SIZE_MAX])
 {
-    struct buffer buffer;
-    buffer_init_fixed(&buffer, out, RECORD_SIZE_MAX);
+    struct buffer buffer = buffer_init_fixed(out, RECORD_SIZE_MAX);
     record_encode(record, &buffer);
     assert_false(buffer.failed);
     return buffer.size;

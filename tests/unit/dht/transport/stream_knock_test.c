@@ -30,7 +30,6 @@ static bool knock_at(struct meeting *meeting, const struct dht_key *key,
                      const struct identity *node, const struct identity *named)
 {
     uint8_t bytes[2 + RECORD_SIZE_MAX] = {0};
-    struct buffer out;
     struct node_record record;
     struct stream_knock_keys keys;
     stream_knock_init(&meeting->knock, &meeting->membership, key, &meeting->env);
@@ -39,7 +38,7 @@ static bool knock_at(struct meeting *meeting, const struct dht_key *key,
     record_init(&record, node, &meeting->membership, 1, (struct wall_time){1000});
     record.dht_key = named->dht_key;
     record_sign(&record, node);
-    buffer_init_fixed(&out, bytes + 2, RECORD_SIZE_MAX);
+    struct buffer out = buffer_init_fixed(bytes + 2, RECORD_SIZE_MAX);
     record_encode(&record, &out);
     bytes[0] = (uint8_t)out.size;
     stream_knock_answer(&keys, (struct bytes_view){bytes, 2 + out.size}, &meeting->env,

@@ -34,10 +34,9 @@ static void speak_as_the_other_implementation(struct end *a, struct end *b, cons
     uint8_t hash[32];
     char hex[65];
     uint8_t *big = malloc(40000);
-    struct buffer wire;
     end_listen(b);
     end_call(a, &b->identity.transport_key);
-    buffer_init(&wire, 1 << 20);
+    struct buffer wire = buffer_init(1 << 20);
     transport_pull(a->transport, &wire, SIZE_MAX, end_now(0));
     transport_receive(b->transport, wire.data, wire.size, end_now(0));
     end_carry(b, a, SIZE_MAX, end_now(0));
@@ -138,9 +137,8 @@ UNIT_TEST(urgent_message_overtakes_bulk_after_one_frame)
     struct end *a;
     struct end *b;
     uint8_t *bulk = calloc(1, 100000);
-    struct buffer out;
     end_pair(&a, &b);
-    buffer_init(&out, 1 << 20);
+    struct buffer out = buffer_init(1 << 20);
     assert_true(transport_send(a->transport, TRANSPORT_LANE_BULK, 30, bulk, 100000));
     transport_pull(a->transport, &out, 1, end_now(0));
     assert_int_equal(out.size, FRAME_SIZE_MAX);
@@ -167,9 +165,8 @@ UNIT_TEST(large_messages_of_all_lanes_interleave)
     struct end *a;
     struct end *b;
     uint8_t *data = calloc(1, 60000);
-    struct buffer out;
     end_pair(&a, &b);
-    buffer_init(&out, 1 << 20);
+    struct buffer out = buffer_init(1 << 20);
     // Each message begins while that of the lower lane is still being sent.
     for (unsigned lane = TRANSPORT_LANES_COUNT; lane-- > 0;) {
         struct shared_bytes *bytes = shared_bytes_new(data, 60000 - lane);

@@ -19,8 +19,7 @@ UNIT_TEST(integers_are_read_in_their_byte_order)
 
 UNIT_TEST(written_integers_have_their_byte_order)
 {
-    struct buffer buffer;
-    buffer_init(&buffer, 100);
+    struct buffer buffer = buffer_init(100);
     write_u8(&buffer, 0x01);
     write_u16(&buffer, 0x0302);
     write_u32(&buffer, 0x07060504);
@@ -103,8 +102,7 @@ UNIT_TEST(varints_round_trip_in_their_shortest_form)
     };
     for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
         uint8_t array[9];
-        struct buffer buffer;
-        buffer_init_fixed(&buffer, array, sizeof array);
+        struct buffer buffer = buffer_init_fixed(array, sizeof array);
         write_varint(&buffer, cases[i].value);
         assert_int_equal(buffer.size, cases[i].size);
         struct reader reader = reader_init(buffer.data, buffer.size);
@@ -135,8 +133,7 @@ UNIT_TEST(varints_longer_than_needed_are_refused)
 
 UNIT_TEST(growing_buffer_grows_to_its_cap_and_no_further)
 {
-    struct buffer buffer;
-    buffer_init(&buffer, 1000);
+    struct buffer buffer = buffer_init(1000);
     for (int i = 0; i < 1000; i++)
         write_u8(&buffer, (uint8_t)i);
     assert_false(buffer.failed);
@@ -153,8 +150,7 @@ UNIT_TEST(growing_buffer_grows_to_its_cap_and_no_further)
 
 UNIT_TEST(small_cap_is_kept_from_the_first_allocation)
 {
-    struct buffer buffer;
-    buffer_init(&buffer, 3);
+    struct buffer buffer = buffer_init(3);
     assert_true(buffer_reserve(&buffer, 3));
     assert_int_equal(buffer.capacity, 3);
     assert_false(buffer_reserve(&buffer, 4));
@@ -164,8 +160,7 @@ UNIT_TEST(small_cap_is_kept_from_the_first_allocation)
 
 UNIT_TEST(requests_of_huge_sizes_do_not_wrap)
 {
-    struct buffer buffer;
-    buffer_init(&buffer, 1000);
+    struct buffer buffer = buffer_init(1000);
     write_u8(&buffer, 1);
     assert_false(buffer_reserve(&buffer, SIZE_MAX));
     buffer_reset(&buffer);
@@ -177,8 +172,7 @@ UNIT_TEST(requests_of_huge_sizes_do_not_wrap)
 UNIT_TEST(failed_buffer_takes_nothing_until_reset)
 {
     uint8_t array[4];
-    struct buffer buffer;
-    buffer_init_fixed(&buffer, array, sizeof array);
+    struct buffer buffer = buffer_init_fixed(array, sizeof array);
     write_u8(&buffer, 7);
     write_u32(&buffer, 0xffffffff);
     assert_true(buffer.failed);
@@ -197,8 +191,7 @@ UNIT_TEST(fixed_buffer_never_writes_behind_its_array)
 {
     uint8_t array[16];
     memset(array, 0xee, sizeof array);
-    struct buffer buffer;
-    buffer_init_fixed(&buffer, array, 8);
+    struct buffer buffer = buffer_init_fixed(array, 8);
     write_varint(&buffer, UINT64_MAX); // needs 9
     assert_true(buffer.failed);
     assert_int_equal(buffer.size, 0);
@@ -221,8 +214,7 @@ UNIT_TEST(fixed_buffer_never_writes_behind_its_array)
 
 UNIT_TEST(formatted_text_is_appended_with_a_zero_behind_it)
 {
-    struct buffer buffer;
-    buffer_init(&buffer, 1000);
+    struct buffer buffer = buffer_init(1000);
     write_text(&buffer, "a");
     write_format(&buffer, "%s-%05d", "b", 42);
     assert_int_equal(buffer.size, 8);
@@ -236,8 +228,7 @@ UNIT_TEST(formatted_text_is_appended_with_a_zero_behind_it)
 UNIT_TEST(formatted_text_of_every_size_is_whole)
 {
     for (int size = 1; size < 300; size++) {
-        struct buffer buffer;
-        buffer_init(&buffer, 1000);
+        struct buffer buffer = buffer_init(1000);
         write_format(&buffer, "%0*d", size, 7);
         assert_int_equal(buffer.size, size);
         assert_string_equal((const char *)buffer.data + size - 1, "7");
@@ -247,8 +238,7 @@ UNIT_TEST(formatted_text_of_every_size_is_whole)
 
 UNIT_TEST(consuming_keeps_the_rest)
 {
-    struct buffer buffer;
-    buffer_init(&buffer, 100);
+    struct buffer buffer = buffer_init(100);
     write_text(&buffer, "abcdef");
     buffer_consume(&buffer, 0);
     buffer_consume(&buffer, 4);

@@ -158,8 +158,7 @@ static bool write_record(void *out, struct bytes_view key, struct bytes_view val
 
 static struct buffer read_kind(struct store *store, enum record_kind kind)
 {
-    struct buffer out;
-    buffer_init(&out, SIZE_MAX);
+    struct buffer out = buffer_init(SIZE_MAX);
     write_u8(&out, 0);
     const struct record_walk walk = {.kind = kind, .visitor = write_record, .context = &out};
     assert_int_not_equal(record_each(store, &walk), FOUND_LATER);

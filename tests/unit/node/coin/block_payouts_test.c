@@ -37,9 +37,8 @@ UNIT_TEST(only_whole_coinbases_of_pools_have_payouts)
     // Miners roll the bit of the version that marks an AuxPoW on another chain.
     static const uint8_t header[HEADER_SIZE] = {0, 1};
     for (size_t i = 0; i < 2 * sizeof(heights) / sizeof(heights[0]); i++) {
-        struct buffer block;
         bool is_solo = i % 2 == 1;
-        buffer_init(&block, BLOCK_PAYOUTS_SIZE_MAX);
+        struct buffer block = buffer_init(BLOCK_PAYOUTS_SIZE_MAX);
         write_bytes(&block, header, sizeof(header));
         write_varint(&block, 3000);
         write_coinbase(heights[i / 2], is_solo, paid, 3, &block);
@@ -55,11 +54,10 @@ UNIT_TEST(largest_auxiliary_block_fits_into_the_part_that_is_read)
     static struct coinbase_output paid[COINBASE_OUTPUTS_MAX];
     const struct aux_work work = {.version = 0x620004 | AUX_VERSION_AUXPOW, .height = 5000000};
     const struct merkle_branch branch = {.count = MERKLE_BRANCH_MAX};
-    struct buffer parent, coinbase, block;
     uint8_t header[HEADER_SIZE];
-    buffer_init(&parent, BLOCK_PAYOUTS_SIZE_MAX);
-    buffer_init(&coinbase, BLOCK_PAYOUTS_SIZE_MAX);
-    buffer_init(&block, BLOCK_PAYOUTS_SIZE_MAX);
+    struct buffer parent = buffer_init(BLOCK_PAYOUTS_SIZE_MAX);
+    struct buffer coinbase = buffer_init(BLOCK_PAYOUTS_SIZE_MAX);
+    struct buffer block = buffer_init(BLOCK_PAYOUTS_SIZE_MAX);
     write_coinbase(7, false, paid, COINBASE_OUTPUTS_MAX, &parent);
     paid[0].amount++; // so that the parent's list differs
     aux_block_make(&work, paid, COINBASE_OUTPUTS_MAX, &coinbase, header);
@@ -79,8 +77,7 @@ UNIT_TEST(solo_block_has_its_tag_and_one_payout)
     for (size_t i = 0; i < 3; i++) {
         struct coinbase_output paid[2];
         struct solo_payout solo;
-        struct buffer block;
-        buffer_init(&block, BLOCK_PAYOUTS_SIZE_MAX);
+        struct buffer block = buffer_init(BLOCK_PAYOUTS_SIZE_MAX);
         write_bytes(&block, header, sizeof(header));
         write_coinbase(900000, i != 1, paid, i == 2 ? 2 : 1, &block);
         assert_int_equal(block_payouts_read_solo(block.data, block.size, false, &solo), i == 0);

@@ -32,8 +32,7 @@ struct encoded {
 static struct encoded encode(const struct block_template *made)
 {
     struct encoded encoded = {.size = 0};
-    struct buffer out;
-    buffer_init_fixed(&out, encoded.bytes, TEMPLATE_ENCODED_SIZE_MAX);
+    struct buffer out = buffer_init_fixed(encoded.bytes, TEMPLATE_ENCODED_SIZE_MAX);
     block_template_encode(made, &out);
     assert_false(out.failed);
     encoded.size = out.size;

@@ -229,8 +229,7 @@ UNIT_TEST(block_is_written_as_submitblock_wants_it)
     uint8_t coinbase[200];
     memset(header, 0xab, sizeof header);
     size_t coinbase_size = unhex(BLOCK_1_COINBASE, coinbase, sizeof coinbase);
-    struct buffer out;
-    buffer_init(&out, 10000);
+    struct buffer out = buffer_init(10000);
     write_text(&out, "before");
     assert_true(block_template_write_block(made, header, coinbase, coinbase_size, &out));
 
@@ -266,8 +265,7 @@ UNIT_TEST(block_without_witnesses_has_the_coinbase_as_it_is)
     uint8_t header[HEADER_SIZE] = {0};
     uint8_t coinbase[200];
     size_t coinbase_size = unhex(BLOCK_1_COINBASE, coinbase, sizeof coinbase);
-    struct buffer out;
-    buffer_init(&out, 10000);
+    struct buffer out = buffer_init(10000);
     assert_true(block_template_write_block(made, header, coinbase, coinbase_size, &out));
     struct reader reader = reader_init(out.data, out.size);
     read_view(&reader, HEADER_SIZE);
@@ -279,7 +277,7 @@ UNIT_TEST(block_without_witnesses_has_the_coinbase_as_it_is)
     buffer_clear(&out);
 
     // A buffer that is one byte too small.
-    buffer_init(&out, size - 1);
+    out = buffer_init(size - 1);
     assert_false(block_template_write_block(made, header, coinbase, coinbase_size, &out));
     buffer_clear(&out);
     block_template_release(made);

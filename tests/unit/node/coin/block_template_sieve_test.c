@@ -19,9 +19,8 @@ static void assert_sifted(size_t room, size_t step, const char *expected)
     static const char text[] = HEAD TXS TAIL;
     static uint8_t memory[LIMIT_TEMPLATE_TEXT_SIZE + sizeof text]; // only its end is touched
     struct template_sieve sieve = {0};
-    struct buffer body;
     size_t used = LIMIT_TEMPLATE_TEXT_SIZE - room;
-    buffer_init_fixed(&body, memory, sizeof memory);
+    struct buffer body = buffer_init_fixed(memory, sizeof memory);
     body.size = used;
     for (size_t at = 0; at < strlen(text); at += step) {
         size_t left = strlen(text) - at;
@@ -45,8 +44,7 @@ UNIT_TEST(list_of_too_many_tokens_becomes_its_count)
 {
     for (uint32_t count = SIEVE_TOKENS_MAX / 2; count <= SIEVE_TOKENS_MAX / 2 + 1; count++) {
         struct template_sieve sieve = {0};
-        struct buffer body;
-        buffer_init(&body, SIEVE_REPLY_SIZE);
+        struct buffer body = buffer_init(SIEVE_REPLY_SIZE);
         template_sieve_write(&sieve, HEAD "[{}", strlen(HEAD "[{}"), &body);
         for (uint32_t i = 1; i < count; i++)
             template_sieve_write(&sieve, ",{}", 3, &body);
@@ -65,8 +63,7 @@ UNIT_TEST(fee_that_is_no_amount_gives_no_sum)
                                        "\"1\"", "[1]", "null", "18446744073709551617"};
     for (size_t i = 0; i < sizeof(fees) / sizeof(*fees); i++) {
         struct template_sieve sieve = {0};
-        struct buffer body;
-        buffer_init(&body, LIMIT_RPC_REPLY_SIZE);
+        struct buffer body = buffer_init(LIMIT_RPC_REPLY_SIZE);
         template_sieve_write(&sieve, HEAD "[{\"fee\":", strlen(HEAD "[{\"fee\":"), &body);
         template_sieve_write(&sieve, fees[i], strlen(fees[i]), &body);
         template_sieve_write(&sieve, "}", 1, &body);

@@ -54,10 +54,9 @@ struct made_tx {
 static struct made_tx make_tx(struct hash256 spent, size_t size, unsigned fee)
 {
     struct made_tx made;
-    struct buffer tx;
     char display[65];
     size_t script_size = size > SMALL_SIZE ? size - SMALL_SIZE - 4 : 0;
-    buffer_init(&tx, SIZE_MAX);
+    struct buffer tx = buffer_init(SIZE_MAX);
     write_bytes(&tx, "\2\0\0\0\1", 5);
     write_bytes(&tx, spent.bytes, sizeof spent.bytes);
     write_bytes(&tx, "\0\0\0\0\0\xff\xff\xff\xff\1", 10);
@@ -68,7 +67,7 @@ static struct made_tx make_tx(struct hash256 spent, size_t size, unsigned fee)
     write_u32(&tx, 0);
     sha256d(tx.data, tx.size, &made.txid);
     hash_to_display(&made.txid, display);
-    buffer_init(&made.entry, SIZE_MAX);
+    made.entry = buffer_init(SIZE_MAX);
     write_format(&made.entry, "{'hash':'%s','fee':%u,'data':'", display, fee);
     for (size_t i = 0; i < 2 * tx.size; i++)
         write_u8(&made.entry, (uint8_t)"0123456789abcdef"[tx.data[i / 2] >> (i % 2 ? 0 : 4) & 15]);
@@ -90,8 +89,7 @@ static void assert_chain_mined(size_t count, size_t size, size_t kept)
 {
     struct source source = sorted();
     struct made_tx tx = {.txid = {{1}}};
-    struct buffer list;
-    buffer_init(&list, SIZE_MAX);
+    struct buffer list = buffer_init(SIZE_MAX);
     for (size_t i = 0; i < count; i++) {
         tx = make_tx(tx.txid, size, i == count - 1 ? 1000 : 0);
         append(&list, &tx);
@@ -126,13 +124,12 @@ UNIT_TEST(best_fee_rates_stay_in_their_order_and_with_their_parents)
 {
     static const char *const kept_of_room[] = {"", "1", "01", "012", "0123", "01234"};
     struct made_tx txs[5];
-    struct buffer list;
     txs[1] = make_tx((struct hash256){{1}}, SMALL_SIZE, 10);
     txs[0] = make_tx(txs[1].txid, SMALL_SIZE, 500);
     txs[2] = make_tx((struct hash256){{2}}, SMALL_SIZE, 300);
     txs[3] = make_tx((struct hash256){{3}}, SMALL_SIZE, 190);
     txs[4] = make_tx(txs[0].txid, SMALL_SIZE, 0);
-    buffer_init(&list, SIZE_MAX);
+    struct buffer list = buffer_init(SIZE_MAX);
     for (size_t i = 0; i < 5; i++)
         append(&list, &txs[i]);
     write_bytes(&list, "]", 2);
@@ -158,8 +155,7 @@ UNIT_TEST(child_is_dropped_with_a_parent_that_does_not_fit)
     struct made_tx child = make_tx(parent.txid, SMALL_SIZE, 900);
     struct made_tx other = make_tx((struct hash256){{2}}, SMALL_SIZE, 0);
     struct source source = sorted();
-    struct buffer list;
-    buffer_init(&list, SIZE_MAX);
+    struct buffer list = buffer_init(SIZE_MAX);
     append(&list, &child);
     append(&list, &other);
     append(&list, &parent);
@@ -251,8 +247,7 @@ UNIT_TEST(subsidy_needs_no_walk_and_survives_an_upgrade)
 {
     struct source source = sorted();
     struct block_template *made = parse_good(&source);
-    struct buffer saved;
-    buffer_init(&saved, SIZE_MAX);
+    struct buffer saved = buffer_init(SIZE_MAX);
     struct codec codec = codec_writer(CODEC_NAMED, &saved);
     block_template_save(made, &codec);
     codec = codec_reader(CODEC_NAMED, saved.data, saved.size);

@@ -263,8 +263,7 @@ UNIT_TEST(empty_template_is_a_coinbase_worth_the_subsidy)
     const uint8_t head[HEADER_SIZE] = {4, 5, 6};
     uint8_t coinbase[100] = {1};
     uint8_t bytes[300];
-    struct buffer out;
-    buffer_init_fixed(&out, bytes, sizeof bytes);
+    struct buffer out = buffer_init_fixed(bytes, sizeof bytes);
     const struct chain_params *bitcoin = chain_params_by_name("bitcoin");
     struct block_template *last =
         block_template_new_empty(bitcoin, PACE_USUAL, &header, 1049999, header.time - 100);
@@ -316,15 +315,15 @@ UNIT_TEST(saved_template_writes_the_same_block)
     static const uint8_t header[HEADER_SIZE], coinbase[100];
     struct source source = usual();
     struct block_template *made = parse_good(&source);
-    struct buffer saved, blocks[2];
-    buffer_init(&saved, 1 << 20);
+    struct buffer blocks[2];
+    struct buffer saved = buffer_init(1 << 20);
     struct codec codec = codec_writer(CODEC_NAMED, &saved);
     block_template_save(made, &codec);
     codec = codec_reader(CODEC_NAMED, saved.data, saved.size);
     struct block_template *again = block_template_restore(&codec);
     assert_non_null(again);
     for (size_t i = 0; i < 2; i++) {
-        buffer_init(&blocks[i], 1 << 20);
+        blocks[i] = buffer_init(1 << 20);
         assert_true(block_template_write_block(i == 0 ? made : again, header, coinbase,
                                                sizeof coinbase, &blocks[i]));
     }

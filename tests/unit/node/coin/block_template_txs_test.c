@@ -336,7 +336,7 @@ UNIT_TEST(hogex_is_refused_where_the_chain_has_none)
 // Writes a list with `count` copies of an entry.
 static void write_list(size_t count, const char *entry, struct buffer *text)
 {
-    buffer_init(text, 64u << 20);
+    *text = buffer_init(64u << 20);
     for (size_t i = 0; i < count; i++) {
         write_text(text, i == 0 ? "[" : ",");
         write_text(text, entry);

@@ -129,10 +129,9 @@ UNIT_TEST(prefix_and_tail_make_the_published_coinbases)
     for (size_t i = 0; i < CASES_COUNT; i++) {
         struct prepared prepared;
         uint8_t expected[600];
-        struct buffer out;
         prepare(&cases[i], &prepared);
         size_t size = unhex(cases[i].coinbase, expected, sizeof expected);
-        buffer_init(&out, 1000);
+        struct buffer out = buffer_init(1000);
         coinbase_write_prefix(&prepared.spec, &out);
         assert_true(out.size <= coinbase_prefix_size_max(prepared.spec.outputs_count));
         assert_memory_equal(out.data + out.size - 4, "SHL1", 4);
@@ -149,12 +148,11 @@ UNIT_TEST(txids_come_from_the_state_of_the_prefix)
 {
     for (size_t i = 0; i < CASES_COUNT; i++) {
         struct prepared prepared;
-        struct buffer bytes;
         struct coinbase_prefix prefix;
         struct hash256 txid;
         struct hash256 expected = wire_hash(cases[i].txid);
         prepare(&cases[i], &prepared);
-        buffer_init(&bytes, 1000);
+        struct buffer bytes = buffer_init(1000);
         coinbase_write_prefix(&prepared.spec, &bytes);
         coinbase_prefix_init(&prefix, bytes.data, bytes.size, false);
         struct coinbase_end end = {&prepared.share_info_hash, prepared.extranonce, cases[i].height};
@@ -214,8 +212,7 @@ UNIT_TEST(largest_coinbase_keeps_to_its_bounds)
                                  .outputs = outputs,
                                  .outputs_count = COINBASE_OUTPUTS_MAX,
                                  .witness_commitment = &hash};
-    struct buffer out;
-    buffer_init(&out, 100000);
+    struct buffer out = buffer_init(100000);
     coinbase_write_prefix(&spec, &out);
     size_t bound = coinbase_prefix_size_max(COINBASE_OUTPUTS_MAX);
     assert_true(out.size <= bound && out.size + 4 >= bound);
@@ -239,9 +236,8 @@ UNIT_TEST(too_small_a_buffer_fails_and_is_not_overrun)
 {
     struct prepared prepared;
     uint8_t bytes[64];
-    struct buffer out;
     prepare(&cases[0], &prepared);
-    buffer_init_fixed(&out, bytes, sizeof bytes);
+    struct buffer out = buffer_init_fixed(bytes, sizeof bytes);
     coinbase_write_prefix(&prepared.spec, &out);
     assert_true(out.failed);
     assert_true(out.size <= sizeof bytes);

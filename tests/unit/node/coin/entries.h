@@ -16,7 +16,7 @@
 // text.
 static inline struct json *json_parse_quoted(const char *text, struct buffer *quoted)
 {
-    buffer_init(quoted, 64u << 20);
+    *quoted = buffer_init(64u << 20);
     write_text(quoted, text);
     assert_false(quoted->failed);
     uint8_t *end = quoted->data + quoted->size;

@@ -26,8 +26,7 @@ static void assert_completed(const struct handed_block *block, const char *hex)
     struct template_tx txs = {.data = tx, .size = (uint32_t)unhex(HOGEX_TX, tx, sizeof(tx))};
     const struct block_template lent = {
         .txs = &txs, .txs_count = 1, .mweb = mweb, .mweb_size = sizeof(mweb)};
-    struct buffer whole;
-    buffer_init_fixed(&whole, bytes, sizeof(bytes));
+    struct buffer whole = buffer_init_fixed(bytes, sizeof(bytes));
     assert_true(handed_block_complete(block, &lent, &whole));
     assert_int_equal(whole.size, unhex(hex, expected, sizeof(expected)));
     assert_memory_equal(bytes, expected, whole.size);

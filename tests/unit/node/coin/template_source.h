@@ -81,7 +81,7 @@ static inline void write_member(struct buffer *text, const char *name, const cha
 
 static inline void write_source(const struct source *source, struct buffer *text)
 {
-    buffer_init(text, 64u << 20);
+    *text = buffer_init(64u << 20);
     write_text(text, "{");
     write_member(text, "version", source->version);
     write_member(text, "previousblockhash", source->previousblockhash);

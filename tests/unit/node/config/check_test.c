@@ -249,8 +249,7 @@ UNIT_TEST(secret_of_another_size_is_refused_and_never_shown, set_up, tear_down)
     assert_true(READ(fixture, REQUIRED, "--secret", KEY));
     assert_int_equal(fixture->config.warnings.count, 1);
     assert_non_null(strstr(fixture->config.warnings.items[0].text, "SHOAL_SECRET"));
-    struct buffer values;
-    buffer_init(&values, 65536);
+    struct buffer values = buffer_init(65536);
     config_write_values(&fixture->config, &values);
     write_u8(&values, '\0');
     assert_null(strstr((const char *)values.data, KEY));

@@ -91,8 +91,7 @@ UNIT_TEST(key_below_the_wrong_section_gets_its_whole_name, set_up, tear_down)
 UNIT_TEST(written_file_has_no_empty_section_and_reads_back, set_up, tear_down)
 {
     struct fixture *fixture = *state;
-    struct buffer out;
-    buffer_init(&out, 65536);
+    struct buffer out = buffer_init(65536);
     assert_true(READ(fixture, REQUIRED, "--coin-price", "85.1250", "--log-level", "warn"));
     config_write_values(&fixture->config, &out);
     write_u8(&out, 0);
@@ -185,8 +184,7 @@ UNIT_TEST(paths_inside_the_data_directory_follow_its_move, set_up, tear_down)
     const struct test_folder folder = test_folder_new();
     const char *data = folder.path;
     char wanted[TEST_PATH_SIZE];
-    struct buffer text;
-    buffer_init(&text, 65536);
+    struct buffer text = buffer_init(65536);
     assert_true(READ(fixture, REQUIRED, "--data", "/nowhere/old/", "--daemon-cookie",
                      "/nowhere/old/in/cookie", "--aux-daemon-cookie", "/nowhere/older/cookie"));
     config_write_setup(&fixture->config, &text);
@@ -209,12 +207,11 @@ UNIT_TEST(only_the_file_sets_a_program, set_up, tear_down)
     struct fixture *fixture = *state;
     const struct test_folder folder = test_folder_new();
     char setup[TEST_PATH_SIZE];
-    struct buffer backup;
     assert_file_fails(fixture, "notify-program = pause\n", "must be the absolute path");
     write_file(fixture, "[notify]\nprogram = /bin/sh -c true\n");
     assert_true(READ(fixture, REQUIRED, "--config", fixture->path));
     assert_non_null(strstr(fixture->config.warnings.items[0].text, "it takes no arguments"));
-    buffer_init(&backup, 65536);
+    struct buffer backup = buffer_init(65536);
     config_write_setup(&fixture->config, &backup);
     assert_null(memmem(backup.data, backup.size, "program", 7));
     buffer_clear(&backup);
@@ -310,9 +307,8 @@ UNIT_TEST(other_encodings_are_refused_only_in_values, set_up, tear_down)
 UNIT_TEST(stored_setting_may_have_any_bytes_of_a_flag, set_up, tear_down)
 {
     struct fixture *fixture = *state;
-    struct buffer text;
     assert_true(READ(fixture, REQUIRED, "--daemon-cookie", "/home/j\xf6rg/.cookie"));
-    buffer_init(&text, 65536);
+    struct buffer text = buffer_init(65536);
     config_write_setup(&fixture->config, &text);
     write_u8(&text, '\0');
     write_file(fixture, (const char *)text.data);

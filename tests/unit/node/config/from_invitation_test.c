@@ -90,9 +90,8 @@ UNIT_TEST(seeds_add_up_rendezvous_0_wins_and_another_secret_is_refused, set_up, 
 UNIT_TEST(only_an_invitation_without_a_secret_is_shown, set_up, tear_down)
 {
     struct fixture *fixture = *state;
-    struct buffer text;
     char open[INVITATION_TEXT_SIZE];
-    buffer_init(&text, 65536);
+    struct buffer text = buffer_init(65536);
     assert_true(READ(fixture, DAEMON, "--pool", sample));
     config_write_values(&fixture->config, &text);
     write_u8(&text, '\0');

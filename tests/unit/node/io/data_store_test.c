@@ -139,8 +139,7 @@ static void set_invitation(struct test *test, uint8_t number)
 {
     const struct pool pool = pool_of(number);
     struct invitation invitation = {.pool_size = 0};
-    struct buffer canonical;
-    buffer_init_fixed(&canonical, invitation.pool, sizeof(invitation.pool));
+    struct buffer canonical = buffer_init_fixed(invitation.pool, sizeof(invitation.pool));
     pool_write_canonical(&pool, &canonical);
     invitation.pool_size = canonical.size;
     memcpy(invitation.secret, test->config.secret, sizeof(invitation.secret));

@@ -126,10 +126,9 @@ UNIT_TEST(missing_database_is_named_and_offsets_still_work)
 
 UNIT_TEST(shortened_file_is_refused)
 {
-    struct buffer file;
     struct zone zone;
     struct error wrong;
-    buffer_init(&file, 100000);
+    struct buffer file = buffer_init(100000);
     assert_true(text_file_read_bytes(DATABASE "/Europe/London", 100000, &file, &wrong));
     assert_true(zone_decode(&zone, file.data, file.size));
     for (size_t size = 0; size < file.size; size++)

@@ -294,10 +294,9 @@ UNIT_TEST(rests_grow_and_strikes_are_forgiven, set_up, tear_down)
 UNIT_TEST(record_keeps_the_samples_and_a_cut_one_leaves_the_watch_empty, set_up, tear_down)
 {
     struct screening_test *test = *state;
-    struct buffer record;
     mine(test, test->side, 3);
     mine(test, test->side, 2);
-    buffer_init(&record, SIZE_MAX);
+    struct buffer record = buffer_init(SIZE_MAX);
     struct codec writer = codec_writer(CODEC_PACKED, &record);
     assert_true(credit_watch_fields(&writer, &test->watch));
     for (size_t size = 0; size <= record.size; size++) {

@@ -68,8 +68,7 @@ UNIT_TEST(waiting_message_is_read_whole)
 
 UNIT_TEST(numbers_of_kinds_keep_their_meaning)
 {
-    struct buffer names;
-    buffer_init(&names, 1000);
+    struct buffer names = buffer_init(1000);
     for (uint8_t i = 0; i < 15; i++)
         write_format(&names, "%s ", load_message(i).message.kind->name);
     write_u8(&names, 0);
@@ -132,8 +131,7 @@ static void pass(struct farm *farm, struct detectors *detectors, int64_t ms)
 // Replaces the detectors by new ones that have read their record.
 static void restart(struct farm *farm, struct detectors **detectors)
 {
-    struct buffer record;
-    buffer_init(&record, 10000);
+    struct buffer record = buffer_init(10000);
     assert_true(detectors_save(*detectors, &record));
     detectors_free(*detectors);
     *detectors = detectors_new(&farm->env, farm_happened, farm, farm->now);

@@ -177,11 +177,10 @@ static bool skeleton_follows(struct pair *pair, unsigned doublings)
     struct share share;
     struct skeleton skeleton;
     struct skeleton_walk walk;
-    struct buffer coinbase;
     target = u256_shift_left(&target, doublings);
     mint->info.link_bits = target_compact(&target);
     maker_fill(mint, &spec, &share);
-    buffer_init(&coinbase, SIZE_MAX);
+    struct buffer coinbase = buffer_init(SIZE_MAX);
     const struct entry entry = {.anchor = pair->a.chain->best, .prev = best_of(&pair->a)};
     assert_true(coinbase_rebuild(pair->a.chain, &entry, &share, &coinbase));
     skeleton_make(&share, coinbase.data, coinbase.size, &skeleton);
@@ -318,8 +317,7 @@ static bool mint_survives(struct pair *pair, bool has_pace)
     const struct maker_spec spec = {.script = maker_script(1), .want = MAKER_LINK};
     struct mint *mint = mint_of(pair);
     struct made_share made;
-    struct buffer saved;
-    buffer_init(&saved, SIZE_MAX);
+    struct buffer saved = buffer_init(SIZE_MAX);
     struct codec codec = codec_writer(CODEC_NAMED, &saved);
     mint_save(mint, &codec);
     mint_release(mint);

@@ -173,9 +173,8 @@ static bool is_restored(struct sharechain *from, struct sharechain *to, bool is_
                                    .now = {((int64_t)pool->genesis_time + 100) * 1000},
                                    .is_alone = is_alone};
     struct mint *mint;
-    struct buffer saved;
     assert_int_equal(sharechain_mint(from, &spec, &mint), MINT_OK);
-    buffer_init(&saved, SIZE_MAX);
+    struct buffer saved = buffer_init(SIZE_MAX);
     struct codec codec = codec_writer(CODEC_NAMED, &saved);
     mint_save(mint, &codec);
     mint_release(mint);

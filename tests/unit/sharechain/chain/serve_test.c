@@ -131,8 +131,7 @@ UNIT_TEST(headers_come_after_the_newest_that_is_known)
     struct hash256 unknown = {{9}};
     struct hash256 ids[2] = {unknown, nodes[12]->id};
     struct locator locator = {ids, 2};
-    struct buffer out;
-    buffer_init(&out, 10 * HEADER_SIZE);
+    struct buffer out = buffer_init(10 * HEADER_SIZE);
     assert_int_equal(headers_after(scene.chain, NULL, &locator, 4, &out), 4);
     for (size_t i = 0; i < 4; i++)
         assert_memory_equal(out.data + i * HEADER_SIZE, nodes[13 + i]->bytes, HEADER_SIZE);
@@ -160,8 +159,7 @@ UNIT_TEST(headers_of_a_branch_that_lost_are_served)
     won = add_block(&scene, won);
     assert_ptr_equal(best_header(&scene), won);
     struct locator locator = {&won->id, 1}; // the requesting node has only the other branch
-    struct buffer out;
-    buffer_init(&out, 10 * HEADER_SIZE);
+    struct buffer out = buffer_init(10 * HEADER_SIZE);
     assert_int_equal(headers_after(scene.chain, &lost->id, &locator, 9, &out), 1);
     assert_memory_equal(out.data, lost->bytes, HEADER_SIZE);
     locator = (struct locator){NULL, 0};
@@ -177,8 +175,7 @@ UNIT_TEST(headers_of_a_branch_that_lost_are_served)
 // Every skeleton is valid by itself, and a walk over them ends at the tip.
 static void walk_skeletons(struct scene *scene, struct skeleton_walk *walk, uint32_t height)
 {
-    struct buffer out;
-    buffer_init(&out, 1 << 20);
+    struct buffer out = buffer_init(1 << 20);
     size_t count = skeletons_from(scene->chain, height, 10000, &out);
     struct reader reader = reader_init(out.data, out.size);
     for (size_t i = 0; i < count; i++) {
@@ -268,8 +265,7 @@ UNIT_TEST(skeletons_stop_where_the_room_ends)
     struct scene scene;
     scene_open(&scene, 6);
     add_links(&scene, 20);
-    struct buffer out;
-    buffer_init(&out, 2000);
+    struct buffer out = buffer_init(2000);
     size_t count = skeletons_from(scene.chain, 1, 100, &out);
     assert_in_range(count, 3, 7);
     assert_false(out.failed);

@@ -147,7 +147,6 @@ static void spoil_and_slow_down(void *context, uint8_t *bytes, size_t size)
     struct supplied *supplied = context;
     struct pair *pair = supplied->pair;
     struct share share;
-    struct buffer out;
     assert_true(share_decode(&pair->pool, bytes, size, &share));
     if (pair->b.chain->home->generation_last > 1) {
         pair->sync.answer_ms[0] = 400;
@@ -160,7 +159,7 @@ static void spoil_and_slow_down(void *context, uint8_t *bytes, size_t size)
         sharechain_link_verdict(pair->a.chain, &id, NULL) == VERDICT_VALID)
         return;
     share.info.payout_script.bytes[21] ^= 0x55;
-    buffer_init_fixed(&out, bytes, size);
+    struct buffer out = buffer_init_fixed(bytes, size);
     share_encode(&share, &out);
 }
 

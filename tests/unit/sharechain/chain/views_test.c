@@ -142,7 +142,6 @@ UNIT_TEST(only_a_valid_link_has_shares_and_only_a_known_share_a_payout)
     const struct hash256 tip = tip_of(&scene->pair.a), unknown = {{1}};
     struct seen seen = {.count = 0};
     struct window_view window;
-    struct buffer block;
     size_t count = 0;
     assert_int_equal(sharechain_link_shares(scene->chain, &unknown, count_credited, &count),
                      FOUND_NO);
@@ -156,7 +155,7 @@ UNIT_TEST(only_a_valid_link_has_shares_and_only_a_known_share_a_payout)
                      FOUND_NO);
     assert_int_equal(sharechain_share_outputs(scene->chain, &tip, COIN_AUX, outputs, &count),
                      FOUND_NO);
-    buffer_init(&block, SIZE_MAX);
+    struct buffer block = buffer_init(SIZE_MAX);
     const struct aux_txs txs = {.count = 0};
     assert_int_equal(sharechain_aux_block(scene->chain, &unknown, &txs, &block), FOUND_NO);
     assert_int_equal(sharechain_aux_block(scene->chain, &tip, &txs, &block), FOUND_NO);

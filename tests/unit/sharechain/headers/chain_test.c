@@ -370,7 +370,6 @@ UNIT_TEST(header_that_waits_is_kept_once_and_all_stay_without_a_store)
 UNIT_TEST(headers_of_a_side_branch_follow_the_last_one_that_the_peer_has)
 {
     struct fixture fixture;
-    struct buffer out;
     open_chain(&fixture, "regtest", 0, 0x207fffff);
     const struct header_node *anchor = header_chain_anchor(fixture.chain);
     extend_by(&fixture, anchor, 9, 600);
@@ -380,7 +379,7 @@ UNIT_TEST(headers_of_a_side_branch_follow_the_last_one_that_the_peer_has)
     const struct hash256 ids[] = {other->id, header_node_ancestor(other, 2)->id,
                                   header_node_ancestor(side, 1)->id};
     const struct locator locator = {.ids = ids, .count = 3};
-    buffer_init(&out, SIZE_MAX);
+    struct buffer out = buffer_init(SIZE_MAX);
     assert_int_equal(header_chain_after(fixture.chain, &side->id, &locator, 10, &out), FOUND_YES);
     assert_int_equal(out.size, 2 * HEADER_SIZE);
     assert_int_equal(header_chain_after(fixture.chain, &anchor->id, &locator, 10, &out), FOUND_NO);

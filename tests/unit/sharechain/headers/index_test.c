@@ -77,10 +77,9 @@ static bool restores(const struct indexed *indexed, uint32_t number, const uint8
 UNIT_TEST(page_must_be_whole_sorted_of_this_index_and_the_next_one)
 {
     struct indexed indexed;
-    struct buffer page;
     uint32_t number;
     open_index(&indexed);
-    buffer_init(&page, SIZE_MAX);
+    struct buffer page = buffer_init(SIZE_MAX);
     assert_true(header_index_take_changed(indexed.index, INT64_MAX, &number, &page));
     write_u8(&page, 0xff);
     size_t size = page.size - 1;

@@ -61,8 +61,7 @@ static void restart(struct scene *scene)
 static void rewrite(struct scene *scene, size_t i, size_t size)
 {
     uint8_t key[36];
-    struct buffer buffer;
-    buffer_init_fixed(&buffer, key, sizeof(key));
+    struct buffer buffer = buffer_init_fixed(key, sizeof(key));
     write_u32_be(&buffer, (uint32_t)scene->nodes[i].height);
     write_bytes(&buffer, scene->nodes[i].id.bytes, 32);
     if (size == 0)
@@ -96,8 +95,7 @@ static void assert_recalled(struct scene *scene, size_t i)
 static size_t serve(struct scene *scene, const struct hash256 *wanted, size_t has, size_t first)
 {
     struct hash256 ids[2] = {{{9}}, scene->nodes[has].id};
-    struct buffer out;
-    buffer_init(&out, SIZE_MAX);
+    struct buffer out = buffer_init(SIZE_MAX);
     enum found found =
         header_chain_after(scene->f.chain, wanted, &(struct locator){ids, 2}, 2000, &out);
     size_t count = out.size / HEADER_SIZE;
@@ -423,7 +421,6 @@ UNIT_TEST(side_branch_below_the_memory_is_read_from_the_store_or_waits_for_it)
     struct scene *scene = scene_new();
     struct header_chain *chain = scene->f.chain;
     struct hanging_store hanging;
-    struct buffer out;
     const struct header_node *tip;
     const struct header_node first =
         *extend_by(&scene->f, recall(chain, &scene->nodes[100].id), 1, 1);
@@ -432,7 +429,7 @@ UNIT_TEST(side_branch_below_the_memory_is_read_from_the_store_or_waits_for_it)
     assert_null(header_chain_find(chain, &first.id));
     assert_int_equal(header_chain_recall(chain, &last, &tip), FOUND_YES);
     const struct locator locator = {&scene->nodes[100].id, 1};
-    buffer_init(&out, SIZE_MAX);
+    struct buffer out = buffer_init(SIZE_MAX);
     store_end_start(scene->store);
     hanging_store_hang(&hanging, scene->store);
     assert_int_equal(header_chain_is_on_branch(chain, tip, first.height, &first.id), FOUND_LATER);
@@ -484,9 +481,8 @@ UNIT_TEST(record_that_is_too_long_ends_an_answer)
     const struct header_ref ref = header_ref_of(&scene->nodes[500]);
     uint8_t bytes[HEADER_KEY_SIZE];
     const struct bytes_view key = {bytes, sizeof(bytes)};
-    struct buffer value;
     header_store_key(&ref, bytes);
-    buffer_init(&value, SIZE_MAX);
+    struct buffer value = buffer_init(SIZE_MAX);
     assert_int_equal(record_get(scene->store, RECORD_HEADER, key, &value), FOUND_YES);
     write_bytes(&value, (uint8_t[33]){0}, 33);
     record_put(scene->store, RECORD_HEADER, key, (struct bytes_view){value.data, value.size});
@@ -512,11 +508,10 @@ UNIT_TEST(chain_without_a_store_reads_no_record)
 {
     struct fixture f;
     struct header_node node;
-    struct buffer out;
     open_chain(&f, "litecoin", ANCHOR, BITS);
     const struct header_ref ref =
         header_ref_of(extend_by(&f, header_chain_anchor(f.chain), 1, 150));
-    buffer_init(&out, SIZE_MAX);
+    struct buffer out = buffer_init(SIZE_MAX);
     assert_int_equal(header_store_get(f.chain, &ref, &node), FOUND_NO);
     assert_int_equal(header_store_read_best(f.chain, ref.height, 1, &out), FOUND_NO);
     close_chain(&f);
@@ -525,11 +520,10 @@ UNIT_TEST(chain_without_a_store_reads_no_record)
 UNIT_TEST(answer_that_has_failed_gets_no_headers)
 {
     struct fixture f;
-    struct buffer out;
     open_chain(&f, "litecoin", ANCHOR, BITS);
     const struct locator locator = {&header_chain_anchor(f.chain)->id, 1};
     extend_by(&f, header_chain_anchor(f.chain), 1, 150);
-    buffer_init(&out, SIZE_MAX);
+    struct buffer out = buffer_init(SIZE_MAX);
     out.failed = true;
     assert_int_equal(header_chain_after(f.chain, NULL, &locator, 1, &out), FOUND_NO);
     close_chain(&f);

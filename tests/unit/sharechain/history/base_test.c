@@ -76,12 +76,11 @@ VERSION_TEST(proof_that_does_not_reach_the_base_is_not_followed, 3)
 {
     struct pair pair;
     struct hash256 from;
-    struct buffer out;
     pair_open(&pair, state, 2);
     pair_grow_far(&pair, &pair.a);
     pair_learn(&pair, &pair.a, &pair.b);
     uint32_t base = sharechain_root_height(pair.b.chain);
-    buffer_init(&out, 1 << 20);
+    struct buffer out = buffer_init(1 << 20);
     for (uint32_t first = base; first <= base + 1; first++) {
         struct port_node c;
         struct link_view link;
@@ -195,9 +194,8 @@ static void give_links(struct port_node *from, struct port_node *to, uint32_t co
     for (uint32_t height = port_node_height(from) - count + 1; count > 0; count--, height++) {
         struct link_view link;
         struct made_share made;
-        struct buffer share, body;
-        buffer_init_fixed(&share, made.bytes, sizeof(made.bytes));
-        buffer_init(&body, CHAIN_BODY_MAX);
+        struct buffer share = buffer_init_fixed(made.bytes, sizeof(made.bytes));
+        struct buffer body = buffer_init(CHAIN_BODY_MAX);
         assert_true(sharechain_link_at(from->chain, height, &link));
         assert_true(sharechain_share_bytes(from->chain, &link.id, &share) == FOUND_YES);
         assert_true(sharechain_body_bytes(from->chain, &link.id, &body) == FOUND_YES);

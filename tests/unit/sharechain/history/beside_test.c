@@ -60,8 +60,7 @@ static void fill_segments(struct sharechain *chain)
 {
     uint32_t serial = chain->old_segments[0].serial;
     uint8_t bytes[SKELETON_SIZE_MAX];
-    struct buffer skeleton;
-    buffer_init_fixed(&skeleton, bytes, sizeof(bytes));
+    struct buffer skeleton = buffer_init_fixed(bytes, sizeof(bytes));
     for (uint32_t i = 1; i < OLD_SEGMENTS_MAX; i++) {
         chain->old_segments[i] = (struct old_segment){.above = 3 * i, .serial = 1000 + i};
         uint32_t end = i + 1 < OLD_SEGMENTS_MAX ? 3 * i + 3 : chain->best->height;
@@ -201,7 +200,7 @@ TWO_VERSIONS_TEST(restart_keeps_an_unfinished_chain_and_the_fetch_goes_on, 1, 3)
         const struct sharechain *other = sharechain_other(pair.b.chain);
         assert_non_null(other);
         assert_int_equal(sharechain_tip_height(other), sharechain_root_height(other) + fetched);
-        buffer_init_fixed(&skeleton, bytes, sizeof(bytes));
+        skeleton = buffer_init_fixed(bytes, sizeof(bytes));
         assert_true(old_skeleton(other, sharechain_tip_height(other) + 1, &skeleton) == FOUND_YES);
         assert_tip(&pair.b, &own);
         pair_grow(&pair, &pair.a, 5);
@@ -246,10 +245,9 @@ TWO_VERSIONS_TEST(unfinished_chain_is_removed_after_a_day_in_spite_of_restarts, 
 static void steal(const struct pool *pool, uint8_t *bytes, size_t size)
 {
     struct share share;
-    struct buffer out;
     assert_true(share_decode(pool, bytes, size, &share));
     share.info.payout_script.bytes[21] ^= 0x55;
-    buffer_init_fixed(&out, bytes, size);
+    struct buffer out = buffer_init_fixed(bytes, size);
     share_encode(&share, &out);
     assert_false(out.failed);
 }
@@ -359,14 +357,13 @@ static void alter_body_root(void *context, uint8_t *bytes, size_t size)
     struct liar *liar = context;
     struct share share;
     struct hash256 id;
-    struct buffer out;
     assert_true(share_decode(&liar->pair->pool, bytes, size, &share));
     header_id(share.header, &id);
     if (liar->lies > 0 || share.info.link_height != liar->from ||
         sharechain_link_verdict(liar->pair->a.chain, &id, NULL) != VERDICT_VALID)
         return;
     share.info.body_root.bytes[0] ^= 1;
-    buffer_init_fixed(&out, bytes, size);
+    struct buffer out = buffer_init_fixed(bytes, size);
     share_encode(&share, &out);
     liar->lies++;
 }
@@ -491,10 +488,9 @@ static void spoil(void *context, uint8_t *bytes, size_t size)
     struct sharechain *other = sharechain_other(liar->pair->b.chain);
     struct made_share altered = {.size = size};
     struct share share;
-    struct buffer out;
     assert_true(share_decode(&liar->pair->pool, bytes, size, &share));
     share.coinbase_value = 0;
-    buffer_init_fixed(&out, altered.bytes, sizeof(altered.bytes));
+    struct buffer out = buffer_init_fixed(altered.bytes, sizeof(altered.bytes));
     share_encode(&share, &out);
     assert_non_null(other);
     header_id(share.header, &altered.id);

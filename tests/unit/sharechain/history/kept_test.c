@@ -24,7 +24,6 @@ UNIT_TEST(lost_skeleton_whose_window_is_pruned_is_not_rebuilt_and_is_logged_once
 {
     static struct test_log lines;
     struct pair pair;
-    struct buffer out;
     uint8_t bytes[RECORD_KEY_SIZE];
     pair_open_long(&pair);
     struct sharechain *chain = pair.a.chain;
@@ -33,7 +32,7 @@ UNIT_TEST(lost_skeleton_whose_window_is_pruned_is_not_rebuilt_and_is_logged_once
                   key_of(bytes, 0, best_at(chain, 62)->entry->record));
     log_free(pair.a.env.log);
     pair.a.env.log = test_log_new(&lines, LOG_WARN);
-    buffer_init(&out, SKELETON_SIZE_MAX);
+    struct buffer out = buffer_init(SKELETON_SIZE_MAX);
     for (size_t i = 0; i < 2; i++)
         assert_int_equal(skeleton_at(chain, 62, &out), FOUND_NO);
     assert_true(sharechain_is_damaged(chain));

@@ -127,7 +127,6 @@ static void alter_body_root(void *context, uint8_t *bytes, size_t size)
     const struct sharechain *other = sharechain_other(pair->b.chain);
     struct share share;
     struct hash256 id;
-    struct buffer out;
     assert_true(share_decode(&pair->pool, bytes, size, &share));
     header_id(share.header, &id);
     if (forger->lies > 0 || other == NULL ||
@@ -135,7 +134,7 @@ static void alter_body_root(void *context, uint8_t *bytes, size_t size)
         sharechain_link_verdict(pair->a.chain, &id, NULL) != VERDICT_VALID)
         return;
     share.info.body_root.bytes[0] ^= 1;
-    buffer_init_fixed(&out, bytes, size);
+    struct buffer out = buffer_init_fixed(bytes, size);
     share_encode(&share, &out);
     forger->lies++;
 }

@@ -61,7 +61,6 @@ VERSION_TEST(stored_share_with_a_wrong_coinbase_is_not_loaded, 3)
 {
     struct pair pair;
     struct share share;
-    struct buffer altered;
     uint8_t bytes[RECORD_KEY_SIZE];
     pair_open(&pair, state, 1);
     port_node_grow(&pair.a, &(struct port_growth){.links = 1, .scripts = 1}, &pair.clock_s);
@@ -73,7 +72,7 @@ VERSION_TEST(stored_share_with_a_wrong_coinbase_is_not_loaded, 3)
     struct buffer value = value_of(&pair.a, RECORD_SHARE, key);
     assert_true(share_decode(&pair.pool, grain.bytes, grain.size, &share));
     share.coinbase_value++;
-    buffer_init_fixed(&altered, value.data + value.size - grain.size, grain.size);
+    struct buffer altered = buffer_init_fixed(value.data + value.size - grain.size, grain.size);
     share_encode(&share, &altered);
     record_put(pair.a.store, RECORD_SHARE, key, first_bytes(&value, value.size));
     port_node_restart(&pair.a);
@@ -181,7 +180,6 @@ UNIT_TEST(valid_share_stays_stored_if_a_second_record_of_its_anchor_looks_outdat
     struct pair pair;
     struct pool pool;
     struct share share;
-    struct buffer altered;
     uint8_t bytes[RECORD_KEY_SIZE];
     port_pool_version(&pool, 3);
     struct chain_params params = *pool.chain;
@@ -192,7 +190,7 @@ UNIT_TEST(valid_share_stays_stored_if_a_second_record_of_its_anchor_looks_outdat
         value_of(&pair.a, RECORD_SHARE, key_of(bytes, 0, pair.a.chain->best->entry->record));
     assert_true(share_decode(&pair.pool, value.data + 32, value.size - 32, &share));
     share.coinbase_value = UINT64_MAX;
-    buffer_init_fixed(&altered, value.data + 32, value.size - 32);
+    struct buffer altered = buffer_init_fixed(value.data + 32, value.size - 32);
     share_encode(&share, &altered);
     record_put(pair.a.store, RECORD_SHARE, key_of(bytes, 0, ++pair.a.chain->last_record),
                first_bytes(&value, value.size));
@@ -376,8 +374,7 @@ VERSION_TEST(list_of_shares_fails_if_the_record_of_a_grain_is_cut_short, 3)
     record_put(pair.a.store, RECORD_SHARE, key_of(bytes, 0, entry->record),
                (struct bytes_view){grain.bytes, 31});
     assert_int_equal(sharechain_share_stored(chain, &grain.id, &share, &pow), FOUND_NO);
-    struct buffer out;
-    buffer_init(&out, SIZE_MAX);
+    struct buffer out = buffer_init(SIZE_MAX);
     assert_int_equal(sharechain_share_bytes(chain, &grain.id, &out), FOUND_NO);
     assert_int_equal(sharechain_link_shares(chain, &tip, count_share, &count), FOUND_NO);
     made_share_clear(&grain);
@@ -553,8 +550,7 @@ UNIT_TEST(root_with_a_wrong_skeleton_is_not_used)
     struct port_node *node = &((struct pair *)*state)->a;
     uint8_t bytes[RECORD_KEY_SIZE];
     uint32_t height = sharechain_root_height(node->chain);
-    struct buffer later;
-    buffer_init(&later, SKELETON_SIZE_MAX);
+    struct buffer later = buffer_init(SKELETON_SIZE_MAX);
     assert_int_equal(skeleton_at(node->chain, height + 1, &later), FOUND_YES);
     const struct bytes_view key = key_of(bytes, 0, height);
     struct buffer own = value_of(node, RECORD_OLD_LINK, key);
@@ -571,13 +567,12 @@ UNIT_TEST(more_shares_without_their_anchor_than_a_body_holds_are_reported)
     struct port_node *node = &pair->a;
     uint8_t bytes[RECORD_KEY_SIZE];
     struct share share;
-    struct buffer altered;
     const uint64_t last = node->chain->last_record, most = pair->pool.body_grains_max;
     struct buffer value =
         value_of(node, RECORD_SHARE, key_of(bytes, 0, node->chain->best->entry->record));
     assert_true(share_decode(&pair->pool, value.data + 32, value.size - 32, &share));
     share.info.anchor.bytes[0] ^= 1;
-    buffer_init_fixed(&altered, value.data + 32, value.size - 32);
+    struct buffer altered = buffer_init_fixed(value.data + 32, value.size - 32);
     share_encode(&share, &altered);
     for (uint64_t i = 1; i <= most + 1; i++) {
         record_put(node->store, RECORD_SHARE, key_of(bytes, 0, last + i),

@@ -9,10 +9,9 @@
 VERSION_TEST(unfinished_proof_is_removed_without_an_id_that_resembles_its_keys, 3)
 {
     struct pair pair;
-    struct buffer list;
     uint8_t id[32];
     pair_open(&pair, state, 1);
-    buffer_init(&list, SIZE_MAX);
+    struct buffer list = buffer_init(SIZE_MAX);
     assert_int_equal(sharechain_skeletons_from(pair.a.chain, 1, 1, &list), FOUND_YES);
     uint32_t serial = sharechain_proof_begin(pair.b.chain);
     sharechain_proof_put(pair.b.chain, serial, 1,
@@ -95,9 +94,8 @@ UNIT_TEST(removal_of_a_proof_waits_for_a_late_skeleton)
     struct pair *pair = *state;
     struct port_node *node = &pair->a;
     struct hanging_store hanging;
-    struct buffer list;
     size_t count = port_node_entries(node, STORE_OLD_LINKS);
-    buffer_init(&list, SIZE_MAX);
+    struct buffer list = buffer_init(SIZE_MAX);
     assert_int_equal(sharechain_skeletons_from(node->chain, port_node_height(node), 1, &list),
                      FOUND_YES);
     uint32_t serial = sharechain_proof_begin(node->chain);

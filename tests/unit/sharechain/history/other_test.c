@@ -128,8 +128,7 @@ VERSION_TEST(own_chain_makes_room_only_for_known_credits_that_begin_after_its_ti
 static struct skeleton put_proven(struct pair *pair, size_t cut)
 {
     struct skeleton skeleton;
-    struct buffer list;
-    buffer_init(&list, SIZE_MAX);
+    struct buffer list = buffer_init(SIZE_MAX);
     assert_int_equal(sharechain_skeletons_from(pair->a.chain, 1, 1, &list), FOUND_YES);
     assert_true(skeleton_decode(&pair->pool, list.data + 2, list.size - 2, &skeleton));
     sharechain_proof_put(pair->b.chain, old_serial(pair->b.chain, 1), 1,
@@ -181,8 +180,7 @@ VERSION_TEST(only_a_link_of_a_peer_waits_for_its_proven_skeleton, 3)
 static bool has_first_skeleton(const struct sharechain *chain, uint32_t serial)
 {
     uint8_t bytes[SKELETON_SIZE_MAX];
-    struct buffer buffer;
-    buffer_init_fixed(&buffer, bytes, sizeof bytes);
+    struct buffer buffer = buffer_init_fixed(bytes, sizeof bytes);
     return sharechain_proof_get(chain, serial, 1, &buffer) == FOUND_YES;
 }
 

@@ -97,9 +97,8 @@ UNIT_TEST(own_links_in_a_proof_are_not_hashed_again)
     struct chain_proof *proof = table->proof_new(table->context, &pair.pool.id);
     for (uint32_t height = 1; height <= port_node_height(&pair.a); height++) {
         uint8_t bytes[2 + SKELETON_SIZE_MAX];
-        struct buffer skeleton;
         struct chain_proof_state proven;
-        buffer_init_fixed(&skeleton, bytes, sizeof(bytes));
+        struct buffer skeleton = buffer_init_fixed(bytes, sizeof(bytes));
         assert_int_equal(sharechain_skeletons_from(pair.a.chain, height, 1, &skeleton), FOUND_YES);
         assert_int_equal(table->proof_step(proof, bytes + 2, skeleton.size - 2, &proven),
                          CHAIN_PROOF_OK);
@@ -160,12 +159,11 @@ static void alter_extranonce(void *context, uint8_t *bytes, size_t size)
 {
     struct carrier *carrier = context;
     struct share share;
-    struct buffer out;
     assert_true(share_decode(&carrier->pair->pool, bytes, size, &share));
     if (share.info.link_height != carrier->height)
         return;
     share.extranonce[0] ^= 1;
-    buffer_init_fixed(&out, bytes, size);
+    struct buffer out = buffer_init_fixed(bytes, size);
     share_encode(&share, &out);
     carrier->altered++;
 }
@@ -233,7 +231,6 @@ UNIT_TEST(start_from_the_base_is_called_off_when_gossip_brings_the_link)
     struct pair pair;
     struct hash256 ids[CHAIN_LOCATOR_MAX];
     struct chain_proof_state proven;
-    struct buffer skeleton;
     open_pool(&pair, 20);
     pair_learn(&pair, &pair.a, &pair.b);
     const struct network_chain *table = &pair.b.table;
@@ -242,7 +239,7 @@ UNIT_TEST(start_from_the_base_is_called_off_when_gossip_brings_the_link)
     pair.clock_s += 30;
     struct made_share link = pair_make(&pair, &pair.a, MAKER_LINK);
     assert_int_equal(pair_relay(&pair, &pair.a, &link), VERDICT_VALID);
-    buffer_init(&skeleton, 2 + SKELETON_SIZE_MAX);
+    struct buffer skeleton = buffer_init(2 + SKELETON_SIZE_MAX);
     assert_int_equal(sharechain_skeletons_from(pair.a.chain, height, 1, &skeleton), FOUND_YES);
     struct chain_proof *proof = table->proof_new(table->context, &own);
     assert_int_equal(table->proof_step(proof, skeleton.data + 2, skeleton.size - 2, &proven),

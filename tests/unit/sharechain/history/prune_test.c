@@ -281,9 +281,8 @@ TWO_VERSIONS_TEST(interrupted_removal_is_finished_at_the_next_start, 1, 3)
     struct port_node *node = &pair.keeper;
     // A stored share that will be below the root.
     struct link_view view;
-    struct buffer share;
     assert_true(sharechain_link_at(node->chain, 20, &view));
-    buffer_init(&share, CHAIN_SHARE_MAX + 32);
+    struct buffer share = buffer_init(CHAIN_SHARE_MAX + 32);
     write_bytes(&share, view.id.bytes, 32);
     assert_true(sharechain_share_bytes(node->chain, &view.id, &share) == FOUND_YES);
     prune_all(node);
@@ -341,8 +340,7 @@ UNIT_TEST(version_1_serves_links_below_the_root_as_skeletons_and_does_not_take_t
     assert_false(sharechain_link_at(node->chain, 20, &none));
     assert_int_equal(node->table.is_old_link(node->table.context, &old.id), FOUND_YES);
     assert_false(node->table.has_share(node->table.context, &old.id));
-    struct buffer bytes;
-    buffer_init(&bytes, CHAIN_SHARE_MAX);
+    struct buffer bytes = buffer_init(CHAIN_SHARE_MAX);
     assert_int_equal(node->table.share_bytes(node->table.context, &old.id, &bytes), FOUND_NO);
     assert_int_equal(pair.keeper.table.share_bytes(pair.keeper.table.context, &old.id, &bytes),
                      FOUND_YES);
@@ -388,8 +386,7 @@ TWO_VERSIONS_TEST(copies_that_wait_for_what_is_gone_are_dropped, 1, 3)
     struct link_view link;
     struct share share;
     uint8_t bytes[CHAIN_SHARE_MAX];
-    struct buffer out;
-    buffer_init_fixed(&out, bytes, sizeof(bytes));
+    struct buffer out = buffer_init_fixed(bytes, sizeof(bytes));
     assert_true(sharechain_link_at(node->chain, 30, &link));
     assert_true(sharechain_share_bytes(node->chain, &link.id, &out) == FOUND_YES);
     assert_true(share_decode(&pair.pool, bytes, out.size, &share));

@@ -17,8 +17,7 @@ static inline struct bytes_view key_of(uint8_t bytes[RECORD_KEY_SIZE], uint64_t 
 static inline struct buffer value_of(struct port_node *node, enum record_kind kind,
                                      struct bytes_view key)
 {
-    struct buffer value;
-    buffer_init(&value, SIZE_MAX);
+    struct buffer value = buffer_init(SIZE_MAX);
     assert_int_equal(record_get(node->store, kind, key, &value), FOUND_YES);
     return value;
 }

@@ -153,10 +153,9 @@ static void mine_share(struct two_nodes *pair, enum maker_want want)
 static bool has_share(void *context, const void *key, size_t key_size, const void *value,
                       size_t value_size)
 {
-    struct buffer none;
     (void)value;
     (void)value_size;
-    buffer_init(&none, SHARE_SIZE_MAX + 32);
+    struct buffer none = buffer_init(SHARE_SIZE_MAX + 32);
     assert_true(raw_get(context, STORE_SHARES, key, key_size, &none));
     buffer_clear(&none);
     return true;
@@ -210,10 +209,9 @@ static struct hash256 next_body(struct two_nodes *pair, size_t i)
 static struct hash256 skeletons_hash(struct sharechain *chain, uint32_t first)
 {
     struct hash256 hash;
-    struct buffer skeletons;
     struct link_view tip;
     sharechain_tip(chain, &tip);
-    buffer_init(&skeletons, (size_t)(tip.height + 1) * (2 + SKELETON_SIZE_MAX));
+    struct buffer skeletons = buffer_init((size_t)(tip.height + 1) * (2 + SKELETON_SIZE_MAX));
     assert_int_equal(sharechain_skeletons_from(chain, first, tip.height, &skeletons), FOUND_YES);
     assert_int_equal(skeletons_count(&skeletons), tip.height + 1 - first);
     sha256_once(skeletons.data, skeletons.size, &hash);

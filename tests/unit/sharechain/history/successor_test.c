@@ -69,7 +69,7 @@ static void assert_same_shares(const struct mint *a, const struct mint *b, uint3
     struct share_info infos[2];
     const struct mint *mints[2] = {a, b};
     for (size_t i = 0; i < 2; i++) {
-        buffer_init(&prefixes[i], 1 << 20);
+        prefixes[i] = buffer_init(1 << 20);
         mint_write_prefix(mints[i], &payee, &prefixes[i]);
         memset(&infos[i], 0, sizeof(infos[i]));
         mint_share_info(mints[i], &payee, 0, &infos[i]);
@@ -99,8 +99,7 @@ UNIT_TEST(successor_makes_the_same_shares)
         struct mint *mint = maker_mint(pair.old.chain, &spec);
         grow(&pair, 10);
         assert_true(sharechain_load_newer(pair.successor.chain));
-        struct buffer saved;
-        buffer_init(&saved, 1 << 20);
+        struct buffer saved = buffer_init(1 << 20);
         struct codec codec = codec_writer(CODEC_NAMED, &saved);
         mint_save(mint, &codec);
         codec = codec_reader(CODEC_NAMED, saved.data, saved.size);

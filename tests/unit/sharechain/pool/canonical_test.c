@@ -8,8 +8,7 @@
 
 static size_t write_pool(const struct pool *pool, uint8_t bytes[256])
 {
-    struct buffer out;
-    buffer_init_fixed(&out, bytes, 256);
+    struct buffer out = buffer_init_fixed(bytes, 256);
     pool_write_canonical(pool, &out);
     return out.size;
 }

@@ -52,9 +52,8 @@ UNIT_TEST(canonical_form_is_every_key_in_order)
 {
     uint8_t bytes[256];
     char hex[513];
-    struct buffer out;
     struct pool pool = parsed(REQUIRED);
-    buffer_init_fixed(&out, bytes, sizeof(bytes));
+    struct buffer out = buffer_init_fixed(bytes, sizeof(bytes));
     pool_write_canonical(&pool, &out);
     hex_encode(out.data, out.size, hex);
     assert_string_equal(hex, "0103646576401e00000058020000ffff7f207800e001f0006400401f0000f0030000"
@@ -81,7 +80,6 @@ UNIT_TEST(file_written_for_people_reads_back)
         struct pool pool = parsed(REQUIRED);
         struct pool again;
         struct pool_error error;
-        struct buffer text;
         const char *chain = chains[seeded_below(&seeded, 7)];
         pool.chain = chain_params_by_name(chain);
         pool.link_spacing = 1 + (uint32_t)seeded_below(&seeded, 3600);
@@ -94,7 +92,7 @@ UNIT_TEST(file_written_for_people_reads_back)
         if (strcmp(chain, "litecoin") == 0 && pool.anchor_height > 0)
             pool.anchor_prev_time = (uint32_t)seeded_u64(&seeded);
         assert_true(pool_finish(&pool, &error));
-        buffer_init(&text, LIMIT_POOL_FILE_SIZE);
+        struct buffer text = buffer_init(LIMIT_POOL_FILE_SIZE);
         pool_write_text(&pool, &text);
         assert_true(pool_parse((const char *)text.data, text.size, &again, &error));
         assert_true(hash_equal(&pool.id, &again.id));

@@ -35,10 +35,9 @@ static struct script any_script(struct seeded *seeded)
     };
     size_t form = (size_t)seeded_below(seeded, 5);
     uint8_t bytes[SCRIPT_SIZE_MAX];
-    struct buffer out;
     struct script script;
     uint8_t program[32];
-    buffer_init_fixed(&out, bytes, sizeof(bytes));
+    struct buffer out = buffer_init_fixed(bytes, sizeof(bytes));
     seeded_bytes(seeded, program, sizeof(program));
     write_bytes(&out, forms[form].begin, forms[form].begin_size);
     write_bytes(&out, program, forms[form].program);
@@ -80,8 +79,7 @@ static struct share any_share(struct seeded *seeded, const struct pool *pool)
 
 static size_t encode(const struct share *share, uint8_t bytes[SHARE_SIZE_MAX])
 {
-    struct buffer out;
-    buffer_init_fixed(&out, bytes, SHARE_SIZE_MAX);
+    struct buffer out = buffer_init_fixed(bytes, SHARE_SIZE_MAX);
     share_encode(share, &out);
     assert_false(out.failed);
     return out.size;
@@ -244,9 +242,8 @@ UNIT_TEST(script_longer_than_any_is_refused)
     struct seeded seeded = {10};
     uint8_t bytes[SHARE_SIZE_MAX];
     struct share_info info = any_share(&seeded, &current).info;
-    struct buffer out;
     info.payout_script = (struct script){.size = 34, .bytes = {0x51, 0x20}};
-    buffer_init_fixed(&out, bytes, sizeof(bytes));
+    struct buffer out = buffer_init_fixed(bytes, sizeof(bytes));
     share_info_encode(&info, &out);
     const size_t at = 32 + 4 + 4 + 4 + 1 + SHARE_NODE_TAG_SIZE;
     assert_int_equal(bytes[at], 34);
@@ -290,12 +287,11 @@ UNIT_TEST(body_lists_its_ids_and_finds_each)
     static struct hash256 ids[300];
     struct seeded seeded = {8};
     for (size_t count = 0; count <= 300; count += 50) {
-        struct buffer out;
         struct body body;
         for (size_t i = 0; i < count; i++)
             ids[i] = seeded_hash(&seeded);
         qsort(ids, count, sizeof(ids[0]), compare_ids);
-        buffer_init(&out, 1u << 20);
+        struct buffer out = buffer_init(1u << 20);
         body_encode(ids, count, &out);
         assert_true(body_decode(out.data, out.size, 300, &body));
         assert_int_equal(body.count, count);
@@ -321,9 +317,8 @@ UNIT_TEST(body_that_does_not_ascend_is_refused)
     for (size_t i = 0; i < sizeof(orders) / sizeof(orders[0]); i++) {
         struct hash256 mixed[3] = {ids[orders[i][0]], ids[orders[i][1]], ids[orders[i][2]]};
         uint8_t bytes[100];
-        struct buffer out;
         struct body body;
-        buffer_init_fixed(&out, bytes, sizeof(bytes));
+        struct buffer out = buffer_init_fixed(bytes, sizeof(bytes));
         body_encode(mixed, 3, &out);
         assert_false(body_decode(out.data, out.size, 16, &body));
     }
@@ -333,11 +328,10 @@ UNIT_TEST(ids_ascend_bytewise_not_as_numbers)
 {
     struct hash256 ids[2] = {{{0}}, {{0}}};
     uint8_t bytes[100];
-    struct buffer out;
     struct body body;
     ids[0].bytes[31] = 2; // the larger number, the smaller string
     ids[1].bytes[0] = 1;
-    buffer_init_fixed(&out, bytes, sizeof(bytes));
+    struct buffer out = buffer_init_fixed(bytes, sizeof(bytes));
     body_encode(ids, 2, &out);
     assert_true(body_decode(out.data, out.size, 16, &body));
 }

@@ -104,12 +104,11 @@ static void make(struct seeded *seeded, const struct share_info *info, struct he
                  int64_t height, struct skeleton *skeleton)
 {
     struct share share = {.info = *info};
-    struct buffer coinbase;
     struct hash256 txid;
     share.branch.count = (size_t)seeded_below(seeded, MERKLE_BRANCH_MAX + 1);
     for (size_t i = 0; i < share.branch.count; i++)
         share.branch.hashes[i] = seeded_hash(seeded);
-    buffer_init(&coinbase, COINBASE_MAX);
+    struct buffer coinbase = buffer_init(COINBASE_MAX);
     write_coinbase(seeded, info, height, 1 + (size_t)seeded_below(seeded, 60), &coinbase);
     assert_false(coinbase.failed);
     sha256d(coinbase.data, coinbase.size, &txid);
@@ -128,8 +127,7 @@ static void make_any(struct seeded *seeded, struct skeleton *skeleton)
 
 static size_t encode(const struct skeleton *skeleton, uint8_t bytes[BYTES_MAX])
 {
-    struct buffer out;
-    buffer_init_fixed(&out, bytes, BYTES_MAX);
+    struct buffer out = buffer_init_fixed(bytes, BYTES_MAX);
     skeleton_encode(skeleton, &out);
     assert_false(out.failed);
     return out.size;
@@ -234,13 +232,12 @@ static size_t write_cut(struct seeded *seeded, const struct buffer *coinbase, si
                         struct buffer *out)
 {
     struct share_info info = any_info(seeded);
-    struct buffer whole;
     struct sha256 sha;
     struct header header = {.version = 1};
     uint8_t bytes[HEADER_SIZE];
     struct hash256 hash;
     uint8_t extranonce[COINBASE_EXTRANONCE_SIZE] = {0};
-    buffer_init(&whole, COINBASE_MAX);
+    struct buffer whole = buffer_init(COINBASE_MAX);
     share_info_hash(&info, &hash);
     write_bytes(&whole, coinbase->data, coinbase->size - COINBASE_TAIL_SIZE);
     coinbase_write_tail(&hash, extranonce, 9, &whole);
@@ -268,14 +265,12 @@ UNIT_TEST(coinbase_is_cut_at_one_place_only)
     struct share_info info = any_info(&seeded);
     size_t accepted = 0;
     for (size_t outputs = 0; outputs < 48; outputs++) {
-        struct buffer coinbase;
-        buffer_init(&coinbase, COINBASE_MAX);
+        struct buffer coinbase = buffer_init(COINBASE_MAX);
         // Without outputs, the coinbase is too short for a block before its last part.
         write_coinbase(&seeded, &info, 9, outputs / 4, &coinbase);
         for (size_t blocks = 0; blocks * 64 < coinbase.size; blocks++) {
-            struct buffer bytes;
             struct skeleton skeleton;
-            buffer_init(&bytes, COINBASE_MAX);
+            struct buffer bytes = buffer_init(COINBASE_MAX);
             size_t remainder = write_cut(&seeded, &coinbase, blocks, &bytes);
             bool is_right = blocks >= 1 && remainder >= 63 && remainder <= SKELETON_REMAINDER_MAX;
             assert_int_equal(skeleton_decode(&current, bytes.data, bytes.size, &skeleton),

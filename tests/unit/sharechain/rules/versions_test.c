@@ -163,10 +163,9 @@ UNIT_TEST(easing_by_any_number_of_blocks_equals_repeated_doubling)
 UNIT_TEST(work_passed_to_a_new_process_still_commits_to_the_pool)
 {
     struct node node;
-    struct buffer saved;
     node_open(&node, 3, 1);
     struct mint *mint = mint_after(&node, SPACING_S);
-    buffer_init(&saved, 100000);
+    struct buffer saved = buffer_init(100000);
     struct codec codec = codec_writer(CODEC_NAMED, &saved);
     mint_save(mint, &codec);
     codec = codec_reader(CODEC_NAMED, saved.data, saved.size);
@@ -181,8 +180,7 @@ UNIT_TEST(work_passed_to_a_new_process_still_commits_to_the_pool)
 
 static void set_body(struct mint *mint, const struct hash256 *grain)
 {
-    struct buffer body;
-    buffer_init(&body, 64);
+    struct buffer body = buffer_init(64);
     body_encode(grain, 1, &body);
     free(mint->body);
     mint->body = body.data;

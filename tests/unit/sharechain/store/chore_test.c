@@ -250,7 +250,6 @@ UNIT_TEST(commits_between_the_steps_of_a_compaction_are_kept, set_up, sample_tea
 {
     struct sample *sample = *state;
     struct store_notice notice;
-    struct buffer out;
     uint8_t steps = 0;
     make_mostly_free(sample);
     struct lmdb_committer *file = open_file(sample);
@@ -268,7 +267,7 @@ UNIT_TEST(commits_between_the_steps_of_a_compaction_are_kept, set_up, sample_tea
     lmdb_committer_close(file);
     check_closed(sample, LARGE_KEPT, LARGE_END);
     sample_open(sample);
-    buffer_init(&out, 0);
+    struct buffer out = buffer_init(0);
     for (enum store_table table = 0; table < STORE_TABLES_COUNT; table++) {
         for (uint8_t key = 0; key <= steps; key++)
             assert_int_equal(raw_get(sample->store, table, &key, 1, &out),
@@ -366,7 +365,7 @@ static void flip_record(const struct sample *sample, uint32_t record)
 static void read_table(struct lmdb_committer *file, enum store_table table)
 {
     struct lmdb_range range = {.table = table};
-    buffer_init(&range.entries, SIZE_MAX);
+    range.entries = buffer_init(SIZE_MAX);
     assert_true(lmdb_view_read(lmdb_committer_view(file), &range));
     buffer_clear(&range.entries);
 }
@@ -576,8 +575,7 @@ UNIT_TEST(rescue_without_a_loss_leaves_a_mark_that_survives_the_next_repair, set
 // Applies the next part, and returns whether more follow.
 static bool copy_part(struct store_copy *copy, struct store *target)
 {
-    struct buffer part;
-    buffer_init(&part, SIZE_MAX);
+    struct buffer part = buffer_init(SIZE_MAX);
     enum store_copy_part state = store_copy_next(copy, &part);
     assert_true(state == STORE_COPY_MORE || state == STORE_COPY_LAST);
     assert_true(store_copy_apply(target, part.data, part.size));

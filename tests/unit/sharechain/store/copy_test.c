@@ -87,9 +87,8 @@ static bool write_entry(void *context, const void *key, size_t key_size, const v
 static void assert_same_content(struct store *a, struct store *b)
 {
     for (enum store_table table = 0; table < STORE_TABLES_COUNT; table++) {
-        struct buffer in_a, in_b;
-        buffer_init(&in_a, SIZE_MAX);
-        buffer_init(&in_b, SIZE_MAX);
+        struct buffer in_a = buffer_init(SIZE_MAX);
+        struct buffer in_b = buffer_init(SIZE_MAX);
         raw_each(a, table, NULL, 0, write_entry, &in_a);
         raw_each(b, table, NULL, 0, write_entry, &in_b);
         assert_int_equal(in_a.size, in_b.size);
@@ -105,8 +104,7 @@ static void copy_meanwhile(struct test *test, struct store *out, size_t changes)
 {
     struct store_copy *copy = store_copy_begin(test->store);
     assert_non_null(copy);
-    struct buffer part;
-    buffer_init(&part, SIZE_MAX);
+    struct buffer part = buffer_init(SIZE_MAX);
     enum store_copy_part state = STORE_COPY_MORE;
     for (size_t i = 0; state == STORE_COPY_MORE; i++) {
         if (i < 40)
@@ -125,7 +123,6 @@ UNIT_TEST(puts_before_a_copy_do_not_count_as_changes_during_it, set_up, tear_dow
 {
     struct test *test = *state;
     static const uint8_t value[1 << 20];
-    struct buffer part;
     while (!store_hold(test->store, true))
         assert_true(store_settle(test->store, SETTLE_MS));
     for (uint32_t key = 0; key < 65; key++)
@@ -133,7 +130,7 @@ UNIT_TEST(puts_before_a_copy_do_not_count_as_changes_during_it, set_up, tear_dow
     struct store_copy *copy = store_copy_begin(test->store);
     store_hold(test->store, false);
     assert_true(store_settle(test->store, SETTLE_MS));
-    buffer_init(&part, SIZE_MAX);
+    struct buffer part = buffer_init(SIZE_MAX);
     assert_int_equal(store_copy_next(copy, &part), STORE_COPY_MORE);
     buffer_clear(&part);
     store_copy_end(copy);
@@ -157,8 +154,7 @@ UNIT_TEST(copy_has_the_puts_that_waited_for_their_commit, set_up, tear_down)
     struct test *test = *state;
     struct store *copy = store_memory_new();
     struct store_copy *source;
-    struct buffer part;
-    buffer_init(&part, SIZE_MAX);
+    struct buffer part = buffer_init(SIZE_MAX);
     store_put(test->store, STORE_META, "late", 4, "", 0);
     source = store_copy_begin(test->store);
     assert_int_equal(store_copy_next(source, &part), STORE_COPY_LAST);

@@ -64,7 +64,7 @@ static void hang_if(atomic_bool *flag)
 bool fake_system_read_shares(struct lmdb_view *view)
 {
     struct lmdb_range range = {.table = STORE_SHARES};
-    buffer_init(&range.entries, SIZE_MAX);
+    range.entries = buffer_init(SIZE_MAX);
     bool is_read = lmdb_view_read(view, &range);
     buffer_clear(&range.entries);
     return is_read;

@@ -244,8 +244,7 @@ static bool holds_history(struct store *store, unsigned end)
     for (unsigned n = 0; n < HISTORY_KEYS; n++) {
         unsigned last = last_of_key(n, end);
         uint8_t key = (uint8_t)n;
-        struct buffer out;
-        buffer_init(&out, HISTORY_VALUE);
+        struct buffer out = buffer_init(HISTORY_VALUE);
         bool is_there = raw_get(store, STORE_BODIES, &key, 1, &out);
         bool is_right =
             is_there == (last > 0) &&
@@ -401,8 +400,7 @@ UNIT_TEST(older_put_on_disk_does_not_hide_a_newer_one_that_is_not, set_up, tear_
     fail_writes(FAULT_ERROR, ENOSPC, 0, 1000000000);
     store_put(store, STORE_META, "key", 3, "new", 3);
     for (unsigned i = 0; i < 100; i++) {
-        struct buffer out;
-        buffer_init(&out, 3);
+        struct buffer out = buffer_init(3);
         assert_true(raw_get(store, STORE_META, "key", 3, &out));
         assert_memory_equal(out.data, "new", 3);
         buffer_clear(&out);
@@ -482,8 +480,7 @@ UNIT_TEST(disk_that_vanishes_leaves_the_puts_and_says_what_it_cannot_read, set_u
     fail_writes(FAULT_ROOT, EIO, 0, 1000000000);
     store_put(store, STORE_META, "new", 3, "in memory", 9);
     wait_for_health(store, STORE_DISK_ERROR);
-    struct buffer out;
-    buffer_init(&out, 100);
+    struct buffer out = buffer_init(100);
     size_t visited = 0;
     assert_true(raw_get(store, STORE_META, "new", 3, &out));
     assert_int_equal(store_get(store, STORE_META, "old", 3, &out), FOUND_LATER);
@@ -522,8 +519,7 @@ UNIT_TEST(map_that_cannot_grow_is_said_and_tried_again, set_up, tear_down)
     store_close(store);
     store = open_in(folder);
     assert_true(holds_history(store, 150));
-    struct buffer out;
-    buffer_init(&out, size);
+    struct buffer out = buffer_init(size);
     assert_true(raw_get(store, STORE_META, "large", 5, &out));
     assert_int_equal(out.size, size);
     buffer_clear(&out);

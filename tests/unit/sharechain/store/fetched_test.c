@@ -12,7 +12,7 @@ static void add(struct lmdb_fetched *fetched, const char first_and_end[2], uint6
                                .end = {(uint8_t)first_and_end[1]},
                                .end_size = 1,
                                .sequence = sequence};
-    buffer_init(&range.entries, SIZE_MAX);
+    range.entries = buffer_init(SIZE_MAX);
     assert_true(buffer_reserve(&range.entries, size));
     lmdb_fetched_add(fetched, &range);
     lmdb_fetched_trim(fetched);

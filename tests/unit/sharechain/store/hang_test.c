@@ -191,8 +191,7 @@ static void put(struct store *store, unsigned number, uint8_t value, size_t size
 // The last byte of this record.
 static int get(struct store *store, unsigned number)
 {
-    struct buffer out;
-    buffer_init(&out, SIZE_MAX);
+    struct buffer out = buffer_init(SIZE_MAX);
     enum found found =
         store_get(store, STORE_SHARES, key_of(number).bytes, sizeof(struct key), &out);
     int value = found == FOUND_YES ? out.data[out.size - 1] : ABSENT;
@@ -590,11 +589,10 @@ UNIT_TEST(large_put_leaves_memory_once_it_is_on_disk, set_up, tear_down)
 {
     struct disk *disk = *state;
     static const uint8_t value[65 << 10];
-    struct buffer out;
     open_store(disk, 10 * SETTLE_MS);
     store_put(disk->store, STORE_BLOCKS, "k", 1, value, sizeof value);
     commit(disk);
-    buffer_init(&out, SIZE_MAX);
+    struct buffer out = buffer_init(SIZE_MAX);
     hang();
     enum found found = store_get(disk->store, STORE_BLOCKS, "k", 1, &out);
     respond();
@@ -606,12 +604,11 @@ UNIT_TEST(large_put_leaves_memory_once_it_is_on_disk, set_up, tear_down)
 UNIT_TEST(late_read_in_another_table_fetches_no_neighbours, set_up, tear_down)
 {
     struct disk *disk = *state;
-    struct buffer out;
     for (unsigned i = 1; i <= 2; i++)
         store_put(disk->store, STORE_BLOCKS, key_of(i).bytes, sizeof(struct key), "v", 1);
     commit(disk);
     open_store(disk, 10 * SETTLE_MS);
-    buffer_init(&out, SIZE_MAX);
+    struct buffer out = buffer_init(SIZE_MAX);
     for (unsigned i = 1; i <= 2; i++) {
         hang();
         assert_int_equal(

@@ -71,10 +71,9 @@ static void put_number(struct store *store, enum store_table table, unsigned n, 
 
 static bool has_number(struct store *store, enum store_table table, unsigned n, size_t value_size)
 {
-    struct buffer out;
     char key[16];
     int key_size = snprintf(key, sizeof key, "%08u", n);
-    buffer_init(&out, 10000);
+    struct buffer out = buffer_init(10000);
     bool is_right = raw_get(store, table, key, (size_t)key_size, &out) && out.size == value_size &&
                     out.data[0] == n % 251 && out.data[value_size - 1] == n % 251;
     buffer_clear(&out);
@@ -376,8 +375,7 @@ UNIT_TEST(one_value_larger_than_the_map_makes_it_grow_more_than_once, set_up, te
     assert_true(store_settle(store, SETTLE_MS));
     store_close(store);
     store = open_in(folder);
-    struct buffer out;
-    buffer_init(&out, size);
+    struct buffer out = buffer_init(size);
     assert_true(raw_get(store, STORE_BODIES, "large", 5, &out));
     assert_int_equal(out.size, size);
     assert_memory_equal(out.data, value, size);

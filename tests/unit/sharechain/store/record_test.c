@@ -19,8 +19,7 @@ static bool append_key(void *context, struct bytes_view key, struct bytes_view v
 
 static void expect_keys(struct store *store, struct record_walk walk, const char *keys)
 {
-    struct buffer seen;
-    buffer_init(&seen, 1000);
+    struct buffer seen = buffer_init(1000);
     walk.visitor = append_key;
     walk.context = &seen;
     assert_int_equal(record_each(store, &walk), keys[0] == '\0' ? FOUND_NO : FOUND_YES);

@@ -118,8 +118,7 @@ static bool is_intact(const struct sample *sample)
 static uint8_t value_of_k(struct store *store, enum store_table table)
 {
     uint8_t value = 0;
-    struct buffer out;
-    buffer_init_fixed(&out, &value, 1);
+    struct buffer out = buffer_init_fixed(&value, 1);
     (void)raw_get(store, table, "k", 1, &out);
     return value;
 }

@@ -22,9 +22,8 @@ struct record {
 
 static void make_key(uint32_t n, struct record *record)
 {
-    struct buffer key;
     record->table = (enum store_table)(n % STORE_TABLES_COUNT);
-    buffer_init_fixed(&key, record->key, sizeof record->key);
+    struct buffer key = buffer_init_fixed(record->key, sizeof record->key);
     write_u64_be(&key, n);
 }
 
@@ -200,9 +199,8 @@ enum found sample_get(struct store *store, uint32_t n)
 {
     struct record record;
     uint8_t bytes[VALUE_SIZE_MAX];
-    struct buffer out;
     make_record(n, &record);
-    buffer_init_fixed(&out, bytes, sizeof bytes);
+    struct buffer out = buffer_init_fixed(bytes, sizeof bytes);
     enum found found = store_get(store, record.table, record.key, sizeof record.key, &out);
     if (found != FOUND_YES)
         return found;
@@ -238,10 +236,9 @@ int sample_marks(struct store *store)
 
 struct buffer sample_read_file(const struct sample *sample)
 {
-    struct buffer file;
     int fd = open(sample->path, O_RDONLY);
     size_t size = (size_t)lseek(fd, 0, SEEK_END);
-    buffer_init(&file, SIZE_MAX);
+    struct buffer file = buffer_init(SIZE_MAX);
     assert_true(buffer_reserve(&file, size));
     assert_int_equal(pread(fd, file.data, size, 0), size);
     file.size = size;

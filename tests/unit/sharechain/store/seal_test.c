@@ -215,12 +215,11 @@ UNIT_TEST(changed_byte_of_key_value_or_checksum_is_damage_without_the_seal, samp
     for (size_t size = 1; size + LMDB_CHECKSUM_SIZE <= sizeof bytes; size += 7) {
         size_t key_size = 1 + (size_t)seeded_below(&seeded, size);
         struct lmdb_item item = {bytes, key_size, bytes + key_size, size - key_size};
-        struct buffer checksum;
         seeded_bytes(&seeded, bytes, sizeof bytes);
         uint64_t right = lmdb_checksum_compute(STORE_BLOCKS, &item);
         item.value_size += LMDB_CHECKSUM_SIZE;
         assert_int_equal(lmdb_checksum_check(STORE_BLOCKS, false, &item), LMDB_RECORD_OLD);
-        buffer_init_fixed(&checksum, bytes + size, LMDB_CHECKSUM_SIZE);
+        struct buffer checksum = buffer_init_fixed(bytes + size, LMDB_CHECKSUM_SIZE);
         write_u64(&checksum, right);
         for (size_t i = 0; i < size + LMDB_CHECKSUM_SIZE; i++) {
             uint8_t change = (uint8_t)(1 + seeded_below(&seeded, 255));

@@ -344,8 +344,7 @@ UNIT_TEST(copy_of_a_file_leaves_out_a_few_unreadable_pages, set_up, sample_tear_
 // A part in a nearly full buffer has only one range.
 static enum store_copy_part copy_range(struct store_copy *copy, struct store *target)
 {
-    struct buffer part;
-    buffer_init(&part, SIZE_MAX);
+    struct buffer part = buffer_init(SIZE_MAX);
     assert_true(buffer_reserve(&part, PART_BYTES));
     part.size = PART_BYTES - 1;
     enum store_copy_part state = store_copy_next(copy, &part);

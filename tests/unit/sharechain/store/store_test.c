@@ -66,8 +66,7 @@ static uint64_t put(struct store *store, enum store_table table, const char *key
 static void assert_value(struct store *store, enum store_table table, const char *key,
                          const char *value)
 {
-    struct buffer out;
-    buffer_init(&out, 1000);
+    struct buffer out = buffer_init(1000);
     assert_true(raw_get(store, table, key, strlen(key), &out));
     assert_int_equal(out.size, strlen(value));
     if (out.size > 0)
@@ -77,8 +76,7 @@ static void assert_value(struct store *store, enum store_table table, const char
 
 static void assert_missing(struct store *store, enum store_table table, const char *key)
 {
-    struct buffer out;
-    buffer_init(&out, 1000);
+    struct buffer out = buffer_init(1000);
     assert_false(raw_get(store, table, key, strlen(key), &out));
     assert_int_equal(out.size, 0);
     buffer_clear(&out);
@@ -105,7 +103,7 @@ static void assert_each(struct store *store, enum store_table table, const char 
                         const char *expected)
 {
     struct listing listing = {.left = 1000};
-    buffer_init(&listing.text, 10000);
+    listing.text = buffer_init(10000);
     assert_true(
         raw_each(store, table, from, from != NULL ? strlen(from) : 0, list_entry, &listing));
     write_u8(&listing.text, 0);
@@ -185,8 +183,7 @@ UNIT_TEST(value_is_appended_to_what_the_buffer_holds, set_up, tear_down)
 {
     struct store *store = store_of(state);
     put(store, STORE_META, "key", "value");
-    struct buffer out;
-    buffer_init(&out, 100);
+    struct buffer out = buffer_init(100);
     write_text(&out, "so ");
     assert_true(raw_get(store, STORE_META, "key", 3, &out));
     assert_int_equal(out.size, 8);
@@ -219,8 +216,7 @@ UNIT_TEST(key_and_value_may_hold_any_byte_and_the_longest_key_fits, set_up, tear
         value[i] = (uint8_t)(i * 11 + i / 256);
     store_put(store, STORE_BODIES, key, sizeof key, value, sizeof value);
     for (unsigned round = 0; round < 2; round++) {
-        struct buffer out;
-        buffer_init(&out, sizeof value);
+        struct buffer out = buffer_init(sizeof value);
         assert_true(raw_get(store, STORE_BODIES, key, sizeof key, &out));
         assert_int_equal(out.size, sizeof value);
         assert_memory_equal(out.data, value, sizeof value);
@@ -298,7 +294,7 @@ UNIT_TEST(each_stops_when_the_visitor_says_so, set_up, tear_down)
     put(store, STORE_SHARES, "c", "3");
     for (unsigned round = 0; round < 2; round++) {
         struct listing listing = {.left = 2};
-        buffer_init(&listing.text, 100);
+        listing.text = buffer_init(100);
         assert_false(raw_each(store, STORE_SHARES, NULL, 0, list_entry, &listing));
         assert_int_equal(listing.text.size, strlen("a=1 b=2 "));
         buffer_clear(&listing.text);
@@ -310,8 +306,7 @@ static bool get_same_key_of_bodies(void *context, const void *key, size_t key_si
                                    const void *value, size_t value_size)
 {
     struct fixture *fixture = context;
-    struct buffer out;
-    buffer_init(&out, 100);
+    struct buffer out = buffer_init(100);
     assert_true(raw_get(fixture->store, STORE_BODIES, key, key_size, &out));
     assert_int_equal(out.size, value_size);
     assert_memory_equal(out.data, value, value_size);
@@ -357,8 +352,7 @@ UNIT_TEST(sequence_grows_and_becomes_durable, set_up, tear_down)
 UNIT_TEST(schema_is_on_record, set_up, tear_down)
 {
     struct store *store = store_of(state);
-    struct buffer out;
-    buffer_init(&out, 100);
+    struct buffer out = buffer_init(100);
     assert_true(raw_get(store, STORE_META, STORE_SCHEMA_KEY, strlen(STORE_SCHEMA_KEY), &out));
     struct reader reader = reader_init(out.data, out.size);
     assert_int_equal(read_u32(&reader), STORE_SCHEMA);
@@ -400,8 +394,7 @@ static void compare_with_model(struct model *model)
     for (unsigned n = 0; n < 500; n++) {
         char key[8];
         key_of(n, key);
-        struct buffer out;
-        buffer_init(&out, 100);
+        struct buffer out = buffer_init(100);
         bool is_there = raw_get(model->store, STORE_WORKERS, key, strlen(key), &out);
         assert_int_equal(is_there, model->values[n] != 0);
         if (is_there)

@@ -48,8 +48,7 @@ static void put_number(struct store *store, uint32_t n, size_t size)
 static bool has_number(struct store *store, uint32_t n, size_t size)
 {
     uint8_t value[300];
-    struct buffer out;
-    buffer_init_fixed(&out, value, sizeof value);
+    struct buffer out = buffer_init_fixed(value, sizeof value);
     return raw_get(store, STORE_SHARES, &n, sizeof n, &out) && out.size == size &&
            value[0] == (uint8_t)n;
 }

@@ -132,8 +132,7 @@ static bool close_during_commit(struct sample *sample)
 
 static void *read_part(void *copy)
 {
-    struct buffer part;
-    buffer_init(&part, SIZE_MAX);
+    struct buffer part = buffer_init(SIZE_MAX);
     (void)store_copy_next(copy, &part);
     return NULL;
 }
@@ -402,9 +401,8 @@ static void await_idle_waits(unsigned count)
 // Reads parts until one has content or ends the copy. Counts the empty ones before it.
 static enum store_copy_part next_part(struct store_copy *copy, unsigned *empty_parts)
 {
-    struct buffer part;
     enum store_copy_part result;
-    buffer_init(&part, SIZE_MAX);
+    struct buffer part = buffer_init(SIZE_MAX);
     *empty_parts = 0;
     while ((result = store_copy_next(copy, &part)) == STORE_COPY_MORE && part.size == 0)
         ++*empty_parts;
@@ -463,13 +461,12 @@ UNIT_TEST(copy_fails_if_its_waiting_puts_end_with_the_store, set_up, sample_tear
 {
     struct sample *sample = *state;
     static const uint8_t value[1 << 20];
-    struct buffer part;
     sample_open(sample);
     store_hold(sample->store, true);
     for (uint8_t key = 1; key <= 3; key++)
         store_put(sample->store, STORE_META, &key, 1, value, sizeof value);
     struct store_copy *copy = store_copy_begin(sample->store);
-    buffer_init(&part, SIZE_MAX);
+    struct buffer part = buffer_init(SIZE_MAX);
     while (part.size < sizeof value)
         assert_int_equal(store_copy_next(copy, &part), STORE_COPY_MORE);
     sample_close(sample);
@@ -480,8 +477,7 @@ UNIT_TEST(copy_fails_if_its_waiting_puts_end_with_the_store, set_up, sample_tear
 
 static void take_all(struct lmdb_view *view, struct store *target)
 {
-    struct buffer part;
-    buffer_init(&part, SIZE_MAX);
+    struct buffer part = buffer_init(SIZE_MAX);
     assert_int_equal(lmdb_view_take_log(view, SIZE_MAX, &part), LMDB_LOG_ALL);
     assert_true(store_copy_apply(target, part.data, part.size));
     buffer_clear(&part);
@@ -494,7 +490,6 @@ UNIT_TEST(commit_of_some_waiting_puts_does_not_undo_later_ones_in_a_copy, set_up
     struct lmdb_view *view = lmdb_committer_view(committer);
     struct store *target = store_memory_new();
     struct store_entry *puts[4] = {NULL};
-    struct buffer value;
     for (uint8_t i = 3; i-- > 0;) {
         puts[i] = store_entry_new(STORE_META, "k", 1, &i, 1);
         puts[i]->sequence = i + 1u;
@@ -507,7 +502,7 @@ UNIT_TEST(commit_of_some_waiting_puts_does_not_undo_later_ones_in_a_copy, set_up
     assert_int_equal(lmdb_committer_commit(committer, puts[1], puts[1]), 0);
     free(puts[1]);
     take_all(view, target);
-    buffer_init(&value, SIZE_MAX);
+    struct buffer value = buffer_init(SIZE_MAX);
     assert_int_equal(store_get(target, STORE_META, "k", 1, &value), FOUND_YES);
     assert_int_equal(value.data[0], 2);
     buffer_clear(&value);
@@ -689,7 +684,6 @@ static bool stop_hanging_threads(struct sample *sample)
         lmdb_writer_start(&(struct lmdb_writer_options){.committer = committer});
     struct lmdb_view *view = lmdb_committer_view(committer);
     struct lmdb_reader *reader = lmdb_reader_start(&(struct lmdb_reader_options){.view = view});
-    struct buffer out;
     fake_system()->hangs_in_sync = true;
     lmdb_writer_add(writer, store_entry_new(STORE_META, "k", 1, NULL, 0));
     sem_wait(&fake_system()->hanging);
@@ -698,7 +692,7 @@ static bool stop_hanging_threads(struct sample *sample)
     lmdb_reader_end_start(reader);
     fake_system()->hangs_in_read = true;
     const uint8_t key[8] = {[7] = SHARE};
-    buffer_init(&out, SIZE_MAX);
+    struct buffer out = buffer_init(SIZE_MAX);
     bool is_late = lmdb_reader_get(reader, STORE_SHARES, key, sizeof key, &out) == FOUND_LATER;
     sem_wait(&fake_system()->hanging);
     *fake_system_is_impatient() = true;
@@ -765,13 +759,12 @@ UNIT_TEST(copy_carries_removals_in_parts_of_limited_size_until_it_has_caught_up,
     struct sample *sample = *state;
     static const uint8_t value[1 << 20];
     struct store *target = store_memory_new();
-    struct buffer part;
     sample_open(sample);
     for (uint8_t key = 1; key <= 2; key++)
         store_put(sample->store, STORE_OLD_LINKS, &key, 1, value, sizeof value);
     struct store_copy *copy = store_copy_begin(sample->store);
     enum store_copy_part result = STORE_COPY_MORE;
-    buffer_init(&part, 3 * sizeof value);
+    struct buffer part = buffer_init(3 * sizeof value);
     for (unsigned changes = 0; result == STORE_COPY_MORE;) {
         buffer_reset(&part);
         result = store_copy_next(copy, &part);

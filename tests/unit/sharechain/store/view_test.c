@@ -46,7 +46,7 @@ static void check(struct fixture *fixture)
 {
     struct lmdb_range range = {.table = STORE_WORKERS};
     struct lmdb_item item;
-    buffer_init(&range.entries, SIZE_MAX);
+    range.entries = buffer_init(SIZE_MAX);
     assert_true(lmdb_view_read(lmdb_committer_view(fixture->file), &range));
     assert_false(range.has_more);
     struct reader entries = reader_init(range.entries.data, range.entries.size);

@@ -201,12 +201,11 @@ static size_t waiting_bytes(const struct port_node *node)
 UNIT_TEST(large_body_without_its_link_is_kept_only_for_a_proven_chain)
 {
     struct pair pair;
-    struct buffer body;
     struct hash256 ids[1000] = {{{0}}};
     open_with(&pair, 0);
     for (size_t i = 0; i < 1000; i++)
         ids[i] = (struct hash256){{(uint8_t)(i >> 8), (uint8_t)i}};
-    buffer_init(&body, SIZE_MAX);
+    struct buffer body = buffer_init(SIZE_MAX);
     body_encode(ids, 1000, &body);
     sharechain_add_body(pair.b.chain, body.data, body.size, 1);
     assert_int_equal(waiting_bytes(&pair.b), 0);
@@ -229,7 +228,6 @@ UNIT_TEST(share_on_an_invalid_header_or_on_a_grain_is_invalid_at_once)
     header[BITS_AT] ^= 1;
     assert_int_equal(sharechain_add_header(pair.a.chain, header), VERDICT_INVALID);
     for (int i = 0; i < 2; i++) {
-        struct buffer out;
         uint8_t bytes[SHARE_SIZE_MAX];
         assert_true(share_decode(&pair.pool, grain.bytes, grain.size, &share));
         header_decode(share.header, &fields);
@@ -238,7 +236,7 @@ UNIT_TEST(share_on_an_invalid_header_or_on_a_grain_is_invalid_at_once)
         else
             share.info.anchor = grain.id;
         header_encode(&fields, share.header);
-        buffer_init_fixed(&out, bytes, sizeof bytes);
+        struct buffer out = buffer_init_fixed(bytes, sizeof bytes);
         share_encode(&share, &out);
         const struct share_arrival arrival = {.source = 1, .bytes = bytes, .size = out.size};
         assert_int_equal(sharechain_add_share(pair.a.chain, &arrival), VERDICT_INVALID);
@@ -264,13 +262,12 @@ UNIT_TEST(chain_without_a_store_stores_and_prunes_nothing)
 {
     struct pair pair;
     struct error error = {0};
-    struct buffer out;
     open_with(&pair, 0);
     struct sharechain *chain = sharechain_new(&pair.b.env, &pair.pool, NULL, NULL);
     struct made_share link = pair_make(&pair, &pair.b, MAKER_LINK);
     assert_true(sharechain_load(chain, &error));
     assert_int_equal(maker_add(chain, &link, SHARECHAIN_OWN), VERDICT_VALID);
-    buffer_init(&out, SIZE_MAX);
+    struct buffer out = buffer_init(SIZE_MAX);
     assert_int_equal(sharechain_share_bytes(chain, &link.id, &out), FOUND_NO);
     assert_int_equal(sharechain_skeletons_from(chain, 1, 1, &out), FOUND_NO);
     assert_false(sharechain_is_damaged(chain) || sharechain_disk_is_silent(chain));
@@ -443,14 +440,13 @@ UNIT_TEST(all_sources_together_lose_the_objects_of_the_largest_and_never_the_own
     enum { IDS = 4000, SIZE = 3 + 32 * IDS };
     struct pair pair;
     struct pool pool;
-    struct buffer body;
     struct hash256 *ids = test_calloc(IDS, sizeof *ids);
     port_pool(&pool);
     pool.body_grains_max = IDS;
     pair_open_with(&pair, &pool, 1);
     for (size_t i = 0; i < IDS; i++)
         ids[i] = (struct hash256){{(uint8_t)(i >> 8), (uint8_t)i}};
-    buffer_init(&body, SIZE_MAX);
+    struct buffer body = buffer_init(SIZE_MAX);
     body_encode(ids, IDS, &body);
     // The own source has 100 bodies, source 1 has 20, and the others 10 each.
     for (uint32_t i = 0; i < LIMIT_PENDING_BYTES / SIZE + 5; i++) {
@@ -472,8 +468,7 @@ UNIT_TEST(all_sources_together_lose_the_objects_of_the_largest_and_never_the_own
 static struct skeleton skeleton_at_height(struct pair *pair, uint32_t height)
 {
     struct skeleton skeleton;
-    struct buffer list;
-    buffer_init(&list, SIZE_MAX);
+    struct buffer list = buffer_init(SIZE_MAX);
     assert_int_equal(sharechain_skeletons_from(pair->a.chain, height, 1, &list), FOUND_YES);
     assert_true(skeleton_decode(&pair->pool, list.data + 2, list.size - 2, &skeleton));
     buffer_clear(&list);
@@ -524,11 +519,10 @@ static bool decodes_with(const struct pool *pool, struct share share, struct scr
                          struct script aux)
 {
     uint8_t bytes[SHARE_SIZE_MAX];
-    struct buffer out;
     share.info.payout_script = payout;
     share.info.aux_script = aux;
     share.has_aux_work = pool->aux_chain != NULL;
-    buffer_init_fixed(&out, bytes, sizeof bytes);
+    struct buffer out = buffer_init_fixed(bytes, sizeof bytes);
     share_encode(&share, &out);
     assert_memory_equal(bytes + share_header_at(pool), share.header, HEADER_SIZE);
     return share_decode(pool, bytes, out.size, &share);
@@ -556,7 +550,6 @@ static enum verdict add_with_aux(struct pair *pair, struct mint *mint, uint8_t c
 {
     struct coinbase_output outputs[COINBASE_OUTPUTS_MAX];
     struct coinbase_prefix prefix;
-    struct buffer bytes;
     struct share share;
     struct header header;
     struct hash256 info_hash;
@@ -569,7 +562,7 @@ static enum verdict add_with_aux(struct pair *pair, struct mint *mint, uint8_t c
                                        .outputs = outputs,
                                        .outputs_count =
                                            mint_outputs(mint, COIN_OWN, NULL, outputs)};
-    buffer_init(&bytes, SIZE_MAX);
+    struct buffer bytes = buffer_init(SIZE_MAX);
     coinbase_write_prefix(&spec, &bytes);
     coinbase_prefix_init(&prefix, bytes.data, bytes.size, false);
     share_info_hash(&share.info, &info_hash);

@@ -282,10 +282,9 @@ UNIT_TEST(dropped_grain_is_taken_when_the_next_best_link_credits_it)
     // What another share waits for comes after it.
     struct made_share orphan = share_of(&pair, cheap, MAKER_GRAIN);
     struct share share;
-    struct buffer out;
     assert_true(share_decode(&pair.pool, orphan.bytes, orphan.size, &share));
     share.info.anchor.bytes[0] ^= 1;
-    buffer_init_fixed(&out, orphan.bytes, orphan.size);
+    struct buffer out = buffer_init_fixed(orphan.bytes, orphan.size);
     share_encode(&share, &out);
     assert_int_equal(pair_relay(&pair, &pair.a, &orphan), VERDICT_UNKNOWN);
     assert_int_equal(sharechain_lacking(pair.a.chain, MISSING_SHARE, &id, &source, 1), 1);
@@ -427,10 +426,9 @@ UNIT_TEST(only_the_newest_candidates_wait_for_their_grains)
     open_pool(&pair);
     for (uint32_t i = 0; i < 3 * YOUNG_CANDIDATES_MAX; i++) {
         struct mint *mint = mint_of(&pair, &pair.a);
-        struct buffer body;
         for (uint8_t k = 0; k < 64; k++)
             ids[k] = (struct hash256){{k, (uint8_t)i, (uint8_t)(i >> 8)}};
-        buffer_init(&body, 4096);
+        struct buffer body = buffer_init(4096);
         body_encode(ids, 64, &body);
         free(mint->body);
         mint->body = body.data;
@@ -520,7 +518,6 @@ VERSION_TEST(share_on_an_anchor_beyond_the_history_is_doubtful, 3)
     struct pair pair;
     struct share share;
     struct header header;
-    struct buffer out;
     struct link_view old;
     pair_open(&pair, state, 3);
     pair_grow_far(&pair, &pair.a);
@@ -533,7 +530,7 @@ VERSION_TEST(share_on_an_anchor_beyond_the_history_is_doubtful, 3)
     header.prev = find_link(pair.a.chain, &old.id)->tip->id;
     header_encode(&header, share.header);
     header_id(share.header, &made.id);
-    buffer_init_fixed(&out, made.bytes, made.size);
+    struct buffer out = buffer_init_fixed(made.bytes, made.size);
     share_encode(&share, &out);
     const struct share_arrival arrival = {.size = made.size, .share = &share, .id = &made.id};
     assert_int_equal(sharechain_share_outlook(pair.a.chain, &arrival), SHARE_DOUBTFUL);

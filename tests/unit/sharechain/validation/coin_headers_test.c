@@ -89,8 +89,7 @@ UNIT_TEST(damaged_old_header_delays_answers_and_is_requested)
     struct hash256 id;
     uint32_t source;
     const struct locator none = {NULL, 0};
-    struct buffer out;
-    buffer_init(&out, SIZE_MAX);
+    struct buffer out = buffer_init(SIZE_MAX);
     assert_int_equal(sharechain_headers_after(scene.chain, NULL, &none, 10, &out), FOUND_LATER);
     assert_int_equal(sharechain_lacking(scene.chain, MISSING_HEADER, &id, &source, 1), 1);
     assert_true(hash_equal(&id, &first.id));

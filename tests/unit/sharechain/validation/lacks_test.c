@@ -46,8 +46,7 @@ static void add_altered(struct scene *scene, const struct hash256 *anchor, uint3
 {
     struct share share;
     uint8_t bytes[SHARE_SIZE_MAX];
-    struct buffer out;
-    buffer_init_fixed(&out, bytes, sizeof(bytes));
+    struct buffer out = buffer_init_fixed(bytes, sizeof(bytes));
     assert_true(share_decode(&scene->pool, scene->made.bytes, scene->made.size, &share));
     share.info.anchor = *anchor;
     share_encode(&share, &out);

@@ -137,11 +137,10 @@ static void vary(struct pair *pair, const struct mint *mint, struct share *share
 static void hash_coinbase(const struct mint *mint, const struct share *share, struct hash256 *txid)
 {
     const struct payee payee = {share->info.payout_script, share->info.aux_script};
-    struct buffer bytes;
     struct coinbase_prefix prefix;
     struct hash256 info_hash;
     struct coinbase_end end = {&info_hash, share->extranonce, mint->height};
-    buffer_init(&bytes, coinbase_prefix_size_max(COINBASE_OUTPUTS_MAX));
+    struct buffer bytes = buffer_init(coinbase_prefix_size_max(COINBASE_OUTPUTS_MAX));
     mint_write_prefix(mint, &payee, &bytes);
     assert_false(bytes.failed);
     coinbase_prefix_init(&prefix, bytes.data, bytes.size, share->is_early);
@@ -194,8 +193,7 @@ static enum verdict add(struct sharechain *chain, const struct share *share,
                         const struct hash256 *pow, struct mint *mint, struct mint *own)
 {
     uint8_t bytes[SHARE_SIZE_MAX];
-    struct buffer buffer;
-    buffer_init_fixed(&buffer, bytes, sizeof(bytes));
+    struct buffer buffer = buffer_init_fixed(bytes, sizeof(bytes));
     share_encode(share, &buffer);
     struct share_arrival arrival = {
         .bytes = bytes,

@@ -507,9 +507,8 @@ static struct rig_v2 *request_extended(struct rig *rig, const char *agent, uint1
 
 static size_t payload_size(const struct v2_message *message)
 {
-    struct buffer payload;
     struct v2_frame frame;
-    buffer_init(&payload, SIZE_MAX);
+    struct buffer payload = buffer_init(SIZE_MAX);
     assert_true(v2_message_encode(message, &payload, &frame));
     buffer_clear(&payload);
     return frame.size;

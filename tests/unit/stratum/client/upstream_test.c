@@ -358,8 +358,7 @@ static void assert_invalid(const char *line, bool is_logged_in, const char *reas
 // The text `before`, so many copies of `piece`, and `after`. The caller frees it.
 static char *repeat(const char *before, const char *piece, size_t count, const char *after)
 {
-    struct buffer text;
-    buffer_init(&text, strlen(before) + count * strlen(piece) + strlen(after) + 1);
+    struct buffer text = buffer_init(strlen(before) + count * strlen(piece) + strlen(after) + 1);
     write_text(&text, before);
     for (size_t i = 0; i < count; i++)
         write_text(&text, piece);

@@ -72,7 +72,6 @@ static struct rig *large_pool(uint8_t version)
     static uint8_t bytes[4096];
     struct coinbase_output outputs[PAYEES];
     struct hash256 commitment = {{1}};
-    struct buffer prefix;
     struct rig *rig = rig_new("regtest");
     for (size_t i = 0; i < PAYEES; i++)
         outputs[i] = (struct coinbase_output){VALUE + i, script_p2pkh((const uint8_t[20]){7})};
@@ -83,7 +82,7 @@ static struct rig *large_pool(uint8_t version)
                                  .outputs = outputs,
                                  .outputs_count = PAYEES,
                                  .witness_commitment = &commitment};
-    buffer_init_fixed(&prefix, bytes, sizeof(bytes));
+    struct buffer prefix = buffer_init_fixed(bytes, sizeof(bytes));
     coinbase_write_prefix(&spec, &prefix);
     assert_false(prefix.failed);
     rig->prefix = bytes;

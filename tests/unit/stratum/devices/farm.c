@@ -360,8 +360,7 @@ static bool is_passed_on(void *context, uint64_t session)
 
 void farm_upgrade(struct farm *farm)
 {
-    struct buffer state;
-    buffer_init(&state, SIZE_MAX);
+    struct buffer state = buffer_init(SIZE_MAX);
     struct codec codec = codec_writer(CODEC_NAMED, &state);
     stratum_save(farm->stratum, &(struct stratum_saver){farm, save_owner, is_passed_on}, &codec);
     stratum_free(farm->stratum);

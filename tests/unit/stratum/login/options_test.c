@@ -44,9 +44,8 @@ static struct rig *open_rig(bool has_aux)
 static struct outcome outcome_of(struct rig *rig, struct channel_id channel)
 {
     struct outcome outcome;
-    struct buffer out;
     struct stratum_session_view view = rig_view_channel(rig, channel);
-    buffer_init_fixed(&out, outcome.text, TEXT_SIZE - 1);
+    struct buffer out = buffer_init_fixed(outcome.text, TEXT_SIZE - 1);
     write_format(&out, "%s|", view.worker);
     miner_options_write(&view.options, view.aux_payout != NULL ? rig->config.aux_chain : NULL,
                         &out);
@@ -112,8 +111,7 @@ static void add_reason(void *context, const struct stratum_refused_device *devic
 static struct outcome reasons_of(const struct rig *rig)
 {
     struct outcome outcome = {""};
-    struct buffer out;
-    buffer_init_fixed(&out, outcome.text, TEXT_SIZE - 1);
+    struct buffer out = buffer_init_fixed(outcome.text, TEXT_SIZE - 1);
     stratum_each_refused(rig->stratum, add_reason, &out);
     return outcome;
 }
@@ -446,10 +444,10 @@ static void try_random_options(struct random *random)
 {
     struct miner_options options = {.fixed = 0};
     char user[TEXT_SIZE] = "", password[TEXT_SIZE] = "", canonical[MINER_OPTIONS_TEXT_SIZE] = "";
-    struct buffer fields[2], out;
+    struct buffer fields[2];
     size_t order[7] = {0};
-    buffer_init_fixed(&fields[0], user, sizeof(user) - 1);
-    buffer_init_fixed(&fields[1], password, sizeof(password) - 1);
+    fields[0] = buffer_init_fixed(user, sizeof(user) - 1);
+    fields[1] = buffer_init_fixed(password, sizeof(password) - 1);
     bool has_worker = random_chance(random, 500), has_proxy = random_chance(random, 500);
     write_text(&fields[0], has_worker ? ME ".rig" : ME);
     write_text(&fields[1], "x"); // "@reef-1" alone would count as a secret
@@ -465,7 +463,7 @@ static void try_random_options(struct random *random)
     const char *names[2][2] = {{ME, ME ".miner1"}, {ME ".rig", ME ".rig.miner1"}};
     assert_parsed(user, password, &options, names[has_worker][has_proxy]);
 
-    buffer_init_fixed(&out, canonical, sizeof(canonical) - 1);
+    struct buffer out = buffer_init_fixed(canonical, sizeof(canonical) - 1);
     miner_options_write(&options, aux_chain_by_name("dogecoin"), &out);
     canonical[out.size] = '\0';
     assert_parsed(ME, canonical, &options, ME);

@@ -27,7 +27,6 @@ UNIT_TEST(known_frames_are_sealed_and_read)
         uint8_t payload[32];
         uint8_t key_bytes[V2_NOISE_KEY_SIZE];
         uint8_t sealed[100];
-        struct buffer out;
         struct v2_frame_cipher cipher;
         struct v2_frame_reader reader;
         struct v2_frame frame = {.has_channel = i == 1, .type = i == 1 ? 0x1a : 1};
@@ -35,7 +34,7 @@ UNIT_TEST(known_frames_are_sealed_and_read)
         frame.size = (uint32_t)unhex(known[i].payload, payload, sizeof payload);
         unhex(known[i].key, key_bytes, sizeof key_bytes);
         v2_frame_cipher_init(&cipher, key_bytes);
-        buffer_init_fixed(&out, sealed, sizeof sealed);
+        struct buffer out = buffer_init_fixed(sealed, sizeof sealed);
         assert_true(v2_frame_seal(&cipher, &frame, &out));
         assert_hex_equal(out.data, out.size, known[i].sealed);
 
@@ -61,8 +60,7 @@ UNIT_TEST(payloads_of_any_size_are_sealed_as_by_libsodium)
         uint8_t sealed[sizeof expected + 22];
         struct v2_frame frame = {.size = size, .payload = payload};
         struct v2_frame_cipher cipher;
-        struct buffer out;
-        buffer_init_fixed(&out, sealed, sizeof sealed);
+        struct buffer out = buffer_init_fixed(sealed, sizeof sealed);
         v2_frame_cipher_init(&cipher, key);
         assert_true(v2_frame_seal(&cipher, &frame, &out));
         crypto_aead_chacha20poly1305_ietf_encrypt(expected, NULL, payload, size, NULL, 0, NULL,
@@ -100,9 +98,8 @@ UNIT_TEST(frames_are_read_from_pieces_of_any_size)
     static const uint32_t sizes[] = {0, 1, 65518, 65519, 65520, 0, 200000, 24};
     static const size_t pieces[] = {1, 21, 22, 23, 4096, 1000000};
     const size_t frames = sizeof sizes / sizeof sizes[0];
-    struct buffer out;
     struct v2_frame_cipher cipher;
-    buffer_init(&out, 1000000);
+    struct buffer out = buffer_init(1000000);
     v2_frame_cipher_init(&cipher, key);
     for (size_t i = 0; i < frames; i++)
         seal_pattern(&cipher, sizes[i], &out);
@@ -140,8 +137,7 @@ static enum v2_frame_result read_all(const struct buffer *bytes, uint32_t payloa
     // A failure is final.
     struct v2_frame_cipher cipher = reader.cipher;
     uint8_t more[100];
-    struct buffer out;
-    buffer_init_fixed(&out, more, sizeof more);
+    struct buffer out = buffer_init_fixed(more, sizeof more);
     seal_pattern(&cipher, 5, &out);
     input = reader_init(out.data, out.size);
     if (result != V2_FRAME_INCOMPLETE)
@@ -153,9 +149,8 @@ static enum v2_frame_result read_all(const struct buffer *bytes, uint32_t payloa
 UNIT_TEST(damaged_frames_are_forged)
 {
     uint8_t bytes[100];
-    struct buffer out;
     struct v2_frame_cipher cipher;
-    buffer_init_fixed(&out, bytes, sizeof bytes);
+    struct buffer out = buffer_init_fixed(bytes, sizeof bytes);
     v2_frame_cipher_init(&cipher, key);
     seal_pattern(&cipher, 24, &out);
     assert_int_equal(read_all(&out, 24), V2_FRAME_INCOMPLETE);
@@ -173,12 +168,11 @@ UNIT_TEST(repeated_and_reordered_frames_are_forged)
     struct v2_frame_cipher cipher;
     v2_frame_cipher_init(&cipher, key);
     for (size_t i = 0; i < 2; i++) {
-        buffer_init_fixed(&out[i], bytes[i], sizeof bytes[i]);
+        out[i] = buffer_init_fixed(bytes[i], sizeof bytes[i]);
         seal_pattern(&cipher, 5, &out[i]);
     }
     assert_int_equal(read_all(&out[1], 5), V2_FRAME_FORGED);
-    struct buffer twice;
-    buffer_init(&twice, 100);
+    struct buffer twice = buffer_init(100);
     write_bytes(&twice, out[0].data, out[0].size);
     write_bytes(&twice, out[0].data, out[0].size);
     assert_int_equal(read_all(&twice, 5), V2_FRAME_FORGED);
@@ -187,9 +181,8 @@ UNIT_TEST(repeated_and_reordered_frames_are_forged)
 
 UNIT_TEST(long_frames_are_refused_by_their_header)
 {
-    struct buffer out;
     struct v2_frame_cipher cipher;
-    buffer_init(&out, 5000);
+    struct buffer out = buffer_init(5000);
     v2_frame_cipher_init(&cipher, key);
     seal_pattern(&cipher, V2_FRAME_MINER_PAYLOAD_MAX, &out);
     assert_int_equal(read_all(&out, V2_FRAME_MINER_PAYLOAD_MAX), V2_FRAME_INCOMPLETE);
@@ -204,10 +197,9 @@ UNIT_TEST(long_frames_are_refused_by_their_header)
 UNIT_TEST(full_buffer_leaves_the_cipher_unchanged)
 {
     uint8_t bytes[22 + 5 + 15];
-    struct buffer out;
     struct v2_frame_cipher cipher;
     struct v2_frame frame = {.size = 5, .payload = key};
-    buffer_init_fixed(&out, bytes, sizeof bytes);
+    struct buffer out = buffer_init_fixed(bytes, sizeof bytes);
     v2_frame_cipher_init(&cipher, key);
     assert_false(v2_frame_seal(&cipher, &frame, &out));
     assert_int_equal(cipher.count, 0);

@@ -21,8 +21,7 @@ static struct v2_frame unhex_frame(const struct known_message *known, uint8_t pa
 
 UNIT_TEST(known_messages_are_decoded_and_encoded)
 {
-    struct buffer buffer;
-    buffer_init(&buffer, 2048);
+    struct buffer buffer = buffer_init(2048);
     for (size_t i = 0; i < KNOWN_COUNT; i++) {
         uint8_t payload[2048];
         struct v2_message message;
@@ -111,8 +110,7 @@ UNIT_TEST(targets_and_optional_times_have_their_values)
 // Extensions append fields.
 UNIT_TEST(bytes_after_the_fields_are_ignored)
 {
-    struct buffer buffer;
-    buffer_init(&buffer, 2048);
+    struct buffer buffer = buffer_init(2048);
     for (size_t i = 0; i < KNOWN_COUNT; i++) {
         uint8_t payload[2048];
         struct v2_message message;
@@ -194,17 +192,16 @@ UNIT_TEST(unknown_types_and_extensions_are_reported)
 UNIT_TEST(long_values_and_full_buffers_fail)
 {
     static const char text[256] = {0};
-    struct buffer buffer;
     struct v2_frame frame;
     struct v2_message message = {.type = V2_SUBMIT_ERROR,
                                  .submit_error = {.error_code = {text, sizeof text}}};
-    buffer_init(&buffer, 264);
+    struct buffer buffer = buffer_init(264);
     assert_false(v2_message_encode(&message, &buffer, &frame));
     message.submit_error.error_code.size = 255;
     assert_true(v2_message_encode(&message, &buffer, &frame));
     assert_int_equal(frame.size, 264);
     buffer_clear(&buffer);
-    buffer_init(&buffer, 263);
+    buffer = buffer_init(263);
     assert_false(v2_message_encode(&message, &buffer, &frame));
     buffer_clear(&buffer);
 }
@@ -215,8 +212,8 @@ UNIT_TEST(random_payloads_survive_a_round_trip)
     uint64_t seed = 7;
     size_t valid = 0;
     struct buffer buffers[2];
-    buffer_init(&buffers[0], 70000);
-    buffer_init(&buffers[1], 70000);
+    buffers[0] = buffer_init(70000);
+    buffers[1] = buffer_init(70000);
     for (size_t i = 0; i < 20000; i++) {
         uint8_t payload[400];
         struct v2_message message;

@@ -14,9 +14,8 @@ static void assert_report_is_complete(const struct rig_share *record, bool is_ea
     static const uint8_t zeros[12];
     const uint8_t locktime[] = {0xff, 0x34, 0x0c, 0x00}; // height 800000 - 1
     uint8_t coinbase[4096 + 64], root[32];
-    struct buffer out;
     const struct stratum_share *share = &record->share;
-    buffer_init_fixed(&out, coinbase, sizeof(coinbase));
+    struct buffer out = buffer_init_fixed(coinbase, sizeof(coinbase));
     if (is_early) {
         size_t head = RIG_SCRIPT_SIG_AT + 1 + 20;
         write_bytes(&out, record->prefix, head);

@@ -154,8 +154,7 @@ UNIT_TEST(lists_keep_their_order_up_to_their_limit)
 
 UNIT_TEST(help_names_every_option_with_its_default)
 {
-    struct buffer help;
-    buffer_init(&help, 10000);
+    struct buffer help = buffer_init(10000);
     options_write_help(&set, &help);
     write_u8(&help, 0);
     const char *text = (const char *)help.data;

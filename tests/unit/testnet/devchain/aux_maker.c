@@ -62,8 +62,7 @@ static void write_outputs(const struct aux_spec *spec, struct buffer *out)
 static void write_coinbase(const struct aux_spec *spec, bool has_witness, struct buffer *out)
 {
     uint8_t bytes[16];
-    struct buffer script;
-    buffer_init_fixed(&script, bytes, sizeof bytes);
+    struct buffer script = buffer_init_fixed(bytes, sizeof bytes);
     write_height(spec->height, &script);
     write_bytes(&script, "\x05shoal", 6);
     write_u32(out, 1);
@@ -92,8 +91,7 @@ static struct hash256 hash_of(const struct buffer *bytes)
 
 static void write_header(const struct aux_spec *spec, struct buffer *out)
 {
-    struct buffer coinbase;
-    buffer_init(&coinbase, BLOCK_MAX);
+    struct buffer coinbase = buffer_init(BLOCK_MAX);
     write_coinbase(spec, false, &coinbase);
     struct hash256 root = hash_of(&coinbase);
     root.bytes[0] ^= spec->is_root_wrong;
@@ -154,9 +152,8 @@ static void write_script(const struct aux_spec *spec, struct hash256 root, struc
     write_bytes(out, zeros, spec->gap);
     for (size_t i = 0; i < 32; i++)
         write_u8(out, root.bytes[spec->is_root_in_wire_order ? i : 31 - i]);
-    struct buffer tree;
     uint8_t bytes[8];
-    buffer_init_fixed(&tree, bytes, sizeof bytes);
+    struct buffer tree = buffer_init_fixed(bytes, sizeof bytes);
     write_u32(&tree, spec->tree_size > 0 ? spec->tree_size : 1u << spec->chain_branch);
     write_u32(&tree, spec->tree_nonce);
     write_bytes(out, bytes, spec->tree_bytes);
@@ -169,8 +166,7 @@ static void write_parent_coinbase(const struct aux_spec *spec, const struct hash
                                   struct buffer *out)
 {
     uint8_t bytes[200];
-    struct buffer script;
-    buffer_init_fixed(&script, bytes, sizeof bytes);
+    struct buffer script = buffer_init_fixed(bytes, sizeof bytes);
     write_script(spec, *root, &script);
     write_u32(out, 2);
     write_u8(out, 1);
@@ -206,9 +202,8 @@ static void write_parent(const struct aux_spec *spec, const struct hash256 *root
 
 static void write_auxpow(const struct aux_spec *spec, struct hash256 id, struct buffer *out)
 {
-    struct buffer coinbase;
     struct hash256 root = fold(id, spec->chain_branch, slot(spec));
-    buffer_init(&coinbase, 1000);
+    struct buffer coinbase = buffer_init(1000);
     write_parent_coinbase(spec, &root, &coinbase);
     struct hash256 parent_root =
         fold(hash_of(&coinbase), spec->parent_branch, spec->coinbase_index);
@@ -223,7 +218,7 @@ static void write_auxpow(const struct aux_spec *spec, struct hash256 id, struct 
 
 void aux_make(const struct aux_spec *spec, struct buffer *out)
 {
-    buffer_init(out, BLOCK_MAX);
+    *out = buffer_init(BLOCK_MAX);
     write_header(spec, out);
     if ((spec->version & 0x100) != 0)
         write_auxpow(spec, hash_of(out), out);

@@ -7,9 +7,8 @@
 
 static struct json_value submit(struct rpc_fixture *f, const struct buffer *block)
 {
-    struct buffer params;
     struct json_writer writer;
-    buffer_init(&params, 8u << 20);
+    struct buffer params = buffer_init(8u << 20);
     json_writer_init(&writer, &params);
     json_begin_array(&writer, NULL);
     json_write_hex(&writer, NULL, block->data, block->size);

@@ -106,9 +106,8 @@ void tx_write(const struct tx_spec *spec, struct buffer *out)
 
 struct hash256 tx_spec_txid(const struct tx_spec *spec)
 {
-    struct buffer bytes;
     struct tx_view tx;
-    buffer_init(&bytes, 4096);
+    struct buffer bytes = buffer_init(4096);
     tx_write(spec, &bytes);
     struct reader reader = reader_init(bytes.data, bytes.size);
     bool is_read = tx_view_read(&reader, &tx);
@@ -121,7 +120,7 @@ void block_spec_add(struct block_spec *spec, const struct tx_spec *tx)
 {
     assert(spec->txs_count < TEST_TXS_MAX);
     struct buffer *out = &spec->txs[spec->txs_count++];
-    buffer_init(out, 4096);
+    *out = buffer_init(4096);
     tx_write(tx, out);
     spec->value += tx->fee;
 }
@@ -214,11 +213,10 @@ static void do_work(const struct block_spec *spec, struct header *header,
 
 void block_make(const struct block_spec *spec, struct buffer *out)
 {
-    struct buffer coinbase;
     struct hash256 txids[TEST_TXS_MAX + 2];
     size_t count = 0;
-    buffer_init(out, BLOCK_MAX);
-    buffer_init(&coinbase, BLOCK_MAX);
+    *out = buffer_init(BLOCK_MAX);
+    struct buffer coinbase = buffer_init(BLOCK_MAX);
     write_coinbase(spec, &coinbase);
     size_t coinbases = spec->is_coinbase_missing ? 0 : 1 + (size_t)spec->is_coinbase_twice;
     for (size_t i = 0; i < coinbases; i++)

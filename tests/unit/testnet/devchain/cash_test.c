@@ -63,7 +63,6 @@ UNIT_TEST(child_precedes_its_parent_if_its_id_is_lower)
 UNIT_TEST(witness_does_not_decode_and_sigops_of_outputs_do_not_count)
 {
     struct rpc_fixture f;
-    struct buffer bytes;
     rpc_set_up_cash(&f, 0);
     struct test_chain test = chain_of(&f);
     struct block_spec spec = plain_spec(&test, chain_tip(test.chain));
@@ -74,7 +73,7 @@ UNIT_TEST(witness_does_not_decode_and_sigops_of_outputs_do_not_count)
     assert_int_equal(offer(&test, spec), VERDICT_OK);
 
     struct tx_spec tx = tx_spec_genesis(&test, 1);
-    buffer_init(&bytes, 1000);
+    struct buffer bytes = buffer_init(1000);
     tx_write(&tx, &bytes);
     assert_int_equal(mempool_accept(f.daemon->mempool, test.chain, bytes.data, bytes.size),
                      VERDICT_UNDECODABLE);
@@ -86,9 +85,8 @@ UNIT_TEST(witness_does_not_decode_and_sigops_of_outputs_do_not_count)
 static enum block_verdict verdict_of(uint32_t version, uint8_t opcode, size_t script_size)
 {
     static const uint8_t zeros[32];
-    struct buffer bytes;
     struct tx_view tx;
-    buffer_init(&bytes, 2 * CASH_TX_SIZE_MAX);
+    struct buffer bytes = buffer_init(2 * CASH_TX_SIZE_MAX);
     write_u32(&bytes, version);
     write_varint(&bytes, 1);
     write_bytes(&bytes, zeros, 32);

@@ -170,9 +170,8 @@ UNIT_TEST(genesis_is_the_same_for_the_same_options)
                    {"devchain-scrypt", 0x207fffff, 1}};
     struct hash256 ids[4];
     for (size_t i = 0; i < 4; i++) {
-        struct buffer a, b;
-        buffer_init(&a, 1 << 20);
-        buffer_init(&b, 1 << 20);
+        struct buffer a = buffer_init(1 << 20);
+        struct buffer b = buffer_init(1 << 20);
         genesis_write(options[i].text, options[i].bits, options[i].time, &a);
         genesis_write(options[i].text, options[i].bits, options[i].time, &b);
         assert_int_equal(a.size, b.size);

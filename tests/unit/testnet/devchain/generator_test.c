@@ -29,9 +29,8 @@ UNIT_TEST(traffic_stops_where_all_chains_are_full_and_goes_on_after_a_block)
     size_t added = generator_add(f.generator, f.test.chain, f.mempool, 100000);
     assert_in_range(added, 4500, 256 * MEMPOOL_ANCESTORS_MAX);
     struct template template;
-    struct buffer block;
     struct mine_options mine = {(const uint8_t *)"\x51", 1, 10000};
-    buffer_init(&block, 8 << 20);
+    struct buffer block = buffer_init(8 << 20);
     template_build(f.test.chain, f.mempool, f.test.now, &template);
     assert_int_equal(template.txs_count, added);
     assert_true(template_mine(f.test.chain, &template, &f.test.env, &mine, &block));
@@ -52,8 +51,7 @@ UNIT_TEST(funds_are_found_again_in_blocks_and_pool)
     // Takes a purse away from the generator, as anybody may.
     for (uint16_t purse = 0; purse < 256; purse++) {
         struct tx_spec tx = tx_spec_genesis(&f.test, purse);
-        struct buffer bytes;
-        buffer_init(&bytes, 4096);
+        struct buffer bytes = buffer_init(4096);
         tx_write(&tx, &bytes);
         assert_int_equal(mempool_accept(f.mempool, f.test.chain, bytes.data, bytes.size),
                          VERDICT_OK);

@@ -23,8 +23,7 @@ static void tear_down(struct fixture *f)
 
 static enum block_verdict offer(struct fixture *f, const struct tx_spec *spec)
 {
-    struct buffer bytes;
-    buffer_init(&bytes, 4096);
+    struct buffer bytes = buffer_init(4096);
     tx_write(spec, &bytes);
     enum block_verdict verdict = mempool_accept(f->mempool, f->test.chain, bytes.data, bytes.size);
     buffer_clear(&bytes);

@@ -130,7 +130,7 @@ UNIT_TEST(block_of_more_than_four_million_is_bad_blk_weight)
         // The transaction again with a larger output script.
         struct buffer *tx = &spec.txs[0];
         buffer_clear(tx);
-        buffer_init(tx, 2000000);
+        *tx = buffer_init(2000000);
         size_t script_size = 5 + left / 4 + (size_t)is_over;
         write_u32(tx, 2);
         write_varint(tx, 1);

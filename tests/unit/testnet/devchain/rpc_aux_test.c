@@ -40,7 +40,6 @@ UNIT_TEST(template_is_without_segwit)
 UNIT_TEST(witness_transaction_is_refused)
 {
     struct rpc_fixture f;
-    struct buffer bytes, params;
     struct json_writer writer;
     char message[100];
     rpc_set_up_aux(&f);
@@ -50,9 +49,9 @@ UNIT_TEST(witness_transaction_is_refused)
                          .amount = 100000000000,
                          .fee = 1000,
                          .sequence = 0xffffffff};
-    buffer_init(&bytes, 1000);
+    struct buffer bytes = buffer_init(1000);
     tx_write(&tx, &bytes);
-    buffer_init(&params, 3000);
+    struct buffer params = buffer_init(3000);
     json_writer_init(&writer, &params);
     json_begin_array(&writer, NULL);
     json_write_hex(&writer, NULL, bytes.data, bytes.size);
@@ -207,18 +206,17 @@ UNIT_TEST(block_of_the_pool_is_accepted)
         outputs[i] = (struct coinbase_output){.amount = template.coinbase_value / 400,
                                               .script = script_p2pkh((uint8_t[20]){(uint8_t)i})};
 
-    struct buffer coinbase, parent_coinbase, block;
     uint8_t header[HEADER_SIZE], parent[HEADER_SIZE], commitment[COINBASE_AUX_SIZE];
-    buffer_init(&coinbase, 1 << 20);
+    struct buffer coinbase = buffer_init(1 << 20);
     aux_block_make(&work, outputs, 400, &coinbase, header);
     aux_commitment(header, commitment);
-    buffer_init(&parent_coinbase, 1000);
+    struct buffer parent_coinbase = buffer_init(1000);
     coinbase_write_head(5, commitment, &parent_coinbase);
     write_bytes(&parent_coinbase, "\xfe\xff\xff\xff\x01\0\0\0\0\0\0\0\0\x01\x51\0\0\0\0", 19);
     struct merkle_branch branch = {.count = 1, .hashes = {{{3}}}};
     mine_parent(&parent_coinbase, &branch, work.bits, parent);
     struct aux_proof proof = {parent_coinbase.data, parent_coinbase.size, &branch, parent};
-    buffer_init(&block, 1 << 20);
+    struct buffer block = buffer_init(1 << 20);
     aux_block_write_begin(header, &proof, &block);
     write_varint(&block, template.txs_count + 1);
     write_bytes(&block, coinbase.data, coinbase.size);

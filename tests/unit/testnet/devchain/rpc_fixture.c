@@ -18,7 +18,7 @@ static void set_up(struct rpc_fixture *f, const struct daemon_options *options)
     f->arrived = f->now;
     f->daemon = daemon_new(&f->env, options, f->now, &error);
     assert_non_null(f->daemon);
-    buffer_init(&f->reply.body, RPC_REPLY_MAX);
+    f->reply.body = buffer_init(RPC_REPLY_MAX);
 }
 
 void rpc_set_up(struct rpc_fixture *f)
@@ -73,8 +73,7 @@ enum rpc_outcome rpc_send(struct rpc_fixture *f, const char *text)
 
 enum rpc_outcome rpc_ask(struct rpc_fixture *f, const char *method, const char *params)
 {
-    struct buffer text;
-    buffer_init(&text, 16 << 20);
+    struct buffer text = buffer_init(16 << 20);
     write_format(&text, "{\"id\":7,\"method\":\"%s\",\"params\":%s}", method, params);
     write_u8(&text, 0);
     enum rpc_outcome outcome = rpc_send(f, (const char *)text.data);

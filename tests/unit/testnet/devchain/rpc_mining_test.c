@@ -107,8 +107,7 @@ UNIT_TEST(block_of_the_pools_coinbase_is_taken)
                                  .witness_commitment = &read->witness_commitment};
     struct hash256 share_info = {{5}};
     const uint8_t extranonce[COINBASE_EXTRANONCE_SIZE] = {1};
-    struct buffer coinbase, block, params;
-    buffer_init(&coinbase, 10000);
+    struct buffer coinbase = buffer_init(10000);
     coinbase_write_prefix(&spec, &coinbase);
     coinbase_write_tail(&share_info, extranonce, read->height, &coinbase);
     struct hash256 txid, root, hash;
@@ -127,9 +126,9 @@ UNIT_TEST(block_of_the_pools_coinbase_is_taken)
         header_encode(&header, bytes);
         sha256d_80(bytes, &hash);
     } while (!target_is_met(&hash, &target));
-    buffer_init(&block, 1 << 20);
+    struct buffer block = buffer_init(1 << 20);
     assert_true(block_template_write_block(read, bytes, coinbase.data, coinbase.size, &block));
-    buffer_init(&params, 1 << 22);
+    struct buffer params = buffer_init(1 << 22);
     struct json_writer writer;
     json_writer_init(&writer, &params);
     json_begin_array(&writer, NULL);

@@ -49,7 +49,7 @@ UNIT_TEST(template_mined_as_it_is_makes_a_good_block)
         const struct block_entry *old_tip = chain_tip(f.test.chain);
         generator_add(f.generator, f.test.chain, f.mempool, 30);
         template_build(f.test.chain, f.mempool, f.test.now, &template);
-        buffer_init(&block, 1 << 20);
+        block = buffer_init(1 << 20);
         assert_true(template_mine(f.test.chain, &template, &f.test.env, &mine, &block));
         assert_int_equal(chain_accept(f.test.chain, block.data, block.size, f.test.now),
                          VERDICT_OK);
@@ -64,9 +64,8 @@ UNIT_TEST(template_mined_as_it_is_makes_a_good_block)
 // A transaction with one large output, paid by a bare purse.
 static void offer_large(struct fixture *f, uint16_t purse, size_t script_size)
 {
-    struct buffer out;
     struct tx_spec spec = tx_spec_genesis(&f->test, purse);
-    buffer_init(&out, 2000000);
+    struct buffer out = buffer_init(2000000);
     write_u32(&out, 2);
     write_varint(&out, 1);
     write_bytes(&out, spec.txid.bytes, 32);
@@ -108,8 +107,7 @@ UNIT_TEST(what_does_not_fit_stays_out_with_its_children)
     struct tx_spec small = tx_spec_genesis(&f.test, 9);
     const struct tx_spec *both[] = {&child, &small};
     for (size_t i = 0; i < 2; i++) {
-        struct buffer bytes;
-        buffer_init(&bytes, 4096);
+        struct buffer bytes = buffer_init(4096);
         tx_write(both[i], &bytes);
         assert_int_equal(mempool_accept(f.mempool, f.test.chain, bytes.data, bytes.size),
                          VERDICT_OK);

@@ -88,10 +88,9 @@ static uint64_t cost_of(const char *script_hex)
     uint8_t bytes[300];
     uint8_t script[100];
     size_t size = strlen(script_hex) / 2;
-    struct buffer out;
     struct tx_view tx;
     assert_true(hex_decode(script_hex, strlen(script_hex), script, size));
-    buffer_init_fixed(&out, bytes, sizeof bytes);
+    struct buffer out = buffer_init_fixed(bytes, sizeof bytes);
     write_u32(&out, 1);
     write_varint(&out, 1);
     for (int i = 0; i < 4; i++)
@@ -131,7 +130,7 @@ UNIT_TEST(input_twice_is_found_among_many)
     struct buffer out;
     struct tx_view tx;
     for (uint32_t repeated = 0; repeated < 3; repeated++) {
-        buffer_init(&out, 100000);
+        out = buffer_init(100000);
         write_u32(&out, 1);
         write_varint(&out, 300);
         for (uint32_t i = 0; i < 300; i++) {
@@ -168,9 +167,8 @@ UNIT_TEST(outputs_over_all_money_are_refused)
                  {{UINT64_MAX, 2}, VERDICT_OUTPUT_TOO_LARGE}};
     for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
         uint8_t bytes[200];
-        struct buffer out;
         struct tx_view tx;
-        buffer_init_fixed(&out, bytes, sizeof bytes);
+        struct buffer out = buffer_init_fixed(bytes, sizeof bytes);
         write_u32(&out, 1);
         write_varint(&out, 1);
         for (int j = 0; j < 4; j++)

@@ -134,7 +134,7 @@ UNIT_TEST(sizes_beyond_the_bounds_are_refused)
         size_t half = JOB_COINBASE_MAX + (too_much == 1);
         size_t branches = JOB_BRANCHES_MAX + (too_much == 2);
         size_t id = JOB_ID_MAX + (too_much == 3);
-        buffer_init(&text, 1 << 20);
+        text = buffer_init(1 << 20);
         write_text(&text, "[\"");
         for (size_t i = 0; i < id; i++)
             write_text(&text, "i");

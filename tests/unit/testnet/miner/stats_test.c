@@ -70,8 +70,7 @@ UNIT_TEST(json_report_is_json_with_all_counts)
                                   .recent_hashes = 3000,
                                   .connections = 1,
                                   .connections_wanted = 2};
-    struct buffer line;
-    buffer_init(&line, 10000);
+    struct buffer line = buffer_init(10000);
     stats_reject(&stats, "21 \"odd\"");
     stats_write(&stats, &moment, true, &line);
     assert_int_equal(line.data[line.size - 1], '\n');

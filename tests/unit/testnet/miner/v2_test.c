@@ -83,10 +83,9 @@ static bool shake_hands(struct fixture *f)
 
 static bool pool_sends(struct fixture *f, const struct v2_message *message)
 {
-    struct buffer payload, sealed;
     struct v2_frame frame;
-    buffer_init(&payload, 4096);
-    buffer_init(&sealed, 8192);
+    struct buffer payload = buffer_init(4096);
+    struct buffer sealed = buffer_init(8192);
     assert_true(v2_message_encode(message, &payload, &frame));
     assert_true(v2_frame_seal(&f->pool.cipher, &frame, &sealed));
     bool is_good =
@@ -487,7 +486,6 @@ UNIT_TEST(arbitrary_messages_do_no_harm)
         struct client_task task;
         struct scan_hit hit = {.nonce = 3};
         uint8_t payload[200], sealed[300];
-        struct buffer out;
         set_up_mining(&f);
         assert_true(miner_client_take(f.client.client, 5, &task));
         miner_client_found(f.client.client, &task, &hit, f.client.now_us);
@@ -497,7 +495,7 @@ UNIT_TEST(arbitrary_messages_do_no_harm)
                                  .size = payload[0] % (uint32_t)sizeof payload,
                                  .payload = payload};
         memcpy(payload, (uint8_t[]){10, 0, 0, 0}, 4); // its channel, in most messages
-        buffer_init_fixed(&out, sealed, sizeof sealed);
+        struct buffer out = buffer_init_fixed(sealed, sizeof sealed);
         assert_true(v2_frame_seal(&f.pool.cipher, &frame, &out));
         bool is_fine = miner_client_receive(f.client.client, out.data, out.size, f.client.now_us);
         survived += is_fine;

@@ -75,7 +75,7 @@ const struct mainnet_block *mainnet_tip(const struct mainnet_chain *chain)
 struct mainnet_block *mainnet_chain_append(struct mainnet_chain *chain, struct mainnet_block block)
 {
     block.height = chain->coin->anchor_height + (int64_t)chain->count;
-    buffer_init(&block.bytes, SIZE_MAX);
+    block.bytes = buffer_init(SIZE_MAX);
     struct mainnet_block *added = memory_copy(&block, sizeof(block));
     chain->blocks = (struct mainnet_block **)memory_grow((void *)chain->blocks, chain->count,
                                                          &chain->capacity, sizeof(void *));
@@ -105,11 +105,10 @@ static void write_coinbase(struct buffer *out, int64_t height)
 void mainnet_chain_mine(struct mainnet_chain *chain, int64_t time)
 {
     uint8_t bytes[MAINNET_HEADER_SIZE];
-    struct buffer out;
     struct hash256 txid;
     uint32_t bits = mainnet_next_bits(chain), median = mainnet_median_time(chain);
     const struct u256 target = mainnet_target(bits);
-    buffer_init_fixed(&out, bytes, sizeof(bytes));
+    struct buffer out = buffer_init_fixed(bytes, sizeof(bytes));
     write_coinbase(&out, mainnet_tip(chain)->height + 1);
     sha256d(out.data, out.size, &txid);
     buffer_reset(&out);

@@ -39,7 +39,7 @@ static void answer_held(struct mainnet_daemon *daemon)
         struct buffer text;
         struct http_reply reply = {.cache_control = "no-store", .text = &text};
         daemon->held[i] = daemon->held[--daemon->held_count];
-        buffer_init(&text, BODY_MAX);
+        text = buffer_init(BODY_MAX);
         answer(daemon, held.call, &reply);
         http_server_answer(daemon->server, held.ticket, &reply);
         buffer_clear(&text);

@@ -55,8 +55,7 @@ static void check_coinbase(const struct mainnet_chain *chain, const struct mainn
 {
     int64_t height = mainnet_tip(chain)->height + 1;
     uint8_t push[4];
-    struct buffer out;
-    buffer_init_fixed(&out, push, sizeof(push));
+    struct buffer out = buffer_init_fixed(push, sizeof(push));
     mainnet_write_height(&out, height);
     assert_true(hash_is_zero(&tx->spent_txid) && tx->spent_index == UINT32_MAX);
     assert_in_range(tx->version, 1, 2);

@@ -50,7 +50,7 @@ void mainnet_mempool_renew(struct mainnet_mempool *mempool, const struct mainnet
                            uint64_t block_size)
 {
     mainnet_mempool_clear(mempool);
-    buffer_init(&mempool->bytes, SIZE_MAX);
+    mempool->bytes = buffer_init(SIZE_MAX);
     uint64_t left =
         block_size > 0 ? 4 * block_size / mainnet_speed(chain) - RESERVED_WEIGHT : USUAL_WEIGHT;
     while (left / 2 > TX_WEIGHT_MAX)

@@ -128,10 +128,9 @@ static int receive_block(struct mainnet_state *state, struct json_value call, in
     bool is_proposal = !is_method(call, "submitblock");
     struct json_value data = value_at(call, is_proposal ? "params.0.data" : "params.0");
     const char *hex, *reason = NULL;
-    struct buffer bytes;
     size_t digits;
     json_raw(data, &hex, &digits);
-    buffer_init(&bytes, SIZE_MAX);
+    struct buffer bytes = buffer_init(SIZE_MAX);
     assert_true(buffer_reserve(&bytes, digits / 2) && json_to_hex(data, bytes.data, digits / 2));
     bytes.size = digits / 2;
     const struct bytes_view block = {bytes.data, bytes.size};
@@ -238,8 +237,7 @@ static int get_block(const struct mainnet_chain *chain, struct json_value call,
     if (block == NULL)
         return NO_SUCH_BLOCK;
     if (is_method(call, "getblock")) {
-        struct buffer bytes;
-        buffer_init(&bytes, SIZE_MAX);
+        struct buffer bytes = buffer_init(SIZE_MAX);
         mainnet_block_write(block, &bytes);
         json_write_hex(out, "result", bytes.data, bytes.size);
         buffer_clear(&bytes);

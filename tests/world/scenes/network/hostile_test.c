@@ -32,8 +32,7 @@ struct intruder {
 
 static void flush(struct intruder *intruder)
 {
-    struct buffer out;
-    buffer_init(&out, SIZE_MAX);
+    struct buffer out = buffer_init(SIZE_MAX);
     while (transport_has_output(intruder->transport))
         transport_pull(intruder->transport, &out, PIECE_SIZE, net_loop_now(intruder->loop));
     if (intruder->connection != NULL)
@@ -43,8 +42,7 @@ static void flush(struct intruder *intruder)
 
 static void say(struct intruder *intruder, const struct peer_message *message)
 {
-    struct buffer out;
-    buffer_init(&out, SIZE_MAX);
+    struct buffer out = buffer_init(SIZE_MAX);
     peer_message_encode(message, &out);
     transport_send(intruder->transport, TRANSPORT_LANE_URGENT, (uint8_t)message->type, out.data,
                    out.size);
@@ -161,14 +159,13 @@ static void shake_hands(struct intruder *intruder, struct shoal *victim)
     struct error error;
     struct identity of_victim;
     struct node_record record;
-    struct buffer encoded;
     assert_int_equal(identity_file_read(world_text(shoal_world(victim), "%s/" IDENTITY_FILE_NAME,
                                                    shoal_data(victim)),
                                         NULL, IDENTITY_PUZZLE_BITS_TEST, &of_victim, &error),
                      IDENTITY_FILE_READ);
     record_init(&record, &intruder->identity, &intruder->membership, 1, now.wall);
     record_sign(&record, &intruder->identity);
-    buffer_init(&encoded, RECORD_SIZE_MAX);
+    struct buffer encoded = buffer_init(RECORD_SIZE_MAX);
     record_encode(&record, &encoded);
     const struct transport_config config = {.env = env,
                                             .membership = &intruder->membership,

@@ -157,12 +157,11 @@ static struct store *open_store(struct story *story, struct shoal *node, int loc
 static bool note_credit_watch(void *context, struct bytes_view key, struct bytes_view value)
 {
     struct credit_watch watch = {0};
-    struct buffer out;
     struct codec codec = codec_reader(CODEC_PACKED, value.data, value.size);
     assert_true(credit_watch_fields(&codec, &watch));
     for (size_t i = 0; i < CREDIT_SAMPLES_MAX; i++)
         watch.sets[CREDIT_OWNER].samples[i].id = (struct hash256){{0}};
-    buffer_init(&out, SIZE_MAX);
+    struct buffer out = buffer_init(SIZE_MAX);
     codec = codec_writer(CODEC_PACKED, &out);
     credit_watch_fields(&codec, &watch);
     bool goes_on = note_record(context, key, (struct bytes_view){out.data, out.size});

@@ -206,7 +206,6 @@ static const char *change_pool(struct owner *owner, const char *name)
     struct pool_error error;
     const char *id = text_at(shoal_ask(scene->node, "status"), "pool.id");
     const char *path = world_text(scene->world, "%s/%s.conf", world_folder(scene->world), name);
-    struct buffer text;
     coin_daemon_mine(scene->daemon, 1);
     coin_daemon_mine(scene->aux_daemon, 1);
     world_advance(scene->world, MINUTE);
@@ -217,7 +216,7 @@ static const char *change_pool(struct owner *owner, const char *name)
     struct pool pool = coin_daemon_pool(scene->daemon);
     pool.aux_chain = scene->pool.aux_chain;
     assert_true(pool_set(&pool, "name", name, &error) && pool_finish(&pool, &error));
-    buffer_init(&text, SIZE_MAX);
+    struct buffer text = buffer_init(SIZE_MAX);
     pool_write_text(&pool, &text);
     FILE *file = fopen(path, "w");
     assert_true(fwrite(text.data, text.size, 1, file) == 1 && fclose(file) == 0);

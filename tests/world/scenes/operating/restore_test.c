@@ -24,11 +24,10 @@ static const char *path_of(struct world *world, const char *folder, const char *
 // The caller clears the buffer, which ends with a zero that does not count.
 static struct buffer read_file(const char *path)
 {
-    struct buffer content;
     int file = open(path, O_RDONLY | O_CLOEXEC);
     assert_true(file >= 0);
     size_t size = (size_t)lseek(file, 0, SEEK_END);
-    buffer_init(&content, size + 1);
+    struct buffer content = buffer_init(size + 1);
     assert_true(buffer_reserve(&content, size + 1));
     assert_int_equal(pread(file, content.data, size, 0), size);
     content.data[content.size = size] = 0;
@@ -259,12 +258,11 @@ WORLD_TEST(only_a_missing_or_damaged_file_of_the_same_node_comes_from_the_backup
 WORLD_TEST(secret_of_another_pool_does_not_stay)
 {
     struct pool_error error;
-    struct buffer text;
     struct scene scene = scene_prepare(world);
     const char *saved = save_and_withdraw(&scene, "'new_secret':'1'");
     const char *data = shoal_data(scene.node), *accounts = text_of(world, data, "accounts.json");
     assert_true(pool_set(&scene.pool, "name", "other", &error) && pool_finish(&scene.pool, &error));
-    buffer_init(&text, SIZE_MAX);
+    struct buffer text = buffer_init(SIZE_MAX);
     pool_write_text(&scene.pool, &text);
     write_file(world_text(world, "%s.pool", data), text.data, text.size);
     buffer_clear(&text);

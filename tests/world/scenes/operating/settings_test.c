@@ -543,10 +543,9 @@ WORLD_TEST(pool_is_not_changed_during_a_backup_or_an_upgrade)
 
 static const char *file_of(struct shoal *node)
 {
-    struct buffer text, json;
     struct json_writer writer;
-    buffer_init(&text, 65536);
-    buffer_init(&json, 65536);
+    struct buffer text = buffer_init(65536);
+    struct buffer json = buffer_init(65536);
     pool_write_text(shoal_pool(node), &text);
     for (size_t i = 0; i < text.size; i++)
         text.data[i] = text.data[i] == '\'' ? ' ' : text.data[i]; // client.h replaces them
@@ -726,7 +725,7 @@ static void use_filling(struct shoal *node, bool adds)
         memset(value, i, sizeof(value));
         if (adds)
             store_put(store, STORE_META, key, strlen(key), value, sizeof(value));
-        buffer_init_fixed(&found, value, sizeof(value));
+        found = buffer_init_fixed(value, sizeof(value));
         assert_true(raw_get(store, STORE_META, key, strlen(key), &found));
         assert_int_equal(found.size, sizeof(value));
     }

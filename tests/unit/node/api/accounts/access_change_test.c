@@ -169,7 +169,6 @@ UNIT_TEST(everything_is_read_back_after_a_restart, access_fixture_open, access_f
     char token[ACCESS_TOKEN_TEXT], code[TOTP_CODE_SIZE];
     uint8_t secret[TOTP_SECRET_SIZE];
     struct stat status;
-    struct buffer before, after;
     access_fixture_add(fixture, "alice", API_ADMIN);
     access_fixture_add(fixture, "bob", API_VIEWER);
     assert_true(access_fixture_save(
@@ -187,8 +186,8 @@ UNIT_TEST(everything_is_read_back_after_a_restart, access_fixture_open, access_f
                                      "bob", code)));
     assert_int_equal(stat(fixture->path, &status), 0);
     assert_int_equal(status.st_mode & 0777, 0600);
-    buffer_init(&before, 65536);
-    buffer_init(&after, 65536);
+    struct buffer before = buffer_init(65536);
+    struct buffer after = buffer_init(65536);
     write_lists(fixture, &before);
     access_fixture_reopen(fixture);
     write_lists(fixture, &after);

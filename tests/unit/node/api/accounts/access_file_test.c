@@ -16,8 +16,7 @@
 // The file has ' in place of ". The caller clears it.
 static struct buffer make_file(size_t accounts, size_t tokens)
 {
-    struct buffer text;
-    buffer_init(&text, SIZE_MAX);
+    struct buffer text = buffer_init(SIZE_MAX);
     write_text(&text, "{'version':1,'accounts':[");
     for (size_t i = 0; i < accounts; i++)
         write_format(&text, ACCOUNT "%s", "a", i, access_fixture_hash(),
@@ -35,10 +34,9 @@ static struct error decode(struct buffer file, const char *old, const char *fres
 {
     struct error error = {0};
     struct access_book *book = calloc(1, sizeof *book);
-    struct buffer text;
     const char *at = strstr((const char *)file.data, old);
     assert_non_null(at);
-    buffer_init(&text, SIZE_MAX);
+    struct buffer text = buffer_init(SIZE_MAX);
     write_bytes(&text, file.data, (size_t)(at - (const char *)file.data));
     write_text(&text, fresh);
     write_text(&text, at + strlen(old));

@@ -81,7 +81,7 @@ static int set_up(void **state)
     fixture->folder = test_folder_new();
     snprintf(fixture->path, sizeof(fixture->path), "%s/audit.log", fixture->folder.path);
     snprintf(fixture->old_path, sizeof(fixture->old_path), "%s.1", fixture->path);
-    buffer_init(&fixture->text, 1 << 20);
+    fixture->text = buffer_init(1 << 20);
     reopen(fixture, AUDIT_SIZE_MAX);
     *state = fixture;
     return 0;

@@ -147,8 +147,7 @@ static struct lockout *over_a_restart(struct lockout *lockout, struct now before
 {
     static const struct env env = {.random = seeded_constant};
     struct lockout *next = lockout_new(&env);
-    struct buffer saved;
-    buffer_init(&saved, LOCKOUT_SAVED_MAX);
+    struct buffer saved = buffer_init(LOCKOUT_SAVED_MAX);
     lockout_save(lockout, before, &saved);
     assert_false(saved.failed);
     assert_true(lockout_load(next, saved.data, saved.size, after));

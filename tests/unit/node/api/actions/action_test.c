@@ -69,7 +69,7 @@ static int set_up(void **state)
     snprintf(config->data, sizeof(config->data), "%s", test->fixture.config.data);
     test->fixture.config = *config;
     free(config);
-    buffer_init(&test->out, 1 << 20);
+    test->out = buffer_init(1 << 20);
     *state = test;
     return 0;
 }

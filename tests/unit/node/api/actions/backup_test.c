@@ -53,7 +53,7 @@ static int set_up(void **state)
     assert_true(store_settle(node->store, SETTLE_MS));
     idle_node_sources(node);
     test->copy = store_memory_new();
-    buffer_init(&test->answer, ANSWER_MAX);
+    test->answer = buffer_init(ANSWER_MAX);
     *state = test;
     return 0;
 }

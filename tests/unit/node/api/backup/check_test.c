@@ -66,7 +66,7 @@ static void make_backup(struct old_backup *backup)
     struct buffer text = read_released(RELEASE, BACKUP_POOL);
     assert_true(pool_parse((const char *)text.data, text.size, &backup->pool, &wrong));
     put(backup, BACKUP_POOL, text);
-    buffer_init(&text, SIZE_MAX);
+    text = buffer_init(SIZE_MAX);
     write_text(&text, "upnp = 0\n");
     put(backup, CONFIG_SETUP_FILE, text);
     backup->store = read_released(RELEASE "/node", BACKUP_STORE);

@@ -40,7 +40,7 @@ static int set_up(void **state)
     fixture->argv[1] = fixture->folder.path;
     fixture->machine.argc = 2;
     fixture->machine.argv = fixture->argv;
-    buffer_init(&fixture->archive, SIZE_MAX);
+    fixture->archive = buffer_init(SIZE_MAX);
     return !config_read_partly(2, fixture->argv, &fixture->machine.config, &fixture->error);
 }
 
@@ -92,9 +92,8 @@ static void add_file(struct fixture *fixture, const char *name, const void *data
 static void end_backup(struct fixture *fixture, const char *settings)
 {
     struct pool pool;
-    struct buffer text;
     assert_true(pool_built_in_find("testnet4", &pool));
-    buffer_init(&text, SIZE_MAX);
+    struct buffer text = buffer_init(SIZE_MAX);
     pool_write_text(&pool, &text);
     add_file(fixture, BACKUP_POOL, text.data, text.size);
     add_file(fixture, CONFIG_SETUP_FILE, settings, strlen(settings));

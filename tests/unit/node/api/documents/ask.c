@@ -7,7 +7,7 @@
 
 void ask(struct idle_node *node, struct answer *answer, const char *request)
 {
-    buffer_init(&answer->text, DOCUMENT_SIZE_MAX);
+    answer->text = buffer_init(DOCUMENT_SIZE_MAX);
     struct document_progress progress = {.state = NULL};
     for (answer->attempts = 1;
          control_documents_answer(idle_node_sources(node), request, strlen(request), &progress,

@@ -87,8 +87,7 @@ static void expect_all(const struct sharechain *chain, struct ids *ids)
     sharechain_each_loose(chain, add_loose, ids);
     for (uint32_t height = tip.height; height > 0; height--) {
         struct body body;
-        struct buffer bytes;
-        buffer_init(&bytes, 1 << 20);
+        struct buffer bytes = buffer_init(1 << 20);
         assert_true(sharechain_link_at(chain, height, &link));
         ids_add(ids, &link.id, height);
         assert_true(sharechain_body_bytes(chain, &link.id, &bytes) == FOUND_YES);
@@ -165,8 +164,7 @@ UNIT_TEST(share_is_told_as_its_bytes_say, node_fixture_set_up, node_fixture_tear
     snprintf(request, sizeof(request), "{\"command\":\"share\",\"id\":\"%s\"}", hex);
     ask(&fixture->node, &answer, request);
     uint8_t raw[SHARE_SIZE_MAX];
-    struct buffer bytes;
-    buffer_init_fixed(&bytes, raw, sizeof(raw));
+    struct buffer bytes = buffer_init_fixed(raw, sizeof(raw));
     share_encode(&share, &bytes);
     char raw_hex[2 * SHARE_SIZE_MAX + 1];
     hex_encode(bytes.data, bytes.size, raw_hex);
@@ -209,10 +207,9 @@ UNIT_TEST(what_is_not_here_is_not_found, node_fixture_set_up, node_fixture_tear_
     static const char *const names[] = {"share", "link", "block"};
     for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
         struct document_call call;
-        struct buffer out;
         char id[65];
         snprintf(id, sizeof(id), "%064d", 7);
-        buffer_init(&out, DOCUMENT_SIZE_MAX);
+        struct buffer out = buffer_init(DOCUMENT_SIZE_MAX);
         document_call_init(&call, document_find(names[i]), API_PUBLIC);
         assert_true(document_set(&call, "id", id, 64));
         assert_int_equal(report_write(idle_node_sources(&fixture->node), &call, &out), FOUND_NO);
@@ -230,9 +227,8 @@ UNIT_TEST(shares_are_not_available_while_the_disk_hangs, node_fixture_set_up,
     struct node_fixture *fixture = *state;
     struct hanging_store hanging;
     struct document_call call;
-    struct buffer out;
     node_fixture_grow(fixture, 3, 3);
-    buffer_init(&out, DOCUMENT_SIZE_MAX);
+    struct buffer out = buffer_init(DOCUMENT_SIZE_MAX);
     document_call_init(&call, document_find("shares"), API_PUBLIC);
     hanging_store_hang(&hanging, fixture->node.store);
     assert_int_equal(report_write(idle_node_sources(&fixture->node), &call, &out), FOUND_LATER);
@@ -250,8 +246,7 @@ UNIT_TEST(address_of_another_coin_is_refused_with_a_reason, node_fixture_set_up,
     static const char *const addresses[] = {"1A1zP1eP5QGefi2DMPTfTL5SLmv7DivfNa", "<b>", "x"};
     for (size_t i = 0; i < sizeof(addresses) / sizeof(addresses[0]); i++) {
         struct document_call call;
-        struct buffer out;
-        buffer_init(&out, DOCUMENT_SIZE_MAX);
+        struct buffer out = buffer_init(DOCUMENT_SIZE_MAX);
         document_call_init(&call, document_find("address"), API_PUBLIC);
         assert_true(document_set(&call, "address", addresses[i], strlen(addresses[i])));
         assert_int_equal(report_write(idle_node_sources(&fixture->node), &call, &out), FOUND_NO);

@@ -75,8 +75,7 @@ UNIT_TEST(document_beyond_the_cap_is_an_error, node_fixture_set_up, node_fixture
 {
     struct node_fixture *fixture = *state;
     static const char request[] = "{\"command\":\"status\"}";
-    struct buffer out;
-    buffer_init(&out, 200);
+    struct buffer out = buffer_init(200);
     assert_int_not_equal(control_documents_answer(idle_node_sources(&fixture->node), request,
                                                   sizeof(request) - 1,
                                                   &(struct document_progress){0}, &out),
@@ -408,8 +407,7 @@ UNIT_TEST(block_beside_the_best_chain_has_no_confirmations, node_fixture_set_up,
 static size_t kept_bytes(struct idle_node *node, uint8_t number, uint8_t first)
 {
     const uint8_t key[9] = {0, 0, 0, 0, 0, 0, 0, number, 0};
-    struct buffer bytes;
-    buffer_init(&bytes, 1000);
+    struct buffer bytes = buffer_init(1000);
     bool is_there = raw_get(node->store, STORE_BLOCKS, key, sizeof(key), &bytes);
     size_t size = is_there && bytes.data[0] == first ? bytes.size : 0;
     buffer_clear(&bytes);

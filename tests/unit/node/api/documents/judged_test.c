@@ -48,9 +48,8 @@ static void assert_problem_has(struct node_fixture *fixture, const char *member,
 static void assert_shown(struct node_fixture *fixture, const char *part)
 {
     struct answer answer;
-    struct buffer text;
     ask(&fixture->node, &answer, "{\"command\":\"status\"}");
-    buffer_init(&text, SIZE_MAX);
+    struct buffer text = buffer_init(SIZE_MAX);
     show_status(answer.root, &(struct show_out){.text = &text, .width = 1000, .coin = "BTC"});
     write_u8(&text, 0);
     if (strstr((const char *)text.data, part) == NULL)

@@ -111,8 +111,7 @@ UNIT_TEST(addresses_of_miners_are_not_for_the_public, node_fixture_set_up, node_
     stratum_ban(node->stratum, &banned.ip, 60000, now);
     for (enum api_role role = API_PUBLIC; role <= API_ADMIN; role++) {
         struct document_call call;
-        struct buffer out;
-        buffer_init(&out, DOCUMENT_SIZE_MAX);
+        struct buffer out = buffer_init(DOCUMENT_SIZE_MAX);
         document_call_init(&call, document_find("miners"), role);
         assert_int_equal(report_write(idle_node_sources(node), &call, &out), FOUND_YES);
         write_u8(&out, 0);

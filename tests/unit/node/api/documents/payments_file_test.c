@@ -77,7 +77,6 @@ UNIT_TEST(pages_of_an_address_add_up_to_its_file, node_fixture_set_up_merged,
     struct node_fixture *fixture = *state;
     struct reading reading;
     struct document_call call;
-    struct buffer joined, whole;
     char address[ADDRESS_SIZE_MAX];
     size_t pages = 1;
     payments_add_pair(fixture->node.store, &(struct payee){maker_script(1), maker_aux_script(1)});
@@ -93,8 +92,8 @@ UNIT_TEST(pages_of_an_address_add_up_to_its_file, node_fixture_set_up_merged,
     assert_int_equal(reading.file.rows_count, 1800 + 2400);
     assert_true(reading.file.notes_count >= 2);
 
-    buffer_init(&joined, DOCUMENT_SIZE_MAX);
-    buffer_init(&whole, DOCUMENT_SIZE_MAX);
+    struct buffer joined = buffer_init(DOCUMENT_SIZE_MAX);
+    struct buffer whole = buffer_init(DOCUMENT_SIZE_MAX);
     payment_csv_write(&reading.file, &joined);
     document_call_init(&call, document_find("payments_csv"), API_PUBLIC);
     assert_true(document_set(&call, "address", address, strlen(address)));

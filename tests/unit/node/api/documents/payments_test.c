@@ -325,11 +325,10 @@ UNIT_TEST(file_contains_the_payments_of_the_year, node_fixture_set_up, node_fixt
 {
     struct node_fixture *fixture = *state;
     struct document_call call;
-    struct buffer out;
     char address[ADDRESS_SIZE_MAX];
     pay_daily(fixture, "2026-12-30", 4);
     get_address(fixture, 7, address);
-    buffer_init(&out, DOCUMENT_SIZE_MAX);
+    struct buffer out = buffer_init(DOCUMENT_SIZE_MAX);
     document_call_init(&call, document_find("payments_csv"), API_PUBLIC);
     assert_true(document_set(&call, "address", address, strlen(address)));
     assert_true(document_set(&call, "until", "2026", 4));

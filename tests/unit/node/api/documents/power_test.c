@@ -79,9 +79,8 @@ static bool sees_power(struct idle_node *node, const struct script *payout, enum
 {
     char address[ADDRESS_SIZE_MAX];
     struct document_call call;
-    struct buffer out;
     assert_true(address_encode(node->pool->chain, payout, address));
-    buffer_init(&out, DOCUMENT_SIZE_MAX);
+    struct buffer out = buffer_init(DOCUMENT_SIZE_MAX);
     document_call_init(&call, document_find("power"), role);
     assert_true(document_set(&call, "address", address, strlen(address)));
     assert_int_equal(report_write(idle_node_sources(node), &call, &out), FOUND_YES);

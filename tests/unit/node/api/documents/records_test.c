@@ -55,7 +55,6 @@ UNIT_TEST(file_states_a_gap_in_a_row_with_all_columns_and_no_amount, node_fixtur
 {
     struct node_fixture *fixture = *state;
     struct document_call call;
-    struct buffer out;
     char address[ADDRESS_SIZE_MAX];
     write_address(fixture, address);
     ledger_add_gap(fixture->node.books.ledger, COIN_OWN, &gap);
@@ -65,7 +64,7 @@ UNIT_TEST(file_states_a_gap_in_a_row_with_all_columns_and_no_amount, node_fixtur
     for (size_t i = 0; i < 4; i++)
         assert_true(
             document_set(&call, parameters[i][0], parameters[i][1], strlen(parameters[i][1])));
-    buffer_init(&out, DOCUMENT_SIZE_MAX);
+    struct buffer out = buffer_init(DOCUMENT_SIZE_MAX);
     assert_int_equal(report_write(idle_node_sources(&fixture->node), &call, &out), FOUND_YES);
     write_u8(&out, 0);
     const char *text = (const char *)out.data;

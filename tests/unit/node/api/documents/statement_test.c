@@ -491,12 +491,11 @@ static int write_three_years(struct node_fixture *fixture, enum api_role role)
     char address[ADDRESS_SIZE_MAX];
     struct script payout = maker_script(1);
     struct document_call call;
-    struct buffer out;
     assert_true(address_encode(fixture->pool.chain, &payout, address));
     document_call_init(&call, document_find("statement"), role);
     assert_true(document_set(&call, "address", address, strlen(address)));
     assert_true(document_set(&call, "since", "2020", 4));
-    buffer_init(&out, DOCUMENT_SIZE_MAX);
+    struct buffer out = buffer_init(DOCUMENT_SIZE_MAX);
     assert_int_not_equal(report_write(idle_node_sources(&fixture->node), &call, &out), FOUND_LATER);
     buffer_clear(&out);
     return call.status;

@@ -30,9 +30,8 @@ static void mine(struct idle_node *node, const struct script *payout)
 static size_t count_csv_lines(struct idle_node *node, const char *address)
 {
     struct document_call call;
-    struct buffer out;
     size_t count = 0;
-    buffer_init(&out, DOCUMENT_SIZE_MAX);
+    struct buffer out = buffer_init(DOCUMENT_SIZE_MAX);
     document_call_init(&call, document_find("statement_csv"), API_PUBLIC);
     assert_true(document_set(&call, "address", address, strlen(address)));
     assert_int_equal(report_write(idle_node_sources(node), &call, &out), FOUND_YES);

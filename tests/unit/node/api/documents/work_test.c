@@ -26,11 +26,10 @@ struct reading {
 static bool read_page(struct node_fixture *fixture, struct reading *reading)
 {
     struct document_call call;
-    struct buffer out;
     document_call_init(&call, document_find("work"), API_VIEWER);
     if (reading->after[0] != '\0')
         assert_true(document_set(&call, "after", reading->after, strlen(reading->after)));
-    buffer_init(&out, DOCUMENT_SIZE_MAX);
+    struct buffer out = buffer_init(DOCUMENT_SIZE_MAX);
     enum found found;
     while ((found = report_write(idle_node_sources(&fixture->node), &call, &out)) == FOUND_LATER)
         assert_true(++reading->late < 1000);

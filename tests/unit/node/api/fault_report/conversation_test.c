@@ -19,7 +19,7 @@ static const char *text_of(struct rig *rig, enum form form)
     static char text[2 * RECORDING_SIZE_MAX];
     struct buffer out;
     struct labels labels = {.out = &out};
-    buffer_init_fixed(&out, text, sizeof(text));
+    out = buffer_init_fixed(text, sizeof(text));
     conversation_write(stratum_recording(rig->stratum), rig->now, form == PUBLIC ? &labels : NULL,
                        &out);
     write_u8(&out, '\0');
@@ -365,10 +365,9 @@ UNIT_TEST(recording_ends_at_its_size_and_the_report_stays_small)
     static const size_t paddings[] = {0, 3000};
     for (size_t i = 0; i < COUNT(paddings); i++) {
         char line[8000] = "";
-        struct buffer out;
         struct rig *rig = begin("rig");
         uint64_t session = rig_miner_open(rig, "test/1").session;
-        buffer_init_fixed(&out, line, sizeof(line));
+        struct buffer out = buffer_init_fixed(line, sizeof(line));
         write_text(&out, "{\"method\":\"mining.ping\",\"params\":[[");
         for (size_t n = 0; n < paddings[i]; n++)
             write_text(&out, "1,");

@@ -6,8 +6,7 @@ static const char *report_of(struct buffer *facts)
 {
     static char text[200000];
     static const struct config defaults;
-    struct buffer out;
-    buffer_init(&out, SIZE_MAX);
+    struct buffer out = buffer_init(SIZE_MAX);
     fault_report_write(&defaults, facts, NULL, (struct now){0}, &out);
     assert_in_range(out.size, 1, sizeof(text) / 2); // the rest is for a recording
     memcpy(text, out.data, out.size);
@@ -19,8 +18,7 @@ static const char *report_of(struct buffer *facts)
 
 UNIT_TEST(unlisted_members_and_names_of_later_sections_are_hidden)
 {
-    struct buffer facts;
-    buffer_init(&facts, SIZE_MAX);
+    struct buffer facts = buffer_init(SIZE_MAX);
     write_text(&facts, "{\"status\":{\"verdict\":{\"text\":\"unknown 777001\"}},"
                        "\"workers\":{\"workers\":[{\"name\":\"777001\",\"best_difficulty\":777002,"
                        "\"last_share_at\":777003}]},\"warnings\":[{\"height\":777004,"
@@ -33,8 +31,7 @@ UNIT_TEST(unlisted_members_and_names_of_later_sections_are_hidden)
 
 UNIT_TEST(times_since_the_start_and_since_faults_are_coarse)
 {
-    struct buffer facts;
-    buffer_init(&facts, SIZE_MAX);
+    struct buffer facts = buffer_init(SIZE_MAX);
     write_text(&facts, "{\"status\":{\"uptime_s\":17,\"daemons\":{\"template_age_ms\":59999,"
                        "\"confirmed_ms_ago\":60000}},\"daemons\":{\"daemons\":[{"
                        "\"answered_ms_ago\":3600000},{\"answered_ms_ago\":-1}]},"
@@ -51,8 +48,7 @@ UNIT_TEST(times_since_the_start_and_since_faults_are_coarse)
 
 UNIT_TEST(long_list_is_cut_and_leaves_room_for_the_warnings)
 {
-    struct buffer facts;
-    buffer_init(&facts, SIZE_MAX);
+    struct buffer facts = buffer_init(SIZE_MAX);
     write_text(&facts, "{\"warnings\":[{\"occurrences\":3}],\"peers\":{\"peers\":[");
     for (unsigned i = 0; i < 10000; i++)
         write_format(&facts, "{\"address\":\"10.0.%u.%u\"},", i / 256, i % 256);

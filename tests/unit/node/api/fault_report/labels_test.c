@@ -11,7 +11,7 @@ static void check(const char *member, const char *hidden, const char *text, cons
     char written[1024] = "";
     struct buffer out;
     struct labels labels = {.out = &out};
-    buffer_init_fixed(&out, written, sizeof(written) - 1);
+    out = buffer_init_fixed(written, sizeof(written) - 1);
     labels_hide(&labels, text_span_of(hidden));
     labels_write_member(&labels, member, text);
     labels_clear(&labels);

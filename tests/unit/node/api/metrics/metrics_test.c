@@ -43,7 +43,7 @@ static int set_up_with(void **state, void (*open)(struct node_fixture *fixture))
     test->watch = &test->fixture.node.mining.stopwatch;
     test->watch->clock = read_clock;
     idle_node_sources(&test->fixture.node);
-    buffer_init(&test->text, METRICS_SIZE_MAX);
+    test->text = buffer_init(METRICS_SIZE_MAX);
     *state = test;
     return 0;
 }

@@ -40,10 +40,9 @@ UNIT_TEST(workers_have_series_of_their_own, node_fixture_set_up, node_fixture_te
 {
     struct node_fixture *fixture = *state;
     struct idle_node *node = &fixture->node;
-    struct buffer text;
     add_worker(node, 1, "attic", true);
     add_worker(node, 2, "a\"b\\", false);
-    buffer_init(&text, METRICS_WORKERS_SIZE_MAX);
+    struct buffer text = buffer_init(METRICS_WORKERS_SIZE_MAX);
     metrics_write_workers(idle_node_sources(node), &(struct metrics_place){.metric = 0}, &text);
     assert_false(text.failed);
     assert_line(&text, node, "shoal_worker_state{worker=\"attic\",state=\"away\"} 1\n");
@@ -58,10 +57,9 @@ UNIT_TEST(metrics_of_the_node_count_workers_by_state, node_fixture_set_up, node_
 {
     struct node_fixture *fixture = *state;
     struct idle_node *node = &fixture->node;
-    struct buffer text;
     add_worker(node, 1, "attic", true);
     add_worker(node, 2, "garage", false);
-    buffer_init(&text, METRICS_SIZE_MAX);
+    struct buffer text = buffer_init(METRICS_SIZE_MAX);
     struct metrics *metrics = metrics_new(idle_node_sources(node), NULL);
     assert_non_null(metrics);
     metrics_write(metrics, &(struct http_server_counts){.connections = 0}, &text);
@@ -87,13 +85,12 @@ UNIT_TEST(text_of_many_workers_comes_in_bounded_parts, node_fixture_set_up, node
     struct idle_node *node = &((struct node_fixture *)*state)->node;
     const size_t workers = METRICS_WORKERS_AT_ONCE / 2;
     struct web_workers web = {.sources = idle_node_sources(node)};
-    struct buffer text;
     for (size_t i = 1; i <= workers; i++) {
         char name[32];
         snprintf(name, sizeof(name), "rig%zu", i);
         add_worker(node, i, name, false);
     }
-    buffer_init(&text, SIZE_MAX);
+    struct buffer text = buffer_init(SIZE_MAX);
     for (struct metrics_place place = {.metric = 0}; !place.is_done;) {
         size_t before = count_in(&text, "{address=");
         metrics_write_workers(web.sources, &place, &text);

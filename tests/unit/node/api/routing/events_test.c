@@ -15,12 +15,11 @@ struct heard {
 static void hear(void *context, enum api_event_kind kind, struct http_message *message)
 {
     struct heard *heard = context;
-    struct buffer out;
     heard->last = http_message_number(message);
     heard->first = heard->count == 0 ? heard->last : heard->first;
     heard->count++;
     heard->kind = kind;
-    buffer_init(&out, sizeof(heard->text) - 1);
+    struct buffer out = buffer_init(sizeof(heard->text) - 1);
     http_message_write_event(message, &out);
     memset(heard->text, 0, sizeof(heard->text));
     memcpy(heard->text, out.data, out.size);

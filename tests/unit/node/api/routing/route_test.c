@@ -64,7 +64,7 @@ static void set_up(struct fixture *fixture)
     fixture->router = api_router_new("");
     for (size_t i = 0; i < sizeof(routes) / sizeof(routes[0]); i++)
         api_router_add(fixture->router, &routes[i], answer_nothing, NULL);
-    buffer_init(&fixture->body, sizeof(fixture->text) - 1);
+    fixture->body = buffer_init(sizeof(fixture->text) - 1);
     fixture->reply = (struct http_reply){.status = 200, .text = &fixture->body};
 }
 

@@ -111,7 +111,7 @@ static struct client *dial(struct test *test, size_t i)
     snprintf(host, sizeof(host), "unix:%s/control.sock", test->node.config.data);
     struct net_connect_options options = {.host = host, .send_bytes_max = 1 << 20};
     client->test = test;
-    buffer_init(&client->answers, 64 << 20);
+    client->answers = buffer_init(64 << 20);
     client->connection = net_connect(test->node.node.loop, &options, &events, client);
     assert_non_null(client->connection);
     return client;
@@ -170,11 +170,10 @@ UNIT_TEST(answers_keep_their_order_behind_a_late_document, set_up, tear_down)
 {
     struct test *test = *state;
     struct hanging_store hanging;
-    struct buffer requests;
     node_fixture_grow(&test->node, 3, 3);
     store_end_start(test->node.node.store);
     hanging_store_delay(&hanging, test->node.node.store, 1);
-    buffer_init(&requests, 16384);
+    struct buffer requests = buffer_init(16384);
     write_text(&requests, "{\"command\":\"shares\"}\n");
     for (int i = 0; i < 300; i++)
         write_text(&requests, "{\"command\":\"routes\"}\n");

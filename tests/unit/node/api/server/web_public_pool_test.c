@@ -22,7 +22,7 @@ static void get(struct node_fixture *fixture, const char *path, struct answer *a
     struct http_request request = {.method = HTTP_GET, .path = whole_path, .query = ""};
     struct api_call call = {.request = &request, .now = net_loop_now(fixture->node.loop)};
     snprintf(whole_path, sizeof(whole_path), WEB_PUBLIC_POOL_PREFIX "%s", path);
-    buffer_init(&answer->text, 1u << 20);
+    answer->text = buffer_init(1u << 20);
     answer->reply = (struct http_reply){.status = 200, .text = &answer->text};
     assert_non_null(pool);
     if (api_router_find(pool, &call, &answer->reply) && api_call_read(&call, &answer->reply))

@@ -12,8 +12,7 @@ static char *request_of(const struct trace *trace)
     struct seeded seeded = {1};
     struct env env = seeded_env(&seeded);
     const struct otlp_origin origin = {&env, NULL, "pool", "bitcoin", UINT64_C(1) << 60};
-    struct buffer out;
-    buffer_init(&out, OTLP_REQUEST_SIZE_MAX);
+    struct buffer out = buffer_init(OTLP_REQUEST_SIZE_MAX);
     otlp_write_request(trace, &origin, &out);
     struct json *json = json_parse((const char *)out.data, out.size, 4096);
     assert_non_null(json);
@@ -76,9 +75,8 @@ UNIT_TEST(answer_decides_whether_a_trace_is_sent_again)
         {504, OTLP_LATER, "", "HTTP status 504"},
     };
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
-        struct buffer body;
         struct error problem = {0};
-        buffer_init(&body, 256);
+        struct buffer body = buffer_init(256);
         write_text(&body, cases[i].body);
         const struct http_answer answer = {.status = cases[i].status, .body = &body};
         assert_int_equal(otlp_read_answer(&answer, true, &problem), cases[i].result);

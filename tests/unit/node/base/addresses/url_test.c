@@ -10,8 +10,7 @@ static void assert_parts(struct url url, const char *expected)
     const struct text_span parts[] = {url.scheme, url.user, url.password, url.host,
                                       url.port,   url.path, url.query};
     char text[200];
-    struct buffer out;
-    buffer_init_fixed(&out, text, sizeof(text));
+    struct buffer out = buffer_init_fixed(text, sizeof(text));
     for (size_t i = 0; i < COUNT(parts); i++)
         write_format(&out, "%s%.*s", i == 0 ? "" : "|", (int)parts[i].size, parts[i].at);
     assert_string_equal(text, expected);
@@ -59,10 +58,9 @@ UNIT_TEST(secrets_are_found_in_wrong_urls_too)
 UNIT_TEST(secrets_are_hidden)
 {
     char text[64] = "no route /api/12345678 at example.org";
-    struct buffer out;
     url_hide_in(text, "https://example.org/api/12345678");
     assert_string_equal(text, "no route /api/******** at example.org");
-    buffer_init_fixed(&out, text, sizeof(text));
+    struct buffer out = buffer_init_fixed(text, sizeof(text));
     url_write_hidden(&out, "http://u:p@/#w@h:1/x");
     assert_string_equal(text, "http://***@h:1/x");
 }

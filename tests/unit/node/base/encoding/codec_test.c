@@ -42,8 +42,7 @@ static const char packed[] = "\x01\x01\x01\x34\x12\xfe\xff\xff\xff\xff\xff\xff\x
 
 static struct buffer written(enum codec_layout layout, struct sample sample)
 {
-    struct buffer out;
-    buffer_init(&out, 4096);
+    struct buffer out = buffer_init(4096);
     struct codec codec = codec_writer(layout, &out);
     sample_fields(&codec, &sample);
     assert_true(codec_is_done(&codec));
@@ -121,8 +120,7 @@ UNIT_TEST(value_appended_later_is_missing_in_an_older_record)
 
 UNIT_TEST(named_fields_may_grow_move_come_and_go)
 {
-    struct buffer out;
-    buffer_init(&out, 4096);
+    struct buffer out = buffer_init(4096);
     struct codec codec = codec_writer(CODEC_NAMED, &out);
     codec_u32(&codec, "number", &(uint32_t){70000});
     assert_int_equal(out.size, 15);
@@ -162,8 +160,7 @@ UNIT_TEST(named_record_that_ends_inside_a_field_is_damaged)
 
 UNIT_TEST(nested_records_are_read_in_their_order)
 {
-    struct buffer out;
-    buffer_init(&out, 4096);
+    struct buffer out = buffer_init(4096);
     struct codec codec = codec_writer(CODEC_NAMED, &out);
     for (uint8_t i = 0; i < 5; i++) {
         struct codec item = codec_begin(&codec, i % 2 == 0 ? "even" : "odd", CODEC_NAMED);
@@ -189,8 +186,7 @@ UNIT_TEST(nested_records_are_read_in_their_order)
 
 UNIT_TEST(full_buffer_fails_the_writer)
 {
-    struct buffer out;
-    buffer_init(&out, 12);
+    struct buffer out = buffer_init(12);
     struct codec codec = codec_writer(CODEC_NAMED, &out);
     struct codec item = codec_begin(&codec, "item", CODEC_PACKED);
     codec_u32(&item, "number", &(uint32_t){1});

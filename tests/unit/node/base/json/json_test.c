@@ -183,8 +183,7 @@ UNIT_TEST(nesting_is_accepted_to_32_and_no_deeper)
         assert_int_equal(parses(text, 2 * (size_t)depth, 100), depth <= 32);
     }
     // Objects count towards the depth, closed containers do not.
-    struct buffer buffer;
-    buffer_init(&buffer, 10000);
+    struct buffer buffer = buffer_init(10000);
     for (int i = 0; i < 32; i++)
         write_text(&buffer, "{\"a\":");
     write_text(&buffer, "1");
@@ -490,8 +489,7 @@ UNIT_TEST(hex_strings_have_exactly_the_wanted_size)
 UNIT_TEST(huge_containers_are_walked_in_linear_time)
 {
     const size_t count = 1000000;
-    struct buffer buffer;
-    buffer_init(&buffer, 64 << 20);
+    struct buffer buffer = buffer_init(64 << 20);
     struct json_writer writer;
     json_writer_init(&writer, &buffer);
     json_begin_object(&writer, NULL);

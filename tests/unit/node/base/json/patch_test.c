@@ -6,10 +6,9 @@
 static bool assert_patch(const char *before, const char *after, const char *wanted)
 {
     char text[256] = "";
-    struct buffer out;
     struct json *old = json_parse(before, strlen(before), 99),
                 *new = json_parse(after, strlen(after), 99);
-    buffer_init_fixed(&out, text, sizeof(text) - 1);
+    struct buffer out = buffer_init_fixed(text, sizeof(text) - 1);
     bool has_words = json_patch_write(&out, json_root(old), json_root(new));
     json_free(old);
     json_free(new);

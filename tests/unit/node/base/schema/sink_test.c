@@ -8,9 +8,8 @@
 static void assert_writes(const struct schema *schema, const void *row, const char *wanted)
 {
     char text[1024] = "";
-    struct buffer out;
     struct json_writer writer;
-    buffer_init_fixed(&out, text, sizeof(text) - 1);
+    struct buffer out = buffer_init_fixed(text, sizeof(text) - 1);
     json_writer_init(&writer, &out);
     struct sink sink = sink_make(&sink_json, &writer, schema, NULL);
     sink_put(&sink, row, schema->row_size);
@@ -162,9 +161,8 @@ UNIT_TEST(late_read_in_a_nested_row_makes_the_whole_output_late)
     static const struct schema schema = SCHEMA(shelf, columns);
     for (size_t count = 0; count < 2; count++) {
         char text[256];
-        struct buffer out;
         struct json_writer writer;
-        buffer_init_fixed(&out, text, sizeof(text));
+        struct buffer out = buffer_init_fixed(text, sizeof(text));
         json_writer_init(&writer, &out);
         struct sink sink = sink_make(&sink_json, &writer, &schema, NULL);
         SINK_PUT(&sink, (&(struct shelf){items, count}));

@@ -252,7 +252,6 @@ UNIT_TEST(newest_line_of_each_warning_is_remembered)
         "[{\"minutes_ago\":2,\"occurrences\":100,\"event\":\"b: often\",\"n\":99},"
         "{\"minutes_ago\":2,\"occurrences\":1,\"event\":\"a: z\"},";
     char text[4096] = "";
-    struct buffer out;
     struct capture capture;
     struct log *log = open_log(&capture, LOG_FORM_TEXT);
     for (char event[] = "a"; event[0] <= 'z'; event[0]++)
@@ -261,7 +260,7 @@ UNIT_TEST(newest_line_of_each_warning_is_remembered)
         log_event(log, LOG_WARN, "b", "often", LOG_U64("n", n));
     log_plain(log, LOG_INFO, "c", "no warning");
     capture.now_ms += 120000;
-    buffer_init_fixed(&out, text, sizeof text - 1);
+    struct buffer out = buffer_init_fixed(text, sizeof text - 1);
     log_write_warnings(log, &out);
     assert_memory_equal(text, newest, strlen(newest));
     assert_non_null(strstr(text, "a: d\"}]"));

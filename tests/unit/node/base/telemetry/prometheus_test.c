@@ -17,7 +17,7 @@ struct test {
 static int set_up(void **state)
 {
     struct test *test = calloc(1, sizeof(*test));
-    buffer_init(&test->out, 1 << 16);
+    test->out = buffer_init(1 << 16);
     test->text.out = &test->out;
     *state = test;
     return 0;
@@ -151,7 +151,7 @@ UNIT_TEST(writing_appends_and_a_full_buffer_says_so, set_up, tear_down)
     uint8_t room[48];
     struct buffer out;
     struct prometheus_text text = {.out = &out};
-    buffer_init_fixed(&out, room, sizeof(room));
+    out = buffer_init_fixed(room, sizeof(room));
     prometheus_write(&text, "a", "A.", 1);
     assert_false(out.failed);
     prometheus_write(&text, "b", "B.", 1);

@@ -44,9 +44,8 @@ UNIT_TEST(text_stays_text_in_a_spreadsheet)
     };
     for (size_t i = 0; i < sizeof(cells) / sizeof(cells[0]); i++) {
         struct csv csv = {.form = CSV_COMMA};
-        struct buffer out, wanted;
-        buffer_init(&out, 1000);
-        buffer_init(&wanted, 1000);
+        struct buffer out = buffer_init(1000);
+        struct buffer wanted = buffer_init(1000);
         csv_begin(&csv, &name_schema, &out);
         CSV_ADD(&csv, &(struct name_row){cells[i][0]});
         write_format(&wanted, MARK "worker\r\n%s\r\n", cells[i][1]);
@@ -60,8 +59,7 @@ UNIT_TEST(plain_text_is_neither_a_formula_nor_null_nor_the_end_of_a_file)
 {
     static const char *const names[] = {"=1+1", "007", "", "\\.", "a,\"b\"\nc"};
     struct csv csv = {.form = CSV_PLAIN};
-    struct buffer out;
-    buffer_init(&out, 1000);
+    struct buffer out = buffer_init(1000);
     csv_begin(&csv, &name_schema, &out);
     for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++)
         CSV_ADD(&csv, &(struct name_row){names[i]});
@@ -104,8 +102,7 @@ static void write_file(struct payment_csv *file, struct buffer *out)
 
 static void assert_file(struct payment_csv *file, const char *wanted)
 {
-    struct buffer out;
-    buffer_init(&out, 4000);
+    struct buffer out = buffer_init(4000);
     write_file(file, &out);
     assert_written(&out, wanted);
     payment_csv_clear(file);
@@ -134,8 +131,7 @@ UNIT_TEST(row_and_its_json_give_the_same_line)
     const struct portion portion = {NULL, "-1.50", 1.5e12, 0.125, 7};
     struct json *json = json_parse(text, strlen(text), 20);
     struct csv csv = {.form = CSV_DECIMAL_COMMA};
-    struct buffer out;
-    buffer_init(&out, 1000);
+    struct buffer out = buffer_init(1000);
     csv_begin(&csv, &portion_schema, &out);
     CSV_ADD(&csv, &portion);
     csv_add_json(&csv, json_root(json));
@@ -143,7 +139,7 @@ UNIT_TEST(row_and_its_json_give_the_same_line)
                               ";1500000000000;12,5000;-1,50\r\n"
                               ";1500000000000;12,5000;-1,50\r\n");
     csv.form = CSV_PLAIN;
-    buffer_init(&out, 1000);
+    out = buffer_init(1000);
     csv_begin(&csv, &portion_schema, &out);
     CSV_ADD(&csv, &portion);
     csv_add_json(&csv, json_root(json));
@@ -182,8 +178,7 @@ UNIT_TEST(rows_are_sorted_by_time_then_by_arrival_and_notes_follow_once)
         {.time_s = 1, .coin = "DOGE", .height = 9, .hash = {{0xab}}, .address = "D"},
     };
     struct payment_csv file = {.csv.form = CSV_COMMA};
-    struct buffer out;
-    buffer_init(&out, 4000);
+    struct buffer out = buffer_init(4000);
     payment_csv_add_note(&file, "A gap.");
     payment_csv_add_note(&file, "An address.");
     payment_csv_add_note(&file, "An address.");
@@ -215,8 +210,7 @@ UNIT_TEST(old_prices_and_unused_lines_are_noted)
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         struct error error;
         struct payment_csv file = {.csv.form = CSV_COMMA};
-        struct buffer out;
-        buffer_init(&out, 4000);
+        struct buffer out = buffer_init(4000);
         assert_true(prices_read(&file.prices[COIN_OWN], cases[i][0], &error));
         write_file(&file, &out);
         write_u8(&out, 0);
@@ -233,7 +227,6 @@ static void assert_import(const char *format, const char *wanted, const char *co
 {
     struct zone zone;
     struct error error;
-    struct buffer out;
     struct payment_csv file = {.csv.zone = &zone, .labels = {"BTC"}};
     struct payment_csv_row rows[] = {row, row, row};
     rows[1].height = 2;
@@ -249,7 +242,7 @@ static void assert_import(const char *format, const char *wanted, const char *co
         rows[i].is_mature = true;
         payment_csv_add(&file, &rows[i]);
     }
-    buffer_init(&out, 4000);
+    struct buffer out = buffer_init(4000);
     payment_csv_write(&file, &out);
     assert_written(&out, wanted);
     assert_int_equal(file.notes_count, 3);

@@ -222,8 +222,7 @@ UNIT_TEST(long_text_is_refused_before_its_end)
 {
     struct prices prices;
     struct error error;
-    struct buffer text;
-    buffer_init(&text, 100000);
+    struct buffer text = buffer_init(100000);
     for (size_t i = 0; i < 5000; i++)
         write_text(&text, "a,b,c\n");
     write_u8(&text, 0);

@@ -3,8 +3,7 @@
 
 static void assert_written_in(struct text_table *table, size_t width, const char *text)
 {
-    struct buffer out;
-    buffer_init(&out, 65536);
+    struct buffer out = buffer_init(65536);
     text_table_write(table, &(struct text_table_look){width, false, "none\n"}, &out);
     write_u8(&out, '\0');
     assert_false(out.failed);

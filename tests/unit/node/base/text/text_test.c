@@ -11,8 +11,7 @@ static void assert_text(struct buffer *out, const char *text)
 
 static void assert_safe(const char *text, const char *safe)
 {
-    struct buffer out;
-    buffer_init(&out, 4096);
+    struct buffer out = buffer_init(4096);
     text_write_safe(&out, text);
     assert_text(&out, safe);
 }
@@ -61,8 +60,7 @@ UNIT_TEST(width_is_what_a_terminal_shows)
 
 static void assert_column(const char *text, size_t columns, const char *written)
 {
-    struct buffer out;
-    buffer_init(&out, 4096);
+    struct buffer out = buffer_init(4096);
     text_write_column(&out, text, columns);
     assert_text(&out, written);
 }
@@ -96,8 +94,7 @@ UNIT_TEST(both_ends_stay_of_a_text_that_is_cut_in_its_middle)
         {"abcdefge\xcc\x81z", "ab…ge\xcc\x81z", 6},
     };
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
-        struct buffer out;
-        buffer_init(&out, 4096);
+        struct buffer out = buffer_init(4096);
         text_write_column_middle(&out, cases[i].text, cases[i].columns);
         assert_text(&out, cases[i].cut);
     }
@@ -105,8 +102,7 @@ UNIT_TEST(both_ends_stay_of_a_text_that_is_cut_in_its_middle)
 
 UNIT_TEST(paragraphs_are_wrapped_at_spaces)
 {
-    struct buffer out;
-    buffer_init(&out, 4096);
+    struct buffer out = buffer_init(4096);
     text_wrap(&out, "one two three four\n\n as it  is, however long\nlast", 2, 10);
     assert_text(&out, "  one two\n  three\n  four\n\n   as it  is, however long\n  last\n");
 }

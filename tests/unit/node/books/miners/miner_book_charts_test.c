@@ -172,14 +172,13 @@ UNIT_TEST(record_of_an_earlier_release_gives_its_best_share, set_up, tear_down)
     struct fixture *fixture = *state;
     struct script payout = maker_script(1);
     const struct bytes_view key = {payout.bytes, payout.size};
-    struct buffer value;
     connect_as(fixture, 1, 1, "a");
     connect_as(fixture, 2, 1, "b");
     judge(fixture, 1, STRATUM_ACCEPTED, 9);
     judge(fixture, 2, STRATUM_ACCEPTED, 4);
     miner_book_group(fixture->book, &payout)->best->count = 0;
     miner_book_save(fixture->book, fixture->now);
-    buffer_init(&value, SIZE_MAX);
+    struct buffer value = buffer_init(SIZE_MAX);
     assert_int_equal(record_get(fixture->store, RECORD_ADDRESS, key, &value), FOUND_YES);
     work_log_remove_before(&fixture->book->days->log, fixture->book->days->log.next);
     record_put(fixture->store, RECORD_ADDRESS, key,

@@ -54,9 +54,8 @@ static void put_old_record(struct fixture *fixture)
 {
     struct script payout = maker_script(1);
     uint8_t key[1 + SCRIPT_SIZE_MAX] = {0};
-    struct buffer out;
     memcpy(key + 1, payout.bytes, payout.size);
-    buffer_init(&out, 4 << 20);
+    struct buffer out = buffer_init(4 << 20);
     write_u8(&out, 1);
     write_u8(&out, released.spans);
     write_u8(&out, released.verdicts);
@@ -102,10 +101,9 @@ static void put_figures(struct fixture *fixture, char name, struct shape shape)
 {
     struct script payout = maker_script(1);
     uint8_t key[3 + SCRIPT_SIZE_MAX] = {2, payout.size};
-    struct buffer out;
     memcpy(key + 2, payout.bytes, payout.size);
     key[2 + payout.size] = (uint8_t)name;
-    buffer_init(&out, 4096);
+    struct buffer out = buffer_init(4096);
     write_bytes(&out, (uint8_t[]){1, shape.spans, shape.verdicts}, 3);
     write_text(&out, "\006bitaxe\004reef");
     write_u64(&out, BEGIN_S * 1000); // when it was last seen
@@ -184,10 +182,9 @@ static struct store *released_records(const char *release)
 static bool assert_saved_again(void *store, const void *key, size_t key_size, const void *value,
                                size_t value_size)
 {
-    struct buffer again;
     if (*(const uint8_t *)key != record_prefix(RECORD_WORKER_FIGURES).data[0])
         return true;
-    buffer_init(&again, 1 << 20);
+    struct buffer again = buffer_init(1 << 20);
     assert_true(raw_get(store, STORE_WORKERS, key, key_size, &again));
     assert_true(again.size >= value_size);
     // The head of figures has the lengths of their arrays, which may grow and move what follows.
@@ -238,8 +235,7 @@ UNIT_TEST(logins_that_a_release_has_counted_for_the_owner_stay_counted, set_up, 
     for (uint32_t i = OWNER; i < LATER; i++) {
         const struct script payout = maker_script(i);
         const struct bytes_view key = {payout.bytes, payout.size};
-        struct buffer value;
-        buffer_init(&value, SIZE_MAX);
+        struct buffer value = buffer_init(SIZE_MAX);
         assert_int_equal(record_get(fixture->store, RECORD_ADDRESS, key, &value), FOUND_YES);
         record_put(fixture->store, RECORD_ADDRESS, key,
                    (struct bytes_view){value.data, value.size - 1});

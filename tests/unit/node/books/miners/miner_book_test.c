@@ -269,11 +269,10 @@ UNIT_TEST(crash_loses_a_minute_of_the_histories_at_most, set_up, tear_down)
 UNIT_TEST(changes_are_kept_within_a_minute, set_up, tear_down)
 {
     struct fixture *fixture = *state;
-    struct buffer value;
     struct script payout = maker_script(1);
     uint8_t key[1 + SCRIPT_SIZE_MAX] = {0};
     memcpy(key + 1, payout.bytes, payout.size);
-    buffer_init(&value, 1 << 20);
+    struct buffer value = buffer_init(1 << 20);
     connect_as(fixture, 1, 1, "rig");
     judge(fixture, 1, STRATUM_ACCEPTED, 3);
     pass_s(fixture, 61);
@@ -322,7 +321,6 @@ UNIT_TEST(workers_that_have_no_place_any_more_leave_others_their_speed, set_up, 
 UNIT_TEST(broken_record_is_no_reason_not_to_start, set_up, tear_down)
 {
     struct fixture *fixture = *state;
-    struct buffer value;
     struct script payout = maker_script(1);
     uint8_t key[1 + SCRIPT_SIZE_MAX] = {0};
     memcpy(key + 1, payout.bytes, payout.size);
@@ -330,7 +328,7 @@ UNIT_TEST(broken_record_is_no_reason_not_to_start, set_up, tear_down)
     connect_as(fixture, 1, 1, "rig");
     judge(fixture, 1, STRATUM_ACCEPTED, 3);
     restart(fixture, 0);
-    buffer_init(&value, 1 << 20);
+    struct buffer value = buffer_init(1 << 20);
     assert_true(raw_get(fixture->store, STORE_WORKERS, key, key_size, &value));
     for (size_t size = 0; size < value.size; size += 1 + size / 7) {
         store_put(fixture->store, STORE_WORKERS, key, key_size, value.data, size);

@@ -7,9 +7,8 @@ static void put_released_block(const struct test *test, const struct ledger_bloc
 {
     uint8_t key[40] = {'p', 'a', 'i', 'd', 0, 0, 0, (uint8_t)block->height}, bytes[128];
     const struct script *script = &block->outputs[0].script;
-    struct buffer value;
     memcpy(key + 8, block->id.bytes, 32);
-    buffer_init_fixed(&value, bytes, sizeof(bytes));
+    struct buffer value = buffer_init_fixed(bytes, sizeof(bytes));
     write_bytes(&value, "\1\1\0\0\0\2\0\0\0", 9); // version, time, bits
     write_u8(&value, script->size);
     write_bytes(&value, script->bytes, script->size);
@@ -211,10 +210,9 @@ UNIT_TEST(bytes_belong_only_to_the_find_with_their_number, set_up, tear_down)
 {
     struct test *test = *state;
     uint8_t key[10] = {0x80, [7] = 1}, small[2];
-    struct buffer out;
     struct ledger_block *block = add_find(test, 1);
     ledger_keep_bytes(test->ledger, block, "block", 5);
-    buffer_init_fixed(&out, small, sizeof(small));
+    struct buffer out = buffer_init_fixed(small, sizeof(small));
     assert_int_equal(ledger_read_bytes(test->ledger, block, &out), FOUND_NO);
     ledger_drop_bytes(test->ledger, block);
     uint64_t written = store_durable(test->node.store);
@@ -287,8 +285,7 @@ static size_t encode_find(enum coin coin, bool is_solo, enum block_state state, 
 {
     struct ledger_block block = {
         .coin = coin, .is_solo = is_solo, .state = state, .payout_script = maker_script(1)};
-    struct buffer value;
-    buffer_init_fixed(&value, bytes, 200);
+    struct buffer value = buffer_init_fixed(bytes, 200);
     struct codec codec = codec_writer(CODEC_PACKED, &value);
     ledger_find_fields(&codec, &block);
     return value.size;

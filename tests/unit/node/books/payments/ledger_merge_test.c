@@ -562,8 +562,7 @@ static void damage_record(const struct side *side, enum record_kind kind, struct
                           enum damage damage)
 {
     uint8_t bytes[512] = {0};
-    struct buffer value;
-    buffer_init_fixed(&value, bytes, sizeof(bytes) - 1);
+    struct buffer value = buffer_init_fixed(bytes, sizeof(bytes) - 1);
     assert_int_equal(record_get(side->node.store, kind, key, &value), FOUND_YES);
     record_remove(side->node.store, kind, key);
     key.size += damage == LONGER_KEY;

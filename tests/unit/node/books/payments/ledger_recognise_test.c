@@ -76,8 +76,7 @@ static const struct ledger_block *show(struct test *test, int64_t height, uint32
     const struct aux_work work = {
         .time = time, .height = (uint32_t)height, .value = first.amount + second.amount};
     uint8_t bytes[512] = {[HEADER_SIZE] = 1};
-    struct buffer coinbase;
-    buffer_init_fixed(&coinbase, bytes + HEADER_SIZE + 1, 256);
+    struct buffer coinbase = buffer_init_fixed(bytes + HEADER_SIZE + 1, 256);
     aux_block_make(&work, outputs, second.amount == 0 ? 1 : 2, &coinbase, bytes);
     header_id(bytes, &test->ids[height]);
     assert_true(ledger_recognise(test->ledger, &test->ledger->books[COIN_AUX], height,

@@ -9,8 +9,7 @@ static void lose_middle_payment(const struct test *test, int64_t height)
 {
     const struct script script = maker_aux_script(MIDDLE);
     uint8_t bytes[PAYMENTS_KEY_SIZE_MAX];
-    struct buffer key;
-    buffer_init_fixed(&key, bytes, sizeof(bytes));
+    struct buffer key = buffer_init_fixed(bytes, sizeof(bytes));
     payments_write_key(&key, COIN_AUX, &script, (uint32_t)height);
     write_bytes(&key, "\0\1", 2);
     write_bytes(&key, test->ids[height].bytes, sizeof(test->ids[height].bytes));

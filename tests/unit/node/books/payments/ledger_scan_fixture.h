@@ -46,9 +46,8 @@ static inline struct made_block make_solo(struct aux_work work)
     const struct merkle_branch branch = {.count = 0};
     uint8_t header[HEADER_SIZE], bytes[256];
     struct made_block made = {.size = 0};
-    struct buffer coinbases, block;
-    buffer_init_fixed(&coinbases, bytes, sizeof(bytes));
-    buffer_init_fixed(&block, made.bytes, sizeof(made.bytes));
+    struct buffer coinbases = buffer_init_fixed(bytes, sizeof(bytes));
+    struct buffer block = buffer_init_fixed(made.bytes, sizeof(made.bytes));
     work.version = AUX_VERSION_AUXPOW;
     aux_block_make_solo(&work, &payout, &coinbases, header); // stands in for the parent's coinbase
     size_t parent_size = coinbases.size;
@@ -74,8 +73,7 @@ static inline struct made_block block_at(const struct test *test, int64_t height
     if (height >= test->solo_from && height <= test->solo_until)
         return make_solo(work);
     struct made_block made = {.bytes[HEADER_SIZE] = 1};
-    struct buffer coinbase;
-    buffer_init_fixed(&coinbase, made.bytes + HEADER_SIZE + 1, 256);
+    struct buffer coinbase = buffer_init_fixed(made.bytes + HEADER_SIZE + 1, 256);
     if (height == 100 || height == 200)
         aux_block_make(&work, three, 3, &coinbase, made.bytes);
     else

@@ -199,8 +199,7 @@ UNIT_TEST(many_refused_blocks_are_all_read_later, set_up, tear_down)
 static void put_released_backlog(const struct test *test, int64_t height)
 {
     uint8_t bytes[1 + 3 * 8];
-    struct buffer value;
-    buffer_init_fixed(&value, bytes, sizeof(bytes));
+    struct buffer value = buffer_init_fixed(bytes, sizeof(bytes));
     write_u8(&value, 1);
     write_u64(&value, (uint64_t)height);
     write_u64(&value, time_at(test, 0));
@@ -213,8 +212,7 @@ static void put_released_backlog(const struct test *test, int64_t height)
 static void put_released_scan(const struct test *test, int64_t height, int64_t last_read)
 {
     uint8_t bytes[19 + 4 * 256] = {0};
-    struct buffer value;
-    buffer_init_fixed(&value, bytes, sizeof(bytes));
+    struct buffer value = buffer_init_fixed(bytes, sizeof(bytes));
     write_u8(&value, 1);
     write_u64(&value, (uint64_t)height);
     write_u64(&value, time_at(test, last_read));
@@ -230,8 +228,7 @@ static void put_released_gap(const struct test *test, enum gap_cause cause, int6
 {
     struct gaps gaps = {{{cause, time_at(test, since), time_at(test, until)}}, 1};
     uint8_t bytes[64];
-    struct buffer value;
-    buffer_init_fixed(&value, bytes, sizeof(bytes));
+    struct buffer value = buffer_init_fixed(bytes, sizeof(bytes));
     struct codec codec = codec_writer(CODEC_PACKED, &value);
     gaps_fields(&codec, &gaps);
     record_put(test->node.store, RECORD_GAPS, (struct bytes_view){(const uint8_t *)"\1", 1},

@@ -50,9 +50,8 @@ static uint32_t time_paid(struct store *store, uint32_t i)
 static struct bytes_view first_key(uint8_t bytes[100], size_t extra)
 {
     const struct script script = maker_aux_script(0);
-    struct buffer key;
     memset(bytes, 0, 100);
-    buffer_init_fixed(&key, bytes, 100);
+    struct buffer key = buffer_init_fixed(bytes, 100);
     payments_write_key(&key, COIN_AUX, &script, 5);
     return (struct bytes_view){bytes, key.size + 2 + 32 + extra};
 }

@@ -117,7 +117,7 @@ UNIT_TEST(who_was_forgotten_begins_anew)
 
 static void encode(const struct test *test, struct buffer *out)
 {
-    buffer_init(out, 1u << 28);
+    *out = buffer_init(1u << 28);
     struct state_encoder encoder = {.parts_done = 0};
     while (state_encode_next(&test->state, &encoder, out)) {
     }

@@ -36,11 +36,10 @@ static struct naive_credit *read_share(struct naive *naive, const struct sharech
                                        const struct hash256 *id, const struct link_view *link)
 {
     uint8_t bytes[SHARE_SIZE_MAX];
-    struct buffer buffer;
     struct share share;
     struct share_view view;
     struct u256 target;
-    buffer_init_fixed(&buffer, bytes, sizeof(bytes));
+    struct buffer buffer = buffer_init_fixed(bytes, sizeof(bytes));
     assert_true(sharechain_share_bytes(chain, id, &buffer) == FOUND_YES);
     assert_true(share_decode(sharechain_pool(chain), bytes, buffer.size, &share));
     assert_true(sharechain_share(chain, id, &view));
@@ -61,9 +60,8 @@ static struct naive_credit *read_share(struct naive *naive, const struct sharech
 static void read_link(struct naive *naive, const struct sharechain *chain,
                       const struct link_view *link)
 {
-    struct buffer bytes;
     struct body body;
-    buffer_init(&bytes, 1 << 20);
+    struct buffer bytes = buffer_init(1 << 20);
     assert_true(sharechain_body_bytes(chain, &link->id, &bytes) == FOUND_YES);
     assert_true(body_decode(bytes.data, bytes.size, 4000, &body));
     struct naive_credit fees = *read_share(naive, chain, &link->id, link);

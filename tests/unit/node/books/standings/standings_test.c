@@ -323,11 +323,10 @@ static uint32_t since_height(const struct follower *follower)
 UNIT_TEST(state_of_an_earlier_release_is_read_and_then_replaced)
 {
     struct two_followers pair;
-    struct buffer bytes;
     struct state_encoder encoder = {.parts_done = 0};
     pair_open(&pair, 22);
     grow_old(&pair);
-    buffer_init(&bytes, 1 << 24);
+    struct buffer bytes = buffer_init(1 << 24);
     while (state_encode_next(standings_state(pair.b.standings), &encoder, &bytes)) {
     }
     store_put(pair.b.port.store, STORE_META, "standings3", 10, bytes.data, bytes.size);

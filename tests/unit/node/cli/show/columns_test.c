@@ -46,8 +46,7 @@ static void assert_table(const char *list, size_t width, const char *wanted)
     struct json *json = parse(list);
     struct show_rows rows = {.list = json_root(json), .now = 1000, .coin = "BTC"};
     struct text_table *table = show_list_table(&fan_schema, fan_layout, &rows);
-    struct buffer text;
-    buffer_init(&text, 1000);
+    struct buffer text = buffer_init(1000);
     text_table_write(table, &(struct text_table_look){.width = width}, &text);
     assert_written(&text, wanted);
     text_table_free(table);
@@ -95,8 +94,7 @@ UNIT_TEST(member_with_a_head_gets_a_line_unless_it_is_skipped)
 {
     struct json *json = parse("{\"now\":1000,\"doors\":2,\"fan\":{\"name\":\"left\",\"speed\":900,"
                               "\"secret\":7,\"seen_at\":955}}");
-    struct buffer text;
-    buffer_init(&text, 1000);
+    struct buffer text = buffer_init(1000);
     show_fields(&room_schema, json_root(json), "door name", &(struct show_out){.text = &text});
     assert_written(&text, "rpm          900\n"
                           "seen         45 s ago\n"

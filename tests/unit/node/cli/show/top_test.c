@@ -36,8 +36,7 @@ static enum top_action type(struct top *top, const char *keys)
 static const char *drawn(struct top *top)
 {
     static char text[65536];
-    struct buffer out;
-    buffer_init(&out, sizeof(text));
+    struct buffer out = buffer_init(sizeof(text));
     top_draw(top, &out);
     assert_false(out.failed);
     memcpy(text, out.data != NULL ? (const char *)out.data : "", out.size);

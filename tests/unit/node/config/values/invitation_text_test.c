@@ -76,13 +76,12 @@ UNIT_TEST(random_invitation_survives_the_mail_and_no_typing_error)
     for (uint64_t seed = 0; seed < (rounds == NULL ? 2000 : strtoull(rounds, NULL, 10)); seed++) {
         struct random random;
         struct invitation sent, received;
-        struct buffer mail;
         char text[INVITATION_TEXT_SIZE], bytes[TEXT_SIZE];
         struct error error = {0};
         random_init(&random, seed, 0);
         make_invitation(&random, &sent);
         assert_true(invitation_encode(&sent, text));
-        buffer_init_fixed(&mail, bytes, sizeof(bytes));
+        struct buffer mail = buffer_init_fixed(bytes, sizeof(bytes));
         write_mailed(&random, text, &mail);
         struct text_span span = {bytes, mail.size};
         if (invitation_text_read(span, &received, &error) != INVITATION_OK ||

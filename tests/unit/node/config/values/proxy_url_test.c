@@ -56,13 +56,12 @@ UNIT_TEST(password_is_saved_but_not_shown, set_up, tear_down)
 {
     struct fixture *fixture = *state;
     char shown[64] = "", saved[64] = "";
-    struct buffer out;
     assert_true(READ(fixture, REQUIRED, "--proxy", "ana:hidden@tor:9050"));
     assert_non_null(strstr(fixture->config.warnings.items[0].text, "flags are visible"));
-    buffer_init_fixed(&out, shown, sizeof(shown));
+    struct buffer out = buffer_init_fixed(shown, sizeof(shown));
     config_row_write(config_row_find("proxy"), &fixture->config, &out);
     assert_string_equal(shown, "socks5://***@tor:9050");
-    buffer_init_fixed(&out, saved, sizeof(saved));
+    out = buffer_init_fixed(saved, sizeof(saved));
     config_row_write_whole(config_row_find("proxy"), &fixture->config, &out);
     assert_string_equal(saved, "socks5://ana:hidden@tor:9050");
 }

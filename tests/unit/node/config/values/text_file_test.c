@@ -8,9 +8,8 @@
 // line: that of the fault; NULL if there is none.
 static void assert_decoded(const char *bytes, size_t size, const char *text, const char *line)
 {
-    struct buffer out;
     struct error wrong;
-    buffer_init(&out, 1000);
+    struct buffer out = buffer_init(1000);
     assert_int_equal(text_file_decode(bytes, size, &out, &wrong), line == NULL);
     write_u8(&out, '\0');
     assert_int_equal(out.size, strlen(text) + 1);
@@ -60,8 +59,7 @@ UNIT_TEST(damaged_utf16_is_refused_at_its_line)
 UNIT_TEST(text_is_never_cut_to_fit)
 {
     char small[3];
-    struct buffer out;
     struct error wrong;
-    buffer_init_fixed(&out, small, sizeof(small));
+    struct buffer out = buffer_init_fixed(small, sizeof(small));
     assert_false(text_file_decode(BYTES("x=12"), &out, &wrong));
 }

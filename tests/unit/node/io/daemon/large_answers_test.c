@@ -13,7 +13,7 @@ static void begin(struct harness *harness, struct buffer *body, const char *meth
                   const char *head, const char *tail)
 {
     harness_init(harness, 1);
-    buffer_init(body, SIZE_MAX);
+    *body = buffer_init(SIZE_MAX);
     write_text(body, head);
     assert_true(buffer_reserve(body, SIEVE_REPLY_SIZE + strlen(tail) + 1));
     memset(body->data + body->size, '0', SIEVE_REPLY_SIZE);

@@ -11,8 +11,7 @@
 static void assert_conf(const struct chain_params *chain, const char *proxy, const char *wanted)
 {
     char text[300] = "";
-    struct buffer out;
-    buffer_init_fixed(&out, text, sizeof(text) - 1);
+    struct buffer out = buffer_init_fixed(text, sizeof(text) - 1);
     own_login_write_conf(&(struct own_login){"A"}, chain, proxy, &out);
     assert_string_equal(text, wanted);
 }

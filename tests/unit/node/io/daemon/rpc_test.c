@@ -5,9 +5,8 @@
 
 UNIT_TEST(call_is_written_in_the_first_form)
 {
-    struct buffer out;
     struct json_writer writer;
-    buffer_init(&out, 1000);
+    struct buffer out = buffer_init(1000);
     json_writer_init(&writer, &out);
     rpc_begin_call(&writer, 7, "getblockheader");
     json_write_text(&writer, NULL, "00ff");
@@ -22,9 +21,8 @@ UNIT_TEST(call_is_written_in_the_first_form)
 
 UNIT_TEST(batch_is_an_array_of_calls)
 {
-    struct buffer out;
     struct json_writer writer;
-    buffer_init(&out, 1000);
+    struct buffer out = buffer_init(1000);
     json_writer_init(&writer, &out);
     json_begin_array(&writer, NULL);
     for (uint64_t i = 0; i < 2; i++) {

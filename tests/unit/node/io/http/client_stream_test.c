@@ -82,10 +82,9 @@ static void on_refused(void *context, const struct net_connection *connection,
 
 static void add_tls(struct stream_pair *pair)
 {
-    struct buffer pem;
     tls_server_free(pair->tls);
     tls_identity_unref(pair->identity);
-    buffer_init(&pem, 65536);
+    struct buffer pem = buffer_init(65536);
     assert_true(tls_self_signed_write(NULL, &pem));
     pair->identity = tls_identity_parse(&pem);
     assert_non_null(pair->identity);

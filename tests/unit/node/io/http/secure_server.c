@@ -18,8 +18,7 @@ static void on_request(void *context, const struct http_request *request, struct
 
 static struct tls_identity *make_identity(const char *path)
 {
-    struct buffer pem;
-    buffer_init(&pem, 65536);
+    struct buffer pem = buffer_init(65536);
     assert_true(tls_self_signed_write(NULL, &pem));
     struct tls_identity *identity = tls_identity_parse(&pem);
     assert_non_null(identity);

@@ -491,14 +491,13 @@ UNIT_TEST(clients_that_do_not_read_their_answers_give_way, set_up, tear_down)
 UNIT_TEST(answer_may_come_later_and_the_next_request_waits, set_up, tear_down)
 {
     struct fixture *fixture = *state;
-    struct buffer body;
     int client = dial(fixture);
     say(client, GET("/held") GET("/next"));
     while (fixture->ticket == 0)
         turn(fixture);
     turn(fixture);
     uint64_t ticket = fixture->ticket;
-    buffer_init(&body, 100);
+    struct buffer body = buffer_init(100);
     write_text(&body, "at last");
     struct http_reply reply = {.status = 201, .content_type = "text/plain", .text = &body};
     http_server_answer(fixture->server, ticket, &reply);
@@ -519,7 +518,6 @@ UNIT_TEST(answer_may_come_later_and_the_next_request_waits, set_up, tear_down)
 UNIT_TEST(answer_to_a_client_that_is_gone_is_dropped, set_up, tear_down)
 {
     struct fixture *fixture = *state;
-    struct buffer body;
     int client = dial(fixture);
     say(client, GET("/held"));
     while (fixture->ticket == 0)
@@ -527,7 +525,7 @@ UNIT_TEST(answer_to_a_client_that_is_gone_is_dropped, set_up, tear_down)
     plain_reset(client);
     turn(fixture);
     int next = dial(fixture);
-    buffer_init(&body, 100);
+    struct buffer body = buffer_init(100);
     struct http_reply reply = {.status = 200, .content_type = "text/plain", .text = &body};
     http_server_answer(fixture->server, fixture->ticket, &reply);
     turn(fixture);

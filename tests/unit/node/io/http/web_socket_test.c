@@ -11,7 +11,7 @@ struct fixture {
 static void begin(struct fixture *fixture)
 {
     memset(&fixture->reader, 0, sizeof(fixture->reader));
-    buffer_init(&fixture->out, 1 << 20);
+    fixture->out = buffer_init(1 << 20);
 }
 
 // Returns the close code, or 0 if the connection stays open. Reads the data at once and byte by
@@ -65,8 +65,7 @@ UNIT_TEST(frames_have_the_length_in_its_shortest_form)
                  {65535, 4, {0x81, 126, 0xff, 0xff}},
                  {65536, 10, {0x81, 127, 0, 0, 0, 0, 0, 1, 0, 0}}};
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
-        struct buffer out;
-        buffer_init(&out, 1 << 20);
+        struct buffer out = buffer_init(1 << 20);
         web_socket_write(WEB_SOCKET_TEXT, data, cases[i].size, &out);
         assert_int_equal(out.size, cases[i].head_size + cases[i].size);
         assert_memory_equal(out.data, cases[i].head, cases[i].head_size);
@@ -138,9 +137,8 @@ UNIT_TEST(message_is_framed_for_both_kinds_of_stream)
 {
     static const char event[] = "id: 7\nevent: link\ndata: {\"a\":1}\n\n";
     static const char frame[] = "\x81\x07{\"a\":1}";
-    struct buffer out;
     struct http_message *message = http_message_new("link", 7, "{\"a\":1}", 7);
-    buffer_init(&out, 1 << 20);
+    struct buffer out = buffer_init(1 << 20);
     http_message_write_event(message, &out);
     assert_int_equal(out.size, sizeof(event) - 1);
     assert_memory_equal(out.data, event, sizeof(event) - 1);

@@ -27,7 +27,7 @@ UNIT_TEST(message_arrives_with_its_files)
     assert_string_equal(received.text, "files");
     assert_int_equal(received.files_count, NET_FILES_MAX);
     for (size_t i = 0; i < NET_FILES_MAX; i++) {
-        buffer_init(&read, 100);
+        read = buffer_init(100);
         assert_int_equal(fcntl(received.files[i], F_GETFD), FD_CLOEXEC);
         assert_true(net_memory_read(received.files[i], &read));
         assert_memory_equal(read.data, content, sizeof(content));

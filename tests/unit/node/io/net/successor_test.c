@@ -83,7 +83,6 @@ UNIT_TEST(successor_gets_no_other_files_and_blocks_nothing)
     skip(); // the kernel cannot start this program
 #endif
     char number[16];
-    struct buffer errors;
     struct net_message message;
     struct net_successor successor;
     struct timeval limit;
@@ -101,7 +100,7 @@ UNIT_TEST(successor_gets_no_other_files_and_blocks_nothing)
     setsockopt(successor.socket, SOL_SOCKET, SO_SNDTIMEO, &limit, sizeof(limit));
     while (net_message_send(successor.socket, &message)) // ends although nothing is received
         continue;
-    buffer_init(&errors, 1 << 16);
+    struct buffer errors = buffer_init(1 << 16);
     net_successor_end(&successor, &errors);
     buffer_clear(&errors);
     close(library);
@@ -114,7 +113,6 @@ UNIT_TEST(successor_under_a_service_manager_is_no_child_and_can_be_ended)
 #ifdef SHOAL_EMULATED
     skip(); // the kernel cannot start this program
 #endif
-    struct buffer errors;
     struct net_message message;
     struct net_successor successor;
     int lock = net_memory_file("", 0);
@@ -125,7 +123,7 @@ UNIT_TEST(successor_under_a_service_manager_is_no_child_and_can_be_ended)
     assert_int_equal(net_message_receive(successor.socket, 60000, &message), NET_MESSAGE_ARRIVED);
     assert_int_equal(waitpid(successor.pid, NULL, WNOHANG), -1);
     int socket = dup(successor.socket); // so that only a signal can end the successor
-    buffer_init(&errors, 1 << 16);
+    struct buffer errors = buffer_init(1 << 16);
     net_successor_end(&successor, &errors);
     assert_int_equal(net_message_receive(socket, 30000, &message), NET_MESSAGE_ENDED);
     buffer_clear(&errors);
@@ -135,14 +133,13 @@ UNIT_TEST(successor_under_a_service_manager_is_no_child_and_can_be_ended)
 
 static size_t size_of_early_errors(void)
 {
-    struct buffer errors;
     struct net_message message;
     struct net_successor successor;
     int lock = net_memory_file("", 0);
     setenv(LIBRARY_FILE, "0", 1);
     assert_true(net_successor_start(&successor, lock, lock));
     assert_int_equal(net_message_receive(successor.socket, 60000, &message), NET_MESSAGE_ARRIVED);
-    buffer_init(&errors, 1 << 16);
+    struct buffer errors = buffer_init(1 << 16);
     net_successor_end(&successor, &errors);
     size_t size = errors.size;
     buffer_clear(&errors);

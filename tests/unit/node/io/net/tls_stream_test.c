@@ -169,11 +169,10 @@ typedef void receive(void *context, struct net_connection *connection, const uin
 
 static struct tls_pair *open_pair(receive *received)
 {
-    struct buffer pem;
     struct tls_pair *pair = calloc(1, sizeof(*pair));
     assert_non_null(pair);
     tcp_pair_init(&pair->tcp, "127.0.0.1:0", 0);
-    buffer_init(&pem, 65536);
+    struct buffer pem = buffer_init(65536);
     assert_true(tls_self_signed_write(NULL, &pem));
     pair->identity = tls_identity_parse(&pem);
     assert_non_null(pair->identity);

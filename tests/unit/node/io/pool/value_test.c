@@ -105,9 +105,8 @@ UNIT_TEST(pool_file_in_utf16_needs_its_mark)
     const struct test_folder folder = test_folder_new();
     struct pool pool = read_value("litecoin");
     char path[TEST_PATH_SIZE], text[8192] = "";
-    struct buffer out;
     struct error error;
-    buffer_init_fixed(&out, text, sizeof(text) - 1);
+    struct buffer out = buffer_init_fixed(text, sizeof(text) - 1);
     pool_write_text(&pool, &out);
     for (enum utf16_form form = 0; form < UTF16_FORMS; form++) {
         assert_true(utf16_write_file(test_folder_file(&folder, "pool", path), text, form));

@@ -28,8 +28,7 @@ struct scene {
 // A transaction with one input and one output, optionally with a witness.
 static void make_tx(struct scene *scene, size_t i, bool has_witness)
 {
-    struct buffer out;
-    buffer_init_fixed(&out, scene->txs[i], sizeof(scene->txs[i]));
+    struct buffer out = buffer_init_fixed(scene->txs[i], sizeof(scene->txs[i]));
     uint8_t outpoint[36] = {(uint8_t)i};
     write_u32(&out, 2);
     if (has_witness)
@@ -71,14 +70,13 @@ static void commitment_of(const struct scene *scene, struct hash256 *commitment)
 static void make_coinbase(struct scene *scene, const struct mint *mint, const struct payee *payee)
 {
     uint8_t plain[512];
-    struct buffer bare, out;
     struct hash256 hash;
-    buffer_init_fixed(&bare, plain, sizeof(plain));
+    struct buffer bare = buffer_init_fixed(plain, sizeof(plain));
     mint_write_prefix(mint, payee, &bare);
     share_info_hash(&scene->share.info, &hash);
     coinbase_write_tail(&hash, scene->share.extranonce, mint->height, &bare);
     assert_false(bare.failed);
-    buffer_init_fixed(&out, scene->txs[0], sizeof(scene->txs[0]));
+    struct buffer out = buffer_init_fixed(scene->txs[0], sizeof(scene->txs[0]));
     write_bytes(&out, plain, 4);
     if (scene->share.has_witness)
         write_bytes(&out, "\x00\x01", 2);
@@ -112,8 +110,7 @@ static void find_header(struct scene *scene, const struct mint *mint)
 
 static void make_block(struct scene *scene)
 {
-    struct buffer out;
-    buffer_init_fixed(&out, scene->block, sizeof(scene->block));
+    struct buffer out = buffer_init_fixed(scene->block, sizeof(scene->block));
     write_bytes(&out, scene->share.header, HEADER_SIZE);
     write_varint(&out, scene->count);
     for (size_t i = 0; i < scene->count; i++)
@@ -145,8 +142,7 @@ static void scene_mine(struct scene *scene, size_t count, bool has_witness)
     make_coinbase(scene, mint, &payee);
     find_header(scene, mint);
     uint8_t bytes[CHAIN_SHARE_MAX];
-    struct buffer out;
-    buffer_init_fixed(&out, bytes, sizeof(bytes));
+    struct buffer out = buffer_init_fixed(bytes, sizeof(bytes));
     share_encode(&scene->share, &out);
     struct share_arrival arrival = {.bytes = bytes, .size = out.size};
     assert_int_equal(sharechain_add_share(scene->node.chain, &arrival), VERDICT_VALID);
@@ -196,9 +192,8 @@ static bool is_block(struct scene *scene)
 static void mark_as_hogex(struct scene *scene, size_t i)
 {
     uint8_t plain[sizeof(scene->txs[i])];
-    struct buffer out;
     memcpy(plain, scene->txs[i], sizeof(plain));
-    buffer_init_fixed(&out, scene->txs[i], sizeof(plain));
+    struct buffer out = buffer_init_fixed(scene->txs[i], sizeof(plain));
     write_bytes(&out, plain, 4);
     write_bytes(&out, "\x00\x08", 2);
     write_bytes(&out, plain + 4, scene->sizes[i] - 8);

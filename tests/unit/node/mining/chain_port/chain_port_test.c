@@ -421,10 +421,9 @@ static enum verdict give_orphan(struct port_node *node, const struct made_share 
 {
     struct share share;
     uint8_t bytes[sizeof(like->bytes)];
-    struct buffer out;
     assert_true(share_decode(sharechain_pool(node->chain), like->bytes, like->size, &share));
     memcpy(share.info.anchor.bytes, &n, sizeof(n));
-    buffer_init_fixed(&out, bytes, sizeof(bytes));
+    struct buffer out = buffer_init_fixed(bytes, sizeof(bytes));
     share_encode(&share, &out);
     struct share_arrival arrival = {.source = source, .bytes = bytes, .size = out.size};
     return node->table.add_share(node->table.context, &arrival, port_now(clock_s));
@@ -525,8 +524,7 @@ UNIT_TEST(proof_refuses_what_does_not_follow)
     struct network_chain *from = &pair.a.table;
     struct network_chain *to = &pair.b.table;
     struct hash256 common;
-    struct buffer out;
-    buffer_init(&out, 1 << 16);
+    struct buffer out = buffer_init(1 << 16);
     assert_int_equal(from->links_after(from->context, &(struct locator){0}, 512, &common, &out),
                      FOUND_YES);
     assert_int_equal(skeletons_count(&out), 3);

@@ -285,13 +285,12 @@ static enum verdict relay(struct scene *scene, const struct made_share *made)
 static void remove_work(const struct scene *scene, struct made_share *made)
 {
     struct share share;
-    struct buffer out;
     assert_true(share_decode(&scene->pool, made->bytes, made->size, &share));
     do {
         share.header[HEADER_SIZE - 1]++;
         header_id(share.header, &made->id);
     } while (made->id.bytes[31] < 0xc0);
-    buffer_init_fixed(&out, made->bytes, sizeof(made->bytes));
+    struct buffer out = buffer_init_fixed(made->bytes, sizeof(made->bytes));
     share_encode(&share, &out);
 }
 

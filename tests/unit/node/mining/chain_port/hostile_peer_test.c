@@ -126,7 +126,6 @@ static void send_what_waits(struct siege *siege)
     for (uint32_t i = 0; i < 400; i++) {
         struct share share;
         uint8_t bytes[SHARE_SIZE_MAX];
-        struct buffer buffer;
         assert_true(
             share_decode(sharechain_pool(siege->node.chain), made.bytes, made.size, &share));
         if (i % 2 == 0) {
@@ -134,7 +133,7 @@ static void send_what_waits(struct siege *siege)
             share.info.time -= 300;
         }
         memcpy(share.extranonce, &i, sizeof i);
-        buffer_init_fixed(&buffer, bytes, sizeof bytes);
+        struct buffer buffer = buffer_init_fixed(bytes, sizeof bytes);
         share_encode(&share, &buffer);
         struct peer_message message = {.type = PEER_SHARE, .share = {bytes, buffer.size}};
         net_attacker_say(siege->attacker, &message);
@@ -146,8 +145,7 @@ static void send_what_waits(struct siege *siege)
 static void begin_message(struct siege *siege, enum transport_lane lane, uint8_t type,
                           const struct buffer *message)
 {
-    struct buffer frame;
-    buffer_init(&frame, 1u << 16);
+    struct buffer frame = buffer_init(1u << 16);
     assert_true(
         transport_send(siege->attacker->transport, lane, type, message->data, message->size));
     for (size_t left = message->size; left > FRAME_PAYLOAD_MAX; left -= FRAME_PAYLOAD_MAX) {
@@ -163,7 +161,6 @@ static void begin_what_never_ends(struct siege *siege)
     static uint8_t bytes[PEER_ANSWER_BYTES_MAX];
     uint8_t share[500] = {1};
     struct buffer message = {.data = bytes, .size = sizeof bytes};
-    struct buffer block;
     const struct peer_message whole = {
         .type = PEER_BLOCK, .share = {share, sizeof share}, .body = {bytes, sizeof bytes}};
     begin_message(siege, TRANSPORT_LANE_BULK, PEER_LINKS, &message);
@@ -171,7 +168,7 @@ static void begin_what_never_ends(struct siege *siege)
     message.size = CHAIN_BODY_MAX;
     begin_message(siege, TRANSPORT_LANE_ANSWER, PEER_LINK, &message);
     note(siege, "a link that is not finished");
-    buffer_init(&block, 1u << 20);
+    struct buffer block = buffer_init(1u << 20);
     peer_message_encode(&whole, &block);
     begin_message(siege, TRANSPORT_LANE_SHARE, PEER_BLOCK, &block);
     buffer_clear(&block);
@@ -181,8 +178,7 @@ static void begin_what_never_ends(struct siege *siege)
 static void write_half_a_frame(struct siege *siege)
 {
     static const uint8_t bytes[FRAME_PAYLOAD_MAX];
-    struct buffer frame;
-    buffer_init(&frame, 1u << 16);
+    struct buffer frame = buffer_init(1u << 16);
     transport_send(siege->attacker->transport, TRANSPORT_LANE_URGENT, UNKNOWN_TYPE, bytes,
                    sizeof bytes);
     transport_pull(siege->attacker->transport, &frame, 1, siege->toynet->now);

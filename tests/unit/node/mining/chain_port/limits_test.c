@@ -121,8 +121,7 @@ static struct chain_proof *prove(struct pair *pair)
     port_link_locator(pair->b.port, 1, ids);
     struct chain_proof *proof = port_proof_new(pair->b.port, &pair->pool.id);
     for (uint32_t height = 1; height <= port_node_height(&pair->a); height++) {
-        struct buffer list;
-        buffer_init(&list, SIZE_MAX);
+        struct buffer list = buffer_init(SIZE_MAX);
         assert_int_equal(sharechain_skeletons_from(pair->a.chain, height, 1, &list), FOUND_YES);
         *recalls_until_late() = 1;
         assert_int_equal(port_proof_step(proof, list.data + 2, list.size - 2, &step),
@@ -226,8 +225,7 @@ static struct chain_proof *prove_from_tip(struct pair *pair, uint32_t oldest)
     port_link_locator(pair->b.port, oldest, ids);
     struct chain_proof *proof = port_proof_new(pair->b.port, &from);
     while (proof->walk.height < port_node_height(&pair->a)) {
-        struct buffer list;
-        buffer_init(&list, SIZE_MAX);
+        struct buffer list = buffer_init(SIZE_MAX);
         assert_int_equal(sharechain_skeletons_from(pair->a.chain, proof->walk.height + 1, 1, &list),
                          FOUND_YES);
         assert_int_equal(port_proof_step(proof, list.data + 2, list.size - 2, &step),

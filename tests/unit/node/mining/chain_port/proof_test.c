@@ -27,8 +27,7 @@ static enum chain_proof_result step(struct chain_proof *proof, struct port_node 
                                     uint32_t height, uint8_t nonce)
 {
     struct chain_proof_state state;
-    struct buffer list;
-    buffer_init(&list, SIZE_MAX);
+    struct buffer list = buffer_init(SIZE_MAX);
     assert_int_equal(sharechain_skeletons_from(from->chain, height, 1, &list), FOUND_YES);
     list.data[2 + HEADER_SIZE] = (uint8_t)(list.data[2 + HEADER_SIZE] + nonce);
     enum chain_proof_result result = port_proof_step(proof, list.data + 2, list.size - 2, &state);
@@ -50,10 +49,9 @@ static struct chain_proof *prove(struct pair *pair, uint32_t last)
 static void copy_links(struct pair *pair, const struct network_chain *to)
 {
     for (uint32_t height = 1; height <= port_node_height(&pair->a); height++) {
-        struct buffer share, body;
         const struct hash256 id = link_of(&pair->a, height).id;
-        buffer_init(&share, SIZE_MAX);
-        buffer_init(&body, SIZE_MAX);
+        struct buffer share = buffer_init(SIZE_MAX);
+        struct buffer body = buffer_init(SIZE_MAX);
         assert_int_equal(sharechain_share_bytes(pair->a.chain, &id, &share), FOUND_YES);
         assert_int_equal(sharechain_body_bytes(pair->a.chain, &id, &body), FOUND_YES);
         const struct share_arrival arrival = {.source = 1,

@@ -147,8 +147,7 @@ static void answer(struct port_sync *sync, const struct request *request)
     struct peer_message message;
     struct serve serve = {0};
     enum peer_message_type type;
-    struct buffer out;
-    buffer_init(&out, TRANSPORT_MESSAGE_MAX);
+    struct buffer out = buffer_init(TRANSPORT_MESSAGE_MAX);
     assert_true(peer_message_decode((uint8_t)request->type, request->bytes->data,
                                     request->bytes->size, &message));
     sync->answering = request->peer - sync->source;

@@ -92,8 +92,7 @@ static uint32_t clock_of(const struct loan *loan)
 static void pass_template(struct loan *loan, enum coin coin, const struct block_template *lent)
 {
     uint8_t bytes[TEMPLATE_ENCODED_SIZE_MAX];
-    struct buffer out;
-    buffer_init_fixed(&out, bytes, sizeof(bytes));
+    struct buffer out = buffer_init_fixed(bytes, sizeof(bytes));
     block_template_encode(lent, &out);
     loan->events.template_arrived(loan->events.context, coin, &lender,
                                   &(struct bytes_view){bytes, out.size});

@@ -77,7 +77,7 @@ static int set_up(void **state)
              test->folder.path);
     assert_true(miners_listen(&node->mining.miners, &error));
     serve_work(node);
-    buffer_init(&test->heard, 4096);
+    test->heard = buffer_init(4096);
     test->limit = test_loop_limit(node->loop, LIMIT_MS);
     *state = test;
     return 0;
@@ -119,8 +119,7 @@ static void say(struct test *test, const char *words)
 // Connects several times and sends far too many lines after `head`.
 static void flood(struct test *test, const char *address, const char *head)
 {
-    struct buffer words;
-    buffer_init(&words, 1 << 20);
+    struct buffer words = buffer_init(1 << 20);
     write_text(&words, head);
     for (size_t i = 0; i < FLOOD; i++)
         write_text(&words, LINE);
@@ -267,10 +266,9 @@ UNIT_TEST(share_is_answered_before_the_logins_of_a_crowd, set_up, tear_down)
 UNIT_TEST(flood_leaves_the_turn_to_others, set_up, tear_down)
 {
     struct crowd crowd;
-    struct buffer lines;
     char answers[1 << 16];
     connect_crowd(&crowd, *state);
-    buffer_init(&lines, 1 << 20);
+    struct buffer lines = buffer_init(1 << 20);
     for (size_t i = 0; i < 1000; i++)
         write_text(&lines, "{\"id\":1,\"method\":\"x\"}\n");
     assert_int_equal(send(crowd.clients[1], lines.data, lines.size, 0), lines.size);

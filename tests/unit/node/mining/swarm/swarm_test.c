@@ -214,8 +214,7 @@ UNIT_TEST(identity_and_mark_are_the_same_after_a_restart, set_up, tear_down)
     assert_memory_equal(&view.identity->id, &id, sizeof(id));
     assert_memory_equal(swarm_node_tag(node->mining.swarm), tag, sizeof(tag));
     uint8_t salt[RECORD_SALT_SIZE], expected[16];
-    struct buffer value;
-    buffer_init_fixed(&value, salt, sizeof(salt));
+    struct buffer value = buffer_init_fixed(salt, sizeof(salt));
     assert_true(raw_get(node->store, STORE_META, "work_salt", 9, &value));
     record_node_tag(&view.identity->sign_key, salt, expected);
     assert_memory_equal(swarm_node_tag(node->mining.swarm), expected, sizeof(expected));
@@ -287,7 +286,7 @@ static struct hash256 grain_with_tag(struct test *test, const uint8_t tag[SHARE_
     sharechain_tip(chain, &link);
     for (uint32_t height = link.height; !is_grain && height > 0; height--) {
         struct body body;
-        buffer_init(&bytes, 1 << 16);
+        bytes = buffer_init(1 << 16);
         assert_true(sharechain_link_at(chain, height, &link));
         assert_true(sharechain_body_bytes(chain, &link.id, &bytes) == FOUND_YES);
         assert_true(body_decode(bytes.data, bytes.size, 4000, &body));
@@ -298,7 +297,7 @@ static struct hash256 grain_with_tag(struct test *test, const uint8_t tag[SHARE_
         buffer_clear(&bytes);
     }
     assert_true(is_grain);
-    buffer_init(&bytes, SHARE_SIZE_MAX);
+    bytes = buffer_init(SHARE_SIZE_MAX);
     assert_true(sharechain_share_bytes(chain, &id, &bytes) == FOUND_YES);
     assert_true(share_decode(&test->fixture.pool, bytes.data, bytes.size, &share));
     memcpy(share.info.node_tag, tag, SHARE_NODE_TAG_SIZE);
@@ -309,8 +308,7 @@ static struct hash256 grain_with_tag(struct test *test, const uint8_t tag[SHARE_
 
 static void tell_own_grain(struct test *test, const uint8_t tag[SHARE_NODE_TAG_SIZE])
 {
-    struct buffer bytes;
-    buffer_init(&bytes, SHARE_SIZE_MAX);
+    struct buffer bytes = buffer_init(SHARE_SIZE_MAX);
     struct new_share news = {.id = grain_with_tag(test, tag, &bytes), .is_own = true};
     struct share share;
     assert_true(share_decode(&test->fixture.pool, bytes.data, bytes.size, &share));
@@ -333,8 +331,7 @@ static bool job_is_of_team(struct test *test)
     struct stratum_commitment commitment;
     struct share_info info;
     struct hash256 hash;
-    struct buffer prefix;
-    buffer_init(&prefix, 4096);
+    struct buffer prefix = buffer_init(4096);
     assert_true(jobs_commitment(&node->mining.work, &request, &commitment, &prefix));
     buffer_clear(&prefix);
     jobs_share_info(&work, &payee, &commitment, &info);

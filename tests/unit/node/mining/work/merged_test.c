@@ -108,8 +108,7 @@ static bool gets_job(struct idle_node *node, const struct payee *payee, struct s
     const struct stratum_job_request request = {
         .owner = &work, .payee = payee, .team = &team, .hashrate = 1};
     struct stratum_commitment commitment;
-    struct buffer own_prefix;
-    buffer_init(&own_prefix, STRATUM_OWN_PREFIX_MAX);
+    struct buffer own_prefix = buffer_init(STRATUM_OWN_PREFIX_MAX);
     bool has_job = jobs_commitment(&node->mining.work, &request, &commitment, &own_prefix);
     if (has_job)
         jobs_share_info(&work, payee, &commitment, info);
@@ -201,7 +200,6 @@ static struct hash256 find_link(struct idle_node *node, uint8_t salt, bool is_bl
 {
     struct node_workbase work;
     struct share_info info;
-    struct buffer bytes;
     struct coinbase_prefix prefix;
     struct stratum_commitment commitment = {.grain_shift = 0};
     struct stratum_share found = {.user = "ana.rig",
@@ -218,7 +216,7 @@ static struct hash256 find_link(struct idle_node *node, uint8_t salt, bool is_bl
     jobs_share_info(&work, &payee_of_both, &commitment, &info);
     share_info_hash(&info, &commitment.share_info_hash);
     mint_grain_target(node->mining.work.mint, 0, &commitment.grain_target);
-    buffer_init(&bytes, coinbase_prefix_size_max(COINBASE_OUTPUTS_MAX));
+    struct buffer bytes = buffer_init(coinbase_prefix_size_max(COINBASE_OUTPUTS_MAX));
     mint_write_prefix(node->mining.work.mint, &payee_of_both, &bytes);
     coinbase_prefix_init(&prefix, bytes.data, bytes.size, false);
     const struct coinbase_end end = {&commitment.share_info_hash, found.extranonce,
@@ -395,8 +393,7 @@ static enum chain_copy check_copy(const struct network_chain *table, const struc
                                   uint8_t count, bool is_hogex)
 {
     uint8_t bytes[256];
-    struct buffer out;
-    buffer_init_fixed(&out, bytes, sizeof(bytes));
+    struct buffer out = buffer_init_fixed(bytes, sizeof(bytes));
     write_u8(&out, count);
     for (uint8_t i = 1; i <= count; i++)
         write_tx(i < 2 ? i : 2, is_hogex, &out);
@@ -412,8 +409,7 @@ UNIT_TEST(altered_block_with_the_same_merkle_branch_is_refused, set_up, node_fix
     struct hash256 txids[2];
     for (uint8_t i = 0; i < 2; i++) {
         uint8_t bytes[64];
-        struct buffer out;
-        buffer_init_fixed(&out, bytes, sizeof(bytes));
+        struct buffer out = buffer_init_fixed(bytes, sizeof(bytes));
         write_tx(i + 1, false, &out);
         sha256d(bytes, out.size, &txids[i]);
     }
@@ -451,10 +447,9 @@ UNIT_TEST(block_of_a_peer_is_made_from_its_share, set_up, node_fixture_tear_down
     assert_int_equal(table.check_block(table.context, &share, &block), CHAIN_COPY_FINAL);
     assert_int_equal(table.check_block(table.context, &share, &longer), CHAIN_COPY_WRONG);
 
-    struct buffer whole;
     const struct aux_txs txs = {.count = 0};
     const struct hash256 pow = {{0}};
-    buffer_init(&whole, 100000);
+    struct buffer whole = buffer_init(100000);
     assert_true(sharechain_aux_block(node->sharechain, &share, &txs, &whole) == FOUND_YES);
     assert_null(aux_block_fault(whole.data, whole.size, &pow));
     struct hash256 id;

@@ -62,7 +62,7 @@ static void job_init(struct solo_job *job, struct idle_node *node, const struct 
                              .payee = payee};
     const struct stratum_job_request request = {
         .owner = &job->work, .payee = payee, .team = &team, .is_solo = true, .hashrate = 1};
-    buffer_init(&job->prefix, STRATUM_OWN_PREFIX_MAX);
+    job->prefix = buffer_init(STRATUM_OWN_PREFIX_MAX);
     assert_true(jobs_commitment(&node->mining.work, &request, &job->commitment, &job->prefix));
     assert_true(job->commitment.is_solo);
     assert_true(u256_is_zero(&job->commitment.grain_target));
@@ -173,9 +173,7 @@ UNIT_TEST(auxiliary_block_pays_the_miner_alone, set_up, node_fixture_tear_down)
     struct node_fixture *fixture = *state;
     struct idle_node *node = &fixture->node;
     struct solo_job job;
-    struct buffer kept;
     uint8_t output[8 + 1 + SCRIPT_SIZE_MAX];
-    struct buffer expected;
     job_init(&job, node, &ana);
     find(node, &job, true);
     buffer_clear(&job.prefix);
@@ -186,14 +184,14 @@ UNIT_TEST(auxiliary_block_pays_the_miner_alone, set_up, node_fixture_tear_down)
     assert_true(script_equal(&block.outputs[0].script, &ana.aux));
     assert_int_equal(record_any(node->store, RECORD_PAIR, RECORD_NO_KEY), FOUND_YES);
 
-    buffer_init(&kept, 100000);
+    struct buffer kept = buffer_init(100000);
     raw_each(node->store, STORE_BLOCKS, NULL, 0, read_kept, &kept);
     const struct hash256 pow = {{0}};
     size_t at = kept.size; // the auxiliary block comes last
     const uint8_t *begin = memmem(kept.data, kept.size, "\x04\x01\x62\x00", 4);
     assert_non_null(begin);
     assert_null(aux_block_fault(begin, (size_t)(kept.data + at - begin), &pow));
-    buffer_init_fixed(&expected, output, sizeof(output));
+    struct buffer expected = buffer_init_fixed(output, sizeof(output));
     write_u64(&expected, AUX_VALUE);
     write_u8(&expected, ana.aux.size);
     write_bytes(&expected, ana.aux.bytes, ana.aux.size);

@@ -243,9 +243,8 @@ static void find_block(struct idle_node *node, uint64_t salt)
     struct made_share made;
     struct share share;
     const struct payee payee = {.payout = spec.script};
-    struct buffer bytes;
     struct coinbase_prefix prefix;
-    buffer_init(&bytes, coinbase_prefix_size_max(COINBASE_OUTPUTS_MAX));
+    struct buffer bytes = buffer_init(coinbase_prefix_size_max(COINBASE_OUTPUTS_MAX));
     mint_write_prefix(node->mining.work.mint, &payee, &bytes);
     coinbase_prefix_init(&prefix, bytes.data, bytes.size, false);
     assert_true(maker_share_of(node->mining.work.mint, &spec, &made));
@@ -341,8 +340,7 @@ static uint8_t grain_shift(struct idle_node *node, double difficulty_min, double
                                                 .hashrate = 1e-3,
                                                 .difficulty_min = difficulty_min};
     struct stratum_commitment commitment;
-    struct buffer own_prefix;
-    buffer_init(&own_prefix, STRATUM_OWN_PREFIX_MAX);
+    struct buffer own_prefix = buffer_init(STRATUM_OWN_PREFIX_MAX);
     assert_true(jobs_commitment(&node->mining.work, &request, &commitment, &own_prefix));
     buffer_clear(&own_prefix);
     const struct pow_algorithm *algorithm = pow_algorithm(node->pool->chain->pow);

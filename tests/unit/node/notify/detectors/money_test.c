@@ -47,8 +47,7 @@ static void pass(struct fixture *fixture, int64_t ms)
 // Without the record of the marks, as in an upgrade from a release that has none.
 static void restart(struct fixture *fixture)
 {
-    struct buffer saved;
-    buffer_init(&saved, 10000);
+    struct buffer saved = buffer_init(10000);
     struct codec codec = codec_writer(CODEC_PACKED, &saved);
     detector_money_save(fixture->detector, &codec);
     detector_money_free(fixture->detector);
@@ -322,8 +321,7 @@ UNIT_TEST(address_without_workers_has_a_summary_only_after_a_payment, set_up, te
 static size_t saved_size(struct fixture *fixture)
 {
     uint8_t bytes[1000];
-    struct buffer saved;
-    buffer_init_fixed(&saved, bytes, sizeof(bytes));
+    struct buffer saved = buffer_init_fixed(bytes, sizeof(bytes));
     struct codec codec = codec_writer(CODEC_PACKED, &saved);
     detector_money_save(fixture->detector, &codec);
     return saved.size;

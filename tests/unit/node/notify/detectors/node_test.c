@@ -21,8 +21,7 @@ static void pass_with(struct farm *farm, struct detector_node *detector,
 
 static void restart(struct farm *farm, struct detector_node *detector)
 {
-    struct buffer saved;
-    buffer_init(&saved, 10000);
+    struct buffer saved = buffer_init(10000);
     struct codec codec = codec_writer(CODEC_PACKED, &saved);
     detector_node_save(detector, &codec);
     *detector = (struct detector_node){.happened = farm_happened, .context = farm};

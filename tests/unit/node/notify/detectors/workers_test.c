@@ -41,8 +41,7 @@ static void pass(struct fixture *fixture, int64_t ms)
 // The node ends and starts again.
 static void restart(struct fixture *fixture, int64_t down_ms)
 {
-    struct buffer saved;
-    buffer_init(&saved, 1 << 20);
+    struct buffer saved = buffer_init(1 << 20);
     struct codec codec = codec_writer(CODEC_PACKED, &saved);
     detector_workers_save(fixture->detector, &codec);
     detector_workers_free(fixture->detector);
@@ -480,8 +479,7 @@ UNIT_TEST(device_of_a_worker_without_trouble_survives_a_restart, set_up, tear_do
 
 static struct buffer save(struct fixture *fixture)
 {
-    struct buffer saved;
-    buffer_init(&saved, SIZE_MAX);
+    struct buffer saved = buffer_init(SIZE_MAX);
     struct codec codec = codec_writer(CODEC_PACKED, &saved);
     detector_workers_save(fixture->detector, &codec);
     return saved;
@@ -536,8 +534,7 @@ UNIT_TEST(trouble_of_a_later_version_is_ignored, set_up, tear_down)
 static void load_absent(struct fixture *fixture, uint32_t first, uint32_t count)
 {
     struct wall_time time = {0};
-    struct buffer saved;
-    buffer_init(&saved, SIZE_MAX);
+    struct buffer saved = buffer_init(SIZE_MAX);
     struct codec codec = codec_writer(CODEC_PACKED, &saved);
     codec_wall(&codec, "began_at", &time);
     for (uint32_t i = first; i < first + count; i++) {

@@ -49,7 +49,7 @@ static void format(const char *to, const struct notify_message *message, int64_t
                                      .pool = "mine",
                                      .number = 7,
                                      .now = {{1}, {message->at.ms + late_ms}}};
-    buffer_init(out, 32768);
+    *out = buffer_init(32768);
     format_message(&options, message, out);
     assert_false(out->failed);
 }
@@ -126,7 +126,7 @@ UNIT_TEST(long_messages_are_cut_between_characters, set_up, tear_down)
 // The entities of a Telegram message, as "OFFSET+LENGTH ".
 static void write_entities(struct json_value root, struct buffer *out)
 {
-    buffer_init(out, 2000);
+    *out = buffer_init(2000);
     for (struct json_value v = json_first(json_get(root, "entities")); json_exists(v);
          v = json_next(v)) {
         int64_t offset = -1, length = -1;
@@ -329,8 +329,7 @@ static const struct {
 UNIT_TEST(answers_are_understood)
 {
     for (size_t i = 0; i < sizeof(answers) / sizeof(answers[0]); i++) {
-        struct buffer body;
-        buffer_init(&body, 1000);
+        struct buffer body = buffer_init(1000);
         write_text(&body, answers[i].body);
         const struct http_answer http = {.status = answers[i].status, .body = &body};
         struct outbox_answer answer = answer_of_http(answers[i].kind, &http);

@@ -437,8 +437,7 @@ UNIT_TEST(only_whole_records_of_known_versions_are_loaded, set_up, tear_down)
                  {0, 8, 19, false}, {4, 8, 0, false}, {3, 8, 2, false}, {3, 9, 0, false}};
     struct fixture *fixture = *state;
     const uint8_t key[9] = {[7] = 1};
-    struct buffer value;
-    buffer_init(&value, SIZE_MAX);
+    struct buffer value = buffer_init(SIZE_MAX);
     add(fixture, &fixture->queue, "1");
     const struct record_walk walk = {
         .kind = RECORD_NOTIFY_OUTBOX, .visitor = copy_value, .context = &value};

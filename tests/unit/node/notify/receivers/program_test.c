@@ -115,12 +115,11 @@ UNIT_TEST(program_of_a_node_with_a_proxy_is_told_to_use_it, set_up, tear_down)
     struct net_loop *loop = test_loop_new(GUARD_MS);
     struct http_client *client = http_client_new(loop);
     struct receiver receiver = {.kind = RECEIVER_PROGRAM};
-    struct buffer body;
     snprintf(receiver.url, sizeof(receiver.url), "%s", fixture->path);
     install(fixture, "#!/bin/sh\necho \"[$ALL_PROXY]\" >&2; exit 1");
     net_proxy_set(loop, "socks5://ana:a@b@127.0.0.1:1");
     struct sender *sender = sender_new(client, &receiver, on_sent, loop);
-    buffer_init(&body, 1);
+    struct buffer body = buffer_init(1);
     assert_true(sender_start(sender, &body));
     net_loop_run(loop);
     sender_free(sender, GUARD_MS);
@@ -229,8 +228,7 @@ static int run_event(struct fixture *fixture, const char *kind, struct ip device
 {
     struct notify_fact fact = {.payout = maker_script(1), .name = "s9", .device = device};
     struct notify_event event = {.kind = kind, .facts = &fact, .count = 1};
-    struct buffer input;
-    buffer_init(&input, 4096);
+    struct buffer input = buffer_init(4096);
     compose_for_program(&event, farm_pool(), write_input, &input);
     int status = run(fixture, (const char *)input.data, GUARD_MS);
     buffer_clear(&input);
