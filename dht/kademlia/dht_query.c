@@ -33,8 +33,6 @@ static size_t padded_size(const struct query *query, uint64_t token)
 
 static bool send_query(struct dht *dht, const struct query *query, uint64_t token, struct now now)
 {
-    uint8_t message[MESSAGE_SIZE_MAX];
-    uint8_t datagram[DATAGRAM_SIZE_MAX];
     struct pair_key key;
     struct dht_request request = {.method = query->method,
                                   .flags = flags_of(dht, query),
@@ -53,9 +51,9 @@ static bool send_query(struct dht *dht, const struct query *query, uint64_t toke
         dht_renew_own(dht, now);
         request.value = (struct bytes_view){dht->own_bytes, dht->own_size};
     }
-    struct buffer encoded = buffer_init_fixed(message, sizeof message);
+    struct buffer encoded = BUFFER_ON_STACK(MESSAGE_SIZE_MAX);
     dht_request_encode(&request, &encoded);
-    struct buffer out = buffer_init_fixed(datagram, sizeof datagram);
+    struct buffer out = BUFFER_ON_STACK(DATAGRAM_SIZE_MAX);
     struct datagram_sealing sealing = {&key, &dht->env, padded_size(query, token)};
     if (!datagram_seal(&head, &sealing, encoded.data, encoded.size, &out))
         return false;

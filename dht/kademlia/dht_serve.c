@@ -41,10 +41,9 @@ static bool rate_allows(struct dht *dht, const struct ip *address, bool is_unkno
 // hash. Nodes of a private pool do not answer at all.
 static void answer_retry(struct dht *dht, const struct asked *asked)
 {
-    uint8_t bytes[DATAGRAM_RETRY_SIZE];
     if (dht->config.membership->is_private)
         return;
-    struct buffer out = buffer_init_fixed(bytes, sizeof bytes);
+    struct buffer out = BUFFER_ON_STACK(DATAGRAM_RETRY_SIZE);
     datagram_retry(&asked->head->transaction, token_make(&dht->token_keys, &asked->from->address),
                    &out);
     dht->stats.retries_sent++;
@@ -76,16 +75,14 @@ static bool find_key(struct dht *dht, struct asked *asked, struct now now)
 
 static void send_answer(struct dht *dht, const struct asked *asked, struct dht_answer *answer)
 {
-    uint8_t message[MESSAGE_SIZE_MAX];
-    uint8_t datagram[DATAGRAM_SIZE_MAX];
     struct datagram_head head = {.kind = DATAGRAM_ANSWER, .transaction = asked->head->transaction};
     struct datagram_sealing sealing = {&asked->key, &dht->env, 0};
     // Until the address has returned a token, the answer must not be larger than the request.
     size_t room = asked->has_token ? DATAGRAM_SIZE_MAX : asked->size;
     answer->token = token_make(&dht->token_keys, &asked->from->address);
     answer->requester = *asked->from;
-    struct buffer encoded = buffer_init_fixed(message, sizeof message);
-    struct buffer out = buffer_init_fixed(datagram, sizeof datagram);
+    struct buffer encoded = BUFFER_ON_STACK(MESSAGE_SIZE_MAX);
+    struct buffer out = BUFFER_ON_STACK(DATAGRAM_SIZE_MAX);
     if (!dht_answer_encode(answer, room - DATAGRAM_ANSWER_OVERHEAD, &encoded) ||
         !datagram_seal(&head, &sealing, encoded.data, encoded.size, &out))
         return;

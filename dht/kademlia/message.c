@@ -24,8 +24,7 @@ void dht_request_encode(const struct dht_request *request, struct buffer *out)
 static void pack_nodes(msgpack_packer *packer, const struct dht_answer *answer,
                        enum ip_family family)
 {
-    uint8_t bytes[MESSAGE_NODES_MAX * NODE_IPV6_SIZE];
-    struct buffer nodes = buffer_init_fixed(bytes, sizeof bytes);
+    struct buffer nodes = BUFFER_ON_STACK(MESSAGE_NODES_MAX * NODE_IPV6_SIZE);
     for (size_t i = 0; i < answer->nodes_count; i++) {
         const struct hint *hint = &answer->nodes[i];
         if (hint->endpoint.address.family != family)
@@ -41,8 +40,7 @@ static void pack_nodes(msgpack_packer *packer, const struct dht_answer *answer,
 static void encode_answer(const struct dht_answer *answer, struct buffer *out)
 {
     msgpack_packer packer;
-    uint8_t bytes[18];
-    struct buffer requester = buffer_init_fixed(bytes, sizeof bytes);
+    struct buffer requester = BUFFER_ON_STACK(18);
     endpoint_write(&answer->requester, &requester);
     msgpack_packer_init(&packer, out, envelope_append);
     msgpack_pack_array(&packer, 7);

@@ -60,8 +60,7 @@ static void copy_address(const struct credited_days *days, const struct script *
         if (credited.shares == 0)
             continue;
         const struct day_key key = work_key_encode(payout, day);
-        uint8_t bytes[VALUE_SIZE_MAX];
-        struct buffer value = buffer_init_fixed(bytes, sizeof(bytes));
+        struct buffer value = BUFFER_ON_STACK(VALUE_SIZE_MAX);
         struct codec codec = codec_writer(CODEC_PACKED, &value);
         day_fields(&codec, &credited);
         record_put(days->store, RECORD_CREDITED_DAY, day_key_view(&key), buffer_view(&value));

@@ -175,8 +175,7 @@ static bool read_stamp(void *stamp, struct bytes_view key, struct bytes_view val
 bool intake_forget(struct store *store)
 {
     for (;;) {
-        uint8_t bytes[STORE_KEY_SIZE_MAX];
-        struct buffer stamp = buffer_init_fixed(bytes, sizeof(bytes));
+        struct buffer stamp = BUFFER_ON_STACK(STORE_KEY_SIZE_MAX);
         const struct record_walk walk = {
             .kind = RECORD_TAKEN, .count_max = 1, .visitor = read_stamp, .context = &stamp};
         enum found found = record_each(store, &walk);

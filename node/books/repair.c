@@ -67,8 +67,7 @@ static bool read_marks(struct repair *repair)
 
 bool repair_open(struct repair *repair)
 {
-    uint8_t bytes[VALUE_SIZE];
-    struct buffer value = buffer_init_fixed(bytes, sizeof(bytes));
+    struct buffer value = BUFFER_ON_STACK(VALUE_SIZE);
     enum found found = record_get(repair->store, RECORD_REPAIRED, RECORD_NO_KEY, &value);
     struct codec codec = codec_reader(CODEC_PACKED, value.data, value.size);
     repair_fields(&codec, repair);
@@ -79,7 +78,6 @@ bool repair_open(struct repair *repair)
 
 static void renew(struct repair *repair, struct ledger *ledger, struct now now)
 {
-    uint8_t bytes[VALUE_SIZE];
     // A machine without a battery starts in the past after a power cut.
     int64_t now_s = wall_seconds(now.wall), chains_s = ledger_newest_time(ledger);
     int64_t at_s = now_s > chains_s ? now_s : chains_s;
@@ -93,7 +91,7 @@ static void renew(struct repair *repair, struct ledger *ledger, struct now now)
                            (repair->has_lost_own && repair_is_recent(repair, now));
     repair->at_s = at_s;
     repair->shown_until = mono_after(now.mono, 1000 * SHOWN_S);
-    struct buffer value = buffer_init_fixed(bytes, sizeof(bytes));
+    struct buffer value = BUFFER_ON_STACK(VALUE_SIZE);
     struct codec codec = codec_writer(CODEC_PACKED, &value);
     repair_fields(&codec, repair);
     record_put(repair->store, RECORD_REPAIRED, RECORD_NO_KEY, buffer_view(&value));

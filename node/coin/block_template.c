@@ -36,8 +36,7 @@ const char *template_result_text(enum template_result result)
 
 static size_t varint_size(uint64_t value)
 {
-    uint8_t bytes[9];
-    struct buffer out = buffer_init_fixed(bytes, sizeof bytes);
+    struct buffer out = BUFFER_ON_STACK(9);
     write_varint(&out, value);
     return out.size;
 }

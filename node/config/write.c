@@ -137,9 +137,7 @@ void config_row_write_help(const struct config_row *row, struct buffer *out)
 
 bool config_row_is_empty(const struct config_row *row, const struct config *config)
 {
-    uint8_t bytes[2];
-    struct buffer text =
-        buffer_init_fixed(bytes, sizeof(bytes)); // too small for a value: any text makes it fail
+    struct buffer text = BUFFER_ON_STACK(2); // too small for a value: any text makes it fail
     config_row_write(row, config, &text);
     return text.size == 0 && !text.failed;
 }

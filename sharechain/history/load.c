@@ -216,9 +216,8 @@ static bool body_complete(struct sharechain *chain, const struct entry *entry)
 static bool links_complete(struct sharechain *chain)
 {
     for (size_t i = 0; i < chain->links_count; i++) {
-        uint8_t bytes[SKELETON_SIZE_MAX];
         const struct entry *entry = chain->links[i]->entry;
-        struct buffer skeleton = buffer_init_fixed(bytes, sizeof(bytes));
+        struct buffer skeleton = BUFFER_ON_STACK(SKELETON_SIZE_MAX);
         // Both store a skeleton that they have to build.
         enum found found = link_is_ancestor(entry->link, chain->best)
                                ? skeleton_at(chain, entry->link->height, &skeleton)

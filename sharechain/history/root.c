@@ -33,8 +33,7 @@ static void write_root(const struct sharechain *chain, struct buffer *out)
 
 void root_save(struct sharechain *chain)
 {
-    uint8_t bytes[ROOT_SIZE_MAX];
-    struct buffer buffer = buffer_init_fixed(bytes, sizeof(bytes));
+    struct buffer buffer = BUFFER_ON_STACK(ROOT_SIZE_MAX);
     write_root(chain, &buffer);
     chain->sequence = record_put(chain->store, RECORD_ROOT, RECORD_NO_KEY, buffer_view(&buffer));
 }
@@ -167,8 +166,7 @@ static enum found restore_root(struct sharechain *chain, struct reader *reader)
 
 enum found root_load(struct sharechain *chain)
 {
-    uint8_t bytes[ROOT_SIZE_MAX];
-    struct buffer value = buffer_init_fixed(bytes, sizeof(bytes));
+    struct buffer value = BUFFER_ON_STACK(ROOT_SIZE_MAX);
     enum found found = record_get(chain->store, RECORD_ROOT, RECORD_NO_KEY, &value);
     if (found != FOUND_YES) // without the record, the chain starts at link 0
         return found == FOUND_NO ? FOUND_YES : FOUND_LATER;
@@ -179,12 +177,11 @@ enum found root_load(struct sharechain *chain)
 void root_save_other(struct sharechain *own)
 {
     const struct chain_home *home = own->home;
-    uint8_t bytes[OTHER_SIZE_MAX];
     if (home->other == NULL) {
         own->sequence = record_remove(own->store, RECORD_OTHER_CHAIN, RECORD_NO_KEY);
         return;
     }
-    struct buffer buffer = buffer_init_fixed(bytes, sizeof(bytes));
+    struct buffer buffer = BUFFER_ON_STACK(OTHER_SIZE_MAX);
     write_bytes(&buffer, link_id(home->other, home->other->root)->bytes, 32);
     write_u32(&buffer, home->other->trust.trusted_to);
     write_bytes(&buffer, home->common.bytes, 32);
@@ -210,9 +207,8 @@ static enum found has_its_skeletons(const struct sharechain *other, const struct
 enum found root_load_other(struct sharechain *own, struct sharechain **result)
 {
     struct chain_home *home = own->home;
-    uint8_t bytes[OTHER_SIZE_MAX];
     struct hash256 root, common;
-    struct buffer value = buffer_init_fixed(bytes, sizeof(bytes));
+    struct buffer value = BUFFER_ON_STACK(OTHER_SIZE_MAX);
     *result = NULL;
     enum found found = record_get(own->store, RECORD_OTHER_CHAIN, RECORD_NO_KEY, &value);
     if (found != FOUND_YES)

@@ -399,8 +399,7 @@ bool pool_finish(struct pool *pool, struct pool_error *error)
     }
     if (!check_chain(pool, error) || !check_aux_chain(pool, error))
         return false;
-    uint8_t bytes[256];
-    struct buffer canonical = buffer_init_fixed(bytes, sizeof(bytes));
+    struct buffer canonical = BUFFER_ON_STACK(256);
     pool_write_canonical(pool, &canonical);
     sha256_tagged("shoal/pool", canonical.data, canonical.size, &pool->id);
     return true;

@@ -122,8 +122,7 @@ void share_info_encode(const struct share_info *info, struct buffer *out)
 
 void share_info_hash(const struct share_info *info, struct hash256 *hash)
 {
-    uint8_t bytes[SHARE_SIZE_MAX];
-    struct buffer out = buffer_init_fixed(bytes, sizeof(bytes));
+    struct buffer out = BUFFER_ON_STACK(SHARE_SIZE_MAX);
     if (info->version >= 3)
         write_bytes(&out, info->pool_id.bytes, sizeof(info->pool_id.bytes));
     share_info_encode(info, &out);

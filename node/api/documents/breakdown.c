@@ -274,9 +274,8 @@ static void put_evidence(const struct document_sources *sources, struct document
 {
     struct breakdown_request *request = begin_request(sources, call);
     const struct breakdown *whole = make_whole(sources, call, request);
-    uint8_t bytes[SHARE_SIZE_MAX];
     struct share_view view;
-    struct buffer share = buffer_init_fixed(bytes, sizeof(bytes));
+    struct buffer share = BUFFER_ON_STACK(SHARE_SIZE_MAX);
     if (whole == NULL || !sharechain_share(sources->sharechain, &whole->share, &view) ||
         !document_found(call, sharechain_share_bytes(sources->sharechain, &whole->share, &share))) {
         refuse(sources, call, request);

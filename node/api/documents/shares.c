@@ -328,8 +328,7 @@ static void put_share(const struct document_sources *sources, struct document_ca
     page.is_block = target_bits_are_met(&page.pow, page.header.bits);
     page.difficulty = target_to_difficulty(&reached, pow_algorithm(sources->pool->chain->pow));
 
-    uint8_t bytes[SHARE_SIZE_MAX];
-    struct buffer raw = buffer_init_fixed(bytes, sizeof(bytes));
+    struct buffer raw = BUFFER_ON_STACK(SHARE_SIZE_MAX);
     if (document_found(call, sharechain_share_bytes(sources->sharechain, &id, &raw)))
         page.raw = (struct column_bytes){raw.data, raw.size};
     SINK_PUT(sink, &page);

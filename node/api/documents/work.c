@@ -27,8 +27,7 @@ struct work_cursor {
 
 static void write_cursor(const struct work_cursor *cursor, char out[CURSOR_TEXT_SIZE])
 {
-    uint8_t bytes[CURSOR_SIZE_MAX];
-    struct buffer fields = buffer_init_fixed(bytes, sizeof(bytes));
+    struct buffer fields = BUFFER_ON_STACK(CURSOR_SIZE_MAX);
     write_u32_be(&fields, (uint32_t)cursor->key.day);
     write_u8(&fields, cursor->key.payout.size);
     write_bytes(&fields, cursor->key.payout.bytes, cursor->key.payout.size);

@@ -236,9 +236,8 @@ uint64_t api_events_last_number(const struct api_events *events)
 // continues from its own number.
 static struct http_message *missed_new(uint64_t number, const char *cause, struct now now)
 {
-    char bytes[128];
     struct json_writer writer;
-    struct buffer text = buffer_init_fixed(bytes, sizeof(bytes));
+    struct buffer text = BUFFER_ON_STACK(128);
     json_writer_init(&writer, &text);
     begin_event(&writer, API_EVENT_MISSED,
                 &(struct event_head){.number = number, .at_ms = now.wall.ms});

@@ -211,10 +211,9 @@ void miner_book_keep_group(const struct miner_book *book, struct payout_group *g
                            struct now now)
 {
     struct tally_shape shape;
-    uint8_t bytes[RECORD_SIZE_MAX];
     work_days_log_address(book->days, group->address);
     group->mark = work_log_mark(&book->days->log);
-    struct buffer out = buffer_init_fixed(bytes, sizeof(bytes));
+    struct buffer out = BUFFER_ON_STACK(RECORD_SIZE_MAX);
     struct codec codec = codec_writer(CODEC_PACKED, &out);
     head_fields(&codec, ADDRESS_VERSION, &shape);
     address_fields(&codec, group, shape, NULL, now);
@@ -228,11 +227,10 @@ void miner_book_keep_worker(const struct miner_book *book, struct worker *worker
 {
     const struct stored_key key = stored_key_of(&worker->group->payout, worker->entry->name);
     struct tally_shape shape;
-    uint8_t bytes[RECORD_SIZE_MAX];
     struct worker_facts facts = *worker->facts;
     work_days_log(book->days, worker->entry);
     uint64_t mark = work_log_mark(&book->days->log);
-    struct buffer out = buffer_init_fixed(bytes, sizeof(bytes));
+    struct buffer out = BUFFER_ON_STACK(RECORD_SIZE_MAX);
     struct codec codec = codec_writer(CODEC_PACKED, &out);
     head_fields(&codec, FIGURES_VERSION, &shape);
     worker_fields(&codec, worker, &facts, shape, now);

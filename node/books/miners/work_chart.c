@@ -71,8 +71,7 @@ static void decode_quarter(struct bytes_view value, struct chart_quarter *quarte
 
 static void put_quarter(struct store *store, struct bytes_view key, struct chart_quarter *quarter)
 {
-    uint8_t bytes[VALUE_SIZE];
-    struct buffer value = buffer_init_fixed(bytes, sizeof(bytes));
+    struct buffer value = BUFFER_ON_STACK(VALUE_SIZE);
     struct codec codec = codec_writer(CODEC_PACKED, &value);
     codec_version(&codec, VERSION);
     for (size_t i = 0; i < QUARTER_STEPS; i++) {
@@ -86,10 +85,9 @@ static void put_quarter(struct store *store, struct bytes_view key, struct chart
 static bool read_quarter(struct store *store, struct bytes_view key, const struct steps *list,
                          int64_t number, struct chart_quarter *quarter)
 {
-    uint8_t bytes[VALUE_SIZE];
     memset(quarter, 0, sizeof(*quarter));
     steps_read(list, number * QUARTER_STEPS, quarter->steps, QUARTER_STEPS);
-    struct buffer value = buffer_init_fixed(bytes, sizeof(bytes));
+    struct buffer value = BUFFER_ON_STACK(VALUE_SIZE);
     enum found found = record_get(store, RECORD_WORKER_CHART, key, &value);
     if (found == FOUND_YES)
         decode_quarter(buffer_view(&value), quarter);

@@ -213,11 +213,10 @@ bool work_log_is_included(struct work_log *log, uint64_t mark)
 
 void work_log_put_open_period(struct work_log *log, uint32_t period)
 {
-    uint8_t bytes[sizeof(period)];
     if (period == log->open_period)
         return;
     log->open_period = period;
-    struct buffer value = buffer_init_fixed(bytes, sizeof(bytes));
+    struct buffer value = BUFFER_ON_STACK(sizeof(period));
     write_u32(&value, period);
     record_put(log->store, RECORD_WORK_LOG, RECORD_NO_KEY, buffer_view(&value));
 }

@@ -6,8 +6,7 @@
 
 enum found work_restored_find(struct store *store, struct work_restore *restore)
 {
-    uint8_t bytes[sizeof(uint64_t) + sizeof(uint32_t)];
-    struct buffer value = buffer_init_fixed(bytes, sizeof(bytes));
+    struct buffer value = BUFFER_ON_STACK(sizeof(uint64_t) + sizeof(uint32_t));
     enum found found = record_get(store, RECORD_WORK_RESTORED, RECORD_NO_KEY, &value);
     struct reader reader = reader_init(value.data, value.size);
     restore->at_ms = (int64_t)read_u64(&reader);
@@ -83,7 +82,6 @@ static bool copy_days(struct store *store, struct work_days *days, int64_t first
 
 bool work_restored_renew(struct store *store, struct work_days *days, struct now now)
 {
-    uint8_t bytes[sizeof(uint64_t) + sizeof(uint32_t)];
     int64_t first_day;
     enum found restored = record_any(store, RECORD_RESTORED, RECORD_NO_KEY);
     if (restored != FOUND_YES)
@@ -91,7 +89,7 @@ bool work_restored_renew(struct store *store, struct work_days *days, struct now
     if (!remove_copy(store) || !find_first_day(days, &first_day) ||
         !copy_days(store, days, first_day))
         return false;
-    struct buffer value = buffer_init_fixed(bytes, sizeof(bytes));
+    struct buffer value = BUFFER_ON_STACK(sizeof(uint64_t) + sizeof(uint32_t));
     write_u64(&value, (uint64_t)now.wall.ms);
     write_u32(&value, (uint32_t)first_day);
     record_put(store, RECORD_WORK_RESTORED, RECORD_NO_KEY, buffer_view(&value));

@@ -47,8 +47,7 @@ static void record_fields(struct codec *codec, struct gaps_record *record)
 
 static void put_record(struct store *store, struct gaps_record *record)
 {
-    uint8_t bytes[VALUE_SIZE_MAX];
-    struct buffer value = buffer_init_fixed(bytes, sizeof(bytes));
+    struct buffer value = BUFFER_ON_STACK(VALUE_SIZE_MAX);
     struct codec codec = codec_writer(CODEC_PACKED, &value);
     record_fields(&codec, record);
     for (size_t i = 0; i < COPIES; i++)
@@ -107,10 +106,9 @@ static void doubt(struct gaps_record *record, enum gap_cause cause)
 // wins. False if a read is pending.
 static bool put_if_later(struct store *store, struct gaps_record *record, enum gap_cause lack)
 {
-    uint8_t bytes[VALUE_SIZE_MAX];
     struct gaps_record known = {.as_of_s = 0};
     doubt(record, lack);
-    struct buffer value = buffer_init_fixed(bytes, sizeof(bytes));
+    struct buffer value = BUFFER_ON_STACK(VALUE_SIZE_MAX);
     enum found found =
         record_get(store, RECORD_EARLIER_GAPS, (struct bytes_view){record->key, KEY_SIZE}, &value);
     if (found == FOUND_LATER)

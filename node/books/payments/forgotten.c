@@ -5,8 +5,7 @@
 
 void forgotten_add(struct store *store, int64_t since_s, int64_t until_s)
 {
-    uint8_t bytes[2 * sizeof(uint32_t)];
-    struct buffer key = buffer_init_fixed(bytes, sizeof(bytes));
+    struct buffer key = BUFFER_ON_STACK(2 * sizeof(uint32_t));
     write_u32_be(&key, (uint32_t)since_s);
     write_u32_be(&key, (uint32_t)until_s);
     record_put(store, RECORD_FORGOTTEN, buffer_view(&key), RECORD_NO_KEY);

@@ -166,11 +166,10 @@ static bool merge_find(void *context, struct bytes_view earlier_key, struct byte
     struct coin_merge *coin = context;
     const struct merge_place place = finds_of(coin->coin.to);
     struct ledger_block find, own;
-    uint8_t bytes[BLOCK_KEY_SIZE];
     (void)earlier_key;
     if (!decode_find(coin, value, &find))
         return true;
-    struct buffer key = buffer_init_fixed(bytes, sizeof(bytes));
+    struct buffer key = BUFFER_ON_STACK(BLOCK_KEY_SIZE);
     write_find_key(coin, &find, &key);
     bool is_known =
         pool_merge_get(coin->merge, place, buffer_view(&key), &coin->value) == FOUND_YES &&

@@ -280,8 +280,7 @@ static void progress_fields(struct codec *codec, struct coin_book *book, enum pr
 static void put_progress(struct ledger *ledger, struct coin_book *book, enum progress_part part)
 {
     const struct record_key key = progress_key(book, part);
-    uint8_t bytes[PROGRESS_SIZE_MAX];
-    struct buffer value = buffer_init_fixed(bytes, sizeof(bytes));
+    struct buffer value = BUFFER_ON_STACK(PROGRESS_SIZE_MAX);
     struct codec codec = codec_writer(CODEC_PACKED, &value);
     progress_fields(&codec, book, part);
     record_put(ledger->store, progress_kinds[part], name_of(&key), buffer_view(&value));
@@ -391,8 +390,7 @@ static bool load_loss(void *context, struct bytes_view key, struct bytes_view va
 static bool load_part(struct store *store, struct coin_book *book, enum progress_part part)
 {
     const struct record_key key = progress_key(book, part);
-    uint8_t bytes[PROGRESS_SIZE_MAX];
-    struct buffer value = buffer_init_fixed(bytes, sizeof(bytes));
+    struct buffer value = BUFFER_ON_STACK(PROGRESS_SIZE_MAX);
     enum found found = record_get(store, progress_kinds[part], name_of(&key), &value);
     if (found != FOUND_YES)
         return found == FOUND_NO;

@@ -317,8 +317,7 @@ bool payment_walk_resume_script(struct payment_walk *walk, struct script *script
 
 void payment_walk_write_cursor(const struct payment_walk *walk, char out[PAYMENT_WALK_CURSOR_SIZE])
 {
-    uint8_t bytes[PAYMENT_WALK_CURSOR_SIZE / 2];
-    struct buffer fields = buffer_init_fixed(bytes, sizeof(bytes));
+    struct buffer fields = BUFFER_ON_STACK(PAYMENT_WALK_CURSOR_SIZE / 2);
     write_u32_be(&fields, walk->cursor.height_min);
     write_u32_be(&fields, walk->cursor.height_max);
     write_bytes(&fields, walk->cursor.key, walk->cursor.key_size);

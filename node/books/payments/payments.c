@@ -72,10 +72,9 @@ static void payment_fields(struct codec *codec, struct payment *payment)
 static MUST_USE enum found find_output(struct store *store, const struct ledger_block *block,
                                        size_t output, uint32_t *time)
 {
-    uint8_t bytes[VALUE_SIZE];
     struct payment payment = {.time = 0};
     struct payment_key key = key_of(block, output);
-    struct buffer value = buffer_init_fixed(bytes, sizeof(bytes));
+    struct buffer value = BUFFER_ON_STACK(VALUE_SIZE);
     enum found found =
         record_get(store, RECORD_PAYMENT, (struct bytes_view){key.bytes, key.size}, &value);
     if (found != FOUND_YES)
@@ -142,8 +141,7 @@ bool payments_decode(struct bytes_view key, struct bytes_view value, struct scri
 
 enum found payments_find_any(struct store *store, enum coin coin, const struct script *script)
 {
-    uint8_t bytes[PREFIX_SIZE_MAX];
-    struct buffer prefix = buffer_init_fixed(bytes, sizeof(bytes));
+    struct buffer prefix = BUFFER_ON_STACK(PREFIX_SIZE_MAX);
     write_prefix(&prefix, coin, script);
     return record_any(store, RECORD_PAYMENT, buffer_view(&prefix));
 }
@@ -174,8 +172,7 @@ static MUST_USE enum found next_script(struct store *store, struct script_keys *
 {
     do {
         const struct script last = keys->script;
-        uint8_t bytes[STORE_KEY_SIZE_MAX];
-        struct buffer from = buffer_init_fixed(bytes, sizeof(bytes));
+        struct buffer from = BUFFER_ON_STACK(STORE_KEY_SIZE_MAX);
         write_bytes(&from, keys->prefix.data, keys->prefix.size);
         write_script(&from, &last);
         write_u32_be(&from, UINT32_MAX); // above every height
@@ -218,8 +215,7 @@ static void put_pair(struct store *store, enum record_kind kind, const struct sc
                      const struct script *other)
 {
     static const uint8_t version = VERSION;
-    uint8_t bytes[STORE_KEY_SIZE_MAX];
-    struct buffer key = buffer_init_fixed(bytes, sizeof(bytes));
+    struct buffer key = BUFFER_ON_STACK(STORE_KEY_SIZE_MAX);
     write_script(&key, script);
     write_script(&key, other);
     record_put(store, kind, buffer_view(&key), (struct bytes_view){&version, sizeof(version)});
@@ -247,8 +243,7 @@ static MUST_USE enum found read_pairs(struct store *store, enum record_kind kind
                                       const struct script *script, const struct script *after,
                                       struct payments_scripts *page)
 {
-    uint8_t bytes[PREFIX_SIZE_MAX];
-    struct buffer prefix = buffer_init_fixed(bytes, sizeof(bytes));
+    struct buffer prefix = BUFFER_ON_STACK(PREFIX_SIZE_MAX);
     write_script(&prefix, script);
     return read_scripts(store, (struct script_keys){.kind = kind, .prefix = buffer_view(&prefix)},
                         after, page);
@@ -274,8 +269,7 @@ static void unpaired_fields(struct codec *codec, int64_t *until_s)
 
 void payments_mark_unpaired(struct store *store, int64_t until_s)
 {
-    uint8_t bytes[VALUE_SIZE];
-    struct buffer value = buffer_init_fixed(bytes, sizeof(bytes));
+    struct buffer value = BUFFER_ON_STACK(VALUE_SIZE);
     struct codec codec = codec_writer(CODEC_PACKED, &value);
     unpaired_fields(&codec, &until_s);
     record_put(store, RECORD_UNPAIRED, RECORD_NO_KEY, buffer_view(&value));
@@ -283,9 +277,8 @@ void payments_mark_unpaired(struct store *store, int64_t until_s)
 
 enum found payments_read_unpaired(struct store *store, int64_t *until_s)
 {
-    uint8_t bytes[VALUE_SIZE];
     *until_s = 0;
-    struct buffer value = buffer_init_fixed(bytes, sizeof(bytes));
+    struct buffer value = BUFFER_ON_STACK(VALUE_SIZE);
     enum found found = record_get(store, RECORD_UNPAIRED, RECORD_NO_KEY, &value);
     if (found != FOUND_YES)
         return found;

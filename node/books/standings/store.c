@@ -105,8 +105,7 @@ static void put_piece(const struct saved_states *saved, uint32_t number, const u
 
 static void finish(struct saved_states *saved)
 {
-    uint8_t bytes[4];
-    struct buffer count = buffer_init_fixed(bytes, sizeof(bytes));
+    struct buffer count = BUFFER_ON_STACK(4);
     write_u32(&count, saved->pieces_count);
     put_piece(saved, 0, count.data, count.size);
     for (unsigned i = 0; saved->has_wholes && i < WHOLES_COUNT; i++)

@@ -36,14 +36,13 @@ struct gathering {
 int command_fail(int status, const char *format, ...)
 {
     char text[PROBLEM_MAX];
-    uint8_t bytes[PROBLEM_MAX * 2];
     va_list args;
     va_start(args, format);
     vsnprintf(text, sizeof(text), format, args);
     va_end(args);
     // Messages often quote pasted text.
     invitation_text_hide(text, sizeof(text));
-    struct buffer safe = buffer_init_fixed(bytes, sizeof(bytes));
+    struct buffer safe = BUFFER_ON_STACK(PROBLEM_MAX * 2);
     text_write_safe(&safe, text);
     fprintf(stderr, "shoal: %.*s\n", (int)safe.size, (const char *)safe.data);
     return status;

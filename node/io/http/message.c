@@ -43,8 +43,7 @@ struct http_message *http_message_new(const char *event, uint64_t number, const 
 
 struct http_message *http_message_new_id(uint64_t number)
 {
-    char bytes[32];
-    struct buffer text = buffer_init_fixed(bytes, sizeof(bytes));
+    struct buffer text = BUFFER_ON_STACK(32);
     write_format(&text, "id: %llu\n\n", (unsigned long long)number);
     return message_of(&text, number);
 }

@@ -67,9 +67,8 @@ static void on_timeout(void *context, struct now now)
 
 static void on_connected(void *context, struct net_connection *connection)
 {
-    uint8_t bytes[SOCKS_MESSAGE_SIZE];
     (void)context;
-    struct buffer out = buffer_init_fixed(bytes, sizeof(bytes));
+    struct buffer out = BUFFER_ON_STACK(SOCKS_MESSAGE_SIZE);
     socks_begin(&out);
     net_connection_write(connection, out.data, out.size);
 }

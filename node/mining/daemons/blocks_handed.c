@@ -78,8 +78,7 @@ void blocks_handed_add(struct blocks_handed *handed, int64_t height, struct byte
         remove_kept(handed, 0);
     struct store *store = store_of(handed);
     struct handed_key key;
-    uint8_t facts[16];
-    struct buffer value = buffer_init_fixed(facts, sizeof(facts));
+    struct buffer value = BUFFER_ON_STACK(16);
     struct codec codec = codec_writer(CODEC_PACKED, &value);
     kept_fields(&codec, &block);
     record_put(store, RECORD_HANDED, write_key(handed, PART_FACTS, &block.id, &key),

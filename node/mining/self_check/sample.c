@@ -77,9 +77,8 @@ struct self_check_sample *self_check_sample_new_fresh(struct node_work *work, en
     struct coinbase_prefix prefix;
     struct stratum_share share = {
         .user = "", .owner = base, .payee = &payee, .commitment = &commitment, .prefix = &prefix};
-    uint8_t bytes[STRATUM_OWN_PREFIX_MAX];
     struct self_check_sample *sample = NULL;
-    struct buffer own = buffer_init_fixed(bytes, sizeof(bytes));
+    struct buffer own = BUFFER_ON_STACK(STRATUM_OWN_PREFIX_MAX);
     if (jobs_commitment(work, &request, &commitment, &own)) {
         choose_prefix(base, &own, &prefix);
         write_header(&share);

@@ -80,13 +80,12 @@ static void measure_relay(struct swarm *swarm)
 void swarm_block_found(struct swarm *swarm, const struct hash256 *id,
                        const struct chain_block *block)
 {
-    uint8_t bytes[SHARE_SIZE_MAX];
     struct share decoded;
     struct hash256 pow;
     if (swarm->network == NULL ||
         sharechain_block_share(swarm->core->sharechain, id, &decoded, &pow) != FOUND_YES)
         return;
-    struct buffer share = buffer_init_fixed(bytes, sizeof(bytes));
+    struct buffer share = BUFFER_ON_STACK(SHARE_SIZE_MAX);
     share_encode(&decoded, &share);
     struct new_share found = {.id = *id, .bytes = share.data, .size = share.size, .is_own = true};
     measure_relay(swarm);

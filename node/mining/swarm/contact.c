@@ -46,8 +46,7 @@ bool swarm_contact_load(struct swarm *swarm)
 
 static void put(struct swarm *swarm)
 {
-    uint8_t bytes[CONTACT_SIZE_MAX];
-    struct buffer value = buffer_init_fixed(bytes, sizeof(bytes));
+    struct buffer value = BUFFER_ON_STACK(CONTACT_SIZE_MAX);
     struct codec codec = codec_writer(CODEC_PACKED, &value);
     fields(&codec, &swarm->contact);
     record_put(swarm->core->store, RECORD_CONTACT, RECORD_NO_KEY, buffer_view(&value));

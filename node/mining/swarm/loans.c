@@ -55,7 +55,6 @@ bool swarm_offer_block(struct swarm *swarm, struct bytes_view block, bool is_sol
     struct header header;
     struct share share;
     struct hash256 pow;
-    uint8_t bytes[SHARE_SIZE_MAX];
     header_decode(block.data, &header);
     struct loan_offer offer = {.prev = header.prev, .block = block};
     header_id(block.data, &offer.id);
@@ -64,7 +63,7 @@ bool swarm_offer_block(struct swarm *swarm, struct bytes_view block, bool is_sol
                 : sharechain_block_share(swarm->core->sharechain, &offer.id, &share, &pow);
     if (swarm->network == NULL || stored == FOUND_LATER)
         return false;
-    struct buffer encoded = buffer_init_fixed(bytes, sizeof(bytes));
+    struct buffer encoded = BUFFER_ON_STACK(SHARE_SIZE_MAX);
     if (stored == FOUND_YES)
         share_encode(&share, &encoded);
     offer.share = buffer_view(&encoded);
