@@ -80,7 +80,7 @@ struct json_writer *access_client_request(struct access_client *client, const ch
     if (client->node != NULL)
         return node_client_request(client->node, command);
     buffer_reset(&client->request);
-    json_writer_init(&client->writer, &client->request);
+    client->writer = json_writer_init(&client->request);
     json_begin_object(&client->writer, NULL);
     json_write_text(&client->writer, "command", command);
     return &client->writer;

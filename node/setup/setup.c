@@ -85,9 +85,8 @@ static void on_done(void *context, void *data)
 {
     struct setup *setup = context;
     struct waiting_request *held = data;
-    struct http_reply reply;
     struct buffer text = buffer_init(REPLY_SIZE_MAX);
-    http_reply_init(&reply, &text);
+    struct http_reply reply = http_reply_init(&text);
     if (setup_task_answer(held->task, &reply)) {
         setup->is_complete = true;
         net_timer_start(setup->leave, mono_after(net_loop_now(setup->loop).mono, LEAVE_AFTER_MS));

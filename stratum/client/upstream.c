@@ -158,14 +158,14 @@ __attribute__((format(printf, 3, 4))) static void fail(struct upstream *upstream
     upstream->events.ended(upstream->events.context, end, &error);
 }
 
-static void begin_request(struct upstream *upstream, struct json_writer *json, uint64_t id,
-                          const char *method)
+static struct json_writer begin_request(struct upstream *upstream, uint64_t id, const char *method)
 {
-    json_writer_init(json, &upstream->out);
-    json_begin_object(json, NULL);
-    json_write_u64(json, "id", id);
-    json_write_text(json, "method", method);
-    json_begin_array(json, "params");
+    struct json_writer json = json_writer_init(&upstream->out);
+    json_begin_object(&json, NULL);
+    json_write_u64(&json, "id", id);
+    json_write_text(&json, "method", method);
+    json_begin_array(&json, "params");
+    return json;
 }
 
 static void end_request(struct upstream *upstream, struct json_writer *json)
@@ -195,8 +195,8 @@ static double as_sent(double difficulty)
 
 static void send_suggestion(struct upstream *upstream, double difficulty)
 {
-    struct json_writer json;
-    begin_request(upstream, &json, UPSTREAM_SUGGEST, "mining.suggest_difficulty");
+    struct json_writer json =
+        begin_request(upstream, UPSTREAM_SUGGEST, "mining.suggest_difficulty");
     json_write_double(&json, NULL, as_sent(difficulty));
     end_request(upstream, &json);
 }
@@ -205,8 +205,7 @@ static void send_suggestion(struct upstream *upstream, double difficulty)
 // off.
 static void send_configure(struct upstream *upstream)
 {
-    struct json_writer json;
-    begin_request(upstream, &json, UPSTREAM_CONFIGURE, "mining.configure");
+    struct json_writer json = begin_request(upstream, UPSTREAM_CONFIGURE, "mining.configure");
     json_begin_array(&json, NULL);
     json_write_text(&json, NULL, "version-rolling");
     if (upstream->options.difficulty_min > 0)
@@ -224,8 +223,7 @@ static void send_configure(struct upstream *upstream)
 
 static void send_authorize(struct upstream *upstream)
 {
-    struct json_writer json;
-    begin_request(upstream, &json, UPSTREAM_AUTHORIZE, "mining.authorize");
+    struct json_writer json = begin_request(upstream, UPSTREAM_AUTHORIZE, "mining.authorize");
     json_write_text(&json, NULL, upstream->user);
     json_write_text(&json, NULL, upstream->password);
     end_request(upstream, &json);
@@ -301,8 +299,7 @@ static void begin_settling(struct upstream *upstream)
     upstream->answer_by = MONO_NEVER;
     upstream->job_by = mono_after(upstream->now.mono, upstream->options.first_job_ms);
     // ckpool disconnects clients that send other requests before the login.
-    struct json_writer json;
-    begin_request(upstream, &json, UPSTREAM_WISH, "mining.extranonce.subscribe");
+    struct json_writer json = begin_request(upstream, UPSTREAM_WISH, "mining.extranonce.subscribe");
     end_request(upstream, &json);
     revise(upstream);
 }
@@ -319,8 +316,8 @@ double upstream_suggest(struct upstream *upstream, double difficulty)
 static void write_submit(struct upstream *upstream, const struct upstream_old_job *job,
                          const struct upstream_share *share)
 {
-    struct json_writer json;
-    begin_request(upstream, &json, UPSTREAM_SUBMIT + upstream->submits_count, "mining.submit");
+    struct json_writer json =
+        begin_request(upstream, UPSTREAM_SUBMIT + upstream->submits_count, "mining.submit");
     json_write_text(&json, NULL, upstream->user);
     json_write_text(&json, NULL, job->name);
     json_write_hex(&json, NULL, share->extranonce2, job->extranonce2_size);
@@ -782,7 +779,6 @@ static void answer_request(struct upstream *upstream, const char *method, struct
 {
     const char *text;
     size_t size;
-    struct json_writer json;
     if (!json_is_present(id))
         return; // A notification expects no answer.
     json_raw(id, &text, &size);
@@ -790,7 +786,7 @@ static void answer_request(struct upstream *upstream, const char *method, struct
     write_format(&upstream->out, "{\"id\":%s", quote);
     write_bytes(&upstream->out, text, size);
     write_format(&upstream->out, "%s,\"result\":", quote);
-    json_writer_init(&json, &upstream->out);
+    struct json_writer json = json_writer_init(&upstream->out);
     if (strcmp(method, "mining.ping") == 0)
         json_write_text(&json, NULL, "pong");
     else if (strcmp(method, "client.get_version") == 0)
@@ -887,8 +883,7 @@ struct upstream *upstream_new(const struct upstream_events *events,
     upstream->in = buffer_init(UPSTREAM_LINE_MAX);
     upstream->out = buffer_init(OUTPUT_SIZE_MAX);
     send_configure(upstream);
-    struct json_writer json;
-    begin_request(upstream, &json, UPSTREAM_SUBSCRIBE, "mining.subscribe");
+    struct json_writer json = begin_request(upstream, UPSTREAM_SUBSCRIBE, "mining.subscribe");
     json_write_text(&json, NULL, upstream->agent);
     end_request(upstream, &json);
     expect_answer(upstream);

@@ -25,8 +25,7 @@ static const char page[] =
 
 static void write_error(struct buffer *out, int code, const char *message)
 {
-    struct json_writer writer;
-    json_writer_init(&writer, out);
+    struct json_writer writer = json_writer_init(out);
     json_begin_object(&writer, NULL);
     json_write_i64(&writer, "code", code);
     json_write_text(&writer, "message", message);
@@ -127,7 +126,7 @@ static enum call_end answer_call(const struct answering *answering, struct json_
                             .now = answering->now,
                             .arrived = answering->request->arrived,
                             .may_hold = answering->may_hold};
-    json_writer_init(&call.result, &result);
+    call.result = json_writer_init(&result);
     run(&call, request);
     if (call.code == 0 && !call.is_held && result.failed)
         rpc_fail(&call, RPC_MISC_ERROR, "The answer exceeds the size limit");

@@ -8,14 +8,15 @@
 
 #define CONFIGURE_WAIT_S 5 // pools without mining.configure may not answer it
 
-static void begin_request(struct miner_client *client, struct json_writer *json, uint64_t id,
-                          const char *method)
+static struct json_writer begin_request(struct miner_client *client, uint64_t id,
+                                        const char *method)
 {
-    json_writer_init(json, &client->output);
-    json_begin_object(json, NULL);
-    json_write_u64(json, "id", id);
-    json_write_text(json, "method", method);
-    json_begin_array(json, "params");
+    struct json_writer json = json_writer_init(&client->output);
+    json_begin_object(&json, NULL);
+    json_write_u64(&json, "id", id);
+    json_write_text(&json, "method", method);
+    json_begin_array(&json, "params");
+    return json;
 }
 
 static void end_request(struct miner_client *client, struct json_writer *json)
@@ -34,8 +35,7 @@ static void write_hex32(struct json_writer *json, const char *name, uint32_t val
 
 static void send_configure(struct miner_client *client)
 {
-    struct json_writer json;
-    begin_request(client, &json, V1_REQUEST_CONFIGURE, "mining.configure");
+    struct json_writer json = begin_request(client, V1_REQUEST_CONFIGURE, "mining.configure");
     json_begin_array(&json, NULL);
     json_write_text(&json, NULL, "version-rolling");
     json_end_array(&json);
@@ -48,8 +48,7 @@ static void send_configure(struct miner_client *client)
 
 static void send_subscribe(struct miner_client *client)
 {
-    struct json_writer json;
-    begin_request(client, &json, V1_REQUEST_SUBSCRIBE, "mining.subscribe");
+    struct json_writer json = begin_request(client, V1_REQUEST_SUBSCRIBE, "mining.subscribe");
     json_write_text(&json, NULL, client->settings->agent);
     if (client->v1.session[0] != '\0')
         json_write_text(&json, NULL, client->v1.session);
@@ -59,8 +58,7 @@ static void send_subscribe(struct miner_client *client)
 static void send_authorize(struct miner_client *client)
 {
     char user[SETTINGS_USER_SIZE], password[SETTINGS_PASSWORD_SIZE];
-    struct json_writer json;
-    begin_request(client, &json, V1_REQUEST_AUTHORIZE, "mining.authorize");
+    struct json_writer json = begin_request(client, V1_REQUEST_AUTHORIZE, "mining.authorize");
     json_write_text(&json, NULL, client_user(client, 0, user));
     json_write_text(&json, NULL, settings_password(client->settings, password));
     end_request(client, &json);
@@ -70,11 +68,11 @@ static void send_wishes(struct miner_client *client)
 {
     struct json_writer json;
     if (client->settings->wants_extranonce) {
-        begin_request(client, &json, V1_REQUEST_EXTRANONCE, "mining.extranonce.subscribe");
+        json = begin_request(client, V1_REQUEST_EXTRANONCE, "mining.extranonce.subscribe");
         end_request(client, &json);
     }
     if (client->settings->suggest_difficulty > 0) {
-        begin_request(client, &json, V1_REQUEST_SUGGEST, "mining.suggest_difficulty");
+        json = begin_request(client, V1_REQUEST_SUGGEST, "mining.suggest_difficulty");
         json_write_double(&json, NULL, client->settings->suggest_difficulty);
         end_request(client, &json);
     }
@@ -147,8 +145,7 @@ static void submit(struct miner_client *client, const struct client_task *task, 
 {
     uint32_t mask = client->channels[0].version_mask;
     char user[SETTINGS_USER_SIZE];
-    struct json_writer json;
-    begin_request(client, &json, V1_REQUEST_SUBMIT + number, "mining.submit");
+    struct json_writer json = begin_request(client, V1_REQUEST_SUBMIT + number, "mining.submit");
     json_write_text(&json, NULL, client_user(client, 0, user));
     json_write_text(&json, NULL, task->job_id);
     json_write_hex(&json, NULL, task->extranonce2, task->extranonce2_size);

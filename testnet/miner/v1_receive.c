@@ -216,7 +216,6 @@ static void begin_reply(struct miner_client *client, struct json_value message)
 static bool handle_request(struct miner_client *client, const char *method,
                            struct json_value message)
 {
-    struct json_writer json;
     if (!json_is_present(json_get(message, "id")))
         return true; // an unknown notification
     begin_reply(client, message);
@@ -224,7 +223,7 @@ static bool handle_request(struct miner_client *client, const char *method,
         write_text(&client->output, "\"result\":\"pong\",\"error\":null}\n");
     } else if (strcmp(method, "client.get_version") == 0) {
         write_text(&client->output, "\"result\":");
-        json_writer_init(&json, &client->output);
+        struct json_writer json = json_writer_init(&client->output);
         json_write_text(&json, NULL, client->settings->agent);
         write_text(&client->output, ",\"error\":null}\n");
     } else {

@@ -191,11 +191,10 @@ static void print_all(struct main_pool *pool)
 {
     const struct script payout = maker_aux_script(0);
     char address[ADDRESS_SIZE_MAX], request[200];
-    struct json_writer out;
     assert_true(address_encode(pool->fixture.pool.chain, &payout, address));
     snprintf(request, sizeof(request), "{\"command\":\"address\",\"address\":\"%s\"}", address);
     struct buffer line = buffer_init(1 << 20);
-    json_writer_init(&out, &line);
+    struct json_writer out = json_writer_init(&line);
     json_begin_object(&out, NULL);
     print_document(pool, &out, "status", "{\"command\":\"status\"}");
     print_document(pool, &out, "address", request);

@@ -60,11 +60,10 @@ static void make_document(struct buffer *out)
     const struct buffer *text = &originals()[POOL];
     struct pool pool;
     struct pool_error wrong;
-    struct json_writer writer;
     if (!pool_parse((const char *)text->data, text->size, &pool, &wrong))
         abort();
     *out = buffer_init(SIZE_MAX);
-    json_writer_init(&writer, out);
+    struct json_writer writer = json_writer_init(out);
     json_begin_object(&writer, NULL);
     json_write_text(&writer, "document", "backup");
     json_write_u64(&writer, "schema", 1);

@@ -100,9 +100,8 @@ static void fuzz_document(const char *text, size_t size)
     struct json *json = json_parse(text, size, TOKENS_MAX);
     if (json == NULL)
         return;
-    struct json_writer writer;
     struct buffer buffer = buffer_init(16 << 20);
-    json_writer_init(&writer, &buffer);
+    struct json_writer writer = json_writer_init(&buffer);
     rewrite(json_root(json), NULL, &writer);
     require(!buffer.failed);
     struct json *again = json_parse((const char *)buffer.data, buffer.size, TOKENS_MAX);
@@ -114,9 +113,8 @@ static void fuzz_document(const char *text, size_t size)
 
 static void fuzz_string(const char *bytes, size_t size)
 {
-    struct json_writer writer;
     struct buffer buffer = buffer_init(16 << 20);
-    json_writer_init(&writer, &buffer);
+    struct json_writer writer = json_writer_init(&buffer);
     json_write_text_sized(&writer, NULL, bytes, size);
     struct json *json = json_parse((const char *)buffer.data, buffer.size, 1);
     require(json_is_text(json_root(json)));

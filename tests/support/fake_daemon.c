@@ -325,9 +325,8 @@ static void write_reply(struct fake_daemon *daemon, struct json_value call,
 static void answer_call(struct fake_daemon *daemon, struct fake_http_exchange *exchange,
                         struct json_value call)
 {
-    struct json_writer writer;
     struct buffer out = buffer_init(ANSWER_MAX);
-    json_writer_init(&writer, &out);
+    struct json_writer writer = json_writer_init(&out);
     write_reply(daemon, call, &writer);
     fake_http_answer(exchange, 200, (const char *)out.data, out.size);
     buffer_clear(&out);
@@ -356,9 +355,8 @@ static int64_t delay_ms(const struct fake_daemon *daemon, struct json_value call
 static void answer_late(struct fake_daemon *daemon, struct fake_http_exchange *exchange,
                         struct json_value call)
 {
-    struct json_writer writer;
     buffer_reset(&daemon->late_answer);
-    json_writer_init(&writer, &daemon->late_answer);
+    struct json_writer writer = json_writer_init(&daemon->late_answer);
     write_reply(daemon, call, &writer);
     daemon->late_exchange = exchange;
     int64_t now_ms = net_loop_now(daemon->loop).mono.ms;
@@ -368,10 +366,9 @@ static void answer_late(struct fake_daemon *daemon, struct fake_http_exchange *e
 static void answer_batch(struct fake_daemon *daemon, struct fake_http_exchange *exchange,
                          struct json_value batch)
 {
-    struct json_writer writer;
     size_t left = json_size(batch) - (daemon->settings.batch == BATCH_SHORT ? 1 : 0);
     struct buffer out = buffer_init(ANSWER_MAX);
-    json_writer_init(&writer, &out);
+    struct json_writer writer = json_writer_init(&out);
     if (daemon->settings.batch == BATCH_REFUSED || daemon->settings.batch == BATCH_RESETS) {
         json_begin_object(&writer, NULL);
         write_error(&writer, -32600, "Batches are not supported");

@@ -165,9 +165,8 @@ struct audit_page {
 static void read_page(void *files, struct net_call *call)
 {
     struct audit_page *page = files;
-    struct json_writer writer;
     (void)call;
-    json_writer_init(&writer, &page->document);
+    struct json_writer writer = json_writer_init(&page->document);
     struct sink sink = api_answer_begin(page->route, page->now, &writer, NULL);
     audit_list(page->audit, page->from, page->limit, &sink);
     json_end_object(&writer);
@@ -292,8 +291,7 @@ const struct api_route *access_action_route(size_t i)
 static bool write_answer(struct access_task *task)
 {
     struct access_call *call = (struct access_call *)task;
-    struct json_writer writer;
-    json_writer_init(&writer, &task->document);
+    struct json_writer writer = json_writer_init(&task->document);
     const struct access_action *action = call->action;
     const char *name = call->values[0].text;
     struct sink sink = api_answer_begin(&action->route, task->change.now, &writer, NULL);

@@ -37,7 +37,7 @@ static void apply(struct operation *operation)
 {
     const struct api_route *route = &operation->action->route;
     const struct node_core *core = operation->actions->core;
-    json_writer_init(&operation->writer, &operation->task.document);
+    operation->writer = json_writer_init(&operation->task.document);
     struct sink sink = api_answer_begin(route, net_loop_now(core->loop), &operation->writer, NULL);
     uint64_t changes_count = core->store->changes_count;
     operation->action->apply(operation, &sink);

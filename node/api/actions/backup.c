@@ -157,7 +157,7 @@ static struct backup_part *make_part(struct node_actions *actions, bool is_first
     if (part->archive != NULL)
         return part;
     (void)buffer_reserve(&part->entries, ENTRIES_BYTES);
-    json_writer_init(&part->writer, &part->document);
+    part->writer = json_writer_init(&part->document);
     json_begin_object(&part->writer, NULL);
     json_write_text(&part->writer, "document", is_first ? "backup/begin" : "backup/next");
     if (is_first)

@@ -192,9 +192,8 @@ bool backup_upload_check(struct backup_upload *upload, struct error *note, struc
 static bool write_client(const struct backup_upload *upload, const struct api_identity *who,
                          struct error *error)
 {
-    struct json_writer writer;
     struct buffer text = buffer_init(BACKUP_SMALL_MAX);
-    json_writer_init(&writer, &text);
+    struct json_writer writer = json_writer_init(&text);
     json_begin_object(&writer, NULL);
     json_write_text(&writer, "name", who->name);
     json_write_text(&writer, "token", who->token);

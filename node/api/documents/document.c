@@ -194,8 +194,7 @@ static bool has_path_parameter(struct document_call *call)
 static void write_json(const struct document_sources *sources, struct document_call *call,
                        struct buffer *out)
 {
-    struct json_writer writer;
-    json_writer_init(&writer, out);
+    struct json_writer writer = json_writer_init(out);
     struct sink sink =
         api_answer_begin(&call->document->route, view_now(sources->view), &writer, sources);
     const struct sink_format for_visitors = document_visitors_format();

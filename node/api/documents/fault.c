@@ -79,7 +79,6 @@ static void put_report(const struct document_sources *sources, struct document_c
 {
     struct fault_facts *collection = document_state(call, sizeof(*collection), clear_collection);
     struct buffer *facts = &collection->facts;
-    struct json_writer writer;
     if (facts->size == 0) {
         *facts = buffer_init(DOCUMENT_SIZE_MAX);
         write_text(facts, "{");
@@ -89,7 +88,7 @@ static void put_report(const struct document_sources *sources, struct document_c
             collect_part(sources, collection);
         return;
     }
-    json_writer_init(&writer, facts);
+    struct json_writer writer = json_writer_init(facts);
     struct sink kinds = sink_make(&sink_json, &writer, &kinds_schema, sources);
     SINK_PUT(&kinds, &collection->kinds);
     write_format(facts, ",\"pool\":{\"is_public\":%s,\"version\":%u},\"warnings\":",

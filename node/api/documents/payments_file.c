@@ -488,8 +488,7 @@ static void write_file(const struct document_sources *sources, struct document_c
 // Writes the text as the middle or the end of a document's last member.
 static void continue_json(const struct buffer *text, bool is_last, struct buffer *out)
 {
-    struct json_writer writer;
-    json_writer_init(&writer, out);
+    struct json_writer writer = json_writer_init(out);
     json_write_text_sized(&writer, NULL, text->size == 0 ? "" : (const char *)text->data,
                           text->size);
     buffer_consume(out, 1);

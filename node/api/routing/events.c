@@ -173,7 +173,7 @@ static void begin_numbered(struct api_events *events, enum api_event_kind kind, 
     events->making = kind;
     events->making_name = name;
     buffer_reset(&events->text);
-    json_writer_init(&events->writer, &events->text);
+    events->writer = json_writer_init(&events->text);
     begin_event(&events->writer, name, head);
 }
 
@@ -236,9 +236,8 @@ uint64_t api_events_last_number(const struct api_events *events)
 // continues from its own number.
 static struct http_message *missed_new(uint64_t number, const char *cause, struct now now)
 {
-    struct json_writer writer;
     struct buffer text = BUFFER_ON_STACK(128);
-    json_writer_init(&writer, &text);
+    struct json_writer writer = json_writer_init(&text);
     begin_event(&writer, API_EVENT_MISSED,
                 &(struct event_head){.number = number, .at_ms = now.wall.ms});
     struct sink sink = sink_make(&sink_json, &writer, &api_event_missed_schema, NULL);

@@ -306,9 +306,9 @@ static int compare_components(const void *a, const void *b)
 void json_schema_write_components(struct json_schema *out)
 {
     // Components refer to further ones. A first pass, into a buffer without room, finds them all.
-    struct json_writer *writer = out->writer, discarded;
+    struct json_writer *writer = out->writer;
     struct buffer nowhere = buffer_init(0);
-    json_writer_init(&discarded, &nowhere);
+    struct json_writer discarded = json_writer_init(&nowhere);
     out->writer = &discarded;
     for (size_t i = 0; i < out->count; i++)
         write_component(out, out->components[i]);

@@ -353,7 +353,7 @@ void openapi_write(api_route_list *routes, struct buffer *out)
 
     struct json_writer writer;
     struct json_schema schemas = {.writer = &writer};
-    json_writer_init(&writer, out);
+    writer = json_writer_init(out);
     json_begin_object(&writer, NULL);
     write_about(&writer);
     write_paths(&schemas, sorted, count);

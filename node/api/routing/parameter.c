@@ -137,9 +137,8 @@ void api_problem_reply(const struct api_problem *problem, struct http_reply *rep
 
 void api_problem_write(const char *sentence, struct buffer *out)
 {
-    struct json_writer writer;
     buffer_reset(out);
-    json_writer_init(&writer, out);
+    struct json_writer writer = json_writer_init(out);
     json_begin_object(&writer, NULL);
     json_write_text(&writer, "error", sentence);
     json_end_object(&writer);

@@ -158,7 +158,6 @@ void web_changes_answer(void *context, const struct api_call *call, struct http_
 {
     struct web_changes *changes = context;
     struct changes_request *request = memory_new(1, sizeof(*request));
-    struct json_writer writer;
     if (call->values[0].is_given && !read_versions(call->values[0].text, request)) {
         http_reply_fail(reply, 400, "since",
                         "\"since\" must list up to 16 values of the header Shoal-Version, "
@@ -172,7 +171,7 @@ void web_changes_answer(void *context, const struct api_call *call, struct http_
     web_changes_mark(changes->dashboard, call, "tokens", request->marks[0]);
     web_changes_mark(changes->dashboard, call, "audit", request->marks[1]);
     request->text = buffer_init(DOCUMENT_SIZE_MAX);
-    json_writer_init(&writer, &request->text);
+    struct json_writer writer = json_writer_init(&request->text);
     json_begin_object(&writer, NULL);
     write_session_mark(changes, &call->identity, &writer);
     json_begin_array(&writer, "changes");

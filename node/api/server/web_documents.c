@@ -227,10 +227,9 @@ struct web_renewal web_documents_renew(struct web_documents *documents, const ch
     struct web_renewal renewal = {.patch = NULL};
     if (!web_versions_find(documents->versions, version, role, &request.call))
         return renewal;
-    struct http_reply reply;
     struct document_progress progress = {.state = NULL};
     struct buffer text = buffer_init(DOCUMENT_SIZE_MAX);
-    http_reply_init(&reply, &text);
+    struct http_reply reply = http_reply_init(&text);
     if (fill(&request, &progress, &reply))
         renewal.patch =
             web_versions_patch(documents->versions, version, &reply, &renewal.was_costly);

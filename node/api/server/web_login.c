@@ -41,9 +41,8 @@ struct waiting_login {
 static void write_answer(const struct api_route *route, struct now now, const void *row,
                          struct http_reply *reply)
 {
-    struct json_writer writer;
     http_reply_keep_back(reply);
-    json_writer_init(&writer, reply->text);
+    struct json_writer writer = json_writer_init(reply->text);
     struct sink sink = api_answer_begin(route, now, &writer, NULL);
     sink_put(&sink, row, route->schema->row_size);
     json_end_object(&writer);

@@ -20,7 +20,7 @@ static void begin(struct json_writer *writer, const struct api_call *call, struc
 {
     if (call->identity.role == API_PUBLIC)
         reply->good_ms = LIFE_MS;
-    json_writer_init(writer, reply->text);
+    *writer = json_writer_init(reply->text);
     json_begin_object(writer, NULL);
 }
 

@@ -159,7 +159,6 @@ static void drop_upload(struct web_restore *restore)
 
 static void write_reply(const struct web_restore *restore, struct http_reply *reply)
 {
-    struct json_writer writer;
     struct restore_answer row = restore->answer;
     http_reply_keep_back(reply);
     if (restore->problem.status != 0) {
@@ -171,7 +170,7 @@ static void write_reply(const struct web_restore *restore, struct http_reply *re
                                                                     : "checking";
     reply->content_type = "application/json";
     memcpy(reply->upload_key, row.upload, sizeof(reply->upload_key));
-    json_writer_init(&writer, reply->text);
+    struct json_writer writer = json_writer_init(reply->text);
     struct sink sink =
         api_answer_begin(&web_restore_route, net_loop_now(restore->options.loop), &writer, NULL);
     SINK_PUT(&sink, &row);
@@ -180,9 +179,8 @@ static void write_reply(const struct web_restore *restore, struct http_reply *re
 
 static void answer_later(const struct web_restore *restore, uint64_t ticket)
 {
-    struct http_reply reply;
     struct buffer text = buffer_init(REPLY_SIZE_MAX);
-    http_reply_init(&reply, &text);
+    struct http_reply reply = http_reply_init(&text);
     write_reply(restore, &reply);
     http_server_answer(restore->options.http, ticket, &reply);
     buffer_clear(&text);

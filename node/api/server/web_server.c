@@ -55,9 +55,8 @@ void web_server_answer(const struct node_dashboard *dashboard, uint64_t ticket,
 {
     if (dashboard->server == NULL)
         return;
-    struct http_reply reply;
     struct buffer text = buffer_init(DOCUMENT_SIZE_MAX);
-    http_reply_init(&reply, &text);
+    struct http_reply reply = http_reply_init(&text);
     begin_api_reply(&reply);
     fill(context, &reply);
     http_server_answer(dashboard->server->http, ticket, &reply);
@@ -169,14 +168,13 @@ static void see_problem(void *context, const struct view_problem *problem)
 
 static void answer_health(const struct node_dashboard *dashboard, struct http_reply *reply)
 {
-    struct json_writer writer;
     struct view_readiness readiness = view_readiness(dashboard->sources->view);
     struct health health = {0};
     document_each_problem(dashboard->sources, see_problem, &health);
     const char *reason = readiness.is_ready ? health.reason : readiness.reason;
     reply->status = reason == NULL ? 200 : 503;
     reply->content_type = "application/json";
-    json_writer_init(&writer, reply->text);
+    struct json_writer writer = json_writer_init(reply->text);
     json_begin_object(&writer, NULL);
     json_write_text(&writer, "status", reason == NULL ? "ok" : "failing");
     json_write_bool(&writer, "is_live", true);

@@ -175,7 +175,7 @@ void otlp_write_request(const struct trace *trace, const struct otlp_origin *ori
     struct json_writer *json = &writer.json;
     env_random_bytes(origin->env, writer.trace_id, sizeof(writer.trace_id));
     env_random_bytes(origin->env, writer.root_id, sizeof(writer.root_id));
-    json_writer_init(json, out);
+    *json = json_writer_init(out);
     json_begin_object(json, NULL);
     json_begin_array(json, "resourceSpans");
     json_begin_object(json, NULL);

@@ -63,7 +63,7 @@ struct json_writer {
     struct buffer *out;
     bool needs_comma;
 };
-void json_writer_init(struct json_writer *writer, struct buffer *out);
+struct json_writer json_writer_init(struct buffer *out);
 // True if the text is UTF-8 without control characters, so that only quotes and backslashes are
 // escaped.
 bool json_text_is_plain(const char *text, size_t size);

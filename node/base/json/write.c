@@ -10,9 +10,9 @@
 // Bytes are converted to hex in pieces of this size.
 #define HEX_PIECE 256
 
-void json_writer_init(struct json_writer *writer, struct buffer *out)
+struct json_writer json_writer_init(struct buffer *out)
 {
-    *writer = (struct json_writer){.out = out};
+    return (struct json_writer){.out = out};
 }
 
 // ASCII control characters, and U+0080 to U+009F, which terminals interpret as well.

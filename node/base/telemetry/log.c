@@ -177,8 +177,7 @@ static void write_fields(enum log_form form, struct json_writer *writer, struct 
         if (form == LOG_FORM_JSON) {
             write_value(writer, field->name, field, lost);
         } else {
-            struct json_writer value;
-            json_writer_init(&value, line);
+            struct json_writer value = json_writer_init(line);
             write_u8(line, ' ');
             write_text(line, field->name);
             write_u8(line, '=');
@@ -221,11 +220,10 @@ static void keep_warning(struct log *log, const char *part, const char *event,
                          struct log_fields fields)
 {
     struct warning warning = {.at = log->clock(log->context)};
-    struct json_writer writer;
     size_t i = 0;
     snprintf(warning.event, sizeof warning.event, "%s: %s", part, event);
     struct buffer line = buffer_init_fixed(warning.line, sizeof warning.line);
-    json_writer_init(&writer, &line);
+    struct json_writer writer = json_writer_init(&line);
     json_write_text(&writer, "event", warning.event);
     write_fields(LOG_FORM_JSON, &writer, fields, &(bool){false});
     warning.line[line.size] = '\0';
@@ -259,10 +257,9 @@ void log_write(struct log *log, enum log_level level, const char *part, const ch
     if (!log_wants(log, level))
         return;
     char text[LINE_SIZE_MAX];
-    struct json_writer writer;
     bool lost = false;
     struct buffer line = buffer_init_fixed(text, sizeof text);
-    json_writer_init(&writer, &line);
+    struct json_writer writer = json_writer_init(&line);
     write_head(log, &writer, level, part, event);
     write_fields(log->form, &writer, fields, &lost);
     if (log->form == LOG_FORM_JSON) {

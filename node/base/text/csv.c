@@ -92,7 +92,6 @@ static bool has_column(const struct csv *csv, const struct column *column)
 
 static void write_plain(const struct column *column, const struct cell *cell, char text[CELL_SIZE])
 {
-    struct json_writer writer;
     if (column->type == COLUMN_TIME) {
         char time[CALENDAR_TEXT_SIZE];
         calendar_write_time(cell->i64, 0, time);
@@ -101,7 +100,7 @@ static void write_plain(const struct column *column, const struct cell *cell, ch
         return;
     }
     struct buffer out = buffer_init_fixed(text, CELL_SIZE);
-    json_writer_init(&writer, &out);
+    struct json_writer writer = json_writer_init(&out);
     sink_json.cell(&writer, NULL, column, cell);
     write_u8(&out, 0);
 }

@@ -34,7 +34,6 @@ int command_report(struct command_line *line)
 {
     char notice[SETUP_NOTICE_SIZE];
     struct error reason = line->config_error, failure;
-    struct json_writer writer;
     bool knows_data = !error_is_set(&reason);
     if (knows_data && print_document(line, &reason) == EXIT_OK)
         return EXIT_OK;
@@ -44,7 +43,7 @@ int command_report(struct command_line *line)
         reason = failure;
     struct buffer facts = buffer_init(SIZE_MAX);
     struct buffer text = buffer_init(SIZE_MAX);
-    json_writer_init(&writer, &facts);
+    struct json_writer writer = json_writer_init(&facts);
     json_begin_object(&writer, NULL);
     json_begin_object(&writer, "unreached");
     json_write_text(&writer, knows_data ? "reason" : "configuration_error", reason.text);

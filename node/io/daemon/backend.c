@@ -42,7 +42,7 @@ void call_slot_clear(struct call_slot *slot)
 struct json_writer *call_slot_begin(struct call_slot *slot, const char *method)
 {
     buffer_reset(&slot->body);
-    json_writer_init(&slot->writer, &slot->body);
+    slot->writer = json_writer_init(&slot->body);
     rpc_begin_call(&slot->writer, 1, method);
     return &slot->writer;
 }

@@ -51,9 +51,8 @@ static bool send_call(struct many_slot *slot, daemon_answered *answered, struct 
 static bool send_batch(struct many *many, struct error *error)
 {
     struct many_slot *slot = &many->slots[0];
-    struct json_writer writer;
     buffer_reset(&slot->body);
-    json_writer_init(&writer, &slot->body);
+    struct json_writer writer = json_writer_init(&slot->body);
     json_begin_array(&writer, NULL);
     for (size_t i = 0; i < many->spec.count; i++)
         many->spec.write(many->spec.context, i, &writer);
@@ -64,10 +63,9 @@ static bool send_batch(struct many *many, struct error *error)
 static bool send_single(struct many_slot *slot, struct error *error)
 {
     struct many *many = slot->many;
-    struct json_writer writer;
     slot->index = many->next++;
     buffer_reset(&slot->body);
-    json_writer_init(&writer, &slot->body);
+    struct json_writer writer = json_writer_init(&slot->body);
     many->spec.write(many->spec.context, slot->index, &writer);
     return send_call(slot, on_single, error);
 }

@@ -85,9 +85,8 @@ void proposal_free(struct proposal *proposal)
 
 void proposal_write(struct proposal *proposal, const uint8_t *block, size_t size)
 {
-    struct json_writer writer;
     proposal->body = buffer_init(2 * size + CALL_SIZE_MAX);
-    json_writer_init(&writer, &proposal->body);
+    struct json_writer writer = json_writer_init(&proposal->body);
     rpc_begin_call(&writer, 1, "getblocktemplate");
     json_begin_object(&writer, NULL);
     json_write_text(&writer, "mode", "proposal");

@@ -268,9 +268,8 @@ static struct submission *add_submission(struct backend *backend, const struct h
 {
     struct submission *submission = memory_new(1, sizeof(*submission));
     struct header header;
-    struct json_writer writer;
     submission->body = buffer_init(2 * size + 256);
-    json_writer_init(&writer, &submission->body);
+    struct json_writer writer = json_writer_init(&submission->body);
     rpc_begin_call(&writer, 1, "submitblock");
     json_write_hex(&writer, NULL, block, size);
     rpc_end_call(&writer);

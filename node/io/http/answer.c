@@ -134,8 +134,7 @@ bool http_answer(struct http_connection *connection, struct http_reply *reply)
 
 bool http_answer_problem(struct http_connection *connection, int status, const char *detail)
 {
-    struct http_reply reply;
-    http_reply_init(&reply, &connection->core->text);
+    struct http_reply reply = http_reply_init(&connection->core->text);
     reply.status = status;
     reply.retry_after_s = status == 429 ? 1 : 0;
     // A person who opens the URL in a browser gets a page; scripts accept any type.

@@ -48,10 +48,10 @@ void http_body_unref(struct http_body *body)
     }
 }
 
-void http_reply_init(struct http_reply *reply, struct buffer *text)
+struct http_reply http_reply_init(struct buffer *text)
 {
     buffer_reset(text);
-    *reply = (struct http_reply){
+    return (struct http_reply){
         .status = 200,
         .content_type = "text/plain; charset=utf-8",
         .cache_control = "no-store",
@@ -150,12 +150,11 @@ const struct schema http_problem_schema = SCHEMA(problem_row, problem_columns, .
 bool http_reply_fail(struct http_reply *reply, int status, const char *parameter,
                      const char *detail)
 {
-    struct json_writer writer;
     reply->status = status;
     reply->content_type = "application/problem+json";
     http_reply_keep_back(reply);
     buffer_reset(reply->text);
-    json_writer_init(&writer, reply->text);
+    struct json_writer writer = json_writer_init(reply->text);
     json_begin_object(&writer, NULL);
     struct sink sink = sink_make(&sink_json, &writer, &http_problem_schema, NULL);
     struct problem_row row = {"about:blank", http_status_text(status), detail, parameter, status};

@@ -68,7 +68,7 @@ struct http_reply {
 // The reason phrase, such as "Not Found".
 const char *http_status_text(int status);
 // Sets the defaults and empties `text`.
-void http_reply_init(struct http_reply *reply, struct buffer *text);
+struct http_reply http_reply_init(struct buffer *text);
 // Replaces the text by a problem (RFC 9457). `parameter` (may be NULL) is the name of the wrong
 // parameter; `detail` names the fault and the valid values. Always returns false.
 bool http_reply_fail(struct http_reply *reply, int status, const char *parameter,

@@ -267,7 +267,6 @@ static void *run_core(void *context)
 static void handle(struct http_server *server, struct http_entry *entry)
 {
     const struct http_request *request = &entry->what.request;
-    struct http_reply reply;
     if (entry->kind == ENTRY_STREAM_CLOSED) {
         server->streams--;
         server->options.stream_closed(server->options.context, entry->ticket);
@@ -285,7 +284,7 @@ static void handle(struct http_server *server, struct http_entry *entry)
         free(entry);
         return;
     }
-    http_reply_init(&reply, &server->text);
+    struct http_reply reply = http_reply_init(&server->text);
     server->options.handler(server->options.context, request, &reply);
     // The allowed methods of a path are taken from the refusal of another method (RFC 9110, 9.3.7).
     if (request->method == HTTP_OPTIONS && reply.status == 405 && reply.body == NULL) {

@@ -83,11 +83,10 @@ static void forget_reply(struct rpc_client *client)
 static bool call(struct rpc_client *client, const char *method, const struct parameter *parameters,
                  size_t count)
 {
-    struct json_writer writer;
     struct error problem;
     forget_reply(client);
     struct buffer body = buffer_init(4096);
-    json_writer_init(&writer, &body);
+    struct json_writer writer = json_writer_init(&body);
     rpc_begin_call(&writer, 1, method);
     for (size_t i = 0; i < count; i++) {
         if (parameters[i].is_rules) {

@@ -458,12 +458,11 @@ static void write_mail(const struct format_options *options, const struct notify
 void format_message(const struct format_options *options, const struct notify_message *message,
                     struct buffer *out)
 {
-    struct json_writer writer;
     if (options->receiver->kind == RECEIVER_MAIL) {
         write_mail(options, message, out);
         return;
     }
-    json_writer_init(&writer, out);
+    struct json_writer writer = json_writer_init(out);
     json_begin_object(&writer, NULL);
     switch (options->receiver->kind) {
     case RECEIVER_WEBHOOK:

@@ -42,9 +42,8 @@ static bool take(struct inbox *inbox, struct buffer *json)
 
 static bool take_request(struct inbox *inbox, const struct http_request *request)
 {
-    struct json_writer writer;
     struct buffer json = buffer_init(MESSAGE_SIZE);
-    json_writer_init(&writer, &json);
+    struct json_writer writer = json_writer_init(&json);
     json_begin_object(&writer, NULL);
     json_write_text(&writer, "path", request->path);
     json_write_text(&writer, "query", request->query);
@@ -72,7 +71,6 @@ static void on_request(void *context, const struct http_request *request, struct
 
 static bool take_mail(struct inbox *inbox, const struct mail *mail)
 {
-    struct json_writer writer;
     uint8_t text[MESSAGE_SIZE];
     size_t size = 0;
     const char *body = memmem(mail->text, mail->size, "\r\n\r\n", 4);
@@ -82,7 +80,7 @@ static bool take_mail(struct inbox *inbox, const struct mail *mail)
                                        NULL, sodium_base64_VARIANT_ORIGINAL),
                      0);
     struct buffer json = buffer_init(MESSAGE_SIZE);
-    json_writer_init(&writer, &json);
+    struct json_writer writer = json_writer_init(&json);
     json_begin_object(&writer, NULL);
     json_write_text(&writer, "from", mail->from);
     json_write_text(&writer, "to", mail->to);

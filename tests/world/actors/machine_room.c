@@ -88,9 +88,8 @@ static void on_accepted(void *context, struct net_connection *connection)
 static void send_call(const struct machine_room *room, struct bytes_view event)
 {
     const struct world *world = shoal_world(room->node);
-    struct json_writer writer;
     struct buffer line = buffer_init(LINE_SIZE);
-    json_writer_init(&writer, &line);
+    struct json_writer writer = json_writer_init(&line);
     json_begin_object(&writer, NULL);
     json_write_i64(&writer, "now", world_start(world) + world_elapsed(world) / SECOND);
     json_write_text_sized(&writer, "event", (const char *)event.data, event.size);

@@ -91,10 +91,9 @@ static void on_timer(void *context, struct now now)
         return;
     }
     const struct http_request request = served->request;
-    struct http_reply reply;
     served->state = HELD;
     timer_start_in(served->timer, server->options.held_ms);
-    http_reply_init(&reply, &server->text);
+    struct http_reply reply = http_reply_init(&server->text);
     if (!refuse(server, &request, &reply))
         server->options.handler(server->options.context, &request, &reply);
     if (!reply.is_held)

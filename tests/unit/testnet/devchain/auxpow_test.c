@@ -7,9 +7,8 @@
 
 static struct json_value submit(struct rpc_fixture *f, const struct buffer *block)
 {
-    struct json_writer writer;
     struct buffer params = buffer_init(8u << 20);
-    json_writer_init(&writer, &params);
+    struct json_writer writer = json_writer_init(&params);
     json_begin_array(&writer, NULL);
     json_write_hex(&writer, NULL, block->data, block->size);
     json_end_array(&writer);

@@ -40,7 +40,6 @@ UNIT_TEST(template_is_without_segwit)
 UNIT_TEST(witness_transaction_is_refused)
 {
     struct rpc_fixture f;
-    struct json_writer writer;
     char message[100];
     rpc_set_up_aux(&f);
     struct tx_spec tx = {.txid = chain_genesis(f.daemon->chain)->block.txs[0].summary.txid,
@@ -52,7 +51,7 @@ UNIT_TEST(witness_transaction_is_refused)
     struct buffer bytes = buffer_init(1000);
     tx_write(&tx, &bytes);
     struct buffer params = buffer_init(3000);
-    json_writer_init(&writer, &params);
+    struct json_writer writer = json_writer_init(&params);
     json_begin_array(&writer, NULL);
     json_write_hex(&writer, NULL, bytes.data, bytes.size);
     json_end_array(&writer);

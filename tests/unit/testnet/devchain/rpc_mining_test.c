@@ -129,8 +129,7 @@ UNIT_TEST(block_of_the_pools_coinbase_is_taken)
     struct buffer block = buffer_init(1 << 20);
     assert_true(block_template_write_block(read, bytes, coinbase.data, coinbase.size, &block));
     struct buffer params = buffer_init(1 << 22);
-    struct json_writer writer;
-    json_writer_init(&writer, &params);
+    struct json_writer writer = json_writer_init(&params);
     json_begin_array(&writer, NULL);
     json_write_hex(&writer, NULL, block.data, block.size);
     json_end_array(&writer);

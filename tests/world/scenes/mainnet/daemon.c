@@ -15,8 +15,7 @@ static int64_t now_of(const struct mainnet_daemon *daemon)
 static void answer(struct mainnet_daemon *daemon, struct json_value request,
                    struct http_reply *reply)
 {
-    struct json_writer out;
-    json_writer_init(&out, reply->text);
+    struct json_writer out = json_writer_init(reply->text);
     reply->content_type = "application/json";
     reply->status = 200;
     if (json_is_array(request)) {

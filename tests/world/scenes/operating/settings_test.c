@@ -543,13 +543,12 @@ WORLD_TEST(pool_is_not_changed_during_a_backup_or_an_upgrade)
 
 static const char *file_of(struct shoal *node)
 {
-    struct json_writer writer;
     struct buffer text = buffer_init(65536);
     struct buffer json = buffer_init(65536);
     pool_write_text(shoal_pool(node), &text);
     for (size_t i = 0; i < text.size; i++)
         text.data[i] = text.data[i] == '\'' ? ' ' : text.data[i]; // client.h replaces them
-    json_writer_init(&writer, &json);
+    struct json_writer writer = json_writer_init(&json);
     json_write_text_sized(&writer, NULL, (const char *)text.data, text.size);
     const char *quoted = world_text(shoal_world(node), "%.*s", (int)json.size, json.data);
     buffer_clear(&text);

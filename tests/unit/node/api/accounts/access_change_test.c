@@ -154,8 +154,7 @@ UNIT_TEST(last_admin_is_removed_on_the_machine_only, access_fixture_open, access
 static void write_lists(const struct access_fixture *fixture, struct buffer *out)
 {
     const struct access_list list = {.access = fixture->access, .now = fixture->now};
-    struct json_writer writer;
-    json_writer_init(&writer, out);
+    struct json_writer writer = json_writer_init(out);
     struct sink accounts = sink_make(&sink_json, &writer, &access_accounts_schema, NULL);
     struct sink tokens = sink_make(&sink_json, &writer, &access_tokens_schema, NULL);
     SINK_PUT(&accounts, &list);

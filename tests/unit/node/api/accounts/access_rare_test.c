@@ -356,14 +356,13 @@ UNIT_TEST(list_counts_the_sessions_of_each_account, access_fixture_open, access_
 {
     struct access_fixture *fixture = *state;
     char text[1024] = "";
-    struct json_writer writer;
     access_fixture_add(fixture, "alice", API_VIEWER);
     access_fixture_add(fixture, "bob", API_VIEWER);
     sign_in(fixture, "alice");
     sign_in(fixture, "alice");
     sign_in(fixture, "bob");
     struct buffer out = buffer_init_fixed((uint8_t *)text, sizeof text - 1);
-    json_writer_init(&writer, &out);
+    struct json_writer writer = json_writer_init(&out);
     json_begin_object(&writer, NULL);
     struct sink sink = sink_make(&sink_json, &writer, &access_accounts_schema, NULL);
     const struct access_list list = {.access = fixture->access, .now = fixture->now};

@@ -108,9 +108,8 @@ static bool write_what(struct fixture *fixture, const char *what)
 // The document's members as text.
 static const char *list(struct fixture *fixture, uint64_t from, uint64_t limit)
 {
-    struct json_writer writer;
     buffer_reset(&fixture->text);
-    json_writer_init(&writer, &fixture->text);
+    struct json_writer writer = json_writer_init(&fixture->text);
     json_begin_object(&writer, NULL);
     struct sink sink = sink_make(&sink_json, &writer, &audit_schema, NULL);
     audit_list(fixture->audit, from, limit, &sink);

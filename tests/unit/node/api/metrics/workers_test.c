@@ -101,8 +101,7 @@ UNIT_TEST(text_of_many_workers_comes_in_bounded_parts, node_fixture_set_up, node
     assert_int_equal(count_in(&text, "} NaN\nshoal_worker_hashrate"), 0);
     assert_int_equal(count_in(&text, "{address="), 5 * workers);
     for (uint64_t ticket = 1; ticket <= WEB_WORKERS_SCRAPES_MAX + 2; ticket++) {
-        struct http_reply reply;
-        http_reply_init(&reply, &text);
+        struct http_reply reply = http_reply_init(&text);
         web_workers_answer(&web, ticket, &reply);
         assert_int_equal(reply.has_parts, ticket != WEB_WORKERS_SCRAPES_MAX + 1);
         http_body_unref(reply.body);

@@ -490,8 +490,7 @@ UNIT_TEST(huge_containers_are_walked_in_linear_time)
 {
     const size_t count = 1000000;
     struct buffer buffer = buffer_init(64 << 20);
-    struct json_writer writer;
-    json_writer_init(&writer, &buffer);
+    struct json_writer writer = json_writer_init(&buffer);
     json_begin_object(&writer, NULL);
     json_begin_array(&writer, "array");
     for (size_t i = 0; i < count; i++) {

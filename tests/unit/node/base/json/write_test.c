@@ -10,7 +10,7 @@
 static void begin(struct json_writer *writer, struct buffer *buffer)
 {
     *buffer = buffer_init(1 << 20);
-    json_writer_init(writer, buffer);
+    *writer = json_writer_init(buffer);
 }
 
 static void assert_written(struct buffer *buffer, const char *expected)
@@ -222,9 +222,8 @@ UNIT_TEST(any_bytes_become_a_string_that_parses)
 UNIT_TEST(full_buffer_is_a_failure_not_half_a_document)
 {
     char array[16];
-    struct json_writer writer;
     struct buffer buffer = buffer_init_fixed(array, sizeof array);
-    json_writer_init(&writer, &buffer);
+    struct json_writer writer = json_writer_init(&buffer);
     json_begin_array(&writer, NULL);
     json_write_text(&writer, NULL, "longer than sixteen");
     json_end_array(&writer);

@@ -8,9 +8,8 @@
 static void assert_writes(const struct schema *schema, const void *row, const char *wanted)
 {
     char text[1024] = "";
-    struct json_writer writer;
     struct buffer out = buffer_init_fixed(text, sizeof(text) - 1);
-    json_writer_init(&writer, &out);
+    struct json_writer writer = json_writer_init(&out);
     struct sink sink = sink_make(&sink_json, &writer, schema, NULL);
     sink_put(&sink, row, schema->row_size);
     for (char *quote; (quote = strchr(text, '"')) != NULL;)
@@ -161,9 +160,8 @@ UNIT_TEST(late_read_in_a_nested_row_makes_the_whole_output_late)
     static const struct schema schema = SCHEMA(shelf, columns);
     for (size_t count = 0; count < 2; count++) {
         char text[256];
-        struct json_writer writer;
         struct buffer out = buffer_init_fixed(text, sizeof(text));
-        json_writer_init(&writer, &out);
+        struct json_writer writer = json_writer_init(&out);
         struct sink sink = sink_make(&sink_json, &writer, &schema, NULL);
         SINK_PUT(&sink, (&(struct shelf){items, count}));
         assert_int_equal(sink.is_late, count == 0);

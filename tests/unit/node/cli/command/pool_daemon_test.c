@@ -238,9 +238,8 @@ static double block_work_shown(int64_t height, uint32_t fast_time)
     pthread_join(thread.thread, NULL);
     clear(&thread);
 
-    struct json_writer writer;
     struct buffer out = buffer_init_fixed(text, sizeof(text) - 1);
-    json_writer_init(&writer, &out);
+    struct json_writer writer = json_writer_init(&out);
     setup_survey_write_daemon(&writer, NULL, &found);
     const char *member = strstr(text, "\"block_work\":");
     assert_non_null(member);

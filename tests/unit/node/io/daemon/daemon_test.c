@@ -346,10 +346,9 @@ UNIT_TEST(backend_may_be_freed_at_any_moment)
 static void assert_rules(const struct chain_params *params, const char *expected)
 {
     char text[64] = "";
-    struct json_writer writer;
     const struct daemon_client client = {.params = params};
     struct buffer out = buffer_init_fixed(text, sizeof(text) - 1);
-    json_writer_init(&writer, &out);
+    struct json_writer writer = json_writer_init(&out);
     json_begin_object(&writer, NULL);
     daemon_write_rules(&client, &writer);
     json_end_object(&writer);

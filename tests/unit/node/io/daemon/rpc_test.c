@@ -5,9 +5,8 @@
 
 UNIT_TEST(call_is_written_in_the_first_form)
 {
-    struct json_writer writer;
     struct buffer out = buffer_init(1000);
-    json_writer_init(&writer, &out);
+    struct json_writer writer = json_writer_init(&out);
     rpc_begin_call(&writer, 7, "getblockheader");
     json_write_text(&writer, NULL, "00ff");
     json_write_bool(&writer, NULL, false);
@@ -21,9 +20,8 @@ UNIT_TEST(call_is_written_in_the_first_form)
 
 UNIT_TEST(batch_is_an_array_of_calls)
 {
-    struct json_writer writer;
     struct buffer out = buffer_init(1000);
-    json_writer_init(&writer, &out);
+    struct json_writer writer = json_writer_init(&out);
     json_begin_array(&writer, NULL);
     for (uint64_t i = 0; i < 2; i++) {
         rpc_begin_call(&writer, i, "m");
