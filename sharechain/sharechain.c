@@ -458,7 +458,7 @@ static enum verdict share_add(struct sharechain *chain, const struct share_arriv
     if (arrival->id != NULL)
         copy.id = *arrival->id;
     else
-        header_id(copy.share->header, &copy.id);
+        copy.id = header_id(copy.share->header);
     if (arrival->mint == NULL)
         return copy_add(chain, &copy, arrival->pow);
     // A share of this node's own mint never waits, because the mint's anchor and prev are present.

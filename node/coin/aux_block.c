@@ -54,8 +54,7 @@ void aux_block_make_solo(const struct aux_work *aux, const struct script *script
 
 void aux_commitment(const uint8_t header[HEADER_SIZE], uint8_t commitment[COINBASE_AUX_SIZE])
 {
-    struct hash256 id;
-    header_id(header, &id);
+    struct hash256 id = header_id(header);
     struct buffer out = buffer_init_fixed(commitment, COINBASE_AUX_SIZE);
     write_bytes(&out, magic, sizeof magic);
     for (size_t i = sizeof id.bytes; i > 0; i--)

@@ -104,11 +104,10 @@ static const char *check_script(const struct aux_pow *proof, const struct hash25
 static const char *check_aux_pow(const struct aux_pow *proof, const uint8_t *block,
                                  const struct hash256 *pow)
 {
-    struct header header, parent;
     struct hash256 id;
     struct u256 target;
-    header_decode(block, &header);
-    header_decode(proof->parent, &parent);
+    struct header header = header_decode(block);
+    struct header parent = header_decode(proof->parent);
     sha256d(block, HEADER_SIZE, &id);
     struct hash256 parent_root = fold(&proof->coinbase_branch, proof->coinbase.txid);
     if (proof->coinbase_branch.index != 0 || !hash_equal(&parent_root, &parent.merkle_root))
@@ -123,10 +122,9 @@ static const char *check_aux_pow(const struct aux_pow *proof, const uint8_t *blo
 
 static const char *check_txs(struct reader *reader, const uint8_t *block)
 {
-    struct header header;
     struct hash256 root;
     uint64_t count = read_varint(reader);
-    header_decode(block, &header);
+    struct header header = header_decode(block);
     if (reader->failed || count == 0 || count > reader->left / TX_SIZE_MIN)
         return "the number of transactions is wrong";
     struct hash256 *txids = memory_new((size_t)count, sizeof *txids);
@@ -139,7 +137,7 @@ static const char *check_txs(struct reader *reader, const uint8_t *block)
             txids[i] = tx.txid;
     }
     if (fault == NULL)
-        merkle_root(txids, (size_t)count, &root);
+        root = merkle_root(txids, (size_t)count);
     if (fault == NULL && !hash_equal(&root, &header.merkle_root))
         fault = "the merkle root does not match the transactions";
     free(txids);

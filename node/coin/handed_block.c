@@ -13,8 +13,8 @@ static bool read_coinbase(struct reader *reader, struct handed_block *block)
         return false;
     block->coinbase_size = coinbase.size;
     block->coinbase_txid = coinbase.txid;
-    header_decode(block->head, &block->header);
-    header_id(block->head, &block->id);
+    block->header = header_decode(block->head);
+    block->id = header_id(block->head);
     return true;
 }
 

@@ -5,16 +5,18 @@
 #include "node/base/bytes.h"
 #include "node/coin/pow/sha256.h"
 
-void header_decode(const uint8_t bytes[HEADER_SIZE], struct header *header)
+struct header header_decode(const uint8_t bytes[HEADER_SIZE])
 {
+    struct header header;
     struct reader reader = reader_init(bytes, HEADER_SIZE);
-    header->version = read_u32(&reader);
-    read_bytes(&reader, header->prev.bytes, sizeof header->prev.bytes);
-    read_bytes(&reader, header->merkle_root.bytes, sizeof header->merkle_root.bytes);
-    header->time = read_u32(&reader);
-    header->bits = read_u32(&reader);
-    header->nonce = read_u32(&reader);
+    header.version = read_u32(&reader);
+    read_bytes(&reader, header.prev.bytes, sizeof header.prev.bytes);
+    read_bytes(&reader, header.merkle_root.bytes, sizeof header.merkle_root.bytes);
+    header.time = read_u32(&reader);
+    header.bits = read_u32(&reader);
+    header.nonce = read_u32(&reader);
     assert(reader_is_done(&reader));
+    return header;
 }
 
 void header_encode(const struct header *header, uint8_t bytes[HEADER_SIZE])
@@ -29,9 +31,11 @@ void header_encode(const struct header *header, uint8_t bytes[HEADER_SIZE])
     assert(!out.failed && out.size == HEADER_SIZE);
 }
 
-void header_id(const uint8_t bytes[HEADER_SIZE], struct hash256 *id)
+struct hash256 header_id(const uint8_t bytes[HEADER_SIZE])
 {
-    sha256d_80(bytes, id);
+    struct hash256 id;
+    sha256d_80(bytes, &id);
+    return id;
 }
 
 // Both children of a node in the order in which they are hashed.
@@ -96,11 +100,13 @@ void merkle_branch_root(const struct merkle_branch *branch, const struct hash256
     *root = pair.left;
 }
 
-void merkle_root(const struct hash256 *leaves, size_t count, struct hash256 *root)
+struct hash256 merkle_root(const struct hash256 *leaves, size_t count)
 {
+    struct hash256 root;
     assert(count >= 1);
     unsigned level = 0;
     while ((size_t)1 << level < count)
         level++;
-    node_above(leaves, count, level, root);
+    node_above(leaves, count, level, &root);
+    return root;
 }

@@ -18,10 +18,10 @@ struct header {
     uint32_t nonce;
 };
 
-void header_decode(const uint8_t bytes[HEADER_SIZE], struct header *header);
+struct header header_decode(const uint8_t bytes[HEADER_SIZE]);
 void header_encode(const struct header *header, uint8_t bytes[HEADER_SIZE]);
 // id(header) = SHA256d on every chain.
-void header_id(const uint8_t bytes[HEADER_SIZE], struct hash256 *id);
+struct hash256 header_id(const uint8_t bytes[HEADER_SIZE]);
 
 // Merkle branch of the coinbase, which is always leaf 0.
 #define MERKLE_BRANCH_MAX 16
@@ -38,6 +38,6 @@ bool merkle_branch_equal(const struct merkle_branch *a, const struct merkle_bran
 void merkle_branch_root(const struct merkle_branch *branch, const struct hash256 *leaf,
                         struct hash256 *root);
 // Computes the root of all leaves (count >= 1), for blocks and witness commitments.
-void merkle_root(const struct hash256 *leaves, size_t count, struct hash256 *root);
+struct hash256 merkle_root(const struct hash256 *leaves, size_t count);
 
 #endif

@@ -13,10 +13,8 @@
 
 static double anchor_difficulty(const struct pool *pool)
 {
-    struct header header;
     struct u256 target;
-    header_decode(pool->anchor_header, &header);
-    (void)target_expand(header.bits, &target);
+    (void)target_expand(header_decode(pool->anchor_header).bits, &target);
     return target_to_difficulty(&target, pow_algorithm(POW_SHA256D));
 }
 
@@ -133,8 +131,7 @@ void setup_survey_write_pool(struct json_writer *writer, const struct pool *pool
 // come as planned. The page prefers the figure of a daemon.
 static double estimate_block_work(const struct pool *pool, struct wall_time now)
 {
-    struct header anchor;
-    header_decode(pool->anchor_header, &anchor);
+    struct header anchor = header_decode(pool->anchor_header);
     uint32_t fast_time = pool->chain->fast_time;
     double work = anchor_difficulty(pool) * HASHES_PER_DIFFICULTY;
     bool has_become_fast = anchor.time < fast_time && wall_seconds(now) >= fast_time;

@@ -32,8 +32,7 @@ void block_shares_add(struct sharechain *chain, const struct copy *copy)
 {
     struct block_shares *list = &chain->block_shares;
     const struct share *share = copy->share;
-    struct header header;
-    header_decode(share->header, &header);
+    struct header header = header_decode(share->header);
     struct block_share_id item = {.id = copy->id};
     item.is_block[COIN_OWN] = target_bits_are_met(&copy->pow, header.bits);
     item.is_block[COIN_AUX] =

@@ -441,13 +441,12 @@ static enum found read_share(const struct sharechain *chain, const struct hash25
 {
     const struct entry *entry = map_find(chain->entries, id);
     struct share share;
-    struct header header;
     memset(credited, 0, sizeof(*credited));
     enum found found =
         entry == NULL ? FOUND_NO : sharechain_share_stored(chain, id, &share, &credited->pow);
     if (found != FOUND_YES)
         return found;
-    header_decode(share.header, &header);
+    struct header header = header_decode(share.header);
     credited->id = *id;
     credited->payout_script = share.info.payout_script;
     credited->aux_script = share.info.aux_script;

@@ -129,7 +129,7 @@ enum found header_chain_id_at(const struct header_chain *chain, const struct hea
     struct buffer header = buffer_init_fixed(bytes, sizeof(bytes));
     found = header_store_read_best(chain, height, 1, &header);
     if (found == FOUND_YES)
-        header_id(bytes, id);
+        *id = header_id(bytes);
     return found;
 }
 
@@ -181,14 +181,13 @@ static int64_t common_height(const struct header_chain *chain, const struct coin
 {
     for (size_t i = 0; i < locator->count; i++) {
         struct header_ref ref = {.id = locator->ids[i]};
-        struct hash256 id;
         if (!header_index_find(chain->index, 0, &ref))
             continue;
         if (header_index_is_best(chain->index, &ref))
             return ref.height < branch->fork ? ref.height : branch->fork;
         if (ref.height <= branch->fork || ref.height > branch->height)
             continue;
-        header_id(side_header(branch, ref.height), &id);
+        struct hash256 id = header_id(side_header(branch, ref.height));
         if (hash_equal(&id, &ref.id))
             return ref.height;
     }

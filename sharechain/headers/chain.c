@@ -120,8 +120,7 @@ static void set_period(const struct pool *pool, struct header_node *node)
 static struct header_node *node_new(const uint8_t bytes[HEADER_SIZE], const struct hash256 *id)
 {
     struct header_node *node = memory_new(1, sizeof(*node));
-    struct header header;
-    header_decode(bytes, &header);
+    struct header header = header_decode(bytes);
     memcpy(node->bytes, bytes, HEADER_SIZE);
     node->id = *id;
     node->time = header.time;
@@ -131,8 +130,7 @@ static struct header_node *node_new(const uint8_t bytes[HEADER_SIZE], const stru
 
 static struct header_node *anchor_new(const struct pool *pool)
 {
-    struct hash256 id;
-    header_id(pool->anchor_header, &id);
+    struct hash256 id = header_id(pool->anchor_header);
     struct header_node *anchor = node_new(pool->anchor_header, &id);
     anchor->height = pool->anchor_height;
     set_period(pool, anchor);
@@ -472,9 +470,8 @@ static bool is_known(const struct header_chain *chain, const struct hash256 *id,
 enum verdict header_chain_add(struct header_chain *chain, const uint8_t bytes[HEADER_SIZE],
                               const struct hash256 *pow)
 {
-    struct hash256 id;
     struct hash256 prev = header_prev_of(bytes);
-    header_id(bytes, &id);
+    struct hash256 id = header_id(bytes);
     if (is_known(chain, &id, &prev))
         return VERDICT_VALID;
     if (hash_set_has(&chain->invalid, &id))

@@ -119,12 +119,11 @@ static bool load_from(struct header_chain *chain, int64_t height, bool is_first)
 static enum found resume_at(struct header_chain *chain, int64_t height)
 {
     uint8_t bytes[HEADER_SIZE];
-    struct hash256 id;
     struct buffer header = buffer_init_fixed(bytes, sizeof(bytes));
     enum found found = header_store_read_best(chain, height, 1, &header);
     if (found != FOUND_YES)
         return found;
-    header_id(bytes, &id);
+    struct hash256 id = header_id(bytes);
     found = header_cache_fill(chain, &id);
     if (found == FOUND_YES)
         chain->best = header_chain_find(chain, &id);

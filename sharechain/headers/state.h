@@ -56,9 +56,7 @@ static inline struct header_ref header_ref_of(const struct header_node *node)
 
 static inline struct hash256 header_prev_of(const uint8_t bytes[HEADER_SIZE])
 {
-    struct header header;
-    header_decode(bytes, &header);
-    return header.prev;
+    return header_decode(bytes).prev;
 }
 
 static inline bool has_reached_fast_time(const struct chain_params *coin, uint32_t time)

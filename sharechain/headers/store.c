@@ -83,12 +83,11 @@ enum header_form header_store_parse(const struct header_chain *chain, struct byt
 static bool decode(const struct header_chain *chain, const struct header_ref *ref,
                    struct bytes_view record, struct header_node *node)
 {
-    struct header header;
     *node = (struct header_node){.height = ref->height};
     if (header_store_parse(chain, record, node) != HEADER_FORM_WHOLE)
         return false;
-    header_decode(node->bytes, &header);
-    header_id(node->bytes, &node->id);
+    struct header header = header_decode(node->bytes);
+    node->id = header_id(node->bytes);
     node->time = header.time;
     node->bits = header.bits;
     node->child_subsidy = chain_subsidy(chain->pool->chain, node->pace, ref->height + 1);

@@ -87,8 +87,7 @@ static void pass_bodies(struct chain_load *load, uint64_t share)
 // header can be invalid only for that reason, so a share on such a header counts, too.
 static bool has_earlier_rules(const struct sharechain *chain, const struct share *share)
 {
-    struct header header;
-    header_decode(share->header, &header);
+    struct header header = header_decode(share->header);
     const struct header_node *prev = header_chain_find(chain->headers, &header.prev);
     if (prev == NULL)
         return header_chain_verdict(chain->headers, &header.prev) == VERDICT_INVALID;
@@ -143,7 +142,7 @@ static bool add_stored(struct chain_load *load, uint64_t record, const uint8_t *
     enum verdict verdict = VERDICT_INVALID;
     if (is_share) {
         memcpy(pow.bytes, value, 32);
-        header_id(share.header, &id);
+        id = header_id(share.header);
         const struct share_arrival arrival = {
             .bytes = value + 32,
             .size = size - 32,

@@ -49,14 +49,13 @@ enum found old_skeleton(const struct sharechain *chain, uint32_t height, struct 
 enum found old_skeleton_of(const struct sharechain *chain, const struct link *link,
                            struct buffer *out)
 {
-    struct hash256 id;
     size_t before = out->size;
     enum found found =
         sharechain_proof_get(chain, old_serial(chain, link->height), link->height, out);
     if (found != FOUND_YES)
         return found;
     if (out->size - before >= SKELETON_ID_AT + HEADER_SIZE) {
-        header_id(out->data + before + SKELETON_ID_AT, &id);
+        struct hash256 id = header_id(out->data + before + SKELETON_ID_AT);
         if (hash_equal(&id, &link->entry->id))
             return FOUND_YES;
     }
@@ -74,7 +73,7 @@ enum found old_id(const struct sharechain *chain, uint32_t height, struct hash25
         return found;
     if (buffer.size < SKELETON_ID_AT + HEADER_SIZE)
         return FOUND_NO;
-    header_id(bytes + SKELETON_ID_AT, id);
+    *id = header_id(bytes + SKELETON_ID_AT);
     return FOUND_YES;
 }
 
@@ -146,13 +145,12 @@ void sharechain_proof_put(struct sharechain *chain, uint32_t serial, uint32_t he
 {
     uint8_t key[OLD_KEY_SIZE];
     uint8_t value[4];
-    struct hash256 id;
     make_key(serial, height, key);
     chain->sequence =
         record_put(chain->store, RECORD_OLD_LINK, (struct bytes_view){key, sizeof(key)}, *skeleton);
     if (chain->pool->version >= 3)
         return;
-    header_id(skeleton->data + SKELETON_ID_AT, &id);
+    struct hash256 id = header_id(skeleton->data + SKELETON_ID_AT);
     struct buffer buffer = buffer_init_fixed(value, sizeof(value));
     write_u32_be(&buffer, height);
     chain->sequence = record_put(chain->store, RECORD_OLD_LINK, index_key(&id),
@@ -241,7 +239,7 @@ static bool note_skeleton(void *context, struct bytes_view key, struct bytes_vie
     if (height >= sweep->kept_from)
         return false;
     sweep->heights[sweep->count] = height;
-    header_id(value.data + SKELETON_ID_AT, &sweep->ids[sweep->count]);
+    sweep->ids[sweep->count] = header_id(value.data + SKELETON_ID_AT);
     return ++sweep->count < SWEPT_AT_ONCE;
 }
 

@@ -48,14 +48,13 @@ static enum found root_read(struct sharechain *chain, const struct root_spec *sp
                             struct root_parts *parts)
 {
     uint8_t bytes[SKELETON_SIZE_MAX];
-    struct header header;
     struct buffer buffer = buffer_init_fixed(bytes, sizeof(bytes));
     enum found found = sharechain_proof_get(chain, spec->serial, spec->height, &buffer);
     if (found != FOUND_YES)
         return found;
     if (!skeleton_decode(chain->pool, bytes, buffer.size, &parts->skeleton))
         return FOUND_NO;
-    header_decode(parts->skeleton.header, &header);
+    struct header header = header_decode(parts->skeleton.header);
     found = header_chain_recall(chain->headers, &spec->tip, &parts->tip);
     return found != FOUND_YES ? found
                               : header_chain_recall(chain->headers, &header.prev, &parts->prev);
@@ -66,7 +65,7 @@ static bool root_fill(struct sharechain *chain, const struct root_spec *spec,
                       const struct root_parts *parts, struct link *link, struct entry *entry)
 {
     const struct share_info *info = &parts->skeleton.info;
-    header_id(parts->skeleton.header, &entry->id);
+    entry->id = header_id(parts->skeleton.header);
     entry->prev = parts->prev;
     entry->anchor = chain->below;
     entry->link = link;

@@ -7,10 +7,8 @@
 
 bool pool_anchor_is_late(const struct pool *pool)
 {
-    struct header anchor;
-    header_decode(pool->anchor_header, &anchor);
     return pool->chain->fast_time != 0 && pool->anchor_height > 0 &&
-           (int64_t)anchor.time + MARGIN_S >= pool->chain->fast_time;
+           (int64_t)header_decode(pool->anchor_header).time + MARGIN_S >= pool->chain->fast_time;
 }
 
 bool pool_anchor_check(const struct pool *pool, struct error *error)

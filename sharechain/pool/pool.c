@@ -202,9 +202,8 @@ static bool check_name(const struct key_row *row, const char *name, size_t size,
 static bool check_header(const struct key_row *row, const uint8_t bytes[HEADER_SIZE],
                          struct pool_error *error)
 {
-    struct header header;
     struct u256 target;
-    header_decode(bytes, &header);
+    struct header header = header_decode(bytes);
     if (target_expand(header.bits, &target))
         return true;
     return fail(

@@ -79,12 +79,11 @@ static bool hashes_to_merkle_root(const struct skeleton *skeleton)
     struct sha256 sha;
     struct hash256 txid;
     struct hash256 root;
-    struct header header;
     sha256_init_from_midstate(&sha, &skeleton->state, skeleton->blocks);
     sha256_update(&sha, skeleton->remainder, skeleton->remainder_size);
     sha256d_final(&sha, &txid);
     merkle_branch_root(&skeleton->branch, &txid, &root);
-    header_decode(skeleton->header, &header);
+    struct header header = header_decode(skeleton->header);
     return hash_equal(&root, &header.merkle_root);
 }
 
@@ -179,8 +178,7 @@ bool skeleton_walk_step(struct skeleton_walk *walk, const struct skeleton *skele
                         const struct hash256 *pow)
 {
     const struct share_info *info = &skeleton->info;
-    struct header header;
-    header_decode(skeleton->header, &header);
+    struct header header = header_decode(skeleton->header);
     if (!info_follows(walk, info))
         return false;
     const struct header_node *prev = header_chain_find(walk->headers, &header.prev);
@@ -194,7 +192,7 @@ bool skeleton_walk_step(struct skeleton_walk *walk, const struct skeleton *skele
         return false;
     struct u256 work = target_work(&target);
     walk->work = u256_add(&walk->work, &work);
-    header_id(skeleton->header, &walk->id);
+    walk->id = header_id(skeleton->header);
     walk->height = info->link_height;
     if (walk->unchecked_bits > 0)
         walk->unchecked_bits = info->link_height == 1 ? 0 : (uint8_t)(walk->unchecked_bits - 1);

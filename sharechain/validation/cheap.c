@@ -171,9 +171,8 @@ static bool rivals_best_link(const struct sharechain *chain, const struct link *
 static bool is_worth_keeping(const struct sharechain *chain, const struct copy *copy,
                              struct link *anchor, const struct header_node *prev)
 {
-    struct header header;
     uint32_t bits = copy->share->info.link_bits;
-    header_decode(copy->share->header, &header);
+    struct header header = header_decode(copy->share->header);
     // A block of testnet4's minimum difficulty proves no work.
     if (target_bits_are_met(&copy->pow, header.bits) &&
         (chain->pool->chain->bits_rule != BITS_RETARGET_TESTNET4 ||
@@ -225,9 +224,8 @@ bool cheap_admit_link(struct sharechain *chain, const struct candidate *candidat
 enum share_outlook sharechain_share_outlook(struct sharechain *chain,
                                             const struct share_arrival *arrival)
 {
-    struct header header;
     const struct copy copy = {.id = *arrival->id, .share = arrival->share, .size = arrival->size};
-    header_decode(arrival->share->header, &header);
+    struct header header = header_decode(arrival->share->header);
     struct link *anchor = find_link(chain, &arrival->share->info.anchor);
     const struct header_node *prev = header_chain_find(chain->headers, &header.prev);
     // With a false height, the anchor may be so old that the coinbase cannot be checked.

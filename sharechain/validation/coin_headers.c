@@ -21,9 +21,8 @@ enum verdict sharechain_add_header(struct sharechain *chain, const uint8_t bytes
 
 static bool has_own_work(struct sharechain *chain, const uint8_t bytes[HEADER_SIZE])
 {
-    struct header header;
     struct hash256 pow;
-    header_decode(bytes, &header);
+    struct header header = header_decode(bytes);
     pow_hash(chain->pow_memory, bytes, &pow);
     return target_bits_are_met(&pow, header.bits);
 }

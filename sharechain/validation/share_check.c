@@ -207,8 +207,7 @@ static bool coinbase_matches(struct sharechain *chain, const struct share *share
     struct coinbase_end end = {&info_hash, share->extranonce, context->prev->height + 1};
     coinbase_txid(prefix_find(chain, share, context), &end, &txid);
     merkle_branch_root(&share->branch, &txid, &root);
-    struct header header;
-    header_decode(share->header, &header);
+    struct header header = header_decode(share->header);
     return hash_equal(&root, &header.merkle_root);
 }
 
@@ -247,8 +246,7 @@ static bool follows_rules(const struct sharechain *chain, const struct share *sh
                           const struct link *anchor, const struct header_node *prev)
 {
     const struct share_info *info = &share->info;
-    struct header header;
-    header_decode(share->header, &header);
+    struct header header = header_decode(share->header);
     bool has_aux_value =
         !share->has_aux_work ||
         share_value_is_valid(chain->pool->aux_chain->nominal_value, share->aux_work.value);
@@ -387,8 +385,7 @@ static enum verdict check_in_context(struct sharechain *chain, const struct copy
 // missing, else the rules decide.
 enum verdict share_check(struct sharechain *chain, const struct copy *copy, struct entry **made)
 {
-    struct header header;
-    header_decode(copy->share->header, &header);
+    struct header header = header_decode(copy->share->header);
     const struct hash256 *anchor_id = &copy->share->info.anchor;
     struct link *anchor = find_link(chain, anchor_id);
     const struct header_node *prev;
@@ -409,8 +406,7 @@ enum verdict share_check(struct sharechain *chain, const struct copy *copy, stru
 void share_wait(struct sharechain *chain, struct waiting_copy *waiting, enum verdict verdict)
 {
     const struct share *share = waiting->copy.share;
-    struct header header;
-    header_decode(share->header, &header);
+    struct header header = header_decode(share->header);
     hash_set_add(&chain->waiting_ids, &waiting->copy.id);
     if (verdict == VERDICT_LATER) {
         waiting_add_disk(chain, &waiting->waiter);

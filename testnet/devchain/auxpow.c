@@ -85,8 +85,7 @@ static enum block_verdict check_commitment(const struct auxpow *auxpow, const st
 
 enum block_verdict auxpow_check(const struct auxpow *auxpow, const struct hash256 *id)
 {
-    struct header parent;
-    header_decode(auxpow->parent, &parent);
+    struct header parent = header_decode(auxpow->parent);
     if (auxpow->blocks.index != 0)
         return VERDICT_AUX_NOT_COINBASE;
     if (parent.version >> AUXPOW_CHAIN_ID_SHIFT == AUXPOW_CHAIN_ID)

@@ -20,8 +20,8 @@ static bool read_head(struct reader *reader, struct block *block)
     const uint8_t *header = read_view(reader, HEADER_SIZE);
     if (header == NULL)
         return false;
-    header_decode(header, &block->header);
-    header_id(header, &block->id);
+    block->header = header_decode(header);
+    block->id = header_id(header);
     block->has_auxpow = block->kind == BLOCK_AUX && (block->header.version & AUXPOW_FLAG) != 0;
     return !block->has_auxpow || auxpow_read(reader, &block->auxpow);
 }
@@ -111,8 +111,7 @@ static enum block_verdict check_merkle_root(const struct block *block)
     struct hash256 *txids = memory_new(block->txs_count, sizeof *txids);
     for (size_t i = 0; i < block->txs_count; i++)
         txids[i] = block->txs[i].summary.txid;
-    struct hash256 root;
-    merkle_root(txids, block->txs_count, &root);
+    struct hash256 root = merkle_root(txids, block->txs_count);
     enum block_verdict verdict = VERDICT_OK;
     if (!hash_equal(&root, &block->header.merkle_root))
         verdict = VERDICT_MERKLE_ROOT;
@@ -155,9 +154,8 @@ static void hash_commitment(struct hash256 *wtxids, size_t count, const uint8_t 
                             struct hash256 *commitment)
 {
     uint8_t pair[64];
-    struct hash256 root;
     wtxids[0] = (struct hash256){0};
-    merkle_root(wtxids, count, &root);
+    struct hash256 root = merkle_root(wtxids, count);
     memcpy(pair, root.bytes, 32);
     memcpy(pair + 32, nonce, 32);
     sha256d_64(pair, commitment);

@@ -165,7 +165,7 @@ static bool mine_and_submit(struct daemon *daemon, const struct template *templa
     struct buffer block = buffer_init(2 * chain_size_limit(daemon->chain, template->parent));
     bool is_taken = template_mine(daemon->chain, template, daemon->env, mine, &block);
     if (is_taken) {
-        header_id(block.data, id);
+        *id = header_id(block.data);
         enum block_verdict verdict = daemon_submit(daemon, block.data, block.size, now);
         is_taken = verdict == VERDICT_OK || verdict == VERDICT_INCONCLUSIVE;
     }

@@ -220,7 +220,7 @@ bool template_mine(const struct chain *chain, const struct template *template,
         txids[0] = tx.summary.txid;
         for (size_t i = 0; i < template->txs_count; i++)
             txids[i + 1] = template->txs[i]->tx.summary.txid;
-        merkle_root(txids, template->txs_count + 1, &header.merkle_root);
+        header.merkle_root = merkle_root(txids, template->txs_count + 1);
         free(txids);
         is_found = find_nonce(chain, &header, options->hashes_max);
     }

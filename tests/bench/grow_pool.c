@@ -62,10 +62,9 @@ int main(int argc, char **argv)
     if (spec.links == 0)
         return usage();
     struct pool pool;
-    struct header anchor;
     grown_pool_make(&spec, argv[1]);
     grown_pool_read(argv[1], &pool);
-    header_decode(pool.anchor_header, &anchor);
+    struct header anchor = header_decode(pool.anchor_header);
     printf("devchain%s --data %s/coin --genesis-time %u --bits %08x\n",
            spec.is_litecoin ? " --scrypt" : "", argv[1], pool.genesis_time, anchor.bits);
     return EXIT_SUCCESS;

@@ -36,9 +36,8 @@ static void start_coin(struct life_scene *scene)
 {
     char data[PROCESS_PATH_SIZE], genesis[16], bits[16];
     struct pool pool;
-    struct header anchor;
     grown_pool_read(scene->grown, &pool);
-    header_decode(pool.anchor_header, &anchor);
+    struct header anchor = header_decode(pool.anchor_header);
     snprintf(data, sizeof data, "%s/coin", scene->set.folder);
     snprintf(genesis, sizeof genesis, "%u", pool.genesis_time);
     snprintf(bits, sizeof bits, "%08x", anchor.bits);

@@ -69,7 +69,7 @@ static bool read_block(const struct data_file *file, struct real_block *block)
     struct reader reader = reader_init(file->content.data, file->content.size);
     uint8_t header[HEADER_SIZE];
     read_bytes(&reader, header, sizeof header);
-    header_decode(header, &block->header);
+    block->header = header_decode(header);
     block->has_proof =
         chain_params_is_aux(file->chain) && (block->header.version & AUX_VERSION_AUXPOW) != 0;
     if (block->has_proof)

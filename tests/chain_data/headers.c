@@ -57,8 +57,7 @@ static uint32_t read_number(struct words *words, int base)
 
 static struct header fields_of(const uint8_t bytes[HEADER_SIZE])
 {
-    struct header header;
-    header_decode(bytes, &header);
+    struct header header = header_decode(bytes);
     return header;
 }
 
@@ -340,8 +339,8 @@ static bool has_work(const struct chain_params *chain, const uint8_t header[HEAD
 
 static bool is_child(const uint8_t header[HEADER_SIZE], const uint8_t parent[HEADER_SIZE])
 {
-    struct hash256 id, prev = fields_of(header).prev;
-    header_id(parent, &id);
+    struct hash256 prev = fields_of(header).prev;
+    struct hash256 id = header_id(parent);
     return hash_equal(&id, &prev);
 }
 

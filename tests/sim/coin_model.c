@@ -40,10 +40,9 @@ struct level coin_model_level(const struct coin_model *coin)
 
 static uint32_t median_time(const struct coin_model *coin)
 {
-    struct header middle;
     if (coin->count < 2 * COIN_MEDIAN_DEPTH)
         return 0;
-    header_decode(coin_model_header(coin, coin->count - COIN_MEDIAN_DEPTH), &middle);
+    struct header middle = header_decode(coin_model_header(coin, coin->count - COIN_MEDIAN_DEPTH));
     return middle.time;
 }
 
@@ -56,10 +55,9 @@ static uint32_t seconds_now(const struct coin_model *coin)
 static struct header next_header(const struct coin_model *coin, uint32_t time, struct u256 *target)
 {
     const uint8_t *bytes = coin_model_header(coin, coin->count);
-    struct header last;
-    header_decode(bytes, &last);
+    struct header last = header_decode(bytes);
     struct header next = {.time = time, .bits = last.bits};
-    header_id(bytes, &next.prev);
+    next.prev = header_id(bytes);
     if (next.time <= last.time)
         next.time = last.time + 1;
     if (coin->params.bits_rule == BITS_ASERT)

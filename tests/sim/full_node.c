@@ -57,12 +57,11 @@ void full_node_follow_daemon(void *context)
 {
     struct full_node *node = context;
     const struct coin_model *coin = &node->net->coin;
-    struct hash256 id;
     if (node->chain == NULL || node->lacks_daemon)
         return;
     while (gets_headers(node) && node->headers_count < coin->count)
         sharechain_add_header(node->chain, coin->headers[node->headers_count++]);
-    header_id(coin_model_header(coin, coin->count), &id);
+    struct hash256 id = header_id(coin_model_header(coin, coin->count));
     if (node->stalled != NULL)
         id = node_daemon_tip(node);
     chain_port_set_daemon_tip(node->port, &id);

@@ -78,10 +78,9 @@ void node_daemon_set_stalled(struct full_node *node, bool is_stalled)
 
 struct hash256 node_daemon_tip(const struct full_node *node)
 {
-    struct hash256 id;
     if (node->stalled == NULL)
         return header_chain_best(sharechain_headers(node->chain))->id;
-    header_id(coin_model_header(&node->net->coin, node->stalled->count), &id);
+    struct hash256 id = header_id(coin_model_header(&node->net->coin, node->stalled->count));
     return id;
 }
 

@@ -49,9 +49,8 @@ static double join(struct full_node *node)
 
 static double difficulty_at(const struct coin_model *coin, size_t count)
 {
-    struct header header;
     struct u256 target;
-    header_decode(coin_model_header(coin, count), &header);
+    struct header header = header_decode(coin_model_header(coin, count));
     if (!target_expand(header.bits, &target))
         abort();
     return 1 / u256_to_double(&target);

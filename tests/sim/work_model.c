@@ -68,14 +68,13 @@ void work_model_solve(uint8_t header[HEADER_SIZE], const struct u256 *target,
                       const struct u256 *missed)
 {
     assert(missed == NULL || u256_compare(missed, target) < 0);
-    struct header fields;
     struct hash256 pow;
     memcpy(header, version, sizeof version);
-    header_decode(header, &fields);
+    struct header fields = header_decode(header);
     fields.nonce = (256 - u256_bit_length(target)) << 24;
     do {
         fields.nonce++;
         header_encode(&fields, header);
-        header_id(header, &pow);
+        pow = header_id(header);
     } while (!target_is_met(&pow, target) || (missed != NULL && target_is_met(&pow, missed)));
 }

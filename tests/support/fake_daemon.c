@@ -78,7 +78,7 @@ static void append_header(struct fake_daemon *daemon, const uint8_t bytes[HEADER
     daemon->height++;
     struct fake_block *block = &daemon->blocks[daemon->blocks_count];
     memcpy(block->header, bytes, HEADER_SIZE);
-    header_id(block->header, &block->id);
+    block->id = header_id(block->header);
     block->height = daemon->height;
     daemon->chain[daemon->height] = daemon->blocks_count++;
 }
@@ -212,9 +212,8 @@ static void write_template_fields(struct fake_daemon *daemon, const struct fake_
     // SHA256d of 64 zero bytes: only the coinbase.
     static const char commitment[] =
         "6a24aa21a9ede2f61c3f71d1defd3fa999dfa36953755c690689799962b48bebd836974e8cf9";
-    struct header header;
     char text[96];
-    header_decode(prev->header, &header);
+    struct header header = header_decode(prev->header);
     hash_to_display(&prev->id, text);
     json_write_u64(writer, "version", 0x20000000);
     json_begin_array(writer, "rules");

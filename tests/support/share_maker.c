@@ -120,12 +120,11 @@ static bool find_nonce(const struct mint *mint, const struct maker_spec *spec, s
 {
     if (spec->want == MAKER_GRAIN && !has_grains(mint))
         return false;
-    struct header header;
     struct hash256 pow;
-    header_decode(share->header, &header);
+    struct header header = header_decode(share->header);
     for (header.nonce = 0; header.nonce < NONCES_MAX; header.nonce++) {
         header_encode(&header, share->header);
-        header_id(share->header, &pow);
+        pow = header_id(share->header);
         if (is_wanted(mint, spec->want, &pow) && !(spec->is_no_block && is_block(mint, &pow)))
             return true;
     }
@@ -149,7 +148,7 @@ void maker_encode(const struct mint *mint, const struct share *share, struct mad
 {
     struct buffer bytes = buffer_init_fixed(made->bytes, sizeof(made->bytes));
     share_encode(share, &bytes);
-    header_id(share->header, &made->id);
+    made->id = header_id(share->header);
     made->pow = made->id;
     made->size = bytes.size;
     made->body_size = mint->body_size;
@@ -213,6 +212,6 @@ void maker_header(struct sharechain *chain, const struct header_node *prev, uint
     do {
         header.nonce++;
         header_encode(&header, out);
-        header_id(out, &id);
+        id = header_id(out);
     } while (!target_is_met(&id, &target));
 }

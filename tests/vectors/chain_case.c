@@ -105,7 +105,7 @@ static void check_object(const struct chain_run *run, const struct object *objec
                                                      : "reason");
     struct hash256 id;
     if (object->kind == OBJECT_HEADER) {
-        header_id(object->bytes.data, &id);
+        id = header_id(object->bytes.data);
         check_verdict(run, expect, "header",
                       verdict_text(header_chain_verdict(sharechain_headers(run->chain), &id)));
         return;
@@ -114,7 +114,7 @@ static void check_object(const struct chain_run *run, const struct object *objec
     struct share decoded;
     enum verdict share = VERDICT_INVALID;
     if (share_decode(&run->pool, bytes, object->bytes.size, &decoded)) {
-        header_id(decoded.header, &id);
+        id = header_id(decoded.header);
         share = sharechain_share_verdict(run->chain, &id, bytes, object->bytes.size);
     }
     const char *link = verdict_text(share);

@@ -89,12 +89,11 @@ static bool extend(const struct vector_case *c, struct line *line)
     static const struct hash256 best_pow = {{0}};
     uint8_t bytes[HEADER_SIZE];
     struct header header = {.version = 0x20000000, .prev = line->last->id};
-    struct hash256 id;
     header.time = time_at(c, line, line->last->height + 1);
     if (!vector_value_bits(input_at(c, "given_bits", line->last->height + 1), &header.bits))
         header.bits = header_chain_required_bits(line->headers, line->last, header.time);
     header_encode(&header, bytes);
-    header_id(bytes, &id);
+    struct hash256 id = header_id(bytes);
     if (header_chain_add(line->headers, bytes, &best_pow) != VERDICT_VALID)
         return false;
     line->last = header_chain_find(line->headers, &id);

@@ -272,10 +272,9 @@ enum case_outcome vector_aux_case(const struct vector_case *c)
     struct buffer coinbase = buffer_init(SIZE_MAX_OF_COINBASE);
     if (vector_read_aux_work(c, json_get(c->inputs, "aux_work"), &aux) &&
         read_outputs(c, c->inputs, &parts)) {
-        struct header header;
         aux_block_make(&aux, parts.outputs, parts.outputs_count, &coinbase, header_bytes);
         aux_commitment(header_bytes, commitment);
-        header_decode(header_bytes, &header);
+        struct header header = header_decode(header_bytes);
         vector_known_keys(c, c->expect,
                           "aux_coinbase aux_coinbase_sha256 size aux_txid root aux_header aux_hash "
                           "aux");
@@ -287,7 +286,7 @@ enum case_outcome vector_aux_case(const struct vector_case *c)
         vector_check_hash(c, c->expect, "aux_txid", &txid);
         vector_check_hash(c, c->expect, "root", &header.merkle_root);
         vector_check_hex(c, c->expect, "aux_header", header_bytes, sizeof(header_bytes));
-        header_id(header_bytes, &hash);
+        hash = header_id(header_bytes);
         vector_check_hash(c, c->expect, "aux_hash", &hash);
         vector_check_hex(c, c->expect, "aux", commitment, sizeof(commitment));
     }

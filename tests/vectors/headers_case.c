@@ -77,13 +77,12 @@ static void check_headers(const struct vector_case *c, const struct header_set *
 {
     for (struct json_value e = json_first(c->expect); json_exists(e); e = json_next(e)) {
         uint64_t i;
-        struct hash256 id;
         if (!vector_value_u64(json_get(e, "index"), &i) || i >= set->count) {
             vector_malformed(c, "index", "no such header");
             return;
         }
         vector_where(c, "order %zu, header %zu: ", order, (size_t)i);
-        header_id(set->bytes[i], &id);
+        struct hash256 id = header_id(set->bytes[i]);
         const struct header_node *node = header_chain_find(chain, &id);
         vector_known_keys(c, e, "index verdict reason height chainwork median_time");
         vector_check_text(c, e, "verdict", verdict_text(header_chain_verdict(chain, &id)));

@@ -73,12 +73,10 @@ static void check_fields(const struct vector_case *c, const struct share *share)
 
 static void check_share(const struct vector_case *c, const struct share *share)
 {
-    struct header header;
-    struct hash256 id;
     struct hash256 info_hash;
     vector_known_keys(c, c->expect, "id prev header_time header_bits share_info_hash fields");
-    header_decode(share->header, &header);
-    header_id(share->header, &id);
+    struct header header = header_decode(share->header);
+    struct hash256 id = header_id(share->header);
     share_info_hash(&share->info, &info_hash);
     vector_check_hash(c, c->expect, "id", &id);
     vector_check_hash(c, c->expect, "prev", &header.prev);

@@ -19,8 +19,7 @@ static bool read_coinbase(const struct vector_case *c, const struct share_info *
 
 static void check_parts(const struct vector_case *c, const struct skeleton *skeleton)
 {
-    struct hash256 id;
-    header_id(skeleton->header, &id);
+    struct hash256 id = header_id(skeleton->header);
     vector_check_u64(c, c->expect, "blocks", skeleton->blocks);
     vector_check_hex(c, c->expect, "rest", skeleton->remainder, skeleton->remainder_size);
     vector_check_i64(c, c->expect, "height", skeleton_height(skeleton));

@@ -324,7 +324,7 @@ static void put_share(const struct document_sources *sources, struct document_ca
     page.team = team_of(page.share.info.node_tag);
 
     struct u256 reached = target_of_hash(&page.pow);
-    header_decode(page.share.header, &page.header);
+    page.header = header_decode(page.share.header);
     page.is_block = target_bits_are_met(&page.pow, page.header.bits);
     page.difficulty = target_to_difficulty(&reached, pow_algorithm(sources->pool->chain->pow));
 

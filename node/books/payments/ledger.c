@@ -73,9 +73,9 @@ bool ledger_is_loaded(const struct ledger *ledger)
 
 int64_t ledger_newest_time(const struct ledger *ledger)
 {
-    struct header header;
     struct link_view link;
-    header_decode(header_chain_best(sharechain_headers(ledger->chain))->bytes, &header);
+    struct header header =
+        header_decode(header_chain_best(sharechain_headers(ledger->chain))->bytes);
     sharechain_tip(ledger->chain, &link);
     return header.time > link.time ? header.time : link.time;
 }

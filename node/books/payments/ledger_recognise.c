@@ -40,15 +40,14 @@ bool ledger_recognise(struct ledger *ledger, struct coin_book *book, int64_t hei
     bool is_aux = book->coin == COIN_AUX;
     struct coinbase_output outputs[COINBASE_OUTPUTS_MAX];
     struct solo_payout solo;
-    struct header header;
-    header_decode(block.data, &header);
+    struct header header = header_decode(block.data);
     struct ledger_block facts = {.coin = book->coin,
                                  .height = height,
                                  .time = header.time,
                                  .outputs = outputs,
                                  .outputs_count =
                                      block_payouts_read(block.data, block.size, is_aux, outputs)};
-    header_id(block.data, &facts.id);
+    facts.id = header_id(block.data);
     block_payouts_txid(block.data, block.size, is_aux, &facts.txid);
     if (block_payouts_read_solo(block.data, block.size, is_aux, &solo))
         add_solo(ledger, facts, &solo);

@@ -257,9 +257,7 @@ static void step_back(struct ledger *ledger, struct coin_book *book)
 static void read_next(struct ledger *ledger, struct coin_book *book, struct bytes_view block)
 {
     struct scan *scan = &book->scan;
-    struct header header;
-    struct hash256 id;
-    header_decode(block.data, &header);
+    struct header header = header_decode(block.data);
     uint32_t last = scan->marks[scan->height % SCAN_MARKS];
     // If a reorganisation has replaced the previous block, the scan reads that height again.
     if (last != 0 && last != mark_of(&header.prev)) {
@@ -268,7 +266,7 @@ static void read_next(struct ledger *ledger, struct coin_book *book, struct byte
     }
     if (!ledger_recognise(ledger, book, scan->height + 1, block))
         return;
-    header_id(block.data, &id);
+    struct hash256 id = header_id(block.data);
     scan->marks[++scan->height % SCAN_MARKS] = mark_of(&id);
     if (unread_end(&book->unread, header.time))
         ledger_store_progress(ledger, book, PROGRESS_UNREAD);
@@ -327,16 +325,14 @@ static void end_if_read(struct ledger *ledger, struct coin_book *book, struct un
 static void read_unread(struct ledger *ledger, struct coin_book *book, struct unread_range *range,
                         int64_t height, struct bytes_view block)
 {
-    struct header header;
-    header_decode(block.data, &header);
+    struct header header = header_decode(block.data);
     if (unread_seek(range, header.time) || !ledger_recognise(ledger, book, height, block))
         return;
     // The scan needs a mark here if a reorganisation reaches this deep. An existing mark stays: if
     // it differs, it is the evidence of a reorganisation that the scan has yet to notice.
     uint32_t *place = &book->scan.marks[height % SCAN_MARKS];
     if (height > book->scan.height - SCAN_MARKS && height <= book->scan.height && *place == 0) {
-        struct hash256 id;
-        header_id(block.data, &id);
+        struct hash256 id = header_id(block.data);
         *place = mark_of(&id);
         ledger_store_progress(ledger, book, PROGRESS_SCAN);
     }

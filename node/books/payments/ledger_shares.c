@@ -92,13 +92,12 @@ static double find_work_done(const struct ledger *ledger, const struct ledger_bl
 static bool describe(const struct ledger *ledger, const struct share *share,
                      struct ledger_block *block)
 {
-    struct header header;
     bool misses_link;
     sharechain_link_verdict(ledger->chain, &block->share, &misses_link);
     block->is_link = !misses_link;
     block->payout_script = share->info.payout_script;
     block->link_height = share->info.link_height;
-    header_decode(share->header, &header);
+    struct header header = header_decode(share->header);
     block->share_time = header.time;
     if (block->coin == COIN_AUX) {
         block->height = share->aux_work.height;
@@ -138,7 +137,7 @@ static void make_aux_block(struct ledger_block *block, const struct share *share
 {
     struct buffer coinbase = buffer_init(coinbase_prefix_size_max(COINBASE_OUTPUTS_MAX));
     aux_block_make(&share->aux_work, block->outputs, block->outputs_count, &coinbase, header);
-    header_id(header, &block->id);
+    block->id = header_id(header);
     sha256d(coinbase.data, coinbase.size, &block->txid);
     buffer_clear(&coinbase);
 }

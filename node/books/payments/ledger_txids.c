@@ -43,7 +43,6 @@ void ledger_txid_block(struct ledger *ledger, enum coin coin, const uint8_t *byt
 {
     struct txid_work *work = &ledger->books[coin].txids;
     struct block_coinbase coinbase = work->last;
-    struct hash256 id;
     if (work->step == TXID_WANTED)
         work->step = TXID_SEEKING;
     if (bytes == NULL || !block_payouts_txid(bytes, size, coin == COIN_AUX, &coinbase.txid)) {
@@ -53,7 +52,7 @@ void ledger_txid_block(struct ledger *ledger, enum coin coin, const uint8_t *byt
         return;
     }
     work->refusals = 0;
-    header_id(bytes, &id);
+    struct hash256 id = header_id(bytes);
     // A daemon on another branch supplies another block, whose txid is not that of these payments.
     // The record then stays without one.
     if (hash_equal(&id, &coinbase.id))

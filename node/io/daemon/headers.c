@@ -75,9 +75,7 @@ static bool deliver(struct backend *backend, const uint8_t *bytes, size_t count)
 
 static struct hash256 parent_of(const uint8_t *bytes)
 {
-    struct header header;
-    header_decode(bytes, &header);
-    return header.prev;
+    return header_decode(bytes).prev;
 }
 
 static int64_t asked_height(const struct headers_state *headers, size_t i)
@@ -129,10 +127,9 @@ static void write_call(void *context, size_t i, struct json_writer *writer)
 static bool read_header(struct json_value value, const struct hash256 *wanted,
                         uint8_t bytes[HEADER_SIZE])
 {
-    struct hash256 id;
     if (!json_to_hex(value, bytes, HEADER_SIZE))
         return false;
-    header_id(bytes, &id);
+    struct hash256 id = header_id(bytes);
     return hash_equal(&id, wanted);
 }
 

@@ -267,13 +267,12 @@ static struct submission *add_submission(struct backend *backend, const struct h
                                          const uint8_t *block, size_t size)
 {
     struct submission *submission = memory_new(1, sizeof(*submission));
-    struct header header;
     submission->body = buffer_init(2 * size + 256);
     struct json_writer writer = json_writer_init(&submission->body);
     rpc_begin_call(&writer, 1, "submitblock");
     json_write_hex(&writer, NULL, block, size);
     rpc_end_call(&writer);
-    header_decode(block, &header);
+    struct header header = header_decode(block);
     submission->backend = backend;
     submission->hash = *hash;
     submission->prev = header.prev;

@@ -166,7 +166,7 @@ static bool check_coin(struct rpc_client *client, const struct pool *pool,
     int64_t height;
     if (pool != NULL) {
         lineage.anchor_height = pool->anchor_height;
-        header_id(pool->anchor_header, &lineage.anchor);
+        lineage.anchor = header_id(pool->anchor_header);
         state->is_syncing |= state->height < pool->anchor_height && !chain_is_toy(pool->chain);
     }
     while (lineage_next(&lineage, &height)) {
@@ -212,10 +212,10 @@ static bool get_header(struct rpc_client *client, int64_t height, uint8_t header
     const struct parameter parameters[2] = {{.text = id}, {.is_false = true}};
     if (!call(client, "getblockheader", parameters, 2))
         return false;
-    struct hash256 wanted, found;
+    struct hash256 wanted;
     if (!json_to_hex(client->result, header, HEADER_SIZE) || !hash_from_display(&wanted, id))
         return fail(client, "the reply to getblockheader has no header of 80 bytes");
-    header_id(header, &found);
+    struct hash256 found = header_id(header);
     return hash_equal(&wanted, &found) || fail(client, "getblockheader returned another header");
 }
 
@@ -299,11 +299,9 @@ static bool read_anchor(struct rpc_client *client, struct pool *pool)
     if (!pool->chain->retarget_reaches_before || pool->anchor_height == 0)
         return true;
     uint8_t bytes[HEADER_SIZE];
-    struct header before;
     if (!get_header(client, (int64_t)pool->anchor_height - 1, bytes))
         return false;
-    header_decode(bytes, &before);
-    pool->anchor_prev_time = before.time;
+    pool->anchor_prev_time = header_decode(bytes).time;
     return true;
 }
 

@@ -86,8 +86,8 @@ static bool witnesses_match(const struct share *share, const struct block_parts 
     if (!share->has_witness || !parts->has_nonce)
         return !share->has_witness && !parts->has_witness;
     uint8_t bytes[64] = {0};
-    struct hash256 root, commitment;
-    merkle_root(parts->wtxids, parts->count, &root);
+    struct hash256 commitment;
+    struct hash256 root = merkle_root(parts->wtxids, parts->count);
     memcpy(bytes, root.bytes, sizeof(root.bytes));
     sha256d_64(bytes, &commitment);
     return hash_equal(&commitment, &share->witness_commitment);
@@ -99,10 +99,8 @@ static bool witnesses_match(const struct share *share, const struct block_parts 
 static enum chain_copy check_parts(const struct chain_port *port, const struct share *share,
                                    struct block_parts *parts)
 {
-    struct header header;
-    struct hash256 root, id;
-    header_decode(share->header, &header);
-    merkle_root(parts->txids, parts->count, &root);
+    struct header header = header_decode(share->header);
+    struct hash256 root = merkle_root(parts->txids, parts->count);
     if (!hash_equal(&root, &header.merkle_root) || !are_distinct(parts->txids, parts->count))
         return CHAIN_COPY_WRONG;
     bool has_hogex = parts->hogex_first < parts->count;
@@ -114,7 +112,7 @@ static enum chain_copy check_parts(const struct chain_port *port, const struct s
     bool has_right_end = has_hogex ? parts->hogex_first + 1 == parts->count : parts->is_read_whole;
     if (!has_right_end || !witnesses_match(share, parts))
         return CHAIN_COPY_ALTERED;
-    header_id(share->header, &id);
+    struct hash256 id = header_id(share->header);
     return hash_equal(&id, &port->daemon_tip) ? CHAIN_COPY_FINAL : CHAIN_COPY_LIKELY;
 }
 
@@ -139,8 +137,7 @@ static const struct header_node *find_recent_parent(const struct chain_port *por
 // A valid share has the bits that the coin requires.
 static bool awaits_own_block(const struct chain_port *port, const struct block_share *found)
 {
-    struct header header;
-    header_decode(found->share.header, &header);
+    struct header header = header_decode(found->share.header);
     return find_recent_parent(port, &header) != NULL &&
            target_bits_are_met(&found->pow, header.bits);
 }
@@ -186,18 +183,16 @@ bool port_admit_empty_block(void *context, const struct chain_block *block, stru
 static enum chain_copy check_own_block(struct chain_port *port, const struct block_share *found,
                                        const struct chain_block *block)
 {
-    struct header header;
     struct block_parts parts;
-    header_decode(found->share.header, &header);
     if (block->size < HEADER_SIZE || memcmp(block->data, found->share.header, HEADER_SIZE) != 0 ||
-        !target_bits_are_met(&found->pow, header.bits))
+        !target_bits_are_met(&found->pow, header_decode(found->share.header).bits))
         return CHAIN_COPY_WRONG;
     enum chain_copy copy = CHAIN_COPY_WRONG;
     if (parts_read(block->data, block->size, &parts))
         copy = check_parts(port, &found->share, &parts);
     parts_clear(&parts);
     if (copy == CHAIN_COPY_FINAL)
-        header_id(block->data, &port->relayed);
+        port->relayed = header_id(block->data);
     return copy;
 }
 

@@ -335,7 +335,7 @@ static enum verdict port_add_share(void *context, const struct share_arrival *ar
         return VERDICT_INVALID;
     decoded.share = &share;
     if (arrival->id == NULL) {
-        header_id(share.header, &id);
+        id = header_id(share.header);
         decoded.id = &id;
     }
     if ((!arrival->is_sync && is_far_from_tip(port, &share)) ||

@@ -37,10 +37,9 @@ bool port_has_checked(const struct chain_port *port, const struct hash256 *id)
 uint64_t port_hash_ahead(void *context, const uint8_t *header)
 {
     struct port_hashes *hashes = ((struct chain_port *)context)->hashes;
-    struct hash256 id;
     if (hashes->results == NULL || hashes->begun - hashes->done == CHAIN_PORT_HASHES_MAX)
         return hashes->begun;
-    header_id(header, &id);
+    struct hash256 id = header_id(header);
     if (map_find(hashes->by_id, &id) != NULL || port_has_checked(context, &id))
         return hashes->begun;
     struct hash_result *result = &hashes->results[hashes->begun % RESULTS_MAX];
@@ -63,10 +62,9 @@ void chain_port_hashed(struct chain_port *port, uint64_t token, const struct has
 
 const struct hash256 *port_hash_find(const struct chain_port *port, const uint8_t *header)
 {
-    struct hash256 id;
     if (port->hashes->results == NULL)
         return NULL;
-    header_id(header, &id);
+    struct hash256 id = header_id(header);
     const struct hash_result *result = map_find(port->hashes->by_id, &id);
     return result != NULL && result->is_done ? &result->pow : NULL;
 }

@@ -112,15 +112,13 @@ static bool is_beyond_asert_limits(const struct chain_port *port,
 // chain, so that the share pays for the same ones in each answer.
 static size_t paid_by_share(const struct chain_port *port, const uint8_t *headers, size_t count)
 {
-    struct hash256 id;
-    struct header header;
     size_t paid = 1;
-    header_id(headers + (count - 1) * HEADER_SIZE, &id);
+    struct hash256 id = header_id(headers + (count - 1) * HEADER_SIZE);
     if (!sharechain_has_work_on(port->chain, &id, NEAR_TARGET_BITS))
         return 0;
     for (; paid < count && paid < PAID_HEADERS; paid++) {
-        header_decode(headers + (count - paid) * HEADER_SIZE, &header);
-        header_id(headers + (count - paid - 1) * HEADER_SIZE, &id);
+        struct header header = header_decode(headers + (count - paid) * HEADER_SIZE);
+        id = header_id(headers + (count - paid - 1) * HEADER_SIZE);
         if (!hash_equal(&id, &header.prev))
             break;
     }
@@ -166,9 +164,8 @@ static enum verdict admit(struct chain_port *port, const uint8_t *bytes, int64_t
 {
     struct header_chain *known = sharechain_headers(port->chain);
     struct offered_header offered = {.height = height};
-    struct hash256 id;
-    header_decode(bytes, &offered.header);
-    header_id(bytes, &id);
+    offered.header = header_decode(bytes);
+    struct hash256 id = header_id(bytes);
     // A known header passes: the daemon may have supplied one that is beyond the limits, and the
     // remaining headers of the answer must still be read. A child of the best header is always new,
     // which saves a search of the whole index.
@@ -195,8 +192,7 @@ enum verdict port_add_headers(void *context, uint32_t source, const uint8_t *hea
         const uint8_t *bytes = headers + i * HEADER_SIZE;
         const struct hash256 *pow = port_hash_find(port, bytes);
         size_t before = header_chain_count(known);
-        struct header header;
-        header_decode(bytes, &header);
+        struct header header = header_decode(bytes);
         int64_t parent_height = header_chain_height_of(known, &header.prev);
         if (parent_height < 0)
             return header_chain_verdict(known, &header.prev);

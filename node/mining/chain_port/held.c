@@ -67,8 +67,7 @@ static bool is_held(const struct chain_port *port, const struct hash256 *object)
 bool port_holds(const struct chain_port *port, const struct hash256 *id)
 {
     for (const struct held_link *held = port->held_first; held != NULL; held = held->next) {
-        struct hash256 held_id;
-        header_id(held->bytes + share_header_at(port->pool), &held_id);
+        struct hash256 held_id = header_id(held->bytes + share_header_at(port->pool));
         if (hash_equal(&held_id, id))
             return true;
     }

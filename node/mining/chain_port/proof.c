@@ -304,8 +304,7 @@ static enum chain_proof_result add_link(struct chain_proof *proof, const struct 
 {
     struct chain_port *port = proof->port;
     struct header_chain *headers = sharechain_headers(port->chain);
-    struct header header;
-    header_decode(skeleton->header, &header);
+    struct header header = header_decode(skeleton->header);
     const struct header_node *prev;
     enum found found = header_chain_recall(headers, &header.prev, &prev);
     if (found == FOUND_LATER)
@@ -316,9 +315,8 @@ static enum chain_proof_result add_link(struct chain_proof *proof, const struct 
                    ? CHAIN_PROOF_BAD
                    : CHAIN_PROOF_LACKS_HEADER;
     }
-    struct hash256 id;
     struct hash256 pow = header_pow_checked;
-    header_id(skeleton->header, &id);
+    struct hash256 id = header_id(skeleton->header);
     if (!port_has_checked(port, &id))
         port_hash(port, skeleton->header, &pow);
     if (is_too_long(proof) || !skeleton_walk_step(&proof->walk, skeleton, &pow))

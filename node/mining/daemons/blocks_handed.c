@@ -66,13 +66,12 @@ static void remove_kept(struct blocks_handed *handed, size_t i)
 
 void blocks_handed_add(struct blocks_handed *handed, int64_t height, struct bytes_view bytes)
 {
-    struct header header;
-    header_decode(bytes.data, &header);
+    struct header header = header_decode(bytes.data);
     struct kept_block block = {.height = height,
                                .time = header.time,
                                .offer_at = MONO_NEVER,
                                .answer_due = from_now(handed, ANSWER_MS)};
-    header_id(bytes.data, &block.id);
+    block.id = header_id(bytes.data);
     daemons_submit_block(handed->daemons, &block.id, bytes.data, bytes.size);
     if (handed->count == BLOCKS_HANDED_MAX)
         remove_kept(handed, 0);

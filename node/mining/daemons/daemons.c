@@ -74,7 +74,7 @@ static struct backend *open_own(const struct node_daemons *daemons, struct error
         .poll_ms = daemons_poll_ms(daemons->core->config),
         .is_anchor_of_file = !daemons->core->is_built_in,
     };
-    header_id(daemons->core->pool->anchor_header, &config.anchor);
+    config.anchor = header_id(daemons->core->pool->anchor_header);
     return open_backend(daemons, &daemons->core->config->daemon, config, error);
 }
 

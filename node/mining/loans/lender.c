@@ -246,7 +246,7 @@ static void remember(struct lender *lender, const struct handed_block *block,
     completed->id = block->id;
     completed->has_receipt = false;
     completed->prev = block->header.prev;
-    header_id(block->proof, &completed->share);
+    completed->share = header_id(block->proof);
     completed->handed = buffer_init(bytes->size);
     write_bytes(&completed->handed, bytes->data, bytes->size);
     completed->wait_until = mono_after(net_loop_now(lender->core->loop).mono, SHARE_WAIT_MS);

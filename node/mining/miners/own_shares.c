@@ -48,7 +48,7 @@ static struct ledger_block *note_block(struct node_own_shares *own,
     block->find.solo_text = work->solo_text;
     begin_trace(own, found, block);
     snprintf(block->find.user, sizeof(block->find.user), "%s", found->user);
-    header_id(found->header, &block->share);
+    block->share = header_id(found->header);
     if (block->coin == COIN_AUX)
         ledger_add_pair(own->coins[COIN_AUX].blocks.books->ledger, &paid);
     hash_to_display(&block->id, text);
@@ -75,7 +75,7 @@ static bool submit(struct node_own_shares *own, const struct node_workbase *work
                                    .block_template =
                                        coin == COIN_AUX ? work->aux_template : work->block_template,
                                    .bytes = {bytes->data, bytes->size}};
-    header_id(bytes->data, &block.id);
+    block.id = header_id(bytes->data);
     const struct node_daemons *daemons = &own->coins[coin].daemons;
     bool is_borrowed = block_template_is_borrowed(block.block_template);
     if (is_borrowed)
@@ -107,8 +107,8 @@ static bool submit_aux_block(struct node_own_shares *own, const struct node_work
     bool is_news = false;
     struct buffer bytes = buffer_init(LIMIT_RPC_REPLY_SIZE);
     if (share_block_write(found, COIN_AUX, &bytes)) {
-        struct hash256 id, txid = {{0}};
-        header_id(bytes.data, &id);
+        struct hash256 txid = {{0}};
+        struct hash256 id = header_id(bytes.data);
         struct ledger_block *block =
             ledger_find(own->coins[COIN_AUX].blocks.books->ledger, COIN_AUX, &id);
         bool is_first = block == NULL || !block_is_found_here(block);
@@ -150,9 +150,8 @@ static void submit_block(struct node_own_shares *own, const struct node_workbase
     // header would then make all honest peers look behind.
     if (!block_template_is_borrowed(work->block_template))
         sharechain_add_header(own->core->sharechain, found->header);
-    struct header header;
     struct hash256 txid;
-    header_decode(found->header, &header);
+    struct header header = header_decode(found->header);
     coinbase_txid(found->prefix,
                   &(struct coinbase_end){&found->commitment->share_info_hash, found->extranonce,
                                          work->mint->height},
@@ -239,7 +238,7 @@ uint64_t own_share_found(struct node_own_shares *own, const struct stratum_share
     if (own->core->pool->chain->pow == POW_SHA256D)
         id = found->hash; // with SHA256d, the proof of work is the id
     else
-        header_id(found->header, &id);
+        id = header_id(found->header);
     bool is_new_aux_block = found->is_aux_block && submit_aux_block(own, work, found);
     // Peers need the share of a block, so a surge never drops it.
     if (found->is_grain && !found->is_block && !is_new_aux_block && !is_kept(own, found))

@@ -52,12 +52,11 @@ void swarm_hand_over(struct swarm *swarm, const struct loan_block *block)
 
 bool swarm_offer_block(struct swarm *swarm, struct bytes_view block, bool is_solo)
 {
-    struct header header;
     struct share share;
     struct hash256 pow;
-    header_decode(block.data, &header);
+    struct header header = header_decode(block.data);
     struct loan_offer offer = {.prev = header.prev, .block = block};
-    header_id(block.data, &offer.id);
+    offer.id = header_id(block.data);
     enum found stored =
         is_solo ? FOUND_NO
                 : sharechain_block_share(swarm->core->sharechain, &offer.id, &share, &pow);

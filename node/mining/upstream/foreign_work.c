@@ -83,17 +83,14 @@ void foreign_work_set(struct stratum *stratum, struct stratum_feed *feed,
 uint32_t foreign_work_forbidden_bits(const struct stratum_share *share)
 {
     const struct foreign_work *work = share->owner;
-    struct header header;
-    header_decode(share->header, &header);
-    return (header.version ^ work->version) & ~work->version_mask;
+    return (header_decode(share->header).version ^ work->version) & ~work->version_mask;
 }
 
 struct upstream_share foreign_work_share(const struct stratum_share *share,
                                          uint8_t extranonce2[UPSTREAM_EXTRANONCE_MAX])
 {
     const struct foreign_work *work = share->owner;
-    struct header header;
-    header_decode(share->header, &header);
+    struct header header = header_decode(share->header);
     memset(extranonce2, 0, UPSTREAM_EXTRANONCE_MAX);
     memcpy(extranonce2, share->extranonce, sizeof(share->extranonce));
     return (struct upstream_share){.job = work->job,

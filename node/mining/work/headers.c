@@ -122,8 +122,8 @@ static void refuse_first_invalid(struct node_work *work, const uint8_t *headers,
     struct header header;
     struct hash256 id;
     do {
-        header_decode(headers, &header);
-        header_id(headers, &id);
+        header = header_decode(headers);
+        id = header_id(headers);
         headers += HEADER_SIZE;
     } while (--count > 0 && header_chain_has(chain, &id));
     backend_refuse_block(work->coins[COIN_OWN].daemons.backend,

@@ -124,9 +124,8 @@ void merged_block_arrived(struct node_merged *merged, const struct hash256 *shar
     txs.size = reader.left;
     struct buffer whole = buffer_init(LIMIT_RPC_REPLY_SIZE);
     if (sharechain_aux_block(merged->core->sharechain, share, &txs, &whole) == FOUND_YES) {
-        struct hash256 id;
         char hash[65];
-        header_id(whole.data, &id);
+        struct hash256 id = header_id(whole.data);
         hash_to_display(&id, hash);
         log_event(merged->core->log, LOG_INFO, "merged",
                   "auxiliary block received from peer, submitting to daemons",

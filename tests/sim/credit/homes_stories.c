@@ -41,8 +41,7 @@ static struct homes *begin(const struct scenario_run *run, const struct trio_coi
 
 static struct header header_at(const struct coin_model *coin, size_t count)
 {
-    struct header header;
-    header_decode(coin_model_header(coin, count), &header);
+    struct header header = header_decode(coin_model_header(coin, count));
     return header;
 }
 

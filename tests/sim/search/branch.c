@@ -90,7 +90,7 @@ static bool find(struct search *search, const struct mint *mint, enum maker_want
         if (made->id.bytes[0] >> (8 - id_bits) == 0)
             return true;
         made_share_clear(made);
-        header_decode(share.header, &header);
+        header = header_decode(share.header);
         header.time++;
         header_encode(&header, share.header);
     }

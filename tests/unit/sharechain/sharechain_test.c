@@ -487,7 +487,7 @@ UNIT_TEST(mint_refuses_a_clock_far_behind_the_coin)
     uint8_t header[HEADER_SIZE];
     maker_header(chain, anchor, (uint32_t)toynet.clock_s + 7200, 1, header);
     assert_int_equal(sharechain_add_header(chain, header), VERDICT_VALID);
-    header_id(header, &spec.prev);
+    spec.prev = header_id(header);
     assert_int_equal(sharechain_mint(chain, &spec, &mint), MINT_CLOCK_BEHIND);
     spec.now.ms += 1000;
     assert_int_equal(sharechain_mint(chain, &spec, &mint), MINT_OK);

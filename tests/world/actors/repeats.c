@@ -13,7 +13,7 @@ void repeats_begin_job(struct repeats *repeats, const struct device_channel *cha
             ? 1000 * pow(256, (double)channel->extranonce.second_size) / repeats->extranonces_per_s
             : INFINITY;
     device_job_header(&channel->job, &channel->extranonce, zeros, 0, bytes);
-    header_decode(bytes, &job->first);
+    job->first = header_decode(bytes);
 }
 
 static bool has_same_root(const struct hashed_job *a, const struct hashed_job *b)

@@ -77,7 +77,7 @@ static struct rig_share find_cheaply(struct rig *rig, const struct u256 *target)
 {
     struct rig_share share = {.task = rig_take(rig, UINT64_C(1) << 32)};
     share.hit.nonce = cheap_pow_solve(share.task.work.header, target);
-    header_id(share.task.work.header, &share.hit.hash);
+    share.hit.hash = header_id(share.task.work.header);
     return share;
 }
 
@@ -100,13 +100,11 @@ static struct rig_share find_between(struct rig *rig, struct u256 missed, struct
 static struct rig_share with_ids(const struct rig *rig, struct rig_share share)
 {
     uint8_t bytes[HEADER_SIZE];
-    struct header header;
-    struct hash256 id;
     char text[65];
-    header_decode(share.task.work.header, &header);
+    struct header header = header_decode(share.task.work.header);
     header.nonce = share.hit.nonce;
     header_encode(&header, bytes);
-    header_id(bytes, &id);
+    struct hash256 id = header_id(bytes);
     hash_to_hex(&id, text);
     share.id = world_text(rig->world, "%s", text);
     hash_to_display(&id, text);
@@ -247,8 +245,7 @@ const char *rig_submit(struct rig *rig, enum rig_share_kind kind)
 
 static void roll_time(struct rig *rig, struct client_task *task)
 {
-    struct header header;
-    header_decode(task->work.header, &header);
+    struct header header = header_decode(task->work.header);
     task->time += rig->tasks_count++ % (rig->repeats.rolled_s + 1);
     header.time = task->time;
     header_encode(&header, task->work.header);

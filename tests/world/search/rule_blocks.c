@@ -55,8 +55,7 @@ static void check_delivery(struct judge *judge, const struct find *find, enum co
         return;
     const struct coin_daemon *daemon = find->device->site->daemons[coin];
     const struct block_entry *block = stage_find_block(daemon, find, coin);
-    struct header header;
-    header_decode(find->share.task.work.header, &header);
+    struct header header = header_decode(find->share.task.work.header);
     // A daemon keeps no entry of a block with a wrong header, or a coinbase that is not final.
     bool is_due = find->is_block[coin] && hash_equal(&header.prev, stage_tip(daemon));
     if (block != NULL ? block->is_invalid : is_due)
@@ -123,8 +122,7 @@ static void check_payment(struct judge *judge, const struct find *find, enum coi
 // True if the network's first block of that height came too late for a race.
 static bool had_no_rival(const struct stage *stage, const struct find *find, enum coin coin)
 {
-    struct header header;
-    header_decode(find->share.task.work.header, &header);
+    struct header header = header_decode(find->share.task.work.header);
     if (!find->is_on_tip[coin])
         return false;
     const struct chain *chain = coin_daemon_chain(stage->networks[coin]);

@@ -46,11 +46,10 @@ UNIT_TEST(block_gets_the_transactions_of_the_template)
 UNIT_TEST(auxiliary_block_is_proven_by_its_parent)
 {
     struct handed_block block;
-    struct header parent;
     const struct hash256 txid = shown_hash(FIRST_PAYMENT_TXID);
     assert_true(decode(HEAD AUX_POW(BLOCK_1_COINBASE) FIRST_PAYMENT, COIN_AUX, &block));
     assert_hash_equal(&block.coinbase_txid, &txid);
-    header_decode(block.proof, &parent);
+    struct header parent = header_decode(block.proof);
     assert_int_equal(parent.nonce, 9);
     assert_completed(&block, HEAD AUX_POW(BLOCK_1_COINBASE) "02" FIRST_PAYMENT HOGEX_TX "01abcd");
 }

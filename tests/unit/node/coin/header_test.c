@@ -16,13 +16,12 @@ static const char block_1_id[] = "00000000839a8e6886ab5951d76f411475428afc90947e
 UNIT_TEST(genesis_and_block_1_have_their_known_ids)
 {
     uint8_t bytes[HEADER_SIZE];
-    struct hash256 id;
     unhex(genesis, bytes, sizeof bytes);
-    header_id(bytes, &id);
+    struct hash256 id = header_id(bytes);
     struct hash256 expected = shown_hash(genesis_id);
     assert_hash_equal(&id, &expected);
     unhex(block_1, bytes, sizeof bytes);
-    header_id(bytes, &id);
+    id = header_id(bytes);
     expected = shown_hash(block_1_id);
     assert_hash_equal(&id, &expected);
 }
@@ -30,9 +29,8 @@ UNIT_TEST(genesis_and_block_1_have_their_known_ids)
 UNIT_TEST(fields_of_block_1_are_found)
 {
     uint8_t bytes[HEADER_SIZE];
-    struct header header;
     unhex(block_1, bytes, sizeof bytes);
-    header_decode(bytes, &header);
+    struct header header = header_decode(bytes);
     struct hash256 prev = shown_hash(genesis_id);
     struct hash256 root = shown_hash(BLOCK_1_COINBASE_TXID);
     assert_int_equal(header.version, 1);
@@ -47,10 +45,9 @@ UNIT_TEST(encoding_gives_back_every_byte)
 {
     uint8_t bytes[HEADER_SIZE];
     uint8_t again[HEADER_SIZE];
-    struct header header;
     for (size_t i = 0; i < sizeof bytes; i++)
         bytes[i] = (uint8_t)(255 - 3 * i);
-    header_decode(bytes, &header);
+    struct header header = header_decode(bytes);
     header_encode(&header, again);
     assert_memory_equal(bytes, again, sizeof bytes);
 }
@@ -60,11 +57,11 @@ UNIT_TEST(large_trees_have_the_root_of_hashing_pair_by_pair)
     static const size_t counts[] = {127, 128, 129, 255, 256, 257, 383, 384, 385, 4003};
     static struct hash256 nodes[4004];
     for (size_t n = 0; n < sizeof counts / sizeof counts[0]; n++) {
-        struct hash256 root, by_branch;
+        struct hash256 by_branch;
         struct merkle_branch branch;
         for (size_t i = 0; i < counts[n]; i++)
             sha256_once(&i, sizeof i, &nodes[i]);
-        merkle_root(nodes, counts[n], &root);
+        struct hash256 root = merkle_root(nodes, counts[n]);
         assert_true(merkle_branch_build(nodes + 1, counts[n] - 1, &branch));
         merkle_branch_root(&branch, nodes, &by_branch);
         for (size_t count = counts[n]; count > 1; count = (count + 1) / 2) {

@@ -29,11 +29,10 @@ static struct hash256 root_by_levels(const struct hash256 *leaves, size_t count)
 static void assert_root(const char *const *txids, size_t count, const char *root)
 {
     struct hash256 leaves[8];
-    struct hash256 found;
     struct hash256 expected = shown_hash(root);
     for (size_t i = 0; i < count; i++)
         leaves[i] = shown_hash(txids[i]);
-    merkle_root(leaves, count, &found);
+    struct hash256 found = merkle_root(leaves, count);
     assert_hash_equal(&found, &expected);
     struct merkle_branch branch;
     assert_true(merkle_branch_build(leaves + 1, count - 1, &branch));
@@ -65,8 +64,7 @@ UNIT_TEST(branch_and_root_agree_with_the_levels_for_every_count)
     seeded_random(&seed, leaves, sizeof leaves);
     for (size_t count = 1; count <= LEAVES_MAX; count++) {
         struct hash256 expected = root_by_levels(leaves, count);
-        struct hash256 found;
-        merkle_root(leaves, count, &found);
+        struct hash256 found = merkle_root(leaves, count);
         assert_hash_equal(&found, &expected);
         struct merkle_branch branch;
         assert_true(merkle_branch_build(leaves + 1, count - 1, &branch));

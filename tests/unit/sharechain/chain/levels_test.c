@@ -34,10 +34,9 @@ static const struct header_node *extend(struct port_node *node, const struct hea
 {
     for (int64_t i = 0; i < count; i++) {
         uint8_t header[HEADER_SIZE];
-        struct hash256 id;
         maker_header(node->chain, last, (uint32_t)time, env_random_u64(&node->env), header);
         assert_int_equal(sharechain_add_header(node->chain, header), VERDICT_VALID);
-        header_id(header, &id);
+        struct hash256 id = header_id(header);
         last = header_chain_find(sharechain_headers(node->chain), &id);
     }
     return last;

@@ -34,7 +34,7 @@ static void on_hash(void *context, uint64_t token, const uint8_t header[HEADER_S
     assert_true(hasher->count < CHAIN_PORT_HASHES_MAX);
     struct job *job = &hasher->jobs[hasher->count++];
     job->token = token;
-    header_id(header, &job->pow);
+    job->pow = header_id(header);
 }
 
 static struct hasher *hasher_for_b(struct pair *pair)

@@ -55,10 +55,9 @@ static void scene_close(struct scene *scene)
 static const struct header_node *add_block(struct scene *scene, const struct header_node *prev)
 {
     uint8_t header[HEADER_SIZE];
-    struct hash256 id;
     maker_header(scene->chain, prev, (uint32_t)scene->clock_s, env_random_u64(&scene->env), header);
     assert_int_equal(sharechain_add_header(scene->chain, header), VERDICT_VALID);
-    header_id(header, &id);
+    struct hash256 id = header_id(header);
     return header_chain_find(sharechain_headers(scene->chain), &id);
 }
 
@@ -180,12 +179,11 @@ static void walk_skeletons(struct scene *scene, struct skeleton_walk *walk, uint
     struct reader reader = reader_init(out.data, out.size);
     for (size_t i = 0; i < count; i++) {
         struct skeleton skeleton;
-        struct hash256 id;
         size_t size = read_u16(&reader);
         const uint8_t *bytes = read_view(&reader, size);
         assert_false(reader.failed);
         assert_true(skeleton_decode(sharechain_pool(scene->chain), bytes, size, &skeleton));
-        header_id(skeleton.header, &id);
+        struct hash256 id = header_id(skeleton.header);
         assert_true(skeleton_walk_step(walk, &skeleton, &id));
     }
     assert_true(reader_is_done(&reader));

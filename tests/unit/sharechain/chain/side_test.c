@@ -15,10 +15,9 @@ static void write_share(struct share *share, const struct hash256 *anchor, struc
 
 static struct hash256 invented_id(struct share *share, uint32_t number)
 {
-    struct hash256 id;
     memcpy(share->header + HEADER_SIZE - sizeof(number), &number, sizeof(number));
     share->header[0] = 0x77;
-    header_id(share->header, &id);
+    struct hash256 id = header_id(share->header);
     return id;
 }
 
@@ -153,8 +152,7 @@ static void spoil_and_slow_down(void *context, uint8_t *bytes, size_t size)
         supplied->shares[pair->sync.answering] += share.info.link_height < supplied->height + 400;
         return;
     }
-    struct hash256 id;
-    header_id(share.header, &id);
+    struct hash256 id = header_id(share.header);
     if (share.info.link_height != supplied->height ||
         sharechain_link_verdict(pair->a.chain, &id, NULL) == VERDICT_VALID)
         return;

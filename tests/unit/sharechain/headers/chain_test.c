@@ -101,13 +101,12 @@ struct tree {
 static void mine(uint8_t bytes[HEADER_SIZE], struct hash256 *id, bool is_met)
 {
     struct u256 target;
-    struct header header;
-    header_decode(bytes, &header);
+    struct header header = header_decode(bytes);
     assert_true(target_expand(header.bits, &target));
     for (uint32_t nonce = 0;; nonce++) {
         header.nonce = nonce;
         header_encode(&header, bytes);
-        header_id(bytes, id);
+        *id = header_id(bytes);
         if (target_is_met(id, &target) == is_met)
             return;
     }

@@ -64,9 +64,8 @@ static inline struct hash256 header_make(uint8_t bytes[HEADER_SIZE], const struc
 {
     struct header header = {
         .version = 0x20000000, .prev = *prev, .time = time, .bits = bits, .nonce = nonce};
-    struct hash256 id;
     header_encode(&header, bytes);
-    header_id(bytes, &id);
+    struct hash256 id = header_id(bytes);
     return id;
 }
 

@@ -548,13 +548,12 @@ static void add_second_child_after_the_first(void *context, const struct header_
 UNIT_TEST(waiting_header_that_an_event_adds_becomes_good_only_once)
 {
     struct family family = {.good_count = 0};
-    struct hash256 parent;
     open_chain(&family.f, "litecoin", ANCHOR, BITS);
     struct header_chain *chain = family.f.chain;
     const struct header_node *anchor = header_chain_anchor(chain);
     chain->events = (struct header_chain_events){&family, add_second_child_after_the_first, NULL};
     header_make(family.headers[0], &anchor->id, anchor->time + 150, BITS, 0);
-    header_id(family.headers[0], &parent);
+    struct hash256 parent = header_id(family.headers[0]);
     for (uint32_t i = 1; i <= 2; i++) {
         header_make(family.headers[i], &parent, anchor->time + 300 + i, BITS, 0);
         assert_int_equal(header_chain_add(chain, family.headers[i], &best_pow), VERDICT_UNKNOWN);

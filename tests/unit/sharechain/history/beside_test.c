@@ -263,10 +263,9 @@ struct liar {
 static void lie(void *context, uint8_t *bytes, size_t size)
 {
     struct liar *liar = context;
-    struct hash256 id;
     struct share share;
     assert_true(share_decode(&liar->pair->pool, bytes, size, &share));
-    header_id(share.header, &id);
+    struct hash256 id = header_id(share.header);
     if (share.info.link_height < liar->from || share.info.link_height > liar->to ||
         sharechain_link_verdict(liar->pair->a.chain, &id, NULL) == VERDICT_VALID)
         return;
@@ -356,9 +355,8 @@ static void alter_body_root(void *context, uint8_t *bytes, size_t size)
 {
     struct liar *liar = context;
     struct share share;
-    struct hash256 id;
     assert_true(share_decode(&liar->pair->pool, bytes, size, &share));
-    header_id(share.header, &id);
+    struct hash256 id = header_id(share.header);
     if (liar->lies > 0 || share.info.link_height != liar->from ||
         sharechain_link_verdict(liar->pair->a.chain, &id, NULL) != VERDICT_VALID)
         return;
@@ -493,7 +491,7 @@ static void spoil(void *context, uint8_t *bytes, size_t size)
     struct buffer out = buffer_init_fixed(altered.bytes, sizeof(altered.bytes));
     share_encode(&share, &out);
     assert_non_null(other);
-    header_id(share.header, &altered.id);
+    altered.id = header_id(share.header);
     const enum verdict before = sharechain_link_verdict(other, &altered.id, NULL);
     assert_int_not_equal(maker_add(other, &altered, 9), VERDICT_VALID);
     assert_int_equal(sharechain_link_verdict(other, &altered.id, NULL), before);

@@ -126,9 +126,8 @@ static void alter_body_root(void *context, uint8_t *bytes, size_t size)
     const struct pair *pair = forger->pair;
     const struct sharechain *other = sharechain_other(pair->b.chain);
     struct share share;
-    struct hash256 id;
     assert_true(share_decode(&pair->pool, bytes, size, &share));
-    header_id(share.header, &id);
+    struct hash256 id = header_id(share.header);
     if (forger->lies > 0 || other == NULL ||
         share.info.link_height != sharechain_whole_from(other) + 20 ||
         sharechain_link_verdict(pair->a.chain, &id, NULL) != VERDICT_VALID)

@@ -208,14 +208,13 @@ UNIT_TEST(valid_share_stays_stored_if_a_second_record_of_its_anchor_looks_outdat
 VERSION_TEST(share_on_an_invalid_header_is_damage_if_the_coin_has_no_fast_blocks, 3)
 {
     struct pair pair;
-    struct header header;
     uint8_t bytes[RECORD_KEY_SIZE];
     pair_open(&pair, state, 1);
     const struct bytes_view key = key_of(bytes, 0, pair.a.chain->best->entry->record);
     struct buffer value = value_of(&pair.a, RECORD_SHARE, key);
     uint8_t *stored = value.data + 32 + share_header_at(&pair.pool);
     stored[4] ^= 1; // in prev
-    header_decode(stored, &header);
+    struct header header = header_decode(stored);
     record_put(pair.a.store, RECORD_SHARE, key, first_bytes(&value, value.size));
     buffer_clear(&value);
     struct sharechain *chain = sharechain_new(&pair.a.env, &pair.pool, pair.a.store, NULL);

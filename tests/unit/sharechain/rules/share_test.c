@@ -89,12 +89,11 @@ UNIT_TEST(share_of_another_implementation_is_read)
 {
     uint8_t bytes[220];
     struct share share;
-    struct hash256 id;
     struct hash256 hash;
     char hex[65];
     assert_true(hex_decode(known_share, strlen(known_share), bytes, sizeof(bytes)));
     assert_true(share_decode(&version_1, bytes, sizeof(bytes), &share));
-    header_id(share.header, &id);
+    struct hash256 id = header_id(share.header);
     hash_to_hex(&id, hex);
     assert_string_equal(hex, "107b38e2f95c2732e7a3c38856b769012ae9f3e4eda7996e0fc4fb0ec1920d1b");
     share_info_hash(&share.info, &hash);

@@ -48,10 +48,9 @@ static const struct header_node *extend(struct fixture *f, const struct header_n
                                         uint32_t time)
 {
     uint8_t bytes[HEADER_SIZE];
-    struct hash256 id;
     struct header header = {.version = 1, .prev = parent->id, .time = time, .bits = 0x207fffff};
     header_encode(&header, bytes);
-    header_id(bytes, &id);
+    struct hash256 id = header_id(bytes);
     assert_int_equal(header_chain_add(f->headers, bytes, &best_pow), VERDICT_VALID);
     return header_chain_find(f->headers, &id);
 }

@@ -83,7 +83,7 @@ UNIT_TEST(only_a_share_with_the_coinbase_of_a_proven_mint_skips_the_check)
     maker_header(pair.a.chain, header_chain_best(sharechain_headers(pair.a.chain)),
                  (uint32_t)pair.clock_s, 1, header);
     assert_int_equal(sharechain_add_header(pair.a.chain, header), VERDICT_VALID);
-    header_id(header, &spec.prev);
+    spec.prev = header_id(header);
     expect_full_check(&pair, mint, mint_of(&pair.a, spec));
     mint_release(mint);
     pair_close(&pair);
@@ -230,9 +230,9 @@ UNIT_TEST(share_on_an_invalid_header_or_on_a_grain_is_invalid_at_once)
     for (int i = 0; i < 2; i++) {
         uint8_t bytes[SHARE_SIZE_MAX];
         assert_true(share_decode(&pair.pool, grain.bytes, grain.size, &share));
-        header_decode(share.header, &fields);
+        fields = header_decode(share.header);
         if (i == 0)
-            header_id(header, &fields.prev);
+            fields.prev = header_id(header);
         else
             share.info.anchor = grain.id;
         header_encode(&fields, share.header);
@@ -551,7 +551,6 @@ static enum verdict add_with_aux(struct pair *pair, struct mint *mint, uint8_t c
     struct coinbase_output outputs[COINBASE_OUTPUTS_MAX];
     struct coinbase_prefix prefix;
     struct share share;
-    struct header header;
     struct hash256 info_hash;
     struct made_share made;
     maker_fill(mint, &(struct maker_spec){.script = maker_script(1)}, &share);
@@ -566,14 +565,14 @@ static enum verdict add_with_aux(struct pair *pair, struct mint *mint, uint8_t c
     coinbase_write_prefix(&spec, &bytes);
     coinbase_prefix_init(&prefix, bytes.data, bytes.size, false);
     share_info_hash(&share.info, &info_hash);
-    header_decode(share.header, &header);
+    struct header header = header_decode(share.header);
     coinbase_txid(&prefix, &(struct coinbase_end){&info_hash, share.extranonce, mint->height},
                   &header.merkle_root);
     buffer_clear(&bytes);
     do {
         header.nonce++;
         header_encode(&header, share.header);
-        header_id(share.header, &made.id);
+        made.id = header_id(share.header);
     } while (!target_is_met(&made.id, &mint->grain_target) ||
              target_is_met(&made.id, &mint->link_target));
     share.extranonce[0] ^= is_altered;

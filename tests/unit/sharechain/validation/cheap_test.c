@@ -20,10 +20,9 @@ static void grow(struct pair *pair, struct port_node *node, uint32_t links, uint
 static void open_pool(struct pair *pair)
 {
     struct pool_error error;
-    struct header anchor;
     *pair = (struct pair){.clock_s = 0};
     port_pool_version(&pair->pool, 3);
-    header_decode(pair->pool.anchor_header, &anchor);
+    struct header anchor = header_decode(pair->pool.anchor_header);
     anchor.bits = 0x1b00ffff;
     header_encode(&anchor, pair->pool.anchor_header);
     pair->pool.window_blocks = 1008;
@@ -517,7 +516,6 @@ VERSION_TEST(share_on_an_anchor_beyond_the_history_is_doubtful, 3)
 {
     struct pair pair;
     struct share share;
-    struct header header;
     struct link_view old;
     pair_open(&pair, state, 3);
     pair_grow_far(&pair, &pair.a);
@@ -526,10 +524,10 @@ VERSION_TEST(share_on_an_anchor_beyond_the_history_is_doubtful, 3)
     made_share_clear(&made);
     assert_true(share_decode(&pair.pool, made.bytes, made.size, &share));
     share.info.anchor = old.id;
-    header_decode(share.header, &header);
+    struct header header = header_decode(share.header);
     header.prev = find_link(pair.a.chain, &old.id)->tip->id;
     header_encode(&header, share.header);
-    header_id(share.header, &made.id);
+    made.id = header_id(share.header);
     struct buffer out = buffer_init_fixed(made.bytes, made.size);
     share_encode(&share, &out);
     const struct share_arrival arrival = {.size = made.size, .share = &share, .id = &made.id};

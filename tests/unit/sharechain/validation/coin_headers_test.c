@@ -50,7 +50,7 @@ static int64_t add_run(enum chain_code code, size_t count, size_t bad)
             header_encode(&header, run[i]);
             pow_hash(memory, run[i], &pow);
         } while (target_is_met(&pow, &target) == (i == bad));
-        header_id(run[i], &header.prev);
+        header.prev = header_id(run[i]);
     }
     enum verdict verdict = sharechain_add_daemon_headers(scene.chain, (uint8_t *)run, count);
     int64_t height = header_chain_best(sharechain_headers(scene.chain))->height;

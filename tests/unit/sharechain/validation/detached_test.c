@@ -12,9 +12,8 @@ static void open_pool(struct pair *pair, void **state)
 {
     struct pool pool;
     struct pool_error error;
-    struct header anchor;
     port_pool_version(&pool, *(const uint8_t *)*state);
-    header_decode(pool.anchor_header, &anchor);
+    struct header anchor = header_decode(pool.anchor_header);
     anchor.bits = BLOCK_BITS;
     header_encode(&anchor, pool.anchor_header);
     pool.window_blocks = 100;
@@ -34,11 +33,10 @@ static struct mint *detached_mint(struct pair *pair, int64_t blocks)
     const struct header_node *prev = header_chain_find(headers, &tip.tip);
     while (prev->height < tip.tip_height + 5 + blocks) {
         uint8_t header[HEADER_SIZE];
-        struct hash256 id;
         maker_header(pair->a.chain, prev, (uint32_t)pair->clock_s, 1, header);
         assert_int_equal(sharechain_add_header(pair->a.chain, header), VERDICT_VALID);
         assert_int_equal(sharechain_add_header(pair->b.chain, header), VERDICT_VALID);
-        header_id(header, &id);
+        struct hash256 id = header_id(header);
         prev = header_chain_find(headers, &id);
     }
     struct maker_spec spec = {.prev = prev->id, .now = {pair->clock_s * 1000}};

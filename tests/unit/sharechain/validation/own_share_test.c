@@ -159,7 +159,7 @@ static void roll(struct pair *pair, const struct mint *mint, struct header *head
     for (unsigned i = 0; i < NONCES_TRIED; i++) {
         header->nonce = (uint32_t)env_random_u64(&pair->env);
         header_encode(header, share->header);
-        header_id(share->header, pow);
+        *pow = header_id(share->header);
         if (target_is_met(pow, &target) == wants_grain)
             return;
     }

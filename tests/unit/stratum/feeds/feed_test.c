@@ -185,14 +185,13 @@ UNIT_TEST(hash_shows_whether_a_miner_has_cleared_a_version_bit_of_the_job)
     rig_feed_assign(&miner, &pool);
     assert_non_null(strstr(rig_miner_read(&miner), "set_version_mask\",\"params\":[\"0fffe000\"]"));
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
-        struct header header;
         miner.job.version = cases[i].hashed;
         struct rig_solution solution = rig_miner_mine(&miner, RIG_FEED_DIFFICULTY);
         solution.has_version_bits = true;
         solution.version_bits = cases[i].sent;
         rig_miner_expect(&miner, &solution, cases[i].error);
         assert_int_equal(pool.shares_count, i + 1);
-        header_decode(pool.share.header, &header);
+        struct header header = header_decode(pool.share.header);
         assert_int_equal(header.version, cases[i].hashed);
     }
     stratum_feed_close(rig->stratum, pool.feed, rig->now);

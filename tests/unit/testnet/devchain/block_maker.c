@@ -225,7 +225,7 @@ void block_make(const struct block_spec *spec, struct buffer *out)
         txids[count++] = view(&spec->txs[i]).summary.txid;
     struct header header = {
         .version = spec->version, .prev = spec->prev, .time = spec->time, .bits = spec->bits};
-    merkle_root(txids, count, &header.merkle_root);
+    header.merkle_root = merkle_root(txids, count);
     header.merkle_root.bytes[7] ^= spec->is_root_wrong;
     uint8_t bytes[HEADER_SIZE];
     do_work(spec, &header, bytes);
@@ -257,13 +257,12 @@ const struct block_entry *block_extend(struct test_chain *test, const struct blo
 {
     struct block_spec spec;
     struct buffer bytes;
-    struct hash256 id;
     block_spec_init(&spec, test, parent);
     spec.extra = extra;
     block_make(&spec, &bytes);
     enum block_verdict verdict = chain_accept(test->chain, bytes.data, bytes.size, test->now);
     assert(verdict == VERDICT_OK || verdict == VERDICT_INCONCLUSIVE);
-    header_id(bytes.data, &id);
+    struct hash256 id = header_id(bytes.data);
     buffer_clear(&bytes);
     return chain_find(test->chain, &id);
 }

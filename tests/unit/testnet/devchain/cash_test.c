@@ -152,13 +152,12 @@ static int64_t blocks_to_replace(struct rpc_fixture *f, int64_t depth)
     const struct block_entry *entry = chain_at(test.chain, height - depth);
     do {
         struct buffer bytes;
-        struct hash256 id;
         struct block_spec spec = plain_spec(&test, entry);
         spec.time = (uint32_t)wall_seconds(test.now) + 10 * (uint32_t)(entry->height + 1);
         spec.extra = (uint32_t)depth;
         block_make(&spec, &bytes);
         chain_accept(test.chain, bytes.data, bytes.size, test.now);
-        header_id(bytes.data, &id);
+        struct hash256 id = header_id(bytes.data);
         buffer_clear(&bytes);
         entry = chain_find(test.chain, &id);
         assert_non_null(entry);

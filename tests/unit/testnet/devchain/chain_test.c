@@ -108,12 +108,11 @@ UNIT_TEST(branch_that_does_not_connect_leaves_the_old_tip)
     // A side block that pays too much is kept: whether it connects shows when its branch is the
     // heavier one.
     struct buffer bytes;
-    struct hash256 bad_id;
     block_spec_init(&spec, &test, genesis);
     spec.value++;
     spec.extra = 9;
     block_make(&spec, &bytes);
-    header_id(bytes.data, &bad_id);
+    struct hash256 bad_id = header_id(bytes.data);
     assert_int_equal(chain_accept(test.chain, bytes.data, bytes.size, test.now),
                      VERDICT_INCONCLUSIVE);
     const struct block_entry *bad = chain_find(test.chain, &bad_id);
@@ -176,11 +175,10 @@ UNIT_TEST(genesis_is_the_same_for_the_same_options)
         genesis_write(options[i].text, options[i].bits, options[i].time, &b);
         assert_int_equal(a.size, b.size);
         assert_memory_equal(a.data, b.data, a.size);
-        struct header header;
-        header_decode(a.data, &header);
+        struct header header = header_decode(a.data);
         assert_int_equal(header.bits, options[i].bits);
         assert_int_equal(header.time, options[i].time);
-        header_id(a.data, &ids[i]);
+        ids[i] = header_id(a.data);
         for (size_t j = 0; j < i; j++)
             assert_false(hash_equal(&ids[i], &ids[j]));
         buffer_clear(&a);

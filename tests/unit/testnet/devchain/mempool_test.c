@@ -47,14 +47,13 @@ static const struct block_entry *mine(struct fixture *f, const struct block_entr
 {
     struct block_spec spec;
     struct buffer bytes;
-    struct hash256 id;
     const struct block_entry *old_tip = chain_tip(f->test.chain);
     block_spec_init(&spec, &f->test, parent);
     spec.extra = (uint32_t)f->test.seed++;
     for (size_t i = 0; i < count; i++)
         block_spec_add(&spec, &txs[i]);
     block_make(&spec, &bytes);
-    header_id(bytes.data, &id);
+    struct hash256 id = header_id(bytes.data);
     enum block_verdict verdict = chain_accept(f->test.chain, bytes.data, bytes.size, f->test.now);
     assert_true(verdict == VERDICT_OK || verdict == VERDICT_INCONCLUSIVE);
     buffer_clear(&bytes);

@@ -309,12 +309,11 @@ UNIT_TEST(coinbase_ripens_for_a_hundred_blocks)
     test_chain_open(&test);
     struct buffer block;
     struct block_spec spec;
-    struct hash256 id;
     block_spec_init(&spec, &test, chain_tip(test.chain));
     struct tx_spec to_purse = tx_spec_genesis(&test, 2);
     block_spec_add(&spec, &to_purse);
     block_make(&spec, &block);
-    header_id(block.data, &id);
+    struct hash256 id = header_id(block.data);
     assert_int_equal(chain_accept(test.chain, block.data, block.size, test.now), VERDICT_OK);
     buffer_clear(&block);
     block_spec_clear(&spec);

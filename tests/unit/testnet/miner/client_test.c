@@ -152,8 +152,7 @@ UNIT_TEST(share_is_submitted_with_all_that_makes_its_header)
     assert_sent(&f, expected);
     assert_int_equal(miner_client_pending(f.client), 1);
     // The header is the one that the submission describes.
-    struct header header;
-    header_decode(task.work.header, &header);
+    struct header header = header_decode(task.work.header);
     assert_int_equal(header.version, task.version);
     assert_int_equal(header.time, 0x504e86ed);
     uint8_t coinbase[] = {1, 0, 0, 0, 1, 8, 0, 0, 2, 0, 0, 0, 0, 7, 0x2f};

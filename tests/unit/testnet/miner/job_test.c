@@ -42,10 +42,9 @@ static void assert_hash(const struct device_job *job, const char *first, const c
     assert_true(hex_decode(first, strlen(first), extranonce.first, extranonce.first_size));
     assert_true(hex_decode(second, strlen(second), second_bytes, extranonce.second_size));
     device_job_header(job, &extranonce, second_bytes, job->version, bytes);
-    struct header header;
     struct hash256 hash;
     char text[65];
-    header_decode(bytes, &header);
+    struct header header = header_decode(bytes);
     header.nonce = nonce;
     header_encode(&header, bytes);
     sha256d_80(bytes, &hash);

@@ -67,10 +67,9 @@ static size_t brute_force(const struct scan_work *work, uint32_t first, uint64_t
 {
     size_t found = 0;
     for (uint64_t i = 0; i < count; i++) {
-        struct header header;
         struct hash256 hash;
         uint8_t bytes[HEADER_SIZE];
-        header_decode(work->header, &header);
+        struct header header = header_decode(work->header);
         header.nonce = first + (uint32_t)i;
         header_encode(&header, bytes);
         sha256d_80(bytes, &hash);

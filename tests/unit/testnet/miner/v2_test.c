@@ -227,7 +227,6 @@ UNIT_TEST(share_of_a_standard_channel_describes_its_header)
     struct fixture f;
     struct client_task task;
     struct scan_hit hit = {.nonce = 0xb2957c02};
-    struct header header;
     set_up_mining(&f);
     assert_true(miner_client_take(f.client.client, 1000, &task));
     miner_client_found(f.client.client, &task, &hit, f.client.now_us);
@@ -238,7 +237,7 @@ UNIT_TEST(share_of_a_standard_channel_describes_its_header)
     assert_int_equal(share.submit.sequence_number, 0);
     assert_int_equal(share.submit.job_id, 1);
     assert_int_equal(share.submit.nonce, 0xb2957c02);
-    header_decode(task.work.header, &header);
+    struct header header = header_decode(task.work.header);
     assert_int_equal(share.submit.ntime, header.time);
     assert_int_equal(header.time, 1700000000);
     assert_int_equal(share.submit.version, header.version);
@@ -387,12 +386,11 @@ UNIT_TEST(channels_share_a_connection_and_the_jobs_of_their_group)
     assert_int_equal(share.type, V2_SUBMIT_EXTENDED);
     assert_int_equal(share.submit.channel_id, 12);
     assert_int_equal(share.submit.extranonce.size, 3);
-    struct header header;
     struct hash256 root;
     uint8_t coinbase[] = {1, 0, 0, 8, 1, 2, 0, 0, 0, 7, 0x2f};
     memcpy(coinbase + 6, share.submit.extranonce.data, 3);
     sha256d(coinbase, sizeof coinbase, &root);
-    header_decode(tasks[2].work.header, &header);
+    struct header header = header_decode(tasks[2].work.header);
     assert_true(hash_equal(&root, &header.merkle_root));
     // The client is the second one, so its channels are devices 4 to 6.
     struct v2_message error = {.type = V2_OPEN_CHANNEL_ERROR,

@@ -241,13 +241,12 @@ WORLD_TEST(empty_block_is_offered_for_six_levels)
 static const char *send_block_ahead(const struct scene *scene, struct rig *rig, int64_t ahead_s)
 {
     struct rig_share share = {.task = rig_take(rig, 1)};
-    struct header header;
-    header_decode(share.task.work.header, &header);
+    struct header header = header_decode(share.task.work.header);
     header.time = share.task.time += (uint32_t)ahead_s;
     do {
         share.hit.nonce = ++header.nonce;
         header_encode(&header, share.task.work.header);
-        header_id(share.task.work.header, &share.hit.hash);
+        share.hit.hash = header_id(share.task.work.header);
     } while (!target_is_met(&share.hit.hash, &share.task.work.target) ||
              !target_bits_are_met(&share.hit.hash, header.bits));
     const char *answer = rig_send(rig, &share);

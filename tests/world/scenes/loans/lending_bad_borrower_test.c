@@ -59,9 +59,8 @@ static void hand_over(const struct loan *loan, enum coin coin, const struct hand
 static void grind(const struct loan *loan, uint8_t *header, uint32_t bits, bool is_met)
 {
     struct pow_memory *memory = pow_memory_new(loan->scene.pool.chain->pow);
-    struct header fields;
     struct hash256 pow;
-    header_decode(header, &fields);
+    struct header fields = header_decode(header);
     do {
         fields.nonce++;
         header_encode(&fields, header);

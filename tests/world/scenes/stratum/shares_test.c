@@ -222,9 +222,8 @@ WORLD_TEST(solo_coinbase_differs_with_each_work_on_one_template)
     rig_submit(scene.rig, SHARE_LINK);
     world_advance(world, 2 * SECOND);
     const struct client_task after = rig_take(solo, 1);
-    struct header first, second;
-    header_decode(before.work.header, &first);
-    header_decode(after.work.header, &second);
+    struct header first = header_decode(before.work.header);
+    struct header second = header_decode(after.work.header);
     assert_memory_equal(before.extranonce2, after.extranonce2, sizeof(after.extranonce2));
     assert_false(hash_equal(&first.merkle_root, &second.merkle_root));
 }

@@ -389,10 +389,9 @@ UNIT_TEST(block_beside_the_best_chain_has_no_confirmations, node_fixture_set_up,
     struct hash256 id = node_fixture_find_block(fixture);
     for (int i = 0; i < 2; i++) { // another branch becomes longer
         uint8_t header[HEADER_SIZE];
-        struct hash256 on_top;
         maker_header(node->sharechain, fork, (uint32_t)fixture->clock_s, 99, header);
         sharechain_add_header(node->sharechain, header);
-        header_id(header, &on_top);
+        struct hash256 on_top = header_id(header);
         fork = header_chain_find(sharechain_headers(node->sharechain), &on_top);
     }
     node_fixture_place(fixture, ledger_find(node->books.ledger, COIN_OWN, &id), -1);

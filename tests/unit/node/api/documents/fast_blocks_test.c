@@ -148,7 +148,7 @@ static int64_t supply_branch(struct node_fixture *fixture, int64_t fork, int64_t
         header.time += 60;
         header.nonce = height > fork;
         header_encode(&header, blocks[height]);
-        header_id(blocks[height], &header.prev);
+        header.prev = header_id(blocks[height]);
     }
     for (;; lowest = height < lowest ? height : lowest) {
         if (ledger_scan_height(ledger, COIN_OWN, &height))
@@ -252,10 +252,9 @@ UNIT_TEST(txid_is_that_of_the_mined_coinbase, node_fixture_set_up_fast, node_fix
                                         .script = maker_script(1),
                                         .want = MAKER_LINK};
         struct made_share made;
-        struct header header;
         assert_true(maker_share(chain, &spec, &made));
         assert_int_equal(maker_add(chain, &made, SHARECHAIN_OWN), VERDICT_VALID);
-        header_decode(made.bytes + share_header_at(&fixture->pool), &header);
+        struct header header = header_decode(made.bytes + share_header_at(&fixture->pool));
         made_share_clear(&made);
         assert_true(hash_equal(&read_last_link(fixture)->txid, &header.merkle_root));
     }

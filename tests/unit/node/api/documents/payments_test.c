@@ -177,8 +177,7 @@ static void replace_tip(struct node_fixture *fixture)
         uint8_t header[HEADER_SIZE];
         maker_header(chain, parent, (uint32_t)fixture->clock_s, 1000000 + i, header);
         assert_int_equal(sharechain_add_header(chain, header), VERDICT_VALID);
-        struct hash256 id;
-        header_id(header, &id);
+        struct hash256 id = header_id(header);
         parent = header_chain_find(sharechain_headers(chain), &id);
     }
     assert_ptr_equal(parent, header_chain_best(sharechain_headers(chain)));

@@ -112,7 +112,7 @@ static inline void scan(struct test *test, int64_t age_s, struct hash256 *prev)
     uint8_t bytes[HEADER_SIZE];
     header_encode(
         &(struct header){.prev = *prev, .time = test->pool.genesis_time + (uint32_t)age_s}, bytes);
-    header_id(bytes, prev);
+    *prev = header_id(bytes);
     assert_false(ledger_scan_block(test->ledger, COIN_AUX, bytes, sizeof(bytes)));
 }
 

@@ -65,7 +65,7 @@ static struct watch *of_own_coin(struct watch *watch)
 {
     extend_headers(watch, HEIGHT - 1, RIVAL);
     maker_header(watch->test->node.chain, best_of(watch), time_at(watch, 0), 2, watch->header);
-    header_id(watch->header, &watch->facts.id);
+    watch->facts.id = header_id(watch->header);
     watch->facts.coin = COIN_OWN;
     return watch;
 }

@@ -78,7 +78,7 @@ static const struct ledger_block *show(struct test *test, int64_t height, uint32
     uint8_t bytes[512] = {[HEADER_SIZE] = 1};
     struct buffer coinbase = buffer_init_fixed(bytes + HEADER_SIZE + 1, 256);
     aux_block_make(&work, outputs, second.amount == 0 ? 1 : 2, &coinbase, bytes);
-    header_id(bytes, &test->ids[height]);
+    test->ids[height] = header_id(bytes);
     assert_true(ledger_recognise(test->ledger, &test->ledger->books[COIN_AUX], height,
                                  (struct bytes_view){bytes, HEADER_SIZE + 1 + coinbase.size}));
     return ledger_find(test->ledger, COIN_AUX, &test->ids[height]);

@@ -86,7 +86,7 @@ static inline struct made_block block_at(const struct test *test, int64_t height
 static inline void make_chain(struct test *test)
 {
     for (int64_t height = 1; height <= BLOCKS; height++)
-        header_id(block_at(test, height).bytes, &test->ids[height]);
+        test->ids[height] = header_id(block_at(test, height).bytes);
 }
 
 static inline void set_tip(struct test *test, int64_t height)

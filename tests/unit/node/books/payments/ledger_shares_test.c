@@ -144,11 +144,10 @@ static struct mined mine_block(struct test *test, uint32_t aux_height, bool is_i
                                     .aux_work = aux_height == 0 ? NULL : &work,
                                     .want = MAKER_LINK};
     struct made_share made;
-    struct header header;
     assert_true(maker_share(chain, &spec, &made));
     assert_int_equal(maker_add(chain, &made, SHARECHAIN_OWN), VERDICT_VALID);
     const uint8_t *bytes = made.bytes + share_header_at(&test->pool);
-    header_decode(bytes, &header);
+    struct header header = header_decode(bytes);
     if (is_in_chain)
         assert_int_equal(sharechain_add_header(chain, bytes), VERDICT_VALID);
     struct mined mined = {.id = made.id, .txid = header.merkle_root};
@@ -541,10 +540,9 @@ UNIT_TEST(recent_block_is_compared_again_after_a_reorganisation, set_up, tear_do
     assert_int_equal(ledger_header_evidence(test->ledger, find(test, &mined)), HEADERS_HAVE_IT);
     for (int i = 0; i < 2; i++) {
         uint8_t header[HEADER_SIZE];
-        struct hash256 id;
         maker_header(chain, parent, test->link_s, 1, header);
         assert_int_equal(sharechain_add_header(chain, header), VERDICT_VALID);
-        header_id(header, &id);
+        struct hash256 id = header_id(header);
         parent = header_chain_find(sharechain_headers(chain), &id);
     }
     follow(test);

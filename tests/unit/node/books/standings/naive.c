@@ -50,8 +50,7 @@ static struct naive_credit *read_share(struct naive *naive, const struct sharech
     credit->script = share.info.payout_script;
     read_team(share.info.node_tag, credit->team);
     credit->work = view.weight;
-    struct header header;
-    header_decode(share.header, &header);
+    struct header header = header_decode(share.header);
     assert_true(target_expand(header.bits, &target));
     credit->is_block = target_is_met(id, &target);
     return credit;

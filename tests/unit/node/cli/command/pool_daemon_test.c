@@ -400,10 +400,9 @@ static uint32_t anchor_before_fast_blocks(int64_t height, uint32_t after_s)
     struct daemon_thread thread;
     struct chain_params chain = *chain_params_by_name("regtest");
     struct pool pool;
-    struct header header;
     struct error error = {0};
     start(&thread, &(struct fake_daemon_settings){0}, 5 * 2016 + 144);
-    header_decode(fake_daemon_header(thread.daemon, height), &header);
+    struct header header = header_decode(fake_daemon_header(thread.daemon, height));
     chain.fast_time = header.time + after_s;
     if (!ask_on(&chain, &thread, &pool, &error))
         fail_msg("%s", error.text);

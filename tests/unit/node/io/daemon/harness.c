@@ -55,11 +55,10 @@ static void on_headers(void *context, const uint8_t *headers, size_t count)
     struct harness *harness = context;
     harness->headers_calls++;
     for (size_t i = 0; i < count; i++) {
-        struct header header;
-        header_decode(headers + i * HEADER_SIZE, &header);
+        struct header header = header_decode(headers + i * HEADER_SIZE);
         harness->headers_broke_order =
             harness->headers_broke_order || map_find(harness->headers, &header.prev) == NULL;
-        header_id(headers + i * HEADER_SIZE, &harness->headers_last);
+        harness->headers_last = header_id(headers + i * HEADER_SIZE);
         harness_know_header(harness, &harness->headers_last);
         harness->headers_count++;
     }
@@ -238,12 +237,11 @@ size_t harness_active(struct harness *harness)
 
 struct hash256 harness_make_block_on(struct hash256 prev, uint8_t block[100])
 {
-    struct hash256 id;
     struct header header = {
         .version = 0x20000000, .prev = prev, .time = 1800000000, .bits = 0x207fffff};
     memset(block, 0xab, 100);
     header_encode(&header, block);
-    header_id(block, &id);
+    struct hash256 id = header_id(block);
     return id;
 }
 

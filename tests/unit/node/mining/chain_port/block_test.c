@@ -58,10 +58,9 @@ static void commitment_of(const struct scene *scene, struct hash256 *commitment)
 {
     struct hash256 wtxids[TXS_MAX] = {{{0}}};
     uint8_t bytes[64] = {0};
-    struct hash256 root;
     for (size_t i = 1; i < scene->count; i++)
         wtxids[i] = summary_of(scene, i).wtxid;
-    merkle_root(wtxids, scene->count, &root);
+    struct hash256 root = merkle_root(wtxids, scene->count);
     memcpy(bytes, root.bytes, 32);
     sha256d(bytes, sizeof(bytes), commitment);
 }
@@ -98,12 +97,12 @@ static void find_header(struct scene *scene, const struct mint *mint)
     assert_true(merkle_branch_build(txids + 1, scene->count - 1, &scene->share.branch));
     struct header header = {.version = 0x20000000, .prev = mint->prev, .bits = mint->header_bits};
     header.time = mint->info.time;
-    merkle_root(txids, scene->count, &header.merkle_root);
+    header.merkle_root = merkle_root(txids, scene->count);
     assert_true(target_expand(header.bits, &target));
     do {
         header.nonce++;
         header_encode(&header, scene->share.header);
-        header_id(scene->share.header, &scene->id);
+        scene->id = header_id(scene->share.header);
     } while (target_is_met(&scene->id, &target) == scene->is_no_block ||
              !target_is_met(&scene->id, &mint->link_target));
 }
@@ -163,12 +162,11 @@ static void scene_open(struct scene *scene, size_t count, bool has_witness)
 // No share of a test has the work of a block on this chain.
 static void open_hard_chain(struct scene *scene)
 {
-    struct header anchor;
     *scene = (struct scene){.is_no_block = true};
     port_pool(&scene->pool);
     scene->params = *scene->pool.chain;
     scene->pool.chain = &scene->params;
-    header_decode(scene->pool.anchor_header, &anchor);
+    struct header anchor = header_decode(scene->pool.anchor_header);
     anchor.bits = scene->params.bits_limit = 0x1d00ffff;
     header_encode(&anchor, scene->pool.anchor_header);
     port_node_open(&scene->node, &scene->pool, 1);
@@ -222,8 +220,7 @@ UNIT_TEST(old_block_is_not_awaited)
         assert_int_equal(sharechain_add_header(scene.node.chain, header), VERDICT_VALID);
     }
     // Headers that the daemon does not have make no block old.
-    struct header header;
-    header_decode(scene.share.header, &header);
+    struct header header = header_decode(scene.share.header);
     chain_port_set_daemon_tip(scene.node.port, &header.prev);
     assert_int_equal(table->awaits_block(table->context, &scene.id, COIN_OWN), FOUND_YES);
     port_node_close(&scene.node);
@@ -287,22 +284,20 @@ static bool admits_empty(struct scene *scene, int64_t at_ms)
 // Gives the block these bits, and the next nonce that meets or misses them.
 static void mine_again(struct scene *scene, uint32_t bits, bool has_work)
 {
-    struct header header;
-    header_decode(scene->block, &header);
+    struct header header = header_decode(scene->block);
     header.bits = bits;
     do {
         header.nonce++;
         header_encode(&header, scene->block);
-        header_id(scene->block, &scene->id);
+        scene->id = header_id(scene->block);
     } while (target_bits_are_met(&scene->id, bits) != has_work);
 }
 
 UNIT_TEST(block_without_a_share_must_be_empty_and_have_the_required_work)
 {
     struct scene scene;
-    struct header header;
     scene_open(&scene, 1, false);
-    header_decode(scene.block, &header);
+    struct header header = header_decode(scene.block);
     for (size_t i = HEADER_SIZE; i < scene.block_size; i++) {
         scene.block[i] ^= 1;
         assert_false(admits_empty(&scene, 0));
@@ -323,9 +318,8 @@ UNIT_TEST(block_without_a_share_must_be_empty_and_have_the_required_work)
 UNIT_TEST(repeated_and_cheap_empty_blocks_are_limited)
 {
     struct scene scene;
-    struct header header;
     scene_open(&scene, 1, false);
-    header_decode(scene.block, &header);
+    struct header header = header_decode(scene.block);
     for (size_t i = 0; i <= CHAIN_PORT_EMPTY_BLOCKS; i++) {
         mine_again(&scene, header.bits, true);
         assert_int_equal(admits_empty(&scene, 0), i < CHAIN_PORT_EMPTY_BLOCKS);

@@ -24,13 +24,12 @@ struct scene {
 
 static void scene_open(struct scene *scene, uint32_t anchor_bits)
 {
-    struct header anchor;
     memset(scene, 0, sizeof(*scene));
     port_pool_version(&scene->pool, 3);
     scene->params = *chain_params_by_name("testnet4");
     scene->params.bits_limit = EASY_BITS;
     scene->pool.chain = &scene->params;
-    header_decode(scene->pool.anchor_header, &anchor);
+    struct header anchor = header_decode(scene->pool.anchor_header);
     anchor.bits = anchor_bits;
     header_encode(&anchor, scene->pool.anchor_header);
     port_node_open(&scene->peer, &scene->pool, 1);
@@ -54,10 +53,9 @@ static const struct header_node *mine(struct scene *scene, const struct header_n
                                       uint32_t seconds)
 {
     uint8_t bytes[HEADER_SIZE];
-    struct hash256 id;
     maker_header(scene->peer.chain, parent, parent->time + seconds, ++scene->salt, bytes);
     assert_int_equal(sharechain_add_header(scene->peer.chain, bytes), VERDICT_VALID);
-    header_id(bytes, &id);
+    struct hash256 id = header_id(bytes);
     return header_chain_find(sharechain_headers(scene->peer.chain), &id);
 }
 
@@ -114,11 +112,10 @@ UNIT_TEST(cheap_forks_come_from_a_budget)
 UNIT_TEST(header_over_the_budget_is_not_checked)
 {
     struct scene scene;
-    struct header header;
     uint8_t bytes[HEADER_SIZE];
     scene_open(&scene, REAL_BITS);
     extend(&scene);
-    header_decode(best_of(&scene.peer)->bytes, &header);
+    struct header header = header_decode(best_of(&scene.peer)->bytes);
     header.bits--;
     header_encode(&header, bytes);
     assert_int_equal(give(&scene, bytes, 1), VERDICT_INVALID);
@@ -288,7 +285,7 @@ static void remove_work(const struct scene *scene, struct made_share *made)
     assert_true(share_decode(&scene->pool, made->bytes, made->size, &share));
     do {
         share.header[HEADER_SIZE - 1]++;
-        header_id(share.header, &made->id);
+        made->id = header_id(share.header);
     } while (made->id.bytes[31] < 0xc0);
     struct buffer out = buffer_init_fixed(made->bytes, sizeof(made->bytes));
     share_encode(&share, &out);
@@ -416,11 +413,10 @@ UNIT_TEST(share_on_a_header_that_is_late_is_judged_when_the_disk_answers)
 UNIT_TEST(answer_ends_at_its_first_invalid_header)
 {
     struct scene scene;
-    struct header header;
     uint8_t headers[2][HEADER_SIZE];
     scene_open(&scene, EASY_BITS);
     memcpy(headers[1], mine(&scene, best_of(&scene.peer), CHEAP_S)->bytes, HEADER_SIZE);
-    header_decode(headers[1], &header);
+    struct header header = header_decode(headers[1]);
     header.bits = 0;
     header_encode(&header, headers[0]);
     assert_int_equal(give(&scene, headers[0], 2), VERDICT_INVALID);
@@ -493,14 +489,13 @@ UNIT_TEST(asert_limit_is_ten_times_higher_for_fast_headers)
 UNIT_TEST(fast_header_has_real_work_with_a_tenth_of_the_difficulty)
 {
     struct scene scene;
-    struct header header;
     uint8_t bytes[HEADER_SIZE];
     scene_open(&scene, 0x1c010000);
     scene.params.fast_time = best_of(&scene.peer)->time + 1;
     for (int i = 0; i < 3; i++) // A child of U with these bits would count as slow.
         extend(&scene);
     flood(&scene);
-    header_decode(best_of(&scene.peer)->bytes, &header);
+    struct header header = header_decode(best_of(&scene.peer)->bytes);
     for (uint32_t i = 0; i < 2; i++) {
         header.bits = 0x1d00a000 + i; // 160 times the anchor's target, and just above
         header_encode(&header, bytes);

@@ -296,9 +296,8 @@ static void hold(struct pair *pair, uint32_t number, uint32_t source, size_t bod
 static bool holds(const struct pair *pair, uint32_t number)
 {
     uint8_t header[HEADER_SIZE] = {0};
-    struct hash256 id;
     memcpy(header, &number, sizeof number);
-    header_id(header, &id);
+    struct hash256 id = header_id(header);
     return port_holds(pair->b.port, &id);
 }
 

@@ -207,7 +207,7 @@ static void make_header(int64_t height, uint8_t bytes[HEADER_SIZE])
     struct header header = {.time = UINT32_MAX / 2};
     for (int64_t i = 1; i <= height; i++) {
         header_encode(&header, bytes);
-        header_id(bytes, &header.prev);
+        header.prev = header_id(bytes);
     }
 }
 

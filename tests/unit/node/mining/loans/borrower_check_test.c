@@ -27,22 +27,20 @@ static const struct header_node *mine(struct headers *headers, const struct head
                                       uint32_t seconds)
 {
     uint8_t bytes[HEADER_SIZE];
-    struct hash256 id;
     maker_header(headers->chain, parent, parent->time + seconds, ++headers->salt, bytes);
     assert_int_equal(sharechain_add_header(headers->chain, bytes), VERDICT_VALID);
-    header_id(bytes, &id);
+    struct hash256 id = header_id(bytes);
     return header_chain_find(sharechain_headers(headers->chain), &id);
 }
 
 static int set_up(void **state)
 {
     struct headers *headers = calloc(1, sizeof(*headers));
-    struct header anchor;
     maker_env_init(&headers->env, &headers->random, 1);
     maker_merged_pool(&headers->pool, &headers->aux_chain);
     headers->params = *headers->pool.chain;
     headers->pool.chain = &headers->params;
-    header_decode(headers->pool.anchor_header, &anchor);
+    struct header anchor = header_decode(headers->pool.anchor_header);
     anchor.bits = HARD_BITS;
     header_encode(&anchor, headers->pool.anchor_header);
     headers->chain = sharechain_new(&headers->env, &headers->pool, NULL, NULL);
@@ -118,7 +116,7 @@ UNIT_TEST(unknown_prev_is_fetched_and_an_invalid_one_refused, set_up, tear_down)
     uint8_t bytes[HEADER_SIZE];
     struct block_template lent = good(headers, COIN_OWN);
     header_encode(&(struct header){.prev = headers->tip->id, .bits = EASY_BITS}, bytes);
-    header_id(bytes, &lent.prev);
+    lent.prev = header_id(bytes);
     struct loan_check lacking = check(headers, COIN_OWN, &lent);
     assert_int_equal(lacking.verdict, LOAN_LACKS_HEADER);
     assert_memory_equal(&lacking.prev, &lent.prev, sizeof(lent.prev));

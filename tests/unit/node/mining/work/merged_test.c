@@ -221,12 +221,12 @@ static struct hash256 find_link(struct idle_node *node, uint8_t salt, bool is_bl
     coinbase_prefix_init(&prefix, bytes.data, bytes.size, false);
     const struct coinbase_end end = {&commitment.share_info_hash, found.extranonce,
                                      node->mining.work.mint->height};
-    struct hash256 txid, id;
+    struct hash256 txid;
     coinbase_txid(&prefix, &end, &txid);
     mine_header(node, &txid, &found);
     own_share_found(&node->mining.own_shares, &found);
     buffer_clear(&bytes);
-    header_id(found.header, &id);
+    struct hash256 id = header_id(found.header);
     return id;
 }
 
@@ -452,8 +452,7 @@ UNIT_TEST(block_of_a_peer_is_made_from_its_share, set_up, node_fixture_tear_down
     struct buffer whole = buffer_init(100000);
     assert_true(sharechain_aux_block(node->sharechain, &share, &txs, &whole) == FOUND_YES);
     assert_null(aux_block_fault(whole.data, whole.size, &pow));
-    struct hash256 id;
-    header_id(whole.data, &id);
+    struct hash256 id = header_id(whole.data);
     assert_non_null(
         ledger_find(node->books.ledger, COIN_AUX, &id)); // the finder made the same block
     buffer_clear(&whole);

@@ -89,7 +89,6 @@ static struct hash256 find(struct idle_node *node, struct solo_job *job, bool is
     const struct coinbase_end end = {&job->commitment.share_info_hash, found.extranonce,
                                      mint->height};
     struct u256 target;
-    struct hash256 id;
     coinbase_prefix_init(&prefix, job->prefix.data, job->prefix.size, false);
     coinbase_txid(&prefix, &end, &header.merkle_root);
     assert_true(target_expand(mint->header_bits, &target));
@@ -101,7 +100,7 @@ static struct hash256 find(struct idle_node *node, struct solo_job *job, bool is
     } while (!target_is_met(&found.hash, &target));
     pow_memory_free(memory);
     own_share_found(&node->mining.own_shares, &found);
-    header_id(found.header, &id);
+    struct hash256 id = header_id(found.header);
     return id;
 }
 
