@@ -244,7 +244,7 @@ void announce_candidate(const struct sharechain *chain, struct candidate *candid
 
 static void copy_hash(struct copy *copy)
 {
-    sha256_once(copy->bytes, copy->size, &copy->object);
+    copy->object = sha256_once(copy->bytes, copy->size);
     copy->has_object = true;
 }
 
@@ -382,12 +382,11 @@ static bool is_object_of(const struct sharechain *chain, struct entry *entry,
 {
     if (!entry->has_object) {
         uint8_t bytes[SHARE_SIZE_MAX];
-        struct hash256 hash;
         struct buffer buffer = buffer_init_fixed(bytes, sizeof(bytes));
         if (sharechain_share_bytes(chain, &entry->id, &buffer) != FOUND_YES)
             return false; // the copy is then checked like a new one
         entry->has_object = true;
-        sha256_once(bytes, buffer.size, &hash);
+        struct hash256 hash = sha256_once(bytes, buffer.size);
         memcpy(&entry->object, hash.bytes, sizeof(entry->object));
     }
     return memcmp(&entry->object, object->bytes, sizeof(entry->object)) == 0;
@@ -483,8 +482,7 @@ enum verdict sharechain_share_verdict(const struct sharechain *chain, const stru
 {
     if (!is_id_known(chain, id))
         return VERDICT_UNKNOWN;
-    struct hash256 object;
-    sha256_once(bytes, size, &object);
+    struct hash256 object = sha256_once(bytes, size);
     return verdict_of_object(chain, &object, id);
 }
 

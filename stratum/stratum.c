@@ -52,8 +52,8 @@ struct stratum_config stratum_config_default(const struct chain_params *chain)
 
 static void make_secret(struct stratum *stratum)
 {
-    struct hash256 hash;
-    sha256_tagged("shoal/jobs", stratum->extranonce_key, sizeof(stratum->extranonce_key), &hash);
+    struct hash256 hash =
+        sha256_tagged("shoal/jobs", stratum->extranonce_key, sizeof(stratum->extranonce_key));
     memcpy(stratum->secret.bytes, hash.bytes, sizeof(stratum->secret.bytes));
 }
 

@@ -134,8 +134,7 @@ void gossip_announce_requested(struct gossip *gossip, const struct gossip_peer *
                                const struct bytes_view *ids)
 {
     for (size_t i = 0; i < peer_ids_count(ids); i++) {
-        struct hash256 id;
-        peer_id_at(ids, i, &id);
+        struct hash256 id = peer_id_at(ids, i);
         struct seen_entry *entry = gossip_seen_find(gossip->seen, &id);
         if (entry != NULL && peer_set_has(&entry->offered, peer->slot))
             answer(gossip, peer, &id, entry);

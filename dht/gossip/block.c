@@ -136,7 +136,7 @@ static size_t submit(struct gossip *gossip, struct gossip_block *entry,
 {
     struct hash256 hash = {{0}};
     if (!entry->is_final)
-        sha256_once(block->data, block->size, &hash);
+        hash = sha256_once(block->data, block->size);
     for (size_t i = 0; i < entry->submitted_count; i++) {
         if (hash_equal(&entry->submitted[i], &hash))
             return i;

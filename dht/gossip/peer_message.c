@@ -301,10 +301,12 @@ size_t peer_ids_count(const struct bytes_view *ids)
     return ids->size / HASH_SIZE;
 }
 
-void peer_id_at(const struct bytes_view *ids, size_t i, struct hash256 *id)
+struct hash256 peer_id_at(const struct bytes_view *ids, size_t i)
 {
+    struct hash256 id;
     assert(i < peer_ids_count(ids));
-    memcpy(id->bytes, ids->data + i * HASH_SIZE, HASH_SIZE);
+    memcpy(id.bytes, ids->data + i * HASH_SIZE, HASH_SIZE);
+    return id;
 }
 
 static bool next_item(const struct shape *shape, const struct bytes_view *items, size_t *offset,

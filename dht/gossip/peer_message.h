@@ -152,7 +152,7 @@ size_t peer_message_tokens(enum peer_message_type type, size_t size);
 enum coin peer_block_coin(enum peer_message_type type);
 
 size_t peer_ids_count(const struct bytes_view *ids);
-void peer_id_at(const struct bytes_view *ids, size_t i, struct hash256 *id);
+struct hash256 peer_id_at(const struct bytes_view *ids, size_t i);
 // Iterates over the items of a decoded message; headers are items of 80 bytes. Start with *offset =
 // 0; false at the end.
 bool peer_item_next(const struct peer_message *message, size_t *offset, struct bytes_view *item);

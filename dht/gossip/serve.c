@@ -35,8 +35,7 @@ bool serve_is_allowed(struct serve *serve, struct now now, struct mono_time *whe
 static enum found read_object(const struct network_chain *chain, const struct peer_message *request,
                               size_t index, struct buffer *object)
 {
-    struct hash256 id;
-    peer_id_at(&request->ids, index, &id);
+    struct hash256 id = peer_id_at(&request->ids, index);
     buffer_reset(object);
     return request->type == PEER_GET_BODIES ? chain->body_bytes(chain->context, &id, object)
                                             : chain->share_bytes(chain->context, &id, object);

@@ -207,8 +207,7 @@ void gossip_want_announced(struct gossip *gossip, struct gossip_peer *peer,
         return;
     gossip->stats.ids_announced += count;
     for (size_t i = 0; i < count; i++) {
-        struct hash256 id;
-        peer_id_at(ids, i, &id);
+        struct hash256 id = peer_id_at(ids, i);
         if (!gossip->chain->is_plausible(gossip->chain->context, &id)) {
             gossip_fault(gossip, peer, PEER_FAULT_JUNK_ID, now);
             return;

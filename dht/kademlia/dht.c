@@ -314,9 +314,8 @@ void dht_topic_key(const struct dht *dht, unsigned i, struct hash256 *key)
 
 bool dht_belongs(const struct dht *dht, const struct node_record *record, const struct hash256 *key)
 {
-    struct node_id id;
     struct hash256 topic;
-    record_node_id(record, &id);
+    struct node_id id = record_node_id(record);
     if (hash_equal(&id.hash, key))
         return true;
     for (uint8_t i = 0; i < 2 * DHT_TOPIC_KEYS && (record->flags & RECORD_ENTRY_POINT); i++) {

@@ -155,7 +155,7 @@ static bool prove_id(struct dht *dht, struct query *query, const struct dht_answ
     if (!dht_verify_record(dht, query, answer, &record, now) ||
         !dht_key_equal(&record.dht_key, &query->to.key))
         return false;
-    record_node_id(&record, &query->id);
+    query->id = record_node_id(&record);
     if (query->has_id_start && id_start_of(&query->id.hash).value != query->to.id_start.value)
         return false;
     if (dht->events.node_answered != NULL)

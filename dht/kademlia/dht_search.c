@@ -99,14 +99,13 @@ static void receive_records(struct dht *dht, const struct query *query,
     const struct hash256 *key = lookup_target(search->lookup);
     for (size_t i = 0; i < answer->values_count; i++) {
         struct node_record record;
-        struct node_id id;
         const struct bytes_view *value = &answer->values[i];
         if (record_verify(value->data, value->size, dht->config.membership, now.wall, &record) !=
                 RECORD_VALID ||
             !dht_belongs(dht, &record, key))
             continue;
         const struct node_record *newest = keep_record(search, &record);
-        record_node_id(&record, &id);
+        struct node_id id = record_node_id(&record);
         if (newest != NULL && newest->seq == record.seq && hash_equal(&id.hash, key))
             search->newest_paths |= 1u << query->path;
     }

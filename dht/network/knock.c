@@ -156,7 +156,7 @@ static bool continue_as_dial(struct stream *stream, const struct node_record *se
                               .role = PEER_ROLE_TRIED,
                               .has_id = true,
                               .sign_key = seed->sign_key};
-    record_node_id(seed, &dial.id);
+    dial.id = record_node_id(seed);
     if (peers_is_connected(network->peers, &dial.key) ||
         peers_is_banned_node(network->peers, &dial.id, &dial.key, now) ||
         !displace_dials(stream, &dial.key))

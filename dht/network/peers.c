@@ -97,7 +97,7 @@ static struct peers_connection describe(struct stream *stream, const struct node
         return connection;
     network_add_record(network, record, now);
     connection.way = PEER_INBOUND;
-    record_node_id(record, &connection.id);
+    connection.id = record_node_id(record);
     connection.sign_key = record->sign_key;
     connection.key = record->transport_key;
     connection.has_work = proves_work(stream, record);
@@ -261,7 +261,7 @@ static void identify(struct stream *stream, const struct node_record *record, st
     stream->record_seq = record->seq;
     stream->has_address = (record->flags & (RECORD_HAS_IPV4 | RECORD_HAS_IPV6)) != 0;
     struct contact contact = {.key = record->dht_key, .endpoint = record->ipv4};
-    record_node_id(record, &contact.id);
+    contact.id = record_node_id(record);
     if ((record->flags & RECORD_HAS_IPV4) != 0)
         dht_add_connected(network->dht, &contact, now);
     contact.endpoint = record->ipv6;

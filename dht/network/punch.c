@@ -55,7 +55,7 @@ void network_knock_answered(void *context, const struct endpoint *knocked,
                            .begins =
                                memcmp(own->bytes, record->dht_key.bytes, sizeof own->bytes) < 0,
                            .until = mono_after(now.mono, PUNCH_MS)};
-    record_node_id(record, &wanted.dial.id);
+    wanted.dial.id = record_node_id(record);
     network_rendezvous_answered(network, now);
     peers_retry_node(network->peers, &wanted.dial.id, now);
     network->wants_dial = true;

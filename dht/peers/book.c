@@ -46,8 +46,7 @@ bool book_make_node(const struct peers *peers, const struct node_record *record,
                     const uint8_t *bytes, size_t size, struct book_node *node)
 {
     assert(size <= RECORD_SIZE_MAX);
-    struct node_id id;
-    record_node_id(record, &id);
+    struct node_id id = record_node_id(record);
     if (id_equal(&id, &peers->config.own))
         return false;
     struct book_record *entry = memory_resize(NULL, 1, sizeof *entry + size);

@@ -262,11 +262,10 @@ void peers_closed(struct peers *peers, uint32_t peer, struct now now)
 
 bool peers_identify(struct peers *peers, uint32_t peer, const struct node_record *record)
 {
-    struct node_id id;
     struct connected_peer *connection = peers_find_connection(peers, peer);
     if (connection == NULL || !key_equal(&connection->connection.key, &record->transport_key))
         return false;
-    record_node_id(record, &id);
+    struct node_id id = record_node_id(record);
     if (id_equal(&connection->connection.id, &id))
         return true;
     if (connection->connection.way == PEER_INBOUND)

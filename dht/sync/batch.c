@@ -126,10 +126,9 @@ bool sync_batch_add_bodies(struct batch *batch, const struct peer_message *messa
     size_t offset = 0;
     size_t count = 0;
     for (*added = 0; peer_item_next(message, &offset, &bytes); count++) {
-        struct hash256 id;
         if (count == peer_ids_count(&message->ids))
             return false;
-        peer_id_at(&message->ids, count, &id);
+        struct hash256 id = peer_id_at(&message->ids, count);
         struct item *body = find_body(batch, &id);
         size_t ids_count;
         if (body == NULL || !read_body(bytes.data, bytes.size, &ids, &ids_count))
@@ -251,7 +250,7 @@ void sync_batch_suspect(struct batch *batch, size_t link)
     struct suspect *suspect = &batch->suspects[batch->suspects_count++];
     suspect->peer = body->peer;
     suspect->link = body->id;
-    sha256_once(batch->bytes.data + body->offset, body->size, &suspect->hash);
+    suspect->hash = sha256_once(batch->bytes.data + body->offset, body->size);
 }
 
 // The suspect is compared with the stored body. The batch's latest copy would prove nothing,
@@ -263,7 +262,7 @@ bool sync_suspect_is_false(const struct suspect *suspect, const struct network_c
     struct buffer body = buffer_init(CHAIN_BODY_MAX);
     if (chain->has_link(chain->context, &suspect->link) &&
         chain->body_bytes(chain->context, &suspect->link, &body) == FOUND_YES)
-        sha256_once(body.data, body.size, &hash);
+        hash = sha256_once(body.data, body.size);
     buffer_clear(&body);
     return !hash_equal(&hash, &suspect->hash);
 }

@@ -354,10 +354,9 @@ static bool add_bodies(const struct lack_answer *answer, const struct peer_messa
     struct bytes_view bytes;
     size_t offset = 0;
     for (size_t i = 0; peer_item_next(message, &offset, &bytes); i++) {
-        struct hash256 id;
         if (i >= peer_ids_count(&message->ids))
             return false;
-        peer_id_at(&message->ids, i, &id);
+        struct hash256 id = peer_id_at(&message->ids, i);
         if (!was_requested(answer, &id))
             return answer->peer->has_dropped_lacks;
         chain->add_body(chain->context, answer->peer->number, bytes.data, bytes.size,

@@ -77,7 +77,7 @@ static void receive_ids(struct sync *sync, const struct bytes_view *ids)
     loose->ids = memory_new(count, sizeof *loose->ids);
     for (size_t i = 0; i < count; i++) {
         struct hash256 *id = &loose->ids[loose->count];
-        peer_id_at(ids, i, id);
+        *id = peer_id_at(ids, i);
         loose->count +=
             chain->is_plausible(chain->context, id) && !chain->has_share(chain->context, id);
     }

@@ -144,9 +144,11 @@ enum record_verdict record_verify(const void *data, size_t size,
     return RECORD_VALID;
 }
 
-void record_node_id(const struct node_record *record, struct node_id *id)
+struct node_id record_node_id(const struct node_record *record)
 {
-    node_id_of(&record->sign_key, record->pow_nonce, id);
+    struct node_id id;
+    node_id_of(&record->sign_key, record->pow_nonce, &id);
+    return id;
 }
 
 void record_node_tag(const struct sign_key *key, const uint8_t salt[RECORD_SALT_SIZE],

@@ -83,7 +83,7 @@ enum record_verdict record_verify(const void *data, size_t size,
                                   const struct membership *membership, struct wall_time wall,
                                   struct node_record *record);
 bool record_has_expired(const struct node_record *record, struct wall_time wall);
-void record_node_id(const struct node_record *record, struct node_id *id);
+struct node_id record_node_id(const struct node_record *record);
 
 // The node_tag that proves this identity's work in a share: the first 16 bytes of H("shoal/worker",
 // sign_key || salt), with H of docs/protocol/protocol.md, section 0.

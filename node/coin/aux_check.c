@@ -104,11 +104,10 @@ static const char *check_script(const struct aux_pow *proof, const struct hash25
 static const char *check_aux_pow(const struct aux_pow *proof, const uint8_t *block,
                                  const struct hash256 *pow)
 {
-    struct hash256 id;
     struct u256 target;
     struct header header = header_decode(block);
     struct header parent = header_decode(proof->parent);
-    sha256d(block, HEADER_SIZE, &id);
+    struct hash256 id = sha256d(block, HEADER_SIZE);
     struct hash256 parent_root = fold(&proof->coinbase_branch, proof->coinbase.txid);
     if (proof->coinbase_branch.index != 0 || !hash_equal(&parent_root, &parent.merkle_root))
         return "the parent's merkle root does not contain its coinbase";

@@ -24,8 +24,7 @@ static bool multiply_add(uint8_t *number, size_t size, unsigned factor, unsigned
 
 static void checksum(const uint8_t *payload, size_t payload_size, uint8_t out[CHECKSUM_SIZE])
 {
-    struct hash256 hash;
-    sha256d(payload, payload_size, &hash);
+    struct hash256 hash = sha256d(payload, payload_size);
     memcpy(out, hash.bytes, CHECKSUM_SIZE);
 }
 

@@ -141,8 +141,7 @@ static void hash_from(const struct coinbase_prefix *prefix, size_t at, struct sh
 
 static void hash_blocks(struct coinbase_prefix *prefix)
 {
-    struct sha256 sha;
-    sha256_init(&sha);
+    struct sha256 sha = sha256_init();
     hash_from(prefix, 0, &sha);
     prefix->blocks = (uint16_t)(sha.size / 64);
     prefix->state = sha.state;
@@ -218,7 +217,7 @@ void coinbase_message(const struct coinbase_prefix *prefix, const struct coinbas
     write_end(prefix, end, &out);
     assert(!out.failed);
     message->tail_size = out.size;
-    sha256_init_from_midstate(&message->begun, &prefix->state, prefix->blocks);
+    message->begun = sha256_init_from_midstate(&prefix->state, prefix->blocks);
     hash_from(prefix, (size_t)prefix->blocks * 64, &message->begun);
     if (prefix->is_early)
         sha256_update(&message->begun, end->extranonce, COINBASE_EXTRANONCE_SIZE);

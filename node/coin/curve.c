@@ -307,13 +307,12 @@ bool ellswift_shared(const uint8_t secret[CURVE_SECRET_SIZE], const struct curve
                      const struct ellswift_sides *sides, struct hash256 *shared)
 {
     struct curve_x x = {{0}};
-    struct sha256 sha;
     bool is_valid = curve_shared(secret, peer, &x);
-    sha256_init_tagged(&sha, "bip324_ellswift_xonly_ecdh");
+    struct sha256 sha = sha256_init_tagged("bip324_ellswift_xonly_ecdh");
     sha256_update(&sha, sides->initiator->bytes, sizeof sides->initiator->bytes);
     sha256_update(&sha, sides->responder->bytes, sizeof sides->responder->bytes);
     sha256_update(&sha, x.bytes, sizeof x.bytes);
-    sha256_final(&sha, shared);
+    *shared = sha256_final(&sha);
     sodium_memzero(&x, sizeof x);
     sodium_memzero(&sha, sizeof sha);
     return is_valid;

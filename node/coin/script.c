@@ -108,11 +108,10 @@ bool payee_equal(const struct payee *a, const struct payee *b)
 struct hash256 worker_key(const struct script *payout, const char *name)
 {
     uint8_t bytes[SCRIPT_SIZE_MAX + LIMIT_WORKER_NAME];
-    struct hash256 key;
     size_t size = strnlen(name, LIMIT_WORKER_NAME);
     memcpy(bytes, payout->bytes, payout->size);
     memcpy(bytes + payout->size, name, size);
-    sha256_once(bytes, payout->size + size, &key);
+    struct hash256 key = sha256_once(bytes, payout->size + size);
     return key;
 }
 

@@ -91,14 +91,13 @@ struct tx_parts {
 static void hash_parts(const struct tx_parts *parts, bool with_witness, struct hash256 *id)
 {
     static const uint8_t marker[MARKER_SIZE] = {0, FLAG_WITNESS};
-    struct sha256 sha;
-    sha256_init(&sha);
+    struct sha256 sha = sha256_init();
     sha256_update(&sha, parts->start, VERSION_SIZE);
     if (with_witness)
         sha256_update(&sha, marker, sizeof marker);
     sha256_update(&sha, parts->body, parts->body_size + (with_witness ? parts->witness_size : 0));
     sha256_update(&sha, parts->locktime, sizeof(uint32_t));
-    sha256d_final(&sha, id);
+    *id = sha256d_final(&sha);
 }
 
 static void summarize(const struct tx_parts *parts, uint8_t flags, struct tx_summary *summary)

@@ -237,7 +237,7 @@ static void script_key(const struct script *script, bool is_aux, struct hash256 
         key->bytes[sizeof(key->bytes) - 1] = (uint8_t)(script->size | (is_aux ? 0x80 : 0));
         return;
     }
-    sha256_once(script->bytes, script->size, key);
+    *key = sha256_once(script->bytes, script->size);
 }
 
 void script_hold(struct sharechain *chain, uint32_t index)

@@ -338,8 +338,7 @@ static enum found browse_link(struct browse *browse, const struct link *link)
     bool has_room = true;
     enum found found = link_body(chain, &link->entry->id, &bytes, &body);
     for (size_t i = 0; found == FOUND_YES && i < body.count && has_room; i++) {
-        struct hash256 id;
-        body_id_at(&body, i, &id);
+        struct hash256 id = body_id_at(&body, i);
         const struct entry *entry = map_find(chain->entries, &id);
         has_room = entry == NULL || visit_share(browse, entry, make_position(link->height, i + 1));
     }
@@ -380,9 +379,8 @@ enum found sharechain_each_included(const struct sharechain *chain, const struct
     struct buffer bytes;
     enum found found = link_body(chain, link, &bytes, &body);
     for (size_t i = 0; found == FOUND_YES && i < body.count; i++) {
-        struct hash256 id;
         struct share_view view;
-        body_id_at(&body, i, &id);
+        struct hash256 id = body_id_at(&body, i);
         if (sharechain_share(chain, &id, &view))
             visit(context, &view);
     }
@@ -469,8 +467,7 @@ static enum found visit_grains(const struct sharechain *chain, const struct body
     bool is_late = false;
     for (size_t i = 0; i < body->count; i++) {
         struct credited_share credited;
-        struct hash256 id;
-        body_id_at(body, i, &id);
+        struct hash256 id = body_id_at(body, i);
         enum found found = read_share(chain, &id, &credited);
         if (found == FOUND_NO)
             return is_late ? FOUND_LATER : FOUND_NO;

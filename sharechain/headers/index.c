@@ -31,12 +31,10 @@ struct header_index {
 
 static uint64_t fingerprint_of(const struct header_index *index, const struct hash256 *id)
 {
-    struct sha256 sha;
-    struct hash256 hash;
-    sha256_init(&sha);
+    struct sha256 sha = sha256_init();
     sha256_update(&sha, index->salt, SALT_SIZE);
     sha256_update(&sha, id->bytes, sizeof(id->bytes));
-    sha256_final(&sha, &hash);
+    struct hash256 hash = sha256_final(&sha);
     struct reader reader = reader_init(hash.bytes, sizeof(hash.bytes));
     return read_u64(&reader) >> FINGERPRINT_SHIFT;
 }

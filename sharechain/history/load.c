@@ -107,8 +107,7 @@ static bool includes_outdated(const struct chain_load *load, const struct hash25
         !body_decode(bytes->bytes, bytes->size, chain->pool->body_grains_max, &body))
         return false;
     for (size_t i = 0; i < body.count; i++) {
-        struct hash256 grain;
-        body_id_at(&body, i, &grain);
+        struct hash256 grain = body_id_at(&body, i);
         if (map_find(load->outdated, &grain) != NULL)
             return true;
     }

@@ -400,7 +400,7 @@ bool pool_finish(struct pool *pool, struct pool_error *error)
         return false;
     struct buffer canonical = BUFFER_ON_STACK(256);
     pool_write_canonical(pool, &canonical);
-    sha256_tagged("shoal/pool", canonical.data, canonical.size, &pool->id);
+    pool->id = sha256_tagged("shoal/pool", canonical.data, canonical.size);
     return true;
 }
 

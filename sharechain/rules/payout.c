@@ -150,25 +150,21 @@ static int compare_order(const void *a, const void *b)
 // Step 4: order of the remaining scripts, and the random values x and y.
 static void draw(struct split *split)
 {
-    struct sha256 sha;
-    struct hash256 seed;
-    struct hash256 numbers;
-    sha256_init_tagged(&sha, "shoal/seed");
+    struct sha256 sha = sha256_init_tagged("shoal/seed");
     sha256_update(&sha, split->spec->pool_id.bytes, sizeof(split->spec->pool_id.bytes));
     sha256_update(&sha, split->spec->prev.bytes, sizeof(split->spec->prev.bytes));
-    sha256_final(&sha, &seed);
-    sha256_tagged("shoal/seed", seed.bytes, sizeof(seed.bytes), &numbers);
+    struct hash256 seed = sha256_final(&sha);
+    struct hash256 numbers = sha256_tagged("shoal/seed", seed.bytes, sizeof(seed.bytes));
     struct reader reader = reader_init(numbers.bytes, sizeof(numbers.bytes));
     split->tick_seed = read_u64(&reader);
     split->remainder_seed = read_u64(&reader);
-    struct sha256 order;
-    sha256_init_tagged(&order, "shoal/order");
+    struct sha256 order = sha256_init_tagged("shoal/order");
     sha256_update(&order, seed.bytes, sizeof(seed.bytes));
     for (size_t i = 0; i < split->remainder_count; i++) {
         struct payout_candidate *candidate = &split->candidates[i];
         sha = order;
         sha256_update(&sha, candidate->script->bytes, candidate->script->size);
-        sha256_final(&sha, &candidate->order);
+        candidate->order = sha256_final(&sha);
     }
     qsort(split->candidates, split->remainder_count, sizeof(split->candidates[0]), compare_order);
 }

@@ -129,10 +129,9 @@ void share_info_hash(const struct share_info *info, struct hash256 *hash)
     // The state after sha256_init_tagged with "shoal/share". Each job needs this hash.
     static const struct sha256_midstate tagged = {{0x76012c31, 0x24e145e5, 0xff90c218, 0xca9d52eb,
                                                    0x157a5e13, 0x1767e293, 0xa0058877, 0x417b532c}};
-    struct sha256 sha;
-    sha256_init_from_midstate(&sha, &tagged, 1);
+    struct sha256 sha = sha256_init_from_midstate(&tagged, 1);
     sha256_update(&sha, out.data, out.size);
-    sha256_final(&sha, hash);
+    *hash = sha256_final(&sha);
 }
 
 static bool read_aux_work(struct reader *reader, struct aux_work *aux)
@@ -242,9 +241,11 @@ bool body_decode(const uint8_t *bytes, size_t size, size_t grains_max, struct bo
     return true;
 }
 
-void body_id_at(const struct body *body, size_t i, struct hash256 *id)
+struct hash256 body_id_at(const struct body *body, size_t i)
 {
-    memcpy(id->bytes, body->ids + i * sizeof(id->bytes), sizeof(id->bytes));
+    struct hash256 id;
+    memcpy(id.bytes, body->ids + i * sizeof(id.bytes), sizeof(id.bytes));
+    return id;
 }
 
 bool body_contains(const struct body *body, const struct hash256 *id)
@@ -262,5 +263,5 @@ void body_encode(const struct hash256 *ids, size_t count, struct buffer *out)
 
 void body_root(const uint8_t *bytes, size_t size, struct hash256 *root)
 {
-    sha256_tagged("shoal/body", bytes, size, root);
+    *root = sha256_tagged("shoal/body", bytes, size);
 }

@@ -72,7 +72,7 @@ struct body {
     size_t count;
 };
 bool body_decode(const uint8_t *bytes, size_t size, size_t grains_max, struct body *body);
-void body_id_at(const struct body *body, size_t i, struct hash256 *id);
+struct hash256 body_id_at(const struct body *body, size_t i);
 // Binary search.
 bool body_contains(const struct body *body, const struct hash256 *id);
 // ids must be ascending without duplicates.

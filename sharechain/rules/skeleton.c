@@ -25,8 +25,7 @@ void skeleton_make(const struct share *share, const uint8_t *coinbase, size_t co
     memcpy(skeleton->header, share->header, HEADER_SIZE);
     skeleton->branch = share->branch;
     skeleton->info = share->info;
-    struct sha256 sha;
-    sha256_init(&sha);
+    struct sha256 sha = sha256_init();
     sha256_update(&sha, coinbase, blocks * 64);
     skeleton->state = sha.state;
     skeleton->blocks = (uint16_t)blocks;
@@ -76,12 +75,10 @@ static bool commits_to_info(const struct skeleton *skeleton)
 
 static bool hashes_to_merkle_root(const struct skeleton *skeleton)
 {
-    struct sha256 sha;
-    struct hash256 txid;
     struct hash256 root;
-    sha256_init_from_midstate(&sha, &skeleton->state, skeleton->blocks);
+    struct sha256 sha = sha256_init_from_midstate(&skeleton->state, skeleton->blocks);
     sha256_update(&sha, skeleton->remainder, skeleton->remainder_size);
-    sha256d_final(&sha, &txid);
+    struct hash256 txid = sha256d_final(&sha);
     merkle_branch_root(&skeleton->branch, &txid, &root);
     struct header header = header_decode(skeleton->header);
     return hash_equal(&root, &header.merkle_root);

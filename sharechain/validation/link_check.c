@@ -151,8 +151,7 @@ static void credits_make(const struct sharechain *chain, const struct entry *ent
     if (!entry->is_detached && entry->aux_script != SCRIPT_NONE)
         credit_add(list, entry->aux_script, &weight);
     for (size_t i = 0; i < body->count; i++) {
-        struct hash256 id;
-        body_id_at(body, i, &id);
+        struct hash256 id = body_id_at(body, i);
         const struct entry *grain = map_find(chain->entries, &id);
         entry_weight(chain, grain, &weight);
         credit_grain(chain->pool, list, &weight, entry->script, grain->script);
@@ -234,8 +233,7 @@ static struct link *link_new(struct sharechain *chain, struct entry *entry, uint
     link->child_bits = retarget_link_bits(chain->pool, link->bits, link->time, anchor->time);
     links_append(chain, link);
     for (size_t i = 0; i < body->count; i++) {
-        struct hash256 id;
-        body_id_at(body, i, &id);
+        struct hash256 id = body_id_at(body, i);
         link->inclusions[i].link = link;
         inclusion_add(chain, &id, &link->inclusions[i]);
     }
@@ -251,8 +249,7 @@ static enum verdict grains_are_here(struct sharechain *chain, struct candidate *
 {
     enum verdict all = VERDICT_VALID;
     for (size_t i = 0; i < body->count; i++) {
-        struct hash256 id;
-        body_id_at(body, i, &id);
+        struct hash256 id = body_id_at(body, i);
         enum verdict verdict = share_id_verdict(chain, &id);
         if (verdict == VERDICT_INVALID)
             return VERDICT_INVALID;
@@ -273,8 +270,7 @@ static enum verdict body_check(struct sharechain *chain, struct candidate *candi
     if (verdict != VERDICT_VALID)
         return verdict;
     for (size_t i = 0; i < body->count; i++) {
-        struct hash256 id;
-        body_id_at(body, i, &id);
+        struct hash256 id = body_id_at(body, i);
         const struct entry *grain = map_find(chain->entries, &id);
         struct link *anchor = candidate->entry->anchor;
         if (!grain_is_includable(chain, grain, anchor) ||

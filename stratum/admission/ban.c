@@ -340,8 +340,7 @@ uint32_t ban_sessions(const struct ban_table *table, const struct ip *address)
 
 int64_t ban_user_backoff_ms(struct ban_table *table, const char *user, struct mono_time now)
 {
-    struct hash256 key;
-    sha256_tagged("shoal/refused-user", user, strlen(user), &key);
+    struct hash256 key = sha256_tagged("shoal/refused-user", user, strlen(user));
     struct ban_entry *entry = entry_for_score(table, &key, now);
     if (entry == NULL)
         return BACKOFF_MAX_MS;

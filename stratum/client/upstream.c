@@ -642,9 +642,7 @@ static const char *read_job(struct upstream *upstream, const struct json_value *
 static struct hash256 hash_notice(const struct upstream *upstream, const struct json_value *params)
 {
     const struct upstream_extranonce *extranonce = &upstream->extranonce;
-    struct sha256 sha;
-    struct hash256 hash;
-    sha256_init(&sha);
+    struct sha256 sha = sha256_init();
     for (size_t i = 0; i < NOTIFY_PARAMS - 1; i++) {
         const char *text;
         size_t size;
@@ -655,7 +653,7 @@ static struct hash256 hash_notice(const struct upstream *upstream, const struct 
     sha256_update(&sha, &upstream->difficulty, sizeof(upstream->difficulty));
     sha256_update(&sha, &extranonce->second_size, sizeof(extranonce->second_size));
     sha256_update(&sha, extranonce->first, extranonce->first_size);
-    sha256_final(&sha, &hash);
+    struct hash256 hash = sha256_final(&sha);
     return hash;
 }
 

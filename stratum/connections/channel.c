@@ -19,12 +19,10 @@ static void set_number(struct channel *channel, struct stratum *stratum)
     channel->number[EXTRANONCE_NUMBER_SIZE - 1] = (uint8_t)counter;
     for (size_t after = 1; after < EXTRANONCE_NUMBER_SIZE; after++) {
         uint8_t *byte = &channel->number[EXTRANONCE_NUMBER_SIZE - 1 - after];
-        struct sha256 sha;
-        struct hash256 mask;
-        sha256_init(&sha);
+        struct sha256 sha = sha256_init();
         sha256_update(&sha, stratum->extranonce_key, sizeof(stratum->extranonce_key));
         sha256_update(&sha, byte + 1, after);
-        sha256_final(&sha, &mask);
+        struct hash256 mask = sha256_final(&sha);
         *byte = (uint8_t)(counter >> (8 * after)) ^ mask.bytes[0];
     }
 }

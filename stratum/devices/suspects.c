@@ -67,15 +67,13 @@ uint64_t suspects_key(const struct channel *channel)
 {
     const struct session *session = channel->session;
     const uint8_t head[] = {(uint8_t)session->peer.ip.family, channel->v2 != NULL ? 2 : 1};
-    struct sha256 sha;
-    struct hash256 hash;
     uint64_t key;
-    sha256_init(&sha);
+    struct sha256 sha = sha256_init();
     sha256_update(&sha, head, sizeof(head));
     sha256_update(&sha, session->peer.ip.bytes, sizeof(session->peer.ip.bytes));
     sha256_update(&sha, session->user_agent, strlen(session->user_agent) + 1);
     sha256_update(&sha, channel->user.text, channel->user.size);
-    sha256_final(&sha, &hash);
+    struct hash256 hash = sha256_final(&sha);
     memcpy(&key, hash.bytes, sizeof(key));
     return key;
 }

@@ -8,15 +8,13 @@
 static uint64_t key_of(const struct session *session, enum note_kind kind)
 {
     const uint8_t head[] = {(uint8_t)kind, session->v2 != NULL};
-    struct sha256 sha;
-    struct hash256 hash;
     uint64_t key;
-    sha256_init(&sha);
+    struct sha256 sha = sha256_init();
     sha256_update(&sha, head, sizeof(head));
     if (kind != NOTE_ROOMS)
         sha256_update(&sha, session->peer.ip.bytes, sizeof(session->peer.ip.bytes));
     sha256_update(&sha, session->user_agent, strlen(session->user_agent));
-    sha256_final(&sha, &hash);
+    struct hash256 hash = sha256_final(&sha);
     memcpy(&key, hash.bytes, sizeof(key));
     return key;
 }

@@ -46,7 +46,7 @@ static void fill_coinbase(struct whole_work *whole, const struct stratum_work *s
                                            .after = prefix + source->prefix_size,
                                            .after_size = (uint32_t)source->suffix_size,
                                            .extranonce_size = source->extranonce_size};
-    sha256_init(&received->hashed);
+    received->hashed = sha256_init();
     sha256_update(&received->hashed, prefix, source->prefix_size);
     work->received = received;
 }

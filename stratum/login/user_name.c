@@ -75,9 +75,8 @@ void user_name_write_safe(struct text_span typed, size_t size_max, struct buffer
     }
     if (out->size - begin <= size_max)
         return;
-    struct hash256 hash;
     char hex[2 * MARK_HASH_SIZE + 1];
-    sha256_once(text, size, &hash);
+    struct hash256 hash = sha256_once(text, size);
     hex_encode(hash.bytes, MARK_HASH_SIZE, hex);
     out->size = whole;
     write_format(out, "~%s", hex);
@@ -171,9 +170,8 @@ void names_add_hash(struct names *names, uint32_t hash, uint64_t seed)
 
 void names_add(struct names *names, const struct user_name *name, uint64_t seed)
 {
-    struct hash256 full;
     uint32_t hash;
-    sha256_once(name->text, name->size, &full);
+    struct hash256 full = sha256_once(name->text, name->size);
     memcpy(&hash, full.bytes, sizeof(hash));
     names_add_hash(names, hash == 0 ? 1 : hash, seed);
 }

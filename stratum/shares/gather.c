@@ -85,7 +85,7 @@ static void check_some(struct stratum *stratum, struct gathered_share *shares, s
             find_roots(shares + i, shares_count - i);
         job_header(submit->sent.job, &submit->solution, submit->header);
         headers[i] = (struct roots_message){.middle = submit->header, .middle_size = HEADER_SIZE};
-        sha256_init(&headers[i].begun);
+        headers[i].begun = sha256_init();
     }
     roots_hash(roots_find_engine(count), headers, count, hashes);
     for (size_t i = 0; i < count; i++) {

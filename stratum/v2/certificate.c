@@ -39,14 +39,12 @@ bool v2_certificate_equal(const struct v2_certificate *a, const struct v2_certif
 static struct hash256 hash_to_sign(const struct v2_certificate *certificate,
                                    const struct curve_x *key)
 {
-    struct hash256 hash;
-    struct sha256 sha;
     uint8_t bytes[V2_CERTIFICATE_SIZE];
     v2_certificate_encode(certificate, bytes);
-    sha256_init(&sha);
+    struct sha256 sha = sha256_init();
     sha256_update(&sha, bytes, SIGNED_SIZE);
     sha256_update(&sha, key->bytes, sizeof key->bytes);
-    sha256_final(&sha, &hash);
+    struct hash256 hash = sha256_final(&sha);
     return hash;
 }
 

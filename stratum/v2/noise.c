@@ -21,11 +21,10 @@ struct symmetric {
 
 static void mix_hash(struct symmetric *state, const void *data, size_t size)
 {
-    struct sha256 sha;
-    sha256_init(&sha);
+    struct sha256 sha = sha256_init();
     sha256_update(&sha, state->h.bytes, sizeof state->h.bytes);
     sha256_update(&sha, data, size);
-    sha256_final(&sha, &state->h);
+    state->h = sha256_final(&sha);
 }
 
 // Noise's HKDF with two outputs. An output may overwrite the chaining key.
@@ -47,7 +46,7 @@ static void derive(const uint8_t ck[V2_NOISE_KEY_SIZE], const void *material, si
 static void begin(struct symmetric *state, const struct ellswift *client)
 {
     static const char name[] = "Noise_NX_Secp256k1+EllSwift_ChaChaPoly_SHA256";
-    sha256_once(name, sizeof name - 1, &state->h);
+    state->h = sha256_once(name, sizeof name - 1);
     memcpy(state->ck, state->h.bytes, sizeof state->ck);
     mix_hash(state, "", 0); // the prologue
     mix_hash(state, client->bytes, sizeof client->bytes);

@@ -27,12 +27,10 @@ struct pool_lookup {
 
 static struct hash256 outpoint_key(const struct hash256 *txid, uint32_t index)
 {
-    struct sha256 sha;
-    struct hash256 key;
-    sha256_init(&sha);
+    struct sha256 sha = sha256_init();
     sha256_update(&sha, txid->bytes, sizeof txid->bytes);
     sha256_update(&sha, &index, sizeof index);
-    sha256_final(&sha, &key);
+    struct hash256 key = sha256_final(&sha);
     return key;
 }
 

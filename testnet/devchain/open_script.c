@@ -25,8 +25,7 @@ static bool is_open(const uint8_t *script, size_t size)
 
 static void witness_program(const uint8_t open[OPEN_SCRIPT_SIZE], struct script *script)
 {
-    struct hash256 hash;
-    sha256_once(open, OPEN_SCRIPT_SIZE, &hash);
+    struct hash256 hash = sha256_once(open, OPEN_SCRIPT_SIZE);
     *script = (struct script){.size = P2WSH_SIZE, .bytes = {OP_0, PUSH_32}};
     memcpy(script->bytes + 2, hash.bytes, sizeof hash.bytes);
 }

@@ -81,8 +81,7 @@ static ssize_t read_all(int file, void *out, size_t size, off_t offset)
 
 static void checksum(const uint8_t *bytes, size_t size, uint8_t out[4])
 {
-    struct hash256 hash;
-    sha256d(bytes, size, &hash);
+    struct hash256 hash = sha256d(bytes, size);
     memcpy(out, hash.bytes, 4);
 }
 

@@ -116,13 +116,12 @@ void device_job_header(const struct device_job *job, const struct extranonce *ex
                             .time = job->time,
                             .bits = job->bits};
     if (!job->has_root) {
-        struct sha256 sha;
-        sha256_init(&sha);
+        struct sha256 sha = sha256_init();
         sha256_update(&sha, job->coinbase1, job->coinbase1_size);
         sha256_update(&sha, extranonce->first, extranonce->first_size);
         sha256_update(&sha, second, extranonce->second_size);
         sha256_update(&sha, job->coinbase2, job->coinbase2_size);
-        sha256d_final(&sha, &fields.merkle_root);
+        fields.merkle_root = sha256d_final(&sha);
         for (size_t i = 0; i < job->branches_count; i++) {
             uint8_t pair[64];
             memcpy(pair, fields.merkle_root.bytes, 32);

@@ -73,8 +73,7 @@ static uint32_t word_be(const uint8_t *bytes)
 
 void scan_work_prepare(struct scan_work *work)
 {
-    struct sha256 sha;
-    sha256_init(&sha);
+    struct sha256 sha = sha256_init();
     sha256_update(&sha, work->header, MIDSTATE_SIZE);
     work->midstate = sha.state;
 }

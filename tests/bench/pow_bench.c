@@ -109,7 +109,7 @@ static bool ours_80_many(void *context)
 static bool ours_coinbase(void *context)
 {
     struct hashing *hashing = context;
-    sha256d(hashing->headers, COINBASE_SIZE, &hashing->hashes[0]);
+    hashing->hashes[0] = sha256d(hashing->headers, COINBASE_SIZE);
     return true;
 }
 

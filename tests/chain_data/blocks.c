@@ -207,10 +207,9 @@ static void build(const struct real_block *block, const struct block_template *m
                             .bits = made->bits,
                             .nonce = block->header.nonce};
     uint8_t bytes[HEADER_SIZE];
-    struct hash256 txid;
     struct buffer coinbase = buffer_init(SIZE_MAX);
     write_without_witness(&block->coinbase, &coinbase);
-    sha256d(coinbase.data, coinbase.size, &txid);
+    struct hash256 txid = sha256d(coinbase.data, coinbase.size);
     merkle_branch_root(&made->branch, &txid, &header.merkle_root);
     header_encode(&header, bytes);
     if (block->has_proof) {

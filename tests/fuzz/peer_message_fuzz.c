@@ -54,10 +54,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     assert_same(&again.items, &message.items);
     size_t count = walk(&message);
     assert(walk(&again) == count);
-    for (size_t i = 0; i < peer_ids_count(&message.ids); i++) {
-        struct hash256 id;
-        peer_id_at(&message.ids, i, &id);
-    }
+    for (size_t i = 0; i < peer_ids_count(&message.ids); i++)
+        (void)peer_id_at(&message.ids, i);
     buffer_clear(&out);
     return 0;
 }

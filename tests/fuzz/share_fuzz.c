@@ -23,8 +23,7 @@ static void try_body(const uint8_t *data, size_t size)
     if (!body_decode(data, size, 4000, &body))
         return;
     for (size_t i = 0; i < body.count; i++) {
-        struct hash256 id;
-        body_id_at(&body, i, &id);
+        struct hash256 id = body_id_at(&body, i);
         assert(body_contains(&body, &id));
     }
 }

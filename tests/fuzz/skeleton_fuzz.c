@@ -29,7 +29,6 @@ static void try_made(const struct pool *pool, const uint8_t *data, size_t size)
     struct reader reader = reader_init(data, size);
     struct share share = {.coinbase_value = 0};
     struct hash256 hash;
-    struct hash256 txid;
     struct header header = {.version = 1};
     uint8_t coinbase[COINBASE_SIZE_MAX] = {0};
     struct skeleton skeleton;
@@ -42,7 +41,7 @@ static void try_made(const struct pool *pool, const uint8_t *data, size_t size)
     write_bytes(&out, output, sizeof(output));
     share_info_hash(&share.info, &hash);
     coinbase_write_tail(&hash, extranonce, 1000, &out);
-    sha256d(out.data, out.size, &txid);
+    struct hash256 txid = sha256d(out.data, out.size);
     header.merkle_root = txid;
     header_encode(&header, share.header);
     skeleton_make(&share, out.data, out.size, &skeleton);

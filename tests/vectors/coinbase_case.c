@@ -27,9 +27,8 @@ void vector_recipe_script(const char *salt, uint64_t i, struct script *script)
 {
     uint8_t bytes[22] = {0x00, 0x14};
     char text[320];
-    struct hash256 hash;
     snprintf(text, sizeof(text), "%s%" PRIu64, salt, i);
-    sha256_once(text, strlen(text), &hash);
+    struct hash256 hash = sha256_once(text, strlen(text));
     memcpy(bytes + 2, hash.bytes, 20);
     if (!script_from_bytes(script, bytes, sizeof(bytes)))
         abort();
@@ -175,13 +174,12 @@ static void check_ids(const struct vector_case *c, const struct share_info *info
                       const struct buffer *coinbase, const struct hash256 *txid)
 {
     struct hash256 info_hash;
-    struct hash256 whole;
     struct hash256 root;
     struct merkle_branch branch;
     share_info_hash(info, &info_hash);
     vector_check_hash(c, c->expect, "share_info_hash", &info_hash);
     vector_check_hash(c, c->expect, "txid", txid);
-    sha256d(coinbase->data, coinbase->size, &whole);
+    struct hash256 whole = sha256d(coinbase->data, coinbase->size);
     vector_check_hash(c, c->expect, "txid", &whole);
     if (!vector_read_branch(c, c->inputs, "merkle_branch", &branch))
         return;
@@ -204,10 +202,10 @@ bool vector_read_info(const struct vector_case *c, const struct pool *pool, stru
 static void check_coinbase(const struct vector_case *c, const struct parts *parts,
                            const struct share_info *info)
 {
-    struct hash256 hash, txid;
+    struct hash256 txid;
     struct buffer coinbase = buffer_init(SIZE_MAX_OF_COINBASE);
     write_coinbase(parts, info, &coinbase, &txid);
-    sha256_once(coinbase.data, coinbase.size, &hash);
+    struct hash256 hash = sha256_once(coinbase.data, coinbase.size);
     vector_known_keys(c, c->expect,
                       "coinbase coinbase_sha256 size txid merkle_root share_info_hash");
     vector_check_hex(c, c->expect, "coinbase", coinbase.data, coinbase.size);
@@ -280,9 +278,9 @@ enum case_outcome vector_aux_case(const struct vector_case *c)
                           "aux");
         vector_check_hex(c, c->expect, "aux_coinbase", coinbase.data, coinbase.size);
         vector_check_u64(c, c->expect, "size", coinbase.size);
-        sha256_once(coinbase.data, coinbase.size, &hash);
+        hash = sha256_once(coinbase.data, coinbase.size);
         vector_check_hash(c, c->expect, "aux_coinbase_sha256", &hash);
-        sha256d(coinbase.data, coinbase.size, &txid);
+        txid = sha256d(coinbase.data, coinbase.size);
         vector_check_hash(c, c->expect, "aux_txid", &txid);
         vector_check_hash(c, c->expect, "root", &header.merkle_root);
         vector_check_hex(c, c->expect, "aux_header", header_bytes, sizeof(header_bytes));

@@ -56,9 +56,8 @@ static const char *const recipe_names[RECIPE_KINDS_COUNT] = {
 static struct u256 hash_weight(const struct u256 *base, const char *salt, uint64_t i)
 {
     char text[TEXT_MAX + 32];
-    struct hash256 hash;
     snprintf(text, sizeof(text), "w%s%" PRIu64, salt, i);
-    sha256_once(text, strlen(text), &hash);
+    struct hash256 hash = sha256_once(text, strlen(text));
     struct reader reader = reader_init(hash.bytes, 8);
     struct u256 product = u256_multiply_u64(base, read_u64(&reader), NULL);
     struct u256 one = u256_from_u64(1);

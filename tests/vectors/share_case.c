@@ -114,8 +114,7 @@ static void check_grains(const struct vector_case *c, const struct body *body)
     struct json_value v = json_first(grains);
     for (size_t i = 0; i < body->count && json_exists(v); i++, v = json_next(v)) {
         struct hash256 expected;
-        struct hash256 got;
-        body_id_at(body, i, &got);
+        struct hash256 got = body_id_at(body, i);
         if (!json_to_hex(v, expected.bytes, sizeof(expected.bytes)) ||
             !hash_equal(&expected, &got) || !body_contains(body, &expected))
             vector_malformed(c, "grains", "another grain");
@@ -135,7 +134,7 @@ static void check_body(const struct vector_case *c, const struct buffer *bytes,
     if (ids == NULL)
         return;
     for (size_t i = 0; i < body->count; i++)
-        body_id_at(body, i, &ids[i]);
+        ids[i] = body_id_at(body, i);
     struct buffer again = buffer_init(BLOB_MAX);
     body_encode(ids, body->count, &again);
     vector_check_hex(c, c->inputs, "hex", again.data, again.size);

@@ -457,8 +457,7 @@ bool vector_agrees_to_accept(const struct vector_case *c, bool accepted)
 void vector_outputs_sha256(const struct coinbase_output *outputs, size_t count,
                            struct hash256 *hash)
 {
-    struct sha256 sha;
-    sha256_init(&sha);
+    struct sha256 sha = sha256_init();
     for (size_t i = 0; i < count; i++) {
         uint8_t bytes[8 + 1 + SCRIPT_SIZE_MAX];
         struct buffer buffer = buffer_init_fixed(bytes, sizeof(bytes));
@@ -467,5 +466,5 @@ void vector_outputs_sha256(const struct coinbase_output *outputs, size_t count,
         write_bytes(&buffer, outputs[i].script.bytes, outputs[i].script.size);
         sha256_update(&sha, buffer.data, buffer.size);
     }
-    sha256_final(&sha, hash);
+    *hash = sha256_final(&sha);
 }

@@ -37,9 +37,8 @@ static void write_date(struct json_writer *writer, const char *name, struct wall
 // Connections of the same name are one worker here, so its id follows from the name.
 static void write_worker(struct json_writer *writer, const struct worker_view *worker)
 {
-    struct hash256 id;
     char best[64];
-    sha256_once(worker->name, strlen(worker->name), &id);
+    struct hash256 id = sha256_once(worker->name, strlen(worker->name));
     snprintf(best, sizeof(best), "%.2f", worker->figures.best_difficulty);
     json_begin_object(writer, NULL);
     json_write_hex(writer, "sessionId", id.bytes, 4);

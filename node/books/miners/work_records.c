@@ -47,8 +47,7 @@ static bool copy_key(struct bytes_view stored, struct day_key *key)
 
 static struct hash256 hash_of(const struct day_key *key)
 {
-    struct hash256 hash;
-    sha256_once(key->bytes, key->size, &hash);
+    struct hash256 hash = sha256_once(key->bytes, key->size);
     return hash;
 }
 

@@ -56,20 +56,18 @@ struct aux_book {
     bool has_more;
 };
 
-static void pair_key(const struct script *payout, const struct script *aux, struct hash256 *key)
+static struct hash256 pair_key(const struct script *payout, const struct script *aux)
 {
-    struct sha256 sha;
-    sha256_init(&sha);
+    struct sha256 sha = sha256_init();
     sha256_update(&sha, &payout->size, sizeof(payout->size));
     sha256_update(&sha, payout->bytes, payout->size);
     sha256_update(&sha, aux->bytes, aux->size);
-    sha256_final(&sha, key);
+    return sha256_final(&sha);
 }
 
 static struct aux_pair *pair_get(struct aux_book *book, const struct credited_share *share)
 {
-    struct hash256 key;
-    pair_key(&share->payout_script, &share->aux_script, &key);
+    struct hash256 key = pair_key(&share->payout_script, &share->aux_script);
     struct aux_pair *pair = map_find(book->pairs, &key);
     if (pair != NULL)
         return pair;
@@ -83,8 +81,7 @@ static struct aux_pair *pair_get(struct aux_book *book, const struct credited_sh
 
 static void sums_change(struct aux_book *book, const struct aux_part *part, bool is_added)
 {
-    struct hash256 key;
-    pair_key(&part->pair->payout, &(struct script){.size = 0}, &key);
+    struct hash256 key = pair_key(&part->pair->payout, &(struct script){.size = 0});
     struct aux_sums *sums = map_find(book->sums, &key);
     if (sums == NULL) {
         sums = memory_new(1, sizeof(*sums));
@@ -104,13 +101,12 @@ static void sums_change(struct aux_book *book, const struct aux_part *part, bool
 static void pair_take(struct aux_book *book, const struct aux_part *part)
 {
     struct aux_pair *pair = part->pair;
-    struct hash256 key;
     sums_change(book, part, false);
     pair->work = u256_subtract(&pair->work, &part->work);
     pair->shares -= part->shares;
     if (pair->shares > 0)
         return;
-    pair_key(&pair->payout, &pair->aux, &key);
+    struct hash256 key = pair_key(&pair->payout, &pair->aux);
     map_remove(book->pairs, &key);
     free(pair);
 }
@@ -305,8 +301,7 @@ const struct aux_pair *aux_book_next(const struct aux_book *book, size_t *cursor
 
 double aux_book_paid_part(const struct aux_book *book, const struct script *payout)
 {
-    struct hash256 key;
-    pair_key(payout, &(struct script){.size = 0}, &key);
+    struct hash256 key = pair_key(payout, &(struct script){.size = 0});
     const struct aux_sums *sums = map_find(book->sums, &key);
     double all = sums == NULL ? 0 : u256_to_double(&sums->all);
     return all > 0 ? u256_to_double(&sums->with_address) / all : NAN;

@@ -91,10 +91,9 @@ const struct header_node *ledger_find_header(const struct ledger *ledger,
 
 void ledger_add_pair(struct ledger *ledger, const struct payee *payee)
 {
-    struct hash256 key;
     if (payee->aux.size == 0)
         return;
-    sha256d(payee, sizeof(*payee), &key);
+    struct hash256 key = sha256d(payee, sizeof(*payee));
     if (hash_set_has(&ledger->pairs, &key))
         return;
     hash_set_add(&ledger->pairs, &key);

@@ -138,7 +138,7 @@ static void make_aux_block(struct ledger_block *block, const struct share *share
     struct buffer coinbase = buffer_init(coinbase_prefix_size_max(COINBASE_OUTPUTS_MAX));
     aux_block_make(&share->aux_work, block->outputs, block->outputs_count, &coinbase, header);
     block->id = header_id(header);
-    sha256d(coinbase.data, coinbase.size, &block->txid);
+    block->txid = sha256d(coinbase.data, coinbase.size);
     buffer_clear(&coinbase);
 }
 

@@ -29,8 +29,8 @@ void state_reset(struct standings_state *state)
     state->keys = map_new(state->env);
 }
 
-static void row_key(enum standings_subject subject, const struct script *script,
-                    const struct team *team, struct hash256 *key)
+static struct hash256 row_key(enum standings_subject subject, const struct script *script,
+                              const struct team *team)
 {
     uint8_t bytes[1 + sizeof(struct team) + SCRIPT_SIZE_MAX];
     struct buffer buffer = buffer_init_fixed(bytes, sizeof(bytes));
@@ -39,23 +39,21 @@ static void row_key(enum standings_subject subject, const struct script *script,
         write_bytes(&buffer, team->name, sizeof(team->name));
     if (subject != STANDINGS_TEAMS)
         write_bytes(&buffer, script->bytes, script->size);
-    sha256_once(bytes, buffer.size, key);
+    return sha256_once(bytes, buffer.size);
 }
 
 struct standings_row *state_find(const struct standings_state *state,
                                  enum standings_subject subject, const struct script *script,
                                  const struct team *team)
 {
-    struct hash256 key;
-    row_key(subject, script, team, &key);
+    struct hash256 key = row_key(subject, script, team);
     return map_find(state->keys, &key);
 }
 
 struct standings_row *state_row(struct standings_state *state, enum standings_subject subject,
                                 const struct script *script, const struct team *team)
 {
-    struct hash256 key;
-    row_key(subject, script, team, &key);
+    struct hash256 key = row_key(subject, script, team);
     struct standings_row *row = map_find(state->keys, &key);
     if (row != NULL)
         return row;
@@ -124,8 +122,7 @@ static void trim_subject(struct standings_state *state, enum standings_subject s
             state->rows[kept++] = row;
             continue;
         }
-        struct hash256 key;
-        row_key(row->subject, &row->script, &row->team, &key);
+        struct hash256 key = row_key(row->subject, &row->script, &row->team);
         free(map_remove(state->keys, &key));
     }
     state->rows_count = kept;

@@ -120,8 +120,7 @@ bool state_encode_next(const struct standings_state *state, struct state_encoder
     size_t first_milestone = state->rows_count + 2;
     size_t round = first_milestone + state->milestones_count;
     if (part > round) {
-        struct hash256 sum;
-        sha256_final(&encoder->sum, &sum);
+        struct hash256 sum = sha256_final(&encoder->sum);
         write_bytes(out, sum.bytes, sizeof(sum.bytes));
         return false;
     }
@@ -133,7 +132,7 @@ bool state_encode_next(const struct standings_state *state, struct state_encoder
                                     .milestones_made = state->milestones_made,
                                     .milestones_count = (uint32_t)state->milestones_count};
     if (part == 0) {
-        sha256_init(&encoder->sum);
+        encoder->sum = sha256_init();
         before_rows_fields(&codec, &summary);
     } else if (part <= state->rows_count) {
         row_fields(&codec, state->rows[part - 1], state->at.time);
@@ -190,7 +189,7 @@ bool state_decode(struct standings_state *state, const uint8_t *bytes, size_t si
     if (size < sizeof(sum.bytes))
         return false;
     size -= sizeof(sum.bytes);
-    sha256_once(bytes, size, &sum);
+    sum = sha256_once(bytes, size);
     struct codec codec = codec_reader(CODEC_PACKED, bytes, size);
     if (memcmp(sum.bytes, bytes + size, sizeof(sum.bytes)) != 0)
         return false;

@@ -121,7 +121,7 @@ void roots_hash(const struct roots_engine *engine, const struct roots_message *m
         struct sha256 sha = messages[i].begun;
         sha256_update(&sha, messages[i].middle, messages[i].middle_size);
         sha256_update(&sha, messages[i].tail, messages[i].tail_size);
-        sha256d_final(&sha, &hashes[i]);
+        hashes[i] = sha256d_final(&sha);
     }
 }
 

@@ -66,8 +66,7 @@ void scrypt_memory_free(struct scrypt_memory *memory)
 // The key is SHA256(header), because a header is longer than a block.
 static void hmac_init(struct hmac *hmac, const uint8_t header[HEADER_SIZE])
 {
-    struct hash256 key;
-    sha256_once(header, HEADER_SIZE, &key);
+    struct hash256 key = sha256_once(header, HEADER_SIZE);
     uint8_t inner_pad[64], outer_pad[64];
     memset(inner_pad, 0x36, sizeof inner_pad);
     memset(outer_pad, 0x5c, sizeof outer_pad);
@@ -75,9 +74,9 @@ static void hmac_init(struct hmac *hmac, const uint8_t header[HEADER_SIZE])
         inner_pad[i] ^= key.bytes[i];
         outer_pad[i] ^= key.bytes[i];
     }
-    sha256_init(&hmac->inner);
+    hmac->inner = sha256_init();
     sha256_update(&hmac->inner, inner_pad, sizeof inner_pad);
-    sha256_init(&hmac->outer);
+    hmac->outer = sha256_init();
     sha256_update(&hmac->outer, outer_pad, sizeof outer_pad);
 }
 
@@ -86,11 +85,10 @@ static void hmac_init(struct hmac *hmac, const uint8_t header[HEADER_SIZE])
 static void pbkdf2_block(const struct hmac *salted, uint8_t index, uint8_t out[32])
 {
     struct sha256 inner = salted->inner, outer = salted->outer;
-    struct hash256 hash;
     sha256_update(&inner, (const uint8_t[4]){0, 0, 0, index}, 4);
-    sha256_final(&inner, &hash);
+    struct hash256 hash = sha256_final(&inner);
     sha256_update(&outer, hash.bytes, sizeof hash.bytes);
-    sha256_final(&outer, &hash);
+    hash = sha256_final(&outer);
     memcpy(out, hash.bytes, sizeof hash.bytes);
 }
 

@@ -62,17 +62,16 @@ static const struct sha256_engine *engine_in_use(void)
     return engines[i];
 }
 
-void sha256_init(struct sha256 *sha)
+struct sha256 sha256_init(void)
 {
-    memcpy(sha->state.words, sha256_initial, sizeof sha->state.words);
-    sha->size = 0;
+    struct sha256 sha = {.size = 0};
+    memcpy(sha.state.words, sha256_initial, sizeof sha.state.words);
+    return sha;
 }
 
-void sha256_init_from_midstate(struct sha256 *sha, const struct sha256_midstate *state,
-                               uint64_t blocks)
+struct sha256 sha256_init_from_midstate(const struct sha256_midstate *state, uint64_t blocks)
 {
-    sha->state = *state;
-    sha->size = blocks * 64;
+    return (struct sha256){.state = *state, .size = blocks * 64};
 }
 
 void sha256_update(struct sha256 *sha, const void *data, size_t size)
@@ -115,34 +114,36 @@ static void absorb_padding(struct sha256 *sha, const struct sha256_engine *engin
     engine->blocks(sha->state.words, sha->block, 1);
 }
 
-void sha256_final(struct sha256 *sha, struct hash256 *out)
+struct hash256 sha256_final(struct sha256 *sha)
 {
+    struct hash256 out;
     absorb_padding(sha, engine_in_use());
     for (size_t i = 0; i < 8; i++)
-        store_be(out->bytes + 4 * i, sha->state.words[i]);
+        store_be(out.bytes + 4 * i, sha->state.words[i]);
+    return out;
 }
 
-void sha256d_final(struct sha256 *sha, struct hash256 *out)
+struct hash256 sha256d_final(struct sha256 *sha)
 {
     const struct sha256_engine *engine = engine_in_use();
+    struct hash256 out;
     absorb_padding(sha, engine);
-    engine->hash_digest(sha->state.words, out);
+    engine->hash_digest(sha->state.words, &out);
+    return out;
 }
 
-void sha256_once(const void *data, size_t size, struct hash256 *out)
+struct hash256 sha256_once(const void *data, size_t size)
 {
-    struct sha256 sha;
-    sha256_init(&sha);
+    struct sha256 sha = sha256_init();
     sha256_update(&sha, data, size);
-    sha256_final(&sha, out);
+    return sha256_final(&sha);
 }
 
-void sha256d(const void *data, size_t size, struct hash256 *out)
+struct hash256 sha256d(const void *data, size_t size)
 {
-    struct sha256 sha;
-    sha256_init(&sha);
+    struct sha256 sha = sha256_init();
     sha256_update(&sha, data, size);
-    sha256d_final(&sha, out);
+    return sha256d_final(&sha);
 }
 
 void sha256d_64(const uint8_t data[64], struct hash256 *out)
@@ -171,21 +172,20 @@ void sha256d_80_many(const uint8_t (*headers)[80], size_t count, struct hash256 
         sha256d_80(headers[done], &out[done]);
 }
 
-void sha256_init_tagged(struct sha256 *sha, const char *tag)
+struct sha256 sha256_init_tagged(const char *tag)
 {
-    struct hash256 tag_hashes[2];
-    sha256_once(tag, strlen(tag), &tag_hashes[0]);
-    tag_hashes[1] = tag_hashes[0];
-    sha256_init(sha);
-    sha256_update(sha, tag_hashes, sizeof tag_hashes);
+    const struct hash256 tag_hash = sha256_once(tag, strlen(tag));
+    const struct hash256 tag_hashes[2] = {tag_hash, tag_hash};
+    struct sha256 sha = sha256_init();
+    sha256_update(&sha, tag_hashes, sizeof tag_hashes);
+    return sha;
 }
 
-void sha256_tagged(const char *tag, const void *data, size_t size, struct hash256 *out)
+struct hash256 sha256_tagged(const char *tag, const void *data, size_t size)
 {
-    struct sha256 sha;
-    sha256_init_tagged(&sha, tag);
+    struct sha256 sha = sha256_init_tagged(tag);
     sha256_update(&sha, data, size);
-    sha256_final(&sha, out);
+    return sha256_final(&sha);
 }
 
 const char *sha256_implementation(void)

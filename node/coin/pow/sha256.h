@@ -21,17 +21,16 @@ struct sha256 {
     uint8_t block[64];
 };
 
-void sha256_init(struct sha256 *sha);
+struct sha256 sha256_init(void);
 // Continues from the state after `blocks` blocks of 64 bytes.
-void sha256_init_from_midstate(struct sha256 *sha, const struct sha256_midstate *state,
-                               uint64_t blocks);
+struct sha256 sha256_init_from_midstate(const struct sha256_midstate *state, uint64_t blocks);
 void sha256_update(struct sha256 *sha, const void *data, size_t size);
-void sha256_final(struct sha256 *sha, struct hash256 *out);
+struct hash256 sha256_final(struct sha256 *sha);
 // Applies the second SHA-256 to the digest of the first.
-void sha256d_final(struct sha256 *sha, struct hash256 *out);
+struct hash256 sha256d_final(struct sha256 *sha);
 
-void sha256_once(const void *data, size_t size, struct hash256 *out);
-void sha256d(const void *data, size_t size, struct hash256 *out);
+struct hash256 sha256_once(const void *data, size_t size);
+struct hash256 sha256d(const void *data, size_t size);
 // SHA256d of exactly 64 bytes (a merkle node) and of exactly 80 bytes (a header): the two fast
 // paths.
 void sha256d_64(const uint8_t data[64], struct hash256 *out);
@@ -40,8 +39,8 @@ void sha256d_80(const uint8_t data[80], struct hash256 *out);
 void sha256d_80_many(const uint8_t (*headers)[80], size_t count, struct hash256 *out);
 
 // Starts H(tag, m) of protocol section 0: absorb m, then sha256_final.
-void sha256_init_tagged(struct sha256 *sha, const char *tag);
-void sha256_tagged(const char *tag, const void *data, size_t size, struct hash256 *out);
+struct sha256 sha256_init_tagged(const char *tag);
+struct hash256 sha256_tagged(const char *tag, const void *data, size_t size);
 
 // "sha-ni", "armv8" or "openssl".
 const char *sha256_implementation(void);

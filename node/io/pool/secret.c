@@ -15,7 +15,7 @@ static struct hash256 hash_secret(const struct config *config)
     uint8_t secret[CONFIG_SECRET_SIZE];
     struct hash256 hash = {{0}};
     if (config_parse_secret(config->secret, secret))
-        sha256_tagged("shoal/stored-secret", secret, sizeof(secret), &hash);
+        hash = sha256_tagged("shoal/stored-secret", secret, sizeof(secret));
     explicit_bzero(secret, sizeof(secret));
     return hash;
 }

@@ -82,8 +82,7 @@ static struct mono_time when(int64_t seconds, struct now now)
 
 void port_hold(struct chain_port *port, const struct share_arrival *arrival, struct now now)
 {
-    struct hash256 object;
-    sha256_once(arrival->bytes, arrival->size, &object);
+    struct hash256 object = sha256_once(arrival->bytes, arrival->size);
     if (is_held(port, &object))
         return;
     uint32_t time = arrival->share->info.time;

@@ -148,7 +148,7 @@ static void assert_roots(const struct roots_engine *engine)
         struct hash256 leaves[ROOTS_MAX], roots[ROOTS_MAX], expected[ROOTS_MAX];
         size_t count = ROOTS_MAX - branch.count % ROOTS_MAX;
         for (size_t i = 0; i < ROOTS_MAX; i++) {
-            sha256_once(&i, sizeof(i), &leaves[i]);
+            leaves[i] = sha256_once(&i, sizeof(i));
             merkle_branch_root(&branch, &leaves[i], &expected[i]);
             roots[i] = leaves[i];
         }
@@ -172,10 +172,10 @@ static void assert_hashes(const struct roots_engine *engine)
             size_t begun = n % 71, middle = n * 37 % 263, tail = n % 81;
             messages[i] = (struct roots_message){
                 .middle = bytes + begun, .middle_size = middle, .tail_size = tail};
-            sha256_init(&messages[i].begun);
+            messages[i].begun = sha256_init();
             sha256_update(&messages[i].begun, bytes, begun);
             memcpy(messages[i].tail, bytes + begun + middle, tail);
-            sha256d(bytes, begun + middle + tail, &expected[i]);
+            expected[i] = sha256d(bytes, begun + middle + tail);
         }
         roots_hash(engine, messages, count, hashes);
         assert_memory_equal(hashes, expected, count * sizeof(hashes[0]));

@@ -45,7 +45,7 @@ static void add_block(struct chain *chain, uint32_t time)
     struct buffer coinbase =
         buffer_init_fixed(bytes + HEADER_SIZE + 1, sizeof(bytes) - HEADER_SIZE - 1);
     write_coinbase(chain, &coinbase);
-    sha256d(coinbase.data, coinbase.size, &header.merkle_root);
+    header.merkle_root = sha256d(coinbase.data, coinbase.size);
     header_encode(&header, bytes);
     assert_int_equal(chain_accept_stored(chain, bytes, HEADER_SIZE + 1 + coinbase.size),
                      VERDICT_OK);

@@ -34,8 +34,7 @@ const char *owner_address(struct world *world, const char *chain, const char *na
     const struct aux_chain *aux = aux_chain_by_name(chain);
     const struct chain_params *params = aux != NULL ? &aux->params : chain_params_by_name(chain);
     char address[ADDRESS_SIZE_MAX];
-    struct hash256 hash;
-    sha256_once(name, strcspn(name, "."), &hash);
+    struct hash256 hash = sha256_once(name, strcspn(name, "."));
     struct script script = script_p2pkh(hash.bytes);
     if (aux == NULL && chain_has_segwit(params))
         assert_true(script_witness(0, hash.bytes, 20, &script));

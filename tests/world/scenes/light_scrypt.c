@@ -8,11 +8,10 @@ void __wrap_scrypt_1024(struct scrypt_memory *memory, const uint8_t header[80],
                         struct hash256 *out);
 void __wrap_scrypt_1024(struct scrypt_memory *memory, const uint8_t header[80], struct hash256 *out)
 {
-    struct sha256 sha;
     (void)memory;
-    sha256_init(&sha);
+    struct sha256 sha = sha256_init();
     sha256_update(&sha, header, 80);
-    sha256_final(&sha, out);
+    *out = sha256_final(&sha);
 }
 
 void __wrap_scrypt_1024_many(struct scrypt_memory *memory, const uint8_t (*headers)[80],

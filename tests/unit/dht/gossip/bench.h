@@ -59,7 +59,7 @@ static inline bool take(void *context, uint32_t peer, enum transport_lane lane,
                           .steps = message.steps};
     sent->ids_count = peer_ids_count(&message.ids);
     if (sent->ids_count > 0) {
-        peer_id_at(&message.ids, 0, &sent->id);
+        sent->id = peer_id_at(&message.ids, 0);
     } else if (message.share.size > 0) {
         crypto_hash_sha256(sent->id.bytes, message.share.data + 1, 80);
         crypto_hash_sha256(sent->id.bytes, sent->id.bytes, 32);

@@ -356,8 +356,7 @@ UNIT_TEST(ids_are_found_by_position)
     struct bytes_view ids = {bytes, sizeof bytes};
     assert_int_equal(peer_ids_count(&ids), 3);
     for (size_t i = 0; i < 3; i++) {
-        struct hash256 id;
-        peer_id_at(&ids, i, &id);
+        struct hash256 id = peer_id_at(&ids, i);
         assert_int_equal(id.bytes[0], i);
         assert_int_equal(id.bytes[31], i);
     }

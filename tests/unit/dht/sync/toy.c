@@ -20,19 +20,17 @@ struct toy_body {
 
 static uint64_t check_sum(const uint8_t *bytes)
 {
-    struct hash256 hash;
     uint64_t sum;
     uint8_t all[TOY_SHARE_SIZE];
     memcpy(all, bytes, TOY_SHARE_SIZE);
     memset(all + CHECK_AT, 0, 8);
-    sha256_once(all, sizeof all, &hash);
+    struct hash256 hash = sha256_once(all, sizeof all);
     memcpy(&sum, hash.bytes, sizeof sum);
     return sum;
 }
 
 struct hash256 toy_make(const struct toy_spec *spec, uint8_t *bytes)
 {
-    struct hash256 id;
     static const uint8_t none[1] = {0};
     memset(bytes, 0x5a, TOY_SHARE_SIZE);
     bytes[0] = 1;
@@ -41,8 +39,8 @@ struct hash256 toy_make(const struct toy_spec *spec, uint8_t *bytes)
     memcpy(bytes + 65, &spec->height, 4);
     memcpy(bytes + 69, &spec->work, 4);
     memcpy(bytes + 73, &spec->nonce, 8);
-    sha256_once(spec->body != NULL ? spec->body : none, spec->body != NULL ? spec->body_size : 1,
-                &id);
+    struct hash256 id = sha256_once(spec->body != NULL ? spec->body : none,
+                                    spec->body != NULL ? spec->body_size : 1);
     memcpy(bytes + ROOT_AT, id.bytes, 32);
     uint64_t sum = check_sum(bytes);
     memcpy(bytes + CHECK_AT, &sum, 8);
@@ -245,8 +243,7 @@ static void settle(struct toy_chain *toy)
 
 static void keep_body(struct toy_chain *toy, const uint8_t *bytes, size_t size)
 {
-    struct hash256 root;
-    sha256_once(bytes, size, &root);
+    struct hash256 root = sha256_once(bytes, size);
     if (map_find(toy->bodies, &root) != NULL)
         return;
     struct toy_body *body = malloc(sizeof *body + size);

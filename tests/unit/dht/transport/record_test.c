@@ -83,7 +83,6 @@ UNIT_TEST(record_reads_back_as_it_was_written)
     struct membership membership = node_membership();
     struct node_record record;
     struct node_record read;
-    struct node_id id;
     uint8_t bytes[RECORD_SIZE_MAX];
     node_identity(&identity, 1);
     fill(&record, &identity);
@@ -95,7 +94,7 @@ UNIT_TEST(record_reads_back_as_it_was_written)
     assert_true(endpoint_equal(&read.ipv4, &record.ipv4));
     assert_true(endpoint_equal(&read.ipv6, &record.ipv6));
     assert_true(hash_equal(&read.work_share, &record.work_share));
-    record_node_id(&read, &id);
+    struct node_id id = record_node_id(&read);
     assert_true(hash_equal(&id.hash, &identity.id.hash));
 }
 

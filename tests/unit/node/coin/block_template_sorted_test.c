@@ -65,7 +65,7 @@ static struct made_tx make_tx(struct hash256 spent, size_t size, unsigned fee)
     for (size_t i = 0; i < script_size; i++)
         write_u8(&tx, 0x6a);
     write_u32(&tx, 0);
-    sha256d(tx.data, tx.size, &made.txid);
+    made.txid = sha256d(tx.data, tx.size);
     hash_to_display(&made.txid, display);
     made.entry = buffer_init(SIZE_MAX);
     write_format(&made.entry, "{'hash':'%s','fee':%u,'data':'", display, fee);

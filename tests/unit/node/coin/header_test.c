@@ -60,14 +60,14 @@ UNIT_TEST(large_trees_have_the_root_of_hashing_pair_by_pair)
         struct hash256 by_branch;
         struct merkle_branch branch;
         for (size_t i = 0; i < counts[n]; i++)
-            sha256_once(&i, sizeof i, &nodes[i]);
+            nodes[i] = sha256_once(&i, sizeof i);
         struct hash256 root = merkle_root(nodes, counts[n]);
         assert_true(merkle_branch_build(nodes + 1, counts[n] - 1, &branch));
         merkle_branch_root(&branch, nodes, &by_branch);
         for (size_t count = counts[n]; count > 1; count = (count + 1) / 2) {
             nodes[count] = nodes[count - 1];
             for (size_t i = 0; i < count; i += 2)
-                sha256d(&nodes[i], 2 * sizeof *nodes, &nodes[i / 2]);
+                nodes[i / 2] = sha256d(&nodes[i], 2 * sizeof *nodes);
         }
         assert_hash_equal(&root, nodes);
         assert_hash_equal(&by_branch, nodes);

@@ -20,7 +20,7 @@ static struct hash256 root_by_levels(const struct hash256 *leaves, size_t count)
             uint8_t pair[64];
             memcpy(pair, level[2 * i].bytes, 32);
             memcpy(pair + 32, level[2 * i + 1].bytes, 32);
-            sha256d(pair, sizeof pair, &level[i]);
+            level[i] = sha256d(pair, sizeof pair);
         }
     }
     return level[0];

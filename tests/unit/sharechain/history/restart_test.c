@@ -208,13 +208,12 @@ static struct hash256 next_body(struct two_nodes *pair, size_t i)
 // The best chain as peers receive it, from link `first` on.
 static struct hash256 skeletons_hash(struct sharechain *chain, uint32_t first)
 {
-    struct hash256 hash;
     struct link_view tip;
     sharechain_tip(chain, &tip);
     struct buffer skeletons = buffer_init((size_t)(tip.height + 1) * (2 + SKELETON_SIZE_MAX));
     assert_int_equal(sharechain_skeletons_from(chain, first, tip.height, &skeletons), FOUND_YES);
     assert_int_equal(skeletons_count(&skeletons), tip.height + 1 - first);
-    sha256_once(skeletons.data, skeletons.size, &hash);
+    struct hash256 hash = sha256_once(skeletons.data, skeletons.size);
     buffer_clear(&skeletons);
     return hash;
 }

@@ -12,9 +12,8 @@
 static struct script script_number(uint64_t i)
 {
     uint8_t bytes[22] = {0x00, 0x14};
-    struct hash256 hash;
     struct script script;
-    sha256_once(&i, sizeof(i), &hash);
+    struct hash256 hash = sha256_once(&i, sizeof(i));
     memcpy(bytes + 2, hash.bytes, 20);
     assert_true(script_from_bytes(&script, bytes, sizeof(bytes)));
     return script;
@@ -75,10 +74,9 @@ static int naive_by_weight(const void *a, const void *b)
 static struct hash256 order_hash(const struct hash256 *seed, const struct script *script)
 {
     uint8_t message[32 + SCRIPT_SIZE_MAX];
-    struct hash256 hash;
     memcpy(message, seed->bytes, 32);
     memcpy(message + 32, script->bytes, script->size);
-    sha256_tagged("shoal/order", message, 32u + script->size, &hash);
+    struct hash256 hash = sha256_tagged("shoal/order", message, 32u + script->size);
     return hash;
 }
 
@@ -136,11 +134,10 @@ static void naive_seeds(const struct payout_spec *spec, struct hash256 *seed, ui
                         uint64_t *y)
 {
     uint8_t message[64];
-    struct hash256 numbers;
     memcpy(message, spec->pool_id.bytes, 32);
     memcpy(message + 32, spec->prev.bytes, 32);
-    sha256_tagged("shoal/seed", message, sizeof(message), seed);
-    sha256_tagged("shoal/seed", seed->bytes, 32, &numbers);
+    *seed = sha256_tagged("shoal/seed", message, sizeof(message));
+    struct hash256 numbers = sha256_tagged("shoal/seed", seed->bytes, 32);
     *x = 0;
     *y = 0;
     for (unsigned i = 8; i-- > 0;) {

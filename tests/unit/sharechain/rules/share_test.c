@@ -295,9 +295,8 @@ UNIT_TEST(body_lists_its_ids_and_finds_each)
         assert_true(body_decode(out.data, out.size, 300, &body));
         assert_int_equal(body.count, count);
         for (size_t i = 0; i < count; i++) {
-            struct hash256 id;
             struct hash256 near = ids[i];
-            body_id_at(&body, i, &id);
+            struct hash256 id = body_id_at(&body, i);
             assert_true(hash_equal(&id, &ids[i]));
             assert_true(body_contains(&body, &ids[i]));
             near.bytes[31] ^= 1;

@@ -103,14 +103,13 @@ static void make(struct seeded *seeded, const struct share_info *info, struct he
                  int64_t height, struct skeleton *skeleton)
 {
     struct share share = {.info = *info};
-    struct hash256 txid;
     share.branch.count = (size_t)seeded_below(seeded, MERKLE_BRANCH_MAX + 1);
     for (size_t i = 0; i < share.branch.count; i++)
         share.branch.hashes[i] = seeded_hash(seeded);
     struct buffer coinbase = buffer_init(COINBASE_MAX);
     write_coinbase(seeded, info, height, 1 + (size_t)seeded_below(seeded, 60), &coinbase);
     assert_false(coinbase.failed);
-    sha256d(coinbase.data, coinbase.size, &txid);
+    struct hash256 txid = sha256d(coinbase.data, coinbase.size);
     merkle_branch_root(&share.branch, &txid, &header.merkle_root);
     header_encode(&header, share.header);
     skeleton_make(&share, coinbase.data, coinbase.size, skeleton);
@@ -189,8 +188,6 @@ UNIT_TEST(remainder_that_is_shorter_than_the_commitment_is_refused)
     enum { TAIL = 63, SHORT = 47 };
     struct seeded seeded = {3};
     struct skeleton skeleton, again;
-    struct sha256 sha;
-    struct hash256 txid;
     struct header header = {.version = 1};
     uint8_t bytes[BYTES_MAX];
     do {
@@ -198,9 +195,9 @@ UNIT_TEST(remainder_that_is_shorter_than_the_commitment_is_refused)
         memmove((uint8_t *)&skeleton + offsetof(struct skeleton, remainder) + SHORT - TAIL,
                 skeleton.remainder + skeleton.remainder_size - TAIL, TAIL);
     } while (skeleton.remainder_size != SHORT);
-    sha256_init_from_midstate(&sha, &skeleton.state, skeleton.blocks);
+    struct sha256 sha = sha256_init_from_midstate(&skeleton.state, skeleton.blocks);
     sha256_update(&sha, skeleton.remainder, SHORT);
-    sha256d_final(&sha, &txid);
+    struct hash256 txid = sha256d_final(&sha);
     merkle_branch_root(&skeleton.branch, &txid, &header.merkle_root);
     header_encode(&header, skeleton.header);
     assert_false(skeleton_decode(&current, bytes, encode(&skeleton, bytes), &again));
@@ -231,7 +228,6 @@ static size_t write_cut(struct seeded *seeded, const struct buffer *coinbase, si
                         struct buffer *out)
 {
     struct share_info info = any_info(seeded);
-    struct sha256 sha;
     struct header header = {.version = 1};
     uint8_t bytes[HEADER_SIZE];
     struct hash256 hash;
@@ -240,9 +236,9 @@ static size_t write_cut(struct seeded *seeded, const struct buffer *coinbase, si
     share_info_hash(&info, &hash);
     write_bytes(&whole, coinbase->data, coinbase->size - COINBASE_TAIL_SIZE);
     coinbase_write_tail(&hash, extranonce, 9, &whole);
-    sha256d(whole.data, whole.size, &header.merkle_root);
+    header.merkle_root = sha256d(whole.data, whole.size);
     header_encode(&header, bytes);
-    sha256_init(&sha);
+    struct sha256 sha = sha256_init();
     sha256_update(&sha, whole.data, blocks * 64);
     write_u8(out, info.version);
     write_bytes(out, bytes, sizeof(bytes));

@@ -84,8 +84,7 @@ static void write_coinbase(const struct aux_spec *spec, bool has_witness, struct
 
 static struct hash256 hash_of(const struct buffer *bytes)
 {
-    struct hash256 hash;
-    sha256d(bytes->data, bytes->size, &hash);
+    struct hash256 hash = sha256d(bytes->data, bytes->size);
     return hash;
 }
 
@@ -115,11 +114,10 @@ static struct hash256 fold(struct hash256 hash, size_t count, uint32_t index)
     for (size_t i = 0; i < count; i++) {
         struct hash256 other = sibling(i);
         bool is_right = (index >> i & 1) != 0;
-        struct sha256 sha;
-        sha256_init(&sha);
+        struct sha256 sha = sha256_init();
         sha256_update(&sha, is_right ? &other : &hash, 32);
         sha256_update(&sha, is_right ? &hash : &other, 32);
-        sha256d_final(&sha, &hash);
+        hash = sha256d_final(&sha);
     }
     return hash;
 }

@@ -168,10 +168,9 @@ static void mine_parent(const struct buffer *coinbase, const struct merkle_branc
                         uint32_t bits, uint8_t bytes[HEADER_SIZE])
 {
     struct header header = {.version = 0x20000000};
-    struct hash256 hash;
     struct u256 target;
     struct pow_memory *memory = pow_memory_new(POW_SCRYPT);
-    sha256d(coinbase->data, coinbase->size, &hash);
+    struct hash256 hash = sha256d(coinbase->data, coinbase->size);
     merkle_branch_root(branch, &hash, &header.merkle_root);
     target_expand(bits, &target);
     do {

@@ -110,8 +110,8 @@ UNIT_TEST(block_of_the_pools_coinbase_is_taken)
     struct buffer coinbase = buffer_init(10000);
     coinbase_write_prefix(&spec, &coinbase);
     coinbase_write_tail(&share_info, extranonce, read->height, &coinbase);
-    struct hash256 txid, root, hash;
-    sha256d(coinbase.data, coinbase.size, &txid);
+    struct hash256 root, hash;
+    struct hash256 txid = sha256d(coinbase.data, coinbase.size);
     merkle_branch_root(&read->branch, &txid, &root);
     struct header header = {.version = read->version,
                             .prev = read->prev,

@@ -156,8 +156,7 @@ UNIT_TEST(share_is_submitted_with_all_that_makes_its_header)
     assert_int_equal(header.version, task.version);
     assert_int_equal(header.time, 0x504e86ed);
     uint8_t coinbase[] = {1, 0, 0, 0, 1, 8, 0, 0, 2, 0, 0, 0, 0, 7, 0x2f};
-    struct hash256 root;
-    sha256d(coinbase, sizeof coinbase, &root);
+    struct hash256 root = sha256d(coinbase, sizeof coinbase);
     assert_true(hash_equal(&root, &header.merkle_root));
     client_tear_down(&f);
 }

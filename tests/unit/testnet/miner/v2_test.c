@@ -386,10 +386,9 @@ UNIT_TEST(channels_share_a_connection_and_the_jobs_of_their_group)
     assert_int_equal(share.type, V2_SUBMIT_EXTENDED);
     assert_int_equal(share.submit.channel_id, 12);
     assert_int_equal(share.submit.extranonce.size, 3);
-    struct hash256 root;
     uint8_t coinbase[] = {1, 0, 0, 8, 1, 2, 0, 0, 0, 7, 0x2f};
     memcpy(coinbase + 6, share.submit.extranonce.data, 3);
-    sha256d(coinbase, sizeof coinbase, &root);
+    struct hash256 root = sha256d(coinbase, sizeof coinbase);
     struct header header = header_decode(tasks[2].work.header);
     assert_true(hash_equal(&root, &header.merkle_root));
     // The client is the second one, so its channels are devices 4 to 6.

@@ -105,12 +105,11 @@ static void write_coinbase(struct buffer *out, int64_t height)
 void mainnet_chain_mine(struct mainnet_chain *chain, int64_t time)
 {
     uint8_t bytes[MAINNET_HEADER_SIZE];
-    struct hash256 txid;
     uint32_t bits = mainnet_next_bits(chain), median = mainnet_median_time(chain);
     const struct u256 target = mainnet_target(bits);
     struct buffer out = buffer_init_fixed(bytes, sizeof(bytes));
     write_coinbase(&out, mainnet_tip(chain)->height + 1);
-    sha256d(out.data, out.size, &txid);
+    struct hash256 txid = sha256d(out.data, out.size);
     buffer_reset(&out);
     write_u32(&out, mainnet_next_version(chain));
     write_bytes(&out, &mainnet_tip(chain)->id, sizeof(txid));

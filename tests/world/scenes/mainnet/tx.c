@@ -51,16 +51,15 @@ static void read_outputs(struct reader *reader, struct mainnet_tx *tx)
 static void find_ids_and_weight(struct mainnet_tx *tx)
 {
     const uint8_t *body = tx->bytes.data + (tx->flags != 0 ? 6 : 4);
-    struct sha256 sha;
-    sha256_init(&sha);
+    struct sha256 sha = sha256_init();
     sha256_update(&sha, tx->bytes.data, 4);
     sha256_update(&sha, body, (size_t)(tx->outputs.data + tx->outputs.size - body));
     sha256_update(&sha, tx->bytes.data + tx->bytes.size - 4, 4);
     tx->weight = 3 * sha.size + (tx->flags == MAINNET_FLAG_WITNESS ? tx->bytes.size : sha.size);
-    sha256d_final(&sha, &tx->txid);
+    tx->txid = sha256d_final(&sha);
     tx->wtxid = tx->txid;
     if (tx->flags == MAINNET_FLAG_WITNESS)
-        sha256d(tx->bytes.data, tx->bytes.size, &tx->wtxid);
+        tx->wtxid = sha256d(tx->bytes.data, tx->bytes.size);
 }
 
 struct mainnet_tx mainnet_tx_read(struct reader *reader)
@@ -118,7 +117,7 @@ struct hash256 mainnet_merkle_root(struct hash256 *ids, size_t count)
     for (; count > 1; count = (count + 1) / 2) {
         for (size_t i = 0; i < count; i += 2) {
             const struct hash256 pair[] = {ids[i], ids[i + 1 < count ? i + 1 : i]};
-            sha256d(pair, sizeof(pair), &ids[i / 2]);
+            ids[i / 2] = sha256d(pair, sizeof(pair));
         }
     }
     return ids[0];

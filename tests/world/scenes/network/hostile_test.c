@@ -61,7 +61,7 @@ static void forge(struct intruder *intruder, const struct peer_message *heard)
     struct hash256 hash;
     do { // links are cheap here, so some nonces would make one
         header[NONCE_AT]++;
-        sha256d(header, HEADER_SIZE, &hash);
+        hash = sha256d(header, HEADER_SIZE);
     } while (hash.bytes[sizeof(hash.bytes) - 1] < 0x80);
     say(intruder, &(struct peer_message){.type = PEER_SHARE, .share = {share, heard->share.size}});
     free(share);

@@ -93,8 +93,7 @@ static void expect_all(const struct sharechain *chain, struct ids *ids)
         assert_true(sharechain_body_bytes(chain, &link.id, &bytes) == FOUND_YES);
         assert_true(body_decode(bytes.data, bytes.size, 4000, &body));
         for (size_t i = 0; i < body.count; i++) {
-            struct hash256 id;
-            body_id_at(&body, i, &id);
+            struct hash256 id = body_id_at(&body, i);
             ids_add(ids, &id, height);
         }
         buffer_clear(&bytes);

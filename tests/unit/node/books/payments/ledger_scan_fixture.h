@@ -79,7 +79,7 @@ static inline struct made_block block_at(const struct test *test, int64_t height
     else
         aux_block_make_solo(&work, &output.script, &coinbase, made.bytes);
     made.size = HEADER_SIZE + 1 + coinbase.size;
-    sha256d(coinbase.data, coinbase.size, &made.txid);
+    made.txid = sha256d(coinbase.data, coinbase.size);
     return made;
 }
 

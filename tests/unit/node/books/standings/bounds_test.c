@@ -168,7 +168,7 @@ UNIT_TEST(state_without_a_round_is_read)
     assert_true(state_decode(&other.state, bytes.data, bytes.size));
     assert_true(other.state.at.round.since == 7 && u256_to_double(&other.state.at.round.work) == 9);
     bytes.size -= sizeof(uint32_t) + sizeof(struct u256) + sizeof(sum.bytes);
-    sha256_once(bytes.data, bytes.size, &sum);
+    sum = sha256_once(bytes.data, bytes.size);
     write_bytes(&bytes, sum.bytes, sizeof(sum.bytes));
     assert_true(state_decode(&other.state, bytes.data, bytes.size));
     assert_int_equal(other.state.rows_count, one.state.rows_count);
@@ -211,11 +211,10 @@ UNIT_TEST(state_that_breaks_its_form_is_not_read)
     encode(&one, &bytes);
     size_t size = bytes.size - 32, good = 0;
     for (size_t i = 0; i < 3000; i++) {
-        struct hash256 sum;
         size_t at = i == 0 ? 0 : (size_t)env_random_below(&one.env, size);
         uint8_t was = bytes.data[at];
         bytes.data[at] = i == 0 ? 2 : (uint8_t)env_random_below(&one.env, 256);
-        sha256_once(bytes.data, size, &sum);
+        struct hash256 sum = sha256_once(bytes.data, size);
         memcpy(bytes.data + size, sum.bytes, sizeof(sum.bytes));
         good += state_decode(&other.state, bytes.data, bytes.size) ? 1 : 0;
         assert_true(i > 0 || good == 0); // another version

@@ -69,8 +69,7 @@ static void read_link(struct naive *naive, const struct sharechain *chain,
     fees.is_block = false;
     fees.work = u256_from_u64(0);
     for (size_t i = 0; i < body.count; i++) {
-        struct hash256 id;
-        body_id_at(&body, i, &id);
+        struct hash256 id = body_id_at(&body, i);
         struct naive_credit *credit = read_share(naive, chain, &id, link);
         struct u256 fee =
             u256_multiply_u64(&credit->work, sharechain_pool(chain)->inclusion_fee_bp, NULL);

@@ -60,8 +60,7 @@ static void nist_examples_hash_to_their_digests(void **context)
          "cf5b16a778af8380036ce59e7b0492370b249b11e8f07a51afac45037afee9d1"},
     };
     for (size_t i = 0; i < sizeof examples / sizeof examples[0]; i++) {
-        struct hash256 hash;
-        sha256_once(examples[i].text, strlen(examples[i].text), &hash);
+        struct hash256 hash = sha256_once(examples[i].text, strlen(examples[i].text));
         assert_hash_hex(&hash, examples[i].digest);
     }
 }
@@ -73,12 +72,11 @@ static void a_million_bytes_in_uneven_pieces_hash_as_libsodium_does(void **conte
     uint8_t *data = malloc(SIZE);
     assert_non_null(data);
     fill(data, SIZE, 5);
-    struct hash256 hash, expected = sodium_once(data, SIZE);
-    struct sha256 sha;
-    sha256_init(&sha);
+    struct hash256 expected = sodium_once(data, SIZE);
+    struct sha256 sha = sha256_init();
     for (size_t i = 0; i < SIZE; i += PIECE)
         sha256_update(&sha, data + i, SIZE - i < PIECE ? SIZE - i : PIECE);
-    sha256_final(&sha, &hash);
+    struct hash256 hash = sha256_final(&sha);
     assert_hash_equal(&hash, &expected);
     free(data);
 }
@@ -89,11 +87,11 @@ static void every_size_hashes_as_libsodium_does(void **context)
     uint8_t data[SIZE_MAX_TESTED];
     for (size_t size = 0; size <= SIZE_MAX_TESTED; size++) {
         fill(data, size, size);
-        struct hash256 hash, expected = sodium_once(data, size);
-        sha256_once(data, size, &hash);
+        struct hash256 expected = sodium_once(data, size);
+        struct hash256 hash = sha256_once(data, size);
         assert_hash_equal(&hash, &expected);
         expected = sodium_double(data, size);
-        sha256d(data, size, &hash);
+        hash = sha256d(data, size);
         assert_hash_equal(&hash, &expected);
     }
 }
@@ -124,13 +122,11 @@ static void a_message_cut_anywhere_has_the_same_hash(void **context)
     struct hash256 expected = sodium_once(data, sizeof data);
     for (size_t first = 0; first <= sizeof data; first++) {
         for (size_t second = first; second <= sizeof data; second += 13) {
-            struct sha256 sha;
-            struct hash256 hash;
-            sha256_init(&sha);
+            struct sha256 sha = sha256_init();
             sha256_update(&sha, data, first);
             sha256_update(&sha, data + first, second - first);
             sha256_update(&sha, data + second, sizeof data - second);
-            sha256_final(&sha, &hash);
+            struct hash256 hash = sha256_final(&sha);
             assert_hash_equal(&hash, &expected);
         }
     }
@@ -139,8 +135,8 @@ static void a_message_cut_anywhere_has_the_same_hash(void **context)
 static void nothing_may_be_absorbed_from_nowhere(void **context)
 {
     (void)context;
-    struct hash256 hash, expected = sodium_once("", 0);
-    sha256_once(NULL, 0, &hash);
+    struct hash256 expected = sodium_once("", 0);
+    struct hash256 hash = sha256_once(NULL, 0);
     assert_hash_equal(&hash, &expected);
 }
 
@@ -151,13 +147,12 @@ static void a_midstate_continues_where_it_was_taken(void **context)
     fill(data, sizeof data, 8);
     for (size_t blocks = 0; blocks <= SIZE_MAX_TESTED / 64; blocks++) {
         for (size_t size = blocks * 64; size <= SIZE_MAX_TESTED; size++) {
-            struct sha256 prefix, remainder;
-            struct hash256 hash, expected = sodium_double(data, size);
-            sha256_init(&prefix);
+            struct hash256 expected = sodium_double(data, size);
+            struct sha256 prefix = sha256_init();
             sha256_update(&prefix, data, blocks * 64);
-            sha256_init_from_midstate(&remainder, &prefix.state, blocks);
+            struct sha256 remainder = sha256_init_from_midstate(&prefix.state, blocks);
             sha256_update(&remainder, data + blocks * 64, size - blocks * 64);
-            sha256d_final(&remainder, &hash);
+            struct hash256 hash = sha256d_final(&remainder);
             assert_hash_equal(&hash, &expected);
         }
     }
@@ -166,17 +161,17 @@ static void a_midstate_continues_where_it_was_taken(void **context)
 static void a_copied_computation_goes_its_own_way(void **context)
 {
     (void)context;
-    struct sha256 sha, copy;
-    struct hash256 hash, expected;
-    sha256_init(&sha);
+    struct sha256 copy;
+    struct hash256 expected;
+    struct sha256 sha = sha256_init();
     sha256_update(&sha, "prefix ", 7);
     copy = sha;
     sha256_update(&sha, "one", 3);
     sha256_update(&copy, "two", 3);
-    sha256_final(&sha, &hash);
+    struct hash256 hash = sha256_final(&sha);
     expected = sodium_once("prefix one", 10);
     assert_hash_equal(&hash, &expected);
-    sha256_final(&copy, &hash);
+    hash = sha256_final(&copy);
     expected = sodium_once("prefix two", 10);
     assert_hash_equal(&hash, &expected);
 }
@@ -248,10 +243,10 @@ static void a_tagged_hash_is_prefixed_with_its_tag_hashed_twice_over(void **cont
     memcpy(message + 32, tag.bytes, 32);
     fill(message + 64, 150, 11);
     for (size_t size = 0; size <= 150; size++) {
-        struct hash256 hash, expected = sodium_once(message, 64 + size);
-        sha256_tagged("shoal/pool", message + 64, size, &hash);
+        struct hash256 expected = sodium_once(message, 64 + size);
+        struct hash256 hash = sha256_tagged("shoal/pool", message + 64, size);
         assert_hash_equal(&hash, &expected);
-        sha256_tagged("shoal/pooL", message + 64, size, &hash);
+        hash = sha256_tagged("shoal/pooL", message + 64, size);
         assert_false(hash_equal(&hash, &expected));
     }
 }

@@ -62,7 +62,7 @@ static void commitment_of(const struct scene *scene, struct hash256 *commitment)
         wtxids[i] = summary_of(scene, i).wtxid;
     struct hash256 root = merkle_root(wtxids, scene->count);
     memcpy(bytes, root.bytes, 32);
-    sha256d(bytes, sizeof(bytes), commitment);
+    *commitment = sha256d(bytes, sizeof(bytes));
 }
 
 // The coinbase of the share as a transaction; its witness is the nonce of 32 zero bytes.

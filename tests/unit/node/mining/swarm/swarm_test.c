@@ -291,7 +291,7 @@ static struct hash256 grain_with_tag(struct test *test, const uint8_t tag[SHARE_
         assert_true(sharechain_body_bytes(chain, &link.id, &bytes) == FOUND_YES);
         assert_true(body_decode(bytes.data, bytes.size, 4000, &body));
         for (size_t i = 0; !is_grain && i < body.count; i++) {
-            body_id_at(&body, i, &id);
+            id = body_id_at(&body, i);
             sharechain_link_verdict(chain, &id, &is_grain);
         }
         buffer_clear(&bytes);

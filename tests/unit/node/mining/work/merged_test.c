@@ -411,7 +411,7 @@ UNIT_TEST(altered_block_with_the_same_merkle_branch_is_refused, set_up, node_fix
         uint8_t bytes[64];
         struct buffer out = buffer_init_fixed(bytes, sizeof(bytes));
         write_tx(i + 1, false, &out);
-        sha256d(bytes, out.size, &txids[i]);
+        txids[i] = sha256d(bytes, out.size);
     }
     struct block_template *made =
         node_fixture_template(&fixture->pool.aux_chain->params, &tip, 101, 1000000000000);
