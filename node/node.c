@@ -232,13 +232,10 @@ static bool load_chain(struct node *node, struct error *error)
     // the intake. A new one needs it now, because its start may still fail.
     if (is_new && !pool_kept_save_rules(core->store, core->pool))
         return error_set(error, "the records of the pool" RECORD_UNREADABLE);
-    struct sharechain_counts counts;
-    struct link_view tip;
-    sharechain_counts(core->sharechain, &counts);
-    sharechain_tip(core->sharechain, &tip);
+    struct sharechain_counts counts = sharechain_counts(core->sharechain);
     log_event(core->log, LOG_INFO, "sharechain", "loaded from disk", LOG_U64("links", counts.links),
               LOG_U64("shares", counts.shares), LOG_U64("headers", counts.headers),
-              LOG_U64("height", tip.height));
+              LOG_U64("height", sharechain_tip_height(core->sharechain)));
     if (!books_open_standings(&node->books, error))
         return false;
     net_loop_renew_now(core->loop); // this may have taken minutes

@@ -153,7 +153,7 @@ struct link_view {
     uint32_t grains_count;       // grains in its body
 };
 
-void sharechain_tip(const struct sharechain *chain, struct link_view *view);
+struct link_view sharechain_tip(const struct sharechain *chain);
 // Returns false if the id is not a valid link. pool_id names link 0.
 bool sharechain_link(const struct sharechain *chain, const struct hash256 *id,
                      struct link_view *view);
@@ -323,7 +323,7 @@ struct sharechain_counts {
     size_t waiting_bytes;
     uint64_t sequence; // of the newest store entry; compare with store_durable
 };
-void sharechain_counts(const struct sharechain *chain, struct sharechain_counts *counts);
+struct sharechain_counts sharechain_counts(const struct sharechain *chain);
 uint64_t sharechain_sequence(const struct sharechain *chain); // sharechain_counts.sequence
 uint32_t sharechain_tip_height(const struct sharechain *chain);
 

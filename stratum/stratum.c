@@ -327,35 +327,36 @@ void stratum_hashed(struct stratum *stratum, uint64_t token, const struct hash25
     engine_leave(stratum);
 }
 
-void stratum_totals(const struct stratum *stratum, struct now now, struct stratum_totals *totals)
+struct stratum_totals stratum_totals(const struct stratum *stratum, struct now now)
 {
-    *totals = stratum->totals;
-    totals->sessions = (uint32_t)engine_miners(stratum);
-    totals->sessions_parked = (uint32_t)stratum->parked_count;
-    totals->answers_held = (uint32_t)stratum->answers.order.count;
-    totals->hashes_pending = stratum->hashing.count;
-    totals->bans = ban_count(stratum->entrance.bans, now.mono) +
-                   ban_count(stratum->guests.entrance.bans, now.mono);
-    totals->sessions_of_guests = stratum->guests.count;
+    struct stratum_totals totals = stratum->totals;
+    totals.sessions = (uint32_t)engine_miners(stratum);
+    totals.sessions_parked = (uint32_t)stratum->parked_count;
+    totals.answers_held = (uint32_t)stratum->answers.order.count;
+    totals.hashes_pending = stratum->hashing.count;
+    totals.bans = ban_count(stratum->entrance.bans, now.mono) +
+                  ban_count(stratum->guests.entrance.bans, now.mono);
+    totals.sessions_of_guests = stratum->guests.count;
     if (mono_is_due(stratum->refusing_until, now))
-        totals->refusing = STRATUM_CONNECTED;
-    totals->is_refusing_nearby = !mono_is_due(stratum->refusing_nearby_until, now);
+        totals.refusing = STRATUM_CONNECTED;
+    totals.is_refusing_nearby = !mono_is_due(stratum->refusing_nearby_until, now);
     const struct service *service = &stratum->service;
     if (service_admits_miners(service))
-        totals->admitting_ms = now.mono.ms - service->admitting_since.ms;
+        totals.admitting_ms = now.mono.ms - service->admitting_since.ms;
     if (service->state == SERVICE_SERVING)
-        totals->own_work_ms = now.mono.ms - service->serving_since.ms;
-    totals->has_refused =
+        totals.own_work_ms = now.mono.ms - service->serving_since.ms;
+    totals.has_refused =
         service_admits_miners(service) &&
         stratum->refusing_until.ms - STRATUM_REFUSING_MS >= service->admitting_since.ms;
-    totals->is_paused = service_lacks_work(stratum);
-    totals->pause_reason = stratum->service.reason;
-    totals->hashrate_1m = rate_get(&stratum->rate, RATE_1M, now.mono);
-    totals->hashrate_10m = rate_get(&stratum->rate, RATE_10M, now.mono);
-    totals->hashrate_1h = rate_get(&stratum->rate, RATE_1H, now.mono);
-    totals->pool_hashrate_10m = rate_get(&stratum->pool_rate, RATE_10M, now.mono);
-    totals->foreign_hashrate_1h = rate_get(&stratum->foreign_rate, RATE_1H, now.mono);
-    totals->sessions_authorized = stratum->channels_authorized;
+    totals.is_paused = service_lacks_work(stratum);
+    totals.pause_reason = stratum->service.reason;
+    totals.hashrate_1m = rate_get(&stratum->rate, RATE_1M, now.mono);
+    totals.hashrate_10m = rate_get(&stratum->rate, RATE_10M, now.mono);
+    totals.hashrate_1h = rate_get(&stratum->rate, RATE_1H, now.mono);
+    totals.pool_hashrate_10m = rate_get(&stratum->pool_rate, RATE_10M, now.mono);
+    totals.foreign_hashrate_1h = rate_get(&stratum->foreign_rate, RATE_1H, now.mono);
+    totals.sessions_authorized = stratum->channels_authorized;
+    return totals;
 }
 
 bool stratum_disconnect(struct stratum *stratum, struct channel_id id, struct now now)

@@ -752,6 +752,6 @@ struct stratum_totals {
     uint64_t lines;
     uint64_t lines_junk;
 };
-void stratum_totals(const struct stratum *stratum, struct now now, struct stratum_totals *totals);
+struct stratum_totals stratum_totals(const struct stratum *stratum, struct now now);
 
 #endif

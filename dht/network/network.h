@@ -279,7 +279,7 @@ struct network_stats {
     bool is_on_internet;                                 // at a public address
     size_t memory;                                       // of connections and queues, in bytes
 };
-void network_stats(const struct network *network, struct network_stats *stats);
+struct network_stats network_stats(const struct network *network);
 // What other nodes have found out about our public IPv4 address.
 enum network_reach { NETWORK_UNCONFIRMED, NETWORK_REACHED, NETWORK_NOT_REACHED };
 enum network_reach network_reach(const struct network *network);

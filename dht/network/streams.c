@@ -409,8 +409,7 @@ static void forget_peer(struct stream *stream, struct now now)
 static void free_stream(struct stream *stream)
 {
     if (stream->transport != NULL) {
-        struct transport_stats stats;
-        transport_stats(stream->transport, &stats);
+        struct transport_stats stats = transport_stats(stream->transport);
         stream->network->bytes_received += stats.bytes_received;
         stream->network->bytes_sent += stats.bytes_sent;
         transport_close(stream->transport);

@@ -25,7 +25,7 @@ static void view_stream(const struct network *network, const struct stream *stre
     }
     gossip_peer(network->gossip, stream->number, &view->gossip);
     if (stream->transport != NULL)
-        transport_stats(stream->transport, &view->transport);
+        view->transport = transport_stats(stream->transport);
 }
 
 bool network_next_peer(const struct network *network, uint32_t *cursor,
@@ -57,12 +57,11 @@ static void add_streams(const struct network *network, struct network_stats *sta
 {
     for (size_t i = 0; i < network->streams_count; i++) {
         const struct stream *stream = network->summaries[i].stream;
-        struct transport_stats one;
         stats->memory += sizeof *stream + stream->answer_size + stream->requests_bytes +
                          stream->requests_count * sizeof(struct stored_request);
         if (stream->transport == NULL)
             continue;
-        transport_stats(stream->transport, &one);
+        struct transport_stats one = transport_stats(stream->transport);
         stats->memory += one.memory;
         stats->bytes_received += one.bytes_received;
         stats->bytes_sent += one.bytes_sent;
@@ -75,9 +74,9 @@ size_t network_population(const struct network *network)
     return dht_has_live_node(network->dht) || population > known ? population : known;
 }
 
-void network_stats(const struct network *network, struct network_stats *stats)
+struct network_stats network_stats(const struct network *network)
 {
-    *stats = (struct network_stats){
+    struct network_stats stats = {
         .inbound = peers_count(network->peers, PEER_INBOUND),
         .outbound = peers_count(network->peers, PEER_OUTBOUND),
         .half_open = half_open_count(network->half_open),
@@ -94,17 +93,18 @@ void network_stats(const struct network *network, struct network_stats *stats)
         .own_ipv4 = network->addresses[0].current,
         .own_ipv6 = network->addresses[1].current,
     };
-    memcpy(stats->traffic, network->traffic, sizeof stats->traffic);
-    dht_stats(network->dht, &stats->dht);
-    gossip_stats(network->gossip, &stats->gossip);
-    sync_stats(network->sync, &stats->sync);
-    add_streams(network, stats);
-    stats->is_reachable = stats->is_on_internet = network_reach(network) == NETWORK_REACHED;
+    memcpy(stats.traffic, network->traffic, sizeof stats.traffic);
+    dht_stats(network->dht, &stats.dht);
+    gossip_stats(network->gossip, &stats.gossip);
+    sync_stats(network->sync, &stats.sync);
+    add_streams(network, &stats);
+    stats.is_reachable = stats.is_on_internet = network_reach(network) == NETWORK_REACHED;
     for (const struct own_address *own = network->addresses; own < network->addresses + 2; own++) {
-        stats->is_reachable |= own->is_confirmed;
-        stats->is_on_internet |= own->is_confirmed && ip_is_public(&own->current.address);
+        stats.is_reachable |= own->is_confirmed;
+        stats.is_on_internet |= own->is_confirmed && ip_is_public(&own->current.address);
     }
-    stats->memory += network->relay_queue.bytes + stats->gossip.memory + stats->sync.memory;
+    stats.memory += network->relay_queue.bytes + stats.gossip.memory + stats.sync.memory;
+    return stats;
 }
 
 const struct dht *network_dht(const struct network *network)

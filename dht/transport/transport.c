@@ -473,9 +473,9 @@ int64_t transport_delay_ms(const struct transport *transport, struct now now)
     return took_ms - (int64_t)transport->least_ms;
 }
 
-void transport_stats(const struct transport *transport, struct transport_stats *stats)
+struct transport_stats transport_stats(const struct transport *transport)
 {
-    *stats = (struct transport_stats){
+    struct transport_stats stats = {
         .bytes_received = transport->bytes_received,
         .bytes_sent = transport->bytes_sent,
         .queued_bytes = transport->queue.bytes,
@@ -484,7 +484,8 @@ void transport_stats(const struct transport *transport, struct transport_stats *
         .round_trip_ms = transport_round_trip_ms(transport),
     };
     if (transport->handshake != NULL)
-        stats->memory += sizeof *transport->handshake;
+        stats.memory += sizeof *transport->handshake;
     for (size_t i = 0; i < TRANSPORT_LANES_COUNT; i++)
-        stats->memory += transport->assemblies[i].bytes.capacity;
+        stats.memory += transport->assemblies[i].bytes.capacity;
+    return stats;
 }

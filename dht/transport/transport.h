@@ -163,7 +163,7 @@ struct transport_stats {
     size_t memory;          // memory in use, without shared bytes
     uint32_t round_trip_ms; // smoothed; 0 before the first PONG
 };
-void transport_stats(const struct transport *transport, struct transport_stats *stats);
+struct transport_stats transport_stats(const struct transport *transport);
 // Single values of these statistics, for frequent use.
 uint64_t transport_bytes_received(const struct transport *transport);
 uint64_t transport_frames_received(const struct transport *transport);

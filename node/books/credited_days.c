@@ -101,8 +101,7 @@ static void remove_old(struct credited_days *days)
 
 void credited_days_follow(struct credited_days *days, struct now now)
 {
-    struct standings_view counted;
-    standings_view(days->standings, &counted);
+    struct standings_view counted = standings_view(days->standings);
     if (counted.is_known && calendar_day(counted.time, 0) != days->day) {
         days->may_have_old = days->day != 0; // a start has more urgent reads
         days->day = calendar_day(counted.time, 0);

@@ -173,8 +173,7 @@ void clock_view(struct node_clock *clock, const struct block_template *newest,
 {
     struct clock_evidence evidence = {.chain = clock->core->pool->chain,
                                       .pool_time = clock->core->pool->genesis_time};
-    struct swarm_view swarm;
-    swarm_view(clock->swarm, &swarm);
+    struct swarm_view swarm = swarm_view(clock->swarm);
     find_blocks(clock, newest, &evidence);
     evidence.ahead_of_peers_s = ahead_unless_refuted_s(clock, swarm.clock_ahead_ms);
     evidence.ahead_of_few_s = ahead_unless_refuted_s(clock, swarm.clock_hint_ms);

@@ -53,11 +53,9 @@ static void load(struct firsts *firsts, const struct node_core *core)
 
 static bool serves_pool(const struct node_work *work)
 {
-    struct feeds_view feeds;
     if (work->plan.jobs != WORK_JOBS_POOL)
         return false;
-    feeds_view(work->feeds, &feeds);
-    return !feeds.is_away;
+    return !feeds_view(work->feeds).is_away;
 }
 
 void firsts_follow(struct firsts *firsts, const struct node_work *work)

@@ -25,9 +25,8 @@ static void on_tip_changed(void *context, const struct new_tip *tip)
     struct mining *mining = context;
     enum log_level level = tip->depth > 0 ? LOG_INFO : LOG_DEBUG;
     if (log_wants(mining->core->log, level)) {
-        struct link_view link;
         char text[65];
-        sharechain_tip(mining->core->sharechain, &link);
+        struct link_view link = sharechain_tip(mining->core->sharechain);
         hash_to_hex(&tip->id, text);
         log_event(mining->core->log, level, "sharechain",
                   tip->depth > 0 ? "switched to a heavier branch" : "new link",

@@ -28,9 +28,11 @@ static void view_link(const struct sharechain *chain, const struct link *link,
     view->payout_script = chain->scripts[link->entry->script].script;
 }
 
-void sharechain_tip(const struct sharechain *chain, struct link_view *view)
+struct link_view sharechain_tip(const struct sharechain *chain)
 {
-    view_link(chain, chain->best, view);
+    struct link_view view;
+    view_link(chain, chain->best, &view);
+    return view;
 }
 
 uint32_t sharechain_tip_height(const struct sharechain *chain)
@@ -230,9 +232,9 @@ bool sharechain_share_window(const struct sharechain *chain, const struct hash25
     return true;
 }
 
-void sharechain_counts(const struct sharechain *chain, struct sharechain_counts *counts)
+struct sharechain_counts sharechain_counts(const struct sharechain *chain)
 {
-    *counts = (struct sharechain_counts){
+    return (struct sharechain_counts){
         .headers = header_chain_count(chain->headers),
         .shares = map_count(chain->entries),
         .links = chain->links_count,

@@ -365,7 +365,7 @@ static void measure_standings(struct bench *bench, struct scene *scene)
         double took = bench_cpu_ns() - begin;
         longest = took > longest ? took : longest;
         all += took;
-        standings_view(standings, &view);
+        view = standings_view(standings);
         if (!has_more)
             poll(NULL, 0, REFUSED_PAUSE_MS); // a read was refused: a node pauses, too
     }

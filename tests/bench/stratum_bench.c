@@ -389,8 +389,7 @@ int main(int argc, char **argv)
     engine->early_job = make_job(engine, true);
     engine->session = engine_open_session(engine, "bench/1");
     run_contests(&bench, engine);
-    struct stratum_totals totals;
-    stratum_totals(engine->stratum, engine->now, &totals);
+    struct stratum_totals totals = stratum_totals(engine->stratum, engine->now);
     const uint64_t refused = totals.shares[STRATUM_LOW_DIFFICULTY] +
                              totals.shares[STRATUM_DUPLICATE] + totals.shares[STRATUM_JOB_UNKNOWN];
     printf("%llu submits accepted, %llu refused, coinbase of %zu bytes\n",

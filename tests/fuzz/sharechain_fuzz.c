@@ -135,8 +135,7 @@ static void material_init(struct material *material, uint8_t version)
     struct sharechain *chain = chain_new(material, NULL);
     for (size_t i = 0; i < material->count; i++)
         add_object(chain, &material->objects[i], SHARECHAIN_OWN);
-    struct link_view tip;
-    sharechain_tip(chain, &tip);
+    struct link_view tip = sharechain_tip(chain);
     assert(tip.height > 20);
     material->work = tip.work;
     sharechain_free(chain);
@@ -338,10 +337,8 @@ static size_t check_credits(struct sharechain *chain, const struct link_view *ti
 
 static void check_state(struct sharechain *chain)
 {
-    struct link_view tip;
-    struct sharechain_counts counts;
-    sharechain_tip(chain, &tip);
-    sharechain_counts(chain, &counts);
+    struct link_view tip = sharechain_tip(chain);
+    struct sharechain_counts counts = sharechain_counts(chain);
     struct tally tally = {.chain = chain};
     sharechain_each_loose(chain, check_loose, &tally);
     assert(tally.loose == counts.loose);
@@ -356,12 +353,10 @@ static void check_restart(const struct trial *trial, const struct material *mate
     struct error error;
     bool is_read = sharechain_load(again, &error);
     assert(is_read);
-    struct link_view tip, tip_again;
-    struct sharechain_counts counts, counts_again;
-    sharechain_tip(trial->chain, &tip);
-    sharechain_tip(again, &tip_again);
-    sharechain_counts(trial->chain, &counts);
-    sharechain_counts(again, &counts_again);
+    struct link_view tip = sharechain_tip(trial->chain);
+    struct link_view tip_again = sharechain_tip(again);
+    struct sharechain_counts counts = sharechain_counts(trial->chain);
+    struct sharechain_counts counts_again = sharechain_counts(again);
     assert(hash_equal(&tip.id, &tip_again.id));
     assert(counts.shares == counts_again.shares && counts.links == counts_again.links);
     assert(counts.headers == counts_again.headers && counts.loose == counts_again.loose);
@@ -371,7 +366,6 @@ static void check_restart(const struct trial *trial, const struct material *mate
 
 static void check_material(const struct trial *trial, const struct material *material)
 {
-    struct link_view tip;
     for (size_t i = 0; i < material->count; i++)
         add_object(trial->chain, &material->objects[i], SHARECHAIN_OWN);
     for (size_t i = 0; i < material->count; i++) {
@@ -380,7 +374,7 @@ static void check_material(const struct trial *trial, const struct material *mat
                sharechain_share_verdict(trial->chain, &share->id, share->bytes, share->size) ==
                    VERDICT_VALID);
     }
-    sharechain_tip(trial->chain, &tip);
+    struct link_view tip = sharechain_tip(trial->chain);
     assert(u256_compare(&tip.work, &material->work) >= 0);
     check_state(trial->chain);
     check_restart(trial, material);

@@ -134,8 +134,7 @@ static void carry(struct two_nodes *pair, unsigned from)
 
 static void check_memory(const struct owner *owner)
 {
-    struct transport_stats stats;
-    transport_stats(owner->link, &stats);
+    struct transport_stats stats = transport_stats(owner->link);
     // A buffer that grows by doubling may be twice as large as what was announced for it.
     assert(stats.memory <= MEMORY_MAX + TRANSPORT_QUEUE_BYTES + 2 * owner->announced);
 }

@@ -495,9 +495,8 @@ static void count_session(void *context, const struct stratum_session_line *sess
 static void check_counters(const struct fuzzed_server *fuzzed)
 {
     size_t counts[2] = {0};
-    struct stratum_totals totals;
     stratum_each_line(fuzzed->stratum, fuzzed->now, count_session, counts);
-    stratum_totals(fuzzed->stratum, fuzzed->now, &totals);
+    struct stratum_totals totals = stratum_totals(fuzzed->stratum, fuzzed->now);
     assert(totals.sessions == counts[0] && totals.sessions_authorized == counts[1]);
     assert(fuzzed->authorized - fuzzed->authorized_closed == counts[1]);
     assert(fuzzed->works - fuzzed->works_released == totals.works);

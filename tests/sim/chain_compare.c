@@ -7,14 +7,12 @@
 
 size_t chain_count_agreeing(const struct full_net *net, const struct full_node *with)
 {
-    struct link_view tip;
     size_t count = 0;
-    sharechain_tip(with->chain, &tip);
+    struct link_view tip = sharechain_tip(with->chain);
     for (size_t i = 0; i < net->count; i++) {
-        struct link_view other;
         if (net->nodes[i]->chain == NULL || net->nodes[i]->twist != NULL)
             continue;
-        sharechain_tip(net->nodes[i]->chain, &other);
+        struct link_view other = sharechain_tip(net->nodes[i]->chain);
         count += hash_equal(&other.id, &tip.id);
     }
     return count;
@@ -72,9 +70,8 @@ static void visit_loose(void *context, const struct share_view *view)
 static struct hash256 window_state(struct sharechain *chain)
 {
     struct sum sum = {{{0}}};
-    struct link_view tip;
     struct crediting window = {&sum, UINT32_MAX};
-    sharechain_tip(chain, &tip);
+    struct link_view tip = sharechain_tip(chain);
     sharechain_window_weights(chain, &tip.id, COIN_OWN, visit_credit, &window);
     return sum.hash;
 }
@@ -147,9 +144,8 @@ double chain_credited(const struct full_net *net, size_t first, unsigned side)
 // Number of the newest links that both nodes have, with equal credits.
 static size_t count_same(const struct full_node *a, const struct full_node *b, uint32_t links)
 {
-    struct link_view tip;
     size_t same = 0;
-    sharechain_tip(a->chain, &tip);
+    struct link_view tip = sharechain_tip(a->chain);
     for (uint32_t i = 0; i < links && i < tip.height; i++) {
         struct link_view at_a;
         struct link_view at_b;
@@ -162,9 +158,8 @@ static size_t count_same(const struct full_node *a, const struct full_node *b, u
 
 bool chain_has_same_window(const struct full_node *a, const struct full_node *b)
 {
-    struct link_view tip;
     struct window_view window;
-    sharechain_tip(a->chain, &tip);
+    struct link_view tip = sharechain_tip(a->chain);
     if (!sharechain_window(a->chain, &tip.id, &window))
         return false;
     struct hash256 at_a = window_state(a->chain);

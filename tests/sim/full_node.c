@@ -344,8 +344,7 @@ bool full_node_is_current(const struct full_node *node)
 
 struct network_stats full_node_stats(const struct full_node *node)
 {
-    struct network_stats stats;
-    network_stats(node->swarm_node->network, &stats);
+    struct network_stats stats = network_stats(node->swarm_node->network);
     return stats;
 }
 

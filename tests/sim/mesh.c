@@ -122,10 +122,9 @@ static struct copies count_copies(const struct mesh *mesh)
 {
     struct copies copies = {0, 0, 0, 0};
     for (size_t i = 0; i < mesh->count; i++) {
-        struct network_stats stats;
         if (mesh->nodes[i]->swarm_node->network == NULL)
             continue;
-        network_stats(mesh->nodes[i]->swarm_node->network, &stats);
+        struct network_stats stats = network_stats(mesh->nodes[i]->swarm_node->network);
         copies.received += stats.gossip.shares_received;
         copies.first += stats.gossip.shares_first;
         copies.announced += stats.gossip.ids_announced;

@@ -41,8 +41,7 @@ static struct catching begin(struct full_node *node)
 {
     full_node_start(node);
     const struct sharechain *first = node->net->nodes[0]->chain;
-    struct sharechain_counts counts;
-    sharechain_counts(first, &counts);
+    struct sharechain_counts counts = sharechain_counts(first);
     return (struct catching){.node = node,
                              .start_us = node->net->swarm.sim->now_us,
                              .found = count_found(node->net),
@@ -54,10 +53,8 @@ static bool is_behind(void *context)
 {
     struct catching *catching = context;
     struct full_node *node = catching->node;
-    struct link_view own;
-    struct link_view wanted;
-    sharechain_tip(node->chain, &own);
-    sharechain_tip(node->net->nodes[0]->chain, &wanted);
+    struct link_view own = sharechain_tip(node->chain);
+    struct link_view wanted = sharechain_tip(node->net->nodes[0]->chain);
     bool is_synced = full_node_is_synced(node);
     catching->has_lied |= is_synced && own.height + 2 * SYNC_BEHIND_LINKS < wanted.height;
     return !is_synced || !hash_equal(&own.id, &wanted.id);
@@ -97,9 +94,8 @@ static double proof_bytes(const struct full_node *node)
 // Size of all skeletons that a node serves.
 static double skeleton_bytes(const struct full_node *node)
 {
-    struct link_view tip;
     struct buffer skeleton = buffer_init(sizeof(uint16_t) + CHAIN_SKELETON_MAX);
-    sharechain_tip(node->chain, &tip);
+    struct link_view tip = sharechain_tip(node->chain);
     if (sharechain_skeletons_from(node->chain, tip.height, 1, &skeleton) == FOUND_LATER)
         abort();
     size_t size = skeleton.size == 0 ? 0 : skeleton.size - sizeof(uint16_t); // without its prefix

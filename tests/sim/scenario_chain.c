@@ -13,10 +13,8 @@ static const struct unit percent = {"%", 2};
 // Two chains of equal work remain until the next link, which is made at once here.
 static void end_tie(struct full_net *net)
 {
-    struct link_view first;
-    struct link_view other;
-    sharechain_tip(net->nodes[0]->chain, &first);
-    sharechain_tip(net->nodes[2]->chain, &other);
+    struct link_view first = sharechain_tip(net->nodes[0]->chain);
+    struct link_view other = sharechain_tip(net->nodes[2]->chain);
     if (u256_compare(&first.work, &other.work) == 0)
         miner_find(net->nodes[0], MAKER_LINK);
 }
@@ -151,8 +149,7 @@ void scenario_orders(const struct scenario_run *run)
         struct hash256 other = chain_state(node->chain);
         same += hash_equal(&state, &other);
     }
-    struct link_view tip;
-    sharechain_tip(net->nodes[0]->chain, &tip);
+    struct link_view tip = sharechain_tip(net->nodes[0]->chain);
     report_value(report, "links of the best chain", tip.height, each);
     report_value(report, "shares in all", (double)net->made_count, each);
     report_at_least(report, "orders of arrival (of 6) that end in the same state", (double)same,

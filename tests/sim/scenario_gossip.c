@@ -57,8 +57,7 @@ static void report_reachable(const struct mesh *mesh, struct report *report)
     size_t closed_wrong = 0;
     for (size_t i = SWARM_SEEDS; i < mesh->count; i++) {
         const struct swarm_node *node = mesh->nodes[i]->swarm_node;
-        struct network_stats stats;
-        network_stats(node->network, &stats);
+        struct network_stats stats = network_stats(node->network);
         bool is_open = host_is_reachable(node->host);
         open += is_open;
         open_known += is_open && stats.is_reachable;

@@ -39,8 +39,7 @@ static void heal(struct full_net *net)
 
 static struct link_view tip_of(const struct full_node *node)
 {
-    struct link_view tip;
-    sharechain_tip(node->chain, &tip);
+    struct link_view tip = sharechain_tip(node->chain);
     return tip;
 }
 

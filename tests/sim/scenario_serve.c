@@ -57,8 +57,7 @@ static double fetched_megabytes(const struct full_net *net, size_t first)
 {
     uint64_t bytes = 0;
     for (size_t i = first; i < net->count; i++) {
-        struct network_stats stats;
-        network_stats(net->nodes[i]->swarm_node->network, &stats);
+        struct network_stats stats = network_stats(net->nodes[i]->swarm_node->network);
         bytes += stats.sync.bytes_fetched;
     }
     return (double)bytes / 1e6;

@@ -135,8 +135,7 @@ static struct fetched count_fetched(const struct full_net *net)
 {
     struct fetched fetched = {0, 0};
     for (size_t i = 0; i < net->count; i++) {
-        struct network_stats stats;
-        network_stats(net->nodes[i]->swarm_node->network, &stats);
+        struct network_stats stats = network_stats(net->nodes[i]->swarm_node->network);
         if (net->nodes[i]->twist != NULL)
             continue;
         fetched.bytes += stats.sync.bytes_fetched;
@@ -149,8 +148,7 @@ static size_t sync_memory(const struct full_net *net)
 {
     size_t most = 0;
     for (size_t i = 0; i < net->count; i++) {
-        struct network_stats stats;
-        network_stats(net->nodes[i]->swarm_node->network, &stats);
+        struct network_stats stats = network_stats(net->nodes[i]->swarm_node->network);
         if (net->nodes[i]->twist == NULL && stats.sync.memory > most)
             most = stats.sync.memory;
     }
@@ -175,7 +173,6 @@ void scenario_low_work(const struct scenario_run *run)
     struct full_node *attackers[LOW_NODES];
     struct report *report = run->report;
     struct full_net *net = full_net_new(run, NULL);
-    struct link_view tip;
     full_net_fill(net, run->nodes);
     miners_warm_up(net);
     for (unsigned i = 0; i < LOW_NODES; i++) {
@@ -186,7 +183,7 @@ void scenario_low_work(const struct scenario_run *run)
         full_node_start(attackers[i]);
     }
     mine_low_work(net, attackers);
-    sharechain_tip(attackers[0]->chain, &tip);
+    struct link_view tip = sharechain_tip(attackers[0]->chain);
     uint32_t low_height = tip.height;
     struct fetched before = count_fetched(net);
     size_t first = net->made_count;

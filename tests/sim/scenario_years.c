@@ -23,10 +23,8 @@ static const struct unit megabytes = {"MB", 1};
 static bool is_behind(void *context)
 {
     struct full_node *node = context;
-    struct link_view own;
-    struct link_view wanted;
-    sharechain_tip(node->chain, &own);
-    sharechain_tip(node->net->nodes[0]->chain, &wanted);
+    struct link_view own = sharechain_tip(node->chain);
+    struct link_view wanted = sharechain_tip(node->net->nodes[0]->chain);
     return !full_node_is_synced(node) || !hash_equal(&own.id, &wanted.id);
 }
 
@@ -123,8 +121,7 @@ static struct sizes measure(const struct full_net *net, int64_t heap_before)
     sizes.memory = (double)(heap()->bytes - heap_before) - (double)simulator;
     sizes.memory -= (double)net->count * headers_memory(net);
     for (size_t i = 0; i < net->count; i++) {
-        struct sharechain_counts counts;
-        sharechain_counts(net->nodes[i]->chain, &counts);
+        struct sharechain_counts counts = sharechain_counts(net->nodes[i]->chain);
         sizes.stored = fmax(sizes.stored, (double)full_node_stored(net->nodes[i]));
         sizes.shares = fmax(sizes.shares, (double)(counts.shares + counts.waiting));
     }

@@ -351,10 +351,9 @@ size_t swarm_count_false_claims(const struct swarm *swarm)
     for (size_t i = 0; i < swarm->count; i++) {
         const struct swarm_node *node = swarm->nodes[i];
         const struct endpoint outside = host_outside(node->host);
-        struct network_stats stats;
         if (node->network == NULL)
             continue;
-        network_stats(node->network, &stats);
+        struct network_stats stats = network_stats(node->network);
         bool is_wrong = stats.own_ipv4.port != 0 && !endpoint_equal(&stats.own_ipv4, &outside);
         count += stats.is_reachable && (is_wrong || !host_is_reachable(node->host));
     }

@@ -295,8 +295,7 @@ static void check_link(const struct chain_run *run, struct json_value expect)
 
 static void check_links(const struct chain_run *run, struct json_value expect)
 {
-    struct sharechain_counts counts;
-    sharechain_counts(run->chain, &counts);
+    struct sharechain_counts counts = sharechain_counts(run->chain);
     if (counts.links != json_size(expect))
         vector_mismatch(run->c, "links", "another number of valid links", "as many as expected");
     size_t i = 0;
@@ -310,8 +309,7 @@ static void check_links(const struct chain_run *run, struct json_value expect)
 
 static void check_state(const struct chain_run *run, struct json_value expect)
 {
-    struct link_view tip;
-    sharechain_tip(run->chain, &tip);
+    struct link_view tip = sharechain_tip(run->chain);
     vector_check_hash(run->c, expect, "tip", &tip.id);
     vector_check_u64(run->c, expect, "tip_height", tip.height);
     if (json_exists(json_get(expect, "links")))

@@ -113,8 +113,7 @@ static void borrow(struct network_toynet *toynet, size_t index)
 
 static void print_counts(const struct net_node *node)
 {
-    struct network_stats stats;
-    network_stats(node->network, &stats);
+    struct network_stats stats = network_stats(node->network);
     for (unsigned i = 0; i < NETWORK_TYPES_COUNT; i++) {
         if (stats.traffic[i].messages_sent > 0)
             printf("sent %zu %u %llu\n", node->index, PEER_HELLO + i,

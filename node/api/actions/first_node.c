@@ -90,11 +90,10 @@ static bool check(struct operation *operation)
 
 static void apply(struct operation *operation, struct sink *answer)
 {
-    struct swarm_view row;
     swarm_set_first_node(operation->actions->mining->swarm, turns_on(operation));
     // A repeated request writes nothing, but the first one may still be unsaved.
     operation->awaited = store_flush(operation->actions->core->store);
-    swarm_view(operation->actions->mining->swarm, &row);
+    struct swarm_view row = swarm_view(operation->actions->mining->swarm);
     SINK_PUT(answer, &row);
 }
 

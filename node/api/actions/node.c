@@ -103,8 +103,7 @@ static void drain(struct operation *operation, struct sink *answer)
 {
     struct node_actions *actions = operation->actions;
     struct now now = net_loop_now(actions->core->loop);
-    struct stratum_totals totals;
-    stratum_totals(actions->mining->miners.stratum, now, &totals);
+    struct stratum_totals totals = stratum_totals(actions->mining->miners.stratum, now);
     work_drain(&actions->mining->work);
     struct drain_row row = {true, totals.sessions};
     SINK_PUT(answer, &row);

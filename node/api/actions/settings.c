@@ -54,10 +54,9 @@ static struct settings_change *make_change(const struct operation *operation)
 {
     const struct node_actions *actions = operation->actions;
     const struct http_request *request = operation->request;
-    struct swarm_view swarm;
     struct settings_change *change =
         settings_change_new(&operation->action->card, 1, operation->body);
-    swarm_view(actions->mining->swarm, &swarm);
+    struct swarm_view swarm = swarm_view(actions->mining->swarm);
     change->has_had_peers = swarm.has_had_peers;
     change->is_first_node = swarm.is_first_node;
     change->has_synced_peer = swarm_has_synced_peer(actions->mining->swarm);

@@ -176,7 +176,7 @@ static void put_credits(const struct document_sources *sources, struct document_
     struct credits_page page = {.from = from == 0 ? 1 : from, .next = &(struct document_next){0}};
     struct link_view link;
     struct hash256 wanted;
-    sharechain_tip(sources->sharechain, &page.tip);
+    page.tip = sharechain_tip(sources->sharechain);
     if (document_hash(call, "tip", false, &wanted) &&
         (!sharechain_link(sources->sharechain, &wanted, &link) ||
          !sharechain_link_at(sources->sharechain, link.height, &page.tip) ||

@@ -97,9 +97,9 @@ static void put_hashrate(const struct document_sources *sources, struct document
     const struct span *span = spans;
     while (strcmp(document_value(call, "span")->text, span->name) != 0)
         span++; // the parameter is one of these words
-    struct link_view tip, before;
+    struct link_view before;
     struct hashrate_history history = {.span = span->name};
-    sharechain_tip(sources->sharechain, &tip);
+    struct link_view tip = sharechain_tip(sources->sharechain);
     uint32_t first = first_height(sources, span, &tip);
     history.end = tip.time;
     if (tip.height > first && sharechain_link_at(sources->sharechain, first, &before)) {

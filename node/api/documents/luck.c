@@ -196,8 +196,7 @@ static struct standings_round counted_round(const struct standings *standings,
 static double expected_in(const struct document_sources *sources,
                           const struct standings_round *round)
 {
-    struct link_view tip;
-    sharechain_tip(sources->sharechain, &tip);
+    struct link_view tip = sharechain_tip(sources->sharechain);
     double all = u256_to_double(&round->work);
     // A hash had a tenth of today's chance before blocks became fast.
     if (pace_is_fast(ledger_pace(sources->books->ledger, COIN_OWN), tip.tip_height + 1))
@@ -214,8 +213,7 @@ static void put_round(struct sink *sink, const void *parent)
     int64_t last = last_block_time(sources, &is_unconfirmed), known = known_since(sources);
     struct luck_span span = {.since = last < known ? known : last + 1};
     add_expected(sources, &span, 1);
-    struct standings_view all;
-    standings_view(sources->books->standings, &all);
+    struct standings_view all = standings_view(sources->books->standings);
     struct standings_round counted = counted_round(sources->books->standings, &all, last);
     struct luck_round row = {
         .last_block_at = last,

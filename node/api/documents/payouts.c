@@ -225,8 +225,7 @@ static void put_coin(const struct document_sources *sources, const struct docume
         .is_paged = limit > 0,
         .lists_outputs = limit == 0,
         .call = call};
-    struct link_view tip;
-    sharechain_tip(sources->sharechain, &tip);
+    struct link_view tip = sharechain_tip(sources->sharechain);
     row.end = row.from + (row.is_paged ? limit : PAYEES_SHOWN_MAX);
     row.upcoming = read_window(sources, &row, tip.id);
     if (row.block.has_work)

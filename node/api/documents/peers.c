@@ -156,7 +156,7 @@ static void put_peers(const struct document_sources *sources, struct document_ca
 {
     struct peers_page page = {.is_private = document_is_private(call)};
     page.bans.put = page.is_private ? put_peer_bans : NULL;
-    view_network(sources->view, &page.network);
+    page.network = view_network(sources->view);
     SINK_PUT(sink, &page);
 }
 

@@ -112,7 +112,7 @@ static void put_shares(const struct document_sources *sources, struct document_c
         browse.script = &script;
     }
     struct shares_page page = {.browse = browse, .next = &(struct document_next){0}};
-    sharechain_counts(sources->sharechain, &page.counts);
+    page.counts = sharechain_counts(sources->sharechain);
     SINK_PUT(sink, &page);
 }
 

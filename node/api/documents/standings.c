@@ -87,7 +87,7 @@ static struct period_row make_period(const struct document_sources *sources,
                                      const struct document_call *call)
 {
     struct period_row row = {.name = document_value(call, "period")->text};
-    standings_view(sources->books->standings, &row.counted.view);
+    row.counted.view = standings_view(sources->books->standings);
     if (row.counted.view.is_known)
         row.begins_at =
             standings_period_start(sources->books->standings, requested_period(call), &row.seconds);
@@ -469,7 +469,7 @@ static void put_milestones(const struct document_sources *sources, struct docume
         .limit = document_number(call, "limit"),
         .next = &(struct document_next){0},
     };
-    standings_view(sources->books->standings, &page.counted.view);
+    page.counted.view = standings_view(sources->books->standings);
     SINK_PUT(sink, &page);
 }
 

@@ -453,8 +453,8 @@ static void put_status(const struct document_sources *sources, struct document_c
         .upgrade = view_upgrade(view),
     };
     view_node_name(view, document_is_private(call), page.name);
-    sharechain_tip(sources->sharechain, &page.tip);
-    sharechain_counts(sources->sharechain, &page.counts);
+    page.tip = sharechain_tip(sources->sharechain);
+    page.counts = sharechain_counts(sources->sharechain);
     page.pool_hashrate = view_pool_hashrate(view, &page.tip);
     if (page.pool.has_aux)
         page.aux_tips = aux_book_tips(sources->books->aux_book);
@@ -468,7 +468,7 @@ static void put_status(const struct document_sources *sources, struct document_c
     page.has_upstream = view_upstream(view, &page.upstream);
     if (!document_is_private(call))
         view_upstream_hide_users(&page.upstream);
-    view_network(view, &page.network);
+    page.network = view_network(view);
     view_stratum(view, &page.stratum);
     struct ip host;
     if (!document_may_see_address(sources, call) && ip_parse(page.stratum.host, &host) &&

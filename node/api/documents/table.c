@@ -49,11 +49,10 @@ const struct document *document_find(const char *name)
 
 int64_t document_life_ms(const struct document_sources *sources, const struct document *document)
 {
-    struct link_view tip;
     struct window_view window;
     if (document != &payouts_document)
         return document->life_ms;
-    sharechain_tip(sources->sharechain, &tip);
+    struct link_view tip = sharechain_tip(sources->sharechain);
     bool has_window = sharechain_window(sources->sharechain, &tip.id, &window);
     return document->life_ms + (has_window ? LIFE_PER_WINDOW_LINK_MS * window.links_count : 0);
 }

@@ -47,8 +47,7 @@ static void write_progress(const struct view_progress *progress, struct promethe
 // All values are zero until the network has started.
 void metrics_write_network(const struct document_sources *sources, struct prometheus_text *text)
 {
-    struct view_network network;
-    view_network(sources->view, &network);
+    struct view_network network = view_network(sources->view);
     write_peers(&network.stats, text);
     write_gossip(&network.stats.gossip, text);
     prometheus_begin(text, "shoal_sync_phase", "1 for the current phase of sync, 0 for the others.",

@@ -305,8 +305,7 @@ static void write_aux(const struct document_sources *sources, struct prometheus_
 static void write_chain(const struct metrics *metrics, struct prometheus_text *text)
 {
     const struct document_sources *sources = metrics->sources;
-    struct link_view tip;
-    sharechain_tip(sources->sharechain, &tip);
+    struct link_view tip = sharechain_tip(sources->sharechain);
     double now_s = (double)view_now(sources->view).wall.ms / 1e3;
     prometheus_write(text, "shoal_chain_tip_age_seconds",
                      "Time since the timestamp of the best link; NaN before the first link.",

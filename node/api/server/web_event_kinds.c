@@ -377,12 +377,10 @@ void web_event_send_status(struct api_events *events, const struct document_sour
                            const struct backend_view *daemons)
 {
     const struct event_target to = {events, sources};
-    struct link_view tip;
-    struct view_network network;
     if (!is_wanted(&to, API_EVENT_STATUS))
         return;
-    sharechain_tip(sources->sharechain, &tip);
-    view_network(sources->view, &network);
+    struct link_view tip = sharechain_tip(sources->sharechain);
+    struct view_network network = view_network(sources->view);
     struct status_event row = {
         .pool_hashrate = view_pool_hashrate(sources->view, &tip),
         .link_height = tip.height,

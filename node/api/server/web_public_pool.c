@@ -123,9 +123,8 @@ static void write_blocks(struct json_writer *writer, const struct document_sourc
 static void answer_pool(void *context, const struct api_call *call, struct http_reply *reply)
 {
     const struct document_sources *sources = context;
-    struct link_view tip;
     struct json_writer writer;
-    sharechain_tip(sources->sharechain, &tip);
+    struct link_view tip = sharechain_tip(sources->sharechain);
     const struct mint *mint = view_work(sources->view).mint;
     begin(&writer, call, reply);
     json_write_estimate(&writer, "totalHashRate", view_forecast_hashrate(sources->view, COIN_OWN));

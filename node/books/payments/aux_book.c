@@ -262,8 +262,7 @@ static void note_tip(struct aux_book *book, const struct block_template *aux)
 
 void aux_book_follow(struct aux_book *book, const struct block_template *aux)
 {
-    struct link_view tip;
-    sharechain_tip(book->chain, &tip);
+    struct link_view tip = sharechain_tip(book->chain);
     if (aux != NULL && !is_known_tip(book, &aux->prev))
         note_tip(book, aux);
     book->has_more = false;
@@ -289,8 +288,7 @@ bool aux_book_has_more(const struct aux_book *book)
 
 bool aux_book_is_current(const struct aux_book *book)
 {
-    struct link_view tip;
-    sharechain_tip(book->chain, &tip);
+    struct link_view tip = sharechain_tip(book->chain);
     return hash_equal(&tip.id, &book->tip);
 }
 

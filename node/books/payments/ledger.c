@@ -73,10 +73,9 @@ bool ledger_is_loaded(const struct ledger *ledger)
 
 int64_t ledger_newest_time(const struct ledger *ledger)
 {
-    struct link_view link;
     struct header header =
         header_decode(header_chain_best(sharechain_headers(ledger->chain))->bytes);
-    sharechain_tip(ledger->chain, &link);
+    struct link_view link = sharechain_tip(ledger->chain);
     return header.time > link.time ? header.time : link.time;
 }
 
@@ -118,9 +117,8 @@ static bool check_pairs(struct ledger *ledger)
 bool ledger_follow(struct ledger *ledger)
 {
     uint64_t replacements = sharechain_changes(ledger->chain).replacements;
-    struct link_view tip;
     bool has_more = false;
-    sharechain_tip(ledger->chain, &tip);
+    struct link_view tip = sharechain_tip(ledger->chain);
     for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++) {
         struct coin_book *book = &ledger->books[coin];
         // The cursor belongs to a share-chain that has been replaced.

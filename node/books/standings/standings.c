@@ -226,8 +226,7 @@ static bool is_save_due(const struct standings *standings, const struct link_vie
 bool standings_follow(struct standings *standings, bool is_catching_up)
 {
     struct saved_states *saved = &standings->saved;
-    struct link_view tip;
-    sharechain_tip(standings->chain, &tip);
+    struct link_view tip = sharechain_tip(standings->chain);
     bool was_saving = saved->is_saving;
     if (was_saving)
         saved_step(saved, &standings->settled);
@@ -276,9 +275,9 @@ void standings_free(struct standings *standings)
     free(standings);
 }
 
-void standings_view(const struct standings *standings, struct standings_view *view)
+struct standings_view standings_view(const struct standings *standings)
 {
-    *view = standings_state(standings)->at;
+    return standings_state(standings)->at;
 }
 
 bool standings_milestone(const struct standings *standings, size_t i, struct milestone *milestone)

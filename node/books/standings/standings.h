@@ -61,7 +61,7 @@ struct standings_view {
     uint32_t since_time; // time of the link before it
     struct standings_round round;
 };
-void standings_view(const struct standings *standings, struct standings_view *view);
+struct standings_view standings_view(const struct standings *standings);
 // The start of the period, and the seconds of it that were counted (at least 1).
 uint32_t standings_period_start(const struct standings *standings, enum standings_period period,
                                 uint32_t *seconds);

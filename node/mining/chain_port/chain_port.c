@@ -114,10 +114,9 @@ void chain_port_stats(const struct chain_port *port, struct chain_port_stats *st
 void port_tip(void *context, struct chain_tip *tip)
 {
     const struct chain_port *port = context;
-    struct link_view view;
     uint32_t root = sharechain_root_height(port->chain);
     struct level level = sharechain_coin_level(port->chain);
-    sharechain_tip(port->chain, &view);
+    struct link_view view = sharechain_tip(port->chain);
     *tip = (struct chain_tip){
         .id = view.id,
         .height = view.height,

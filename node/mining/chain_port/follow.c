@@ -76,12 +76,11 @@ static enum found is_allowed(const struct chain_proof *proof, const struct hash2
 static void log_deep_fork(struct chain_port *port)
 {
     struct sharechain_changes changes = sharechain_changes(port->chain);
-    struct link_view tip;
     char id[65];
     if (changes.deep_forks == port->deep_forks_logged)
         return;
     port->deep_forks_logged = changes.deep_forks;
-    sharechain_tip(port->chain, &tip);
+    struct link_view tip = sharechain_tip(port->chain);
     hash_to_display(&tip.id, id);
     log_event(port->env->log, LOG_ERROR, "sharechain",
               "deep reorganisation: switching to a share-chain with more work",
@@ -241,10 +240,9 @@ static enum chain_fetch try_to_replace(struct chain_proof *proof, struct now now
 static void make_room(const struct chain_proof *proof)
 {
     struct chain_port *port = proof->port;
-    struct link_view own;
     if (!sharechain_is_in_the_way(port->chain))
         return;
-    sharechain_tip(port->chain, &own);
+    struct link_view own = sharechain_tip(port->chain);
     int64_t levels_behind = levels_above(header_level(proof->walk.tip), own.tip_level);
     if (levels_behind < 2 * (int64_t)port->pool->window_blocks ||
         daemon_agrees(proof) != FOUND_YES || !proof_has_more_work(proof) ||

@@ -130,10 +130,8 @@ static bool is_paid_by_proof(struct chain_port *port)
 {
     struct header_budget *budget = &port->header_budget;
     const struct chain_proof *proof = port->proofs;
-    struct link_view own;
-    sharechain_tip(port->chain, &own);
-    if (proof == NULL ||
-        !is_as_hard(of_one(proof->walk.link_bits), NEAR_TARGET_BITS, of_one(own.link_bits)))
+    if (proof == NULL || !is_as_hard(of_one(proof->walk.link_bits), NEAR_TARGET_BITS,
+                                     of_one(sharechain_tip(port->chain).link_bits)))
         return false;
     if (!hash_equal(&budget->link, &proof->walk.id))
         budget->link_paid = 0;

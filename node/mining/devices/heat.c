@@ -128,7 +128,6 @@ static bool judge(struct heat *heat, struct hot_device *device, struct now now)
 void heat_follow(struct heat *heat, double limit_c, struct now now)
 {
     const struct record_walk walk = {RECORD_HOT_DEVICE, .visitor = load_record, .context = heat};
-    struct stratum_totals totals;
     struct hot_device *device;
     if (!mono_is_due(heat->look_at, now))
         return;
@@ -138,7 +137,7 @@ void heat_follow(struct heat *heat, double limit_c, struct now now)
         return;
     heat->limit_c = limit_c;
     heat->count = 0;
-    stratum_totals(heat->stratum, now, &totals);
+    struct stratum_totals totals = stratum_totals(heat->stratum, now);
     for (size_t cursor = 0; (device = map_next(heat->devices, &cursor)) != NULL;) {
         if (totals.admitting_ms == 0 || device->gone_at.ms == 0)
             device->gone_at = mono_after(now.mono, RETURN_MS);

@@ -150,8 +150,7 @@ static void name_work(struct swarm *swarm, struct now now)
 // Makes the engine request what waiting objects lack.
 static void follow_waiting(struct swarm *swarm)
 {
-    struct sharechain_counts counts;
-    sharechain_counts(swarm->core->sharechain, &counts);
+    struct sharechain_counts counts = sharechain_counts(swarm->core->sharechain);
     if (counts.waiting == swarm->waiting && counts.waiting_bytes == swarm->waiting_bytes)
         return;
     swarm->waiting = counts.waiting;

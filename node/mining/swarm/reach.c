@@ -5,10 +5,9 @@
 
 enum router_state swarm_router_state(const struct swarm *swarm)
 {
-    struct network_stats stats;
     if (swarm->router != ROUTER_UNCONFIRMED || swarm->network == NULL)
         return swarm->router;
-    network_stats(swarm->network, &stats);
+    struct network_stats stats = network_stats(swarm->network);
     enum network_reach reach = network_reach(swarm->network);
     if (reach == NETWORK_NOT_REACHED || !endpoint_equal(&stats.own_ipv4, &swarm->mapped))
         return ROUTER_BLOCKED;

@@ -259,8 +259,7 @@ struct endpoint swarm_own_endpoint(struct swarm *swarm)
     if (!has_host(&own))
         own = swarm->public_ipv6;
     if (!has_host(&own) && swarm->network != NULL) {
-        struct network_stats stats;
-        network_stats(swarm->network, &stats);
+        struct network_stats stats = network_stats(swarm->network);
         own = has_host(&stats.own_ipv4) ? stats.own_ipv4 : stats.own_ipv6;
     }
     if (!has_host(&own))

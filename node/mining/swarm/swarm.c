@@ -292,8 +292,7 @@ static void begin(struct swarm *swarm)
     swarm_fill_io(swarm, &network.events);
     swarm->network = network_new(swarm->core->env, &network, now);
     buffer_clear(&swarm->saved);
-    struct network_stats stats;
-    network_stats(swarm->network, &stats);
+    struct network_stats stats = network_stats(swarm->network);
     swarm->peers_awaited_until = mono_after(now.mono, KNOWN_PEERS_MS);
     swarm->knew_peers = stats.book > 0;
     bans_apply_to_nodes(&swarm->bans, swarm->network, now);
@@ -507,9 +506,9 @@ void swarm_turn_ended(struct swarm *swarm, struct now now)
                                            chain_port_next_deadline(swarm->port)));
 }
 
-void swarm_view(struct swarm *swarm, struct swarm_view *view)
+struct swarm_view swarm_view(struct swarm *swarm)
 {
-    *view = (struct swarm_view){
+    struct swarm_view view = {
         .network = swarm->network,
         .identity = &swarm->identity,
         .port = swarm->port,
@@ -524,18 +523,19 @@ void swarm_view(struct swarm *swarm, struct swarm_view *view)
     };
     if (swarm->network != NULL) {
         struct now now = net_loop_now(swarm->core->loop);
-        view->clock_ahead_ms = network_clock_ahead_ms(swarm->network, now);
-        view->clock_hint_ms = network_clock_hint_ms(swarm->network, false, now);
-        view->clock_apart_ms = network_clock_hint_ms(swarm->network, true, now);
+        view.clock_ahead_ms = network_clock_ahead_ms(swarm->network, now);
+        view.clock_hint_ms = network_clock_hint_ms(swarm->network, false, now);
+        view.clock_apart_ms = network_clock_hint_ms(swarm->network, true, now);
     }
     struct net_udp *const *const sockets[] = {swarm->udp_ipv4, swarm->udp_ipv6};
     const size_t counts[] = {swarm->udp_ipv4_count, swarm->udp_ipv6_count};
     for (size_t i = 0; i < 2; i++) {
         for (size_t j = 0; j < counts[i]; j++) {
             struct net_udp_stats stats = net_udp_stats(sockets[i][j]);
-            view->datagrams.received += stats.received;
-            view->datagrams.sent += stats.sent;
-            view->datagrams.failures += stats.failures;
+            view.datagrams.received += stats.received;
+            view.datagrams.sent += stats.sent;
+            view.datagrams.failures += stats.failures;
         }
     }
+    return view;
 }

@@ -217,7 +217,7 @@ struct swarm_view {
     struct net_udp_stats datagrams;
     uint64_t blocks_arrived; // from peers, of the pool's own coin
 };
-void swarm_view(struct swarm *swarm, struct swarm_view *view);
+struct swarm_view swarm_view(struct swarm *swarm);
 
 // Where other nodes reach this one: the configured address, else the one in its record, that the
 // router has mapped, or that the node listens on. No address if none of these is known.

@@ -146,16 +146,13 @@ static void save_work(void *context, void *owner, struct codec *codec)
 
 static struct upstreams_shares upstream_shares(const struct node_upgrade *upgrade)
 {
-    struct feeds_view view;
-    feeds_view(upgrade->mining->miners.feeds, &view);
-    return view.shares;
+    return feeds_view(upgrade->mining->miners.feeds).shares;
 }
 
 static void save_facts(const struct node_upgrade *upgrade, uint64_t frozen_ns, struct codec *state)
 {
     struct node_core *core = upgrade->mining->core;
-    struct link_view tip;
-    sharechain_tip(core->sharechain, &tip);
+    struct link_view tip = sharechain_tip(core->sharechain);
     struct upgrade_facts facts = {.started = core->started,
                                   .frozen_ns = (int64_t)frozen_ns,
                                   .tip = tip.id,
@@ -337,10 +334,9 @@ static void await_load(struct attempt *attempt)
 
 static void await_pending_work(struct attempt *attempt)
 {
-    struct stratum_totals totals;
     struct node_upgrade *upgrade = attempt->upgrade;
-    stratum_totals(upgrade->mining->miners.stratum, net_loop_now(upgrade->mining->core->loop),
-                   &totals);
+    struct stratum_totals totals =
+        stratum_totals(upgrade->mining->miners.stratum, net_loop_now(upgrade->mining->core->loop));
     bool awaits_answers = upstream_shares(upgrade).unanswered > 0 &&
                           !mono_is_due(mono_after(attempt->until, ANSWERS_MS - PENDING_MS),
                                        net_loop_now(upgrade->mining->core->loop));

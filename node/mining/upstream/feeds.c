@@ -194,8 +194,7 @@ static void give_up_idle(struct feeds *feeds, enum stratum_group group,
 static void move_miners(struct feeds *feeds, const struct upstreams_view *pools, struct now now)
 {
     struct move_batch *batch = &feeds->batch;
-    struct stratum_totals totals;
-    stratum_totals(feeds->options.stratum, now, &totals);
+    struct stratum_totals totals = stratum_totals(feeds->options.stratum, now);
     for (; batch->group < STRATUM_GROUPS_COUNT; batch->group++) {
         if (batch->group == STRATUM_BOTH_COINS && feeds->options.aux_chain == NULL)
             continue; // it has no miners, and a walk over all of them takes time
@@ -229,7 +228,6 @@ static bool seeks_diverted(const struct feeds *feeds)
 static void on_timer(void *context, struct now now)
 {
     struct feeds *feeds = context;
-    struct upstreams_view pools;
     if (seeks_diverted(feeds))
         move_diverted(feeds);
     if (!upstreams_is_configured(feeds->upstreams)) {
@@ -237,7 +235,7 @@ static void on_timer(void *context, struct now now)
             wake(feeds);
         return;
     }
-    upstreams_view(feeds->upstreams, &pools);
+    struct upstreams_view pools = upstreams_view(feeds->upstreams);
     decide(feeds, &pools, now);
     apply_routes(feeds);
     if (mono_is_due(feeds->move_at, now))
@@ -245,7 +243,7 @@ static void on_timer(void *context, struct now now)
     struct mono_time next = mono_is_due(feeds->move_at, now) ? MONO_NEVER : feeds->move_at;
     for (enum stratum_group group = 0; group < STRATUM_GROUPS_COUNT; group++)
         next = mono_min(next, fallback_deadline(&feeds->groups[group]));
-    upstreams_view(feeds->upstreams, &pools);
+    pools = upstreams_view(feeds->upstreams);
     if (pools.is_waiting)
         next = mono_min(next, mono_after(now.mono, WAITING_MS));
     net_timer_start(feeds->timer,
@@ -385,13 +383,12 @@ struct upstreams *feeds_upstreams(const struct feeds *feeds)
     return feeds->upstreams;
 }
 
-void feeds_view(const struct feeds *feeds, struct feeds_view *view)
+struct feeds_view feeds_view(const struct feeds *feeds)
 {
     const struct fallback *fallback = neediest(feeds);
     struct mono_time back = fallback->has_work ? fallback_deadline(fallback) : MONO_NEVER;
-    struct upstreams_view pools;
-    upstreams_view(feeds->upstreams, &pools);
-    *view = (struct feeds_view){
+    struct upstreams_view pools = upstreams_view(feeds->upstreams);
+    struct feeds_view view = {
         .is_configured = upstreams_is_configured(feeds->upstreams),
         .reason = fallback->has_work ? NULL : feeds->plan.text,
         .pool = "",
@@ -406,13 +403,14 @@ void feeds_view(const struct feeds *feeds, struct feeds_view *view)
             feeds->plan.supply[STRATUM_BOTH_COINS] == SUPPLY_FALL_BACK && !pools.is_serving};
     for (enum stratum_group group = 0; group < STRATUM_GROUPS_COUNT; group++) {
         bool is_split = use_of(feeds, group) == UPSTREAMS_SPLIT && feeds->groups[group].has_work;
-        view->is_away |= feeds->groups[group].is_away;
-        view->miners += is_split ? 0 : pools.group_miners[group];
-        view->split_left_out += is_split ? upstreams_count_idle(feeds->upstreams, group) : 0;
+        view.is_away |= feeds->groups[group].is_away;
+        view.miners += is_split ? 0 : pools.group_miners[group];
+        view.split_left_out += is_split ? upstreams_count_idle(feeds->upstreams, group) : 0;
     }
-    view->is_split_idle = view->split_left_out > 0 && !pools.is_serving;
+    view.is_split_idle = view.split_left_out > 0 && !pools.is_serving;
     for (size_t i = 0; i < pools.pools_count && pools.is_serving; i++) {
         if (pools.pools[i].is_current)
-            view->pool = pools.pools[i].url;
+            view.pool = pools.pools[i].url;
     }
+    return view;
 }

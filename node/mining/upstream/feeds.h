@@ -50,7 +50,7 @@ struct feeds_view {
     bool is_waiting;      // miners stay connected without work, and a pool is to give them some
     struct upstreams_shares shares;
 };
-void feeds_view(const struct feeds *feeds, struct feeds_view *view);
+struct feeds_view feeds_view(const struct feeds *feeds);
 struct upstreams *feeds_upstreams(const struct feeds *feeds);
 
 #endif

@@ -366,31 +366,31 @@ bool upstreams_is_own_pool(const struct upstreams *upstreams)
     return pools->has_own_pool && pools->items[pool_in_use(pools)].url.is_own_pool;
 }
 
-void upstreams_view(const struct upstreams *upstreams, struct upstreams_view *view)
+struct upstreams_view upstreams_view(const struct upstreams *upstreams)
 {
     const struct pool_list *pools = &upstreams->pools;
     struct now now = now_of(upstreams);
     struct login_doubts doubts[CONFIG_LIST_MAX] = {{.shares_name = false}};
-    *view = (struct upstreams_view){.shares = upstreams->shares, .pools_count = pools->count};
+    struct upstreams_view view = {.shares = upstreams->shares, .pools_count = pools->count};
     for (size_t i = 0; i < pool_logins_count(upstreams->logins); i++) {
         struct login_view login = pool_logins_view(upstreams->logins, i);
-        view->group_miners[login.group] += login.yields || login.is_diverted ? 0 : login.miners;
+        view.group_miners[login.group] += login.yields || login.is_diverted ? 0 : login.miners;
         bool is_owners = !pool_logins_profile(upstreams->logins, i)->is_guest;
-        view->is_yielding |= is_owners && login.yields && login.miners > 0;
-        view->is_owner_refused |= is_owners && login.is_refused;
-        view->unsuited += is_owners && login.is_unsuited ? login.miners : 0;
-        view->without_aux += is_owners && login.lacks_aux ? login.miners : 0;
+        view.is_yielding |= is_owners && login.yields && login.miners > 0;
+        view.is_owner_refused |= is_owners && login.is_refused;
+        view.unsuited += is_owners && login.is_unsuited ? login.miners : 0;
+        view.without_aux += is_owners && login.lacks_aux ? login.miners : 0;
         if (is_owners && login.has_work) {
             doubts[login.pool].shares_name |= login.doubts.shares_name;
             doubts[login.pool].lacks_payment |= login.doubts.lacks_payment;
         }
-        view->is_refusing = view->is_refusing || login.is_refused;
-        view->is_serving = view->is_serving || login.is_served;
-        view->is_waiting = view->is_waiting || !login.has_work;
+        view.is_refusing = view.is_refusing || login.is_refused;
+        view.is_serving = view.is_serving || login.is_served;
+        view.is_waiting = view.is_waiting || !login.has_work;
     }
     for (size_t i = 0; i < pools->count; i++) {
         const struct listed_pool *pool = &pools->items[i];
-        view->pools[i] =
+        view.pools[i] =
             (struct upstreams_pool){.url = pool->text,
                                     .is_current = i == pool_in_use(pools),
                                     .is_own_pool = pool->url.is_own_pool,
@@ -405,6 +405,7 @@ void upstreams_view(const struct upstreams *upstreams, struct upstreams_view *vi
                                     .rejected = pool->rejected,
                                     .difficulty = pool->terms.difficulty};
     }
+    return view;
 }
 
 const char *upstreams_url_of(const struct upstreams *upstreams,

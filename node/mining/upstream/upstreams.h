@@ -130,7 +130,7 @@ struct upstreams_view {
     size_t pools_count;
     struct upstreams_pool pools[CONFIG_LIST_MAX]; // in the order of the configuration
 };
-void upstreams_view(const struct upstreams *upstreams, struct upstreams_view *view);
+struct upstreams_view upstreams_view(const struct upstreams *upstreams);
 // True if the pool in use is the node's own, at another of its nodes.
 bool upstreams_is_own_pool(const struct upstreams *upstreams);
 // True if miners use a pool that has accepted no share yet, or need one that has accepted none

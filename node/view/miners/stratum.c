@@ -8,9 +8,7 @@
 
 struct stratum_totals view_stratum_totals(const struct view *view)
 {
-    struct stratum_totals totals;
-    stratum_totals(view->mining->miners.stratum, view_now(view), &totals);
-    return totals;
+    return stratum_totals(view->mining->miners.stratum, view_now(view));
 }
 
 bool view_is_serving(const struct view *view)

@@ -117,9 +117,8 @@ static double window_part(const struct view *view, const struct script *script,
 static struct hash256 next_epoch(const struct view *view)
 {
     const struct mint *mint = view->mining->work.mint;
-    struct link_view tip;
-    sharechain_tip(view->core->sharechain, &tip);
-    return mint == NULL || mint->is_solo ? tip.id : view_epoch(view);
+    return mint == NULL || mint->is_solo ? sharechain_tip(view->core->sharechain).id
+                                         : view_epoch(view);
 }
 
 static double next_part(const struct view *view, const struct script *script)

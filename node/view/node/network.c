@@ -7,10 +7,9 @@
 // Leaves the statistics as they are until the network has begun.
 static struct swarm_view read_swarm(const struct view *view, struct network_stats *stats)
 {
-    struct swarm_view swarm;
-    swarm_view(view->mining->swarm, &swarm);
+    struct swarm_view swarm = swarm_view(view->mining->swarm);
     if (swarm.network != NULL)
-        network_stats(swarm.network, stats);
+        *stats = network_stats(swarm.network);
     return swarm;
 }
 
@@ -24,23 +23,24 @@ static struct swarm_problem find_problem(const struct view *view)
     return (struct swarm_problem){.text = proxy.problem, .advice = proxy.advice};
 }
 
-void view_network(const struct view *view, struct view_network *network)
+struct view_network view_network(const struct view *view)
 {
-    *network = (struct view_network){.may_mint = swarm_is_synced(view->mining->swarm),
-                                     .problem = find_problem(view).text,
-                                     .rule_change = swarm_rules_problem(view->mining->swarm).text};
-    struct swarm_view swarm = read_swarm(view, &network->stats);
-    struct swarm_progress progress = swarm_progress_of(&network->stats.sync);
-    network->peers = network->stats.inbound + network->stats.outbound;
+    struct view_network network = {.may_mint = swarm_is_synced(view->mining->swarm),
+                                   .problem = find_problem(view).text,
+                                   .rule_change = swarm_rules_problem(view->mining->swarm).text};
+    struct swarm_view swarm = read_swarm(view, &network.stats);
+    struct swarm_progress progress = swarm_progress_of(&network.stats.sync);
+    network.peers = network.stats.inbound + network.stats.outbound;
     size_t reachable = swarm.network != NULL ? network_population(swarm.network) : 0;
-    network->nodes = reachable > network->peers ? reachable : network->peers + 1;
-    network->progress = (struct view_progress){progress.phase, progress.is_behind,
-                                               progress.done_percent, progress.remaining_s};
-    network->phase_text = swarm.network != NULL ? sync_phase_text(progress.phase) : "not begun";
-    network->is_synced = !progress.is_behind && network->may_mint;
-    network->is_alone = swarm.is_alone;
-    network->is_first = swarm.is_first;
-    network->blocks_arrived = swarm.blocks_arrived;
+    network.nodes = reachable > network.peers ? reachable : network.peers + 1;
+    network.progress = (struct view_progress){progress.phase, progress.is_behind,
+                                              progress.done_percent, progress.remaining_s};
+    network.phase_text = swarm.network != NULL ? sync_phase_text(progress.phase) : "not begun";
+    network.is_synced = !progress.is_behind && network.may_mint;
+    network.is_alone = swarm.is_alone;
+    network.is_first = swarm.is_first;
+    network.blocks_arrived = swarm.blocks_arrived;
+    return network;
 }
 
 void view_sync_progress(const struct sync_stats *sync, char text[VIEW_PROGRESS_SIZE])
@@ -69,9 +69,8 @@ static void find_stop(const struct view *view, struct view_sharechain *chain)
 
 void view_sharechain(const struct view *view, struct view_sharechain *chain)
 {
-    struct swarm_view swarm;
     struct chain_port_stats port = {.held = 0};
-    swarm_view(view->mining->swarm, &swarm);
+    struct swarm_view swarm = swarm_view(view->mining->swarm);
     if (swarm.port != NULL)
         chain_port_stats(swarm.port, &port);
     *chain = (struct view_sharechain){.held = port.held,
@@ -80,10 +79,10 @@ void view_sharechain(const struct view *view, struct view_sharechain *chain)
                                       .deep_forks_refused = port.deep_forks_refused,
                                       .deep_forks = port.deep_forks,
                                       .replacements = port.replacements};
-    view_network(view, &chain->network);
+    chain->network = view_network(view);
     find_stop(view, chain);
-    sharechain_tip(view->core->sharechain, &chain->tip);
-    sharechain_counts(view->core->sharechain, &chain->counts);
+    chain->tip = sharechain_tip(view->core->sharechain);
+    chain->counts = sharechain_counts(view->core->sharechain);
     uint32_t root = sharechain_root_height(view->core->sharechain);
     uint32_t on_chain = root == 0 ? chain->tip.height : chain->tip.height - root + 1;
     chain->links_aside = chain->counts.links > on_chain ? chain->counts.links - on_chain : 0;
@@ -99,9 +98,8 @@ static void write_endpoint(const struct endpoint *endpoint, char text[ENDPOINT_T
 // The work of the own chain in the measure that peers report: in version 3, the recent work.
 static double own_work(const struct view *view)
 {
-    struct link_view tip;
     struct u256 work;
-    sharechain_tip(view->core->sharechain, &tip);
+    struct link_view tip = sharechain_tip(view->core->sharechain);
     if (!sharechain_work_at(view->core->sharechain, &tip.id,
                             sharechain_coin_level(view->core->sharechain), &work))
         work = tip.work;
@@ -113,10 +111,9 @@ void view_each_peer(const struct view *view, bool has_addresses, view_peer_visit
 {
     struct now now = view_now(view);
     double own = own_work(view);
-    struct swarm_view swarm;
     struct network_peer_view next;
     uint32_t cursor = 0;
-    swarm_view(view->mining->swarm, &swarm);
+    struct swarm_view swarm = swarm_view(view->mining->swarm);
     while (swarm.network != NULL && network_next_peer(swarm.network, &cursor, &next)) {
         struct view_peer peer = {
             .engine = next,
@@ -134,11 +131,10 @@ void view_each_peer(const struct view *view, bool has_addresses, view_peer_visit
 void view_each_peer_ban(const struct view *view, view_ban_visit *visit, void *context)
 {
     struct now now = view_now(view);
-    struct swarm_view swarm;
     struct ip banned;
     struct mono_time until;
     size_t cursor = 0;
-    swarm_view(view->mining->swarm, &swarm);
+    struct swarm_view swarm = swarm_view(view->mining->swarm);
     while (swarm.network != NULL &&
            peers_next_ban(network_peers(swarm.network), &cursor, &banned, &until))
         visit(context, &banned, (struct wall_time){now.wall.ms + until.ms - now.mono.ms});

@@ -28,7 +28,7 @@ struct view_network {
     uint64_t blocks_arrived;           // from peers, of the pool's own coin
     const char *problem, *rule_change; // NULL: none
 };
-void view_network(const struct view *view, struct view_network *network);
+struct view_network view_network(const struct view *view);
 
 #define VIEW_PROGRESS_SIZE 100
 // The sync progress as a sentence with a trailing space; "" unless the node is behind.

@@ -244,11 +244,10 @@ bool view_checklist(const struct view *view, bool is_private,
     static const char *const codes[VIEW_STEPS_COUNT] = {"miner", "install", "sync", "peers",
                                                         "pool"};
     struct view_borrowing borrowing;
-    struct view_network network;
     if (has_reached(view, FIRST_DAEMON) && has_reached(view, FIRST_POOL))
         return false;
     view_borrowing(view, COIN_OWN, &borrowing);
-    view_network(view, &network);
+    struct view_network network = view_network(view);
     for (size_t i = 0; i < VIEW_STEPS_COUNT; i++)
         steps[i] = (struct checklist_step){.code = codes[i], .percent = -1};
     describe_miner(view, is_private, &steps[0]);

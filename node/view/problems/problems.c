@@ -39,7 +39,7 @@ static struct findings run(struct problem_search search, enum problem_list list)
     struct mining *mining = search.mining = search.view->mining;
     view_backend(search.view, COIN_OWN, mining->coins[COIN_OWN].daemons.backend, &search.daemons);
     clock_view(&mining->clock, mining->work.block_template, &search.clock);
-    feeds_view(mining->miners.feeds, &search.feeds);
+    search.feeds = feeds_view(mining->miners.feeds);
     search.has_begun = !search.daemons.is_checking || mining->work.block_template != NULL;
     search.text = buffer_init(SIZE_MAX);
     search.advice = buffer_init(SIZE_MAX);

@@ -70,10 +70,8 @@ double view_pool_hashrate(const struct view *view, const struct link_view *tip)
 
 double view_forecast_hashrate(const struct view *view, enum coin coin)
 {
-    struct link_view tip;
-    struct stratum_totals totals;
-    sharechain_tip(view->core->sharechain, &tip);
-    stratum_totals(view->mining->miners.stratum, view_now(view), &totals);
+    struct link_view tip = sharechain_tip(view->core->sharechain);
+    struct stratum_totals totals = stratum_totals(view->mining->miners.stratum, view_now(view));
     double all = fmax(measure(view, &tip, SHORT_PAUSE_S), totals.pool_hashrate_10m);
     const struct mint *mint = view->mining->work.mint;
     // Both averages lag behind miners that have just come from a fall-back pool.

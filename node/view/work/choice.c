@@ -60,8 +60,7 @@ struct view_choice view_choice(const struct view *view)
 bool view_choice_is_in_reserve(const struct view *view, enum coin coin)
 {
     char host[VIEW_HOST_SIZE];
-    struct upstreams_view pools;
-    upstreams_view(feeds_upstreams(view->mining->miners.feeds), &pools);
+    struct upstreams_view pools = upstreams_view(feeds_upstreams(view->mining->miners.feeds));
     enum stratum_group group = coin == COIN_AUX ? STRATUM_BOTH_COINS : STRATUM_ONE_COIN;
     return view->mining->work.plan.supply[group] == SUPPLY_RESERVE && !pools.is_yielding &&
            view_upstream_host(view, host);

@@ -7,8 +7,7 @@
 
 bool view_upstream_host(const struct view *view, char host[VIEW_HOST_SIZE])
 {
-    struct feeds_view feeds;
-    feeds_view(view->mining->miners.feeds, &feeds);
+    struct feeds_view feeds = feeds_view(view->mining->miners.feeds);
     if (feeds.miners == 0 || feeds.pool[0] == '\0')
         return false;
     pool_url_name(feeds.pool, host);
@@ -51,8 +50,7 @@ void view_upstream_hide_users(struct view_upstream *upstream)
 bool view_upstream_rejecting(const struct view *view, char host[VIEW_HOST_SIZE],
                              const char **reason)
 {
-    struct upstreams_view upstreams;
-    upstreams_view(feeds_upstreams(view->mining->miners.feeds), &upstreams);
+    struct upstreams_view upstreams = upstreams_view(feeds_upstreams(view->mining->miners.feeds));
     for (size_t i = 0; i < upstreams.pools_count; i++) {
         if (upstreams.pools[i].loss[0] != '\0') {
             pool_url_name(upstreams.pools[i].url, host);
@@ -65,11 +63,10 @@ bool view_upstream_rejecting(const struct view *view, char host[VIEW_HOST_SIZE],
 
 const char *view_pause_effect(const struct view *view)
 {
-    struct feeds_view feeds;
-    feeds_view(view->mining->miners.feeds, &feeds);
-    return feeds.is_waiting ? "Miners stay connected and wait for work of a fall-back pool."
-                            : "Miners switch to their backup pool, if they have one, and return by "
-                              "themselves.";
+    return feeds_view(view->mining->miners.feeds).is_waiting
+               ? "Miners stay connected and wait for work of a fall-back pool."
+               : "Miners switch to their backup pool, if they have one, and return by "
+                 "themselves.";
 }
 
 const char *view_aux_loss_effect(const struct view *view)
@@ -103,12 +100,9 @@ static void find_troubles(const struct upstreams_view *upstreams, struct view_up
 
 bool view_upstream(const struct view *view, struct view_upstream *upstream)
 {
-    struct feeds_view feeds;
-    struct upstreams_view upstreams;
-    feeds_view(view->mining->miners.feeds, &feeds);
-    upstreams_view(feeds_upstreams(view->mining->miners.feeds), &upstreams);
-    struct stratum_totals totals;
-    stratum_totals(view->mining->miners.stratum, view_now(view), &totals);
+    struct feeds_view feeds = feeds_view(view->mining->miners.feeds);
+    struct upstreams_view upstreams = upstreams_view(feeds_upstreams(view->mining->miners.feeds));
+    struct stratum_totals totals = stratum_totals(view->mining->miners.stratum, view_now(view));
     *upstream = (struct view_upstream){
         .is_away = feeds.is_away,
         .reason = feeds.reason,

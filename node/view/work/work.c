@@ -115,8 +115,7 @@ static void explain_detached(const struct view *view, const struct mint *mint, c
 {
     char when[UNITS_TEXT_SIZE + 40] = "";
     char duration[UNITS_TEXT_SIZE];
-    struct link_view tip;
-    sharechain_tip(view->core->sharechain, &tip);
+    struct link_view tip = sharechain_tip(view->core->sharechain);
     struct u256 work = target_work(&mint->link_target);
     double link_s = u256_to_double(&work) / view_forecast_hashrate(view, COIN_OWN);
     if (link_s >= 1 && link_s < 1e9) {

@@ -79,8 +79,7 @@ static void send_false_time(struct swarm_node *node, const struct wire_message *
     struct peer_message hello;
     struct buffer bytes = buffer_init(HELLO_BYTES);
     if (sent.type == PEER_HELLO && peer_message_decode(sent.type, sent.data, sent.size, &hello)) {
-        struct link_view tip;
-        sharechain_tip(full->chain, &tip);
+        struct link_view tip = sharechain_tip(full->chain);
         if ((int64_t)hello.time - tip.time > liar->oldest_tip_s)
             liar->oldest_tip_s = (int64_t)hello.time - tip.time;
         int64_t now_ms = node->swarm->sim->now_us / 1000;

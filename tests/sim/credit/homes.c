@@ -243,7 +243,7 @@ static bool is_unsettled(void *context)
         const struct full_node *node = net->nodes[i];
         if (!is_comparable(node))
             continue;
-        sharechain_tip(node->chain, &tip);
+        tip = sharechain_tip(node->chain);
         first = first.time == 0 ? tip : first;
         if (!hash_equal(&first.id, &tip.id) || !full_node_is_synced(node))
             return true;
@@ -259,14 +259,14 @@ static void skip(struct full_net *net, int64_t ms)
     struct link_view common = {0}, tip;
     for (size_t i = 0; i < net->count; i++) {
         if (is_comparable(net->nodes[i]))
-            sharechain_tip(net->nodes[i]->chain, &common);
+            common = sharechain_tip(net->nodes[i]->chain);
     }
     for (size_t i = 0; i < net->count; i++) {
         struct full_node *node = net->nodes[i];
         node->is_alone_in_skip = !full_node_is_synced(node);
         if (node->is_alone_in_skip || !is_online(node) || is_comparable(node))
             continue;
-        sharechain_tip(node->chain, &tip);
+        tip = sharechain_tip(node->chain);
         node->is_alone_in_skip = !hash_equal(&tip.id, &common.id);
     }
     full_net_skip(net, ms);

@@ -55,8 +55,7 @@ static double chain_minutes(const struct homes *homes, bool is_of_largest)
 {
     double most = 0;
     for (const struct home_node *at = homes->nodes; at < homes->nodes + homes->count; at++) {
-        struct link_view tip;
-        sharechain_tip(at->node->chain, &tip);
+        struct link_view tip = sharechain_tip(at->node->chain);
         if ((at->home == 0) == is_of_largest)
             most = fmax(most, u256_to_double(&tip.work));
     }

@@ -111,7 +111,7 @@ static bool lacks_agreement(void *context)
     for (size_t i = 0; i < net->count; i++) {
         if (net->nodes[i]->chain == NULL)
             continue;
-        sharechain_tip(net->nodes[i]->chain, &tip);
+        tip = sharechain_tip(net->nodes[i]->chain);
         if (former.time != 0 && !hash_equal(&former.id, &tip.id))
             return true;
         former = tip;

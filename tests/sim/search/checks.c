@@ -116,8 +116,7 @@ static void note_state(const struct search_node *node)
 {
     const struct swarm_node *own = node->full->swarm_node;
     const struct sync_stats sync = full_node_stats(node->full).sync;
-    struct sharechain_counts counts;
-    sharechain_counts(node->full->chain, &counts);
+    struct sharechain_counts counts = sharechain_counts(node->full->chain);
     search_note(node->search,
                 "node %zu is at link %u: %s, proven %u, fetched %u, %zu objects lacking, "
                 "%zu waiting, %zu peers, %llu bans",
@@ -259,11 +258,10 @@ static void report_pay(const struct search *search)
 
 static bool has_other_tip(const struct search_node *node)
 {
-    struct link_view tip, own;
     if (!search_is_honest(node) || !search_is_up(node))
         return false;
-    sharechain_tip(node->search->nodes[0].full->chain, &tip);
-    sharechain_tip(node->full->chain, &own);
+    struct link_view tip = sharechain_tip(node->search->nodes[0].full->chain);
+    struct link_view own = sharechain_tip(node->full->chain);
     return !hash_equal(&tip.id, &own.id);
 }
 
@@ -296,8 +294,7 @@ static void report_joins(const struct search *search)
 static void report_fast_blocks(const struct search *search)
 {
     struct report *report = search->run->report;
-    struct link_view tip;
-    sharechain_tip(search->nodes[0].full->chain, &tip);
+    struct link_view tip = sharechain_tip(search->nodes[0].full->chain);
     report_holds(report, "the run begins at the planned pace",
                  (search->start_pace.fast_above > 0) == (search->plan.fast == FAST_BEFORE));
     report_holds(report, "the last link is on a fast block",

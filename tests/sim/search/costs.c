@@ -71,9 +71,8 @@ static void sample(struct search_node *node, bool is_new_minute)
 {
     struct costs *costs = &node->costs;
     struct network_stats stats = full_node_stats(node->full);
-    struct sharechain_counts counts;
     struct chain_port_stats port;
-    sharechain_counts(node->full->chain, &counts);
+    struct sharechain_counts counts = sharechain_counts(node->full->chain);
     chain_port_stats(node->full->port, &port);
     size_t buffered = stats.memory + stats.gossip.memory + counts.waiting_bytes + port.held_bytes;
     costs->buffered_most = buffered > costs->buffered_most ? buffered : costs->buffered_most;

@@ -154,8 +154,7 @@ static double hashrate_of(const struct search_node *node)
 
 static double next_grain_work(const struct sharechain *chain)
 {
-    struct link_view tip;
-    sharechain_tip(chain, &tip);
+    struct link_view tip = sharechain_tip(chain);
     return faulty_work_of(faulty_bits_after(chain, &tip)) / sharechain_pool(chain)->grains_per_link;
 }
 
@@ -209,8 +208,7 @@ void faulty_invent(struct search_node *node, struct fault *fault)
         announce_invented(node, fault);
         return;
     }
-    struct link_view tip;
-    sharechain_tip(node->full->chain, &tip);
+    struct link_view tip = sharechain_tip(node->full->chain);
     (*mint)->info.anchor = kind & 1 ? invent_id(random) : tip.id;
     (*mint)->prev = kind & 2 ? invent_id(random) : tip.tip;
     (*mint)->info.link_height = tip.height + 1 + (uint32_t)(kind & 1);

@@ -105,8 +105,7 @@ enum verdict pair_relay(const struct pair *pair, struct port_node *node,
 
 struct hash256 tip_of(const struct port_node *node)
 {
-    struct link_view tip;
-    sharechain_tip(node->chain, &tip);
+    struct link_view tip = sharechain_tip(node->chain);
     return tip.id;
 }
 

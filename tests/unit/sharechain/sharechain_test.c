@@ -155,13 +155,11 @@ static void shuffle(struct toynet *toynet, size_t *order, size_t count)
 // All answers of a node: its links with their windows, and the verdict on each object.
 static void assert_same_state(struct toynet *toynet, struct sharechain *a, struct sharechain *b)
 {
-    struct link_view tip_a, tip_b;
-    sharechain_tip(a, &tip_a);
-    sharechain_tip(b, &tip_b);
+    struct link_view tip_a = sharechain_tip(a);
+    struct link_view tip_b = sharechain_tip(b);
     assert_memory_equal(&tip_a.id, &tip_b.id, sizeof(tip_a.id));
-    struct sharechain_counts counts_a, counts_b;
-    sharechain_counts(a, &counts_a);
-    sharechain_counts(b, &counts_b);
+    struct sharechain_counts counts_a = sharechain_counts(a);
+    struct sharechain_counts counts_b = sharechain_counts(b);
     assert_int_equal(counts_a.shares, counts_b.shares);
     assert_int_equal(counts_a.links, counts_b.links);
     assert_int_equal(counts_a.headers, counts_b.headers);
@@ -187,8 +185,7 @@ UNIT_TEST(peers_that_work_at_once_agree_when_they_have_heard_all)
         struct toynet toynet;
         toynet_open(&toynet, seed * 1000);
         toynet_run(&toynet, 400);
-        struct link_view tip;
-        sharechain_tip(toynet.peers[0].chain, &tip);
+        struct link_view tip = sharechain_tip(toynet.peers[0].chain);
         assert_true(tip.height > 20);
         assert_same_state(&toynet, toynet.peers[0].chain, toynet.peers[1].chain);
         assert_same_state(&toynet, toynet.peers[0].chain, toynet.peers[2].chain);
@@ -209,8 +206,7 @@ UNIT_TEST(any_order_of_arrival_gives_the_same_state)
         for (size_t i = 0; i < toynet.messages_count; i++)
             deliver(&late, &toynet.messages[order[i]]);
         assert_same_state(&toynet, toynet.peers[0].chain, late.chain);
-        struct sharechain_counts counts;
-        sharechain_counts(late.chain, &counts);
+        struct sharechain_counts counts = sharechain_counts(late.chain);
         assert_int_equal(counts.waiting, 0);
         peer_close(&late);
     }
@@ -259,14 +255,13 @@ UNIT_TEST(restart_finds_a_body_that_was_used_long_before)
         if (i > 1 && i < 1098)
             mine(peer, MAKER_GRAIN, toynet.clock_s, i);
     }
-    struct link_view before, after;
-    sharechain_tip(peer->chain, &before);
+    struct link_view before = sharechain_tip(peer->chain);
     assert_int_equal(before.height, 1100);
     assert_int_equal(before.grains_count, 0);
     struct sharechain *again = sharechain_new(&peer->env, &toynet.pool, peer->store, NULL);
     struct error error = {0};
     assert_true(sharechain_load(again, &error));
-    sharechain_tip(again, &after);
+    struct link_view after = sharechain_tip(again);
     assert_int_equal(after.height, before.height);
     sharechain_free(again);
     toynet_close(&toynet);
@@ -364,8 +359,8 @@ UNIT_TEST(nothing_is_credited_twice_or_lost)
     toynet_open(&toynet, 31);
     toynet_run(&toynet, 600);
     struct sharechain *chain = toynet.peers[0].chain;
-    struct link_view tip, link;
-    sharechain_tip(chain, &tip);
+    struct link_view link;
+    struct link_view tip = sharechain_tip(chain);
     struct u256 credits = u256_from_u64(0);
     uint64_t credited = 0;
     for (uint32_t height = 1; height <= tip.height; height++) {
@@ -373,8 +368,7 @@ UNIT_TEST(nothing_is_credited_twice_or_lost)
         sharechain_link_credits(chain, &link.id, COIN_OWN, add_weight, &credits);
         credited += link.grains_count + 1;
     }
-    struct sharechain_counts counts;
-    sharechain_counts(chain, &counts);
+    struct sharechain_counts counts = sharechain_counts(chain);
     // Every valid share is credited by the best chain or loose; none is detached or expired here.
     assert_int_equal(credited + counts.loose, counts.shares);
     assert_false(u256_is_zero(&credits));
@@ -408,12 +402,11 @@ UNIT_TEST(flood_of_unknown_shares_is_bounded_and_own_ones_stay)
         struct share_arrival arrival = {.bytes = bytes, .size = buffer.size, .source = 7};
         assert_int_equal(sharechain_add_share(peer->chain, &arrival), VERDICT_UNKNOWN);
     }
-    struct sharechain_counts counts;
-    sharechain_counts(peer->chain, &counts);
+    struct sharechain_counts counts = sharechain_counts(peer->chain);
     assert_true(counts.waiting > 0);
     assert_true(counts.waiting_bytes <= LIMIT_PENDING_SOURCE_BYTES);
     sharechain_forget_source(peer->chain, 7);
-    sharechain_counts(peer->chain, &counts);
+    counts = sharechain_counts(peer->chain);
     assert_int_equal(counts.waiting, 0);
     assert_int_equal(counts.waiting_bytes, 0);
     assert_int_equal(maker_add(peer->chain, &made, SHARECHAIN_OWN), VERDICT_VALID);
@@ -512,8 +505,7 @@ UNIT_TEST(links_that_outrun_the_clock_do_not_stop_the_miners)
         assert_int_equal(maker_add(chain, &made, SHARECHAIN_OWN), VERDICT_VALID);
         made_share_clear(&made);
     }
-    struct link_view tip;
-    sharechain_tip(chain, &tip);
+    struct link_view tip = sharechain_tip(chain);
     assert_int_equal(tip.time, toynet.clock_s + 60);
     struct mint *mint = NULL;
     struct mint_spec mint_spec = {.prev = spec.prev, .now = spec.now};

@@ -38,7 +38,6 @@ static enum finding find_network(struct problem_search *search)
     struct swarm *swarm = search->mining->swarm;
     char progress[VIEW_PROGRESS_SIZE] = "";
     struct swarm_problem network = swarm_problem(swarm);
-    struct swarm_view parts;
     struct network_stats stats;
     // A twin loses its peers repeatedly, and each loss would cause a notification.
     if (problem_find(search, PROBLEM_PROXY, COIN_OWN) == FINDING_PRESENT ||
@@ -46,9 +45,9 @@ static enum finding find_network(struct problem_search *search)
         return FINDING_UNKNOWN;
     if (network.text == NULL)
         return problem_absent_unless(network.is_unknown);
-    swarm_view(swarm, &parts);
+    struct swarm_view parts = swarm_view(swarm);
     if (parts.network != NULL) {
-        network_stats(parts.network, &stats);
+        stats = network_stats(parts.network);
         view_sync_progress(&stats.sync, progress);
     }
     const char *seeds = search->is_private ? network.seeds : NULL;

@@ -8,8 +8,7 @@
 
 static inline struct network_stats stats_of(const struct net_node *node)
 {
-    struct network_stats stats;
-    network_stats(node->network, &stats);
+    struct network_stats stats = network_stats(node->network);
     return stats;
 }
 

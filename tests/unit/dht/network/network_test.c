@@ -5,8 +5,7 @@
 
 static struct network_stats stats_of(const struct net_node *node)
 {
-    struct network_stats stats;
-    network_stats(node->network, &stats);
+    struct network_stats stats = network_stats(node->network);
     return stats;
 }
 

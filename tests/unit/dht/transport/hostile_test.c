@@ -27,8 +27,7 @@ static void must_get_silence(struct end *caller, struct end *listener)
     end_carry(caller, listener, 10, end_now(0));
     must_be_closed(listener, TRANSPORT_CLOSE_STRANGER);
     assert_int_equal(listener->opened, 0);
-    struct transport_stats stats;
-    transport_stats(listener->transport, &stats);
+    struct transport_stats stats = transport_stats(listener->transport);
     assert_int_equal(stats.bytes_sent, 0);
     end_free(caller);
     end_free(listener);
@@ -450,7 +449,6 @@ UNIT_TEST(chunks_that_are_not_full_or_begin_twice_close)
 
 UNIT_TEST(large_message_nobody_wants_closes_before_memory_is_taken)
 {
-    struct transport_stats stats;
     struct raw_end raw;
     struct end *b = open_raw(&raw);
     uint8_t *payload = calloc(1, FRAME_PAYLOAD_MAX);
@@ -461,7 +459,7 @@ UNIT_TEST(large_message_nobody_wants_closes_before_memory_is_taken)
     assert_int_equal(b->large.size, 4 << 20);
     assert_int_equal(b->large.start_size, FRAME_PAYLOAD_MAX - 6);
     assert_int_equal(b->large_first_byte, 0xab);
-    transport_stats(b->transport, &stats);
+    struct transport_stats stats = transport_stats(b->transport);
     assert_in_range(stats.memory, 1, 2048);
     free(payload);
     end_free(b);
@@ -469,7 +467,6 @@ UNIT_TEST(large_message_nobody_wants_closes_before_memory_is_taken)
 
 UNIT_TEST(claim_of_megabytes_costs_what_has_come)
 {
-    struct transport_stats stats;
     struct raw_end raw;
     struct end *b = open_raw(&raw);
     uint8_t *payload = calloc(1, FRAME_PAYLOAD_MAX);
@@ -478,7 +475,7 @@ UNIT_TEST(claim_of_megabytes_costs_what_has_come)
         raw_send(&raw, b, 2, payload, FRAME_PAYLOAD_MAX);
     }
     assert_int_equal(b->closed, 0);
-    transport_stats(b->transport, &stats);
+    struct transport_stats stats = transport_stats(b->transport);
     assert_in_range(stats.memory, 4 * 16000, 4 * 2 * FRAME_PAYLOAD_MAX + 2048);
     free(payload);
     end_free(b);
@@ -487,7 +484,6 @@ UNIT_TEST(claim_of_megabytes_costs_what_has_come)
 UNIT_TEST(only_the_first_right_pong_is_measured)
 {
     struct raw_end raw;
-    struct transport_stats stats;
     struct end *b = open_raw(&raw);
     struct buffer out = end_pull(b, end_now(0));
     assert_true(frame_open(&raw.receiver, out.data + 3, 8, out.data + 3));
@@ -495,14 +491,14 @@ UNIT_TEST(only_the_first_right_pong_is_measured)
     uint8_t *ping = out.data + 4;
     ping[7] ^= 1;
     raw_send(&raw, b, 1, ping, 8);
-    transport_stats(b->transport, &stats);
+    struct transport_stats stats = transport_stats(b->transport);
     assert_int_equal(stats.round_trip_ms, 0);
     ping[7] ^= 1;
     raw_send(&raw, b, 1, ping, 8);
-    transport_stats(b->transport, &stats);
+    stats = transport_stats(b->transport);
     assert_int_equal(stats.round_trip_ms, 1);
     raw_send_at(&raw, b, 1, ping, 8, end_now(500));
-    transport_stats(b->transport, &stats);
+    stats = transport_stats(b->transport);
     assert_int_equal(stats.round_trip_ms, 1);
     buffer_clear(&out);
     end_free(b);

@@ -199,12 +199,12 @@ UNIT_TEST(full_queue_refuses_bulk_first_and_urgent_last)
     for (unsigned lane = TRANSPORT_LANES_COUNT; lane-- > 0;) {
         while (transport_send(a->transport, (enum transport_lane)lane, 50, data, sizeof data))
             continue;
-        transport_stats(a->transport, &stats);
+        stats = transport_stats(a->transport);
         assert_int_equal(stats.queued_bytes, TRANSPORT_QUEUE_BYTES / 8 * eighths[lane]);
     }
     assert_false(transport_send(a->transport, TRANSPORT_LANE_URGENT, 50, NULL, 0));
     end_settle(a, b, SIZE_MAX, end_now(0));
-    transport_stats(a->transport, &stats);
+    stats = transport_stats(a->transport);
     assert_int_equal(stats.queued_bytes, 0);
     assert_int_equal(b->messages_count, TRANSPORT_QUEUE_BYTES / 1024);
     end_free(a);
@@ -215,7 +215,6 @@ UNIT_TEST(shared_bytes_are_not_copied)
 {
     struct end *a;
     struct end *b;
-    struct transport_stats stats;
     uint8_t *data = malloc(4 << 20);
     fill(data, 4 << 20);
     struct shared_bytes *bytes = shared_bytes_new(data, 4 << 20);
@@ -223,7 +222,7 @@ UNIT_TEST(shared_bytes_are_not_copied)
     assert_false(transport_send(a->transport, TRANSPORT_LANE_URGENT, 60, data, 4 << 20));
     assert_true(transport_send_shared(a->transport, TRANSPORT_LANE_URGENT, 60, bytes));
     shared_bytes_release(bytes);
-    transport_stats(a->transport, &stats);
+    struct transport_stats stats = transport_stats(a->transport);
     assert_int_equal(stats.queued_bytes, TRANSPORT_QUEUED_OVERHEAD);
     end_settle(a, b, SIZE_MAX, end_now(0));
     assert_int_equal(b->sizes[0], 4 << 20);
@@ -242,15 +241,13 @@ UNIT_TEST(skipped_message_leaves_the_transport_as_it_was)
 {
     struct end *a;
     struct end *b;
-    struct transport_stats before;
-    struct transport_stats stats;
     static uint8_t data[100000];
     end_pair(&a, &b);
     b->skips_large = true;
-    transport_stats(b->transport, &before);
+    struct transport_stats before = transport_stats(b->transport);
     assert_true(transport_send(a->transport, TRANSPORT_LANE_URGENT, 60, data, sizeof data));
     end_carry(a, b, 40000, end_now(0));
-    transport_stats(b->transport, &stats);
+    struct transport_stats stats = transport_stats(b->transport);
     assert_true(stats.memory <= before.memory + FRAME_SIZE_MAX);
     end_settle(a, b, SIZE_MAX, end_now(0));
     assert_int_equal(b->large_asked, 1);
@@ -287,7 +284,6 @@ UNIT_TEST(pings_measure_the_round_trip_and_keep_the_connection)
 {
     struct end *a;
     struct end *b;
-    struct transport_stats stats;
     end_pair(&a, &b);
     for (int64_t minute = 1; minute <= 5; minute++) {
         assert_int_equal(transport_next_deadline(a->transport).ms, end_now(minute * 60000).mono.ms);
@@ -297,7 +293,7 @@ UNIT_TEST(pings_measure_the_round_trip_and_keep_the_connection)
         end_carry(b, a, SIZE_MAX, end_now(minute * 60000 + 80));
         assert_false(transport_has_output(a->transport));
     }
-    transport_stats(a->transport, &stats);
+    struct transport_stats stats = transport_stats(a->transport);
     // From 1 ms, five steps of an eighth towards 80 ms.
     assert_in_range(stats.round_trip_ms, 38, 40);
     assert_int_equal(a->closed, 0);
@@ -417,19 +413,18 @@ UNIT_TEST(idle_peer_costs_little_and_half_a_frame_within_the_bar)
 {
     struct end *a;
     struct end *b;
-    struct transport_stats stats;
     uint8_t *data = calloc(1, FRAME_PAYLOAD_MAX);
     end_pair(&a, &b);
-    transport_stats(b->transport, &stats);
+    struct transport_stats stats = transport_stats(b->transport);
     assert_in_range(stats.memory, 1, 2048);
     assert_true(transport_send(a->transport, TRANSPORT_LANE_BULK, 80, data, FRAME_PAYLOAD_MAX));
     struct buffer out = end_pull(a, end_now(0));
     transport_receive(b->transport, out.data, out.size - 1, end_now(0));
-    transport_stats(b->transport, &stats);
+    stats = transport_stats(b->transport);
     assert_in_range(stats.memory, FRAME_PAYLOAD_MAX, 24 * 1024);
     transport_receive(b->transport, out.data + out.size - 1, 1, end_now(0));
     assert_int_equal(b->messages_count, 1);
-    transport_stats(b->transport, &stats);
+    stats = transport_stats(b->transport);
     assert_in_range(stats.memory, 1, 2048);
     buffer_clear(&out);
     free(data);

@@ -65,8 +65,7 @@ static int64_t activate(struct pair *pair)
 
 static struct link_view best_link(const struct port_node *node)
 {
-    struct link_view link;
-    sharechain_tip(node->chain, &link);
+    struct link_view link = sharechain_tip(node->chain);
     return link;
 }
 

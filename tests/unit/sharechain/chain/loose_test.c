@@ -100,14 +100,13 @@ static void overtake(struct islands *islands, struct island *island)
     do {
         island->clock_s++;
         id = find(islands, island, MAKER_LINK);
-        sharechain_tip(islands->both, &tip);
+        tip = sharechain_tip(islands->both);
     } while (!hash_equal(&tip.id, &id));
 }
 
 static size_t count_loose(const struct islands *islands)
 {
-    struct sharechain_counts counts;
-    sharechain_counts(islands->both, &counts);
+    struct sharechain_counts counts = sharechain_counts(islands->both);
     return counts.loose;
 }
 

@@ -26,7 +26,6 @@ UNIT_TEST(chain_goes_on_when_a_clock_that_was_a_day_ahead_is_set)
     struct pool pool;
     struct maker_random random;
     struct env env;
-    struct link_view tip;
     maker_pool(&pool, SPACING_S, 4);
     maker_env_init(&env, &random, 1);
     struct sharechain *chain = sharechain_new(&env, &pool, NULL, NULL);
@@ -37,7 +36,7 @@ UNIT_TEST(chain_goes_on_when_a_clock_that_was_a_day_ahead_is_set)
         clock_s += SPACING_S;
         mine_link(chain, clock_s + (is_wrong ? DAY_S : 0));
     }
-    sharechain_tip(chain, &tip);
+    struct link_view tip = sharechain_tip(chain);
     assert_int_equal(tip.time, clock_s);
     assert_int_equal(tip.height, 15);
     sharechain_free(chain);
@@ -232,7 +231,6 @@ UNIT_TEST(side_branch_credits_the_shares_of_the_best_branch_before_it_wins)
     struct pool pool;
     struct maker_random random;
     struct env env;
-    struct link_view tip;
     uint8_t header[HEADER_SIZE];
     maker_pool(&pool, SPACING_S, 4);
     pool.easiest_bits = 0x2000ffff; // leaves room for grains
@@ -256,7 +254,7 @@ UNIT_TEST(side_branch_credits_the_shares_of_the_best_branch_before_it_wins)
         assert_true(sharechain_link(chain, &side, &link));
         assert_int_equal(link.grains_count, i < 2 ? 2 : 0);
     }
-    sharechain_tip(chain, &tip);
+    struct link_view tip = sharechain_tip(chain);
     assert_true(hash_equal(&tip.id, &side));
     for (size_t i = 0; i < 4; i++)
         assert_int_equal(sharechain_share_credit(chain, &shares[i]), SHARE_CREDIT_FULL);

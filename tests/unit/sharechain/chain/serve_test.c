@@ -192,8 +192,7 @@ static void walk_skeletons(struct scene *scene, struct skeleton_walk *walk, uint
 
 static void assert_walk_is_at_tip(const struct scene *scene, const struct skeleton_walk *walk)
 {
-    struct link_view tip;
-    sharechain_tip(scene->chain, &tip);
+    struct link_view tip = sharechain_tip(scene->chain);
     assert_memory_equal(&walk->id, &tip.id, sizeof(tip.id));
     assert_memory_equal(&walk->work, &tip.work, sizeof(tip.work));
     assert_memory_equal(&walk->tip->id, &tip.tip, sizeof(tip.tip));

@@ -71,8 +71,7 @@ UNIT_TEST(pages_of_any_size_show_each_share_once_and_the_newest_first)
 {
     struct scene *scene = *state;
     struct seen all, paged;
-    struct sharechain_counts counts;
-    sharechain_counts(scene->chain, &counts);
+    struct sharechain_counts counts = sharechain_counts(scene->chain);
     browse_all(scene, NULL, SHARES_MAX, &all);
     assert_int_equal(all.count, counts.shares);
     for (size_t i = 0; i < LOOSE; i++) {

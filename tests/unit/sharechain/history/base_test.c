@@ -239,11 +239,10 @@ TWO_VERSIONS_TEST(best_link_changes_when_only_the_cut_moves, 1, 3)
 VERSION_TEST(sync_follows_recent_work_in_a_fork_older_than_the_window, 3)
 {
     struct pair pair;
-    struct link_view heavy, recent;
     pair_open(&pair, state, 7);
     fork_into_heavy_and_recent(&pair);
-    sharechain_tip(pair.b.chain, &heavy);
-    sharechain_tip(pair.a.chain, &recent);
+    struct link_view heavy = sharechain_tip(pair.b.chain);
+    struct link_view recent = sharechain_tip(pair.a.chain);
     assert_true(u256_compare(&heavy.work, &recent.work) > 0);
     port_node_give_daemon(&pair.b, &pair.a);
     assert_false(port_sync_run(&pair.sync));

@@ -87,7 +87,6 @@ static void prune_and_agree(const struct pool *pool)
 {
     struct pair pair;
     pair_open_with(&pair, 1, pool);
-    struct sharechain_counts kept, pruned;
     uint32_t root_before = 0;
     const bool is_by_work = pool->version < 3;
     if (!is_by_work)
@@ -100,8 +99,8 @@ static void prune_and_agree(const struct pool *pool)
         root_before = sharechain_root_height(pair.pruner.chain);
     }
     assert_true(root_before > (is_by_work ? 200 : 64));
-    sharechain_counts(pair.keeper.chain, &kept);
-    sharechain_counts(pair.pruner.chain, &pruned);
+    struct sharechain_counts kept = sharechain_counts(pair.keeper.chain);
+    struct sharechain_counts pruned = sharechain_counts(pair.pruner.chain);
     assert_true(pruned.shares < kept.shares - 4 * root_before);
     assert_true(pruned.links < kept.links - root_before);
     // Memory and store have the same contents. Old versions keep the skeletons of removed links.
@@ -164,7 +163,6 @@ TWO_VERSIONS_TEST(disk_that_hangs_during_a_reorganisation_costs_no_credit, 1, 3)
     learn(&pair, &pair.keeper, &pair.pruner);
     for (size_t i = 0; i < 20; i++) {
         struct hanging_store hanging;
-        struct sharechain_counts before, after;
         int64_t clock_s = pair.clock_s;
         grow(&pair, &pair.pruner, 2);
         pair.clock_s = clock_s;
@@ -174,9 +172,9 @@ TWO_VERSIONS_TEST(disk_that_hangs_during_a_reorganisation_costs_no_credit, 1, 3)
         learn(&pair, &pair.keeper, &pair.pruner);
         hanging_store_respond(&hanging, pair.pruner.store);
         assert_true(pair.pruner.tip_changes > tip_changes);
-        sharechain_counts(pair.pruner.chain, &before);
+        struct sharechain_counts before = sharechain_counts(pair.pruner.chain);
         port_node_restart(&pair.pruner);
-        sharechain_counts(pair.pruner.chain, &after);
+        struct sharechain_counts after = sharechain_counts(pair.pruner.chain);
         assert_int_equal(before.loose, after.loose);
         assert_int_equal(before.loose, 2 + 2 * 3);
         grow(&pair, &pair.pruner, 3);
@@ -197,11 +195,10 @@ TWO_VERSIONS_TEST(pruned_store_gives_the_same_state_again, 1, 3)
         prune_all(&pair.pruner);
         if (i % 10 != 9)
             continue;
-        struct sharechain_counts before, after;
-        sharechain_counts(pair.pruner.chain, &before);
+        struct sharechain_counts before = sharechain_counts(pair.pruner.chain);
         uint32_t root = sharechain_root_height(pair.pruner.chain);
         port_node_restart(&pair.pruner);
-        sharechain_counts(pair.pruner.chain, &after);
+        struct sharechain_counts after = sharechain_counts(pair.pruner.chain);
         assert_int_equal(sharechain_root_height(pair.pruner.chain), root);
         assert_int_equal(before.shares, after.shares);
         assert_int_equal(before.links, after.links);
@@ -354,8 +351,7 @@ UNIT_TEST(version_1_serves_links_below_the_root_as_skeletons_and_does_not_take_t
                      VERDICT_IGNORED);
     buffer_clear(&bytes);
     // An id of a locator that is read late is not passed over.
-    struct link_view tip;
-    sharechain_tip(node->chain, &tip);
+    struct link_view tip = sharechain_tip(node->chain);
     store_end_start(node->store);
     for (size_t count = 2; count <= 3; count++) {
         const struct locator locator = {(struct hash256[]){old.id, {{1}}, tip.id}, count};
@@ -397,12 +393,11 @@ TWO_VERSIONS_TEST(copies_that_wait_for_what_is_gone_are_dropped, 1, 3)
     assert_int_equal(node->table.add_share(node->table.context, &arrival, port_now(pair.clock_s)),
                      VERDICT_UNKNOWN);
     port_node_fill(node, PORT_KEPT_LINKS + 100, &pair.clock_s);
-    struct sharechain_counts counts;
-    sharechain_counts(node->chain, &counts);
+    struct sharechain_counts counts = sharechain_counts(node->chain);
     assert_int_equal(counts.waiting, 1);
     prune_all(node);
     assert_true(sharechain_root_height(node->chain) > 30);
-    sharechain_counts(node->chain, &counts);
+    counts = sharechain_counts(node->chain);
     assert_int_equal(counts.waiting, 0);
     pair_close(&pair);
 }

@@ -74,9 +74,8 @@ static void lose(struct port_node *node, enum loss loss)
 
 static void restart_after_loss(struct port_node *node)
 {
-    struct sharechain_counts counts;
     port_node_restart(node);
-    sharechain_counts(node->chain, &counts);
+    struct sharechain_counts counts = sharechain_counts(node->chain);
     assert_int_equal(counts.waiting, 0);
     assert_int_equal(counts.waiting_bytes, 0);
 }

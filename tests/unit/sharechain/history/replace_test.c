@@ -119,8 +119,7 @@ TWO_VERSIONS_TEST(own_chain_that_gains_more_work_during_the_fetch_stays, 1, 3)
     port_sync_begin(&pair.sync);
     while (sharechain_other(pair.b.chain) == NULL)
         assert_true(port_sync_step(&pair.sync));
-    struct link_view last;
-    sharechain_tip(pair.b.chain, &last);
+    struct link_view last = sharechain_tip(pair.b.chain);
     struct port_growth fast = {.links = 14, .seconds = 1, .scripts = 3};
     port_node_grow(&pair.b, &fast, &(int64_t){last.time});
     struct hash256 tip = tip_of(&pair.b);
@@ -254,7 +253,6 @@ TWO_VERSIONS_TEST(dead_chain_makes_room_on_a_full_disk, 1, 3)
 {
     struct pair pair;
     struct store_kind kind;
-    struct sharechain_counts counts;
     open_with_dead_chain(&pair, state, 10);
     port_node_give_daemon(&pair.b, &pair.a);
     fetch_some(&pair, history_margin(&pair.pool) + 20);
@@ -277,7 +275,7 @@ TWO_VERSIONS_TEST(dead_chain_makes_room_on_a_full_disk, 1, 3)
         port_node_restart(&pair.b); // before any record is removed
     port_node_tidy(&pair.b, pair.clock_s);
     assert_false(sharechain_frees_room(pair.b.chain));
-    sharechain_counts(sharechain_other(pair.b.chain), &counts);
+    struct sharechain_counts counts = sharechain_counts(sharechain_other(pair.b.chain));
     assert_int_equal(port_node_entries(&pair.b, STORE_SHARES), counts.shares - 1);
     port_node_restart(&pair.b);
     pair_learn(&pair, &pair.a, &pair.b);

@@ -166,8 +166,7 @@ static void kill_and_restart(struct two_nodes *pair)
     struct port_node *node = &pair->nodes[1];
     killed_store_kill(node->store, (size_t)below(pair, LOST_MAX));
     port_node_restart(node);
-    struct sharechain_counts counts;
-    sharechain_counts(node->chain, &counts);
+    struct sharechain_counts counts = sharechain_counts(node->chain);
     assert_int_equal(counts.waiting, 0); // all valid shares were restored
     raw_each(node->store, STORE_BODIES, NULL, 0, has_share, node->store);
     raw_each(node->store, STORE_SKELETONS, NULL, 0, has_share, node->store);
@@ -208,8 +207,7 @@ static struct hash256 next_body(struct two_nodes *pair, size_t i)
 // The best chain as peers receive it, from link `first` on.
 static struct hash256 skeletons_hash(struct sharechain *chain, uint32_t first)
 {
-    struct link_view tip;
-    sharechain_tip(chain, &tip);
+    struct link_view tip = sharechain_tip(chain);
     struct buffer skeletons = buffer_init((size_t)(tip.height + 1) * (2 + SKELETON_SIZE_MAX));
     assert_int_equal(sharechain_skeletons_from(chain, first, tip.height, &skeletons), FOUND_YES);
     assert_int_equal(skeletons_count(&skeletons), tip.height + 1 - first);
@@ -221,8 +219,7 @@ static struct hash256 skeletons_hash(struct sharechain *chain, uint32_t first)
 static bool is_past(struct two_nodes *pair, const struct made_share *made)
 {
     struct share share;
-    struct link_view tip;
-    sharechain_tip(pair->nodes[0].chain, &tip);
+    struct link_view tip = sharechain_tip(pair->nodes[0].chain);
     assert_true(
         share_decode(sharechain_pool(pair->nodes[0].chain), made->bytes, made->size, &share));
     return share.info.link_height + pair->pool.horizon <= tip.height;
@@ -250,8 +247,7 @@ static void compare(struct two_nodes *pair)
 // because their work would otherwise grow without limit.
 static void clock_move(struct two_nodes *pair)
 {
-    struct link_view tip;
-    sharechain_tip(pair->nodes[0].chain, &tip);
+    struct link_view tip = sharechain_tip(pair->nodes[0].chain);
     int64_t due_s = pair->pool.genesis_time + 100 + (int64_t)below(pair, 25);
     if (tip.height > 12)
         due_s += (int64_t)(tip.height - 12) * pair->pool.link_spacing;

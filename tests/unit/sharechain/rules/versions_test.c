@@ -118,15 +118,14 @@ UNIT_TEST(link_after_a_pause_counts_and_retargets_by_its_own_bits)
 {
     for (uint8_t version = 2; version <= 3; version++) {
         struct node node;
-        struct link_view before, after;
         open_before_a_pause(&node, version);
         struct mint *mint = mint_after(&node, SPACING_S);
         struct u256 target = u256_shift_left(&mint->link_target, version == 3 ? 2 : 0);
         mint_release(mint);
-        sharechain_tip(node.chain, &before);
+        struct link_view before = sharechain_tip(node.chain);
         add_blocks(&node, 2);
         mine(&node, mint_after(&node, 0), NULL);
-        sharechain_tip(node.chain, &after);
+        struct link_view after = sharechain_tip(node.chain);
         struct u256 work = target_work(&target);
         work = u256_add(&work, &before.work);
         assert_int_equal(u256_compare(&after.work, &work), 0);

@@ -193,8 +193,7 @@ UNIT_TEST(node_whose_daemon_lacks_a_block_mints_on_the_best_side_branch)
 
 static size_t waiting_bytes(const struct port_node *node)
 {
-    struct sharechain_counts counts;
-    sharechain_counts(node->chain, &counts);
+    struct sharechain_counts counts = sharechain_counts(node->chain);
     return counts.waiting_bytes;
 }
 

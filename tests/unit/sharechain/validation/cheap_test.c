@@ -334,11 +334,10 @@ UNIT_TEST(short_partition_keeps_its_credit)
 {
     struct pair pair;
     struct hash256 ids[400];
-    struct link_view fork, tip;
     size_t count = 0;
     struct mint *cheap = open_with_cheap_mint(&pair);
     pair_learn(&pair, &pair.a, &pair.b);
-    sharechain_tip(pair.a.chain, &fork);
+    struct link_view fork = sharechain_tip(pair.a.chain);
     const struct link *first = pair.b.chain->best;
     int64_t start_s = pair.clock_s;
     double part = 1;
@@ -362,7 +361,7 @@ UNIT_TEST(short_partition_keeps_its_credit)
     struct port_sync sync = {.from = &pair.b, .to = &pair.a, .clock_s = pair.clock_s};
     port_sync_run(&sync);
     grow(&pair, &pair.a, 40, 30);
-    sharechain_tip(pair.a.chain, &tip);
+    struct link_view tip = sharechain_tip(pair.a.chain);
     for (size_t i = 0; i < count; i++)
         assert_true(sharechain_is_credited(pair.a.chain, &ids[i], tip.height - fork.height));
     mint_release(cheap);

@@ -27,9 +27,8 @@ static void open_pool(struct pair *pair, void **state)
 // would be attached. In version 3, each of them halves the work.
 static struct mint *detached_mint(struct pair *pair, int64_t blocks)
 {
-    struct link_view tip;
     struct header_chain *headers = sharechain_headers(pair->a.chain);
-    sharechain_tip(pair->a.chain, &tip);
+    struct link_view tip = sharechain_tip(pair->a.chain);
     const struct header_node *prev = header_chain_find(headers, &tip.tip);
     while (prev->height < tip.tip_height + 5 + blocks) {
         uint8_t header[HEADER_SIZE];

@@ -49,7 +49,6 @@ static void find_race(struct node *node, struct made_share race[2])
 {
     struct maker_spec spec = spec_of(node, 1);
     struct mint *mint = maker_mint(node->chain, &spec);
-    struct link_view tip;
     assert_non_null(mint);
     for (size_t i = 0; i < 2; i++) {
         spec.salt = i;
@@ -57,7 +56,7 @@ static void find_race(struct node *node, struct made_share race[2])
         assert_int_equal(maker_add(node->chain, &race[i], SHARECHAIN_OWN), VERDICT_VALID);
     }
     mint_release(mint);
-    sharechain_tip(node->chain, &tip);
+    struct link_view tip = sharechain_tip(node->chain);
     if (hash_equal(&tip.id, &race[0].id))
         return;
     struct made_share lost = race[0];

@@ -225,13 +225,11 @@ static void add_to_both(struct pair *pair, struct mint *mint)
 
 static void assert_same_state(const struct pair *pair)
 {
-    struct link_view own_tip, other_tip;
-    sharechain_tip(pair->own, &own_tip);
-    sharechain_tip(pair->other, &other_tip);
+    struct link_view own_tip = sharechain_tip(pair->own);
+    struct link_view other_tip = sharechain_tip(pair->other);
     assert_memory_equal(&own_tip.id, &other_tip.id, sizeof(own_tip.id));
-    struct sharechain_counts own, other;
-    sharechain_counts(pair->own, &own);
-    sharechain_counts(pair->other, &other);
+    struct sharechain_counts own = sharechain_counts(pair->own);
+    struct sharechain_counts other = sharechain_counts(pair->other);
     assert_int_equal(own.shares, other.shares);
     assert_int_equal(own.links, other.links);
     assert_int_equal(own.loose, other.loose);
@@ -368,8 +366,7 @@ UNIT_TEST(copies_of_own_shares_that_come_back_are_judged_by_their_bytes)
         spoil(&share);
         assert_int_equal(add(pair.own, &share, &pow, mint, NULL), VERDICT_INVALID);
     }
-    struct sharechain_counts counts;
-    sharechain_counts(pair.own, &counts);
+    struct sharechain_counts counts = sharechain_counts(pair.own);
     assert_int_equal(counts.waiting, 0);
     mint_release(mint);
     pair_close(&pair);

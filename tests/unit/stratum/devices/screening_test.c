@@ -187,8 +187,7 @@ UNIT_TEST(healthy_devices_are_never_refused_and_lose_next_to_nothing)
         work += farm->devices[i].work;
         solo_work += farm->devices[i].solo_work;
     }
-    struct stratum_totals totals;
-    stratum_totals(farm->stratum, farm->now, &totals);
+    struct stratum_totals totals = stratum_totals(farm->stratum, farm->now);
     print_message("%.0f shares, %.0f connections, %.3f %% of the work on controls\n",
                   (double)farm->submits, (double)totals.connections, 100 * solo_work / work);
     assert_true(totals.shares[STRATUM_ACCEPTED] > farm->submits / 10 * 9);
@@ -346,11 +345,10 @@ UNIT_TEST(site_of_faulty_namesakes_is_listed_and_not_banned)
 {
     for (enum farm_fault fault = 0; fault < FARM_FAULTS; fault++) {
         struct farm *farm = farm_new(1, 48);
-        struct stratum_totals totals;
         for (int i = 0; i < 50; i++)
             farm_add(farm, faulty(fault));
         farm_run(farm, NAMED_MS);
-        stratum_totals(farm->stratum, farm->now, &totals);
+        struct stratum_totals totals = stratum_totals(farm->stratum, farm->now);
         assert_int_equal(totals.bans, 0);
         for (size_t i = 0; i < farm->count; i++)
             assert_true(farm->devices[i].refusals > 0);

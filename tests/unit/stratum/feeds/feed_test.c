@@ -588,10 +588,9 @@ UNIT_TEST(owner_of_a_feed_gets_a_suggestion_that_follows_the_login)
 UNIT_TEST(drain_outlasts_new_work)
 {
     struct rig *rig = rig_with_fall_back();
-    struct stratum_totals totals;
     stratum_drain(rig->stratum, rig->now);
     rig_work(rig, 0x55, true);
-    stratum_totals(rig->stratum, rig->now, &totals);
+    struct stratum_totals totals = stratum_totals(rig->stratum, rig->now);
     assert_true(totals.is_paused);
     rig_free(rig);
 }

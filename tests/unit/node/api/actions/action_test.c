@@ -132,11 +132,10 @@ UNIT_TEST(drained_node_makes_no_work_until_it_is_undrained, set_up, tear_down)
 {
     struct test *test = *state;
     struct idle_node *node = &test->fixture.node;
-    struct stratum_totals totals;
     assert_null(work_drain_reason(&node->mining.work));
     assert_answers(test, "{\"command\":\"drain\"}", "\"is_drained\":true");
     assert_non_null(work_drain_reason(&node->mining.work));
-    stratum_totals(node->stratum, net_loop_now(node->loop), &totals);
+    struct stratum_totals totals = stratum_totals(node->stratum, net_loop_now(node->loop));
     assert_string_equal(totals.pause_reason, work_drain_reason(&node->mining.work));
     assert_answers(test, "{\"command\":\"drain\"}", "\"error\":\"The node is already drained");
     assert_answers(test, "{\"command\":\"undrain\"}", "\"is_drained\":false");
@@ -154,12 +153,11 @@ UNIT_TEST(drain_sends_miners_away_at_once, set_up, tear_down)
     struct idle_node *node = &test->fixture.node;
     const struct stratum_peer peer = {.ip = {IP_V4, {127, 0, 0, 1}}, .text = "127.0.0.1:9"};
     struct now now = net_loop_now(node->loop);
-    struct stratum_totals totals;
     uint64_t session;
     node_fixture_serve(node);
     assert_int_equal(stratum_connected(node->stratum, &peer, now, &session), STRATUM_CONNECTED);
     assert_answers(test, "{\"command\":\"drain\"}", "\"is_drained\":true");
-    stratum_totals(node->stratum, net_loop_now(node->loop), &totals);
+    struct stratum_totals totals = stratum_totals(node->stratum, net_loop_now(node->loop));
     assert_int_equal(totals.closes[STRATUM_CLOSE_DRAINED], 1);
 }
 

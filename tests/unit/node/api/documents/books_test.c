@@ -82,8 +82,8 @@ static void add_loose(void *context, const struct share_view *view)
 // What "shares" should hold: by other views of the chain.
 static void expect_all(const struct sharechain *chain, struct ids *ids)
 {
-    struct link_view tip, link;
-    sharechain_tip(chain, &tip);
+    struct link_view link;
+    struct link_view tip = sharechain_tip(chain);
     sharechain_each_loose(chain, add_loose, ids);
     for (uint32_t height = tip.height; height > 0; height--) {
         struct body body;
@@ -292,8 +292,8 @@ UNIT_TEST(every_weight_of_a_miner_is_in_the_window_or_pending, node_fixture_set_
     struct json_value window = json_get(json_get(payouts.root, "next_block"), "window");
     struct u256 sum = get_u256(window, "sum");
     assert_int_equal(u256_compare(&sum, &window_sum), 0);
-    struct link_view tip, epoch;
-    sharechain_tip(fixture->node.sharechain, &tip);
+    struct link_view epoch;
+    struct link_view tip = sharechain_tip(fixture->node.sharechain);
     assert_true(sharechain_link_at(fixture->node.sharechain,
                                    (uint32_t)get_u64(window, "link_height"), &epoch));
     struct u256 after = u256_subtract(&tip.credits_to, &epoch.credits_to);
@@ -535,7 +535,6 @@ UNIT_TEST(luck_expects_what_the_credited_work_finds, node_fixture_set_up, node_f
 {
     struct node_fixture *fixture = *state;
     struct answer answer;
-    struct link_view tip;
     struct u256 target;
     node_fixture_grow(fixture, 40, 3);
     node_fixture_find_block(fixture);
@@ -543,7 +542,7 @@ UNIT_TEST(luck_expects_what_the_credited_work_finds, node_fixture_set_up, node_f
     ask(&fixture->node, &answer, "{\"command\":\"luck\"}");
     struct json_value all = json_next(json_next(json_first(json_get(answer.root, "spans"))));
     assert_true(json_text_equals(json_get(all, "name"), "all"));
-    sharechain_tip(fixture->node.sharechain, &tip);
+    struct link_view tip = sharechain_tip(fixture->node.sharechain);
     // The bits of this devchain are constant.
     const struct header_node *best =
         header_chain_best(sharechain_headers(fixture->node.sharechain));

@@ -146,8 +146,7 @@ UNIT_TEST(pages_of_credits_hold_every_link_once, node_fixture_set_up, node_fixtu
     struct node_fixture *fixture = *state;
     const uint32_t links = 1100; // more than two pages
     node_fixture_grow(fixture, links, 7);
-    struct link_view tip;
-    sharechain_tip(fixture->node.sharechain, &tip);
+    struct link_view tip = sharechain_tip(fixture->node.sharechain);
     uint64_t from = 1;
     uint32_t height = 0;
     char id[65], request[256];
@@ -271,9 +270,8 @@ UNIT_TEST(weight_of_a_payee_is_what_the_links_of_the_window_credit_him, node_fix
     struct node_fixture *fixture = *state;
     struct sharechain *chain = fixture->node.sharechain;
     node_fixture_grow(fixture, 200, 3); // longer than the window
-    struct link_view link;
     struct window_view window;
-    sharechain_tip(chain, &link);
+    struct link_view link = sharechain_tip(chain);
     assert_true(sharechain_window(chain, &link.id, &window));
     assert_true(window.links_count < link.height);
     struct script_sum sum = {.script = maker_script(2)};

@@ -225,18 +225,16 @@ UNIT_TEST(new_work_counts_after_six_levels, node_fixture_set_up_fast, node_fixtu
 // Returns the pool's credits up to the last one.
 static double add_links(struct node_fixture *fixture, unsigned count)
 {
-    struct link_view tip;
     for (unsigned i = 0; i < count; i++)
         node_fixture_add_link(fixture);
-    sharechain_tip(fixture->node.sharechain, &tip);
+    struct link_view tip = sharechain_tip(fixture->node.sharechain);
     return u256_to_double(&tip.credits_to);
 }
 
 // The link is a block, because this chain has the easiest bits.
 static const struct ledger_block *read_last_link(struct node_fixture *fixture)
 {
-    struct link_view tip;
-    sharechain_tip(fixture->node.sharechain, &tip);
+    struct link_view tip = sharechain_tip(fixture->node.sharechain);
     node_fixture_read_shares(fixture);
     return ledger_find(fixture->node.books.ledger, COIN_OWN, &tip.id);
 }

@@ -50,10 +50,10 @@ UNIT_TEST(share_names_the_blocks_whose_window_held_it, node_fixture_set_up, node
     struct node_fixture *fixture = *state;
     struct sharechain *chain = fixture->node.sharechain;
     struct hash256 blocks[BLOCKS];
-    struct link_view tip, link;
+    struct link_view link;
     uint64_t most = 0, least = BLOCKS;
     find_blocks(fixture, blocks);
-    sharechain_tip(chain, &tip);
+    struct link_view tip = sharechain_tip(chain);
     for (uint32_t height = 1; height <= tip.height; height++) {
         struct answer answer;
         uint64_t wanted = 0;
@@ -75,11 +75,11 @@ UNIT_TEST(share_counts_next_if_the_next_block_pays_for_its_link, node_fixture_se
 {
     struct node_fixture *fixture = *state;
     struct sharechain *chain = fixture->node.sharechain;
-    struct link_view tip, link;
+    struct link_view link;
     size_t paid = 0;
     node_fixture_grow(fixture, 60, 4);
     node_fixture_mint(fixture);
-    sharechain_tip(chain, &tip);
+    struct link_view tip = sharechain_tip(chain);
     for (uint32_t height = 1; height <= tip.height; height++) {
         struct answer answer;
         bool counts = false;
@@ -97,9 +97,9 @@ UNIT_TEST(share_counts_next_if_the_next_block_pays_for_its_link, node_fixture_se
 // Credits second by second, from a link's parent up to the link.
 static double work_between(const struct sharechain *chain, int64_t begin, int64_t end)
 {
-    struct link_view tip, link, before;
+    struct link_view link, before;
     double work = 0;
-    sharechain_tip(chain, &tip);
+    struct link_view tip = sharechain_tip(chain);
     for (uint32_t height = 2; height <= tip.height; height++) {
         assert_true(sharechain_link_at(chain, height - 1, &before));
         assert_true(sharechain_link_at(chain, height, &link));
@@ -191,11 +191,11 @@ UNIT_TEST(hashrate_of_a_young_pool_is_of_the_time_that_is_known, node_fixture_se
 {
     struct node_fixture *fixture = *state;
     for (int links = 2; links <= 4; links++) {
-        struct link_view first, tip;
+        struct link_view first;
         struct answer answer;
         double rate = 0, now = 0;
         node_fixture_grow(fixture, links == 2 ? 2 : 1, 7);
-        sharechain_tip(fixture->node.sharechain, &tip);
+        struct link_view tip = sharechain_tip(fixture->node.sharechain);
         assert_true(sharechain_link_at(fixture->node.sharechain, 1, &first));
         struct u256 since = u256_subtract(&tip.credits_to, &first.credits_to);
         ask(&fixture->node, &answer, "{\"command\":\"status\"}");

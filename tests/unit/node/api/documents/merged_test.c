@@ -346,8 +346,7 @@ UNIT_TEST(followed_book_equals_a_new_one, node_fixture_set_up_merged, node_fixtu
         assert_true(fabs(aux_book_paid_part(node->books.aux_book, &pair->payout) - paid / all) <
                     1e-9);
     }
-    struct link_view tip;
-    sharechain_tip(node->sharechain, &tip);
+    struct link_view tip = sharechain_tip(node->sharechain);
     assert_true(shares < 3 * tip.height); // old links have left it
     aux_book_free(anew);
 }

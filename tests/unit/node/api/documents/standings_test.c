@@ -102,8 +102,7 @@ UNIT_TEST(addresses_are_shown_with_their_team, node_fixture_set_up, node_fixture
     struct node_fixture *fixture = *state;
     node_fixture_grow(fixture, 12, 5);
     struct answer answer;
-    struct link_view tip;
-    sharechain_tip(fixture->node.sharechain, &tip);
+    struct link_view tip = sharechain_tip(fixture->node.sharechain);
     ask(&fixture->node, &answer, "{\"command\":\"standings\"}");
     struct json_value list = json_get(answer.root, "standings");
     size_t with_team = 0;

@@ -103,8 +103,7 @@ UNIT_TEST(what_engines_count_is_read_when_asked, set_up, tear_down)
     assert_value(test, "shoal_chain_height", 0);
     assert_true(isnan(value_of(test, "shoal_chain_tip_age_seconds")));
     node_fixture_grow(&test->fixture, 70, 10);
-    struct sharechain_counts counts;
-    sharechain_counts(node->sharechain, &counts);
+    struct sharechain_counts counts = sharechain_counts(node->sharechain);
     assert_true(counts.links >= 70);
     assert_value(test, "shoal_chain_height", (double)counts.links);
     assert_value(test, "shoal_chain_links", (double)counts.links);

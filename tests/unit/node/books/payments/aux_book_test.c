@@ -211,7 +211,7 @@ UNIT_TEST(book_has_the_window_that_the_next_block_pays_and_all_newer_links, set_
 {
     struct test *test = *state;
     struct sharechain *chain = test->node.chain;
-    struct link_view tip, epoch;
+    struct link_view epoch;
     struct window_view window;
     port_node_grow(&test->node,
                    &(struct port_growth){12, .seconds = 1, .block_links = 6, .scripts = 1},
@@ -222,7 +222,7 @@ UNIT_TEST(book_has_the_window_that_the_next_block_pays_and_all_newer_links, set_
                        &test->clock_s);
         follow(test, 0);
     }
-    sharechain_tip(chain, &tip);
+    struct link_view tip = sharechain_tip(chain);
     for (epoch = tip; epoch.tip_height > tip.tip_height - 6;)
         assert_true(sharechain_link_at(chain, epoch.height - 1, &epoch));
     assert_true(sharechain_window(chain, &epoch.id, &window) && window.links_count < epoch.height);

@@ -259,8 +259,7 @@ UNIT_TEST(each_call_adds_one_block_and_waits_for_the_daemon_to_check_it, set_up,
 // The work that the pool has done for a new block in the chain, in links.
 static int64_t links_for_next_block(struct test *test, struct mined *mined)
 {
-    struct link_view tip;
-    sharechain_tip(test->node.chain, &tip);
+    struct link_view tip = sharechain_tip(test->node.chain);
     *mined = mine_block(test, 0, true);
     follow(test);
     double work = find(test, mined)->work_done;
@@ -451,10 +450,9 @@ UNIT_TEST(fast_blocks_affect_neither_earlier_work_nor_the_auxiliary_coin, set_up
 {
     struct test *test = *state;
     static struct chain_params fast;
-    struct link_view link;
     mine_block(test, 0, false);
     mine_block(test, 0, false);
-    sharechain_tip(test->node.chain, &link);
+    struct link_view link = sharechain_tip(test->node.chain);
     fast = *test->pool.chain;
     fast.fast_time = test->link_s;
     test->pool.chain = &fast;

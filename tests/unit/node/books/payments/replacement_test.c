@@ -22,7 +22,7 @@ static struct hash256 find_block(struct port_node *node, int64_t *clock_s)
     struct hash256 pow;
     do {
         grow(node, 1, 0, clock_s);
-        sharechain_tip(node->chain, &tip);
+        tip = sharechain_tip(node->chain);
         assert_true(sharechain_share_stored(node->chain, &tip.id, &share, &pow) == FOUND_YES);
     } while (sharechain_add_header(node->chain, share.header) != VERDICT_VALID);
     return tip.id;

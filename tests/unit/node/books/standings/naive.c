@@ -84,9 +84,9 @@ static void read_link(struct naive *naive, const struct sharechain *chain,
 
 void naive_read(struct naive *naive, const struct sharechain *chain, uint32_t since)
 {
-    struct link_view link, tip;
+    struct link_view link;
     memset(naive, 0, sizeof(*naive));
-    sharechain_tip(chain, &tip);
+    struct link_view tip = sharechain_tip(chain);
     assert_true(sharechain_link_at(chain, since - 1, &link));
     naive->since = since;
     naive->since_time = link.time;

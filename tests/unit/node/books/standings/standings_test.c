@@ -191,11 +191,9 @@ static void assert_milestones(const struct follower *follower, const struct naiv
 // `whole` has all links of the same best chain.
 static void assert_as_of_chain(const struct follower *follower, const struct follower *whole)
 {
-    struct standings_view view;
-    struct link_view tip;
     struct naive naive;
-    standings_view(follower->standings, &view);
-    sharechain_tip(whole->port.chain, &tip);
+    struct standings_view view = standings_view(follower->standings);
+    struct link_view tip = sharechain_tip(whole->port.chain);
     assert_true(view.is_known);
     assert_memory_equal(&view.id, &tip.id, sizeof(tip.id));
     assert_int_equal(view.height, tip.height);
@@ -226,9 +224,8 @@ static void race(struct two_followers *pair)
     pair->clock_s = clock_s;
     grow(pair, &pair->b, 1 + (uint32_t)env_random_below(env, 5), seconds);
     pair->clock_s = pair->clock_s > later ? pair->clock_s : later;
-    struct link_view tip_a, tip_b;
-    sharechain_tip(pair->a.port.chain, &tip_a);
-    sharechain_tip(pair->b.port.chain, &tip_b);
+    struct link_view tip_a = sharechain_tip(pair->a.port.chain);
+    struct link_view tip_b = sharechain_tip(pair->b.port.chain);
     while (learn(pair, &pair->a, &pair->b) || learn(pair, &pair->b, &pair->a)) {
     }
     pair->a.reorganisations += has_left(&pair->a, &tip_a) ? 1 : 0;
@@ -315,8 +312,7 @@ static void grow_pruned_peer(struct two_followers *pair)
 
 static uint32_t since_height(const struct follower *follower)
 {
-    struct standings_view view;
-    standings_view(follower->standings, &view);
+    struct standings_view view = standings_view(follower->standings);
     return view.since;
 }
 
@@ -409,8 +405,8 @@ static struct u256 credits_after(const struct follower *follower, uint32_t time)
 // `b` keeps all that it has counted and adds the later links of `a`, also over a restart.
 static void assert_carried_over(struct two_followers *pair)
 {
-    struct standings_view before, after;
-    standings_view(pair->b.standings, &before);
+    struct standings_view after;
+    struct standings_view before = standings_view(pair->b.standings);
     struct u256 expected = standings_work(pair->b.standings, STANDINGS_ALL);
     struct u256 later = credits_after(&pair->a, before.time);
     assert_false(u256_is_zero(&later));
@@ -419,7 +415,7 @@ static void assert_carried_over(struct two_followers *pair)
     assert_true(learn(pair, &pair->a, &pair->b));
     for (size_t i = 0; i < 2; i++) {
         struct u256 work = standings_work(pair->b.standings, STANDINGS_ALL);
-        standings_view(pair->b.standings, &after);
+        after = standings_view(pair->b.standings);
         assert_int_equal(after.height, port_node_height(&pair->a.port));
         assert_int_equal(after.since_time, before.since_time);
         assert_int_equal(u256_compare(&work, &expected), 0);
@@ -471,8 +467,7 @@ UNIT_TEST(pruned_links_stay_counted)
             follower_restart(&pair.b);
     }
     assert_true(sharechain_root_height(pair.b.port.chain) > 60);
-    struct standings_view view;
-    standings_view(pair.b.standings, &view);
+    struct standings_view view = standings_view(pair.b.standings);
     assert_int_equal(view.since, 1);
     assert_as_of_chain(&pair.b, &pair.a);
     pair_close(&pair);
@@ -492,8 +487,7 @@ UNIT_TEST(standings_without_kept_states_say_from_where_they_are_known)
     spoil_slot(pruner, 0, NULL);
     spoil_slot(pruner, 1, NULL);
     follower_restart(pruner);
-    struct standings_view view;
-    standings_view(pruner->standings, &view);
+    struct standings_view view = standings_view(pruner->standings);
     assert_int_equal(view.since, sharechain_whole_from(pruner->port.chain) + 1);
     assert_true(view.since > sharechain_root_height(pruner->port.chain));
     assert_as_of_chain(pruner, &pair.a);
@@ -516,8 +510,7 @@ TWO_VERSIONS_TEST(pruned_start_counts_from_where_credits_are_known, 1, 3)
         grow(&pair, &pair.a, 700, SPACING);
     assert_true(learn(&pair, &pair.a, &pair.b));
     assert_true(sharechain_root_height(pair.b.port.chain) > 0);
-    struct standings_view view;
-    standings_view(pair.b.standings, &view);
+    struct standings_view view = standings_view(pair.b.standings);
     assert_int_equal(view.since, sharechain_whole_from(pair.b.port.chain) + 1);
     assert_as_of_chain(&pair.b, &pair.a);
     pair_close(&pair);
@@ -527,11 +520,10 @@ UNIT_TEST(nothing_is_known_of_an_empty_chain)
 {
     struct two_followers pair;
     pair_open(&pair, 41);
-    struct standings_view view;
     struct milestone milestone;
     size_t count;
     struct standings_query query = {.kind = STANDINGS_HASHRATE, .period = STANDINGS_ALL};
-    standings_view(pair.b.standings, &view);
+    struct standings_view view = standings_view(pair.b.standings);
     assert_int_equal(view.height, 0);
     assert_int_equal(view.since, 1);
     struct standings_entry *list = standings_rank(pair.b.standings, &query, &count);

@@ -42,8 +42,7 @@ static void grow(struct pair *pair, struct port_node *node, uint32_t links, uint
         .block_links = 20,
         .scripts = 12,
     };
-    struct link_view tip;
-    sharechain_tip(node->chain, &tip);
+    struct link_view tip = sharechain_tip(node->chain);
     if (tip.height == 0 && grains > 0) {
         struct port_growth fast = {.links = 12, .seconds = 1, .block_links = 6, .scripts = 3};
         port_node_grow(node, &fast, &pair->clock_s);
@@ -59,9 +58,8 @@ UNIT_TEST(node_that_knows_nothing_learns_all_from_another)
     grow(&pair, &pair.a, 300, 5);
     assert_true(port_sync_run(&pair.sync));
     port_assert_equal(&pair.a, &pair.b);
-    struct sharechain_counts a, b;
-    sharechain_counts(pair.a.chain, &a);
-    sharechain_counts(pair.b.chain, &b);
+    struct sharechain_counts a = sharechain_counts(pair.a.chain);
+    struct sharechain_counts b = sharechain_counts(pair.b.chain);
     assert_int_equal(b.waiting, 0);
     assert_int_equal(a.links, b.links);
     assert_true(a.shares - a.loose <= b.shares);
@@ -82,8 +80,7 @@ UNIT_TEST(ten_thousand_grains_are_learnt)
     struct pair pair;
     pair_open(&pair, 20);
     grow(&pair, &pair.a, 500, 20);
-    struct sharechain_counts counts;
-    sharechain_counts(pair.a.chain, &counts);
+    struct sharechain_counts counts = sharechain_counts(pair.a.chain);
     assert_true(counts.shares > 10000);
     assert_true(port_sync_run(&pair.sync));
     port_assert_equal(&pair.a, &pair.b);
@@ -118,8 +115,7 @@ UNIT_TEST(shorter_fork_gives_way_and_keeps_its_grains)
     grow(&pair, &pair.a, 30, 3);
     assert_true(port_sync_run(&pair.sync));
     port_assert_equal(&pair.a, &pair.b);
-    struct sharechain_counts counts;
-    sharechain_counts(pair.b.chain, &counts);
+    struct sharechain_counts counts = sharechain_counts(pair.b.chain);
     assert_true(counts.loose > 0); // shares of the stale branch
     // In the other direction there is nothing to follow.
     struct port_sync back = {.from = &pair.b, .to = &pair.a, .clock_s = pair.clock_s};
@@ -481,11 +477,10 @@ UNIT_TEST(lying_source_loses_first)
     assert_int_equal(give_with(&pair.a, &first, true, pair.clock_s), VERDICT_VALID);
     struct made_share honest = make(&pair.a, MAKER_LINK, pair.clock_s + 30);
     assert_int_equal(give_with(&pair.b, &honest, true, pair.clock_s), VERDICT_UNKNOWN);
-    struct sharechain_counts counts;
     for (uint32_t i = 0; i < 25000; i++)
         assert_int_equal(give_orphan(&pair.b, &honest, i, SOURCE + 1, pair.clock_s),
                          VERDICT_UNKNOWN);
-    sharechain_counts(pair.b.chain, &counts);
+    struct sharechain_counts counts = sharechain_counts(pair.b.chain);
     assert_true(counts.waiting_bytes <= LIMIT_PENDING_SOURCE_BYTES + 4096);
     assert_int_equal(give_with(&pair.b, &first, true, pair.clock_s), VERDICT_VALID);
     assert_int_equal(port_node_height(&pair.b), 2); // the honest link was waiting for it

@@ -133,8 +133,7 @@ void port_node_restart(struct port_node *node)
 
 uint32_t port_node_height(const struct port_node *node)
 {
-    struct link_view tip;
-    sharechain_tip(node->chain, &tip);
+    struct link_view tip = sharechain_tip(node->chain);
     return tip.height;
 }
 
@@ -322,9 +321,9 @@ static void assert_equal_weights(struct port_node *a, struct port_node *b, enum 
 {
     struct weights *weights = calloc(2, sizeof(*weights));
     assert_non_null(weights);
-    struct link_view tip, link;
+    struct link_view link;
     struct window_view window = {0};
-    sharechain_tip(a->chain, &tip);
+    struct link_view tip = sharechain_tip(a->chain);
     bool is_whole = sharechain_window(a->chain, &tip.id, &window);
     for (uint32_t i = 0; i < window.links_count; i++) {
         assert_true(sharechain_link_at(a->chain, tip.height - i, &link));
@@ -343,9 +342,8 @@ static void assert_equal_weights(struct port_node *a, struct port_node *b, enum 
 
 void port_assert_equal(struct port_node *a, struct port_node *b)
 {
-    struct link_view tip_a, tip_b;
-    sharechain_tip(a->chain, &tip_a);
-    sharechain_tip(b->chain, &tip_b);
+    struct link_view tip_a = sharechain_tip(a->chain);
+    struct link_view tip_b = sharechain_tip(b->chain);
     assert_memory_equal(&tip_a.id, &tip_b.id, sizeof(tip_a.id));
     struct u256 work_a, work_b;
     sharechain_work_at(a->chain, &tip_a.id, tip_a.tip_level, &work_a);
@@ -375,9 +373,8 @@ static bool refuse_proof_mark(void *context, const void *key, size_t key_size, c
 
 void port_assert_clean(struct port_node *node, int64_t clock_s)
 {
-    struct sharechain_counts counts;
     port_node_tidy(node, clock_s);
-    sharechain_counts(node->chain, &counts);
+    struct sharechain_counts counts = sharechain_counts(node->chain);
     uint32_t root = sharechain_root_height(node->chain);
     uint32_t height = port_node_height(node);
     assert_null(sharechain_other(node->chain));

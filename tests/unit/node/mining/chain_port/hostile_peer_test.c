@@ -52,8 +52,7 @@ static void siege_end(struct siege *siege)
 // Without the attacker's own connection; includes the buffer for unread data of a connection.
 static int64_t held_by(const struct siege *siege)
 {
-    struct transport_stats own;
-    transport_stats(siege->attacker->transport, &own);
+    struct transport_stats own = transport_stats(siege->attacker->transport);
     return heap()->bytes - siege->before - (int64_t)own.memory + (int64_t)siege->attacker->unread;
 }
 

@@ -329,16 +329,15 @@ UNIT_TEST(forgetting_a_fetch_or_a_source_empties_the_other_chain_too)
 {
     struct pair pair;
     struct chain_plan plan;
-    struct sharechain_counts counts;
     struct chain_proof *proof = begin_beside(&pair, 1, &plan);
     struct made_share made = pair_make(&pair, &pair.a, MAKER_GRAIN);
     assert_int_equal(maker_add(sharechain_other(pair.b.chain), &made, 1), VERDICT_UNKNOWN);
     pair.b.table.forget_fetched(pair.b.port);
-    sharechain_counts(sharechain_other(pair.b.chain), &counts);
+    struct sharechain_counts counts = sharechain_counts(sharechain_other(pair.b.chain));
     assert_int_equal(counts.waiting, 0);
     assert_int_equal(maker_add(sharechain_other(pair.b.chain), &made, 1), VERDICT_UNKNOWN);
     pair.b.table.forget_source(pair.b.port, 1);
-    sharechain_counts(sharechain_other(pair.b.chain), &counts);
+    counts = sharechain_counts(sharechain_other(pair.b.chain));
     assert_int_equal(counts.waiting, 0);
     made_share_clear(&made);
     close_with(&pair, proof);

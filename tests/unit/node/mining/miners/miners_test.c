@@ -223,13 +223,13 @@ UNIT_TEST(turn_of_the_loop_opens_and_closes_few_connections, set_up, tear_down)
 UNIT_TEST(last_lines_of_a_crowd_are_processed, set_up, tear_down)
 {
     struct crowd crowd;
-    struct stratum_totals totals;
     connect_crowd(&crowd, *state);
     for (size_t i = 0; i < CROWD; i++)
         assert_int_equal(send(crowd.clients[i], SUBSCRIBE, strlen(SUBSCRIBE), 0),
                          strlen(SUBSCRIBE));
     leave_crowd(&crowd);
-    stratum_totals(crowd.node->stratum, net_loop_now(crowd.node->loop), &totals);
+    struct stratum_totals totals =
+        stratum_totals(crowd.node->stratum, net_loop_now(crowd.node->loop));
     assert_int_equal(totals.lines, CROWD);
 }
 

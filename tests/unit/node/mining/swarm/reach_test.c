@@ -20,9 +20,9 @@ enum network_reach __wrap_network_reach(const struct network *network)
 }
 
 __typeof__(network_stats) __wrap_network_stats;
-void __wrap_network_stats(const struct network *network, struct network_stats *stats)
+struct network_stats __wrap_network_stats(const struct network *network)
 {
-    *stats = (struct network_stats){.own_ipv4 = ((const struct mock *)network)->published};
+    return (struct network_stats){.own_ipv4 = ((const struct mock *)network)->published};
 }
 // NOLINTEND(bugprone-reserved-identifier, readability-identifier-naming)
 

@@ -79,8 +79,7 @@ static void add_text(struct config_list *list, const char *text)
 static bool has_begun(void *context)
 {
     struct test *test = context;
-    struct swarm_view view;
-    swarm_view(test->fixture.node.mining.swarm, &view);
+    struct swarm_view view = swarm_view(test->fixture.node.mining.swarm);
     return view.network != NULL;
 }
 
@@ -127,8 +126,7 @@ UNIT_TEST(node_that_has_met_nobody_may_not_mint, set_up, tear_down)
     assert_non_null(strstr(pool, id));
     assert_non_null(strstr(pool, "the seeds"));
     assert_non_null(strstr(pool, "this node has none")); // the secret of a private pool
-    struct swarm_view view;
-    swarm_view(swarm, &view);
+    struct swarm_view view = swarm_view(swarm);
     assert_false(view.has_had_peers);
     assert_false(view.is_first);
     assert_false(swarm_has_outside_peer(swarm));
@@ -148,8 +146,7 @@ UNIT_TEST(first_node_of_a_new_pool_misses_nobody, set_up, tear_down)
     struct swarm *swarm = open_swarm(test);
     run_until_begun(test);
     tick_later(test, NETWORK_ALONE_MS);
-    struct swarm_view view;
-    swarm_view(swarm, &view);
+    struct swarm_view view = swarm_view(swarm);
     assert_true(view.is_alone);
     assert_true(view.is_first);
     assert_null(swarm_problem(swarm).text);
@@ -198,18 +195,17 @@ UNIT_TEST(identity_and_mark_are_the_same_after_a_restart, set_up, tear_down)
 {
     struct test *test = *state;
     struct idle_node *node = &test->fixture.node;
-    struct swarm_view view;
     struct node_id id;
     uint8_t tag[SHARE_NODE_TAG_SIZE];
     test->fixture.config.is_first_node = true;
     test->fixture.config.peer_proof = true;
     open_swarm(test);
     run_until_begun(test);
-    swarm_view(node->mining.swarm, &view);
+    struct swarm_view view = swarm_view(node->mining.swarm);
     id = view.identity->id;
     memcpy(tag, swarm_node_tag(node->mining.swarm), sizeof(tag));
     open_swarm(test);
-    swarm_view(node->mining.swarm, &view);
+    view = swarm_view(node->mining.swarm);
     assert_non_null(view.network); // the identity was not created again
     assert_memory_equal(&view.identity->id, &id, sizeof(id));
     assert_memory_equal(swarm_node_tag(node->mining.swarm), tag, sizeof(tag));
@@ -256,8 +252,7 @@ UNIT_TEST(seed_line_names_the_best_address_that_is_known, set_up, tear_down)
     struct seed_name seed;
     struct error wrong;
     assert_true(seed_name_parse(text, &seed, &wrong)); // can be used as a seed
-    struct swarm_view view;
-    swarm_view(test->fixture.node.mining.swarm, &view);
+    struct swarm_view view = swarm_view(test->fixture.node.mining.swarm);
     assert_memory_equal(seed.key, view.identity->dht_key.bytes, 32);
     add_text(&config->peer_public, "203.0.113.5");
     swarm_seed_text(open_swarm(test), text);
@@ -267,8 +262,7 @@ UNIT_TEST(seed_line_names_the_best_address_that_is_known, set_up, tear_down)
 
 static bool is_banned(struct test *test, const struct ip *address)
 {
-    struct swarm_view view;
-    swarm_view(test->fixture.node.mining.swarm, &view);
+    struct swarm_view view = swarm_view(test->fixture.node.mining.swarm);
     return peers_is_banned(network_peers(view.network), address,
                            net_loop_now(test->fixture.node.loop));
 }
@@ -278,12 +272,11 @@ static struct hash256 grain_with_tag(struct test *test, const uint8_t tag[SHARE_
                                      struct buffer *out)
 {
     struct sharechain *chain = test->fixture.node.sharechain;
-    struct link_view link;
     struct buffer bytes;
     struct share share;
     struct hash256 id = {{0}};
     bool is_grain = false;
-    sharechain_tip(chain, &link);
+    struct link_view link = sharechain_tip(chain);
     for (uint32_t height = link.height; !is_grain && height > 0; height--) {
         struct body body;
         bytes = buffer_init(1 << 16);

@@ -162,10 +162,9 @@ static bool find_node(void *context, char *host, uint16_t *port)
 
 static bool is_done(struct site *site)
 {
-    struct upstreams_view view;
     upstreams_take_miners(site->upstreams, STRATUM_ONE_COIN, CLIENTS,
                           &(struct upstreams_search){0});
-    upstreams_view(site->upstreams, &view);
+    struct upstreams_view view = upstreams_view(site->upstreams);
     struct stratum_session_view miner = rig_view(site->rig, site->miner);
     const char *url = upstreams_url_of(site->upstreams, &miner);
     return url != NULL && url == view.pools[site->pool].url &&
@@ -292,11 +291,10 @@ static void prefer_own_pool(struct site *site)
 UNIT_TEST(third_pool_takes_over_from_two_that_are_down, set_up, tear_down)
 {
     struct site *site = *state;
-    struct upstreams_view view;
     close_mock(&site->mocks[0]);
     close_mock(&site->mocks[1]);
     await_work(site, open_miner(site, ANA), 2);
-    upstreams_view(site->upstreams, &view);
+    struct upstreams_view view = upstreams_view(site->upstreams);
     assert_true(view.pools[2].is_current);
     assert_string_not_equal(view.pools[0].error, "");
     assert_non_null(strstr(site->mocks[2].received, "[\"" ANA "\",")); // without a dot
@@ -362,7 +360,6 @@ UNIT_TEST(miners_with_the_same_short_extranonce_get_different_connections, set_u
 // Miners with different options cannot share a login.
 static uint64_t open_more_miners_than_logins(struct site *site)
 {
-    struct upstreams_view view;
     uint64_t last = 0;
     for (unsigned i = 0; i <= 1024; i++) {
         char user[128], address[32];
@@ -371,7 +368,7 @@ static uint64_t open_more_miners_than_logins(struct site *site)
         snprintf(address, sizeof(address), "198.51.100.%u", i % 256);
         last = open_miner_at(site, user, address);
     }
-    upstreams_view(site->upstreams, &view);
+    struct upstreams_view view = upstreams_view(site->upstreams);
     assert_int_equal(view.group_miners[STRATUM_ONE_COIN], 1024);
     return last;
 }
@@ -423,11 +420,10 @@ UNIT_TEST(pool_without_room_for_any_miner_is_passed_over, set_up, tear_down)
 UNIT_TEST(lines_behind_an_unsuitable_job_have_no_effect, set_up, tear_down)
 {
     struct site *site = *state;
-    struct upstreams_view view;
     site->mocks[0].extranonce2_size = 1;
     site->mocks[0].trailer = LINE("{\"method\":\"client.reconnect\"}") LINE("nonsense");
     await_work(site, open_miner(site, ANA ".rig"), 1);
-    upstreams_view(site->upstreams, &view);
+    struct upstreams_view view = upstreams_view(site->upstreams);
     assert_string_equal(view.pools[0].error, "");
 }
 
@@ -559,11 +555,10 @@ struct client_stream *__wrap_client_stream_open(struct net_loop *loop,
 UNIT_TEST(pool_is_passed_over_if_the_system_lacks_resources_for_it, set_up, tear_down)
 {
     struct site *site = *state;
-    struct upstreams_view view;
     snprintf(site->config.upstream_url.items[0], CONFIG_TEXT_SIZE, HOST_WITHOUT_RESOURCES ":1");
     assert_true(upstreams_configure(site->upstreams, &site->config));
     await_work(site, open_miner(site, ANA), 1);
-    upstreams_view(site->upstreams, &view);
+    struct upstreams_view view = upstreams_view(site->upstreams);
     assert_non_null(strstr(view.pools[0].error, "lacks resources"));
 }
 

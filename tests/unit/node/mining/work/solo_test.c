@@ -133,9 +133,8 @@ UNIT_TEST(solo_block_goes_to_the_daemons_and_not_into_the_pool, set_up, node_fix
 {
     struct node_fixture *fixture = *state;
     struct idle_node *node = &fixture->node;
-    struct sharechain_counts before, after;
     struct solo_job job;
-    sharechain_counts(node->sharechain, &before);
+    struct sharechain_counts before = sharechain_counts(node->sharechain);
     job_init(&job, node, &ana);
     struct hash256 id = find(node, &job, false);
     buffer_clear(&job.prefix);
@@ -151,7 +150,7 @@ UNIT_TEST(solo_block_goes_to_the_daemons_and_not_into_the_pool, set_up, node_fix
     node_fixture_follow(fixture);
     assert_false(ledger_is_pool_block(block));
     assert_false(sharechain_has_share(node->sharechain, &id));
-    sharechain_counts(node->sharechain, &after);
+    struct sharechain_counts after = sharechain_counts(node->sharechain);
     assert_int_equal(after.shares, before.shares);
     assert_int_equal(after.waiting, before.waiting);
     assert_int_equal(node->mining.own_shares.count, 0);

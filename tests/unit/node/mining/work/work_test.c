@@ -271,8 +271,7 @@ static void find_block(struct idle_node *node, uint64_t salt)
 
 static uint32_t tip_height(const struct idle_node *node)
 {
-    struct link_view tip;
-    sharechain_tip(node->sharechain, &tip);
+    struct link_view tip = sharechain_tip(node->sharechain);
     return tip.height;
 }
 

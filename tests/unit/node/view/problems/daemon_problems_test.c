@@ -38,10 +38,10 @@ void __wrap_backend_get_view(struct backend *backend, struct backend_view *view)
 }
 
 __typeof__(feeds_view) __wrap_feeds_view;
-void __wrap_feeds_view(const struct feeds *feeds, struct feeds_view *view)
+struct feeds_view __wrap_feeds_view(const struct feeds *feeds)
 {
     (void)feeds;
-    *view = *fall_back();
+    return *fall_back();
 }
 // NOLINTEND(bugprone-reserved-identifier, readability-identifier-naming)
 
