@@ -36,12 +36,9 @@ struct rule {
 
 static struct rule rule_of(struct json_value value)
 {
-    struct rule rule = {0};
-    json_raw(value, &rule.name, &rule.size);
-    rule.is_required = rule.size > 0 && rule.name[0] == '!';
-    rule.name += rule.is_required;
-    rule.size -= rule.is_required;
-    return rule;
+    struct text_span text = json_raw(value);
+    bool is_required = text.size > 0 && text.at[0] == '!';
+    return (struct rule){text.at + is_required, text.size - is_required, is_required};
 }
 
 static bool rule_is(const struct rule *rule, const char *name)
@@ -189,10 +186,8 @@ static enum template_result read_mweb(struct template_parse *parse)
     // While the rule is active, a block without the extension is invalid.
     if (!json_is_present(text))
         return parse->has_mweb ? TEMPLATE_MALFORMED : TEMPLATE_OK;
-    const char *hex;
-    size_t hex_size;
-    json_raw(text, &hex, &hex_size);
-    size_t size = hex_size / 2;
+    struct text_span hex = json_raw(text);
+    size_t size = hex.size / 2;
     if (size == 0 || size > LIMIT_RPC_REPLY_SIZE)
         return size == 0 ? TEMPLATE_MALFORMED : TEMPLATE_TOO_LARGE;
     struct block_template *made = parse->made;

@@ -46,10 +46,8 @@ static int by_fee_rate(const void *a, const void *b)
 static bool read_offer(struct json_value entry, struct listed_tx *offer)
 {
     char display[2 * sizeof offer->txid.bytes + 1];
-    const char *hex;
-    size_t hex_size;
-    json_raw(json_get(entry, "data"), &hex, &hex_size);
-    offer->size = (uint32_t)(hex_size / 2);
+    struct text_span hex = json_raw(json_get(entry, "data"));
+    offer->size = (uint32_t)(hex.size / 2);
     return offer->size > 0 && json_to_u64(json_get(entry, "fee"), &offer->fee_sats) &&
            json_to_text(json_get(entry, "hash"), display, sizeof display) &&
            hash_from_display(&offer->txid, display);

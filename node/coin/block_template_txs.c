@@ -20,11 +20,9 @@ uint64_t template_txs_size(struct json_value array, const bool *is_kept)
 {
     uint64_t size = 0;
     for (struct json_value tx = json_first(array); json_exists(tx); tx = json_next(tx)) {
-        const char *hex;
-        size_t hex_size;
-        json_raw(json_get(tx, "data"), &hex, &hex_size);
+        struct text_span hex = json_raw(json_get(tx, "data"));
         if (is_kept == NULL || *is_kept++)
-            size += hex_size / 2;
+            size += hex.size / 2;
     }
     return size;
 }
@@ -65,10 +63,8 @@ static enum template_result read_data(struct json_value entry, size_t i, bool ma
     struct template_tx *tx = &out->txs[i];
     uint8_t *bytes = out->bytes + (i == 0 ? 0 : tx[-1].data - out->bytes + tx[-1].size);
     struct json_value data = json_get(entry, "data");
-    const char *hex;
-    size_t hex_size;
-    json_raw(data, &hex, &hex_size);
-    size_t size = hex_size / 2;
+    struct text_span hex = json_raw(data);
+    size_t size = hex.size / 2;
     *field = "transactions[].data";
     if (!json_to_hex(data, bytes, size))
         return TEMPLATE_MALFORMED;

@@ -410,12 +410,11 @@ struct pool_words {
 static struct pool_words read_words(struct json_value value)
 {
     struct pool_words words = {""};
-    const char *text = "";
-    size_t size = 0;
+    struct text_span text = {"", 0};
     if (json_is_text(value))
-        json_raw(value, &text, &size);
-    for (size_t i = 0; i < size && i < sizeof(words.text) - 1; i++)
-        words.text[i] = (char)(text[i] >= ' ' && text[i] <= '~' ? text[i] : '?');
+        text = json_raw(value);
+    for (size_t i = 0; i < text.size && i < sizeof(words.text) - 1; i++)
+        words.text[i] = (char)(text.at[i] >= ' ' && text.at[i] <= '~' ? text.at[i] : '?');
     return words;
 }
 
@@ -488,18 +487,16 @@ static void on_configured(struct upstream *upstream, struct json_value message)
 
 static bool read_extranonce(struct json_value first, struct upstream_extranonce *extranonce)
 {
-    const char *text;
-    size_t size;
     uint64_t second_size;
     if (!json_is_text(first) || !json_to_u64(json_next(first), &second_size))
         return false;
-    json_raw(first, &text, &size);
-    if (second_size < 1 || second_size > UPSTREAM_EXTRANONCE_MAX || size % 2 != 0 ||
-        size / 2 > UPSTREAM_EXTRANONCE_MAX)
+    struct text_span text = json_raw(first);
+    if (second_size < 1 || second_size > UPSTREAM_EXTRANONCE_MAX || text.size % 2 != 0 ||
+        text.size / 2 > UPSTREAM_EXTRANONCE_MAX)
         return false;
-    extranonce->first_size = size / 2;
+    extranonce->first_size = text.size / 2;
     extranonce->second_size = (size_t)second_size;
-    return hex_decode(text, size, extranonce->first, extranonce->first_size);
+    return hex_decode(text.at, text.size, extranonce->first, extranonce->first_size);
 }
 
 static void put_extranonce(struct upstream_job *job, const struct upstream_extranonce *extranonce)
@@ -592,22 +589,20 @@ static bool read_branch(struct json_value value, struct merkle_branch *branch)
 static bool read_coinbase(struct upstream *upstream, struct json_value first,
                           struct json_value second, struct upstream_job *job)
 {
-    const char *before, *after;
-    size_t before_size, after_size;
     if (!json_is_text(first) || !json_is_text(second))
         return false;
-    json_raw(first, &before, &before_size);
-    json_raw(second, &after, &after_size);
-    if (before_size % 2 != 0 || before_size / 2 > UPSTREAM_COINBASE_MAX || after_size % 2 != 0 ||
-        after_size / 2 > UPSTREAM_COINBASE_MAX)
+    struct text_span before = json_raw(first);
+    struct text_span after = json_raw(second);
+    if (before.size % 2 != 0 || before.size / 2 > UPSTREAM_COINBASE_MAX || after.size % 2 != 0 ||
+        after.size / 2 > UPSTREAM_COINBASE_MAX)
         return false;
-    uint8_t *bytes = memory_resize(NULL, before_size / 2 + after_size / 2 + 1, 1);
+    uint8_t *bytes = memory_resize(NULL, before.size / 2 + after.size / 2 + 1, 1);
     job->before = bytes;
-    job->before_size = before_size / 2;
+    job->before_size = before.size / 2;
     job->after = bytes + job->before_size;
-    job->after_size = after_size / 2;
-    if (!hex_decode(before, before_size, bytes, job->before_size) ||
-        !hex_decode(after, after_size, bytes + job->before_size, job->after_size)) {
+    job->after_size = after.size / 2;
+    if (!hex_decode(before.at, before.size, bytes, job->before_size) ||
+        !hex_decode(after.at, after.size, bytes + job->before_size, job->after_size)) {
         free(bytes);
         return false;
     }
@@ -644,11 +639,9 @@ static struct hash256 hash_notice(const struct upstream *upstream, const struct 
     const struct upstream_extranonce *extranonce = &upstream->extranonce;
     struct sha256 sha = sha256_init();
     for (size_t i = 0; i < NOTIFY_PARAMS - 1; i++) {
-        const char *text;
-        size_t size;
-        json_raw(params[i], &text, &size);
-        sha256_update(&sha, &size, sizeof(size));
-        sha256_update(&sha, text, size);
+        struct text_span text = json_raw(params[i]);
+        sha256_update(&sha, &text.size, sizeof(text.size));
+        sha256_update(&sha, text.at, text.size);
     }
     sha256_update(&sha, &upstream->difficulty, sizeof(upstream->difficulty));
     sha256_update(&sha, &extranonce->second_size, sizeof(extranonce->second_size));
@@ -775,14 +768,12 @@ static void on_reconnect(struct upstream *upstream, struct json_value params)
 // Answers a request of the pool, with its id as it is.
 static void answer_request(struct upstream *upstream, const char *method, struct json_value id)
 {
-    const char *text;
-    size_t size;
     if (!json_is_present(id))
         return; // A notification expects no answer.
-    json_raw(id, &text, &size);
+    struct text_span text = json_raw(id);
     const char *quote = json_is_text(id) ? "\"" : "";
     write_format(&upstream->out, "{\"id\":%s", quote);
-    write_bytes(&upstream->out, text, size);
+    write_bytes(&upstream->out, text.at, text.size);
     write_format(&upstream->out, "%s,\"result\":", quote);
     struct json_writer json = json_writer_init(&upstream->out);
     if (strcmp(method, "mining.ping") == 0)

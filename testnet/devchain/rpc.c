@@ -54,13 +54,12 @@ static void write_envelope(struct buffer *out, struct json_value request,
     }
     write_text(out, "\"id\":");
     struct json_value id = json_get(request, "id");
-    const char *text = "null";
-    size_t size = 4;
+    struct text_span text = {"null", 4};
     if (json_exists(id))
-        json_raw(id, &text, &size);
+        text = json_raw(id);
     const char *quote = json_is_text(id) ? "\"" : "";
     write_text(out, quote);
-    write_bytes(out, text, size);
+    write_bytes(out, text.at, text.size);
     write_text(out, quote);
     write_text(out, "}");
 }

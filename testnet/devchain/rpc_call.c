@@ -127,12 +127,10 @@ uint8_t *rpc_param_hex(struct rpc_call *call, size_t i, const char *name, size_t
         rpc_fail(call, RPC_TYPE_ERROR, "%s must be a string", name);
         return NULL;
     }
-    const char *text;
-    size_t text_size;
-    json_raw(value, &text, &text_size);
-    uint8_t *bytes = memory_new(text_size / 2, 1);
-    *size = text_size / 2;
-    if (hex_decode(text, text_size, bytes, *size))
+    struct text_span text = json_raw(value);
+    uint8_t *bytes = memory_new(text.size / 2, 1);
+    *size = text.size / 2;
+    if (hex_decode(text.at, text.size, bytes, *size))
         return bytes;
     free(bytes);
     rpc_fail(call, RPC_DESERIALIZATION_ERROR, "%s is not hexadecimal", name);

@@ -10,16 +10,14 @@
 // Reads a string with an even number of hex digits, up to size_max bytes.
 static bool read_hex(struct json_value value, size_t size_max, uint8_t **out, size_t *size)
 {
-    const char *text;
-    size_t text_size;
     if (!json_is_text(value))
         return false;
-    json_raw(value, &text, &text_size);
-    if (text_size % 2 != 0 || text_size / 2 > size_max)
+    struct text_span text = json_raw(value);
+    if (text.size % 2 != 0 || text.size / 2 > size_max)
         return false;
-    *size = text_size / 2;
+    *size = text.size / 2;
     *out = memory_new(*size, 1);
-    return hex_decode(text, text_size, *out, *size);
+    return hex_decode(text.at, text.size, *out, *size);
 }
 
 // Reads a number of eight hex digits, most significant first.

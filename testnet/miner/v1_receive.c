@@ -59,18 +59,16 @@ static bool read_mask(const struct miner_client *client, struct json_value value
 static bool read_extranonce(struct json_value first, struct json_value size,
                             struct extranonce *extranonce)
 {
-    const char *text;
-    size_t text_size;
     uint64_t second_size;
     if (!json_is_text(first) || !json_to_u64(size, &second_size))
         return false;
-    json_raw(first, &text, &text_size);
-    if (second_size < 1 || second_size > JOB_EXTRANONCE2_MAX || text_size % 2 != 0 ||
-        text_size / 2 > JOB_EXTRANONCE1_MAX)
+    struct text_span text = json_raw(first);
+    if (second_size < 1 || second_size > JOB_EXTRANONCE2_MAX || text.size % 2 != 0 ||
+        text.size / 2 > JOB_EXTRANONCE1_MAX)
         return false;
     extranonce->second_size = (size_t)second_size;
-    extranonce->first_size = text_size / 2;
-    return hex_decode(text, text_size, extranonce->first, extranonce->first_size);
+    extranonce->first_size = text.size / 2;
+    return hex_decode(text.at, text.size, extranonce->first, extranonce->first_size);
 }
 
 static bool read_subscribe(struct miner_client *client, struct json_value message, int64_t now_us)
@@ -203,13 +201,11 @@ static bool on_reconnect(struct miner_client *client, struct json_value params)
 // Writes an answer with the id of the pool's request, up to the result.
 static void begin_reply(struct miner_client *client, struct json_value message)
 {
-    const char *id;
-    size_t size;
     struct json_value value = json_get(message, "id");
-    json_raw(value, &id, &size);
+    struct text_span id = json_raw(value);
     const char *quote = json_is_text(value) ? "\"" : "";
     write_format(&client->output, "{\"id\":%s", quote);
-    write_bytes(&client->output, id, size);
+    write_bytes(&client->output, id.at, id.size);
     write_format(&client->output, "%s,", quote);
 }
 

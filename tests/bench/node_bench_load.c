@@ -115,15 +115,13 @@ void load_read_extranonce(struct json_value result, struct extranonce *extranonc
 {
     struct json_value first = json_next(json_first(result));
     uint64_t second_size;
-    const char *text;
-    size_t text_size;
     if (!json_is_text(first) || !json_to_u64(json_next(first), &second_size))
         process_fail("an answer to mining.subscribe without an extranonce");
-    json_raw(first, &text, &text_size);
-    extranonce->first_size = text_size / 2;
+    struct text_span text = json_raw(first);
+    extranonce->first_size = text.size / 2;
     extranonce->second_size = (size_t)second_size;
-    if (text_size > 2 * JOB_EXTRANONCE1_MAX || second_size > JOB_EXTRANONCE2_MAX ||
-        !json_to_hex(first, extranonce->first, text_size / 2))
+    if (text.size > 2 * JOB_EXTRANONCE1_MAX || second_size > JOB_EXTRANONCE2_MAX ||
+        !json_to_hex(first, extranonce->first, text.size / 2))
         process_fail("an extranonce that cannot be used");
 }
 

@@ -21,14 +21,12 @@ static void rewrite_children(struct json_value container, struct json_writer *wr
 {
     size_t count = 0;
     for (struct json_value v = json_first(container); json_exists(v); v = json_next(v)) {
-        const char *raw;
-        size_t size;
-        json_name(v, &raw, &size);
-        bool is_plain = size < 64 && memchr(raw, '\\', size) == NULL;
+        struct text_span raw = json_name(v);
+        bool is_plain = raw.size < 64 && memchr(raw.at, '\\', raw.size) == NULL;
         if (json_is_object(container) && is_plain) {
             char name[64];
-            memcpy(name, raw, size);
-            name[size] = '\0';
+            memcpy(name, raw.at, raw.size);
+            name[raw.size] = '\0';
             require(json_exists(json_get(container, name)));
         }
         rewrite(v, json_is_object(container) ? "n" : NULL, writer);

@@ -254,17 +254,16 @@ static void answer_template(struct reply *reply)
 static void answer_submit(struct reply *reply)
 {
     struct fake_daemon *daemon = reply->daemon;
-    const char *text = "";
-    size_t size = 0;
+    struct text_span text = {"", 0};
     uint8_t header[HEADER_SIZE];
-    json_raw(json_first(reply->params), &text, &size);
+    text = json_raw(json_first(reply->params));
     free(daemon->submitted);
-    daemon->submitted = strndup(text, size);
+    daemon->submitted = strndup(text.at, text.size);
     const char *result = daemon->settings.submit_result;
     if (result == NULL || strcmp(result, "null") == 0) {
         json_write_null(reply->writer, "result");
-        if (daemon->settings.submit_extends && size >= 2 * HEADER_SIZE &&
-            hex_decode(text, 2 * HEADER_SIZE, header, HEADER_SIZE))
+        if (daemon->settings.submit_extends && text.size >= 2 * HEADER_SIZE &&
+            hex_decode(text.at, 2 * HEADER_SIZE, header, HEADER_SIZE))
             append_header(daemon, header);
         return;
     }

@@ -104,12 +104,10 @@ static void check_bits_at_heights(const struct vector_case *c, const struct line
 {
     struct json_value bits = json_get(c->expect, "bits");
     for (struct json_value v = json_first(bits); json_exists(v); v = json_next(v)) {
-        const char *text;
-        size_t size;
         char name[24];
         struct u256 height;
-        json_name(v, &text, &size);
-        snprintf(name, sizeof(name), "%.*s", size < 20 ? (int)size : 20, text);
+        struct text_span text = json_name(v);
+        snprintf(name, sizeof(name), "%.*s", text.size < 20 ? (int)text.size : 20, text.at);
         if (!u256_from_decimal(&height, name) || u256_low_u64(&height) < line->pool.anchor_height ||
             u256_low_u64(&height) > (uint64_t)line->last->height) {
             vector_malformed(c, name, "no header is at this height");

@@ -37,13 +37,11 @@ static enum case_outcome check_pool(const struct vector_case *c, bool accepted,
 // A value as written in a pool file: JSON strings without quotes, numbers unchanged.
 static bool value_text(struct json_value value, char *out, size_t capacity)
 {
-    const char *text;
-    size_t size;
     if (json_is_text(value))
         return json_to_text(value, out, capacity);
-    json_raw(value, &text, &size);
-    snprintf(out, capacity, "%.*s", (int)size, text);
-    return json_is_number(value) && size < capacity;
+    struct text_span text = json_raw(value);
+    snprintf(out, capacity, "%.*s", (int)text.size, text.at);
+    return json_is_number(value) && text.size < capacity;
 }
 
 static bool set_keys(struct json_value keys, struct pool *pool)
@@ -52,11 +50,9 @@ static bool set_keys(struct json_value keys, struct pool *pool)
     struct pool_key_info info;
     char value[512];
     for (struct json_value v = json_first(keys); json_exists(v); v = json_next(v)) {
-        const char *name;
-        size_t size;
         char key[64];
-        json_name(v, &name, &size);
-        snprintf(key, sizeof(key), "%.*s", (int)size, name);
+        struct text_span name = json_name(v);
+        snprintf(key, sizeof(key), "%.*s", (int)name.size, name.at);
         if (!value_text(v, value, sizeof(value)) || !pool_set(pool, key, value, &error))
             return false;
     }
@@ -80,11 +76,9 @@ enum case_outcome vector_pool_text_case(const struct vector_case *c)
     struct pool pool;
     struct pool_error error;
     struct json_value text = json_get(c->inputs, "text");
-    const char *raw;
-    size_t size;
-    json_raw(text, &raw, &size); // never shorter than the text without its escapes
-    char *copy = json_is_text(text) ? malloc(size + 1) : NULL;
-    if (copy == NULL || !json_to_text(text, copy, size + 1)) {
+    struct text_span raw = json_raw(text); // never shorter than the text without its escapes
+    char *copy = json_is_text(text) ? malloc(raw.size + 1) : NULL;
+    if (copy == NULL || !json_to_text(text, copy, raw.size + 1)) {
         vector_malformed(c, "text", "no text, or out of memory");
         free(copy);
         return CASE_FAILED;

@@ -90,15 +90,13 @@ enum case_outcome vector_outcome(const struct vector_case *c)
 // The text of a string or number. Returns false for other values and if it does not fit.
 static bool scalar_text(struct json_value value, char *out, size_t capacity)
 {
-    const char *text;
-    size_t size;
     if (!json_is_text(value) && !json_is_number(value))
         return false;
-    json_raw(value, &text, &size);
-    if (size >= capacity)
+    struct text_span text = json_raw(value);
+    if (text.size >= capacity)
         return false;
-    memcpy(out, text, size);
-    out[size] = '\0';
+    memcpy(out, text.at, text.size);
+    out[text.size] = '\0';
     return true;
 }
 
@@ -129,16 +127,14 @@ bool vector_value_bits(struct json_value value, uint32_t *out)
 
 bool vector_value_blob(struct json_value value, struct buffer *out)
 {
-    const char *text;
-    size_t size;
     if (!json_is_text(value))
         return false;
-    json_raw(value, &text, &size);
-    if (size % 2 != 0 || !buffer_reserve(out, size / 2 + 1))
+    struct text_span text = json_raw(value);
+    if (text.size % 2 != 0 || !buffer_reserve(out, text.size / 2 + 1))
         return false;
-    if (size > 0 && !hex_decode(text, size, out->data + out->size, size / 2))
+    if (text.size > 0 && !hex_decode(text.at, text.size, out->data + out->size, text.size / 2))
         return false;
-    out->size += size / 2;
+    out->size += text.size / 2;
     return true;
 }
 
@@ -273,12 +269,10 @@ static bool read_pool_keys(const struct vector_case *c, struct json_value pool, 
     struct pool_error error;
     pool_defaults(out);
     for (struct json_value v = json_first(pool); json_exists(v); v = json_next(v)) {
-        const char *name;
-        size_t name_size;
         char key[64];
         char value[256];
-        json_name(v, &name, &name_size);
-        snprintf(key, sizeof(key), "%.*s", (int)name_size, name);
+        struct text_span name = json_name(v);
+        snprintf(key, sizeof(key), "%.*s", (int)name.size, name.at);
         if (strcmp(key, "pool_id") == 0)
             continue;
         if (!scalar_text(v, value, sizeof(value)) || !pool_set(out, key, value, &error)) {
@@ -322,14 +316,12 @@ static void check_form(const struct vector_case *c, struct json_value object, co
                        const char *got)
 {
     struct json_value expected = json_get(object, name);
-    const char *text;
-    size_t size;
     if (!json_exists(expected))
         return;
-    json_raw(expected, &text, &size);
-    if (size == strlen(got) && strncasecmp(text, got, size) == 0)
+    struct text_span text = json_raw(expected);
+    if (text.size == strlen(got) && strncasecmp(text.at, got, text.size) == 0)
         return;
-    char *shown = strndup(text, size);
+    char *shown = strndup(text.at, text.size);
     vector_mismatch(c, name, got, shown != NULL ? shown : "(out of memory)");
     free(shown);
 }
@@ -428,13 +420,11 @@ void vector_known_keys(const struct vector_case *c, struct json_value object, co
     if (!json_is_object(object))
         return;
     for (struct json_value v = json_first(object); json_exists(v); v = json_next(v)) {
-        const char *name;
-        size_t size;
-        json_name(v, &name, &size);
-        if (names_have(names, name, size))
+        struct text_span name = json_name(v);
+        if (names_have(names, name.at, name.size))
             continue;
         char field[64];
-        snprintf(field, sizeof(field), "%.*s", size < 60 ? (int)size : 60, name);
+        snprintf(field, sizeof(field), "%.*s", name.size < 60 ? (int)name.size : 60, name.at);
         vector_malformed(c, field, "this runner does not know what to expect of it");
     }
 }

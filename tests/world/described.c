@@ -5,18 +5,14 @@
 
 const char *member_name(struct world *world, struct json_value member)
 {
-    const char *name;
-    size_t size;
-    json_name(member, &name, &size);
-    return world_text(world, "%.*s", (int)size, name);
+    struct text_span name = json_name(member);
+    return world_text(world, "%.*s", (int)name.size, name.at);
 }
 
 static bool is_named(struct json_value member, const char *wanted)
 {
-    const char *name;
-    size_t size;
-    json_name(member, &name, &size);
-    return size == strlen(wanted) && memcmp(name, wanted, size) == 0;
+    struct text_span name = json_name(member);
+    return name.size == strlen(wanted) && memcmp(name.at, wanted, name.size) == 0;
 }
 
 static struct json_value resolve(const struct description *api, struct json_value reference)

@@ -42,13 +42,12 @@ struct json_value value_at(struct json_value document, const char *path)
 
 static void require(bool is_found, const char *kind, struct json_value document, const char *path)
 {
-    const char *text = "";
-    size_t size = 0;
+    struct text_span text = {"", 0};
     if (is_found)
         return;
     if (json_exists(document))
-        json_raw(document, &text, &size);
-    fprintf(stderr, "%.*s\n", size < SHOWN_MAX ? (int)size : SHOWN_MAX, text);
+        text = json_raw(document);
+    fprintf(stderr, "%.*s\n", text.size < SHOWN_MAX ? (int)text.size : SHOWN_MAX, text.at);
     fail_msg("the document has no %s at \"%s\"", kind, path);
 }
 
@@ -82,13 +81,11 @@ size_t count_at(struct json_value document, const char *path)
 
 const char *text_at(struct json_value document, const char *path)
 {
-    const char *raw;
-    size_t size;
     struct json_value value = value_at(document, path);
     require(json_is_text(value), "text", document, path);
-    json_raw(value, &raw, &size);
-    char *text = memory_new(size + 1, 1);
+    struct text_span raw = json_raw(value);
+    char *text = memory_new(raw.size + 1, 1);
     world_keep(the_world, free, text);
-    require(json_to_text(value, text, size + 1), "text", document, path);
+    require(json_to_text(value, text, raw.size + 1), "text", document, path);
     return text;
 }

@@ -112,10 +112,9 @@ static const char *coarse_age(const char *name, uint64_t age)
 static void write_value(struct labels *labels, const char *name, struct json_value value)
 {
     char text[2 * ERROR_TEXT_SIZE];
-    struct text_span raw;
     uint64_t count;
     size_t begin = labels->out->size;
-    json_raw(value, &raw.at, &raw.size);
+    struct text_span raw = json_raw(value);
     const char *age = json_to_u64(value, &count) ? coarse_age(name, count) : NULL;
     if (age != NULL)
         write_text(labels->out, age);
@@ -125,7 +124,7 @@ static void write_value(struct labels *labels, const char *name, struct json_val
         labels_write_member(labels, name, text);
     for (struct json_value v = json_first(value); json_is_object(value) && json_exists(v);
          v = json_next(v)) {
-        json_name(v, &raw.at, &raw.size);
+        raw = json_name(v);
         if (json_to_u64(v, &count) && count > 0)
             write_format(labels->out, "%s%.*s %zu", labels->out->size > begin ? ", " : "",
                          (int)raw.size, raw.at, (size_t)count);

@@ -183,8 +183,8 @@ static bool read_member(const struct api_parameter *member, struct json_value gi
 {
     char text[API_TEXT_SIZE];
     struct error detail;
-    const char *name = member->name, *raw = text;
-    size_t size;
+    const char *name = member->name;
+    struct text_span raw = {text, 0};
     if (value->is_given)
         return api_problem_set(problem, 400, name, "\"%s\" is given twice.", name);
     if (member->kind == API_TEXT) {
@@ -195,14 +195,14 @@ static bool read_member(const struct api_parameter *member, struct json_value gi
         if (!json_to_text(given, text, sizeof(text)))
             return api_problem_set(problem, 400, name, "\"%s\" is longer than %d bytes.", name,
                                    API_TEXT_SIZE - 1);
-        size = strlen(text);
+        raw.size = strlen(text);
     } else if (json_is_number(given) && member->kind == API_NUMBER) {
-        json_raw(given, &raw, &size);
+        raw = json_raw(given);
     } else {
         return api_problem_set(problem, 400, name, "\"%s\" must be a %s.", name,
                                member->kind == API_NUMBER ? "number" : "text");
     }
-    return api_parameter_read(member, raw, size, value, &detail) ||
+    return api_parameter_read(member, raw.at, raw.size, value, &detail) ||
            api_problem_set(problem, 400, name, "%s.", detail.text);
 }
 
@@ -212,17 +212,15 @@ bool api_body_read(const struct api_body *body, struct json_value object, struct
     for (size_t i = 0; i < body->count; i++)
         api_parameter_default(&body->parameters[i], &values[i]);
     for (struct json_value v = json_first(object); json_exists(v); v = json_next(v)) {
-        const char *name;
-        size_t size;
-        json_name(v, &name, &size);
-        const struct api_parameter *member = find_member(body, name, size);
+        struct text_span name = json_name(v);
+        const struct api_parameter *member = find_member(body, name.at, name.size);
         if (member != NULL) {
             if (!read_member(member, v, &values[member - body->parameters], problem))
                 return false;
             continue;
         }
-        if (body->command == NULL || strlen(body->command) != size ||
-            memcmp(body->command, name, size) != 0)
+        if (body->command == NULL || strlen(body->command) != name.size ||
+            memcmp(body->command, name.at, name.size) != 0)
             return refuse_unknown(body, problem);
     }
     for (size_t i = 0; i < body->count; i++) {

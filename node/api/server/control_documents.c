@@ -75,17 +75,16 @@ static const struct document routes_document = {
 // Sets a parameter from a member of the request.
 static bool set_member(struct document_call *call, struct json_value member)
 {
-    const char *name_text, *text;
-    size_t name_size, size;
     char name[32], value[API_TEXT_SIZE];
-    json_name(member, &name_text, &name_size);
-    snprintf(name, sizeof(name), "%.*s", (int)(name_size < 32 ? name_size : 31), name_text);
+    struct text_span name_text = json_name(member);
+    snprintf(name, sizeof(name), "%.*s", (int)(name_text.size < 32 ? name_text.size : 31),
+             name_text.at);
     if (strcmp(name, "command") == 0)
         return true;
     if (json_to_text(member, value, sizeof(value)))
         return document_set(call, name, value, strlen(value));
-    json_raw(member, &text, &size);
-    return document_set(call, name, text, size);
+    struct text_span text = json_raw(member);
+    return document_set(call, name, text.at, text.size);
 }
 
 static void write_unknown(struct buffer *out)

@@ -80,15 +80,13 @@ bool json_is_number(struct json_value value)
     return c == '-' || (c >= '0' && c <= '9');
 }
 
-void json_raw(struct json_value value, const char **text, size_t *size)
+struct text_span json_raw(struct json_value value)
 {
-    *text = "";
-    *size = 0;
     if (!json_exists(value))
-        return;
+        return (struct text_span){"", 0};
     size_t quote = json_is_text(value) ? 1 : 0;
-    *text = value.document->text + token_of(value)->offset + quote;
-    *size = token_of(value)->size - 2 * quote;
+    return (struct text_span){value.document->text + token_of(value)->offset + quote,
+                              token_of(value)->size - 2 * quote};
 }
 
 size_t json_size(struct json_value value)
@@ -120,9 +118,9 @@ static struct json_value name_of(struct json_value member)
     return member;
 }
 
-void json_name(struct json_value member, const char **text, size_t *size)
+struct text_span json_name(struct json_value member)
 {
-    json_raw(name_of(member), text, size);
+    return json_raw(name_of(member));
 }
 
 // A name without escapes can only match if it has the right size, so most texts are not read.
@@ -143,22 +141,18 @@ struct json_value json_get(struct json_value object, const char *name)
 
 bool json_to_u64(struct json_value value, uint64_t *out)
 {
-    const char *text;
-    size_t size;
-    json_raw(value, &text, &size);
-    return json_is_number(value) && decimal_decode(text, size, UINT64_MAX, out);
+    struct text_span text = json_raw(value);
+    return json_is_number(value) && decimal_decode(text.at, text.size, UINT64_MAX, out);
 }
 
 bool json_to_i64(struct json_value value, int64_t *out)
 {
-    const char *text;
-    size_t size;
-    json_raw(value, &text, &size);
+    struct text_span text = json_raw(value);
     if (!json_is_number(value))
         return false;
-    bool is_negative = text[0] == '-';
+    bool is_negative = text.at[0] == '-';
     uint64_t magnitude;
-    if (!decimal_decode(text + is_negative, size - is_negative, UINT64_MAX, &magnitude))
+    if (!decimal_decode(text.at + is_negative, text.size - is_negative, UINT64_MAX, &magnitude))
         return false;
     if (magnitude > (uint64_t)INT64_MAX + is_negative)
         return false;
@@ -169,10 +163,8 @@ bool json_to_i64(struct json_value value, int64_t *out)
 
 bool json_to_double(struct json_value value, double *out)
 {
-    const char *text;
-    size_t size;
-    json_raw(value, &text, &size);
-    return json_is_number(value) && json_scan_double(text, size, out);
+    struct text_span text = json_raw(value);
+    return json_is_number(value) && json_scan_double(text.at, text.size, out);
 }
 
 bool json_to_bool(struct json_value value, bool *out)
@@ -186,18 +178,17 @@ bool json_to_bool(struct json_value value, bool *out)
 
 bool json_to_text(struct json_value value, char *out, size_t capacity)
 {
-    const char *raw;
-    size_t raw_size, size = 0;
+    size_t size = 0;
     if (!json_is_text(value) || capacity == 0)
         return false;
-    json_raw(value, &raw, &raw_size);
-    if (!token_of(value)->has_escapes && raw_size < capacity) {
-        memcpy(out, raw, raw_size);
-        out[raw_size] = '\0';
+    struct text_span raw = json_raw(value);
+    if (!token_of(value)->has_escapes && raw.size < capacity) {
+        memcpy(out, raw.at, raw.size);
+        out[raw.size] = '\0';
         return true;
     }
-    for (size_t at = 0; at < raw_size;) {
-        struct json_piece piece = json_scan_piece(raw + at, raw_size - at);
+    for (size_t at = 0; at < raw.size;) {
+        struct json_piece piece = json_scan_piece(raw.at + at, raw.size - at);
         if (!piece.is_valid || piece.size >= capacity - size)
             return false;
         memcpy(out + size, piece.bytes, piece.size);
@@ -210,16 +201,14 @@ bool json_to_text(struct json_value value, char *out, size_t capacity)
 
 bool json_text_equals(struct json_value value, const char *text)
 {
-    const char *raw;
-    size_t raw_size;
     if (!json_is_text(value))
         return false;
-    json_raw(value, &raw, &raw_size);
+    struct text_span raw = json_raw(value);
     // A string contains no zero, so strncmp stops at the end of a shorter text.
     if (!token_of(value)->has_escapes)
-        return strncmp(text, raw, raw_size) == 0 && text[raw_size] == '\0';
-    for (size_t at = 0; at < raw_size;) {
-        struct json_piece piece = json_scan_piece(raw + at, raw_size - at);
+        return strncmp(text, raw.at, raw.size) == 0 && text[raw.size] == '\0';
+    for (size_t at = 0; at < raw.size;) {
+        struct json_piece piece = json_scan_piece(raw.at + at, raw.size - at);
         if (!piece.is_valid || strncmp(text, piece.bytes, piece.size) != 0)
             return false;
         text += piece.size;
@@ -230,8 +219,6 @@ bool json_text_equals(struct json_value value, const char *text)
 
 bool json_to_hex(struct json_value value, void *out, size_t size)
 {
-    const char *text;
-    size_t text_size;
-    json_raw(value, &text, &text_size);
-    return json_is_text(value) && hex_decode(text, text_size, out, size);
+    struct text_span text = json_raw(value);
+    return json_is_text(value) && hex_decode(text.at, text.size, out, size);
 }

@@ -7,6 +7,7 @@
 #include <stddef.h>
 #include <stdint.h>
 #include "node/base/bytes.h"
+#include "node/base/encoding/plain_text.h"
 
 struct json; // a parsed document
 
@@ -38,7 +39,7 @@ struct json_value json_first(struct json_value container);
 struct json_value json_next(struct json_value value);
 bool json_exists(struct json_value value);
 // Name of a value that is a member of an object, as in the text: escapes not resolved.
-void json_name(struct json_value member, const char **text, size_t *size);
+struct text_span json_name(struct json_value member);
 
 // False if absent, of another type, or out of range. Integers consist of digits only: 1.0 and 1e3
 // are refused.
@@ -47,7 +48,7 @@ bool json_to_u64(struct json_value value, uint64_t *out);
 bool json_to_double(struct json_value value, double *out);
 bool json_to_bool(struct json_value value, bool *out);
 // The raw text of any value (a string without quotes, escapes not resolved).
-void json_raw(struct json_value value, const char **text, size_t *size);
+struct text_span json_raw(struct json_value value);
 // Copies a string with escapes resolved and a terminating zero. False if it is not a string, is too
 // long, or contains \u0000 or half a surrogate pair. Bytes that are not valid UTF-8 are copied
 // unchanged.

@@ -6,10 +6,9 @@
 // The value as it is written: a text with its quotes.
 static struct bytes_view source_of(struct json_value value)
 {
-    const char *text;
-    size_t size, quote = json_is_text(value) ? 1 : 0;
-    json_raw(value, &text, &size);
-    return (struct bytes_view){(const uint8_t *)text - quote, size + 2 * quote};
+    size_t quote = json_is_text(value) ? 1 : 0;
+    struct text_span text = json_raw(value);
+    return (struct bytes_view){(const uint8_t *)text.at - quote, text.size + 2 * quote};
 }
 
 static bool is_same(struct json_value a, struct json_value b)
@@ -43,12 +42,10 @@ static bool has_same_members(struct json_value a, struct json_value b)
     if (!json_is_object(a) || !json_is_object(b) || json_size(a) != json_size(b))
         return false;
     for (a = json_first(a), b = json_first(b); json_exists(a); a = json_next(a), b = json_next(b)) {
-        const char *one, *other;
-        size_t one_size, other_size;
-        json_name(a, &one, &one_size);
-        json_name(b, &other, &other_size);
-        if (one_size != other_size || memcmp(one, other, one_size) != 0 ||
-            isdigit((unsigned char)one[0]))
+        struct text_span one = json_name(a);
+        struct text_span other = json_name(b);
+        if (one.size != other.size || memcmp(one.at, other.at, one.size) != 0 ||
+            isdigit((unsigned char)one.at[0]))
             return false;
     }
     return true;

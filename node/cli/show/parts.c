@@ -270,13 +270,11 @@ void show_text_of(struct show_out *out, const char *label, enum show_tone tone,
                   struct json_value object, const char *name)
 {
     struct json_value member = json_get(object, name);
-    const char *raw;
-    size_t size;
     if (!json_is_text(member))
         return;
-    json_raw(member, &raw, &size);
-    char *text = memory_new(size + 1, 1);
-    if (size > 0 && json_to_text(member, text, size + 1))
+    struct text_span raw = json_raw(member);
+    char *text = memory_new(raw.size + 1, 1);
+    if (raw.size > 0 && json_to_text(member, text, raw.size + 1))
         write_labelled(out, label, colours[tone], text);
     free(text);
 }

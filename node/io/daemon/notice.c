@@ -45,10 +45,8 @@ void notice_read(struct coin_daemon *daemon, struct json_value info)
 {
     struct json_value warnings = json_get(info, "warnings");
     char text[RPC_MESSAGE_SIZE] = "", whole[4096];
-    const char *raw;
-    size_t size;
-    json_raw(warnings, &raw, &size);
-    snprintf(whole, sizeof(whole), "%.*s", (int)size, raw);
+    struct text_span raw = json_raw(warnings);
+    snprintf(whole, sizeof(whole), "%.*s", (int)raw.size, raw.at);
     bool expires = daemon->client.params->daemon_expires;
     const char *soon = strstr(whole, expires ? "expire=0" : "This software expires soon");
     bool is_expiring = soon != NULL || strstr(whole, "This software is expired") != NULL;

@@ -20,12 +20,11 @@ void rpc_end_call(struct json_writer *writer)
 void rpc_read_message(struct json_value value, char out[RPC_MESSAGE_SIZE])
 {
     if (!json_to_text(value, out, RPC_MESSAGE_SIZE)) {
-        const char *text = "";
-        size_t size = 0;
-        json_raw(value, &text, &size);
-        size = size < RPC_MESSAGE_SIZE ? size : RPC_MESSAGE_SIZE - 1;
-        memcpy(out, text, size);
-        out[size] = '\0';
+        struct text_span text = {"", 0};
+        text = json_raw(value);
+        text.size = text.size < RPC_MESSAGE_SIZE ? text.size : RPC_MESSAGE_SIZE - 1;
+        memcpy(out, text.at, text.size);
+        out[text.size] = '\0';
     }
     for (char *at = out; *at != '\0'; at++) {
         if ((unsigned char)*at < ' ' || *at == 0x7f)

@@ -27,13 +27,11 @@ double rig_hash_difficulty(const uint8_t hash[32])
 
 static size_t read_hex(struct json_value value, uint8_t *out, size_t size_max)
 {
-    const char *text;
-    size_t size;
     assert_true(json_is_text(value));
-    json_raw(value, &text, &size);
-    assert_true(size % 2 == 0 && size / 2 <= size_max);
-    assert_true(hex_decode(text, size, out, size / 2));
-    return size / 2;
+    struct text_span text = json_raw(value);
+    assert_true(text.size % 2 == 0 && text.size / 2 <= size_max);
+    assert_true(hex_decode(text.at, text.size, out, text.size / 2));
+    return text.size / 2;
 }
 
 static uint32_t read_u32_text(struct json_value value)

@@ -219,10 +219,8 @@ bool judge_has_alert(struct json_value status, const char *severity, const char 
 
 bool judge_mentions(struct json_value document, const char *id)
 {
-    const char *text;
-    size_t size;
-    json_raw(document, &text, &size);
-    return memmem(text, size, id, strlen(id)) != NULL;
+    struct text_span text = json_raw(document);
+    return memmem(text.at, text.size, id, strlen(id)) != NULL;
 }
 
 // fall-back.md, "When miners switch": each further failure doubles `upstream-back`.

@@ -159,17 +159,15 @@ UNIT_TEST(blocks_and_headers_are_shown_whole)
     rpc_assert_text(json_get(script, "address"), "bcrt1qw508d6qejxtdg4y5r3zarvary0c5xw7kygt080");
     rpc_assert_text(json_get(script, "hex"), "0014751e76e8199196d454941c45d1b3a323f1433bd6");
     rpc_assert_text(json_get(script, "type"), "witness_v0_keyhash");
-    const char *value;
-    size_t size;
     char expected[32];
     struct tx_output paid;
     tx_output_at(block->txs[0].bytes, &block->txs[0].summary, 0, &paid);
     snprintf(expected, sizeof expected, "%llu.%08llu",
              (unsigned long long)(paid.amount / 100000000),
              (unsigned long long)(paid.amount % 100000000));
-    json_raw(json_get(output, "value"), &value, &size);
-    assert_int_equal(size, strlen(expected));
-    assert_memory_equal(value, expected, size);
+    struct text_span value = json_raw(json_get(output, "value"));
+    assert_int_equal(value.size, strlen(expected));
+    assert_memory_equal(value.at, expected, value.size);
     rpc_tear_down(&f);
 }
 

@@ -243,13 +243,11 @@ static void assert_recorded(struct json_value recent, struct json_value recorded
             same = json_next(same);
         assert_true(json_exists(same));
         for (size_t i = 0; i < sizeof(members) / sizeof(members[0]); i++) {
-            const char *texts[2];
-            size_t sizes[2];
             assert_true(json_exists(json_get(v, members[i])));
-            json_raw(json_get(v, members[i]), &texts[0], &sizes[0]);
-            json_raw(json_get(same, members[i]), &texts[1], &sizes[1]);
-            assert_int_equal(sizes[0], sizes[1]);
-            assert_memory_equal(texts[0], texts[1], sizes[0]);
+            struct text_span one = json_raw(json_get(v, members[i]));
+            struct text_span other = json_raw(json_get(same, members[i]));
+            assert_int_equal(one.size, other.size);
+            assert_memory_equal(one.at, other.at, one.size);
         }
     }
 }

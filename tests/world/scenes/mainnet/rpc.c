@@ -127,12 +127,12 @@ static int receive_block(struct mainnet_state *state, struct json_value call, in
 {
     bool is_proposal = !is_method(call, "submitblock");
     struct json_value data = value_at(call, is_proposal ? "params.0.data" : "params.0");
-    const char *hex, *reason = NULL;
-    size_t digits;
-    json_raw(data, &hex, &digits);
+    const char *reason = NULL;
+    struct text_span hex = json_raw(data);
     struct buffer bytes = buffer_init(SIZE_MAX);
-    assert_true(buffer_reserve(&bytes, digits / 2) && json_to_hex(data, bytes.data, digits / 2));
-    bytes.size = digits / 2;
+    assert_true(buffer_reserve(&bytes, hex.size / 2) &&
+                json_to_hex(data, bytes.data, hex.size / 2));
+    bytes.size = hex.size / 2;
     const struct bytes_view block = {bytes.data, bytes.size};
     struct reader reader = reader_init(bytes.data, bytes.size);
     const struct mainnet_block header = mainnet_header_read(&reader);

@@ -132,9 +132,7 @@ bool node_holds(struct shoal *node, const char *id)
 
 const char *json_as_text(struct world *world, struct json_value value)
 {
-    const char *text;
-    size_t size;
     assert_true(json_exists(value));
-    json_raw(value, &text, &size);
-    return world_text(world, "%.*s", (int)size, text);
+    struct text_span text = json_raw(value);
+    return world_text(world, "%.*s", (int)text.size, text.at);
 }

@@ -337,10 +337,9 @@ WORLD_TEST(backup_is_refused_during_another_one_to_its_directory_and_during_an_u
 // The member of a document about the miner of the scene, as text.
 static const char *member_of(struct shoal *node, const char *path, const char *member)
 {
-    const char *text;
-    size_t size;
-    json_raw(value_at(client_read(client_new(node, "visitor"), "%s", path), member), &text, &size);
-    return world_text(shoal_world(node), "%.*s", (int)size, text);
+    struct text_span text =
+        json_raw(value_at(client_read(client_new(node, "visitor"), "%s", path), member));
+    return world_text(shoal_world(node), "%.*s", (int)text.size, text.at);
 }
 
 WORLD_TEST(backup_of_a_running_node_has_the_latest_shares_of_its_workers)

@@ -101,11 +101,10 @@ static struct json *ask(struct test *test, const char *command, uint64_t client)
 
 static void apply(struct test *test, struct json_value entries)
 {
-    const char *text;
-    size_t text_size, size;
-    json_raw(entries, &text, &text_size);
-    uint8_t *part = malloc(text_size + 1);
-    assert_int_equal(sodium_base642bin(part, text_size, text, text_size, NULL, &size, NULL,
+    size_t size;
+    struct text_span text = json_raw(entries);
+    uint8_t *part = malloc(text.size + 1);
+    assert_int_equal(sodium_base642bin(part, text.size, text.at, text.size, NULL, &size, NULL,
                                        sodium_base64_VARIANT_ORIGINAL),
                      0);
     assert_true(store_copy_apply(test->copy, part, size));

@@ -258,13 +258,12 @@ UNIT_TEST(absent_values_are_taken_by_every_accessor)
         assert_false(json_to_double(value, &number) || json_to_bool(value, &truth));
         assert_false(json_to_text(value, text, sizeof text) || json_text_equals(value, ""));
         assert_false(json_to_hex(value, text, 0));
-        const char *raw;
-        size_t size = 1;
-        json_raw(value, &raw, &size);
-        assert_int_equal(size, 0);
-        size = 1;
-        json_name(value, &raw, &size);
-        assert_int_equal(size, 0);
+        struct text_span raw = {NULL, 1};
+        raw = json_raw(value);
+        assert_int_equal(raw.size, 0);
+        raw.size = 1;
+        raw = json_name(value);
+        assert_int_equal(raw.size, 0);
     }
     close_document(&document);
 }
@@ -276,13 +275,11 @@ UNIT_TEST(raw_text_is_the_value_as_it_was_written)
     static const char *const raws[] = {"{\"a\" : [1, 2]}", "x\\u0041\\n", "-1.50e3", "true", "[ ]"};
     size_t i = 0;
     for (struct json_value v = json_first(document.root); json_exists(v); v = json_next(v)) {
-        const char *text;
-        size_t size;
-        json_raw(v, &text, &size);
-        assert_int_equal(size, strlen(raws[i]));
-        assert_memory_equal(text, raws[i], size);
-        json_name(v, &text, &size);
-        assert_int_equal(size, 0); // no member
+        struct text_span text = json_raw(v);
+        assert_int_equal(text.size, strlen(raws[i]));
+        assert_memory_equal(text.at, raws[i], text.size);
+        text = json_name(v);
+        assert_int_equal(text.size, 0); // no member
         i++;
     }
     assert_int_equal(i, COUNT_OF(raws));
@@ -297,15 +294,14 @@ UNIT_TEST(walk_over_an_object_gives_values_and_names)
     size_t i = 0;
     struct json_value object = json_first(document.root);
     for (struct json_value v = json_first(object); json_exists(v); v = json_next(v)) {
-        const char *text = NULL;
-        size_t size = 0;
-        json_name(v, &text, &size);
+        struct text_span text = {NULL, 0};
+        text = json_name(v);
         if (i == COUNT_OF(names)) {
-            fail_msg("there is a fourth: %.*s", (int)size, text);
+            fail_msg("there is a fourth: %.*s", (int)text.size, text.at);
             return;
         }
-        assert_int_equal(size, strlen(names[i]));
-        assert_memory_equal(text, names[i], size);
+        assert_int_equal(text.size, strlen(names[i]));
+        assert_memory_equal(text.at, names[i], text.size);
         i++;
     }
     assert_int_equal(i, 3);

@@ -85,11 +85,10 @@ UNIT_TEST(replies_of_every_form_are_read)
             fail_msg("%s: reply %d error %d code %d message '%s'", wanted->text, is_reply,
                      reply.is_error, (int)reply.code, reply.message);
         assert_int_equal(reply.has_id ? (int64_t)reply.id : -1, wanted->id);
-        const char *text = "";
-        size_t size = 0;
-        json_raw(reply.result, &text, &size);
-        assert_int_equal(size, strlen(wanted->result));
-        assert_memory_equal(text, wanted->result, size);
+        struct text_span text = {"", 0};
+        text = json_raw(reply.result);
+        assert_int_equal(text.size, strlen(wanted->result));
+        assert_memory_equal(text.at, wanted->result, text.size);
         json_free(json);
     }
 }
