@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include "dht/transport/pool_hash.h"
+#include "node/base/memory.h"
 
 #define NONCE_SIZE        crypto_aead_xchacha20poly1305_ietf_NPUBBYTES
 #define TAG_SIZE          crypto_aead_xchacha20poly1305_ietf_ABYTES
@@ -186,10 +187,7 @@ struct pair_keys *pair_keys_new(const struct identity *own, const struct members
 
 void pair_keys_free(struct pair_keys *keys)
 {
-    if (keys == NULL)
-        return;
-    sodium_memzero(keys, sizeof *keys);
-    free(keys);
+    memory_free_secret(keys, sizeof *keys);
 }
 
 static uint32_t hash_of(const struct pair_keys *keys, const struct dht_key *peer)

@@ -62,8 +62,7 @@ void dht_free(struct dht *dht)
         routing_table_free(dht->tables[i]);
     pair_keys_free(dht->pair_keys);
     record_store_free(dht->store);
-    sodium_memzero(dht, sizeof *dht);
-    free(dht);
+    memory_free_secret(dht, sizeof *dht);
 }
 
 struct routing_table *dht_table_of(const struct dht *dht, const struct endpoint *endpoint)

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include "dht/transport/state.h"
+#include "node/base/memory.h"
 
 #define LENGTH_KEYS_LABEL "shoal length"
 // least_ms adapts to a slower network path over about this many round trips.
@@ -49,8 +50,7 @@ static void report_open(struct transport *transport, const struct node_record *r
     frame_cipher_init(&transport->receiver, keys.receive, lengths[is_initiator ? 1 : 0]);
     sodium_memzero(&keys, sizeof keys);
     sodium_memzero(lengths, sizeof lengths);
-    sodium_memzero(transport->handshake, sizeof *transport->handshake);
-    free(transport->handshake);
+    memory_free_secret(transport->handshake, sizeof *transport->handshake);
     transport->handshake = NULL;
     // The first ping measures the round-trip time. For the initiator, its answer also proves that
     // the responder accepted the handshake.

@@ -193,9 +193,7 @@ static bool next_frame(const struct send_queue *queue, struct send_frame *frame)
 
 static void drop_memory(struct transport *transport)
 {
-    if (transport->handshake != NULL)
-        sodium_memzero(transport->handshake, sizeof *transport->handshake);
-    free(transport->handshake);
+    memory_free_secret(transport->handshake, sizeof *transport->handshake);
     transport->handshake = NULL;
     frame_cipher_clear(&transport->sender);
     frame_cipher_clear(&transport->receiver);
@@ -291,8 +289,7 @@ void transport_free(struct transport *transport)
         return;
     assert(!transport->is_receiving);
     drop_memory(transport);
-    sodium_memzero(transport, sizeof *transport);
-    free(transport);
+    memory_free_secret(transport, sizeof *transport);
 }
 
 static bool seal(struct transport *transport, uint8_t type, const struct frame_payload *payload,

@@ -30,6 +30,13 @@ void *memory_copy(const void *data, size_t size)
     return copy;
 }
 
+void memory_free_secret(void *memory, size_t size)
+{
+    if (memory != NULL)
+        explicit_bzero(memory, size);
+    free(memory);
+}
+
 void *memory_resize(void *array, size_t count, size_t size)
 {
     size_t count_min = count > 0 ? count : 1;

@@ -9,6 +9,9 @@
 // Zeroed memory; release it with free().
 void *memory_new(size_t count, size_t size);
 void *memory_copy(const void *data, size_t size);
+// Frees memory that has held a password or a key, after it has overwritten `size` bytes with zeros.
+// Accepts NULL.
+void memory_free_secret(void *memory, size_t size);
 // Changes the size of an array to `count` elements; new ones are not zeroed.
 void *memory_resize(void *array, size_t count, size_t size);
 // Doubles the capacity of a full array (at least 16 elements).

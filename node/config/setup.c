@@ -51,8 +51,7 @@ void config_setup_write(const struct config *setup, const char *data, struct buf
         config_row_write_whole(row, placed, out);
         write_text(out, "\"\n");
     }
-    explicit_bzero(placed, sizeof(*placed));
-    free(placed);
+    memory_free_secret(placed, sizeof(*placed));
 }
 
 bool config_setup_is_founder(const struct config *config)
@@ -67,8 +66,7 @@ static bool has_proxy(const char *path)
     struct config *setup = memory_new(1, sizeof(*setup));
     (void)config_setup_read(path, setup, &ignored); // the lines before a damaged one count
     bool is_set = setup->proxy[0] != '\0';
-    explicit_bzero(setup, sizeof(*setup));
-    free(setup);
+    memory_free_secret(setup, sizeof(*setup));
     return is_set;
 }
 

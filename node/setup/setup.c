@@ -436,7 +436,6 @@ bool setup_run(const struct config *config, int argc, const char *const *argv,
     web_files_free(setup.files);
     api_rate_free(setup.rate);
     log_output_free(setup.output);
-    explicit_bzero(setup.served, sizeof(*setup.served));
-    free(setup.served);
+    memory_free_secret(setup.served, sizeof(*setup.served));
     return setup.is_complete && !setup.is_stopped;
 }

@@ -94,8 +94,7 @@ void access_close(struct access *access)
     lockout_free(access->tokens);
     if (access->lock >= 0)
         close(access->lock);
-    sodium_memzero(access, sizeof(*access));
-    free(access);
+    memory_free_secret(access, sizeof(*access));
 }
 
 bool access_has_admin(const struct access *access)

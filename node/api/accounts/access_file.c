@@ -49,9 +49,7 @@ bool access_label_is_right(const char *label)
 
 void access_book_free(struct access_book *book)
 {
-    if (book != NULL)
-        sodium_memzero(book, sizeof(*book));
-    free(book);
+    memory_free_secret(book, sizeof(*book));
 }
 
 struct file_position {

@@ -27,8 +27,7 @@ void access_task_free(struct access_task *task)
         task->free_files(task->files);
     access_change_clear(&task->change);
     secret_clear(&task->document);
-    sodium_memzero(task, task->size);
-    free(task);
+    memory_free_secret(task, task->size);
 }
 
 // The message names two causes, because an overloaded machine and a hanging disk look the same

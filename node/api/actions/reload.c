@@ -371,8 +371,7 @@ static void apply(struct operation *operation, struct sink *answer)
     renew_certificate(&reload);
     renew_v2_keys(&reload, &files->keys);
     SINK_PUT(answer, &reload);
-    sodium_memzero(reload.before, sizeof(*reload.before));
-    free(reload.before);
+    memory_free_secret(reload.before, sizeof(*reload.before));
     upgrade_outdate(actions->upgrade);
     log_plain(actions->core->log, LOG_INFO, "config", "configuration reloaded");
 }
@@ -387,8 +386,7 @@ void action_apply_config(struct node_actions *actions, const struct config *fres
         if (error_is_set(&reload.problems[part]))
             *problem = reload.problems[part];
     }
-    sodium_memzero(reload.before, sizeof(*reload.before));
-    free(reload.before);
+    memory_free_secret(reload.before, sizeof(*reload.before));
     upgrade_outdate(actions->upgrade);
 }
 

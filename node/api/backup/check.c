@@ -171,8 +171,7 @@ static bool is_config(const struct unlisted_backup *backup, const struct buffer 
     int entered = backup_enter(backup->folder, CONFIG_SETUP_FILE, path);
     bool is_good = has_whole_lines(text) && config_setup_read(path, config, &wrong);
     backup_leave(entered);
-    sodium_memzero(config, sizeof(*config));
-    free(config);
+    memory_free_secret(config, sizeof(*config));
     return is_good;
 }
 

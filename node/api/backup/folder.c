@@ -154,8 +154,7 @@ static bool read_through(const char *folder, struct backup_file *file, int to, s
         is_good = to < 0 || descriptor_write_all(to, bytes, (size_t)size) || fail_copy(file, error);
     }
     crypto_hash_sha256_final(&hash, file->sha256.bytes);
-    sodium_memzero(bytes, file->bytes < STEP_BYTES ? (size_t)file->bytes : STEP_BYTES);
-    free(bytes);
+    memory_free_secret(bytes, file->bytes < STEP_BYTES ? (size_t)file->bytes : STEP_BYTES);
     close(from);
     return is_good;
 }

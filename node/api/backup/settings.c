@@ -308,8 +308,7 @@ bool backup_settings_fit(const char *folder, const struct pool *pool,
     error_set(error, "too many open files: try again later");
     bool is_fit = fitting->loop != NULL && check_pool(fitting, pool, error) && fit(fitting, error);
     net_loop_free(fitting->loop);
-    explicit_bzero(fitting, sizeof(*fitting));
-    free(fitting);
+    memory_free_secret(fitting, sizeof(*fitting));
     return is_fit;
 }
 
@@ -372,8 +371,7 @@ bool backup_settings_keep(const struct config *own, unsigned kept, const char *d
         take_kept(&files->staged, own, kept);
         is_kept = write_setup(data, staged, &files->staged, error);
     }
-    explicit_bzero(files, sizeof(*files));
-    free(files);
+    memory_free_secret(files, sizeof(*files));
     return is_kept;
 }
 

@@ -57,8 +57,7 @@ void backup_upload_free(struct backup_upload *upload)
         backup_remove_folder(upload->folder);
         close(upload->lock);
     }
-    explicit_bzero(upload, sizeof(*upload));
-    free(upload);
+    memory_free_secret(upload, sizeof(*upload));
 }
 
 // Returns a descriptor that locks the folder; -1 if it is missing or another upload has locked it.

@@ -171,8 +171,7 @@ static bool check_text(const struct api_parameter *member, struct json_value giv
 {
     char *text = memory_new(member->max + 1, 1);
     bool is_text = json_to_text(given, text, member->max + 1);
-    explicit_bzero(text, member->max);
-    free(text);
+    memory_free_secret(text, member->max);
     return is_text || api_problem_set(problem, 400, member->name,
                                       "\"%s\" must be a text of at most %" PRIu64 " bytes.",
                                       member->name, member->max);

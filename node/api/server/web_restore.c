@@ -127,9 +127,7 @@ static void free_job(void *data)
 {
     struct restore_job *job = data;
     backup_upload_free(job->upload);
-    if (job->piece != NULL)
-        explicit_bzero(job->piece, (size_t)job->bytes);
-    free(job->piece);
+    memory_free_secret(job->piece, (size_t)job->bytes);
     free(job);
 }
 
@@ -252,8 +250,7 @@ static struct backup_upload *make_upload(const struct web_restore_options *optio
     struct backup_upload *upload = NULL;
     if (!proxy->is_given || config_setup_set(&machine->config, "proxy", proxy->text, wrong))
         upload = backup_upload_new(machine, strcmp(call->values[IDENTITY].text, "keep") == 0);
-    explicit_bzero(machine, sizeof(*machine));
-    free(machine);
+    memory_free_secret(machine, sizeof(*machine));
     return upload;
 }
 

@@ -314,8 +314,7 @@ static bool edit(struct settings_change *change)
 {
     struct pool_wish *wish = memory_new(1, sizeof(*wish));
     bool is_edited = edit_pool(change, wish);
-    explicit_bzero(wish, sizeof(*wish));
-    free(wish);
+    memory_free_secret(wish, sizeof(*wish));
     return is_edited;
 }
 
@@ -345,8 +344,7 @@ static bool keep_left(struct settings_change *change, const struct pool *pool)
     bool has_copy = pool_earlier_path(change->running.data, &pool->id, path);
     bool is_kept =
         is_read && ((has_copy && change->is_first_start) || settings_write(change, path, left));
-    explicit_bzero(left, sizeof(*left));
-    free(left);
+    memory_free_secret(left, sizeof(*left));
     return is_kept;
 }
 

@@ -203,8 +203,7 @@ static bool edit(struct settings_change *change)
 {
     struct config *wanted = memory_copy(&change->before, sizeof(*wanted));
     bool is_right = edit_ports(change, wanted);
-    explicit_bzero(wanted, sizeof(*wanted));
-    free(wanted);
+    memory_free_secret(wanted, sizeof(*wanted));
     return is_right && settings_set_member(change, "peer_public", "peer-public") &&
            settings_set_member(change, "upnp", "upnp");
 }

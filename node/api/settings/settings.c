@@ -148,8 +148,7 @@ bool settings_member_plain(const struct settings_change *change, const char *mem
     char *plain = plain_text_value(plain_text_trim(text_span_of(out)));
     size_t size = strlen(plain);
     memcpy(out, plain, size + 1);
-    explicit_bzero(plain, size);
-    free(plain);
+    memory_free_secret(plain, size);
     return is_given;
 }
 
@@ -263,8 +262,7 @@ bool settings_rewrite(const char *data, void (*edit)(void *context, struct confi
                               : private_file_prepare(path, text.data, text.size, error);
     }
     secret_clear(&text);
-    explicit_bzero(setup, sizeof(*setup));
-    free(setup);
+    memory_free_secret(setup, sizeof(*setup));
     return is_good && (call == NULL || net_call_commit(call)) && private_file_commit(path, error);
 }
 
@@ -391,8 +389,7 @@ static bool keep_way_back(struct settings_change *change)
     bool is_kept = read_setup(change, old, &error)
                        ? settings_write(change, path, old)
                        : settings_refuse(change, 409, NULL, "%s", error.text);
-    explicit_bzero(old, sizeof(*old));
-    free(old);
+    memory_free_secret(old, sizeof(*old));
     return is_kept;
 }
 
@@ -446,6 +443,5 @@ void settings_change_free(struct settings_change *change)
     json_free(change->request);
     secret_clear(&change->request_text);
     certificate_files_clear(&change->certificate);
-    explicit_bzero(change, sizeof(*change));
-    free(change);
+    memory_free_secret(change, sizeof(*change));
 }

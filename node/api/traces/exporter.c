@@ -167,8 +167,7 @@ void exporter_free(struct exporter *exporter)
     http_client_free(exporter->client);
     net_timer_free(exporter->timer);
     drop_all(exporter);
-    explicit_bzero(exporter, sizeof(*exporter));
-    free(exporter);
+    memory_free_secret(exporter, sizeof(*exporter));
 }
 
 // Parses otlp-url. A node that has run before only warns of an overlong URL or a malformed host,

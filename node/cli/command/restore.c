@@ -161,8 +161,7 @@ static int print_result(const struct command_line *line, struct restore *restore
         config_compare(restore->config, restored, warn_of_key, restore);
         backup_settings_check(restore->config, restored, print_warning);
     }
-    explicit_bzero(restored, sizeof(*restored));
-    free(restored);
+    memory_free_secret(restored, sizeof(*restored));
     if (!restore->document.has_files)
         fprintf(stderr, "shoal: warning: this backup is of an earlier release and has no hashes; "
                         "only the structure of its files was checked\n");

@@ -75,8 +75,7 @@ static struct squeezed_text squeeze(struct text_span text)
 
 static void squeezed_clear(struct squeezed_text *text)
 {
-    explicit_bzero(text->letters, text->size);
-    free(text->letters);
+    memory_free_secret(text->letters, text->size);
     free(text->ends_word);
 }
 

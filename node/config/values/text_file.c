@@ -25,8 +25,7 @@ static const char *convert_utf16(const void *data, size_t size, struct buffer *t
     bool is_valid = iconv(converter, &in, &size, &out, &room) != (size_t)-1;
     iconv_close(converter);
     write_bytes(text, converted, (size_t)(out - converted));
-    explicit_bzero(converted, (size_t)(out - converted));
-    free(converted);
+    memory_free_secret(converted, (size_t)(out - converted));
     return is_valid ? NULL : "is not valid UTF-16";
 }
 

@@ -90,8 +90,7 @@ static void take_file(struct cookie *cookie, const char *bytes, size_t size)
                   "cookie file \"%.150s\" does not contain %s: check that it is the one that %s %s",
                   cookie->path, is_conf ? "rpcpassword" : "user:password",
                   cookie->params->daemon_product, is_conf ? "reads" : "writes");
-    explicit_bzero(text, plain.size);
-    free(text);
+    memory_free_secret(text, plain.size);
 }
 
 // Returns the errno of a file that cannot be read, else 0.
@@ -107,8 +106,7 @@ static int read_path(struct cookie *cookie)
         cookie_describe_unread(cookie->params, cookie->path, reason, &cookie->error);
     else
         take_file(cookie, bytes, (size_t)size);
-    explicit_bzero(bytes, size_max);
-    free(bytes);
+    memory_free_secret(bytes, size_max);
     return reason;
 }
 

@@ -287,8 +287,7 @@ static void read_cookie(void *data, struct net_call *call)
 
 static void cookie_free(void *data)
 {
-    explicit_bzero(data, sizeof(struct cookie));
-    free(data);
+    memory_free_secret(data, sizeof(struct cookie));
 }
 
 static void stop_waiting(struct daemon_call *call)

@@ -58,8 +58,7 @@ static void read_setting(const struct chain_params *params, const char *key, cha
         (struct text_span){bytes, size < 0 ? 0 : (size_t)size}, params->rpc_chain_names[0], key);
     if (found.size > 0)
         snprintf(value, VALUE_SIZE, "%.*s", (int)found.size, found.at);
-    explicit_bzero(bytes, DAEMON_CONF_SIZE_MAX);
-    free(bytes);
+    memory_free_secret(bytes, DAEMON_CONF_SIZE_MAX);
 }
 
 bool local_configured_url(const struct chain_params *params, char url[LOCAL_URL_SIZE])

@@ -27,8 +27,7 @@ struct handshake {
 static void free_handshake(struct handshake *handshake)
 {
     net_timer_free(handshake->timer);
-    explicit_bzero(handshake, sizeof(*handshake));
-    free(handshake);
+    memory_free_secret(handshake, sizeof(*handshake));
 }
 
 static void blame_proxy(struct handshake *handshake, enum net_proxy_state state, const char *reason)

@@ -115,8 +115,7 @@ void tls_identity_unref(struct tls_identity *identity)
         return;
     if (identity->both != NULL)
         gnutls_certificate_free_credentials(identity->both);
-    sodium_memzero(identity, sizeof(*identity));
-    free(identity);
+    memory_free_secret(identity, sizeof(*identity));
 }
 
 char *tls_identity_certificate(struct tls_identity *identity)

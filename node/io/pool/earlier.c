@@ -38,8 +38,7 @@ static bool read_file(const char *path, struct pool *pool)
     struct config *setup = memory_new(1, sizeof(*setup));
     bool is_read =
         config_setup_read(path, setup, &error) && pool_value_read(setup->pool, pool, &wrong);
-    explicit_bzero(setup, sizeof(*setup));
-    free(setup);
+    memory_free_secret(setup, sizeof(*setup));
     return is_read;
 }
 
@@ -109,8 +108,7 @@ static struct error find_saved_keys(const struct config *config, bool has_other_
         if (strcmp(key, "rendezvous") != 0)
             note_if_set(setup, key, &keys);
     }
-    explicit_bzero(setup, sizeof(*setup));
-    free(setup);
+    memory_free_secret(setup, sizeof(*setup));
     return keys;
 }
 

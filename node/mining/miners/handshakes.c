@@ -195,8 +195,7 @@ void handshakes_free(struct handshakes *handshakes)
         return;
     (void)net_lane_free(handshakes->lane, NET_LANE_FOREVER);
     free(handshakes->waiting);
-    sodium_memzero(handshakes, sizeof(*handshakes));
-    free(handshakes);
+    memory_free_secret(handshakes, sizeof(*handshakes));
 }
 
 struct handshakes_view handshakes_view(const struct handshakes *handshakes)

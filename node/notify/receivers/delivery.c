@@ -294,8 +294,7 @@ struct notify_delivery *delivery_new_program(const struct delivery_means *means,
 void delivery_free(struct notify_delivery *to, int64_t wait_ms)
 {
     sender_free(to->sender, wait_ms);
-    explicit_bzero(to, sizeof(*to));
-    free(to);
+    memory_free_secret(to, sizeof(*to));
 }
 
 static const char *remedy_of(const struct notify_delivery *to)

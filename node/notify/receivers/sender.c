@@ -114,8 +114,7 @@ static void free_job(void *data)
 {
     struct sender_job *job = data;
     buffer_clear(&job->text);
-    explicit_bzero(job, sizeof(*job));
-    free(job);
+    memory_free_secret(job, sizeof(*job));
 }
 
 static void run_mail(void *data, struct net_call *call)
