@@ -5,8 +5,7 @@
 static bool fail(struct pool_error *error, const char *key, const char *text)
 {
     snprintf(error->key, sizeof(error->key), "%s", key);
-    error_set(&error->cause, "%s", text);
-    return false;
+    return error_set(&error->cause, "%s", text);
 }
 
 static bool fail_unknown(struct pool_error *error, const char *key)

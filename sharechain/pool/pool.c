@@ -571,8 +571,7 @@ static bool parse_lines(struct text_span remainder, struct pool *pool, uint32_t 
 
         char note[PLAIN_TEXT_NOTE_SIZE];
         plain_text_note(line, note);
-        error_append(&error->cause, "%s", note);
-        return false;
+        return error_append(&error->cause, "%s", note);
     }
     error->line = 0;
     return true;

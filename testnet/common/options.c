@@ -157,9 +157,8 @@ static bool store_value(const struct parse *parse, const struct option *option, 
 
 static bool refuse(const struct parse *parse, const char *argument, const char *what)
 {
-    error_set(parse->error, "%s: %s; `%s --help` lists all options", argument, what,
-              parse->set->program);
-    return false;
+    return error_set(parse->error, "%s: %s; `%s --help` lists all options", argument, what,
+                     parse->set->program);
 }
 
 // Reads the option at argv[*at] with its value and advances *at.

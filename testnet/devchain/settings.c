@@ -114,8 +114,7 @@ static const struct chain_params aux_params = {
 // Writes the error and returns false, so that a check can return the result.
 static bool fail(struct error *error, const char *text)
 {
-    error_set(error, "%s", text);
-    return false;
+    return error_set(error, "%s", text);
 }
 
 static bool read_bits(const struct devchain_options *typed, struct devchain_settings *settings,
@@ -144,11 +143,10 @@ static bool read_bits(const struct devchain_options *typed, struct devchain_sett
     if (is_hex && target_bits_are_canonical(bits) && target_expand(bits, &target) &&
         u256_compare(&target, &easiest) <= 0)
         return true;
-    error_set(
+    return error_set(
         error,
         "--bits %s: must be 8 hex digits of a canonical compact target, not easier than 207fffff",
         typed->bits);
-    return false;
 }
 
 static bool read_login(const struct devchain_options *typed, struct devchain_settings *settings,

@@ -36,14 +36,13 @@ enum record_state { RECORD_READ, RECORD_END, RECORD_TORN, RECORD_BAD };
 
 static bool fail(const struct loading *loading, const char *what)
 {
-    error_set(loading->error, "%.600s: %s", loading->path, what);
-    return false;
+    return error_set(loading->error, "%.600s: %s", loading->path, what);
 }
 
 static bool fail_errno(const struct loading *loading, const char *action)
 {
-    error_set(loading->error, "%.600s: cannot %s: %s", loading->path, action, strerror(errno));
-    return false;
+    return error_set(loading->error, "%.600s: cannot %s: %s", loading->path, action,
+                     strerror(errno));
 }
 
 static bool write_all(int file, const void *data, size_t size, off_t offset)
@@ -129,13 +128,11 @@ static bool load_records(struct block_file *store, const struct loading *loading
             record == RECORD_READ && loading->options->each(loading->options->context, bytes, size);
         if (record == RECORD_READ)
             free(bytes);
-        if (!is_good) {
-            error_set(
+        if (!is_good)
+            return error_set(
                 loading->error,
                 "%s: damaged at byte %lld, before its end; move the file away to start a new chain",
                 loading->path, (long long)store->size);
-            return false;
-        }
         store->size += RECORD_HEAD + (off_t)size;
         loading->report->blocks++;
     }

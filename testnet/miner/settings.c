@@ -78,21 +78,17 @@ const struct option_set settings_options = {
 
 static bool read_urls(struct miner_settings *settings, struct error *error)
 {
-    if (settings->urls.count == 0) {
-        error_set(error, "--url is missing: use --url HOST:PORT with the address of the pool");
-        return false;
-    }
-    if (settings->urls.count > POOLS_MAX) {
-        error_set(error, "--url %s: repeated too often, at most %d times",
-                  settings->urls.items[POOLS_MAX], POOLS_MAX);
-        return false;
-    }
+    if (settings->urls.count == 0)
+        return error_set(error,
+                         "--url is missing: use --url HOST:PORT with the address of the pool");
+    if (settings->urls.count > POOLS_MAX)
+        return error_set(error, "--url %s: repeated too often, at most %d times",
+                         settings->urls.items[POOLS_MAX], POOLS_MAX);
     for (size_t i = 0; i < settings->urls.count; i++) {
         const char *what = pools_add(&settings->pools, settings->urls.items[i], settings->is_v2);
         if (what == NULL)
             continue;
-        error_set(error, "--url %s: %s", settings->urls.items[i], what);
-        return false;
+        return error_set(error, "--url %s: %s", settings->urls.items[i], what);
     }
     return true;
 }
@@ -103,34 +99,27 @@ static bool check_channels(const struct miner_settings *settings, struct error *
     bool has_v2 = false;
     for (size_t i = 0; i < settings->pools.count; i++)
         has_v2 = has_v2 || settings->pools.list[i].is_v2;
-    if (!has_v2 && (settings->channels > 1 || settings->is_extended)) {
-        error_set(error, "%s: needs Stratum V2: add --v2",
-                  settings->is_extended ? "--extended" : "--channels");
-        return false;
-    }
-    if (settings->channels * settings->connections > DEVICES_MAX) {
-        error_set(error,
-                  "--channels %" PRIu64 ": limited to %d channels on all connections together",
-                  settings->channels, DEVICES_MAX);
-        return false;
-    }
+    if (!has_v2 && (settings->channels > 1 || settings->is_extended))
+        return error_set(error, "%s: needs Stratum V2: add --v2",
+                         settings->is_extended ? "--extended" : "--channels");
+    if (settings->channels * settings->connections > DEVICES_MAX)
+        return error_set(
+            error, "--channels %" PRIu64 ": limited to %d channels on all connections together",
+            settings->channels, DEVICES_MAX);
     return true;
 }
 
 static bool check_users(const struct miner_settings *settings, struct error *error)
 {
-    if (settings->users.count == 0) {
-        error_set(
+    if (settings->users.count == 0)
+        return error_set(
             error,
             "--user is missing: use --user ADDRESS or ADDRESS.WORKER with the payout address");
-        return false;
-    }
     for (size_t i = 0; i < settings->users.count; i++) {
         if (strlen(settings->users.items[i]) <= SETTINGS_USER_MAX)
             continue;
-        error_set(error, "--user %.40s...: limited to %d characters", settings->users.items[i],
-                  SETTINGS_USER_MAX);
-        return false;
+        return error_set(error, "--user %.40s...: limited to %d characters",
+                         settings->users.items[i], SETTINGS_USER_MAX);
     }
     return true;
 }
