@@ -101,8 +101,7 @@ bool payment_csv_check_prices(const struct payment_csv *file, struct error *erro
 
 void payment_csv_add(struct payment_csv *file, const struct payment_csv_row *row)
 {
-    file->rows = memory_grow(file->rows, file->rows_count, &file->rows_capacity, sizeof(*row));
-    file->rows[file->rows_count++] = *row;
+    MEMORY_APPEND(file->rows, file->rows_count, file->rows_capacity, *row);
 }
 
 void payment_csv_add_note(struct payment_csv *file, const char *format, ...)

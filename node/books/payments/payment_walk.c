@@ -101,13 +101,11 @@ static void add(struct payment_page *page, const struct script *script,
 {
     struct payment_list *list = &page->payments;
     if (page->runs_count == 0 || !script_equal(&page->runs[page->runs_count - 1].script, script)) {
-        page->runs =
-            memory_grow(page->runs, page->runs_count, &page->runs_capacity, sizeof(*page->runs));
-        page->runs[page->runs_count++] = (struct payment_run){*script, list->count, 0};
+        MEMORY_APPEND(page->runs, page->runs_count, page->runs_capacity,
+                      (struct payment_run){*script, list->count, 0});
     }
     page->runs[page->runs_count - 1].count++;
-    list->items = memory_grow(list->items, list->count, &list->capacity, sizeof(*payment));
-    list->items[list->count++] = *payment;
+    MEMORY_APPEND(list->items, list->count, list->capacity, *payment);
 }
 
 static size_t room_of(const struct walking *walking)

@@ -201,9 +201,8 @@ struct hash256 view_epoch(const struct view *view)
 static void add_payee(void *context, const struct script *script, const struct u256 *weight)
 {
     struct view_payees *payees = context;
-    payees->items =
-        memory_grow(payees->items, payees->count, &payees->capacity, sizeof(*payees->items));
-    payees->items[payees->count++] = (struct payout_weight){*script, *weight};
+    MEMORY_APPEND(payees->items, payees->count, payees->capacity,
+                  (struct payout_weight){*script, *weight});
 }
 
 // Most work first, then by script: the order in which payouts are computed.
