@@ -5,9 +5,7 @@
 #define SHOAL_NODE_NODE_H
 
 #include <stdbool.h>
-#include <stddef.h>
 #include "node/base/error.h"
-#include "node/base/limits.h"
 #include "node/base/telemetry/log.h"
 #include "node/config/config.h"
 #include "node/io/net/loop.h"

@@ -27,7 +27,6 @@
 #include "sharechain/pool/pool.h"
 #include "sharechain/rules/share.h"
 #include "sharechain/rules/skeleton.h"
-#include "sharechain/store/record.h"
 #include "sharechain/rules/trail.h"
 
 struct sharechain;

@@ -12,7 +12,6 @@
 #include "sharechain/validation/cheap.h"
 #include "sharechain/sharechain.h"
 #include "sharechain/history/tidy.h"
-#include "sharechain/rules/trail.h"
 
 // A payout script in use. Scripts of the auxiliary chain have entries of their own, so that windows
 // hold both sums (section 7).

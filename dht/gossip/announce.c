@@ -1,6 +1,5 @@
 // Relaying: pushes to peers that have unchoked us, announces to the others, and answers their
 // requests once.
-#include <assert.h>
 #include <string.h>
 #include "dht/gossip/state.h"
 

@@ -2,7 +2,6 @@
 
 #include <assert.h>
 #include <stdlib.h>
-#include <string.h>
 #include "dht/gossip/state.h"
 #include "node/base/memory.h"
 

@@ -4,7 +4,6 @@
 #define SHOAL_DHT_GOSSIP_SERVE_H
 
 #include <stdbool.h>
-#include <stdint.h>
 #include "dht/gossip/chain.h"
 #include "dht/gossip/peer_message.h"
 #include "dht/transport/transport.h"

@@ -8,7 +8,6 @@
 #define SHOAL_DHT_GOSSIP_THROTTLE_H
 
 #include <stdbool.h>
-#include <stddef.h>
 #include <stdint.h>
 #include "dht/gossip/peer_message.h"
 #include "dht/transport/transport.h"

@@ -20,7 +20,6 @@
 // The id is removed when a valid copy is stored, after GOSSIP_ANNOUNCED_MS, when no peer can be
 // charged for it, and when all its peers have sent ignored copies. A peer's struct want outlives
 // it, so that the peer is still judged by its answer.
-#include <assert.h>
 #include <stdlib.h>
 #include <string.h>
 #include "dht/gossip/state.h"

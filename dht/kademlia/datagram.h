@@ -30,7 +30,6 @@
 #include <stdint.h>
 #include <string.h>
 #include "dht/kademlia/message.h"
-#include "dht/transport/contact.h"
 #include "dht/transport/identity.h"
 #include "node/base/env.h"
 

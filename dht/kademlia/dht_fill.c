@@ -4,7 +4,6 @@
 // more nodes of the same bucket. This takes one message per slot. Look-ups bucket by bucket would
 // need three times as many, one after the other.
 #include <stdlib.h>
-#include <string.h>
 #include "dht/kademlia/dht_state.h"
 #include "node/base/memory.h"
 

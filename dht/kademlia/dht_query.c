@@ -1,6 +1,5 @@
 // Sends queries, and handles their answers and time-outs. A query is *late* once the node's usual
 // round trip has passed, and *lost* when it is given up.
-#include <string.h>
 #include "dht/kademlia/dht_state.h"
 
 static unsigned flags_of(const struct dht *dht, const struct query *query)

@@ -1,6 +1,5 @@
 // Incoming requests: checked in the order of cost, then answered.
 #include <sodium.h>
-#include <string.h>
 #include "dht/kademlia/dht_state.h"
 
 #define VALUES_GIVEN 3

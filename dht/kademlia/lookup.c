@@ -2,7 +2,6 @@
 
 #include <assert.h>
 #include <stdlib.h>
-#include <string.h>
 #include "node/base/memory.h"
 #include "node/base/collections/sorted.h"
 

@@ -10,8 +10,6 @@
 #include <stddef.h>
 #include <stdint.h>
 #include "dht/kademlia/message.h"
-#include "dht/transport/contact.h"
-#include "dht/transport/endpoint.h"
 #include "dht/transport/record.h"
 #include "node/base/env.h"
 #include "node/base/time.h"

@@ -10,7 +10,6 @@
 
 #include <stdbool.h>
 #include <stddef.h>
-#include <stdint.h>
 #include "dht/gossip/peer_message.h"
 #include "dht/transport/endpoint.h"
 #include "dht/transport/identity.h"

@@ -1,6 +1,5 @@
 // Connects the DHT to the other engines: nodes found in the DHT are added to the peer book.
 #include <assert.h>
-#include <string.h>
 #include "dht/network/state.h"
 #include "node/base/pacing/backoff.h"
 

@@ -1,4 +1,3 @@
-#include <stdlib.h>
 #include "dht/peers/state.h"
 #include "node/base/pacing/backoff.h"
 

@@ -1,4 +1,3 @@
-#include <stdlib.h>
 #include "dht/peers/state.h"
 
 // How many connections each quality protects from eviction. As in Bitcoin Core, there are several

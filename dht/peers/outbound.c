@@ -11,7 +11,6 @@
 #include "dht/peers/peers.h"
 
 #include <assert.h>
-#include <string.h>
 #include "dht/peers/state.h"
 #include "node/base/pacing/backoff.h"
 

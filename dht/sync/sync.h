@@ -16,7 +16,6 @@
 #include "dht/gossip/chain.h"
 #include "dht/gossip/peer_message.h"
 #include "dht/transport/transport.h"
-#include "node/base/env.h"
 #include "node/base/time.h"
 
 #define SYNC_PEERS_MAX         96

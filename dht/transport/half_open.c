@@ -3,7 +3,6 @@
 #include <assert.h>
 #include <sodium.h>
 #include <stdlib.h>
-#include <string.h>
 #include "node/base/memory.h"
 #include "node/base/pacing/token_bucket.h"
 

@@ -4,7 +4,6 @@
 #ifndef SHOAL_DHT_TRANSPORT_HALF_OPEN_H
 #define SHOAL_DHT_TRANSPORT_HALF_OPEN_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include "dht/transport/endpoint.h"
 #include "node/base/env.h"

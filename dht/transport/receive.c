@@ -1,7 +1,6 @@
 // Input of a connection: handshake messages, frames and their contents.
 #include <assert.h>
 #include <sodium.h>
-#include <stdlib.h>
 #include <string.h>
 #include "dht/transport/state.h"
 #include "node/base/memory.h"

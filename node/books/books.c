@@ -1,5 +1,4 @@
 #include "node/books/books.h"
-#include <stdio.h>
 #include "node/books/credited_days.h"
 #include "node/books/miners/work_restored.h"
 #include "node/books/own_breakdowns.h"

@@ -3,7 +3,6 @@
 // has been used since, or if a restored backup lacks its stamp.
 #include "node/books/intake.h"
 #include <errno.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include "node/books/miners/merge.h"

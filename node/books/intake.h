@@ -10,7 +10,6 @@
 
 #include "node/base/env.h"
 #include "node/base/error.h"
-#include "node/base/limits.h"
 #include "node/io/pool/kept.h"
 #include "node/io/pool/merge.h"
 

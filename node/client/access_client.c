@@ -1,6 +1,5 @@
 #include "node/client/access_client.h"
 #include <errno.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>

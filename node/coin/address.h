@@ -6,7 +6,6 @@
 
 #include <stdbool.h>
 #include <stddef.h>
-#include <stdint.h>
 #include "node/coin/chain_params.h"
 #include "node/coin/script.h"
 

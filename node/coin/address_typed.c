@@ -1,6 +1,5 @@
 #include "node/coin/address_typed.h"
 
-#include <stdio.h>
 #include <string.h>
 #include <strings.h>
 #include "node/base/bytes.h"

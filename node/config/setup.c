@@ -1,6 +1,5 @@
 #include "node/config/setup.h"
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 #include "node/base/memory.h"

@@ -2,7 +2,6 @@
 #include <assert.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <string.h>
 #include "node/base/addresses/url.h"
 #include "node/config/table.h"
 #include "node/config/values/data_path.h"

@@ -1,5 +1,4 @@
 #include "node/io/certificate.h"
-#include <stdio.h>
 
 void certificate_files_read(struct certificate_files *files, const struct config *config)
 {

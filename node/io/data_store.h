@@ -4,7 +4,6 @@
 #define SHOAL_NODE_IO_DATA_STORE_H
 
 #include "node/base/error.h"
-#include "node/base/limits.h"
 #include "node/config/config.h"
 #include "node/io/net/loop.h"
 #include "sharechain/pool/pool.h"

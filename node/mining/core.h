@@ -2,7 +2,6 @@
 #ifndef SHOAL_NODE_MINING_CORE_H
 #define SHOAL_NODE_MINING_CORE_H
 
-#include "node/base/limits.h"
 #include "node/base/telemetry/log.h"
 #include "node/event.h"
 #include "node/config/config.h"

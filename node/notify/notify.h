@@ -16,7 +16,6 @@
 #define SHOAL_NODE_NOTIFY_NOTIFY_H
 
 #include "node/base/error.h"
-#include "node/base/limits.h"
 #include "node/event.h"
 #include "node/config/config.h"
 #include "node/notify/messages/event.h"

@@ -5,7 +5,6 @@
 #include <stdbool.h>
 #include "node/api/settings/settings.h"
 #include "node/base/error.h"
-#include "node/client/node_client.h"
 
 // Both create the data directory if it is missing. False with an error. A NULL name matches any
 // account.

@@ -1,6 +1,5 @@
 // The best link: fork choice by cumulative work (protocol section 7), and in version 3 by recent
 // work (section 9).
-#include <stdlib.h>
 #include "node/base/memory.h"
 #include "sharechain/state.h"
 

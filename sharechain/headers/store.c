@@ -10,7 +10,6 @@
 // that stays slow, STAYS_SLOW takes the place of U.
 //
 // RECORD_HEADER_INDEX: be32 number -> a page of the index.
-#include <string.h>
 #include "sharechain/headers/state.h"
 
 #define RECORD_SIZE_MAX (4 + HEADER_SIZE + 4 * 4 + 32 + 1)

@@ -6,7 +6,6 @@
 // record is lost, the chain ends before it: the records that depend on it are removed, and sync
 // fetches them again. Shares that a release without fast blocks has accepted from height U on,
 // where fast blocks begin, are called outdated. They are removed, too, but do not count as damage.
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include "node/base/memory.h"

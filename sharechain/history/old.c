@@ -4,7 +4,6 @@
 // The skeletons of each proven chain have a serial number in their keys. They can therefore be
 // written while the proof is still being checked, so that a long proof needs no memory, and removed
 // if no chain needs them. A mark in the store names each serial number until that is decided.
-#include <string.h>
 #include "node/base/memory.h"
 #include "sharechain/state.h"
 

@@ -3,7 +3,6 @@
 // A valid share gets the next record number, and a link's body has the number of its share. Writing
 // therefore appends, and reading in this order finds every ancestor before its descendants.
 #include <string.h>
-#include "node/base/limits.h"
 #include "node/base/memory.h"
 #include "sharechain/state.h"
 

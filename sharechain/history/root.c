@@ -3,7 +3,6 @@
 // chain. The other chain (beside.c) has a second record, which has some fields of its own, followed
 // by its root in the same format.
 #include <stdlib.h>
-#include <string.h>
 #include "node/base/memory.h"
 #include "sharechain/rules/retarget.h"
 #include "sharechain/state.h"

@@ -4,7 +4,6 @@
 #include "sharechain/rules/payout.h"
 #include <assert.h>
 #include <stdlib.h>
-#include <string.h>
 #include "node/base/memory.h"
 #include "node/coin/pow/sha256.h"
 

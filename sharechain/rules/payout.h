@@ -4,7 +4,6 @@
 #ifndef SHOAL_SHARECHAIN_RULES_PAYOUT_H
 #define SHOAL_SHARECHAIN_RULES_PAYOUT_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include "node/base/coin.h"

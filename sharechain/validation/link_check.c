@@ -3,7 +3,6 @@
 // link.
 #include <math.h>
 #include <stdlib.h>
-#include <string.h>
 #include "node/base/collections/sorted.h"
 #include "node/base/memory.h"
 #include "sharechain/rules/retarget.h"

@@ -5,7 +5,6 @@
 #include "node/coin/pow/sha256.h"
 #include "node/coin/pow/target.h"
 #include "stratum/admission/admission.h"
-#include "stratum/connections/connections.h"
 #include "stratum/feeds/feeds.h"
 #include "stratum/jobs/ntime.h"
 #include "stratum/jobs/jobs.h"

@@ -5,7 +5,6 @@
 #ifndef SHOAL_TESTNET_COMMON_OPTIONS_H
 #define SHOAL_TESTNET_COMMON_OPTIONS_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include "node/base/bytes.h"

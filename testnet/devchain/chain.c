@@ -1,7 +1,6 @@
 #include "testnet/devchain/chain.h"
 
 #include <assert.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include "node/base/collections/map.h"

@@ -1,7 +1,6 @@
 // devchain: options, signals and the main loop.
 #include <errno.h>
 #include <fcntl.h>
-#include <inttypes.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>

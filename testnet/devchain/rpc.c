@@ -1,6 +1,5 @@
 #include "testnet/devchain/rpc.h"
 
-#include <stdlib.h>
 #include <string.h>
 #include "testnet/devchain/rpc_call.h"
 

@@ -1,5 +1,3 @@
-#include <stdlib.h>
-#include <string.h>
 #include "node/coin/address.h"
 #include "testnet/devchain/rpc_call.h"
 

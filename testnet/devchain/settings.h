@@ -3,9 +3,7 @@
 #define SHOAL_TESTNET_DEVCHAIN_SETTINGS_H
 
 #include <stdbool.h>
-#include <stddef.h>
 #include <stdint.h>
-#include "node/base/bytes.h"
 #include "node/base/error.h"
 #include "node/base/telemetry/log.h"
 #include "testnet/common/options.h"

@@ -2,7 +2,6 @@
 
 #include <stdio.h>
 #include <stdlib.h>
-#include <string.h>
 #include "node/base/memory.h"
 #include "node/coin/coinbase.h"
 #include "node/coin/header.h"

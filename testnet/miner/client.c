@@ -3,7 +3,6 @@
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <string.h>
 #include "node/coin/pow/target.h"
 #include "node/base/memory.h"
 #include "testnet/miner/client_internal.h"

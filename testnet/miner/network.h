@@ -3,7 +3,6 @@
 #ifndef SHOAL_TESTNET_MINER_NETWORK_H
 #define SHOAL_TESTNET_MINER_NETWORK_H
 
-#include <stdbool.h>
 #include <signal.h>
 #include "testnet/miner/miner.h"
 

@@ -5,7 +5,6 @@
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
-#include "node/base/bytes.h"
 #include "node/base/error.h"
 #include "node/coin/pow/pow.h"
 #include "testnet/common/options.h"

@@ -1,7 +1,6 @@
 #include "testnet/miner/stats.h"
 
 #include <inttypes.h>
-#include <stdio.h>
 #include <string.h>
 #include "node/base/json/json.h"
 

@@ -2,7 +2,6 @@
 // effect.
 #include <sodium.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include "node/api/accounts/access_state.h"
 #include "node/io/private_file.h"

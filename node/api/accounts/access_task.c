@@ -1,7 +1,5 @@
 #include "node/api/accounts/access_task.h"
-#include <sodium.h>
 #include <stdlib.h>
-#include <string.h>
 #include "node/api/accounts/access_state.h"
 #include "node/base/memory.h"
 #include "node/base/secret.h"

@@ -12,7 +12,6 @@
 #include <stdint.h>
 #include "node/api/routing/route.h"
 #include "node/base/error.h"
-#include "node/base/json/json.h"
 #include "node/base/time.h"
 #include "node/io/net/lane.h"
 

@@ -1,7 +1,5 @@
 #include "node/api/actions/action.h"
 #include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
 #include "node/api/actions/access.h"
 #include "node/api/actions/backup.h"
 #include "node/api/actions/table.h"

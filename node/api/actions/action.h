@@ -6,7 +6,6 @@
 
 #include "node/api/accounts/access_task.h"
 #include "node/api/routing/route.h"
-#include "node/base/error.h"
 #include "node/base/encoding/plain_text.h"
 #include "node/io/certificate.h"
 #include "node/mining/mining.h"

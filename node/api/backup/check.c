@@ -1,7 +1,6 @@
 #include "node/api/backup/check.h"
 #include <inttypes.h>
 #include <sodium.h>
-#include <stdlib.h>
 #include <unistd.h>
 #include "node/api/accounts/access.h"
 #include "node/base/memory.h"

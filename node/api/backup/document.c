@@ -1,5 +1,4 @@
 #include "node/api/backup/document.h"
-#include <stdio.h>
 #include <string.h>
 #include "node/base/json/json.h"
 #include "node/config/config.h"

@@ -5,7 +5,6 @@
 
 #include "node/base/error.h"
 #include "node/api/backup/folder.h"
-#include "sharechain/pool/pool.h"
 
 struct backup_document {
     struct hash256 pool_id;

@@ -1,6 +1,5 @@
 #include "node/api/backup/parts.h"
 #include <sodium.h>
-#include <stdio.h>
 #include <sys/stat.h>
 #include <unistd.h>
 #include "node/api/backup/check.h"

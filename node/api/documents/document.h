@@ -11,11 +11,9 @@
 #include <stdint.h>
 #include "node/api/routing/route.h"
 #include "node/base/bytes.h"
-#include "node/base/coin.h"
 #include "node/base/error.h"
 #include "node/base/addresses/ip.h"
 #include "node/base/schema/sink.h"
-#include "node/base/time.h"
 #include "node/books/books.h"
 #include "node/view/view.h"
 

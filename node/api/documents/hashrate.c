@@ -1,6 +1,5 @@
 // The document "hashrate": the pool's hashrate over time, computed from the credits of its links.
 // The credits of a link are spread evenly over the time since the previous link.
-#include <stdlib.h>
 #include <string.h>
 #include "node/api/documents/parts.h"
 

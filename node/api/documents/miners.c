@@ -1,5 +1,4 @@
 // The document "miners": connected miners, refused devices and banned addresses.
-#include <stdlib.h>
 #include "node/api/documents/parts.h"
 #include "node/view/miners/misfit.h"
 #include "node/view/miners/stratum.h"

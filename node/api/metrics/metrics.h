@@ -9,7 +9,6 @@
 #define SHOAL_NODE_API_METRICS_METRICS_H
 
 #include <stdbool.h>
-#include <stdint.h>
 #include "node/books/miners/miner_book.h"
 #include "node/base/bytes.h"
 #include "node/event.h"

@@ -14,7 +14,6 @@
 #define SHOAL_NODE_API_ROUTING_EVENTS_H
 
 #include <stdint.h>
-#include "node/base/bytes.h"
 #include "node/base/schema/sink.h"
 #include "node/base/time.h"
 #include "node/io/http/server.h"

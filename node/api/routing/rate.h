@@ -5,7 +5,6 @@
 #define SHOAL_NODE_API_ROUTING_RATE_H
 
 #include <stdbool.h>
-#include <stdint.h>
 #include "node/base/env.h"
 #include "node/base/time.h"
 

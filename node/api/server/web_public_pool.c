@@ -2,9 +2,7 @@
 // f02840a. Tools convert all values to numbers, so an unknown value is left out, never null.
 #include "node/api/server/web_public_pool.h"
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
-#include "node/base/memory.h"
 #include "node/coin/address_typed.h"
 #include "node/coin/pow/sha256.h"
 #include "node/coin/pow/target.h"

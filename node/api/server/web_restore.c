@@ -1,7 +1,6 @@
 #include "node/api/server/web_restore.h"
 #include <inttypes.h>
 #include <sodium.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include "node/api/backup/kept.h"

@@ -21,7 +21,6 @@
 #include "node/api/server/web_workers.h"
 #include "node/api/metrics/metrics.h"
 #include "node/api/documents/parts.h"
-#include "stratum/stratum.h"
 #include "node/view/miners/stratum.h"
 
 struct web_server {

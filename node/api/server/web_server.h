@@ -7,8 +7,6 @@
 #ifndef SHOAL_NODE_API_SERVER_WEB_SERVER_H
 #define SHOAL_NODE_API_SERVER_WEB_SERVER_H
 
-#include <stdbool.h>
-#include <stddef.h>
 #include "node/api/accounts/access.h"
 #include "node/api/routing/route.h"
 #include "node/base/error.h"

@@ -1,7 +1,6 @@
 // The card of the pool. The chosen pool is saved as a name or as an invitation without seeds, so
 // one file has the whole change. io/pool/earlier.h keeps the pool that the node leaves.
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <strings.h>
 #include "node/api/settings/card.h"

@@ -1,5 +1,4 @@
 #include "node/api/traces/exporter.h"
-#include <stdlib.h>
 #include <string.h>
 #include "node/api/traces/otlp.h"
 #include "node/base/pacing/backoff.h"

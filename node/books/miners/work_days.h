@@ -12,7 +12,6 @@
 #include "node/base/time.h"
 #include "node/books/miners/work_records.h"
 #include "node/coin/script.h"
-#include "sharechain/store/record.h"
 #include "stratum/stratum.h"
 
 #define WORK_DAYS_KEPT     1100

@@ -7,7 +7,6 @@
 #include "node/base/collections/map.h"
 #include "node/coin/pow/sha256.h"
 #include "node/books/standings/standings.h"
-#include "sharechain/store/record.h"
 
 #define HOUR_S      3600u
 #define DAY_S       86400u

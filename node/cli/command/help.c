@@ -8,7 +8,6 @@
 #include "node/config/table.h"
 #include "node/config/topic.h"
 #include "node/base/text/text.h"
-#include "sharechain/pool/pool.h"
 
 #define WIDTH_MAX   100
 #define NAME_COLUMN 14 // of commands, with the two spaces in front

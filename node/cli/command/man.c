@@ -8,7 +8,6 @@
 #include "node/config/table.h"
 #include "node/config/topic.h"
 #include "node/base/text/text.h"
-#include "sharechain/pool/pool.h"
 
 #define SOURCE_WIDTH 72
 

@@ -4,7 +4,6 @@
 #define SHOAL_NODE_CLI_COMMAND_PASSWORD_PROMPT_H
 
 #include <stdbool.h>
-#include <stddef.h>
 #include "node/base/error.h"
 
 #define PASSWORD_PROMPT_SIZE 256

@@ -20,7 +20,6 @@
 #include "node/config/config.h"
 #include "node/config/check.h"
 #include "node/config/table.h"
-#include "node/base/text/text.h"
 #include "node/base/text/table.h"
 #include "node/base/text/units.h"
 #include "sharechain/pool/anchor.h"

@@ -1,5 +1,4 @@
 #include "node/cli/show/top.h"
-#include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>

@@ -1,6 +1,5 @@
 #include "node/config/values/host_port.h"
 
-#include <stdlib.h>
 #include <string.h>
 #include <strings.h>
 #include "node/base/addresses/ip.h"

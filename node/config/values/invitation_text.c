@@ -1,6 +1,5 @@
 #include "node/config/values/invitation_text.h"
 #include <ctype.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>

@@ -14,7 +14,6 @@
 #define SHOAL_NODE_CONFIG_VALUES_RECEIVER_H
 
 #include <stdbool.h>
-#include <stddef.h>
 #include <stdint.h>
 #include "node/base/error.h"
 

@@ -2,7 +2,6 @@
 #include <errno.h>
 #include <iconv.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include "node/base/encoding/plain_text.h"
 #include "node/base/memory.h"

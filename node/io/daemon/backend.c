@@ -1,7 +1,5 @@
 #include "node/io/daemon/internal.h"
-#include <assert.h>
 #include <malloc.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include "node/base/pacing/backoff.h"

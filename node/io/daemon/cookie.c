@@ -1,7 +1,6 @@
 #include "node/io/daemon/cookie.h"
 #include <errno.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include "node/base/memory.h"
 #include "node/config/values/text_file.h"

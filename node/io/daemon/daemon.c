@@ -1,7 +1,6 @@
 #include "node/io/daemon/daemon.h"
 #include <assert.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include "node/base/addresses/url.h"
 #include "node/base/limits.h"

@@ -4,7 +4,6 @@
 // one. A long gap is closed by height: a search, 64 heights at a time, finds the last common
 // header, and everything above it is fetched in batches. If the daemon's chain changes meanwhile,
 // the headers do not connect and the fetch starts again.
-#include <stdio.h>
 #include <string.h>
 #include "node/io/daemon/internal.h"
 

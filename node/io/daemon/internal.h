@@ -13,7 +13,6 @@
 #include "node/io/daemon/many.h"
 #include "node/io/daemon/chain_query.h"
 #include "node/io/daemon/stall.h"
-#include "node/base/telemetry/log.h"
 #include "node/io/net/lane.h"
 
 #define NO_DAEMON SIZE_MAX

@@ -1,6 +1,5 @@
 #include "node/io/daemon/many.h"
 #include <assert.h>
-#include <stdio.h>
 #include <string.h>
 #include "node/base/limits.h"
 

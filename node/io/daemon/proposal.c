@@ -1,5 +1,4 @@
 #include "node/io/daemon/proposal.h"
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include "node/base/memory.h"

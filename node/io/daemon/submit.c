@@ -1,6 +1,4 @@
 // Submits found blocks to all daemons at once, and again to those that could not be reached.
-#include <assert.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include "node/base/pacing/backoff.h"

@@ -5,7 +5,6 @@
 // in the same way, but is answered tens of milliseconds earlier, before the daemon has chosen the
 // transactions. Unlike waitfornewblock it cannot miss a block that arrives between two calls.
 // Before Bitcoin Core 30, `help` does not list the call, although the daemon has it.
-#include <stdio.h>
 #include "node/io/daemon/internal.h"
 
 int64_t tip_poll_interval_ms(struct backend *backend)

@@ -5,7 +5,6 @@
 #define SHOAL_NODE_IO_HTTP_REQUEST_H
 
 #include <stdbool.h>
-#include <stddef.h>
 #include <stdint.h>
 
 #define HTTP_TARGET_SIZE_MAX 2048

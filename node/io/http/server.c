@@ -3,7 +3,6 @@
 // reference-counted objects.
 #include "node/io/http/server.h"
 #include <assert.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/resource.h>

@@ -1,5 +1,4 @@
 #include "node/io/net/port_map.h"
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include "node/io/net/lane.h"

@@ -5,7 +5,6 @@
 // for the target only: Tor also stalls or closes when one circuit is bad.
 #include "node/io/net/dial.h"
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include "node/base/memory.h"
 #include "node/io/net/socks.h"

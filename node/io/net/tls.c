@@ -1,9 +1,7 @@
 #include "node/io/net/tls.h"
 #include <gnutls/x509.h>
-#include <sodium.h>
 #include <stdatomic.h>
 #include <stdbool.h>
-#include <stdlib.h>
 #include <string.h>
 #include "node/base/memory.h"
 #include "node/config/values/text_file.h"

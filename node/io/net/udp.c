@@ -1,7 +1,4 @@
 #include "node/io/net/udp.h"
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
 #include "node/io/net/inherited.h"
 #include "node/io/net/uv_state.h"
 #include "node/base/memory.h"

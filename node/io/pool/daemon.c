@@ -1,7 +1,6 @@
 #include "node/io/net/proxy.h"
 #include "node/io/pool/daemon.h"
 #include <errno.h>
-#include <stdio.h>
 #include <string.h>
 #include "node/io/daemon/daemon.h"
 #include "node/io/daemon/lineage.h"

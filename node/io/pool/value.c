@@ -1,5 +1,4 @@
 #include "node/io/pool/value.h"
-#include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
 #include "sharechain/pool/built_in.h"

@@ -4,7 +4,6 @@
 #ifndef SHOAL_NODE_MINING_CHAIN_PORT_CHAIN_PORT_H
 #define SHOAL_NODE_MINING_CHAIN_PORT_CHAIN_PORT_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include "dht/gossip/chain.h"

@@ -4,7 +4,6 @@
 #ifndef SHOAL_NODE_MINING_CHAIN_PORT_STATE_H
 #define SHOAL_NODE_MINING_CHAIN_PORT_STATE_H
 
-#include "node/base/telemetry/log.h"
 #include "node/base/telemetry/log_limit.h"
 #include "node/base/collections/map.h"
 #include "node/base/collections/ring.h"

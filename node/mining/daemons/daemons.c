@@ -1,5 +1,4 @@
 #include "node/mining/daemons/daemons.h"
-#include <stdio.h>
 #include <string.h>
 #include "dht/gossip/peer_message.h"
 #include "node/coin/aux_block.h"

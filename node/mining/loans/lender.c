@@ -1,6 +1,5 @@
 #include "node/mining/loans/lender.h"
 #include <stdlib.h>
-#include <string.h>
 #include "node/base/memory.h"
 #include "node/base/collections/ring.h"
 #include "node/coin/aux_check.h"

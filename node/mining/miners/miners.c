@@ -1,8 +1,6 @@
 #include "node/mining/miners/miners.h"
 #include <sodium.h>
-#include <stdio.h>
 #include <stdlib.h>
-#include <string.h>
 #include "node/mining/miners/v2_keys.h"
 #include "node/base/memory.h"
 #include "node/mining/devices/devices.h"

@@ -2,7 +2,6 @@
 // another thread in small steps, so that the node can stop at any time.
 #include <stdio.h>
 #include <stdlib.h>
-#include <string.h>
 #include "node/base/memory.h"
 #include "node/config/setup.h"
 #include "node/io/net/lane.h"

@@ -1,6 +1,5 @@
 // Sockets of the swarm: TCP listeners and connections, and UDP for both address families. It passes
 // bytes between sockets and the network engine.
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include "node/base/collections/map.h"

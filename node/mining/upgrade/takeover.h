@@ -7,7 +7,6 @@
 
 #include <stdbool.h>
 #include "node/base/error.h"
-#include "node/base/limits.h"
 
 struct node_upgrade;
 struct takeover;

@@ -4,7 +4,6 @@
 // process.
 #include "node/mining/upgrade/upgrade.h"
 #include <sodium.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>

@@ -48,7 +48,6 @@
 
 #include <stddef.h>
 #include "node/base/error.h"
-#include "node/base/limits.h"
 #include "node/base/time.h"
 
 #define UPGRADE_VERSION_SIZE 32

@@ -7,7 +7,6 @@
 // logins stay. Only if the pool loses the work of those, too, is it suspended for all.
 #include "node/mining/upstream/pool_logins.h"
 #include <stdlib.h>
-#include <string.h>
 #include "node/base/memory.h"
 #include "node/base/pacing/backoff.h"
 #include "node/mining/upstream/pool_logins_state.h"

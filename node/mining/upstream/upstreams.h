@@ -12,7 +12,6 @@
 #include <stdint.h>
 #include "node/base/env.h"
 #include "node/coin/chain_params.h"
-#include "node/coin/pow/pow.h"
 #include "node/config/config.h"
 #include "node/io/net/loop.h"
 #include "sharechain/store/store.h"

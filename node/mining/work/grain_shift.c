@@ -1,6 +1,5 @@
 #include "node/mining/work/grain_shift.h"
 #include <math.h>
-#include <stdlib.h>
 #include "node/base/collections/map.h"
 #include "node/base/memory.h"
 #include "node/coin/pow/target.h"

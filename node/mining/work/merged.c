@@ -1,6 +1,5 @@
 #include "node/mining/work/merged.h"
 #include <assert.h>
-#include <stdio.h>
 #include "node/mining/daemons/daemons.h"
 #include "node/base/limits.h"
 #include "node/base/telemetry/log_limit.h"

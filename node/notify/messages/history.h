@@ -5,7 +5,6 @@
 
 #include "node/notify/messages/kinds.h"
 #include "node/notify/messages/message.h"
-#include "sharechain/store/record.h"
 
 // At a limit, the oldest entry is dropped.
 #define HISTORY_NODE_MAX      1000

@@ -2,7 +2,6 @@
 #include <inttypes.h>
 #include <sodium.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include "node/notify/receivers/answer.h"
 #include "node/notify/receivers/format.h"
@@ -10,7 +9,6 @@
 #include "node/base/addresses/ip.h"
 #include "node/base/telemetry/log_limit.h"
 #include "node/base/memory.h"
-#include "node/coin/address.h"
 #include "node/coin/address_typed.h"
 #include "node/config/check.h"
 #include "node/config/values/host_port.h"

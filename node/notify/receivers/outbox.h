@@ -39,7 +39,6 @@
 
 #include "node/notify/messages/kinds.h"
 #include "node/notify/messages/message.h"
-#include "sharechain/store/record.h"
 
 // Messages for one receiver. At the limit, the oldest one of the last rank is dropped.
 #define OUTBOX_QUEUE_MAX 256

@@ -1,5 +1,4 @@
 #include "node/view/miners/own_miners.h"
-#include "node/base/addresses/home_network.h"
 #include "node/view/state.h"
 
 struct view_own_miners view_own_miners(const struct view *view)

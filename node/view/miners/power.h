@@ -2,7 +2,6 @@
 #ifndef SHOAL_NODE_VIEW_MINERS_POWER_H
 #define SHOAL_NODE_VIEW_MINERS_POWER_H
 
-#include "node/base/coin.h"
 #include "node/base/addresses/ip.h"
 #include "node/view/miners/workers.h"
 

@@ -4,7 +4,6 @@
 #define SHOAL_NODE_VIEW_PROBLEMS_PROBLEMS_H
 
 #include <stddef.h>
-#include <stdint.h>
 #include "node/view/view.h"
 #include "node/view/problems/kinds.h"
 
