@@ -381,12 +381,11 @@ static bool is_object_of(const struct sharechain *chain, struct entry *entry,
                          const struct hash256 *object)
 {
     if (!entry->has_object) {
-        uint8_t bytes[SHARE_SIZE_MAX];
-        struct buffer buffer = buffer_init_fixed(bytes, sizeof(bytes));
+        struct buffer buffer = BUFFER_ON_STACK(SHARE_SIZE_MAX);
         if (sharechain_share_bytes(chain, &entry->id, &buffer) != FOUND_YES)
             return false; // the copy is then checked like a new one
         entry->has_object = true;
-        struct hash256 hash = sha256_once(bytes, buffer.size);
+        struct hash256 hash = sha256_once(buffer.data, buffer.size);
         memcpy(&entry->object, hash.bytes, sizeof(entry->object));
     }
     return memcmp(&entry->object, object->bytes, sizeof(entry->object)) == 0;

@@ -173,11 +173,10 @@ static void send_query(struct mainline *mainline, const struct endpoint *to,
                        const struct krpc_query *query)
 {
     const struct mainline_events *events = &mainline->config.events;
-    uint8_t bytes[KRPC_QUERY_SIZE_MAX];
-    struct buffer out = buffer_init_fixed(bytes, sizeof bytes);
+    struct buffer out = BUFFER_ON_STACK(KRPC_QUERY_SIZE_MAX);
     krpc_query_encode(query, &out);
     assert(!out.failed);
-    events->send(events->context, to, bytes, out.size);
+    events->send(events->context, to, out.data, out.size);
 }
 
 // A query for the info hash of look-up i, with a new transaction.

@@ -75,10 +75,9 @@ void network_add_record_bytes(void *context, const struct node_record *record, c
 
 void network_add_record(struct network *network, const struct node_record *record, struct now now)
 {
-    uint8_t bytes[RECORD_SIZE_MAX];
-    struct buffer out = buffer_init_fixed(bytes, sizeof bytes);
+    struct buffer out = BUFFER_ON_STACK(RECORD_SIZE_MAX);
     record_encode(record, &out);
-    network_add_record_bytes(network, record, bytes, out.size, now);
+    network_add_record_bytes(network, record, out.data, out.size, now);
 }
 
 // Describes the authenticated peer to the peer manager.
@@ -165,10 +164,9 @@ void network_send_hello(struct stream *stream, struct now now)
 void network_write_records(struct network *network, size_t count_max, struct now now,
                            struct buffer *out)
 {
-    uint8_t own[RECORD_SIZE_MAX];
-    struct buffer record = buffer_init_fixed(own, sizeof own);
+    struct buffer record = BUFFER_ON_STACK(RECORD_SIZE_MAX);
     dht_own_record(network->dht, &record, now);
-    peer_item_write(PEER_PEERS, own, record.size, out);
+    peer_item_write(PEER_PEERS, record.data, record.size, out);
     if (!network->config.is_proxied)
         peers_sample(network->peers, count_max - 1, now, out);
 }

@@ -34,13 +34,12 @@ const char *identity_result_text(enum identity_result result)
 static void hash_labelled(const char *label, const struct sign_key *key, uint64_t pow_nonce,
                           struct hash256 *out)
 {
-    uint8_t bytes[64];
-    struct buffer buffer = buffer_init_fixed(bytes, sizeof bytes);
+    struct buffer buffer = BUFFER_ON_STACK(64);
     write_text(&buffer, label);
     write_bytes(&buffer, key->bytes, sizeof key->bytes);
     write_u64(&buffer, pow_nonce);
     assert(!buffer.failed);
-    crypto_generichash(out->bytes, sizeof out->bytes, bytes, buffer.size, NULL, 0);
+    crypto_generichash(out->bytes, sizeof out->bytes, buffer.data, buffer.size, NULL, 0);
 }
 
 void node_id_of(const struct sign_key *key, uint64_t pow_nonce, struct node_id *id)

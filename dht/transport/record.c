@@ -68,11 +68,10 @@ static void write_signed_part(const struct node_record *record, struct buffer *o
 
 void record_sign(struct node_record *record, const struct identity *identity)
 {
-    uint8_t bytes[RECORD_SIZE_MAX];
-    struct buffer out = buffer_init_fixed(bytes, sizeof bytes);
+    struct buffer out = BUFFER_ON_STACK(RECORD_SIZE_MAX);
     write_signed_part(record, &out);
     assert(!out.failed);
-    identity_sign(identity, LABEL, bytes, out.size, record->signature);
+    identity_sign(identity, LABEL, out.data, out.size, record->signature);
 }
 
 void record_encode(const struct node_record *record, struct buffer *out)

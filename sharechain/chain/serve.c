@@ -23,11 +23,10 @@ size_t sharechain_link_locator(const struct sharechain *chain, uint32_t lowest, 
 // The root's anchor.
 static enum found below_root(struct sharechain *chain, struct hash256 *id, uint32_t *height)
 {
-    uint8_t bytes[SKELETON_SIZE_MAX];
     struct skeleton skeleton;
-    struct buffer buffer = buffer_init_fixed(bytes, sizeof(bytes));
+    struct buffer buffer = BUFFER_ON_STACK(SKELETON_SIZE_MAX);
     enum found found = skeleton_at(chain, chain->root->height, &buffer);
-    if (found == FOUND_YES && skeleton_decode(chain->pool, bytes, buffer.size, &skeleton))
+    if (found == FOUND_YES && skeleton_decode(chain->pool, buffer.data, buffer.size, &skeleton))
         *id = skeleton.info.anchor;
     *height = chain->root->height - 1;
     return found == FOUND_LATER ? FOUND_LATER : FOUND_YES;

@@ -119,17 +119,16 @@ enum found header_chain_id_at(const struct header_chain *chain, const struct hea
                               int64_t height, struct hash256 *id)
 {
     struct descent walk = {.chain = chain};
-    uint8_t bytes[HEADER_SIZE];
     if (height == chain->anchor->height)
         tip = chain->anchor;
     enum found found = descend(tip, height, &walk);
     *id = walk.at.id;
     if (found != FOUND_YES || walk.at.height == height)
         return found;
-    struct buffer header = buffer_init_fixed(bytes, sizeof(bytes));
+    struct buffer header = BUFFER_ON_STACK(HEADER_SIZE);
     found = header_store_read_best(chain, height, 1, &header);
     if (found == FOUND_YES)
-        *id = header_id(bytes);
+        *id = header_id(header.data);
     return found;
 }
 

@@ -118,12 +118,11 @@ static bool load_from(struct header_chain *chain, int64_t height, bool is_first)
 // an ancestor that its child needs is.
 static enum found resume_at(struct header_chain *chain, int64_t height)
 {
-    uint8_t bytes[HEADER_SIZE];
-    struct buffer header = buffer_init_fixed(bytes, sizeof(bytes));
+    struct buffer header = BUFFER_ON_STACK(HEADER_SIZE);
     enum found found = header_store_read_best(chain, height, 1, &header);
     if (found != FOUND_YES)
         return found;
-    struct hash256 id = header_id(bytes);
+    struct hash256 id = header_id(header.data);
     found = header_cache_fill(chain, &id);
     if (found == FOUND_YES)
         chain->best = header_chain_find(chain, &id);

@@ -115,13 +115,12 @@ void beside_hand_over(struct sharechain *chain)
     if (home->handed_to < chain->root->height)
         home->handed_to = chain->root->height;
     for (size_t i = 0; i < HANDED_AT_ONCE && beside_awaits_skeletons(home); i++) {
-        uint8_t bytes[SKELETON_SIZE_MAX];
         uint32_t height = home->handed_to + 1;
-        struct buffer buffer = buffer_init_fixed(bytes, sizeof(bytes));
+        struct buffer buffer = BUFFER_ON_STACK(SKELETON_SIZE_MAX);
         if (skeleton_at(chain, height, &buffer) != FOUND_YES)
             return;
         sharechain_proof_put(chain, old_serial(chain, height), height,
-                             &(struct bytes_view){bytes, buffer.size});
+                             &(struct bytes_view){buffer.data, buffer.size});
         home->handed_to = height;
     }
 }

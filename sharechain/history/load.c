@@ -252,8 +252,7 @@ static bool fail_to_read(struct error *error)
 
 static bool check_pool(struct sharechain *chain, struct error *error)
 {
-    uint8_t kept[32];
-    struct buffer buffer = buffer_init_fixed(kept, sizeof(kept));
+    struct buffer buffer = BUFFER_ON_STACK(32);
     enum found found = record_get(chain->store, RECORD_POOL, RECORD_NO_KEY, &buffer);
     if (found == FOUND_LATER)
         return fail_to_read(error);
@@ -261,7 +260,7 @@ static bool check_pool(struct sharechain *chain, struct error *error)
         chain->sequence = stored_pool_save(chain->store, &chain->pool->id);
         return true;
     }
-    if (buffer.size == 32 && memcmp(kept, chain->pool->id.bytes, 32) == 0)
+    if (buffer.size == 32 && memcmp(buffer.data, chain->pool->id.bytes, 32) == 0)
         return true;
     return error_set(error, "this data directory contains the share-chain of another pool, which a "
                             "live upgrade cannot change: restart the node");

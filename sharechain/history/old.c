@@ -64,15 +64,14 @@ enum found old_skeleton_of(const struct sharechain *chain, const struct link *li
 
 enum found old_id(const struct sharechain *chain, uint32_t height, struct hash256 *id)
 {
-    uint8_t bytes[SKELETON_SIZE_MAX];
-    struct buffer buffer = buffer_init_fixed(bytes, sizeof(bytes));
+    struct buffer buffer = BUFFER_ON_STACK(SKELETON_SIZE_MAX);
     enum found found =
         height > chain->root->height ? FOUND_NO : old_skeleton(chain, height, &buffer);
     if (found != FOUND_YES)
         return found;
     if (buffer.size < SKELETON_ID_AT + HEADER_SIZE)
         return FOUND_NO;
-    *id = header_id(bytes + SKELETON_ID_AT);
+    *id = header_id(buffer.data + SKELETON_ID_AT);
     return FOUND_YES;
 }
 

@@ -46,12 +46,11 @@ struct root_parts {
 static enum found root_read(struct sharechain *chain, const struct root_spec *spec,
                             struct root_parts *parts)
 {
-    uint8_t bytes[SKELETON_SIZE_MAX];
-    struct buffer buffer = buffer_init_fixed(bytes, sizeof(bytes));
+    struct buffer buffer = BUFFER_ON_STACK(SKELETON_SIZE_MAX);
     enum found found = sharechain_proof_get(chain, spec->serial, spec->height, &buffer);
     if (found != FOUND_YES)
         return found;
-    if (!skeleton_decode(chain->pool, bytes, buffer.size, &parts->skeleton))
+    if (!skeleton_decode(chain->pool, buffer.data, buffer.size, &parts->skeleton))
         return FOUND_NO;
     struct header header = header_decode(parts->skeleton.header);
     found = header_chain_recall(chain->headers, &spec->tip, &parts->tip);

@@ -39,16 +39,15 @@ bool trusts_coinbase(const struct sharechain *chain, const struct link *anchor)
 enum verdict trust_check_link(const struct sharechain *chain, const struct copy *copy)
 {
     const struct share_info *info = &copy->share->info;
-    uint8_t bytes[SKELETON_SIZE_MAX];
     struct skeleton skeleton;
     struct hash256 hash, proven;
     if (chain->is_loading || !target_bits_are_met(&copy->pow, info->link_bits))
         return VERDICT_VALID;
-    struct buffer buffer = buffer_init_fixed(bytes, sizeof(bytes));
+    struct buffer buffer = BUFFER_ON_STACK(SKELETON_SIZE_MAX);
     enum found found = old_skeleton(chain, info->link_height, &buffer);
     if (found != FOUND_YES)
         return found == FOUND_LATER ? VERDICT_LATER : VERDICT_VALID;
-    if (!skeleton_decode(chain->pool, bytes, buffer.size, &skeleton) ||
+    if (!skeleton_decode(chain->pool, buffer.data, buffer.size, &skeleton) ||
         memcmp(skeleton.header, copy->share->header, HEADER_SIZE) != 0)
         return VERDICT_VALID; // a link that lost its race
     share_info_hash(info, &hash);

@@ -83,11 +83,10 @@ enum found store_get(struct store *store, enum store_table table, const void *ke
 
 uint32_t store_read_schema(struct store *store)
 {
-    uint8_t bytes[sizeof(uint32_t)];
-    struct buffer value = buffer_init_fixed(bytes, sizeof bytes);
+    struct buffer value = BUFFER_ON_STACK(sizeof(uint32_t));
     enum found found =
         store_get(store, STORE_META, STORE_SCHEMA_KEY, strlen(STORE_SCHEMA_KEY), &value);
-    struct reader reader = reader_init(bytes, value.size);
+    struct reader reader = reader_init(value.data, value.size);
     uint32_t schema = read_u32(&reader);
     return found == FOUND_YES && reader_is_done(&reader) ? schema : STORE_SCHEMA;
 }

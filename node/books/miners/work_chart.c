@@ -123,10 +123,9 @@ void work_chart_remove(struct store *store, const struct stored_key *worker, int
 static bool read_rings(struct store *store, const struct chart_query *query, struct bucket *steps)
 {
     const struct bytes_view key = {query->owner.bytes, query->owner.size};
-    uint8_t bytes[VALUE_SIZE];
-    struct buffer value = buffer_init_fixed(bytes, sizeof(bytes));
+    struct buffer value = BUFFER_ON_STACK(VALUE_SIZE);
     enum found found = record_get(store, RECORD_WORKER_HISTORY, key, &value);
-    struct codec codec = codec_reader(CODEC_PACKED, bytes, value.size);
+    struct codec codec = codec_reader(CODEC_PACKED, value.data, value.size);
     if (found != FOUND_YES || !codec_version(&codec, RINGS_VERSION))
         return found != FOUND_LATER;
     struct released_rings rings = {0};

@@ -163,12 +163,11 @@ static void skip_early(struct store *store, struct walking *walking)
     struct payment_cursor *cursor = &walking->walk->cursor;
     for (uint32_t high = cursor->height_max; high > cursor->height_min + 1;) {
         const uint32_t middle = cursor->height_min + (high - cursor->height_min) / 2;
-        uint8_t bytes[PAYMENTS_KEY_SIZE_MAX];
-        struct buffer key = buffer_init_fixed(bytes, sizeof(bytes));
+        struct buffer key = BUFFER_ON_STACK(PAYMENTS_KEY_SIZE_MAX);
         payments_write_key(&key, walking->walk->coin, &walking->wanted, middle);
         walking->early = 0;
         enum found found = record_each(store, &(struct record_walk){.kind = RECORD_PAYMENT,
-                                                                    .from = {bytes, key.size},
+                                                                    .from = buffer_view(&key),
                                                                     .count_max = PAYMENTS_WITNESSES,
                                                                     .visitor = count_early,
                                                                     .context = walking});

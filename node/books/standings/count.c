@@ -32,14 +32,13 @@ void state_reset(struct standings_state *state)
 static struct hash256 row_key(enum standings_subject subject, const struct script *script,
                               const struct team *team)
 {
-    uint8_t bytes[1 + sizeof(struct team) + SCRIPT_SIZE_MAX];
-    struct buffer buffer = buffer_init_fixed(bytes, sizeof(bytes));
+    struct buffer buffer = BUFFER_ON_STACK(1 + sizeof(struct team) + SCRIPT_SIZE_MAX);
     write_u8(&buffer, (uint8_t)subject);
     if (subject != STANDINGS_ADDRESSES)
         write_bytes(&buffer, team->name, sizeof(team->name));
     if (subject != STANDINGS_TEAMS)
         write_bytes(&buffer, script->bytes, script->size);
-    return sha256_once(bytes, buffer.size);
+    return sha256_once(buffer.data, buffer.size);
 }
 
 struct standings_row *state_find(const struct standings_state *state,

@@ -181,12 +181,11 @@ static void add_to_chain(struct node_own_shares *own, const struct node_workbase
     share.is_early = found->prefix->is_early;
     memcpy(share.header, found->header, HEADER_SIZE);
     memcpy(share.extranonce, found->extranonce, sizeof(share.extranonce));
-    uint8_t bytes[SHARE_SIZE_MAX];
-    struct buffer encoded = buffer_init_fixed(bytes, sizeof(bytes));
+    struct buffer encoded = BUFFER_ON_STACK(SHARE_SIZE_MAX);
     share_encode(&share, &encoded);
     struct share_arrival arrival = {
         .source = SHARECHAIN_OWN,
-        .bytes = bytes,
+        .bytes = encoded.data,
         .size = encoded.size,
         .body = found->is_link ? work->mint->body : NULL,
         .body_size = work->mint->body_size,

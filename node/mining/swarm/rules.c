@@ -19,10 +19,9 @@ uint32_t swarm_rules_switch(const struct swarm *swarm)
 
 bool swarm_rules_load(struct swarm *swarm)
 {
-    uint8_t bytes[4];
-    struct buffer value = buffer_init_fixed(bytes, sizeof(bytes));
+    struct buffer value = BUFFER_ON_STACK(4);
     enum found found = record_get(swarm->core->store, RECORD_RULE_WARNING, RECORD_NO_KEY, &value);
-    struct reader reader = reader_init(bytes, found == FOUND_YES ? value.size : 0);
+    struct reader reader = reader_init(value.data, found == FOUND_YES ? value.size : 0);
     swarm->warned_level = read_u32(&reader);
     return found != FOUND_LATER;
 }
