@@ -160,8 +160,7 @@ __attribute__((format(printf, 3, 4))) static void fail(struct upstream *upstream
 
 static struct json_writer begin_request(struct upstream *upstream, uint64_t id, const char *method)
 {
-    struct json_writer json = json_writer_init(&upstream->out);
-    json_begin_object(&json, NULL);
+    struct json_writer json = json_begin_document(&upstream->out);
     json_write_u64(&json, "id", id);
     json_write_text(&json, "method", method);
     json_begin_array(&json, "params");

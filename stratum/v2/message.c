@@ -405,8 +405,7 @@ static void describe_field(struct json_writer *writer, const char *name, enum ki
 void v2_message_describe(const struct v2_message *message, struct buffer *out)
 {
     const struct message_row *row = find_row(message->type);
-    struct json_writer writer = json_writer_init(out);
-    json_begin_object(&writer, NULL);
+    struct json_writer writer = json_begin_document(out);
     json_write_text(&writer, "message", row->name);
     for (const struct message_field *field = row->fields; field->kind != NONE; field++) {
         const char *dot = strchr(field->member, '.');

@@ -24,8 +24,7 @@ static const char page[] =
 
 static void write_error(struct buffer *out, int code, const char *message)
 {
-    struct json_writer writer = json_writer_init(out);
-    json_begin_object(&writer, NULL);
+    struct json_writer writer = json_begin_document(out);
     json_write_i64(&writer, "code", code);
     json_write_text(&writer, "message", message);
     json_end_object(&writer);

@@ -97,8 +97,7 @@ static void write_text_line(const struct stats *stats, const struct stats_moment
 static void write_json_line(const struct stats *stats, const struct stats_moment *moment,
                             struct buffer *out)
 {
-    struct json_writer json = json_writer_init(out);
-    json_begin_object(&json, NULL);
+    struct json_writer json = json_begin_document(out);
     json_write_text(&json, "event", moment->event);
     json_write_double(&json, "seconds", moment->seconds);
     json_write_double(&json, "hashrate",

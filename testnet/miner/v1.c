@@ -11,8 +11,7 @@
 static struct json_writer begin_request(struct miner_client *client, uint64_t id,
                                         const char *method)
 {
-    struct json_writer json = json_writer_init(&client->output);
-    json_begin_object(&json, NULL);
+    struct json_writer json = json_begin_document(&client->output);
     json_write_u64(&json, "id", id);
     json_write_text(&json, "method", method);
     json_begin_array(&json, "params");

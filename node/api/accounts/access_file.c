@@ -248,8 +248,7 @@ static void write_account(const struct access_account *account, struct json_writ
 
 void access_book_encode(const struct access_book *book, struct buffer *out)
 {
-    struct json_writer writer = json_writer_init(out);
-    json_begin_object(&writer, NULL);
+    struct json_writer writer = json_begin_document(out);
     json_write_u64(&writer, "version", VERSION);
     json_begin_array(&writer, "accounts");
     for (size_t i = 0; i < book->accounts_count; i++)

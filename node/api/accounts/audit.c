@@ -156,8 +156,7 @@ void audit_close(struct audit *audit)
 // The line without its number, which depends on the lines written before.
 static void write_line(const struct audit_entry *entry, struct now now, struct buffer *out)
 {
-    struct json_writer writer = json_writer_init(out);
-    json_begin_object(&writer, NULL);
+    struct json_writer writer = json_begin_document(out);
     json_write_i64(&writer, "at", wall_seconds(now.wall));
     json_write_text(&writer, "who", entry->who->name);
     json_write_text(&writer, "token", entry->who->token[0] == '\0' ? NULL : entry->who->token);

@@ -126,8 +126,7 @@ static uint64_t store_bytes(const struct backup_files *files)
 void backup_files_write(const char *folder, const struct pool *pool, uint32_t schema,
                         const struct backup_files *files, struct buffer *out)
 {
-    struct json_writer writer = json_writer_init(out);
-    json_begin_object(&writer, NULL);
+    struct json_writer writer = json_begin_document(out);
     json_write_text(&writer, "document", "backup");
     json_write_i64(&writer, "now", wall_seconds(net_wall_clock(NULL)));
     json_write_text(&writer, "version", SHOAL_VERSION);

@@ -191,8 +191,7 @@ static bool write_client(const struct backup_upload *upload, const struct api_id
                          struct error *error)
 {
     struct buffer text = buffer_init(BACKUP_SMALL_MAX);
-    struct json_writer writer = json_writer_init(&text);
-    json_begin_object(&writer, NULL);
+    struct json_writer writer = json_begin_document(&text);
     json_write_text(&writer, "name", who->name);
     json_write_text(&writer, "token", who->token);
     json_write_text(&writer, "address", who->address);

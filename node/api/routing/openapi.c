@@ -353,8 +353,7 @@ void openapi_write(api_route_list *routes, struct buffer *out)
 
     struct json_writer writer;
     struct json_schema schemas = {.writer = &writer};
-    writer = json_writer_init(out);
-    json_begin_object(&writer, NULL);
+    writer = json_begin_document(out);
     write_about(&writer);
     write_paths(&schemas, sorted, count);
     write_components(&schemas, sorted, count);

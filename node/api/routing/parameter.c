@@ -137,8 +137,7 @@ void api_problem_reply(const struct api_problem *problem, struct http_reply *rep
 void api_problem_write(const char *sentence, struct buffer *out)
 {
     buffer_reset(out);
-    struct json_writer writer = json_writer_init(out);
-    json_begin_object(&writer, NULL);
+    struct json_writer writer = json_begin_document(out);
     json_write_text(&writer, "error", sentence);
     json_end_object(&writer);
 }

@@ -171,8 +171,7 @@ void web_changes_answer(void *context, const struct api_call *call, struct http_
     web_changes_mark(changes->dashboard, call, "tokens", request->marks[0]);
     web_changes_mark(changes->dashboard, call, "audit", request->marks[1]);
     request->text = buffer_init(DOCUMENT_SIZE_MAX);
-    struct json_writer writer = json_writer_init(&request->text);
-    json_begin_object(&writer, NULL);
+    struct json_writer writer = json_begin_document(&request->text);
     write_session_mark(changes, &call->identity, &writer);
     json_begin_array(&writer, "changes");
     const struct web_task task = {fill, request_free, request, changes->queue};

@@ -14,12 +14,11 @@
 #define LIFE_MS     1000 // of an answer in the cache
 #define WORKERS_MAX 2000 // workers listed for an address; workersCount counts all
 
-static void begin(struct json_writer *writer, const struct api_call *call, struct http_reply *reply)
+static struct json_writer begin(const struct api_call *call, struct http_reply *reply)
 {
     if (call->identity.role == API_PUBLIC)
         reply->good_ms = LIFE_MS;
-    *writer = json_writer_init(reply->text);
-    json_begin_object(writer, NULL);
+    return json_begin_document(reply->text);
 }
 
 // "2026-12-31T23:59:59.000Z", as JavaScript writes dates.
@@ -81,12 +80,11 @@ static void answer_client(void *context, const struct api_call *call, struct htt
     struct error why;
     struct script payout;
     struct miner_view miner;
-    struct json_writer writer;
     if (!address_typed_decode(sources->pool->chain, text, &payout, &why)) {
         http_reply_fail(reply, 404, "address", why.text);
         return;
     }
-    begin(&writer, call, reply);
+    struct json_writer writer = begin(call, reply);
     if (miner_book_find(sources->books->miner_book, &payout, now, &miner))
         json_write_double(&writer, "bestDifficulty", miner.figures.best_difficulty);
     write_workers(&writer, sources->books->miner_book, &payout, now);
@@ -121,10 +119,9 @@ static void write_blocks(struct json_writer *writer, const struct document_sourc
 static void answer_pool(void *context, const struct api_call *call, struct http_reply *reply)
 {
     const struct document_sources *sources = context;
-    struct json_writer writer;
     struct link_view tip = sharechain_tip(sources->sharechain);
     const struct mint *mint = view_work(sources->view).mint;
-    begin(&writer, call, reply);
+    struct json_writer writer = begin(call, reply);
     json_write_estimate(&writer, "totalHashRate", view_forecast_hashrate(sources->view, COIN_OWN));
     json_write_i64(&writer, "blockHeight", mint != NULL ? mint->height - 1 : tip.tip_height);
     json_write_u64(&writer, "totalMiners", view_stratum_totals(sources->view).sessions_authorized);
@@ -138,7 +135,6 @@ static void answer_network(void *context, const struct api_call *call, struct ht
     const struct document_sources *sources = context;
     const struct chain_params *chain = sources->pool->chain;
     const struct block_template *work = view_work(sources->view).templates[COIN_OWN];
-    struct json_writer writer;
     struct u256 target;
     if (work == NULL || !target_expand(work->bits, &target)) {
         http_reply_fail(reply, 503, NULL,
@@ -148,7 +144,7 @@ static void answer_network(void *context, const struct api_call *call, struct ht
     struct u256 hashes = target_work(&target);
     uint32_t spacing =
         chain_block_spacing(chain, ledger_pace(sources->books->ledger, COIN_OWN), work->height);
-    begin(&writer, call, reply);
+    struct json_writer writer = begin(call, reply);
     json_write_i64(&writer, "blocks", (int64_t)work->height - 1);
     // Daemons of all coins use Bitcoin's scale.
     json_write_double(&writer, "difficulty",

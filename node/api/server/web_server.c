@@ -173,8 +173,7 @@ static void answer_health(const struct node_dashboard *dashboard, struct http_re
     const char *reason = readiness.is_ready ? health.reason : readiness.reason;
     reply->status = reason == NULL ? 200 : 503;
     reply->content_type = "application/json";
-    struct json_writer writer = json_writer_init(reply->text);
-    json_begin_object(&writer, NULL);
+    struct json_writer writer = json_begin_document(reply->text);
     json_write_text(&writer, "status", reason == NULL ? "ok" : "failing");
     json_write_bool(&writer, "is_live", true);
     json_write_bool(&writer, "is_ready", readiness.is_ready);

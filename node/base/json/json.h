@@ -65,6 +65,8 @@ struct json_writer {
     bool needs_comma;
 };
 struct json_writer json_writer_init(struct buffer *out);
+// A writer that has begun the outermost object; json_end_object ends it.
+struct json_writer json_begin_document(struct buffer *out);
 // True if the text is UTF-8 without control characters, so that only quotes and backslashes are
 // escaped.
 bool json_text_is_plain(const char *text, size_t size);

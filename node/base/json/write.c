@@ -15,6 +15,13 @@ struct json_writer json_writer_init(struct buffer *out)
     return (struct json_writer){.out = out};
 }
 
+struct json_writer json_begin_document(struct buffer *out)
+{
+    struct json_writer writer = json_writer_init(out);
+    json_begin_object(&writer, NULL);
+    return writer;
+}
+
 // ASCII control characters, and U+0080 to U+009F, which terminals interpret as well.
 static bool is_control(uint32_t code)
 {

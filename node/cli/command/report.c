@@ -43,8 +43,7 @@ int command_report(struct command_line *line)
         reason = failure;
     struct buffer facts = buffer_init(SIZE_MAX);
     struct buffer text = buffer_init(SIZE_MAX);
-    struct json_writer writer = json_writer_init(&facts);
-    json_begin_object(&writer, NULL);
+    struct json_writer writer = json_begin_document(&facts);
     json_begin_object(&writer, "unreached");
     json_write_text(&writer, knows_data ? "reason" : "configuration_error", reason.text);
     if (knows_data && start_failure_read(line->config.data, &failure))

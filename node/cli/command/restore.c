@@ -95,8 +95,7 @@ static void print_warning(const char *text)
 
 static void write_document(const struct restore *restore, struct buffer *out)
 {
-    struct json_writer writer = json_writer_init(out);
-    json_begin_object(&writer, NULL);
+    struct json_writer writer = json_begin_document(out);
     json_write_text(&writer, "document", "restore");
     json_write_i64(&writer, "now", wall_seconds(net_wall_clock(NULL)));
     json_write_text(&writer, "backup", restore->from);

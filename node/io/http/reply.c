@@ -154,8 +154,7 @@ bool http_reply_fail(struct http_reply *reply, int status, const char *parameter
     reply->content_type = "application/problem+json";
     http_reply_keep_back(reply);
     buffer_reset(reply->text);
-    struct json_writer writer = json_writer_init(reply->text);
-    json_begin_object(&writer, NULL);
+    struct json_writer writer = json_begin_document(reply->text);
     struct sink sink = sink_make(&sink_json, &writer, &http_problem_schema, NULL);
     struct problem_row row = {"about:blank", http_status_text(status), detail, parameter, status};
     SINK_PUT(&sink, &row);

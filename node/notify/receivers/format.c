@@ -462,8 +462,7 @@ void format_message(const struct format_options *options, const struct notify_me
         write_mail(options, message, out);
         return;
     }
-    struct json_writer writer = json_writer_init(out);
-    json_begin_object(&writer, NULL);
+    struct json_writer writer = json_begin_document(out);
     switch (options->receiver->kind) {
     case RECEIVER_WEBHOOK:
         write_webhook(options, message, &writer);
