@@ -341,8 +341,7 @@ static void add_body(struct sharechain *chain, const uint8_t *bytes, size_t size
     bool is_kept =
         size <= LIMIT_EARLY_BODY_SIZE || payer.source == SHARECHAIN_OWN || payer.is_proven;
     if (!is_kept) {
-        struct hash256 root;
-        body_root(bytes, size, &root);
+        struct hash256 root = body_root(bytes, size);
         is_kept = map_find(chain->waits[WAIT_BODY], &root) != NULL;
     }
     if (!is_kept)

@@ -563,6 +563,6 @@ void mint_share_info(const struct mint *mint, const struct payee *payee, uint8_t
 // A share of this mint without extranonce, header and the offset of the extranonce.
 void mint_share(const struct mint *mint, const struct share_info *info, struct share *share);
 // The grain target for a shift.
-void mint_grain_target(const struct mint *mint, uint8_t grain_shift, struct u256 *target);
+struct u256 mint_grain_target(const struct mint *mint, uint8_t grain_shift);
 
 #endif

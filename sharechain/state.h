@@ -440,7 +440,7 @@ void share_wait(struct sharechain *chain, struct waiting_copy *waiting, enum ver
 // Sets and holds the scripts that a new entry pays.
 void entry_set_scripts(struct sharechain *chain, struct entry *entry,
                        const struct share_info *info);
-void entry_weight(const struct sharechain *chain, const struct entry *entry, struct u256 *weight);
+struct u256 entry_weight(const struct sharechain *chain, const struct entry *entry);
 // The valid link with this id, except link 0. NULL if there is none.
 struct link *find_entry_link(const struct sharechain *chain, const struct hash256 *id);
 struct link *find_link(struct sharechain *chain, const struct hash256 *id); // also link 0

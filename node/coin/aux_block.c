@@ -30,7 +30,7 @@ static void make_header(const struct aux_work *aux, const uint8_t *coinbase, siz
     struct header fields = {
         .version = aux->version, .prev = aux->prev, .time = aux->time, .bits = aux->bits};
     struct hash256 txid = sha256d(coinbase, size);
-    merkle_branch_root(&aux->branch, &txid, &fields.merkle_root);
+    fields.merkle_root = merkle_branch_root(&aux->branch, &txid);
     header_encode(&fields, header);
 }
 

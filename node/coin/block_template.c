@@ -204,7 +204,7 @@ static enum template_result build_trees(struct template_parse *parse)
     // SHA256d(witness root || nonce) with a nonce of zeros; the coinbase's own leaf is also zero
     // (BIP 141).
     struct hash256 halves[2] = {{{0}}};
-    merkle_branch_root(&witness_branch, &halves[1], &halves[0]);
+    halves[0] = merkle_branch_root(&witness_branch, &halves[1]);
     sha256d_64((const uint8_t *)halves, &made->witness_commitment);
     free(leaves);
 

@@ -87,8 +87,7 @@ bool merkle_branch_equal(const struct merkle_branch *a, const struct merkle_bran
     return a->count == b->count && memcmp(a->hashes, b->hashes, a->count * sizeof(*a->hashes)) == 0;
 }
 
-void merkle_branch_root(const struct merkle_branch *branch, const struct hash256 *leaf,
-                        struct hash256 *root)
+struct hash256 merkle_branch_root(const struct merkle_branch *branch, const struct hash256 *leaf)
 {
     struct merkle_pair pair = {.left = *leaf};
     for (size_t i = 0; i < branch->count; i++) {
@@ -97,7 +96,7 @@ void merkle_branch_root(const struct merkle_branch *branch, const struct hash256
         hash_pair(&pair, &node);
         pair.left = node;
     }
-    *root = pair.left;
+    return pair.left;
 }
 
 struct hash256 merkle_root(const struct hash256 *leaves, size_t count)

@@ -35,8 +35,7 @@ struct merkle_branch {
 bool merkle_branch_build(const struct hash256 *leaves, size_t count, struct merkle_branch *branch);
 bool merkle_branch_equal(const struct merkle_branch *a, const struct merkle_branch *b);
 // Computes the root from leaf 0 and its branch.
-void merkle_branch_root(const struct merkle_branch *branch, const struct hash256 *leaf,
-                        struct hash256 *root);
+struct hash256 merkle_branch_root(const struct merkle_branch *branch, const struct hash256 *leaf);
 // Computes the root of all leaves (count >= 1), for blocks and witness commitments.
 struct hash256 merkle_root(const struct hash256 *leaves, size_t count);
 

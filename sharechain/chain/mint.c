@@ -79,7 +79,7 @@ static void mint_body(struct sharechain *chain, struct link *anchor, struct mint
     mint->grains_count = (uint32_t)count;
     mint->body = bytes.data;
     mint->body_size = bytes.size;
-    body_root(bytes.data, bytes.size, &mint->info.body_root);
+    mint->info.body_root = body_root(bytes.data, bytes.size);
 }
 
 // Section 9, Time: a peer holds back a link that is ahead of its clock, but no node refuses an
@@ -334,9 +334,9 @@ void mint_share(const struct mint *mint, const struct share_info *info, struct s
 }
 
 // Section 4, grain target.
-void mint_grain_target(const struct mint *mint, uint8_t grain_shift, struct u256 *target)
+struct u256 mint_grain_target(const struct mint *mint, uint8_t grain_shift)
 {
-    *target = u256_shift_right(&mint->grain_target, grain_shift);
+    return u256_shift_right(&mint->grain_target, grain_shift);
 }
 
 // Passing a mint to another process (node/mining/upgrade).

@@ -66,7 +66,7 @@ struct u256 sharechain_link_weight(const struct sharechain *chain, const struct 
     const struct link *link = find_entry_link(chain, id);
     struct u256 weight = {{0}};
     if (link != NULL && link->parent != NULL)
-        entry_weight(chain, link->entry, &weight);
+        weight = entry_weight(chain, link->entry);
     return weight;
 }
 
@@ -123,7 +123,7 @@ static void fill_share_view(const struct sharechain *chain, const struct entry *
     };
     if (entry->aux_script != SCRIPT_NONE)
         view->aux_script = chain->scripts[entry->aux_script].script;
-    entry_weight(chain, entry, &view->weight);
+    view->weight = entry_weight(chain, entry);
 }
 
 bool sharechain_is_credited(const struct sharechain *chain, const struct hash256 *id,
@@ -410,10 +410,9 @@ bool sharechain_script_weights(struct sharechain *chain, const struct script *sc
     }
     for (size_t i = 0; i < chain->loose_count; i++) {
         const struct entry *entry = chain->loose[i];
-        struct u256 weight;
         if (entry->script != index)
             continue;
-        entry_weight(chain, entry, &weight);
+        struct u256 weight = entry_weight(chain, entry);
         weights->loose = u256_add(&weights->loose, &weight);
         weights->loose_count++;
     }
@@ -456,7 +455,7 @@ static enum found read_share(const struct sharechain *chain, const struct hash25
     }
     memcpy(credited->node_tag, share.info.node_tag, sizeof(credited->node_tag));
     credited->link_height = share.info.link_height;
-    entry_weight(chain, entry, &credited->weight);
+    credited->weight = entry_weight(chain, entry);
     credited->is_block = target_bits_are_met(&credited->pow, header.bits);
     return FOUND_YES;
 }

@@ -40,7 +40,6 @@ enum verdict trust_check_link(const struct sharechain *chain, const struct copy 
 {
     const struct share_info *info = &copy->share->info;
     struct skeleton skeleton;
-    struct hash256 hash, proven;
     if (chain->is_loading || !target_bits_are_met(&copy->pow, info->link_bits))
         return VERDICT_VALID;
     struct buffer buffer = BUFFER_ON_STACK(SKELETON_SIZE_MAX);
@@ -50,8 +49,8 @@ enum verdict trust_check_link(const struct sharechain *chain, const struct copy 
     if (!skeleton_decode(chain->pool, buffer.data, buffer.size, &skeleton) ||
         memcmp(skeleton.header, copy->share->header, HEADER_SIZE) != 0)
         return VERDICT_VALID; // a link that lost its race
-    share_info_hash(info, &hash);
-    share_info_hash(&skeleton.info, &proven);
+    struct hash256 hash = share_info_hash(info);
+    struct hash256 proven = share_info_hash(&skeleton.info);
     return hash_equal(&hash, &proven) ? VERDICT_VALID : VERDICT_INVALID;
 }
 

@@ -120,7 +120,7 @@ void share_info_encode(const struct share_info *info, struct buffer *out)
         write_bytes(out, info->aux, sizeof(info->aux));
 }
 
-void share_info_hash(const struct share_info *info, struct hash256 *hash)
+struct hash256 share_info_hash(const struct share_info *info)
 {
     struct buffer out = BUFFER_ON_STACK(SHARE_SIZE_MAX);
     if (info->version >= 3)
@@ -131,7 +131,7 @@ void share_info_hash(const struct share_info *info, struct hash256 *hash)
                                                    0x157a5e13, 0x1767e293, 0xa0058877, 0x417b532c}};
     struct sha256 sha = sha256_init_from_midstate(&tagged, 1);
     sha256_update(&sha, out.data, out.size);
-    *hash = sha256_final(&sha);
+    return sha256_final(&sha);
 }
 
 static bool read_aux_work(struct reader *reader, struct aux_work *aux)
@@ -261,7 +261,7 @@ void body_encode(const struct hash256 *ids, size_t count, struct buffer *out)
         write_bytes(out, ids[i].bytes, sizeof(ids[i].bytes));
 }
 
-void body_root(const uint8_t *bytes, size_t size, struct hash256 *root)
+struct hash256 body_root(const uint8_t *bytes, size_t size)
 {
-    *root = sha256_tagged("shoal/body", bytes, size);
+    return sha256_tagged("shoal/body", bytes, size);
 }

@@ -62,7 +62,7 @@ void share_info_encode(const struct share_info *info, struct buffer *out);
 bool share_branch_decode(struct reader *reader, struct merkle_branch *branch);
 void share_branch_encode(const struct merkle_branch *branch, struct buffer *out);
 // The commitment of section 3: H("shoal/share", share_info), in version 3 with pool_id in front.
-void share_info_hash(const struct share_info *info, struct hash256 *hash);
+struct hash256 share_info_hash(const struct share_info *info);
 // Section 5: the value of a coinbase of either coin is at least its subsidy and at most 2^53.
 bool share_value_is_valid(uint64_t subsidy, uint64_t value);
 
@@ -78,6 +78,6 @@ bool body_contains(const struct body *body, const struct hash256 *id);
 // ids must be ascending without duplicates.
 void body_encode(const struct hash256 *ids, size_t count, struct buffer *out);
 // H("shoal/body", body) over the encoded bytes.
-void body_root(const uint8_t *bytes, size_t size, struct hash256 *root);
+struct hash256 body_root(const uint8_t *bytes, size_t size);
 
 #endif

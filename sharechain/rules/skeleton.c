@@ -67,19 +67,17 @@ static const uint8_t *tail_of(const struct skeleton *skeleton)
 static bool commits_to_info(const struct skeleton *skeleton)
 {
     const uint8_t *tail = tail_of(skeleton);
-    struct hash256 hash;
-    share_info_hash(&skeleton->info, &hash);
+    struct hash256 hash = share_info_hash(&skeleton->info);
     return memcmp(tail, tail_begin, sizeof(tail_begin)) == 0 &&
            memcmp(tail + TAIL_HASH_OFFSET, hash.bytes, sizeof(hash.bytes)) == 0;
 }
 
 static bool hashes_to_merkle_root(const struct skeleton *skeleton)
 {
-    struct hash256 root;
     struct sha256 sha = sha256_init_from_midstate(&skeleton->state, skeleton->blocks);
     sha256_update(&sha, skeleton->remainder, skeleton->remainder_size);
     struct hash256 txid = sha256d_final(&sha);
-    merkle_branch_root(&skeleton->branch, &txid, &root);
+    struct hash256 root = merkle_branch_root(&skeleton->branch, &txid);
     struct header header = header_decode(skeleton->header);
     return hash_equal(&root, &header.merkle_root);
 }

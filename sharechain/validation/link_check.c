@@ -143,8 +143,7 @@ static void credits_make(const struct sharechain *chain, const struct entry *ent
     const struct header_node *tip = link_tip(entry->anchor, entry->prev);
     list->count = 0;
     list->credits = memory_resize(NULL, 4 * body->count + 2, sizeof(*list->credits));
-    struct u256 weight;
-    entry_weight(chain, entry, &weight);
+    struct u256 weight = entry_weight(chain, entry);
     if (!entry->is_detached)
         credit_add(list, entry->script, &weight);
     if (!entry->is_detached && entry->aux_script != SCRIPT_NONE)
@@ -152,7 +151,7 @@ static void credits_make(const struct sharechain *chain, const struct entry *ent
     for (size_t i = 0; i < body->count; i++) {
         struct hash256 id = body_id_at(body, i);
         const struct entry *grain = map_find(chain->entries, &id);
-        entry_weight(chain, grain, &weight);
+        weight = entry_weight(chain, grain);
         credit_grain(chain->pool, list, &weight, entry->script, grain->script);
         if (grain->aux_script != SCRIPT_NONE && !grain_is_late_for_aux(grain, tip))
             credit_grain(chain->pool, list, &weight, entry->aux_script, grain->aux_script);

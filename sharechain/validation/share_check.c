@@ -41,7 +41,7 @@ enum verdict link_verdict(const struct sharechain *chain, const struct hash256 *
     return entry->misses_link || entry->is_invalid_link ? VERDICT_INVALID : VERDICT_UNKNOWN;
 }
 
-void entry_weight(const struct sharechain *chain, const struct entry *entry, struct u256 *weight)
+struct u256 entry_weight(const struct sharechain *chain, const struct entry *entry)
 {
     // The root is a link without its anchor.
     struct u256 link_target =
@@ -50,7 +50,7 @@ void entry_weight(const struct sharechain *chain, const struct entry *entry, str
     struct u256 target;
     bool is_good = retarget_grain_target(chain->pool, &link_target, entry->grain_shift, &target);
     assert(is_good); // the share is valid
-    *weight = target_work(&target);
+    return target_work(&target);
 }
 
 // Section 5: detached shares.
@@ -202,11 +202,11 @@ static struct coinbase_context context_of(struct sharechain *chain, struct link 
 static bool coinbase_matches(struct sharechain *chain, const struct share *share,
                              const struct coinbase_context *context)
 {
-    struct hash256 info_hash, txid, root;
-    share_info_hash(&share->info, &info_hash);
+    struct hash256 txid;
+    struct hash256 info_hash = share_info_hash(&share->info);
     struct coinbase_end end = {&info_hash, share->extranonce, context->prev->height + 1};
     coinbase_txid(prefix_find(chain, share, context), &end, &txid);
-    merkle_branch_root(&share->branch, &txid, &root);
+    struct hash256 root = merkle_branch_root(&share->branch, &txid);
     struct header header = header_decode(share->header);
     return hash_equal(&root, &header.merkle_root);
 }
@@ -217,8 +217,7 @@ bool coinbase_rebuild(struct sharechain *chain, const struct entry *entry,
     struct coinbase_context context = context_of(chain, entry->anchor, entry->prev);
     if (context.is_out_of_reach)
         return false;
-    struct hash256 info_hash;
-    share_info_hash(&share->info, &info_hash);
+    struct hash256 info_hash = share_info_hash(&share->info);
     struct coinbase_end end = {&info_hash, share->extranonce, entry->prev->height + 1};
     coinbase_write(prefix_find(chain, share, &context), &end, out);
     return !out->failed;

@@ -310,8 +310,7 @@ static void recent_remove(struct sharechain *chain, struct body_entry *body)
 struct body_entry *body_entry_add(struct sharechain *chain, const uint8_t *bytes, size_t size,
                                   struct payer payer)
 {
-    struct hash256 root;
-    body_root(bytes, size, &root);
+    struct hash256 root = body_root(bytes, size);
     struct body_entry *body = map_find(chain->bodies, &root);
     if (body != NULL)
         return body;

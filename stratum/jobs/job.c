@@ -492,7 +492,7 @@ void job_header(const struct job *job, const struct job_solution *solution,
         struct roots_message coinbase;
         job_coinbase_message(job, solution->extranonce, &coinbase);
         roots_hash(NULL, &coinbase, 1, &txid);
-        merkle_branch_root(&work->branch, &txid, &header.merkle_root);
+        header.merkle_root = merkle_branch_root(&work->branch, &txid);
     }
     header_encode(&header, header_bytes);
 }

@@ -200,13 +200,13 @@ static void fill_share(struct growth *growth, struct job *job, struct share *sha
     share->branch.count = BRANCH_COUNT;
     for (size_t i = 0; i < BRANCH_COUNT; i++)
         share->branch.hashes[i].bytes[0] = (uint8_t)(i + 1);
-    struct hash256 info_hash, txid;
+    struct hash256 txid;
     struct header header = {.version = 0x20000000, .prev = mint->prev, .bits = mint->header_bits};
     header.time = mint->info.time > mint->header_time_min ? mint->info.time : mint->header_time_min;
-    share_info_hash(&share->info, &info_hash);
+    struct hash256 info_hash = share_info_hash(&share->info);
     coinbase_txid(&job->prefix, &(struct coinbase_end){&info_hash, share->extranonce, mint->height},
                   &txid);
-    merkle_branch_root(&share->branch, &txid, &header.merkle_root);
+    header.merkle_root = merkle_branch_root(&share->branch, &txid);
     header_encode(&header, share->header);
 }
 

@@ -210,7 +210,7 @@ static void build(const struct real_block *block, const struct block_template *m
     struct buffer coinbase = buffer_init(SIZE_MAX);
     write_without_witness(&block->coinbase, &coinbase);
     struct hash256 txid = sha256d(coinbase.data, coinbase.size);
-    merkle_branch_root(&made->branch, &txid, &header.merkle_root);
+    header.merkle_root = merkle_branch_root(&made->branch, &txid);
     header_encode(&header, bytes);
     if (block->has_proof) {
         write_aux_head(&block->proof, bytes, out);

@@ -28,7 +28,6 @@ static void try_made(const struct pool *pool, const uint8_t *data, size_t size)
 {
     struct reader reader = reader_init(data, size);
     struct share share = {.coinbase_value = 0};
-    struct hash256 hash;
     struct header header = {.version = 1};
     uint8_t coinbase[COINBASE_SIZE_MAX] = {0};
     struct skeleton skeleton;
@@ -39,7 +38,7 @@ static void try_made(const struct pool *pool, const uint8_t *data, size_t size)
     struct buffer out = buffer_init_fixed(coinbase, sizeof(coinbase));
     write_bytes(&out, reader.at, reader.left);
     write_bytes(&out, output, sizeof(output));
-    share_info_hash(&share.info, &hash);
+    struct hash256 hash = share_info_hash(&share.info);
     coinbase_write_tail(&hash, extranonce, 1000, &out);
     struct hash256 txid = sha256d(out.data, out.size);
     header.merkle_root = txid;

@@ -65,8 +65,7 @@ void miner_fill(struct full_node *node, const struct mint *mint, struct share *s
 void miner_solve(const struct mint *mint, enum maker_want want, struct share *share,
                  struct made_share *made)
 {
-    struct u256 grain_target;
-    mint_grain_target(mint, share->info.grain_shift, &grain_target);
+    struct u256 grain_target = mint_grain_target(mint, share->info.grain_shift);
     if (want == MAKER_LINK)
         work_model_solve(share->header, &mint->link_target, NULL);
     else
@@ -156,8 +155,7 @@ void miner_drop_jobs(struct full_node *node)
 static struct u256 job_target(const struct full_node *node, const struct mint *mint)
 {
     struct mono_time now = sim_now(node->swarm_node->host).mono;
-    struct u256 target;
-    mint_grain_target(mint, shift_of(node, mint), &target);
+    struct u256 target = mint_grain_target(mint, shift_of(node, mint));
     return u256_shift_right(&target, surge_job_shift(&node->miner.surge, &target, now));
 }
 
@@ -202,8 +200,7 @@ static void find_by_chance(struct full_node *node)
     }
     const struct mint *mint = miner->jobs[0].mint;
     struct mono_time now = sim_now(node->swarm_node->host).mono;
-    struct u256 grain_target;
-    mint_grain_target(mint, shift_of(node, mint), &grain_target);
+    struct u256 grain_target = mint_grain_target(mint, shift_of(node, mint));
     double target = u256_to_double(&miner->target);
     const struct surge_share share = {u256_to_double(&grain_target),
                                       random_unit(&sim->random) * target};

@@ -88,9 +88,9 @@ void maker_fill(const struct mint *mint, const struct maker_spec *spec, struct s
     struct coinbase_end end = {&info_hash, share->extranonce, mint->height};
     struct header header = {.version = 0x20000000, .prev = mint->prev, .bits = mint->header_bits};
     header.time = mint->info.time > mint->header_time_min ? mint->info.time : mint->header_time_min;
-    share_info_hash(&share->info, &info_hash);
+    info_hash = share_info_hash(&share->info);
     coinbase_txid(&prefix, &end, &txid);
-    merkle_branch_root(&share->branch, &txid, &header.merkle_root);
+    header.merkle_root = merkle_branch_root(&share->branch, &txid);
     header_encode(&header, share->header);
     buffer_clear(&bytes);
 }

@@ -149,7 +149,7 @@ static void write_coinbase(const struct parts *parts, const struct share_info *i
     struct coinbase_end end = {&hash, parts->extranonce, parts->height};
     struct buffer bytes = buffer_init(coinbase_prefix_size_max(parts->outputs_count));
     coinbase_write_prefix(&spec, &bytes);
-    share_info_hash(info, &hash);
+    hash = share_info_hash(info);
     if (bytes.failed)
         abort(); // above coinbase_prefix_size_max, or out of memory
     coinbase_prefix_init(&prefix, bytes.data, bytes.size, parts->is_early);
@@ -173,17 +173,15 @@ bool vector_build_coinbase(const struct vector_case *c, struct json_value inputs
 static void check_ids(const struct vector_case *c, const struct share_info *info,
                       const struct buffer *coinbase, const struct hash256 *txid)
 {
-    struct hash256 info_hash;
-    struct hash256 root;
     struct merkle_branch branch;
-    share_info_hash(info, &info_hash);
+    struct hash256 info_hash = share_info_hash(info);
     vector_check_hash(c, c->expect, "share_info_hash", &info_hash);
     vector_check_hash(c, c->expect, "txid", txid);
     struct hash256 whole = sha256d(coinbase->data, coinbase->size);
     vector_check_hash(c, c->expect, "txid", &whole);
     if (!vector_read_branch(c, c->inputs, "merkle_branch", &branch))
         return;
-    merkle_branch_root(&branch, txid, &root);
+    struct hash256 root = merkle_branch_root(&branch, txid);
     vector_check_hash(c, c->expect, "merkle_root", &root);
 }
 

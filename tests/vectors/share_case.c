@@ -73,11 +73,10 @@ static void check_fields(const struct vector_case *c, const struct share *share)
 
 static void check_share(const struct vector_case *c, const struct share *share)
 {
-    struct hash256 info_hash;
     vector_known_keys(c, c->expect, "id prev header_time header_bits share_info_hash fields");
     struct header header = header_decode(share->header);
     struct hash256 id = header_id(share->header);
-    share_info_hash(&share->info, &info_hash);
+    struct hash256 info_hash = share_info_hash(&share->info);
     vector_check_hash(c, c->expect, "id", &id);
     vector_check_hash(c, c->expect, "prev", &header.prev);
     vector_check_u64(c, c->expect, "header_time", header.time);
@@ -124,9 +123,8 @@ static void check_grains(const struct vector_case *c, const struct body *body)
 static void check_body(const struct vector_case *c, const struct buffer *bytes,
                        const struct body *body)
 {
-    struct hash256 root;
     vector_known_keys(c, c->expect, "grain_count grains body_root");
-    body_root(bytes->data, bytes->size, &root);
+    struct hash256 root = body_root(bytes->data, bytes->size);
     vector_check_u64(c, c->expect, "grain_count", body->count);
     vector_check_hash(c, c->expect, "body_root", &root);
     check_grains(c, body);

@@ -156,8 +156,8 @@ bool document_may_see_address(const struct document_sources *sources,
 static void put_dht(const struct document_sources *sources, struct document_call *call,
                     struct sink *sink)
 {
-    struct view_discovery page;
-    view_discovery(sources->view, document_may_see_address(sources, call), &page);
+    struct view_discovery page =
+        view_discovery(sources->view, document_may_see_address(sources, call));
     SINK_PUT(sink, &page);
 }
 

@@ -92,8 +92,7 @@ static void add_pool(const struct document_sources *sources, struct invitation *
 static void put_invitation(const struct document_sources *sources, struct document_call *call,
                            struct sink *sink)
 {
-    struct view_discovery own;
-    view_discovery(sources->view, true, &own);
+    struct view_discovery own = view_discovery(sources->view, true);
     struct invitation invitation = {.has_rendezvous = own.has_rendezvous};
     struct invitation_page page = {.problem = NULL};
     if (!own.has_identity) {

@@ -458,8 +458,8 @@ static void put_status(const struct document_sources *sources, struct document_c
     page.pool_hashrate = view_pool_hashrate(view, &page.tip);
     if (page.pool.has_aux)
         page.aux_tips = aux_book_tips(sources->books->aux_book);
-    view_borrowing(view, COIN_OWN, &page.borrowing);
-    view_borrowing(view, COIN_AUX, &page.aux_borrowing);
+    page.borrowing = view_borrowing(view, COIN_OWN);
+    page.aux_borrowing = view_borrowing(view, COIN_AUX);
     if (document_is_private(call))
         page.own = view_own_addresses(view);
     else

@@ -110,8 +110,7 @@ static void write_miners(const struct document_sources *sources, struct promethe
 static double template_age_s(const struct document_sources *sources, enum coin coin,
                              const struct backend_view *daemons)
 {
-    struct view_borrowing borrowing;
-    view_borrowing(sources->view, coin, &borrowing);
+    struct view_borrowing borrowing = view_borrowing(sources->view, coin);
     if (borrowing.template_age_ms >= 0)
         return (double)borrowing.template_age_ms / 1e3;
     return daemons->has_work ? (double)daemons->template_age_ms / 1e3 : NAN;

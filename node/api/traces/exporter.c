@@ -205,8 +205,7 @@ static void write_request(const struct exporter *exporter, const struct trace *t
                           struct buffer *out)
 {
     const struct pool *pool = exporter->options.pool;
-    struct view_discovery discovery;
-    view_discovery(exporter->options.view, true, &discovery);
+    struct view_discovery discovery = view_discovery(exporter->options.view, true);
     const struct otlp_origin origin = {
         .env = exporter->options.env,
         .node_id = discovery.has_identity ? &discovery.identity->id.hash : NULL,

@@ -180,11 +180,10 @@ static MUST_USE enum found find_txid(struct ledger *ledger, const struct share *
                                        .witness_commitment =
                                            share->has_witness ? &share->witness_commitment : NULL};
     struct coinbase_prefix prefix;
-    struct hash256 info_hash;
     struct buffer bytes = buffer_init(coinbase_prefix_size_max(COINBASE_OUTPUTS_MAX));
     coinbase_write_prefix(&spec, &bytes);
     coinbase_prefix_init(&prefix, bytes.data, bytes.size, share->is_early);
-    share_info_hash(&share->info, &info_hash);
+    struct hash256 info_hash = share_info_hash(&share->info);
     coinbase_txid(&prefix, &(struct coinbase_end){&info_hash, share->extranonce, block->height},
                   &block->txid);
     buffer_clear(&bytes);

@@ -252,12 +252,11 @@ static enum clock_test test_clock(struct chain_port *port, struct share_arrival 
 // A body that does not belong to the share is a fault of the sender of both.
 static bool has_wrong_body(const struct share_arrival *arrival)
 {
-    struct hash256 root;
     if (arrival->body == NULL)
         return false;
     if (arrival->body_size > CHAIN_BODY_MAX)
         return true;
-    body_root(arrival->body, arrival->body_size, &root);
+    struct hash256 root = body_root(arrival->body, arrival->body_size);
     return !hash_equal(&root, &arrival->share->info.body_root);
 }
 

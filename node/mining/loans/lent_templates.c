@@ -107,11 +107,10 @@ struct block_template *lent_templates_find(const struct lent_templates *lent,
     struct block_template *found = NULL;
     for (size_t i = lent->count; i-- > 0;) {
         struct block_template *block_template = lent->items[i].block_template;
-        struct hash256 root;
         if (!hash_equal(&block_template->prev, &header->prev) ||
             block_template->bits != header->bits)
             continue;
-        merkle_branch_root(&block_template->branch, &block->coinbase_txid, &root);
+        struct hash256 root = merkle_branch_root(&block_template->branch, &block->coinbase_txid);
         if (!hash_equal(&root, &header->merkle_root))
             continue;
         found = block_template;

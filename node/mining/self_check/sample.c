@@ -58,7 +58,7 @@ static void write_header(struct stratum_share *share)
                             .bits = block_template->bits};
     struct hash256 txid;
     coinbase_txid(share->prefix, &end, &txid);
-    merkle_branch_root(&block_template->branch, &txid, &header.merkle_root);
+    header.merkle_root = merkle_branch_root(&block_template->branch, &txid);
     header_encode(&header, share->header);
 }
 

@@ -120,8 +120,7 @@ static double hashes_for(const struct u256 *target)
 
 static double grain_difficulty(const struct pool *pool, const struct mint *mint, uint8_t shift)
 {
-    struct u256 target;
-    mint_grain_target(mint, shift, &target);
+    struct u256 target = mint_grain_target(mint, shift);
     return target_to_difficulty(&target, pow_algorithm(pool->chain->pow));
 }
 

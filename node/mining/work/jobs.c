@@ -83,8 +83,8 @@ bool jobs_commitment(struct node_work *work, const struct stratum_job_request *r
     commitment->tag = is_proof ? 0 : team_to_number(request->team);
     commitment->grain_shift = choose_shift(work, mint, request, is_proof);
     jobs_share_info(base, request->payee, commitment, &info);
-    share_info_hash(&info, &commitment->share_info_hash);
-    mint_grain_target(mint, commitment->grain_shift, &commitment->grain_target);
+    commitment->share_info_hash = share_info_hash(&info);
+    commitment->grain_target = mint_grain_target(mint, commitment->grain_shift);
     commitment->surge_shift = surge_job_shift(&work->surge, &commitment->grain_target,
                                               net_loop_now(work->core->loop).mono);
     if (floods_regtest(work->core->pool->chain, mint, request))

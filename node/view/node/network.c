@@ -182,28 +182,29 @@ static void add_address(const struct view *view, const struct swarm_view *swarm,
     swarm_router_text(view->mining->swarm, discovery->mapping);
 }
 
-void view_discovery(const struct view *view, bool has_address, struct view_discovery *discovery)
+struct view_discovery view_discovery(const struct view *view, bool has_address)
 {
-    *discovery = (struct view_discovery){.seeds = view->config->seed.count,
-                                         .is_entry_point = view->config->peer_entry};
-    struct swarm_view swarm = read_swarm(view, &discovery->stats);
-    discovery->has_identity = swarm.identity != NULL && !hash_is_zero(&swarm.identity->id.hash);
-    discovery->has_begun = swarm.network != NULL;
-    discovery->datagrams = swarm.datagrams;
-    discovery->router_state = swarm_router_code(swarm_router_state(view->mining->swarm));
+    struct view_discovery discovery = {.seeds = view->config->seed.count,
+                                       .is_entry_point = view->config->peer_entry};
+    struct swarm_view swarm = read_swarm(view, &discovery.stats);
+    discovery.has_identity = swarm.identity != NULL && !hash_is_zero(&swarm.identity->id.hash);
+    discovery.has_begun = swarm.network != NULL;
+    discovery.datagrams = swarm.datagrams;
+    discovery.router_state = swarm_router_code(swarm_router_state(view->mining->swarm));
     if (swarm.listen_port != 0 && swarm_listens_outside(view->mining->swarm) &&
-        !discovery->stats.is_on_internet)
-        discovery->advice = swarm_port_advice(view->mining->swarm);
-    discovery->is_private = swarm.is_private;
-    discovery->is_first_node = swarm.is_first_node;
-    discovery->has_rendezvous = swarm.has_rendezvous;
-    discovery->is_behind_proxy = view_proxy(view).is_set;
-    discovery->listen_port = swarm.listen_port;
+        !discovery.stats.is_on_internet)
+        discovery.advice = swarm_port_advice(view->mining->swarm);
+    discovery.is_private = swarm.is_private;
+    discovery.is_first_node = swarm.is_first_node;
+    discovery.has_rendezvous = swarm.has_rendezvous;
+    discovery.is_behind_proxy = view_proxy(view).is_set;
+    discovery.listen_port = swarm.listen_port;
     if (has_address)
-        add_address(view, &swarm, discovery);
-    if (discovery->has_begun)
-        network_rendezvous(swarm.network, &discovery->rendezvous);
+        add_address(view, &swarm, &discovery);
+    if (discovery.has_begun)
+        network_rendezvous(swarm.network, &discovery.rendezvous);
     else if (swarm.has_rendezvous)
-        discovery->rendezvous.state = RENDEZVOUS_LOOKING;
-    discovery->rendezvous_state = swarm_rendezvous_text(discovery->rendezvous.state);
+        discovery.rendezvous.state = RENDEZVOUS_LOOKING;
+    discovery.rendezvous_state = swarm_rendezvous_text(discovery.rendezvous.state);
+    return discovery;
 }

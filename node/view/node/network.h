@@ -93,6 +93,6 @@ struct view_discovery {
     char endpoint[ENDPOINT_TEXT_SIZE];                       // the best one for other nodes
     char mapping[200];                                       // state of the port mapping
 };
-void view_discovery(const struct view *view, bool has_address, struct view_discovery *discovery);
+struct view_discovery view_discovery(const struct view *view, bool has_address);
 
 #endif

@@ -29,8 +29,7 @@ void view_node_name(const struct view *view, bool is_private, char out[CONFIG_NO
     memcpy(out, view->config->node_name, CONFIG_NODE_NAME_SIZE);
     if (out[0] != '\0')
         return;
-    struct view_discovery own;
-    view_discovery(view, true, &own);
+    struct view_discovery own = view_discovery(view, true);
     if (own.has_identity)
         hex_encode(own.identity->id.hash.bytes, NAME_ID_BYTES, out);
 }

@@ -40,9 +40,7 @@ static struct alert *find(struct alerts *alerts, enum problem_subject subject, e
 
 static enum own_daemon daemon_of(const struct view *view, enum coin coin)
 {
-    struct view_borrowing borrowing;
-    view_borrowing(view, coin, &borrowing);
-    return borrowing.own;
+    return view_borrowing(view, coin).own;
 }
 
 static const char *title_of(const struct view *view, const struct view_problem *problem)

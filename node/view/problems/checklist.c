@@ -31,8 +31,7 @@ enum peer_search {
 // Only a built-in pool can be empty: any other one has its founder.
 static enum peer_search search_of(const struct view *view)
 {
-    struct view_discovery discovery;
-    view_discovery(view, false, &discovery);
+    struct view_discovery discovery = view_discovery(view, false);
     if (swarm_has_peers(view->mining->swarm))
         return SEARCH_FOUND;
     if (has_reached(view, FIRST_PEER))
@@ -243,10 +242,9 @@ bool view_checklist(const struct view *view, bool is_private,
 {
     static const char *const codes[VIEW_STEPS_COUNT] = {"miner", "install", "sync", "peers",
                                                         "pool"};
-    struct view_borrowing borrowing;
     if (has_reached(view, FIRST_DAEMON) && has_reached(view, FIRST_POOL))
         return false;
-    view_borrowing(view, COIN_OWN, &borrowing);
+    struct view_borrowing borrowing = view_borrowing(view, COIN_OWN);
     struct view_network network = view_network(view);
     for (size_t i = 0; i < VIEW_STEPS_COUNT; i++)
         steps[i] = (struct checklist_step){.code = codes[i], .percent = -1};

@@ -215,7 +215,7 @@ static void explain(const struct view *view, enum coin coin, struct view_borrowi
                      " To mine elsewhere meanwhile, add a fall-back pool (upstream-url).");
 }
 
-void view_borrowing(const struct view *view, enum coin coin, struct view_borrowing *borrowing)
+struct view_borrowing view_borrowing(const struct view *view, enum coin coin)
 {
     static const char *const states[] = {[BORROW_OFF] = "off",
                                          [BORROW_STANDBY] = "standby",
@@ -228,31 +228,32 @@ void view_borrowing(const struct view *view, enum coin coin, struct view_borrowi
                                           [OWN_DAEMON_SYNCING] = "syncing",
                                           [OWN_DAEMON_READY] = "ready"};
     const struct borrow_status *status = &view->mining->coins[coin].borrowing;
-    *borrowing = (struct view_borrowing){.lenders_left = status->lenders_left,
-                                         .blocks_handed_over = status->blocks_handed_over,
-                                         .state = states[state_of(view, coin)],
-                                         .source = "none",
-                                         .daemon_height = -1,
-                                         .wanted_height = -1,
-                                         .sync_percent = -1,
-                                         .template_age_ms = -1};
-    borrowing->allows_empty_blocks =
+    struct view_borrowing borrowing = {.lenders_left = status->lenders_left,
+                                       .blocks_handed_over = status->blocks_handed_over,
+                                       .state = states[state_of(view, coin)],
+                                       .source = "none",
+                                       .daemon_height = -1,
+                                       .wanted_height = -1,
+                                       .sync_percent = -1,
+                                       .template_age_ms = -1};
+    borrowing.allows_empty_blocks =
         coin == COIN_OWN && chain_allows_empty_blocks(view->pool->chain);
     const struct chain_params *chain = pool_coins_chain(view->pool, coin);
     if (chain != NULL) {
-        borrowing->product = chain->daemon_product;
-        borrowing->product_url = chain->daemon_site;
+        borrowing.product = chain->daemon_product;
+        borrowing.product_url = chain->daemon_site;
     }
-    find_own_daemon(view, coin, borrowing);
-    borrowing->daemon = daemons[borrowing->own];
+    find_own_daemon(view, coin, &borrowing);
+    borrowing.daemon = daemons[borrowing.own];
     if (view_is_borrowing(view, coin)) {
-        borrowing->source = sources[status->source];
+        borrowing.source = sources[status->source];
         if (status->source != BORROW_EMPTY_BLOCKS)
-            swarm_endpoint_text(view->mining->swarm, &status->lender_endpoint, borrowing->lender);
-        borrowing->template_age_ms = view_now(view).mono.ms - status->template_at.ms;
+            swarm_endpoint_text(view->mining->swarm, &status->lender_endpoint, borrowing.lender);
+        borrowing.template_age_ms = view_now(view).mono.ms - status->template_at.ms;
     }
     if (view_lacks_own_work(view, coin))
-        explain(view, coin, borrowing);
+        explain(view, coin, &borrowing);
+    return borrowing;
 }
 
 struct view_lending view_lending(const struct view *view)

@@ -40,7 +40,7 @@ struct view_borrowing {
     // While it borrows or seeks a lender; else clear. The first sentence of `text` is a title.
     struct error text, advice;
 };
-void view_borrowing(const struct view *view, enum coin coin, struct view_borrowing *borrowing);
+struct view_borrowing view_borrowing(const struct view *view, enum coin coin);
 
 // The other side: what this node does for borrowers.
 struct view_lending {

@@ -262,11 +262,10 @@ bool view_template(const struct view *view, const struct view_coinbase *counted,
 {
     const struct node_work *work = &view->mining->work;
     struct view_daemons daemons;
-    struct view_borrowing borrowing;
     if (work->block_template == NULL || work->mint == NULL)
         return false;
     view_daemons(view, COIN_OWN, &daemons);
-    view_borrowing(view, COIN_OWN, &borrowing);
+    struct view_borrowing borrowing = view_borrowing(view, COIN_OWN);
     bool is_borrowed = block_template_is_borrowed(work->block_template);
     *made = (struct view_template){
         .block = *work->block_template,

@@ -47,7 +47,7 @@ void faulty_set_body(struct mint *mint, struct hash256 *ids, size_t count)
     free(mint->body);
     mint->body = body.data;
     mint->body_size = body.size;
-    body_root(body.data, body.size, &mint->info.body_root);
+    mint->info.body_root = body_root(body.data, body.size);
 }
 
 void faulty_fill(struct search *search, const struct mint *mint, uint8_t shift, struct share *share)

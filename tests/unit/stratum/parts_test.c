@@ -149,7 +149,7 @@ static void assert_roots(const struct roots_engine *engine)
         size_t count = ROOTS_MAX - branch.count % ROOTS_MAX;
         for (size_t i = 0; i < ROOTS_MAX; i++) {
             leaves[i] = sha256_once(&i, sizeof(i));
-            merkle_branch_root(&branch, &leaves[i], &expected[i]);
+            expected[i] = merkle_branch_root(&branch, &leaves[i]);
             roots[i] = leaves[i];
         }
         roots_compute(engine, roots, count, branch.hashes, branch.count);

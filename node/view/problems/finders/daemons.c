@@ -23,8 +23,7 @@ static const char *daemons_advice(const struct backend_view *daemons)
 // have been given up, unless miners still have its last template.
 static bool is_awaited(const struct problem_search *search, enum coin coin)
 {
-    struct view_borrowing borrowing;
-    view_borrowing(search->view, coin, &borrowing);
+    struct view_borrowing borrowing = view_borrowing(search->view, coin);
     bool has_failed = view_has_had_daemon(search->view, coin) &&
                       (view_has_daemon(search->view, coin) ||
                        search->mining->work.plan.coins[coin].source == WORK_SOURCE_DAEMON);
@@ -35,8 +34,7 @@ static bool is_awaited(const struct problem_search *search, enum coin coin)
 // A node without peers could not borrow.
 static void propose_borrowing(struct problem_search *search, enum coin coin)
 {
-    struct view_borrowing borrowing;
-    view_borrowing(search->view, coin, &borrowing);
+    struct view_borrowing borrowing = view_borrowing(search->view, coin);
     if (borrowing.own != OWN_DAEMON_SYNCING || !swarm_has_peers(search->mining->swarm) ||
         config_borrows(search->view->config))
         return;

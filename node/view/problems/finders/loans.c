@@ -8,8 +8,7 @@
 
 static enum finding add_borrowing(struct problem_search *search, bool is_error)
 {
-    struct view_borrowing borrowing;
-    view_borrowing(search->view, search->coin, &borrowing);
+    struct view_borrowing borrowing = view_borrowing(search->view, search->coin);
     return problem_add_worded(search, (struct view_problem){.is_error = is_error,
                                                             .text = borrowing.text.text,
                                                             .advice = borrowing.advice.text});
@@ -70,8 +69,7 @@ static enum finding find_lost_lender(struct problem_search *search)
     if (!borrows_steadily(search) ||
         !mono_is_due(mono_after(own->borrowing.empty_since, RESTART_MS), view_now(search->view)))
         return FINDING_UNKNOWN;
-    struct view_borrowing borrowing;
-    view_borrowing(search->view, COIN_OWN, &borrowing);
+    struct view_borrowing borrowing = view_borrowing(search->view, COIN_OWN);
     write_format(&search->text, "This node gets no templates from a trusted lender. %s",
                  borrowing.text.text);
     write_text(&search->advice, borrowing.advice.text);

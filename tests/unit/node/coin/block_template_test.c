@@ -38,9 +38,8 @@ UNIT_TEST(branch_and_commitment_are_over_the_transactions)
     assert_hash_equal(&made->witness_commitment, &commitment);
     struct hash256 leaves[3] = {shown_hash(BLOCK_1_COINBASE_TXID), shown_hash(FIRST_PAYMENT_TXID),
                                 shown_hash(BIP143_TXID)};
-    struct hash256 root;
     struct hash256 expected = merkle_root(leaves, 3);
-    merkle_branch_root(&made->branch, &leaves[0], &root);
+    struct hash256 root = merkle_branch_root(&made->branch, &leaves[0]);
     assert_hash_equal(&root, &expected);
     block_template_release(made);
 }

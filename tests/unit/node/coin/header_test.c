@@ -57,13 +57,12 @@ UNIT_TEST(large_trees_have_the_root_of_hashing_pair_by_pair)
     static const size_t counts[] = {127, 128, 129, 255, 256, 257, 383, 384, 385, 4003};
     static struct hash256 nodes[4004];
     for (size_t n = 0; n < sizeof counts / sizeof counts[0]; n++) {
-        struct hash256 by_branch;
         struct merkle_branch branch;
         for (size_t i = 0; i < counts[n]; i++)
             nodes[i] = sha256_once(&i, sizeof i);
         struct hash256 root = merkle_root(nodes, counts[n]);
         assert_true(merkle_branch_build(nodes + 1, counts[n] - 1, &branch));
-        merkle_branch_root(&branch, nodes, &by_branch);
+        struct hash256 by_branch = merkle_branch_root(&branch, nodes);
         for (size_t count = counts[n]; count > 1; count = (count + 1) / 2) {
             nodes[count] = nodes[count - 1];
             for (size_t i = 0; i < count; i += 2)

@@ -36,7 +36,7 @@ static void assert_root(const char *const *txids, size_t count, const char *root
     assert_hash_equal(&found, &expected);
     struct merkle_branch branch;
     assert_true(merkle_branch_build(leaves + 1, count - 1, &branch));
-    merkle_branch_root(&branch, &leaves[0], &found);
+    found = merkle_branch_root(&branch, &leaves[0]);
     assert_hash_equal(&found, &expected);
 }
 
@@ -68,7 +68,7 @@ UNIT_TEST(branch_and_root_agree_with_the_levels_for_every_count)
         assert_hash_equal(&found, &expected);
         struct merkle_branch branch;
         assert_true(merkle_branch_build(leaves + 1, count - 1, &branch));
-        merkle_branch_root(&branch, &leaves[0], &found);
+        found = merkle_branch_root(&branch, &leaves[0]);
         assert_hash_equal(&found, &expected);
     }
 }

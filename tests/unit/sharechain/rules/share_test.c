@@ -89,14 +89,13 @@ UNIT_TEST(share_of_another_implementation_is_read)
 {
     uint8_t bytes[220];
     struct share share;
-    struct hash256 hash;
     char hex[65];
     assert_true(hex_decode(known_share, strlen(known_share), bytes, sizeof(bytes)));
     assert_true(share_decode(&version_1, bytes, sizeof(bytes), &share));
     struct hash256 id = header_id(share.header);
     hash_to_hex(&id, hex);
     assert_string_equal(hex, "107b38e2f95c2732e7a3c38856b769012ae9f3e4eda7996e0fc4fb0ec1920d1b");
-    share_info_hash(&share.info, &hash);
+    struct hash256 hash = share_info_hash(&share.info);
     hash_to_hex(&hash, hex);
     assert_string_equal(hex, "56152f1f1fd8e84be35c9a692893d80323dc47cf3408fc293c017b29027f598c");
     assert_int_equal(share.branch.count, 0);
@@ -337,9 +336,8 @@ UNIT_TEST(ids_ascend_bytewise_not_as_numbers)
 UNIT_TEST(empty_body_has_the_known_root)
 {
     static const uint8_t empty[1] = {0};
-    struct hash256 root;
     char hex[65];
-    body_root(empty, sizeof(empty), &root);
+    struct hash256 root = body_root(empty, sizeof(empty));
     hash_to_hex(&root, hex);
     assert_string_equal(hex, "619427014acb10a1e316ab61f677185c09b157e215f927fdf7600c2a21e5f37b");
 }

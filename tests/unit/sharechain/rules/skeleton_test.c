@@ -75,7 +75,6 @@ static void write_coinbase(struct seeded *seeded, const struct share_info *info,
 {
     static const uint8_t aux[COINBASE_AUX_SIZE] = {0xfa, 0xbe, 0x6d, 0x6d};
     static struct coinbase_output outputs[COINBASE_OUTPUTS_MAX];
-    struct hash256 hash;
     uint8_t extranonce[COINBASE_EXTRANONCE_SIZE];
     for (size_t i = 0; i < outputs_count; i++) {
         bool is_long = seeded_below(seeded, 2) == 1;
@@ -94,7 +93,7 @@ static void write_coinbase(struct seeded *seeded, const struct share_info *info,
     };
     seeded_bytes(seeded, extranonce, sizeof(extranonce));
     coinbase_write_prefix(&spec, out);
-    share_info_hash(info, &hash);
+    struct hash256 hash = share_info_hash(info);
     coinbase_write_tail(&hash, extranonce, height, out);
 }
 
@@ -110,7 +109,7 @@ static void make(struct seeded *seeded, const struct share_info *info, struct he
     write_coinbase(seeded, info, height, 1 + (size_t)seeded_below(seeded, 60), &coinbase);
     assert_false(coinbase.failed);
     struct hash256 txid = sha256d(coinbase.data, coinbase.size);
-    merkle_branch_root(&share.branch, &txid, &header.merkle_root);
+    header.merkle_root = merkle_branch_root(&share.branch, &txid);
     header_encode(&header, share.header);
     skeleton_make(&share, coinbase.data, coinbase.size, skeleton);
     buffer_clear(&coinbase);
@@ -198,7 +197,7 @@ UNIT_TEST(remainder_that_is_shorter_than_the_commitment_is_refused)
     struct sha256 sha = sha256_init_from_midstate(&skeleton.state, skeleton.blocks);
     sha256_update(&sha, skeleton.remainder, SHORT);
     struct hash256 txid = sha256d_final(&sha);
-    merkle_branch_root(&skeleton.branch, &txid, &header.merkle_root);
+    header.merkle_root = merkle_branch_root(&skeleton.branch, &txid);
     header_encode(&header, skeleton.header);
     assert_false(skeleton_decode(&current, bytes, encode(&skeleton, bytes), &again));
 }
@@ -230,10 +229,9 @@ static size_t write_cut(struct seeded *seeded, const struct buffer *coinbase, si
     struct share_info info = any_info(seeded);
     struct header header = {.version = 1};
     uint8_t bytes[HEADER_SIZE];
-    struct hash256 hash;
     uint8_t extranonce[COINBASE_EXTRANONCE_SIZE] = {0};
     struct buffer whole = buffer_init(COINBASE_MAX);
-    share_info_hash(&info, &hash);
+    struct hash256 hash = share_info_hash(&info);
     write_bytes(&whole, coinbase->data, coinbase->size - COINBASE_TAIL_SIZE);
     coinbase_write_tail(&hash, extranonce, 9, &whole);
     header.merkle_root = sha256d(whole.data, whole.size);

@@ -184,7 +184,7 @@ static void set_body(struct mint *mint, const struct hash256 *grain)
     free(mint->body);
     mint->body = body.data;
     mint->body_size = body.size;
-    body_root(body.data, body.size, &mint->info.body_root);
+    mint->info.body_root = body_root(body.data, body.size);
 }
 
 // A side branch begins at link `fork` and stays two links behind. Returns the verdict on the first

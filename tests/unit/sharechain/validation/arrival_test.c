@@ -550,7 +550,6 @@ static enum verdict add_with_aux(struct pair *pair, struct mint *mint, uint8_t c
     struct coinbase_output outputs[COINBASE_OUTPUTS_MAX];
     struct coinbase_prefix prefix;
     struct share share;
-    struct hash256 info_hash;
     struct made_share made;
     maker_fill(mint, &(struct maker_spec){.script = maker_script(1)}, &share);
     share.info.has_aux = true;
@@ -563,7 +562,7 @@ static enum verdict add_with_aux(struct pair *pair, struct mint *mint, uint8_t c
     struct buffer bytes = buffer_init(SIZE_MAX);
     coinbase_write_prefix(&spec, &bytes);
     coinbase_prefix_init(&prefix, bytes.data, bytes.size, false);
-    share_info_hash(&share.info, &info_hash);
+    struct hash256 info_hash = share_info_hash(&share.info);
     struct header header = header_decode(share.header);
     coinbase_txid(&prefix, &(struct coinbase_end){&info_hash, share.extranonce, mint->height},
                   &header.merkle_root);

@@ -431,7 +431,7 @@ UNIT_TEST(only_the_newest_candidates_wait_for_their_grains)
         free(mint->body);
         mint->body = body.data;
         mint->body_size = body.size;
-        body_root(body.data, body.size, &mint->info.body_root);
+        mint->info.body_root = body_root(body.data, body.size);
         links[i] = share_of(&pair, mint, MAKER_LINK);
         assert_int_equal(pair_relay(&pair, &pair.a, &links[i]), VERDICT_VALID);
         mint_release(mint);
@@ -457,7 +457,7 @@ UNIT_TEST(old_candidate_becomes_a_link_when_its_body_arrives_again)
     struct made_share old = share_of(&pair, mint, MAKER_LINK);
     assert_int_equal(pair_relay(&pair, &pair.a, &old), VERDICT_VALID);
     mint->body[1] ^= 1; // the newer candidates include a grain that does not exist
-    body_root(mint->body, mint->body_size, &mint->info.body_root);
+    mint->info.body_root = body_root(mint->body, mint->body_size);
     assert_int_equal(flood(&pair, mint, MAKER_LINK, YOUNG_CANDIDATES_MAX), YOUNG_CANDIDATES_MAX);
     assert_int_equal(pair_relay(&pair, &pair.a, &grain), VERDICT_VALID);
     assert_int_equal(sharechain_link_verdict(pair.a.chain, &old.id, NULL), VERDICT_UNKNOWN);

@@ -144,7 +144,7 @@ static void hash_coinbase(const struct mint *mint, const struct share *share, st
     mint_write_prefix(mint, &payee, &bytes);
     assert_false(bytes.failed);
     coinbase_prefix_init(&prefix, bytes.data, bytes.size, share->is_early);
-    share_info_hash(&share->info, &info_hash);
+    info_hash = share_info_hash(&share->info);
     coinbase_txid(&prefix, &end, txid);
     buffer_clear(&bytes);
 }
@@ -153,8 +153,7 @@ static void hash_coinbase(const struct mint *mint, const struct share *share, st
 static void roll(struct pair *pair, const struct mint *mint, struct header *header,
                  struct share *share, struct hash256 *pow)
 {
-    struct u256 target;
-    mint_grain_target(mint, 0, &target);
+    struct u256 target = mint_grain_target(mint, 0);
     bool wants_grain = pick(pair, 8) != 0;
     for (unsigned i = 0; i < NONCES_TRIED; i++) {
         header->nonce = (uint32_t)env_random_u64(&pair->env);
@@ -184,7 +183,7 @@ static struct share make_share(struct pair *pair, const struct mint *mint, struc
     vary(pair, mint, &share, &header);
     struct hash256 txid;
     hash_coinbase(mint, &share, &txid);
-    merkle_branch_root(&share.branch, &txid, &header.merkle_root);
+    header.merkle_root = merkle_branch_root(&share.branch, &txid);
     roll(pair, mint, &header, &share, pow);
     return share;
 }

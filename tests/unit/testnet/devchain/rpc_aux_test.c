@@ -171,7 +171,7 @@ static void mine_parent(const struct buffer *coinbase, const struct merkle_branc
     struct u256 target;
     struct pow_memory *memory = pow_memory_new(POW_SCRYPT);
     struct hash256 hash = sha256d(coinbase->data, coinbase->size);
-    merkle_branch_root(branch, &hash, &header.merkle_root);
+    header.merkle_root = merkle_branch_root(branch, &hash);
     target_expand(bits, &target);
     do {
         header.nonce++;

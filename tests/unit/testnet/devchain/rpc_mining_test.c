@@ -110,9 +110,9 @@ UNIT_TEST(block_of_the_pools_coinbase_is_taken)
     struct buffer coinbase = buffer_init(10000);
     coinbase_write_prefix(&spec, &coinbase);
     coinbase_write_tail(&share_info, extranonce, read->height, &coinbase);
-    struct hash256 root, hash;
+    struct hash256 hash;
     struct hash256 txid = sha256d(coinbase.data, coinbase.size);
-    merkle_branch_root(&read->branch, &txid, &root);
+    struct hash256 root = merkle_branch_root(&read->branch, &txid);
     struct header header = {.version = read->version,
                             .prev = read->prev,
                             .merkle_root = root,

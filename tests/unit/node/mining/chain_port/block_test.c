@@ -69,10 +69,9 @@ static void commitment_of(const struct scene *scene, struct hash256 *commitment)
 static void make_coinbase(struct scene *scene, const struct mint *mint, const struct payee *payee)
 {
     uint8_t plain[512];
-    struct hash256 hash;
     struct buffer bare = buffer_init_fixed(plain, sizeof(plain));
     mint_write_prefix(mint, payee, &bare);
-    share_info_hash(&scene->share.info, &hash);
+    struct hash256 hash = share_info_hash(&scene->share.info);
     coinbase_write_tail(&hash, scene->share.extranonce, mint->height, &bare);
     assert_false(bare.failed);
     struct buffer out = buffer_init_fixed(scene->txs[0], sizeof(scene->txs[0]));

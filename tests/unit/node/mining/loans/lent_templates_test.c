@@ -59,7 +59,7 @@ static bool has(const struct shelf *shelf, struct name name)
     const struct merkle_branch branch = branch_of(name);
     struct handed_block block = {.header = {.prev = {{name.tip}}, .bits = shelf->bits},
                                  .coinbase_txid = {{7}}};
-    merkle_branch_root(&branch, &block.coinbase_txid, &block.header.merkle_root);
+    block.header.merkle_root = merkle_branch_root(&branch, &block.coinbase_txid);
     return lent_templates_find(&shelf->lent, &block) != NULL;
 }
 

@@ -323,12 +323,11 @@ static bool job_is_of_team(struct test *test)
         .owner = &work, .payee = &payee, .team = &team, .hashrate = 1};
     struct stratum_commitment commitment;
     struct share_info info;
-    struct hash256 hash;
     struct buffer prefix = buffer_init(4096);
     assert_true(jobs_commitment(&node->mining.work, &request, &commitment, &prefix));
     buffer_clear(&prefix);
     jobs_share_info(&work, &payee, &commitment, &info);
-    share_info_hash(&info, &hash);
+    struct hash256 hash = share_info_hash(&info);
     assert_true(hash_equal(&hash, &commitment.share_info_hash));
     assert_memory_equal(info.node_tag, node->mining.work.mint->info.node_tag, TEAM_TAG_OWN);
     if (!team_from_tag(info.node_tag, &read)) {

@@ -214,8 +214,8 @@ static struct hash256 find_link(struct idle_node *node, uint8_t salt, bool is_bl
                                   .is_grain = true};
     work_init(node, &work);
     jobs_share_info(&work, &payee_of_both, &commitment, &info);
-    share_info_hash(&info, &commitment.share_info_hash);
-    mint_grain_target(node->mining.work.mint, 0, &commitment.grain_target);
+    commitment.share_info_hash = share_info_hash(&info);
+    commitment.grain_target = mint_grain_target(node->mining.work.mint, 0);
     struct buffer bytes = buffer_init(coinbase_prefix_size_max(COINBASE_OUTPUTS_MAX));
     mint_write_prefix(node->mining.work.mint, &payee_of_both, &bytes);
     coinbase_prefix_init(&prefix, bytes.data, bytes.size, false);

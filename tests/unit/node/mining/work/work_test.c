@@ -250,7 +250,7 @@ static void find_block(struct idle_node *node, uint64_t salt)
     assert_true(maker_share_of(node->mining.work.mint, &spec, &made));
     assert_true(share_decode(node->pool, made.bytes, made.size, &share));
     struct stratum_commitment commitment = {.grain_shift = 0};
-    share_info_hash(&share.info, &commitment.share_info_hash);
+    commitment.share_info_hash = share_info_hash(&share.info);
     struct stratum_share found = {.user = "somebody",
                                   .owner = &work,
                                   .payee = &payee,
@@ -377,9 +377,8 @@ static double link_hashes(const struct mint *mint)
 // The grains that an address with this part finds per link.
 static double grains_per_link(const struct idle_node *node, double part, struct grain_wish wish)
 {
-    struct u256 target;
     const struct mint *mint = node->mining.work.mint;
-    mint_grain_target(mint, grain_shift_choose(node->pool, mint, &wish), &target);
+    struct u256 target = mint_grain_target(mint, grain_shift_choose(node->pool, mint, &wish));
     struct u256 work = target_work(&target);
     return part * link_hashes(mint) / u256_to_double(&work);
 }
