@@ -52,8 +52,7 @@ static bool id_is_right(struct json_value text, const struct hash256 *id)
     char display[2 * sizeof id->bytes + 1];
     if (!json_is_present(text))
         return true;
-    hash_to_display(id, display);
-    return json_text_equals(text, display);
+    return json_text_equals(text, hash_to_display(id, display));
 }
 
 // Reads entry i, whose bytes follow those of the one before.

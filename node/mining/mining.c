@@ -27,10 +27,9 @@ static void on_tip_changed(void *context, const struct new_tip *tip)
     if (log_wants(mining->core->log, level)) {
         char text[65];
         struct link_view link = sharechain_tip(mining->core->sharechain);
-        hash_to_hex(&tip->id, text);
         log_event(mining->core->log, level, "sharechain",
                   tip->depth > 0 ? "switched to a heavier branch" : "new link",
-                  LOG_U64("height", link.height), LOG_TEXT("id", text),
+                  LOG_U64("height", link.height), LOG_TEXT("id", hash_to_hex(&tip->id, text)),
                   LOG_U64("grains", link.grains_count), LOG_U64("links_left", tip->depth));
     }
     swarm_tip_changed(mining->swarm);

@@ -488,12 +488,11 @@ bool pool_key_row(size_t i, struct pool_key_info *info)
 void pool_write_text(const struct pool *pool, struct buffer *out)
 {
     char id[65];
-    hash_to_hex(&pool->id, id);
     write_format(out,
                  "# Pool file of shoal. All nodes of a pool need the same file: a new one creates "
                  "another pool.\n"
                  "# pool_id %s\n",
-                 id);
+                 hash_to_hex(&pool->id, id));
     for (size_t i = 0; i < ROWS_COUNT && since(&rows[i]) <= pool->version; i++) {
         char value[VALUE_SIZE_MAX + 1];
         row_text(&rows[i], pool, value);

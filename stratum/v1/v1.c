@@ -72,8 +72,7 @@ static void reply_extranonce(struct buffer *out, struct extranonce_parts parts,
     uint8_t bytes[COINBASE_EXTRANONCE_SIZE];
     char hex[2 * EXTRANONCE_NUMBER_SIZE + 1];
     extranonce_write(parts, number, NULL, bytes);
-    hex_encode(bytes, parts.fixed, hex);
-    write_format(out, "\"%s\",%d", hex, parts.rolled);
+    write_format(out, "\"%s\",%d", hex_encode(bytes, parts.fixed, hex), parts.rolled);
 }
 
 static const struct sent_job *find_job(struct channel *channel, const struct line_value *text)

@@ -38,8 +38,7 @@ static bool write_cookie(const char *path, char *password, size_t capacity)
     uint8_t secret[32];
     char hex[2 * sizeof secret + 1];
     random_system(NULL, secret, sizeof secret);
-    hex_encode(secret, sizeof secret, hex);
-    snprintf(password, capacity, COOKIE_USER ":%s", hex);
+    snprintf(password, capacity, COOKIE_USER ":%s", hex_encode(secret, sizeof secret, hex));
     unlink(path); // the permissions of an existing file may be wider
     int file = open(path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
     bool is_written = file >= 0 &&
@@ -126,8 +125,7 @@ int main(int argc, char **argv)
         genesis_write(settings.daemon.params->name, settings.daemon.bits,
                       settings.daemon.genesis_time, &block);
         const uint8_t *header = settings.daemon.genesis_header;
-        hex_encode(header != NULL ? header : block.data, HEADER_SIZE, hex);
-        puts(hex);
+        puts(hex_encode(header != NULL ? header : block.data, HEADER_SIZE, hex));
         buffer_clear(&block);
         return EXIT_SUCCESS;
     }

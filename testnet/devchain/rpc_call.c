@@ -140,8 +140,7 @@ uint8_t *rpc_param_hex(struct rpc_call *call, size_t i, const char *name, size_t
 void rpc_write_hash(struct json_writer *writer, const char *name, const struct hash256 *hash)
 {
     char text[65];
-    hash_to_display(hash, text);
-    json_write_text(writer, name, text);
+    json_write_text(writer, name, hash_to_display(hash, text));
 }
 
 // The JSON writer has no fixed-point format, and a double cannot represent all amounts exactly.

@@ -17,8 +17,7 @@ static void write_entry(struct json_writer *out, const struct mempool *mempool,
 {
     char txid[65];
     const struct tx_summary *summary = &pool_tx->tx.summary;
-    hash_to_display(&summary->txid, txid);
-    json_begin_object(out, txid);
+    json_begin_object(out, hash_to_display(&summary->txid, txid));
     json_write_u64(out, "vsize", (tx_weight(summary) + 3) / 4);
     json_write_u64(out, "weight", tx_weight(summary));
     json_begin_object(out, "fees");

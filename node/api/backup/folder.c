@@ -38,16 +38,16 @@ void backup_use_own_rights(void)
         return;
 }
 
-void backup_path(const char *folder, const char *name, char out[BACKUP_PATH_SIZE])
+const char *backup_path(const char *folder, const char *name, char out[BACKUP_PATH_SIZE])
 {
     snprintf(out, BACKUP_PATH_SIZE, "%s/%s", folder, name);
+    return out;
 }
 
 bool backup_has(const char *folder, const char *name)
 {
     char path[BACKUP_PATH_SIZE];
-    backup_path(folder, name, path);
-    return access(path, F_OK) == 0;
+    return access(backup_path(folder, name, path), F_OK) == 0;
 }
 
 bool backup_fail(const char *verb, const char *folder, const char *name, struct error *error)
@@ -223,9 +223,8 @@ static void remove_entries(const char *path, bool has_folders)
     while (folder != NULL && (entry = readdir(folder)) != NULL) {
         if (!is_name(entry->d_name) || unlinkat(dirfd(folder), entry->d_name, 0) == 0)
             continue;
-        backup_path(path, entry->d_name, inner);
         if (has_folders)
-            remove_entries(inner, false);
+            remove_entries(backup_path(path, entry->d_name, inner), false);
         (void)unlinkat(dirfd(folder), entry->d_name, AT_REMOVEDIR);
     }
     if (folder != NULL)

@@ -14,8 +14,8 @@ void backup_use_own_rights(void);
 int backup_enter(const char *folder, const char *name, char out[BACKUP_PATH_SIZE]);
 void backup_leave(int entered);
 
-// FOLDER/NAME
-void backup_path(const char *folder, const char *name, char out[BACKUP_PATH_SIZE]);
+// FOLDER/NAME. Returns `out`.
+const char *backup_path(const char *folder, const char *name, char out[BACKUP_PATH_SIZE]);
 bool backup_has(const char *folder, const char *name);
 // Writes "cannot VERB "FOLDER/NAME"" and the text of errno as the error. Returns false.
 bool backup_fail(const char *verb, const char *folder, const char *name, struct error *error);

@@ -81,8 +81,7 @@ void backup_kept_describe(unsigned kept, const struct config *own, struct error 
         error_append(note, " The node keeps these as they are: %s.", titles.text);
     if ((kept & KEPT_ACCOUNTS) == 0 && backup_has(own->data, BACKUP_ACCOUNTS))
         error_append(note, " Accounts and tokens are those of the backup: check them.");
-    backup_path(own->data, BACKUP_STORE, path);
-    if (stat(path, &store) == 0)
+    if (stat(backup_path(own->data, BACKUP_STORE, path), &store) == 0)
         error_append(note, " The replaced store is kept as %.200s/%s (%" PRIu64 " MB).", own->data,
                      replacement_kept_name(own->data, name), ((uint64_t)store.st_size >> 20) + 1);
 }

@@ -84,8 +84,7 @@ static size_t count_leftovers(const char *data, bool deletes)
     if (deletes)
         backup_use_rights_of(data);
     for (size_t i = 0; i < FOLDERS_COUNT; i++) {
-        backup_path(data, folders[i], path);
-        DIR *folder = opendir(path);
+        DIR *folder = opendir(backup_path(data, folders[i], path));
         for (const struct dirent *entry; folder != NULL && (entry = readdir(folder)) != NULL;) {
             if (is_leftover(entry->d_name) &&
                 !(deletes && unlinkat(dirfd(folder), entry->d_name, 0) == 0))
@@ -195,8 +194,7 @@ static bool write_lines(const char *data, const struct backup_files *files, stru
         const char *name = files->items[i].name;
         char path[BACKUP_PATH_SIZE];
         struct stat status;
-        backup_path(data, name, path);
-        bool exists = lstat(path, &status) == 0;
+        bool exists = lstat(backup_path(data, name, path), &status) == 0;
         if (exists)
             errno = S_ISDIR(status.st_mode) ? EISDIR : 0;
         if (errno != 0 && errno != ENOENT)

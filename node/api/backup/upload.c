@@ -131,10 +131,9 @@ static bool renew_document(const struct backup_upload *upload, const struct back
     backup_files_add(&files, BACKUP_STORE);
     for (size_t i = 0; i < before->count; i++) {
         const char *name = before->items[i].name;
-        backup_path(upload->folder, name, path);
         if (backup_is_part(name) ||
             (!upload->keeps_identity && strcmp(name, IDENTITY_FILE_NAME) == 0))
-            (void)unlink(path);
+            (void)unlink(backup_path(upload->folder, name, path));
         else if (strcmp(name, BACKUP_STORE) != 0)
             backup_files_add(&files, name);
     }

@@ -160,8 +160,7 @@ static void write_resource(struct otlp_writer *writer)
     add_text(writer, "service.version", SHOAL_VERSION);
     if (origin->node_id != NULL) {
         char id[65];
-        hash_to_hex(origin->node_id, id);
-        add_text(writer, "service.instance.id", id);
+        add_text(writer, "service.instance.id", hash_to_hex(origin->node_id, id));
     }
     add_text(writer, "shoal.pool", origin->pool);
     json_end_array(&writer->json);

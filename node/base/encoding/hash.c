@@ -22,15 +22,15 @@ bool hash_is_zero(const struct hash256 *hash)
     return hash_equal(hash, &zero);
 }
 
-void hash_to_hex(const struct hash256 *hash, char out[65])
+const char *hash_to_hex(const struct hash256 *hash, char out[65])
 {
-    hex_encode(hash->bytes, 32, out);
+    return hex_encode(hash->bytes, 32, out);
 }
 
-void hash_to_display(const struct hash256 *hash, char out[65])
+const char *hash_to_display(const struct hash256 *hash, char out[65])
 {
     struct hash256 shown = reversed(hash);
-    hex_encode(shown.bytes, 32, out);
+    return hex_encode(shown.bytes, 32, out);
 }
 
 bool hash_from_hex(struct hash256 *out, const char *hex)

@@ -17,7 +17,7 @@ int hex_digit(char c)
     return digits[(unsigned char)c] - 1;
 }
 
-void hex_encode(const void *data, size_t size, char *out)
+const char *hex_encode(const void *data, size_t size, char *out)
 {
     static const char pairs[] = "000102030405060708090a0b0c0d0e0f101112131415161718191a1b1c1d1e1f"
                                 "202122232425262728292a2b2c2d2e2f303132333435363738393a3b3c3d3e3f"
@@ -31,6 +31,7 @@ void hex_encode(const void *data, size_t size, char *out)
     for (size_t i = 0; i < size; i++)
         memcpy(out + 2 * i, pairs + 2 * bytes[i], 2);
     out[2 * size] = '\0';
+    return out;
 }
 
 bool hex_decode(const char *hex, size_t hex_size, void *out, size_t size)

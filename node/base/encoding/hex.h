@@ -7,8 +7,8 @@
 
 struct buffer;
 
-// Lower case; out has room for 2 * size + 1 characters.
-void hex_encode(const void *data, size_t size, char *out);
+// Lower case; out has room for 2 * size + 1 characters. Returns `out`.
+const char *hex_encode(const void *data, size_t size, char *out);
 // False if hex_size is not 2 * size or a character is not a hex digit; `out` is then undefined.
 bool hex_decode(const char *hex, size_t hex_size, void *out, size_t size);
 // -1 if it is not a hex digit.

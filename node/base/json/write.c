@@ -282,8 +282,7 @@ void json_write_hex(struct json_writer *writer, const char *name, const void *da
     for (size_t done = 0; done < size;) {
         char hex[2 * HEX_PIECE + 1];
         size_t piece = size - done < HEX_PIECE ? size - done : HEX_PIECE;
-        hex_encode(bytes + done, piece, hex);
-        write_bytes(writer->out, hex, 2 * piece);
+        write_bytes(writer->out, hex_encode(bytes + done, piece, hex), 2 * piece);
         done += piece;
     }
     write_u8(writer->out, '"');

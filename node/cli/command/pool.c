@@ -93,8 +93,7 @@ static int show_command(const struct command_line *line)
         text_table_add(table, value);
     }
     int status = command_print_table(table, NULL);
-    hash_to_hex(&pool.id, id);
-    printf("\npool_id %s\n", id);
+    printf("\npool_id %s\n", hash_to_hex(&pool.id, id));
     char hashrate[UNITS_TEXT_SIZE];
     units_hashrate(pool_expected_hashrate(&pool), hashrate);
     advise("The value of easiest_bits stands for an expected hashrate of %s.", hashrate);
@@ -117,8 +116,7 @@ static int check_command(const struct command_line *line)
     struct error error;
     if (!pool_value_read(line->arguments[0], &pool, &error) || !pool_anchor_check(&pool, &error))
         return command_fail(EXIT_FAILED, "%s", error.text);
-    hash_to_hex(&pool.id, id);
-    printf("%s\n", id);
+    printf("%s\n", hash_to_hex(&pool.id, id));
     advise("pool \"%s\" on %s; all its nodes must have this pool id", pool.name, pool.chain->name);
     advise_on_invitation(line->arguments[0]);
     return EXIT_OK;
@@ -284,9 +282,8 @@ static int write_pool(const char *path, const struct pool *pool)
     struct error error;
     if (!pool_anchor_check(pool, &error) || !pool_file_write(path, pool, &error))
         return command_fail(EXIT_FAILED, "%s", error.text);
-    hash_to_hex(&pool->id, id);
     if (strcmp(path, "-") != 0)
-        printf("pool_id %s\n", id);
+        printf("pool_id %s\n", hash_to_hex(&pool->id, id));
     return EXIT_OK;
 }
 

@@ -121,14 +121,12 @@ bool lineage_is_right(const struct lineage *lineage, const char *url, struct err
                          "full node runs the pool's chain, and update shoal and the full node",
                          (long long)lineage->refused.height, url);
     char found[65], anchor[65];
-    hash_to_display(&lineage->instead, found);
-    hash_to_display(&lineage->anchor, anchor);
     return error_set(
         error,
         "%s has another block at height %lld than the pool's anchor (%s instead of %s): "
         "use %s on the chain %s",
-        url, (long long)lineage->anchor_height, found, anchor, wanted->daemon_product,
-        wanted->name);
+        url, (long long)lineage->anchor_height, hash_to_display(&lineage->instead, found),
+        hash_to_display(&lineage->anchor, anchor), wanted->daemon_product, wanted->name);
 }
 
 bool lineage_is_open(const struct lineage *lineage)

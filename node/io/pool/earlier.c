@@ -14,8 +14,7 @@
 void pool_earlier_id(const struct hash256 *id, char out[POOL_EARLIER_ID_SIZE])
 {
     char whole[65];
-    hash_to_hex(id, whole);
-    snprintf(out, POOL_EARLIER_ID_SIZE, "%.16s", whole);
+    snprintf(out, POOL_EARLIER_ID_SIZE, "%.16s", hash_to_hex(id, whole));
 }
 
 bool pool_earlier_path(const char *data, const struct hash256 *id, char out[CONFIG_PATH_SIZE])

@@ -81,11 +81,10 @@ static void log_deep_fork(struct chain_port *port)
         return;
     port->deep_forks_logged = changes.deep_forks;
     struct link_view tip = sharechain_tip(port->chain);
-    hash_to_display(&tip.id, id);
     log_event(port->env->log, LOG_ERROR, "sharechain",
               "deep reorganisation: switching to a share-chain with more work",
-              LOG_U64("links_left", changes.links_left), LOG_TEXT("link", id),
-              LOG_U64("height", tip.height),
+              LOG_U64("links_left", changes.links_left),
+              LOG_TEXT("link", hash_to_display(&tip.id, id)), LOG_U64("height", tip.height),
               LOG_TEXT("what_to_do",
                        "work that only the old links credit will not be paid. If this repeats, "
                        "look for a network split, or a large miner with its own chain"));

@@ -33,10 +33,9 @@ void blocks_submit_relayed(struct node_blocks *blocks, const struct hash256 *id,
     if (block != NULL && block_is_found_here(block))
         return;
     char hash[65];
-    hash_to_display(id, hash);
     log_event(blocks->core->log, LOG_INFO, "network",
-              "block received from peer, submitting to daemons", LOG_TEXT("hash", hash),
-              LOG_U64("bytes", size));
+              "block received from peer, submitting to daemons",
+              LOG_TEXT("hash", hash_to_display(id, hash)), LOG_U64("bytes", size));
     daemons_submit_block(blocks->daemons, id, bytes, size);
 }
 

@@ -125,10 +125,9 @@ void merged_block_arrived(struct node_merged *merged, const struct hash256 *shar
     if (sharechain_aux_block(merged->core->sharechain, share, &txs, &whole) == FOUND_YES) {
         char hash[65];
         struct hash256 id = header_id(whole.data);
-        hash_to_display(&id, hash);
         log_event(merged->core->log, LOG_INFO, "merged",
                   "auxiliary block received from peer, submitting to daemons",
-                  LOG_TEXT("hash", hash), LOG_U64("bytes", whole.size));
+                  LOG_TEXT("hash", hash_to_display(&id, hash)), LOG_U64("bytes", whole.size));
         merged->blocks_arrived++;
         daemons_submit_block(merged->daemons, &id, whole.data, whole.size);
     }
