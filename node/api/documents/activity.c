@@ -22,8 +22,7 @@ static const struct schema worker_schema = SCHEMA(view_active_worker, worker_col
 static void put_workers(struct sink *sink, const void *parent)
 {
     const struct activity_page *page = parent;
-    for (size_t i = 0; i < page->view.workers_count; i++)
-        SINK_PUT(sink, &page->view.workers[i]);
+    SINK_PUT_ARRAY(sink, page->view.workers, page->view.workers_count);
 }
 
 static const struct column best_columns[] = {
@@ -38,8 +37,7 @@ static const struct schema best_schema = SCHEMA(best_share, best_columns);
 static void put_best_shares(struct sink *sink, const void *parent)
 {
     const struct activity_page *page = parent;
-    for (size_t i = 0; i < page->view.best.count; i++)
-        SINK_PUT(sink, &page->view.best.items[i]);
+    SINK_PUT_ARRAY(sink, page->view.best.items, page->view.best.count);
 }
 
 static const struct column activity_columns[] = {

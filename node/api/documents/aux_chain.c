@@ -36,8 +36,7 @@ static const struct schema address_schema = SCHEMA(view_aux_address, address_col
 static void put_addresses(struct sink *sink, const void *parent)
 {
     const struct view_aux_earnings *earnings = parent;
-    for (size_t i = 0; i < earnings->addresses_count; i++)
-        SINK_PUT(sink, &earnings->addresses[i]);
+    SINK_PUT_ARRAY(sink, earnings->addresses, earnings->addresses_count);
 }
 
 static void put_paid(struct sink *sink, const void *parent)

@@ -45,8 +45,7 @@ static void collect_part(const struct document_sources *sources, struct fault_fa
 static void put_kinds(struct sink *sink, const void *parent)
 {
     const struct view_kinds *kinds = parent;
-    for (size_t i = 0; i < kinds->count; i++)
-        SINK_PUT(sink, &kinds->items[i]);
+    SINK_PUT_ARRAY(sink, kinds->items, kinds->count);
 }
 
 static const struct column kind_columns[] = {

@@ -279,22 +279,19 @@ static void read_miners_page(const struct document_sources *sources, struct docu
 static void put_rows(struct sink *sink, const void *parent)
 {
     const struct file_page *page = parent;
-    for (size_t i = 0; i < page->file.rows_count; i++)
-        SINK_PUT(sink, &page->file.rows[i]);
+    SINK_PUT_ARRAY(sink, page->file.rows, page->file.rows_count);
 }
 
 static void put_notes(struct sink *sink, const void *parent)
 {
     const struct payment_csv *file = parent; // the first member of each parent
-    for (size_t i = 0; i < file->notes_count; i++)
-        SINK_PUT(sink, &file->notes[i]);
+    SINK_PUT_ARRAY(sink, file->notes, file->notes_count);
 }
 
 static void put_guests(struct sink *sink, const void *parent)
 {
     const struct file_page *page = parent;
-    for (size_t i = 0; i < page->guests_count; i++)
-        SINK_PUT(sink, &page->guests[i]);
+    SINK_PUT_ARRAY(sink, page->guests, page->guests_count);
 }
 
 static const struct column guest_columns[] = {

@@ -34,8 +34,7 @@ static const struct schema device_schema = SCHEMA(view_device_margin, device_col
 static void put_devices(struct sink *sink, const void *parent)
 {
     const struct view_power *page = parent;
-    for (size_t i = 0; i < page->count; i++)
-        SINK_PUT(sink, &page->devices[i]);
+    SINK_PUT_ARRAY(sink, page->devices, page->count);
 }
 
 static const struct column power_columns[] = {

@@ -229,6 +229,5 @@ void document_put_checklist_for(struct sink *sink, enum api_role role)
     struct checklist_step steps[VIEW_STEPS_COUNT];
     if (!view_checklist(sources->view, role >= API_VIEWER, steps))
         return;
-    for (size_t i = 0; i < VIEW_STEPS_COUNT; i++)
-        SINK_PUT(sink, &steps[i]);
+    SINK_PUT_ARRAY(sink, steps, VIEW_STEPS_COUNT);
 }

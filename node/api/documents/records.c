@@ -253,8 +253,7 @@ enum found document_find_miner(const struct document_sources *sources,
 static void put_page_payees(struct sink *sink, const void *parent)
 {
     const struct payees_page *page = parent;
-    for (size_t i = 0; i < page->scripts.count; i++)
-        SINK_PUT(sink, &page->rows[i]);
+    SINK_PUT_ARRAY(sink, page->rows, page->scripts.count);
 }
 
 static void put_page_gaps(struct sink *sink, const void *parent)

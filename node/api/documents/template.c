@@ -14,8 +14,7 @@ static const struct schema device_schema = SCHEMA(view_device_limit, device_colu
 static void put_devices(struct sink *sink, const void *parent)
 {
     const struct view_coinbase *coinbase = parent;
-    for (size_t i = 0; i < coinbase->limits_count; i++)
-        SINK_PUT(sink, &coinbase->limits[i]);
+    SINK_PUT_ARRAY(sink, coinbase->limits, coinbase->limits_count);
 }
 
 static const struct column coinbase_columns[] = {

@@ -29,8 +29,7 @@ static const struct schema pool_schema = SCHEMA(view_upstream_pool, pool_columns
 static void put_pools(struct sink *sink, const void *parent)
 {
     const struct view_upstream *upstream = parent;
-    for (size_t i = 0; i < upstream->pools_count; i++)
-        SINK_PUT(sink, &upstream->pools[i]);
+    SINK_PUT_ARRAY(sink, upstream->pools, upstream->pools_count);
 }
 
 static const struct column upstream_columns[] = {

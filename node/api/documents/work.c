@@ -123,8 +123,7 @@ static MUST_USE enum found read_rows(const struct document_sources *sources, str
 static void put_rows(struct sink *sink, const void *parent)
 {
     const struct work_page *page = parent;
-    for (size_t i = 0; i < page->count; i++)
-        SINK_PUT(sink, &page->rows[i]);
+    SINK_PUT_ARRAY(sink, page->rows, page->count);
 }
 
 static const struct column page_columns[] = {

@@ -101,8 +101,7 @@ struct workers_page {
 static void put_groups(struct sink *sink, const void *parent)
 {
     const struct workers_page *page = parent;
-    for (size_t i = 0; i < page->list.groups_count; i++)
-        SINK_PUT(sink, &page->list.groups[i]);
+    SINK_PUT_ARRAY(sink, page->list.groups, page->list.groups_count);
 }
 
 static void put_pick(void *sink, const struct view_worker *worker)

@@ -257,3 +257,9 @@ void sink_put(struct sink *sink, const void *row, size_t size)
     if (!is_inline)
         end(sink, is_tuple);
 }
+
+void sink_put_array(struct sink *sink, const void *rows, size_t count, size_t size)
+{
+    for (size_t i = 0; i < count; i++)
+        sink_put(sink, (const uint8_t *)rows + i * size, size);
+}

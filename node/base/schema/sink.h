@@ -71,6 +71,9 @@ struct sink sink_make(const struct sink_format *format, void *out, const struct 
 // Puts a row, which must be of the struct that the sink's schema describes.
 #define SINK_PUT(sink, row) sink_put(sink, row, sizeof(*(row)))
 void sink_put(struct sink *sink, const void *row, size_t size);
+// Puts the first `count` rows of an array.
+#define SINK_PUT_ARRAY(sink, rows, count) sink_put_array(sink, rows, count, sizeof(*(rows)))
+void sink_put_array(struct sink *sink, const void *rows, size_t count, size_t size);
 // Puts all rows of a list that was written over several turns, with commas. Only for sink_json.
 void sink_put_json(struct sink *sink, const struct buffer *rows);
 // For the function of a column that has read the disk: true for FOUND_YES. FOUND_LATER sets is_late
