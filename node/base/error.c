@@ -30,6 +30,16 @@ bool error_set_list(struct error *error, const char *format, va_list arguments)
     return false;
 }
 
+struct error error_make(const char *format, ...)
+{
+    struct error error = {0};
+    va_list arguments;
+    va_start(arguments, format);
+    error_set_list(&error, format, arguments);
+    va_end(arguments);
+    return error;
+}
+
 bool error_set(struct error *error, const char *format, ...)
 {
     va_list arguments;

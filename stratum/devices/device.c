@@ -262,8 +262,7 @@ static struct stratum_refused_device describe_unfit(const struct channel *channe
 void device_report_namesake(const struct channel *channel, const struct screening_verdict *verdict)
 {
     struct stratum_refused_device device = device_describe(channel, "");
-    struct error text;
-    error_set(&text, "A device with this name cannot mine here: ");
+    struct error text = error_make("A device with this name cannot mine here: ");
     explain_verdict(channel, verdict, &device, &text);
     error_append(&text, ". Give each device its own worker name to find it");
     set_reason(&device, &text);
@@ -354,11 +353,10 @@ void device_report_too_easy(struct channel *channel, double difficulty)
         return;
     channel->is_too_easy = true;
     bool is_of_kind = minimum <= channel->session->kind->difficulty_min;
-    struct error error;
-    error_set(&error,
-              "Difficulty too low: jobs of pool %s have at most %.10g, the minimum of %s is %.10g",
-              stratum->config.pool_name, difficulty,
-              is_of_kind ? channel->session->kind->name : "this miner", minimum);
+    struct error error = error_make(
+        "Difficulty too low: jobs of pool %s have at most %.10g, the minimum of %s is %.10g",
+        stratum->config.pool_name, difficulty,
+        is_of_kind ? channel->session->kind->name : "this miner", minimum);
     // A minimum is granted before the job is known, so the miner that asked needs a correction.
     if (channel->wishes.min > difficulty || channel->wishes.fixed > difficulty)
         channel->session->dialect->message(channel->session, error.text);
@@ -383,12 +381,11 @@ bool device_lacks_rolling(const struct channel *channel)
 
 void device_refuse_broken(struct channel *channel, const struct job *control)
 {
-    struct error error;
-    error_set(&error,
-              "Device refused by pool %s: all its shares are invalid, even with a coinbase of only "
-              "%zu bytes. Check its mining algorithm and its hardware%s",
-              channel->session->engine->config.pool_name, job_coinbase_size(control),
-              device_lacks_rolling(channel) ? ". " STRATUM_ROLLING_ADVICE : "");
+    struct error error = error_make(
+        "Device refused by pool %s: all its shares are invalid, even with a coinbase of only "
+        "%zu bytes. Check its mining algorithm and its hardware%s",
+        channel->session->engine->config.pool_name, job_coinbase_size(control),
+        device_lacks_rolling(channel) ? ". " STRATUM_ROLLING_ADVICE : "");
     device_report(channel, error.text);
     device_refuse(channel, NULL, error.text, "all-shares-invalid");
 }

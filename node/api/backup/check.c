@@ -25,9 +25,8 @@ static bool refuse(const char *folder, const char *name, const char *fault, stru
 static bool check_size(const char *folder, const struct backup_file *found, uint64_t bytes,
                        struct error *error)
 {
-    struct error fault;
-    error_set(&fault, "has %" PRIu64 " bytes, but " BACKUP_DOCUMENT " lists %" PRIu64, found->bytes,
-              bytes);
+    struct error fault = error_make("has %" PRIu64 " bytes, but " BACKUP_DOCUMENT " lists %" PRIu64,
+                                    found->bytes, bytes);
     return found->bytes == bytes || refuse(folder, found->name, fault.text, error);
 }
 

@@ -334,11 +334,10 @@ static void warn_of(const struct inspection *inspection, struct error *fault)
 static void inspect_address(const struct inspection *inspection, const char *key,
                             const char *address)
 {
-    struct error fault;
     if (!is_of_backup(inspection, key) || port_of(address) == 0 ||
         is_free(inspection->loop, address))
         return;
-    error_set(&fault, "%s: this machine cannot listen on %.60s", key, address);
+    struct error fault = error_make("%s: this machine cannot listen on %.60s", key, address);
     warn_of(inspection, &fault);
 }
 

@@ -137,14 +137,13 @@ static bool fail_method(const bool allowed[HTTP_OTHER], struct http_reply *reply
                                                   [HTTP_POST] = "POST",
                                                   [HTTP_PUT] = "PUT",
                                                   [HTTP_DELETE] = "DELETE"};
-    struct error detail;
     size_t size = 0;
     for (size_t i = 0; i < HTTP_OTHER; i++) {
         if (allowed[i])
             size += (size_t)snprintf(reply->allow + size, sizeof(reply->allow) - size, "%s%s",
                                      size == 0 ? "" : ", ", names[i]);
     }
-    error_set(&detail, "This path accepts only %s.", reply->allow);
+    struct error detail = error_make("This path accepts only %s.", reply->allow);
     return http_reply_fail(reply, 405, NULL, detail.text);
 }
 
@@ -188,14 +187,13 @@ bool api_call_permitted(const struct api_call *call, enum api_role role_min,
         wanted = role_min;
     if (call->identity.role >= wanted)
         return true;
-    struct error detail;
     bool has_no_account = call->identity.role == API_PUBLIC;
-    error_set(&detail,
-              has_no_account
-                  ? "This requires the role %s. Sign in, or send \"Authorization: Bearer\" with "
-                    "a token of that role."
-                  : "This requires the role %s, which your account or token does not have.",
-              api_role_text(wanted));
+    struct error detail = error_make(
+        has_no_account
+            ? "This requires the role %s. Sign in, or send \"Authorization: Bearer\" with "
+              "a token of that role."
+            : "This requires the role %s, which your account or token does not have.",
+        api_role_text(wanted));
     return http_reply_fail(reply, has_no_account ? 401 : 403, NULL, detail.text);
 }
 
@@ -233,9 +231,7 @@ static bool read_value(const struct api_parameter *parameter, const char *text,
 
 static bool fail_escapes(const struct api_parameter *parameter, struct http_reply *reply)
 {
-    struct error detail;
-    error_set(
-        &detail,
+    struct error detail = error_make(
         "The value of \"%s\" is too long or has invalid percent-encoding (%%00 is not allowed).",
         parameter->name);
     return http_reply_fail(reply, 400, parameter->name, detail.text);
@@ -244,10 +240,9 @@ static bool fail_escapes(const struct api_parameter *parameter, struct http_repl
 // Repeats an unknown name in the message only if it is plain text.
 static bool fail_unknown(const struct api_route *route, const char *name, struct http_reply *reply)
 {
-    struct error detail;
-    error_set(&detail, "%s",
-              api_route_url_count(route) == 0 ? "This path has no parameters."
-                                              : "Unknown parameter. Valid parameters: ");
+    struct error detail =
+        error_make("%s", api_route_url_count(route) == 0 ? "This path has no parameters."
+                                                         : "Unknown parameter. Valid parameters: ");
     for (size_t i = 0; i < api_route_url_count(route); i++)
         error_append(&detail, "%s\"%s\"", i == 0 ? "" : ", ", route->parameters[i].name);
     return http_reply_fail(reply, 400, name, detail.text);

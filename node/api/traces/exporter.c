@@ -173,15 +173,14 @@ void exporter_free(struct exporter *exporter)
 // because traces are no reason to stop mining. Such a URL fails here.
 static void read_url(struct exporter *exporter)
 {
-    struct error problem;
     if (http_url_parse(exporter->configured, 0, &exporter->url))
         return;
     explicit_bzero(&exporter->url, sizeof(exporter->url));
     drop_all(exporter);
-    error_set(&problem,
-              "otlp-url: is malformed, or has over %d characters in its user or password, or over "
-              "%d in the rest",
-              HTTP_SECRET_SIZE - 1, HTTP_URL_SIZE - 1);
+    struct error problem = error_make(
+        "otlp-url: is malformed, or has over %d characters in its user or password, or over "
+        "%d in the rest",
+        HTTP_SECRET_SIZE - 1, HTTP_URL_SIZE - 1);
     if (exporter->configured[0] != '\0')
         log_result(exporter, &problem);
 }

@@ -161,11 +161,10 @@ void coin_daemon_unanswered(struct coin_daemon *daemon, const struct daemon_answ
         daemon->longpoll_pause_ms = 0;
     }
     if (answer->has_timed_out && !answer->is_unsent && was_syncing(daemon)) {
-        struct error error;
-        error_set(&error,
-                  "%s at %s gives no answer, which is normal for some minutes in a sync; if it "
-                  "lasts for hours, check its URL and log, and restart it",
-                  daemon->client.params->daemon_product, daemon->client.shown);
+        struct error error = error_make(
+            "%s at %s gives no answer, which is normal for some minutes in a sync; if it "
+            "lasts for hours, check its URL and log, and restart it",
+            daemon->client.params->daemon_product, daemon->client.shown);
         coin_daemon_fail(daemon, DAEMON_SYNCING, error.text, daemon->is_template_fault);
         return;
     }
@@ -221,13 +220,12 @@ static void check_behind(struct coin_daemon *daemon, struct now now)
     if (daemon->is_behind ||
         now.mono.ms - daemon->behind_since.ms < daemon->backend->config.behind_after_ms)
         return;
-    struct error error;
     daemon->is_behind = true;
     daemon->failures_count++;
-    error_set(&error,
-              "its tip (height %lld) is behind the tip of %s (height %lld): check its network "
-              "connection and its log",
-              (long long)daemon->height, better->client.shown, (long long)better->height);
+    struct error error =
+        error_make("its tip (height %lld) is behind the tip of %s (height %lld): check its network "
+                   "connection and its log",
+                   (long long)daemon->height, better->client.shown, (long long)better->height);
     set_error(daemon, error.text);
 }
 
@@ -356,9 +354,8 @@ void coin_daemon_ignore_headers(struct coin_daemon *daemon)
 static void report_sync(struct coin_daemon *daemon, struct now now)
 {
     const struct backend_config *config = &daemon->backend->config;
-    struct error error;
-    error_set(&error, "%s at %s is still downloading the chain, ", config->params->daemon_product,
-              daemon->client.shown);
+    struct error error = error_make("%s at %s is still downloading the chain, ",
+                                    config->params->daemon_product, daemon->client.shown);
     if (daemon->backlog.is_too_long)
         error_append(&error, "%lld blocks behind its headers (block %lld of %lld)",
                      (long long)(daemon->headers_height - daemon->height),

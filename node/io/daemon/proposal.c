@@ -49,10 +49,9 @@ bool proposal_fail_over(struct backend *backend, const char *reason)
         has_other |= i != source->index && backend->daemons[i].state == DAEMON_READY;
     if (!has_other)
         return false;
-    struct error error;
-    error_set(&error,
-              "%s refused a block made of its own template (%.120s): check its version and its log",
-              source->client.shown, reason);
+    struct error error = error_make(
+        "%s refused a block made of its own template (%.120s): check its version and its log",
+        source->client.shown, reason);
     coin_daemon_fail(&backend->daemons[source->index], DAEMON_DOWN, error.text, true);
     return true;
 }

@@ -101,7 +101,6 @@ void tip_wait(struct backend *backend)
 static void check_mismatch(struct backend *backend, struct mono_time now)
 {
     struct templates_state *templates = &backend->templates;
-    struct error error;
     struct coin_daemon *daemon = backend_active(backend);
     if (templates->mismatch_since.ms == MONO_NEVER.ms)
         templates->mismatch_since = now;
@@ -109,8 +108,8 @@ static void check_mismatch(struct backend *backend, struct mono_time now)
     if (now.ms - templates->mismatch_since.ms < backend->config.behind_after_ms ||
         daemon_call_is_pending(&templates->get.call) || templates->get_job != NULL)
         return;
-    error_set(&error, "the templates of %s do not build on its own tip: restart %s",
-              daemon->client.shown, backend->config.params->daemon_product);
+    struct error error = error_make("the templates of %s do not build on its own tip: restart %s",
+                                    daemon->client.shown, backend->config.params->daemon_product);
     coin_daemon_fail(daemon, DAEMON_DOWN, error.text, true);
 }
 

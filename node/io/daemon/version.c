@@ -111,11 +111,10 @@ static void take_version(struct coin_daemon *daemon, uint32_t version)
 
 void version_refuse(struct coin_daemon *daemon)
 {
-    struct error error;
-    error_set(&error,
-              "%s is not on Bitcoin's chain: it is Bitcoin Knots 29.3.knots20260508 or later. Use "
-              "Bitcoin Core",
-              daemon->client.shown);
+    struct error error = error_make(
+        "%s is not on Bitcoin's chain: it is Bitcoin Knots 29.3.knots20260508 or later. Use "
+        "Bitcoin Core",
+        daemon->client.shown);
     templates_doubt(daemon);
     coin_daemon_fail(daemon, DAEMON_DOWN, error.text, false);
 }

@@ -429,8 +429,7 @@ static void fail(struct pool_connection *connection, enum upstream_end end, cons
     bool is_failed_redirect = connection->redirects > 0 && !is_calm;
     bool is_harmless = end == UPSTREAM_CLOSED &&
                        (connection->has_delivered || (is_calm && connection->unanswered == 0));
-    struct error shown;
-    error_set(&shown, "%s", reason);
+    struct error shown = error_make("%s", reason);
     if (end == UPSTREAM_REFUSED) // the pool's words follow the colon
         credentials_hide_account(&logins->pools->patterns, shown.text + strcspn(shown.text, ":"));
     // Pools close idle connections, and a split leaves each one idle for a part of the time.
