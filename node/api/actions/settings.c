@@ -8,7 +8,6 @@
 #include "node/api/settings/settings.h"
 #include "node/base/memory.h"
 #include "node/config/table.h"
-#include "node/mining/mining.h"
 #include "node/mining/upgrade/upgrade.h"
 
 // Time limit of a test. TEST_MS + ACCESS_TASK_MS must be below DOCUMENT_ANSWER_MS, the time that

@@ -6,7 +6,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <time.h>
 #include "node/base/encoding/hex.h"
 #include "node/base/memory.h"
 #include "node/base/addresses/url.h"

@@ -4,7 +4,6 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
-#include <unistd.h>
 #include "node/base/json/json.h"
 #include "node/base/memory.h"
 #include "node/api/backup/check.h"

@@ -1,6 +1,5 @@
 // What the Stratum engine reports about miners: to the log, as events, and to
 // node/mining/devices.
-#include "node/books/books.h"
 #include "node/mining/devices/devices.h"
 #include "node/mining/miners/miners.h"
 #include "node/io/net/tls_stream.h"

@@ -2,7 +2,6 @@
 #ifndef SHOAL_NODE_MINING_SWARM_STATE_H
 #define SHOAL_NODE_MINING_SWARM_STATE_H
 
-#include "dht/transport/contact.h"
 #include "node/base/error.h"
 #include "node/base/telemetry/log_limit.h"
 #include "node/base/collections/ring.h"

@@ -3,7 +3,6 @@
 #define SHOAL_NODE_VIEW_WORK_UPSTREAM_H
 
 #include "node/base/error.h"
-#include "node/coin/script.h"
 #include "node/config/config.h"
 #include "node/config/values/pool_url.h"
 #include "node/view/view.h"

@@ -2,7 +2,6 @@
 #include "node/view/miners/misfit.h"
 #include "node/view/miners/own_miners.h"
 #include "node/view/problems/search.h"
-#include "node/view/state.h"
 #include "node/view/miners/stratum.h"
 
 struct newest_refusal {
