@@ -2,7 +2,7 @@
 # program.
 # Presets: dev, release, package, asan, tsan, fuzz, arm64 (CMakePresets.json).
 cmake_minimum_required(VERSION 3.25)
-project(shoal VERSION 0.8.0 LANGUAGES C)
+project(shoal VERSION 0.9.0 LANGUAGES C)
 
 option(SHOAL_SANITIZE "AddressSanitizer and UndefinedBehaviorSanitizer" OFF)
 option(SHOAL_TSAN "ThreadSanitizer" OFF)
