@@ -332,13 +332,13 @@ static void on_cookie(void *context, void *data)
     struct daemon_client *client = context;
     struct cookie *cookie = data;
     struct error error = {0};
-    const bool had_conf = cookie != NULL && cookie->reads_conf;
     client->is_reading = false;
     if (cookie == NULL) {
         describe_blocked(client, &error);
-    } else if (had_conf) {
+    } else if (cookie->reads_conf) {
         if (client->needs_conf)
             memcpy(client->other_url, cookie->other_url, sizeof(client->other_url));
+        client->needs_conf = false;
         client->remote_advice = cookie->remote_advice;
         cookie_free(cookie);
     } else {
@@ -358,8 +358,6 @@ static void on_cookie(void *context, void *data)
         }
         cookie_free(cookie);
     }
-    if (cookie == NULL || had_conf)
-        client->needs_conf = false;
     // A callback may start further calls, which wait for the next reading, and cancel others.
     LIST_HEAD(, daemon_call) calls = {LIST_FIRST(&client->waiting)};
     LIST_INIT(&client->waiting);

@@ -20,8 +20,7 @@ void rpc_end_call(struct json_writer *writer)
 void rpc_read_message(struct json_value value, char out[RPC_MESSAGE_SIZE])
 {
     if (!json_to_text(value, out, RPC_MESSAGE_SIZE)) {
-        struct text_span text = {"", 0};
-        text = json_raw(value);
+        struct text_span text = json_raw(value);
         text.size = text.size < RPC_MESSAGE_SIZE ? text.size : RPC_MESSAGE_SIZE - 1;
         memcpy(out, text.at, text.size);
         out[text.size] = '\0';
