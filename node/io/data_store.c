@@ -223,7 +223,9 @@ bool data_store_open(struct data_store *data, const struct data_store_options *o
     if (!pool_carried_apply(data->store, folder, data->log, error))
         return false;
     // The start may still fail. It must then not have replaced what the last run has noted.
-    if (record_any(data->store, RECORD_SECRET, RECORD_NO_KEY) == FOUND_NO)
+    // A restore has already replaced that, and its marker ends here.
+    if (record_any(data->store, RECORD_SECRET, RECORD_NO_KEY) == FOUND_NO ||
+        (has_marker(data, DATA_STORE_RESTORED_FILE) && options->config->secret[0] != '\0'))
         pool_secret_save(data->store, options->config);
     note_loss(data, DATA_STORE_RESTORED_FILE);
     note_loss(data, DATA_STORE_UNSAVED_FILE);

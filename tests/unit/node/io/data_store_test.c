@@ -216,7 +216,9 @@ UNIT_TEST(secret_that_a_restore_has_kept_enters_no_other_pool, set_up, tear_down
     test_folder_file(&test->folder, DATA_STORE_RESTORED_FILE, path);
     close(open(path, O_WRONLY | O_CREAT | O_CLOEXEC, 0600));
     assert_false(start(test, 2, 1));
+    test->fails_later = true;
     assert_true(start(test, 1, 0));
+    assert_false(start(test, 2, 1));
     set_secret(test, 'c');
     assert_true(start(test, 2, 1));
 }
