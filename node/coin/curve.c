@@ -312,7 +312,9 @@ bool ellswift_shared(const uint8_t secret[CURVE_SECRET_SIZE], const struct curve
     sha256_update(&sha, sides->initiator->bytes, sizeof sides->initiator->bytes);
     sha256_update(&sha, sides->responder->bytes, sizeof sides->responder->bytes);
     sha256_update(&sha, x.bytes, sizeof x.bytes);
-    *shared = sha256_final(&sha);
+    struct hash256 hash = sha256_final(&sha);
+    *shared = hash;
+    sodium_memzero(&hash, sizeof(hash));
     sodium_memzero(&x, sizeof x);
     sodium_memzero(&sha, sizeof sha);
     return is_valid;
