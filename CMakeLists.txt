@@ -1,14 +1,16 @@
 # shoal: one library for each layer and engine (docs/development/architecture.md), linked into one
 # program.
 # Presets: dev, release, package, asan, tsan, fuzz, arm64 (CMakePresets.json).
-cmake_minimum_required(VERSION 3.25)
+# The targets are gcc 16 and CMake 4.4. Debian 12's tools must work too, because they build the
+# release files, those for ARM and the Dockerfile's image.
+cmake_minimum_required(VERSION 3.25...4.4)
 project(shoal VERSION 0.9.0 LANGUAGES C)
 
 option(SHOAL_SANITIZE "AddressSanitizer and UndefinedBehaviorSanitizer" OFF)
 option(SHOAL_TSAN "ThreadSanitizer" OFF)
 option(SHOAL_FUZZ "link the fuzzers with libFuzzer (clang only)" OFF)
 
-set(CMAKE_C_STANDARD 17)
+set(CMAKE_C_STANDARD 23)
 set(CMAKE_C_STANDARD_REQUIRED ON)
 set(CMAKE_C_EXTENSIONS OFF)
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)

@@ -2,9 +2,9 @@
 add_compile_options(-Wall -Wextra -Wpedantic -Wshadow -Wconversion -Wstrict-prototypes
   -Wmissing-prototypes -Wcast-qual -Wvla -Wundef)
 
-# The compilers of Debian 12 and 13. Another compiler, or the libraries of its system, may have new
-# warnings, which must not stop a build.
-set(tested_compilers "GNU 12.2" "GNU 14.2" "Clang 14.0" "Clang 19.1")
+# The target, and the compilers of Debian 12 and 13. Another compiler, or the libraries of its
+# system, may have new warnings, which must not stop a build.
+set(tested_compilers "GNU 16.2" "GNU 12.2" "GNU 14.2" "Clang 14.0" "Clang 19.1")
 
 if(NOT DEFINED SHOAL_WERROR)
   string(REGEX MATCH "^[0-9]+\\.[0-9]+" compiler_version "${CMAKE_C_COMPILER_VERSION}")
