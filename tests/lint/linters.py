@@ -70,9 +70,9 @@ def typescript(_paths: list[str]) -> Commands:
     """Checks the dashboard; the types of its documents are those that the API describes."""
     yield NPM_INSTALL, "."
     yield [f"{MODULES}/openapi-typescript", API, "--output", f"{CACHE}/api.d.ts"], "."
-    # With more room for new objects, the compiler needs a third less time.
-    node = ["node", "--max-semi-space-size=128"]
-    yield [*node, f"{MODULES}/tsc", "--project", "node/web", "--pretty", "false"], "."
+    # The package "typescript" is the older release that openapi-typescript needs as a library.
+    tsc = "tests/lint/node_modules/typescript-7/bin/tsc"
+    yield [tsc, "--project", "node/web", "--pretty", "false"], "."
 
 
 def shellcheck(paths: list[str]) -> Commands:

@@ -8,7 +8,7 @@ const SPANS = { hour: 'Hour', day: 'Day', week: 'Week' };
 const FINE_S = 10;          // a step of the hour
 const FINE_STEPS_MAX = 120; // more are joined, so that their bars stay visible on a phone
 
-/** @typedef {keyof SPANS} Span */
+/** @typedef {keyof typeof SPANS} Span */
 /** @typedef {Partial<Api['Activity']['history']>} History - That of a worker lacks the hour. */
 /** @typedef {import('./smoothing.js').Step & { begin: number, rejected: number }} Step */
 

@@ -269,7 +269,7 @@ export const blocks = {
         const showAux = makeAux(root);
         const showTemplate = makeTemplate(root);
         const place = makeTablePlace(list.body, 'Blocks found by miners of this node',
-                                     [...blockColumnsOf(OWN_MONEY), luckColumn]);
+                                     blockColumnsOf(OWN_MONEY).concat(luckColumn));
         const pager = makePager(list.body, 'found', 'Pages of blocks found here');
         return (documents) => {
             const hasLuck = documents.status.income.has_estimates !== false;

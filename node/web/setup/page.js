@@ -249,7 +249,7 @@ function showRefusal(faults) {
     first.focus({ preventScroll: true });
 }
 
-/** @param {Parameters<showRunning>[0]} answers */
+/** @param {Parameters<typeof showRunning>[0]} answers */
 function leave(answers) {
     links.end();
     showRunning(answers);

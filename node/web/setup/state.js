@@ -196,7 +196,7 @@ function daemonOutcome(start, daemon) {
         `${wanted}. Choose another full node or none, or go back and change the pool` };
 }
 
-/** @param {Start} start @param {string} name @param {ReturnType<resolve>} card @returns {Outcome} */
+/** @param {Start} start @param {string} name @param {ReturnType<typeof resolve>} card @returns {Outcome} */
 function outcomeOf(start, name, { typed, reply }) {
     const { invited, knownAux } = start;
     const daemon = reply?.document?.daemon ?? ('place' in typed ? undefined : start.daemon);

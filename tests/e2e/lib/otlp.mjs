@@ -2,6 +2,7 @@
 // the OpenTelemetry project generates from its schema.
 import { createServer } from 'node:http';
 import { isDeepStrictEqual } from 'node:util';
+// Later releases of this package than the pinned one no longer have these types.
 import root from '@opentelemetry/otlp-transformer/build/src/generated/root.js';
 
 const { ExportTraceServiceRequest: Request } = root.opentelemetry.proto.collector.trace.v1;

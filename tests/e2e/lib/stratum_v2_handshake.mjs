@@ -2,10 +2,9 @@
 // the encryption of frames. Shares no code with the node: keys and signatures come from npm
 // packages, the rest from the specification.
 import { createCipheriv, createDecipheriv, createECDH, createHmac } from 'node:crypto';
-import { schnorr } from '@noble/curves/secp256k1';
+import { schnorr } from '@noble/curves/secp256k1.js';
 import { createBase58check } from '@scure/base';
-// By path, because the package exports it from version 2 on, which needs Node.js 20.
-import { elligatorSwift } from '../node_modules/@scure/btc-signer/esm/p2p.js';
+import { elligatorSwift } from '@scure/btc-signer/p2p.js';
 import { sha256, taggedHash } from './bytes.mjs';
 
 const PROTOCOL = 'Noise_NX_Secp256k1+EllSwift_ChaChaPoly_SHA256';
