@@ -275,9 +275,8 @@ static void note_values(struct payment_csv *file, enum coin coin)
                              prices->currency);
     if (file->unpriced[coin] == 0 || !(is_sheet || file->is_of_command))
         return;
-    if (prices->count == 0)
-        snprintf(advice, sizeof(advice),
-                 file->is_of_command ? "add --price %s=PRICE" : "give a price for %s, too",
+    if (prices->count == 0) // one text, because the command's file equals the download
+        snprintf(advice, sizeof(advice), "give one, in the command by --price %s=PRICE",
                  file->labels[coin]);
     payment_csv_add_note(file, "Payments of %s without a price have an empty value (%zu): %s.",
                          file->labels[coin], file->unpriced[coin], advice);

@@ -143,7 +143,8 @@ WORLD_TEST(price_belongs_to_one_coin)
     assert_int_equal(one.status, 0);
     assert_priced(&paid, one.out, 0, "90");
     assert_priced(&paid, one.out, 1, NULL);
-    assert_contains(one.error, "empty value (1): add --price devchain-aux=PRICE");
+    assert_contains(one.error, "empty value (1)");
+    assert_contains(one.error, "--price devchain-aux=PRICE");
     const char *file = download(scene, address, "price=90"), *note = strstr(file, "\"Note: ");
     assert_non_null(note);
     assert_contains(note, "empty value (1)");
