@@ -32,7 +32,7 @@ jobs:
       - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8 # v5.0.0
         with:
           persist-credentials: false
-      - run: .github/in-debian 13 tests/run
+      - run: .github/in-debian 13 sh -c 'tests/run && tests/run --only lint'
 
   debian-12-full:
     strategy:
