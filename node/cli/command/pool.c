@@ -222,7 +222,8 @@ static int fill_in(const struct command_line *line, struct pool *pool)
                       command_line_has(line, "anchor_prev_time");
     if (hashrate_text != NULL && !units_parse_hashrate(hashrate_text, &hashrate, &error))
         return command_fail(EXIT_MISUSED, "hashrate: \"%.60s\" %s", hashrate_text, error.text);
-    if (hashrate > 0 && hashrate < 1e6 && pool->chain != NULL && !chain_is_toy(pool->chain) &&
+    if (hashrate_text != NULL && hashrate < 1e6 && pool->chain != NULL &&
+        !chain_is_toy(pool->chain) &&
         isdigit((unsigned char)hashrate_text[strlen(hashrate_text) - 1]))
         return command_fail(EXIT_MISUSED, "hashrate: add its unit, as in 1200G or 1.2T");
     if (has_daemon && has_anchor)
