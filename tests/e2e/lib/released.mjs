@@ -1,6 +1,6 @@
 // Compatibility with earlier releases: compares their public names with those of the build under
 // test.
-import { cpSync, chmodSync, readFileSync, readdirSync, statSync } from 'node:fs';
+import { cpSync, chmodSync, mkdtempSync, readFileSync, readdirSync, statSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { join } from 'node:path';
 import { waitFor } from './checks.mjs';
@@ -138,9 +138,9 @@ export function lostMembers(released, current, at = '') {
     });
 }
 
-/** @param {string} release @returns {string} a copy of its data, with the modes that nodes give */
+/** @param {string} release @returns {string} a new copy of its data, with a node's modes */
 export function copyOfData(release) {
-    const copy = folder(`released-${release}`);
+    const copy = mkdtempSync(join(folder('released'), `${release}-`));
     cpSync(join(RELEASES, release, 'data'), copy, { recursive: true });
     for (const name of readdirSync(copy, { recursive: true })) {
         const path = join(copy, name);
