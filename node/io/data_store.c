@@ -162,9 +162,7 @@ static bool change_pool(struct data_store *data, const struct data_store_options
         struct pool left;
         pool_kept_identify(data->store, data->folder, &stored, &left);
         if (!pool_earlier_check_change(options->config, &left, options->pool, error) ||
-            !pool_secret_check_change(data->store, options->config,
-                                      has_marker(data, DATA_STORE_RESTORED_FILE), &stored,
-                                      options->pool, error))
+            !pool_secret_check_change(data->store, options->config, &stored, options->pool, error))
             return false;
     }
     if (options->lock > 0)
@@ -212,7 +210,12 @@ bool data_store_open(struct data_store *data, const struct data_store_options *o
         return false;
     struct store_lmdb_options lmdb = {
         .path = path, .wake = wake_loop, .context = data->wake, .lock = options->lock};
-    if (!open_file(data, options, &lmdb, error) || !change_pool(data, options, &lmdb, error))
+    if (!open_file(data, options, &lmdb, error))
+        return false;
+    // A restored store has noted the secret of its backup, but the node may have kept a later one.
+    if (has_marker(data, DATA_STORE_RESTORED_FILE) && options->config->secret[0] != '\0')
+        record_remove(data->store, RECORD_SECRET, RECORD_NO_KEY);
+    if (!change_pool(data, options, &lmdb, error))
         return false;
     if (pool_earlier_may_leave(options->config, &options->pool->id))
         log_event(data->log, LOG_WARN, "store", "leave-pool names the present pool",
@@ -223,9 +226,7 @@ bool data_store_open(struct data_store *data, const struct data_store_options *o
     if (!pool_carried_apply(data->store, folder, data->log, error))
         return false;
     // The start may still fail. It must then not have replaced what the last run has noted.
-    // A restore has already replaced that, and its marker ends here.
-    if (record_any(data->store, RECORD_SECRET, RECORD_NO_KEY) == FOUND_NO ||
-        (has_marker(data, DATA_STORE_RESTORED_FILE) && options->config->secret[0] != '\0'))
+    if (record_any(data->store, RECORD_SECRET, RECORD_NO_KEY) == FOUND_NO)
         pool_secret_save(data->store, options->config);
     note_loss(data, DATA_STORE_RESTORED_FILE);
     note_loss(data, DATA_STORE_UNSAVED_FILE);

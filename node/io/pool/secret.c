@@ -41,7 +41,7 @@ static bool is_meant(const struct config *config, const struct pool *next)
     return is_invited || pool_is_built_in(next) || pool_earlier_has_store(config->data, &next->id);
 }
 
-bool pool_secret_check_change(struct store *store, const struct config *config, bool is_restored,
+bool pool_secret_check_change(struct store *store, const struct config *config,
                               const struct hash256 *left, const struct pool *next,
                               struct error *error)
 {
@@ -53,8 +53,7 @@ bool pool_secret_check_change(struct store *store, const struct config *config, 
                                     pool_earlier_path(config->data, &next->id, path))))
         return true;
     struct buffer value = buffer_init_fixed(before.bytes, sizeof(before.bytes));
-    if (record_get(store, RECORD_SECRET, RECORD_NO_KEY, &value) != FOUND_YES ||
-        (is_restored && !hash_is_zero(&after) && !hash_equal(&before, &after)))
+    if (record_get(store, RECORD_SECRET, RECORD_NO_KEY, &value) != FOUND_YES)
         return error_set(error, "pool: before you change the pool, start this release once in the "
                                 "present one, so that it knows whether that pool is private");
     if (hash_is_zero(&before))

@@ -10,9 +10,8 @@
 // Notes the secret with which the node runs, or that it has none.
 void pool_secret_save(struct store *store, const struct config *config);
 // False if the pool `next` would get the secret of the pool `left`, whose store is given, or would
-// be used without one although `left` is private. is_restored: no start has followed a restore, so
-// the store has noted the secret of the backup, and the node may have kept a later one.
-bool pool_secret_check_change(struct store *store, const struct config *config, bool is_restored,
+// be used without one although `left` is private.
+bool pool_secret_check_change(struct store *store, const struct config *config,
                               const struct hash256 *left, const struct pool *next,
                               struct error *error);
 
