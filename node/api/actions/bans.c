@@ -32,8 +32,7 @@ static bool read_address(struct operation *operation, struct ip *address)
 
 static struct network *network_of(struct operation *operation)
 {
-    struct swarm_view view = {.network = NULL};
-    view = swarm_view(operation->actions->mining->swarm);
+    struct swarm_view view = swarm_view(operation->actions->mining->swarm);
     if (view.network == NULL)
         api_problem_set(&operation->task.change.problem, 503, NULL,
                         "The peer network has not started yet. Try again in a few seconds.");

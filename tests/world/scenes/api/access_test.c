@@ -315,7 +315,7 @@ WORLD_TEST(last_use_of_a_token_outlasts_a_stop_and_but_for_an_hour_a_kill)
 static bool is_current(struct world *world, struct client *client, const struct answer *read)
 {
     const char *path = world_text(world, "changes?since=%s", read->reply.version);
-    return !json_is_null(value_at(client_read(client, path), "changes.0"));
+    return !json_is_null(value_at(client_read(client, "%s", path), "changes.0"));
 }
 
 WORLD_TEST(documents_of_settings_are_read_again_only_after_a_change)
