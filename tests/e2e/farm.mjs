@@ -270,6 +270,8 @@ async function judgeUpgrade() {
     adopt(pid);
     checkEqual('the old process ends with status 0', (await node.process.ended).code, 0);
     isUpgrading = false;
+    const oomScore = (id) => readFileSync(`/proc/${id}/oom_score_adj`, 'utf8');
+    checkEqual('the new process has the inherited OOM score', oomScore(pid), oomScore('self'));
     await readAgain(miners, await round());
     check(`${miners.size} connections continue with whole streams`, miners.size > LARGE);
     miners.forEach((miner) => { miner.mayClose = false; });

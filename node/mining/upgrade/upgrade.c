@@ -93,7 +93,8 @@ static void fail_with_last_line(struct node_upgrade *upgrade)
     if (end > begin)
         error_set(&upgrade->problem, "%.*s", (int)(end - begin), (const char *)errors.data + begin);
     else
-        error_set(&upgrade->problem, "the new program ended without a message");
+        error_set(&upgrade->problem, "the new program ended without a message; if memory is short, "
+                                     "restart the node instead");
     buffer_clear(&errors);
     report_failure(upgrade);
 }

@@ -289,6 +289,11 @@ bool net_predecessor_find(struct net_predecessor *predecessor)
     return true;
 }
 
+void net_predecessor_replace(const struct net_predecessor *predecessor)
+{
+    (void)predecessor;
+}
+
 void net_predecessor_share_errors(struct net_predecessor *predecessor)
 {
     (void)predecessor;

@@ -59,7 +59,8 @@ UNIT_TEST(sockets_that_are_not_wanted_any_more_are_closed)
 
 #define LIBRARY_FILE "SUCCESSOR_TEST_FILE" // the descriptor of a library in the old process
 
-#define HAS_STARTED "SUCCESSOR_TEST_STARTED"
+#define HAS_STARTED  "SUCCESSOR_TEST_STARTED"
+#define HAS_REPLACED "SUCCESSOR_TEST_REPLACED"
 
 // Tells whether the file is open, and then receives nothing.
 static int run_successor(struct net_predecessor *predecessor)
@@ -67,6 +68,8 @@ static int run_successor(struct net_predecessor *predecessor)
     fputs("a warning\n", stderr);
     if (getenv(HAS_STARTED) != NULL)
         net_predecessor_share_errors(predecessor);
+    if (getenv(HAS_REPLACED) != NULL)
+        net_predecessor_replace(predecessor);
     struct net_message message = {.files_count = 0};
     int file = (int)strtol(getenv(LIBRARY_FILE), NULL, 10);
     snprintf(message.text, sizeof(message.text), "%s",
@@ -156,6 +159,50 @@ UNIT_TEST(early_lines_of_a_successor_count_only_until_it_has_started)
     setenv(HAS_STARTED, "1", 1);
     assert_int_equal(size_of_early_errors(), 0);
     unsetenv(HAS_STARTED);
+}
+
+static long read_oom_score(int pid)
+{
+    char path[64], text[16];
+    snprintf(path, sizeof(path), "/proc/%d/oom_score_adj", pid);
+    FILE *file = fopen(path, "r");
+    assert_non_null(file);
+    assert_non_null(fgets(text, sizeof(text), file));
+    fclose(file);
+    return strtol(text, NULL, 10);
+}
+
+static long oom_score_of_successor(void)
+{
+    struct net_message message;
+    struct net_successor successor;
+    int lock = net_memory_file("", 0);
+    setenv(LIBRARY_FILE, "0", 1);
+    assert_true(net_successor_start(&successor, lock, lock));
+    assert_int_equal(net_message_receive(successor.socket, 60000, &message), NET_MESSAGE_ARRIVED);
+    long score = read_oom_score(successor.pid);
+    struct buffer errors = buffer_init(1 << 16);
+    net_successor_end(&successor, &errors);
+    buffer_clear(&errors);
+    close(lock);
+    return score;
+}
+
+UNIT_TEST(lack_of_memory_ends_the_successor_first_until_it_has_taken_over)
+{
+#ifdef SHOAL_EMULATED
+    skip(); // the kernel cannot start this program
+#endif
+    // A service may have a score of its own. Raising it needs no privilege.
+    const long own = read_oom_score(getpid()) / 2 + 500;
+    FILE *file = fopen("/proc/self/oom_score_adj", "w");
+    assert_non_null(file);
+    fprintf(file, "%ld", own);
+    assert_int_equal(fclose(file), 0);
+    assert_int_equal(oom_score_of_successor(), 1000);
+    setenv(HAS_REPLACED, "1", 1);
+    assert_int_equal(oom_score_of_successor(), own);
+    unsetenv(HAS_REPLACED);
 }
 
 int main(void)
