@@ -32,7 +32,7 @@ EXAMPLE_RUN = re.compile(
     r"([a-z].*?)(?: 2)?(?=[|;&<>)`]|$)", re.MULTILINE)
 # Words of this form that belong to other programs, or are examples.
 FOREIGN_NAMES = {"fonts-lato", "hall1-07", "hall1-08", "health-cmd", "mypool-0", "mypool-miners",
-                 "mypool-peers", "rigs-k3v9x2", "visitor-request-limit-exempt-hosts"}
+                 "mypool-peers", "visitor-request-limit-exempt-hosts"}
 
 KEY = "ab" * 32
 PLACEHOLDERS = {
