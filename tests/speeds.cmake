@@ -23,17 +23,23 @@ set(LONG_TESTS chain_port_headers_test dht_network_test dht_sync_hostile_test do
   world_upstream_login)
 
 # Sanitizers make whole nodes four times slower.
-set(LONG_WORLD_TESTS world_activity world_borrowing world_built_in world_cash_work
-  world_chain_payments world_checklist world_choice world_club world_credit world_daemon_progress
-  world_day_miner world_fallback world_first_sync world_guests_news world_healing world_late
-  world_lending world_merged world_miner_facts world_miner_problems world_needs world_newcomer
-  world_notify world_paid_once world_partition world_pausing world_public world_rule_change
-  world_scope world_screening world_search_154 world_search_292 world_search_30
-  world_search_193411 world_search_57374 world_search_635 world_search_9530178 world_search_9530196
-  world_search_early_block world_search_grains world_search_lost_marks world_search_old_lead
-  world_search_late world_search_short_coinbase
-  world_search_long_absence world_search_old_backup world_search_outage world_split world_surge
-  world_tcp_join world_upgrade)
+set(LONG_WORLD_TESTS world_activity world_best_share world_borrowing world_built_in world_cash_work
+  world_certificate world_chain_payments world_checklist world_choice world_club world_crash_alert
+  world_credit world_daemon_progress world_day_miner world_dogecoin_login world_expiry
+  world_fallback world_fault_report world_first_sync world_guests_news world_healing world_heat
+  world_late world_lending world_local_daemon world_long_history world_merged world_miner_facts
+  world_miner_problems world_needs world_newcomer world_notify world_paid_once world_partition
+  world_pausing world_proxy_failures world_public world_restored world_rule_change world_scope
+  world_screening world_search_154 world_search_193411 world_search_292 world_search_299
+  world_search_30 world_search_5 world_search_57374 world_search_635 world_search_9530178
+  world_search_9530196 world_search_brief_jobs world_search_carried_find world_search_crawl
+  world_search_crawl_gap world_search_dogecoin_logins world_search_early_block world_search_grains
+  world_search_knots world_search_late world_search_long_absence world_search_lost_marks
+  world_search_old_backup world_search_old_lead world_search_outage world_search_peer_on_fork
+  world_search_read_again world_search_restored_rate world_search_short_coinbase
+  world_search_silent_sync world_search_two_upgrades world_split world_surge world_tcp_join
+  world_tried_devices world_upgrade world_upstream_failure world_verdict world_waiting
+  world_wrong_clock)
 
 # These need the most time under the sanitizers. Tests of foreign input do not belong here.
 set(SLOW_TESTS dht_test dht_mend_test dht_network_mend_test dht_gossip_mesh_test dht_sync_test
