@@ -27,6 +27,8 @@
 static const char too_busy[] =
     "the node did not finish its pending work in time: try again when the machine or its disk has "
     "less to do";
+static const char ended_silently[] =
+    "the new program ended without a message; if memory is short, restart the node instead";
 
 enum step {
     STEP_HOLD,    // waits until the miner book's log is short and the store can be held
@@ -93,8 +95,7 @@ static void fail_with_last_line(struct node_upgrade *upgrade)
     if (end > begin)
         error_set(&upgrade->problem, "%.*s", (int)(end - begin), (const char *)errors.data + begin);
     else
-        error_set(&upgrade->problem, "the new program ended without a message; if memory is short, "
-                                     "restart the node instead");
+        error_set(&upgrade->problem, "%s", ended_silently);
     buffer_clear(&errors);
     report_failure(upgrade);
 }
@@ -260,7 +261,7 @@ static void switch_over(struct node_upgrade *upgrade)
     }
     message = (struct net_message){.text = UPGRADE_GO};
     if (!net_message_send(successor->socket, &message)) {
-        fail(upgrade, "the new program ended without a message");
+        fail(upgrade, ended_silently);
         return;
     }
     // This comes last, because systemd ignores this process once another is the main one.
