@@ -52,21 +52,22 @@ PASSAGES = [
         """There are no downloads yet, so you build shoal from your copy of its source code. Work in
         the *source folder*, which contains `CMakeLists.txt` and the README. The build installs any
         missing tools with sudo, and takes a few minutes. For the archive or the container, first
-        [build the release files](../reference/platforms.md#release-files).""",
+        [build the release files](../reference/platforms.md#release-files). Replace `VERSION` below
+        with the number in their names.""",
         "Download the file for your system from the\n"
         "[latest release]({address}/releases/latest),\n"
-        "and work in the folder where you have saved it. For a Raspberry Pi or another ARM\n"
+        "and work in the folder where you have saved it. Replace `VERSION` below with the number\n"
+        "in its name. For a Raspberry Pi or another ARM\n"
         "machine, take the file with `arm64` instead of `amd64`."),
     Passage(
         "docs/start/install.md",
         "run: ```sh node/packaging/build-package sudo apt install ./build/package/shoal.deb",
-        "run these commands. Replace `VERSION` with the number in\nthe file's name:\n\n"
-        "```sh\nsudo apt install ./shoal_VERSION_amd64.deb"),
+        "run:\n\n```sh\nsudo apt install ./shoal_VERSION_amd64.deb"),
     Passage(
         "docs/start/install.md",
         """have. If you build the release files yourself, do so on Debian or Ubuntu, and run these
-        commands in `build/dist/`. Replace""",
-        "have.\nReplace"),
+        commands in `build/dist/`:""",
+        "have:"),
     Passage(
         "docs/reference/platforms.md",
         "Releases are not published anywhere yet.",
