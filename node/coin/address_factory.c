@@ -5,22 +5,26 @@
 
 #define WORD_CHARACTERS "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz"
 
-static const char *const addresses[] = {
-    "bc1qnp980s5fpp8l94p5cvttmtdqy8rvrq74qly2yrfmzkdsntqzlc5qkc4rkq", // Bitaxe
-    "bc1q7n70rumyv6lvu8avpml0c3uggvssfu52egum3q",                     // NerdQAxe
+// Those of the Bitaxe and the NerdQAxe. Decoding them at each login would be slow.
+static const struct {
+    const char *text;
+    size_t hash_size;
+    const char *hash;
+} addresses[] = {
+    {"bc1qnp980s5fpp8l94p5cvttmtdqy8rvrq74qly2yrfmzkdsntqzlc5qkc4rkq", 32,
+     "\x98\x4a\x77\xc2\x89\x08\x4f\xf2\xd4\x34\xc3\x16\xbd\xad\xa0\x21"
+     "\xc6\xc1\x83\xd5\x07\xc8\xa2\x0d\x3b\x15\x9b\x09\xac\x02\xfe\x28"},
+    {"bc1q7n70rumyv6lvu8avpml0c3uggvssfu52egum3q", 20,
+     "\xf4\xfc\xf1\xf3\x64\x66\xbe\xce\x1f\xac\x0e\xfe\xfc\x47\x88\x43\x21\x04\xf2\x8a"},
 };
 #define ADDRESSES_COUNT (sizeof(addresses) / sizeof(addresses[0]))
 
 bool address_factory_matches(const struct script *script)
 {
-    size_t size, factory_size;
+    size_t size;
     const uint8_t *hash = script_payload(script, &size);
     for (size_t i = 0; i < ADDRESSES_COUNT; i++) {
-        struct script factory;
-        size_t length = strlen(addresses[i]);
-        address_decode(address_find_coin(addresses[i], length), addresses[i], length, &factory);
-        const uint8_t *factory_hash = script_payload(&factory, &factory_size);
-        if (size == factory_size && memcmp(hash, factory_hash, size) == 0)
+        if (size == addresses[i].hash_size && memcmp(hash, addresses[i].hash, size) == 0)
             return true;
     }
     return false;
@@ -41,7 +45,7 @@ bool address_factory_is_in(const char *text)
 {
     // Mixed case is invalid, but another pool may accept it.
     for (size_t i = 0; i < ADDRESSES_COUNT; i++) {
-        if (strcasestr(text, addresses[i]) != NULL)
+        if (strcasestr(text, addresses[i].text) != NULL)
             return true;
     }
     while (*text != '\0') {

@@ -2,6 +2,7 @@
 
 #include <stdio.h>
 #include <strings.h>
+#include "node/coin/address_factory.h"
 #include "tests/support/unit.h"
 #include "tests/unit/node/coin/support.h"
 
@@ -284,6 +285,22 @@ UNIT_TEST(each_chain_accepts_only_the_uri_scheme_of_its_coin)
     assert_explained("bitcoin", "http://" SEGWIT, "before the colon is not valid");
     for (size_t i = 0; aux_chain_row(i) != NULL; i++)
         check_schemes(&aux_chain_row(i)->params, "dogecoin");
+}
+
+static bool has_factory_script(const char *text)
+{
+    struct script script;
+    struct error why;
+    assert_true(address_typed_decode(chain_params_by_name("bitcoin"), text, &script, &why));
+    return address_factory_matches(&script);
+}
+
+UNIT_TEST(stored_hashes_are_those_of_the_factory_addresses)
+{
+    assert_true(
+        has_factory_script("bc1qnp980s5fpp8l94p5cvttmtdqy8rvrq74qly2yrfmzkdsntqzlc5qkc4rkq"));
+    assert_true(has_factory_script("bc1q7n70rumyv6lvu8avpml0c3uggvssfu52egum3q"));
+    assert_false(has_factory_script(SEGWIT));
 }
 
 UNIT_TEST(factory_address_is_no_new_mining_address)
