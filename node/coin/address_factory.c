@@ -9,13 +9,16 @@
 static const struct {
     const char *text;
     size_t hash_size;
-    const char *hash;
+    uint8_t hash[32];
 } addresses[] = {
-    {"bc1qnp980s5fpp8l94p5cvttmtdqy8rvrq74qly2yrfmzkdsntqzlc5qkc4rkq", 32,
-     "\x98\x4a\x77\xc2\x89\x08\x4f\xf2\xd4\x34\xc3\x16\xbd\xad\xa0\x21"
-     "\xc6\xc1\x83\xd5\x07\xc8\xa2\x0d\x3b\x15\x9b\x09\xac\x02\xfe\x28"},
-    {"bc1q7n70rumyv6lvu8avpml0c3uggvssfu52egum3q", 20,
-     "\xf4\xfc\xf1\xf3\x64\x66\xbe\xce\x1f\xac\x0e\xfe\xfc\x47\x88\x43\x21\x04\xf2\x8a"},
+    {"bc1qnp980s5fpp8l94p5cvttmtdqy8rvrq74qly2yrfmzkdsntqzlc5qkc4rkq",
+     32,
+     {0x98, 0x4a, 0x77, 0xc2, 0x89, 0x08, 0x4f, 0xf2, 0xd4, 0x34, 0xc3,
+      0x16, 0xbd, 0xad, 0xa0, 0x21, 0xc6, 0xc1, 0x83, 0xd5, 0x07, 0xc8,
+      0xa2, 0x0d, 0x3b, 0x15, 0x9b, 0x09, 0xac, 0x02, 0xfe, 0x28}},
+    {"bc1q7n70rumyv6lvu8avpml0c3uggvssfu52egum3q", 20, {0xf4, 0xfc, 0xf1, 0xf3, 0x64, 0x66, 0xbe,
+                                                        0xce, 0x1f, 0xac, 0x0e, 0xfe, 0xfc, 0x47,
+                                                        0x88, 0x43, 0x21, 0x04, 0xf2, 0x8a}},
 };
 #define ADDRESSES_COUNT (sizeof(addresses) / sizeof(addresses[0]))
 
