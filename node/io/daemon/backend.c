@@ -10,7 +10,6 @@
 #define JOBS_MAX                64
 #define COINBASE_WEIGHT_DEFAULT 40000
 #define COINBASE_SIGOPS_DEFAULT 1000
-#define LARGE_SIZE              (1 << 20)
 
 int64_t backend_back_off(struct backend *backend, int64_t *backoff_ms)
 {
@@ -285,9 +284,11 @@ static bool make_parts(struct backend *backend, struct error *error)
 }
 
 // Once the C library has freed a large template or document, it would by default keep up to 64 MB
-// for each thread. Templates with sorted transactions can be many times larger than others.
-static void return_large_memory_at_once(int size)
+// for each thread. An unsorted template's buffer of 8 MiB stays, because mapping it anew delays
+// each job by 3 ms. Templates with sorted transactions can be many times larger.
+static void return_large_memory_at_once(const struct chain_params *params)
 {
+    int size = (params->has_sorted_txs ? 1 : 9) << 20;
     mallopt(M_MMAP_THRESHOLD, size);
     mallopt(M_TRIM_THRESHOLD, 2 * size);
 }
@@ -302,7 +303,7 @@ struct backend *backend_new(struct net_loop *loop, const struct env *env,
     backend->config = *config;
     backend->events = *events;
     fill_defaults(&backend->config);
-    return_large_memory_at_once(config->params->has_sorted_txs ? LARGE_SIZE : 4 * LARGE_SIZE);
+    return_large_memory_at_once(config->params);
     init_parts(backend);
     if (!make_parts(backend, error)) {
         backend_free(backend);
