@@ -33,7 +33,7 @@ bool swarm_is_first_node(const struct swarm *swarm)
 bool swarm_has_outdated_first_node(const struct swarm *swarm)
 {
     const struct config *config = swarm->core->config;
-    return config->is_first_node && !is_forced(config) && !swarm_is_first_node(swarm);
+    return config->is_first_node && !swarm_is_first_node(swarm) && !is_forced(config);
 }
 
 // A kill must not undo the end, so the store commits at once.
