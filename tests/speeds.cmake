@@ -5,7 +5,7 @@
 #   short        default     --full
 #   long         --all       --full
 #   long_world   --full      --release
-#   slow         --full      --all
+#   slow         --full      --all         MATRICES in steps.py moves some to --release
 #
 # A test is short unless it is listed here. List it if it takes more than about a second of a recent
 # processor, so that the default tier stays short.

@@ -73,6 +73,11 @@ class Tiers(unittest.TestCase):
         self.assertEqual(builds("long_world", "--release"), both)
         self.assertEqual([builds(label, "--all") for label in labels], [both] * 4)
 
+    def test_release_runs_what_full_leaves_out_of_a_label(self) -> None:
+        calls = {step.name: step.commands[0] for step in chosen("--release")}
+        self.assertEqual(calls["unit-slow"][calls["unit-slow"].index("-E") + 1],
+                         calls["matrices"][calls["matrices"].index("-R") + 1])
+
     def test_release_begins_with_what_users_install(self) -> None:
         names = [step.name for step in chosen("--release")]
         self.assertEqual(names[:3], ["build", "release", "package"])

@@ -122,6 +122,8 @@ WITHOUT_THREADS = "^(dht|sharechain|standings|stratum)_"
 # --release has this part of a long run, and --all has the rest.
 V2_CORE = ("^world_(cash|connect|extranonce|fallback|job_time|merged|needs|screening|split|"
            "upstream)[.]")
+# These slow tests play one story for each combination, so they wait for --release.
+MATRICES = "^world_(backup_pool|dogecoin_ways|firmware)$"
 SLOW_SCENARIOS = "black-holes,nat,flood,eclipse,churn,catch-up-120,catch-up-v2,decade,replay"
 # The scenarios of the credit watch, with their numbers of seeds. Seeds take three coins in turn.
 CREDIT_SEEDS = {"majority": 3, "mishaps": 100, "minority": 100, "search-credit": 100, "return": 100,
@@ -179,7 +181,7 @@ FULL = [
          reads=[".", ":!*.[ch]"]),
     Step("chart", [], [["tests/package/chart"]], reads=PACKAGING),
     Step("tools-build", ["build"], build_more("dev", "tests/all", "unit_tests"), count_one),
-    ctest("unit-slow", "tools-build", "dev", "-L", "slow"),
+    ctest("unit-slow", "tools-build", "dev", "-L", "slow", "-E", MATRICES),
     Step("second", [], [[SECOND, CASES]], count_again, is_patient=True, reads=["tests/vectors"]),
     Step("wire", ["tools-build"], [["tests/wire/run"]], is_patient=True,
          reads=["build/tests/record", "tests/wire"]),
@@ -238,6 +240,7 @@ SEARCHES = [
 RELEASE = [
     *INSTALLED,
     *SEARCHES,
+    ctest("matrices", "tools-build", "dev", "-L", "slow", "-R", MATRICES),
     ctest("world-v2-core", "tools-build", "dev", "-C", "all", "-L", "v2", "-R", V2_CORE),
     ctest("asan-world", "asan-build", "asan", "-L", "long_world"),
     Step("tsan-build", [], build("tsan", *PROGRAMS, "tsan_core_tests", "bad_peer"), count_one,
