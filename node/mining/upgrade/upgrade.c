@@ -27,8 +27,8 @@
 static const char too_busy[] =
     "the node did not finish its pending work in time: try again when the machine or its disk has "
     "less to do";
-static const char ended_silently[] =
-    "the new program ended without a message; if memory is short, restart the node instead";
+#define MEMORY_HINT "; if memory is short, restart the node instead"
+static const char ended_silently[] = "the new program ended without a message" MEMORY_HINT;
 
 enum step {
     STEP_HOLD,    // waits until the miner book's log is short and the store can be held
@@ -106,7 +106,7 @@ static const char *reason_of(const struct net_message *message)
     size_t size = strlen(UPGRADE_FAILED_PREFIX);
     return strncmp(message->text, UPGRADE_FAILED_PREFIX, size) == 0
                ? message->text + size
-               : "the new program ended, or did not become ready in time";
+               : "the new program ended, or did not become ready in time" MEMORY_HINT;
 }
 
 void upgrade_outdate(struct node_upgrade *upgrade)

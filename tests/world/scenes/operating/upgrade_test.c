@@ -207,6 +207,7 @@ WORLD_TEST(old_process_continues_after_a_failure_at_any_step)
     assert_fails(&scene, SUCCESSOR_FAILS_TO_LOAD, "no store");
     assert_fails(&scene, SUCCESSOR_STATE_CANNOT_BE_SAVED, "did not become ready");
     assert_fails(&scene, SUCCESSOR_GETS_NO_STATE, "did not become ready");
+    assert_contains(problem_of(scene.node), "memory"); // an OOM kill looks the same
     assert_fails(&scene, SUCCESSOR_GETS_UNREADABLE_STATE, "did not become ready");
     assert_fails(&scene, SUCCESSOR_SOCKETS_CANNOT_BE_SENT, "did not become ready");
     assert_fails(&scene, SUCCESSOR_GETS_UNKNOWN_SOCKETS, "open files");
@@ -214,6 +215,7 @@ WORLD_TEST(old_process_continues_after_a_failure_at_any_step)
     assert_fails(&scene, SUCCESSOR_CANNOT_REREAD, "try again");
     assert_fails(&scene, SUCCESSOR_CANNOT_LOAD_NEWER, "try again");
     assert_fails(&scene, SUCCESSOR_ENDS_BEFORE_GO, "ended without a message");
+    assert_contains(problem_of(scene.node), "memory");
     assert_continues(&scene);
 }
 
