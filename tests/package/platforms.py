@@ -153,15 +153,16 @@ def start_os(check: Check, folder: pathlib.Path) -> None:
     if not check("the package for StartOS passes tsc and the SDK's linter, and is bundled",
                  said.returncode == 0, said.stdout):
         return
+    node = ["node", "--no-deprecation"]  # the SDK's libraries load punycode
     # As "start-cli s9pk pack" reads it (start-technologies, s9pk/v2/pack.rs).
-    manifest = json.loads(run("node", "-p", "JSON.stringify(require('./javascript').manifest)",
+    manifest = json.loads(run(*node, "-p", "JSON.stringify(require('./javascript').manifest)",
                               cwd=package).stdout)
     icons = [one["metadata"]["icon"] for one in manifest["dependencies"].values()]
     missing = [name for name in ["instructions.md", *icons] if not (package / name).is_file()]
     check("it has the files that start-cli packs", not missing and (package / "assets").is_dir(),
           missing)
     run("node_modules/.bin/ncc", "build", "startos/interfaces.ts", "-o", "interfaces", cwd=package)
-    said = run("node", "-e", MINERS_ADDRESS, cwd=package)
+    said = run(*node, "-e", MINERS_ADDRESS, cwd=package)
     check("miners are told the port that StartOS has assigned",
           said.stdout == "192.168.1.20:50123\n", said.stdout)
 
