@@ -280,6 +280,12 @@ add_story(crawl_gap 14050055 2a0801afffe40064060)
 # It expects fees at once from chips that lag behind their jobs.
 #   rule_waste.c: is_owed_fees ignores job_lag_s
 add_story(lagging_chips 15 1aa18002a7e2002002c --devices real)
+# It expects an alarm for a sync that begins before the node's first template.
+#   rule_problems.c: find_trouble always uses find_first_sync
+add_story(early_sync 900054 80000001ff3212132c)
+# It misses the peer that a node has for a second, between its start and an outage.
+#   doubt.c: doubt_update uses may_have_peer
+add_story(brief_peer 900080 9001ffffde64000661)
 
 foreach(name 1 5 16 30 117 154 292 299 635 devices_11 failing fast)
   set_tests_properties(world_search_${name} PROPERTIES COST 100)
