@@ -62,8 +62,8 @@ static void update_due(struct site_sources *own, const struct stage *stage, cons
 {
     struct site_doubt *doubt = &own->doubt;
     const struct block_entry *tip = chain_tip(coin_daemon_chain(site->daemons[COIN_OWN]));
-    bool is_due = (doubt->is_armed || doubt->is_due.is_on) && own->runs.is_on &&
-                  !own->may_have_peer &&
+    bool is_due = (doubt->is_armed || (doubt->is_due.is_on && !own->may_have_met_peer)) &&
+                  own->runs.is_on && !own->may_have_peer &&
                   (tip == doubt->tip || stage_has_found(stage, site, &tip->block.id)) &&
                   (stage_now(stage) - site->changed_ms > DELAY_LOOK ||
                    spell_has_lasted(&doubt->is_due, DELAY_PEER_SILENT));

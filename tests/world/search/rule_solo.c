@@ -55,7 +55,7 @@ static void follow_peers(const struct judge *judge, const struct site *site,
     bool is_exempt = stage->plan->pool != PLAN_PUBLIC &&
                      (stage->plan->sites[site->number].has_name || may_be_first);
     spell_set(&memory->is_alone[site->number],
-              !own->may_have_peer && !is_exempt && !site->is_elsewhere, stage_now(stage));
+              !own->may_have_met_peer && !is_exempt && !site->is_elsewhere, stage_now(stage));
 }
 
 static void look(struct judge *judge, void *context)
