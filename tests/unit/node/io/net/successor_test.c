@@ -116,6 +116,9 @@ UNIT_TEST(successor_under_a_service_manager_is_no_child_and_can_be_ended)
 #ifdef SHOAL_EMULATED
     skip(); // the kernel cannot start this program
 #endif
+#ifdef __SANITIZE_THREAD__
+    skip(); // it takes each clone for a fork, and aborts if the child shares its memory
+#endif
     struct net_message message;
     struct net_successor successor;
     int lock = net_memory_file("", 0);
