@@ -94,6 +94,9 @@ add_story(5 5 ${no_move})
 # A new block makes no job until the next renewal.
 #   templates.c: follow_coin does not call work_want for is_new_block
 add_story(30 30 ${no_move})
+# A node without its internet line mints links.
+#   line_doubt.c: line_doubt_follow never enters LINE_IN_DOUBT
+add_story(no_line 41 0)
 # Miners stay with a daemon that gets each block late, although a lender has it.
 #   plan.c: choose_source ignores PEERS_OFFER_AHEAD if the daemon has late blocks
 add_story(late 4 6fbfffffffe00000000)
