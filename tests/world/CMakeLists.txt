@@ -294,7 +294,7 @@ add_story(brief_peer 900080 9001ffffde64000661)
 add_story(brief_return 900010 13a01b00fffc64060620 --devices real)
 # It expects the figures of a split while old tips send all miners to the fall-back pool.
 #   rule_figures.c: is_split ignores may_prefer_pool
-add_story(split_in_doubt 900006 1a0fc87bffe66000020 --devices real)
+add_story(split_old_tips 900006 1a0fc87bffe66000020 --devices real)
 
 foreach(name 1 5 16 30 117 154 292 299 635 devices_11 failing fast)
   set_tests_properties(world_search_${name} PROPERTIES COST 100)

@@ -54,8 +54,9 @@ static void follow_peers(const struct judge *judge, const struct site *site,
         *synced_ms <= site->renewed_ms || *synced_ms <= site->forgot_ms || site->damaged_ms > 0;
     bool is_exempt = stage->plan->pool != PLAN_PUBLIC &&
                      (stage->plan->sites[site->number].has_name || may_be_first);
-    spell_set(&memory->is_alone[site->number],
-              !own->may_have_met_peer && !is_exempt && !site->is_elsewhere, stage_now(stage));
+    bool had_peer = spell_is_recent(&own->doubt.may_be_connected, STAGE_STEP_MS);
+    spell_set(&memory->is_alone[site->number], !had_peer && !is_exempt && !site->is_elsewhere,
+              stage_now(stage));
 }
 
 static void look(struct judge *judge, void *context)
