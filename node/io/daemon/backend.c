@@ -285,7 +285,7 @@ static bool make_parts(struct backend *backend, struct error *error)
 
 // Once the C library has freed a large template or document, it would by default keep up to 64 MB
 // for each thread. An unsorted template's buffer of 8 MiB stays, because mapping it anew delays
-// each job by 3 ms. Templates with sorted transactions can be many times larger.
+// that template's first job by 3 ms. Templates with sorted transactions can be many times larger.
 static void return_large_memory_at_once(const struct chain_params *params)
 {
     int size = (params->has_sorted_txs ? 1 : 9) << 20;
