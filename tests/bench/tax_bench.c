@@ -80,6 +80,18 @@ static void measure(struct tax *tax, const struct tax_case *asked)
     row(tax, what, read_mb, "MB", READ_FACTOR * file_mb + READ_MORE_MB);
 }
 
+// The node's own file has only the addresses that have sent a share.
+static void mine_one_share(const struct tax *tax, const char *user)
+{
+    char program[PROCESS_PATH_SIZE], url[32], nothing[2];
+    process_path("miner", program);
+    snprintf(url, sizeof url, "127.0.0.1:%u", tax->scene.server.process->stratum_port);
+    const char *argv[] = {program,      "--url",         url,        "--user", user,
+                          "--password", "d=0.000000001", "--shares", "1",      "--seconds",
+                          "60",         "--scrypt",      NULL};
+    process_output(argv, nothing, sizeof nothing);
+}
+
 static void measure_with_miner(struct tax *tax, int64_t today)
 {
     char address[ADDRESS_SIZE_MAX], aux[ADDRESS_SIZE_MAX], user[2 * ADDRESS_SIZE_MAX];
@@ -102,6 +114,7 @@ static void measure_with_miner(struct tax *tax, int64_t today)
         {"the whole pool before its first payment", "--all", "2010", "2010", 1, true},
         {"the whole pool after its last payment", "--all", "2100", "2100", 1, true},
     };
+    mine_one_share(tax, user);
     struct job_watch *watch =
         job_watch_start(tax->scene.server.process->stratum_port, tax->scene.set.daemon_port, user);
     for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++)
