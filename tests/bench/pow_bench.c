@@ -11,6 +11,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/wait.h>
+#include <unistd.h>
 #include "node/coin/pow/scrypt.h"
 #include "node/coin/pow/sha256.h"
 #include "tests/bench/bench.h"
@@ -195,11 +196,11 @@ static void run_rows(struct bench *bench, const struct row *rows, size_t count,
 // The mask clears bit 29 of the second vector, the SHA extensions (OPENSSL_ia32cap(3)).
 static int run_without_sha(char **argv)
 {
-    char *environment[] = {MASK_NAME "=:~0x20000000", NULL};
     pid_t child;
     int status;
+    setenv(MASK_NAME, ":~0x20000000", 1);
     fflush(stdout);
-    bool has_run = posix_spawn(&child, "/proc/self/exe", NULL, NULL, argv, environment) == 0 &&
+    bool has_run = posix_spawn(&child, "/proc/self/exe", NULL, NULL, argv, environ) == 0 &&
                    waitpid(child, &status, 0) == child && WIFEXITED(status);
     return has_run ? WEXITSTATUS(status) : 2;
 }
