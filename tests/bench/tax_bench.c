@@ -83,13 +83,14 @@ static void measure(struct tax *tax, const struct tax_case *asked)
 // The node's own file has only the addresses that have sent a share.
 static void mine_one_share(const struct tax *tax, const char *user)
 {
-    char program[PROCESS_PATH_SIZE], url[32], nothing[2];
+    char program[PROCESS_PATH_SIZE], url[32], report[1024];
     process_path("miner", program);
     snprintf(url, sizeof url, "127.0.0.1:%u", tax->scene.server.process->stratum_port);
     const char *argv[] = {program,      "--url",         url,        "--user", user,
                           "--password", "d=0.000000001", "--shares", "1",      "--seconds",
-                          "60",         "--scrypt",      NULL};
-    process_output(argv, nothing, sizeof nothing);
+                          "60",         "--scrypt",      "--report", "0",      NULL};
+    if (!process_ask(argv, report, sizeof report))
+        process_fail("the node has accepted no share of the miner");
 }
 
 static void measure_with_miner(struct tax *tax, int64_t today)
