@@ -2,8 +2,9 @@
 // the OpenTelemetry project generates from its schema.
 import { createServer } from 'node:http';
 import { isDeepStrictEqual } from 'node:util';
-// Later releases of this package than the pinned one no longer have these types.
-import root from '@opentelemetry/otlp-transformer/build/src/generated/root.js';
+// An alias of @opentelemetry/otlp-transformer 0.216.0, the last release with these types. Later
+// ones have a hand-written encoder, and can neither decode nor verify a request.
+import root from 'otlp-types/build/src/generated/root.js';
 
 const { ExportTraceServiceRequest: Request } = root.opentelemetry.proto.collector.trace.v1;
 // OTLP has these bytes in hex, where the JSON of Protobuf has base64.
