@@ -1,8 +1,6 @@
 // The passwords of "Connect your miner", without a browser. first_start.mjs checks the form.
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { devicesFor, settingsOf } from '../../node/web/connect/devices.js';
 import { checkEqual, script } from './lib/checks.mjs';
-import { TOP } from './lib/processes.mjs';
 
 const OPTIONS = [[], ['solo'], ['doge=none', 'solo'], ['solo=20', 'd=1024', 'team=reef']];
 
@@ -11,9 +9,6 @@ const OPTIONS = [[], ['solo'], ['doge=none', 'solo'], ['solo=20', 'd=1024', 'tea
 const sentByAvalon = (typed) => typed === '' || typed.includes(',') ? null : typed.split(' ')[0];
 
 await script('connect_values', async () => {
-    const source = readFileSync(join(TOP, 'node/web/connect/devices.js'), 'utf8');
-    const { devicesFor, settingsOf } =
-        await import(`data:text/javascript,${encodeURIComponent(source)}`);
     const avalon = devicesFor('sha256d').find(({ id }) => id === 'avalon');
     for (const options of OPTIONS) {
         const wish = { protocol: 'v1', host: 'node', port: 3333, name: 'ADDRESS.nano', options };

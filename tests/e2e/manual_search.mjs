@@ -2,15 +2,14 @@
 // of manual_questions.txt it answers, and unusual input. dashboard/manual.mjs checks the field.
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { allSections, loadPages } from '../../node/web/manual/pages.js';
+import { findSections, makeIndex } from '../../node/web/manual/ranking.js';
 import { check, checkEqual, say, script } from './lib/checks.mjs';
 import { BIN, TOP } from './lib/processes.mjs';
 
 const FIRST = 3; // results, among which the answer must be
 
 const read = (path) => readFileSync(join(TOP, path), 'utf8');
-// Node.js would load a .js file as CommonJS.
-const load = (name) =>
-    import(`data:text/javascript,${encodeURIComponent(read(`node/web/manual/${name}`))}`);
 const placeOf = ({ href }) => href.replace('#/manual/', '').replace('?at=', '#');
 
 function judgeSet(find, places, set) {
@@ -49,8 +48,6 @@ function judgeInput(find) {
 
 await script('manual_search', async () => {
     globalThis.fetch = async (name) => new Response(readFileSync(join(BIN, '../node/web', name)));
-    const { loadPages, allSections } = await load('pages.js');
-    const { makeIndex, findSections } = await load('ranking.js');
     check('the manual is built', (await fetch('manual.md')).ok); // loadPages would wait for it
     await loadPages();
     const index = makeIndex(allSections());

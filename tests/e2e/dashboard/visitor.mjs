@@ -1,10 +1,8 @@
 // The pages show the right data, follow changes, and never insert foreign text as markup.
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import * as units from '../../../node/web/figures/units.js';
 import { PAGES, POOL_PAGES, WatchedPage } from '../lib/browser.mjs';
 import { check, checkEqual, part } from '../lib/checks.mjs';
 import { httpAnswer } from '../lib/http.mjs';
-import { TOP } from '../lib/processes.mjs';
 import { StratumMiner } from '../lib/stratum.mjs';
 import { judgeManual } from './manual.mjs';
 
@@ -12,14 +10,7 @@ const BLOCKS = 38; // more than three pages of a list
 const OTHER_COIN = '1A1zP1eP5QGefi2DMPTfTL5SLmv7DivfNa';
 const HTML = '<img src=x onerror=alert(1)>';
 
-// Imports a module as a data URL, because Node.js would load a .js file as CommonJS.
-function importModule(name) {
-    const source = readFileSync(join(TOP, 'node/web', name), 'utf8');
-    return import(`data:text/javascript,${encodeURIComponent(source)}`);
-}
-
 async function judgeUnits() {
-    const units = await importModule('figures/units.js');
     const plain = (text) => text.replace(/[\u00a0\u202f]/g, ' ');
     const cases = [
         [units.hashrate(0), '0 H/s'], [units.hashrate(1), '1 H/s'],

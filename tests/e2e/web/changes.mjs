@@ -1,14 +1,9 @@
 // Compressed documents on the wire, and the node's patches with the dashboard's code for them.
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
+import { patched } from '../../../node/web/data/patch.js';
 import { WAIT_S, check, checkEqual, waitFor } from '../lib/checks.mjs';
 import { Scene } from '../lib/devchain_scene.mjs';
 import { httpAnswer } from '../lib/http.mjs';
-import { TOP } from '../lib/processes.mjs';
-
-const { patched } = await import('data:text/javascript,' +
-    encodeURIComponent(readFileSync(join(TOP, 'node/web/data/patch.js'), 'utf8')));
 
 async function read({ url }, path) {
     const answer = await fetch(`${url}api/v1/${path}`);
