@@ -225,7 +225,7 @@ class Borrowing {
 }
 
 await script('borrowing', async () => {
-    const reason = await enterOwnNetwork(import.meta.url);
+    const reason = await enterOwnNetwork(import.meta.filename);
     if (reason !== '')
         return skip('a node without daemons', reason);
     execFileSync('ip', ['link', 'set', 'lo', 'up']);

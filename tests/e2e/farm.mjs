@@ -20,7 +20,7 @@ import { shoal } from './lib/shoal.mjs';
 import { StratumConnection, wordsReversed } from './lib/stratum.mjs';
 import { V2Miner } from './lib/stratum_v2.mjs';
 
-const reason = await enterOwnNetwork(import.meta.url);
+const reason = await enterOwnNetwork(import.meta.filename);
 
 const LARGE = 1000;     // NET_WRITERS_CONNECTIONS
 const PLAIN = 1056;     // connections with V1; the farm stays large while some are replaced

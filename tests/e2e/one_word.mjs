@@ -174,7 +174,7 @@ async function judgeOfferedConfiguration(daemon, browser) {
 }
 
 await script('one_word', async () => {
-    const reason = await enterOwnNetwork(import.meta.url);
+    const reason = await enterOwnNetwork(import.meta.filename);
     if (reason !== '')
         return skip('joining with one word', reason);
     execFileSync('ip', ['link', 'set', 'lo', 'up']);

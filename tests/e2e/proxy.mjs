@@ -15,7 +15,7 @@ const CODE = 'SHOWNBYTHEHOMESERVER';
 // The setup looks for a daemon of each second coin on the node's machine.
 const LOCAL_AUX_DAEMONS = [22555, 18332, 20643].map((port) => `127.0.0.1:${port}`);
 
-const reason = await enterInternet(import.meta.url);
+const reason = await enterInternet(import.meta.filename);
 
 async function startProxy() {
     const [command, ...args] = [...knowingHosts(), 'microsocks', '-i', INTERNET,

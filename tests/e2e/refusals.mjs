@@ -20,7 +20,7 @@ const KEY = '0123456789abcdef'.repeat(4);
 for (const name of Object.keys(process.env).filter((key) => key.startsWith('SHOAL_')))
     delete process.env[name];
 
-const literal = (text) => new RegExp(text.replace(/[.*+?^${}()|[\]\\]/g, '\\$&'));
+const literal = (text) => new RegExp(RegExp.escape(text));
 
 // key, values that are wrong, what the sentence must hold besides key and value
 const WRONG_VALUES = [

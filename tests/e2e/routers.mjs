@@ -8,7 +8,7 @@ import { Node, shoal } from './lib/shoal.mjs';
 
 const PORT = 8400;
 
-const reason = await enterInternet(import.meta.url);
+const reason = await enterInternet(import.meta.filename);
 
 const peersOf = async (node) => (await node.ask('peers')).peers.filter((peer) => peer.is_open);
 

@@ -20,7 +20,7 @@ async function judge(name, node, [pool, others], expected) {
 }
 
 await script('setup_borrowing', async () => {
-    const reason = await enterOwnNetwork(import.meta.url); // nodes look at the usual ports
+    const reason = await enterOwnNetwork(import.meta.filename); // nodes look at the usual ports
     if (reason !== '')
         return skip('the setup', reason);
     execFileSync('ip', ['link', 'set', 'lo', 'up']);

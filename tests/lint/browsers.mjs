@@ -2,9 +2,9 @@
 // lacks, by MDN's compatibility data. It knows names, not types: a member of an object passes if
 // any interface has a supported member of that name.
 import { readFileSync } from 'node:fs';
-import { createRequire } from 'node:module';
+import support from '@mdn/browser-compat-data' with { type: 'json' };
 
-const { api, css, javascript } = createRequire(import.meta.url)('@mdn/browser-compat-data');
+const { api, css, javascript } = support;
 const PLATFORMS =
     readFileSync(new URL('../../docs/reference/platforms.md', import.meta.url), 'utf8');
 const [, safari, firefox, chrome] =

@@ -71,7 +71,7 @@ async function useImage(owner) {
 }
 
 await script('container', async () => {
-    const reason = await enterOwnNetwork(import.meta.url);
+    const reason = await enterOwnNetwork(import.meta.filename);
     if (reason !== '')
         return skip('the image under podman', reason);
     execFileSync('ip', ['link', 'set', 'lo', 'up']);

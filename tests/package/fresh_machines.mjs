@@ -172,7 +172,7 @@ async function installWithSystemd() {
 }
 
 await script('fresh_machines', async () => {
-    const reason = await enterOwnNetwork(import.meta.url);
+    const reason = await enterOwnNetwork(import.meta.filename);
     if (reason !== '')
         return skip('the release on fresh machines', reason);
     execFileSync('ip', ['link', 'set', 'lo', 'up']);

@@ -1,6 +1,5 @@
 // A page in headless Chromium, with checks for errors, layout and foreign requests.
 import { readFileSync } from 'node:fs';
-import { createRequire } from 'node:module';
 import { chromium } from 'playwright-core';
 import { MissingProgram, WAIT_S, check, waitFor } from './checks.mjs';
 import { findProgram } from './processes.mjs';
@@ -11,7 +10,7 @@ const CHROMIUM_FLAGS = ['--no-sandbox', '--disable-gpu', '--disable-quic', '--no
 // Messages between processes, and compilers for pages that live for seconds, only cost time here.
 const THRIFTY_FLAGS = ['--in-process-gpu', '--enable-features=NetworkServiceInProcess2',
     '--js-flags=--max-opt=1 --min-semi-space-size=16 --single-threaded-gc'];
-const AXE = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8');
+const AXE = readFileSync(new URL(import.meta.resolve('axe-core/axe.min.js')), 'utf8');
 const SKIP_MS = 5000; // the longest rest between requests for a document: web/data/documents.js
 const SKIP_AFTER_MS = 300;
 const DOCUMENTS = '**/api/v1/**';

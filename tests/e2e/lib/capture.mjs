@@ -4,7 +4,6 @@
 // packets. The capture has them, and the router drops them.
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { WAIT_S, waitFor } from './checks.mjs';
 import { Process, folder } from './processes.mjs';
 import { Home, INTERNET, ip, run } from './routers.mjs';
@@ -14,7 +13,7 @@ const MARK_PORT = 9;
 // The kernel sends these by itself, to the local link only: ARP, and ICMPv6 (58), which has a hop
 // option (0) before its reports of multicast groups.
 const OF_THE_KERNEL = /^(ARP|IP-(0|58) \S+ > ff02::\S+)$/;
-const PROGRAM = fileURLToPath(new URL('capture.py', import.meta.url));
+const PROGRAM = join(import.meta.dirname, 'capture.py');
 
 /** Writes a file that takes the place of one in /etc. Returns the command that mounts it. */
 export function replacing(name, text, owner = 'script') {

@@ -1,12 +1,11 @@
 // A file system that can hang, like a network mount whose server is gone; needs the right to mount.
 import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
-import { fileURLToPath } from 'node:url';
+import { join } from 'node:path';
 import { waitFor } from './checks.mjs';
 import { Process, folder } from './processes.mjs';
 
-const SERVER = join(dirname(fileURLToPath(import.meta.url)), 'hanging_disk.py');
+const SERVER = join(import.meta.dirname, 'hanging_disk.py');
 
 export class HangingDisk {
     /**

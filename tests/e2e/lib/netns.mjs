@@ -4,7 +4,6 @@
 // kernel allows unprivileged namespaces, uses no interface of the machine, and sends no packet
 // outside. When its first process ends, the kernel removes all processes and interfaces.
 import { spawn, spawnSync } from 'node:child_process';
-import { fileURLToPath } from 'node:url';
 import { IN_OWN_NETWORK, folder, stopAll } from './processes.mjs';
 
 const BOTTLE = ['--net', '--mount', '--pid', '--fork', '--kill-child', '--mount-proc'];
@@ -25,9 +24,9 @@ function problem() {
                                     `unshare ended with status ${done.status}`;
 }
 
-// Runs the script `url` again inside, and ends with its status. Returns inside: ''; outside, if
+// Runs the script `path` again inside, and ends with its status. Returns inside: ''; outside, if
 // this machine has no such namespaces: why.
-export async function enterOwnNetwork(url) {
+export async function enterOwnNetwork(path) {
     if (process.env[IN_OWN_NETWORK] !== undefined) {
         // The one outside is gone: so are we, and with us all that is in here.
         process.stdin.on('end', () => process.exit(1)).resume();
@@ -36,7 +35,7 @@ export async function enterOwnNetwork(url) {
     const reason = problem();
     if (reason !== '')
         return `no network namespaces: ${reason}`;
-    const child = spawn('unshare', [...bottleArguments(), process.execPath, fileURLToPath(url)], {
+    const child = spawn('unshare', [...bottleArguments(), process.execPath, path], {
         stdio: ['pipe', 'inherit', 'inherit'],
         env: { ...process.env, [IN_OWN_NETWORK]: '1', E2E_TEMP: folder('.') },
     });

@@ -5,10 +5,9 @@ import { connect, createServer } from 'node:net';
 import { appendFileSync, closeSync, existsSync, mkdirSync, mkdtempSync, openSync, readFileSync,
          readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { dirname, join, resolve } from 'node:path';
-import { fileURLToPath } from 'node:url';
+import { join, resolve } from 'node:path';
 
-export const TOP = resolve(dirname(fileURLToPath(import.meta.url)), '../../..');
+export const TOP = resolve(import.meta.dirname, '../../..');
 export const BIN = resolve(process.env.E2E_BUILD ?? join(TOP, 'build'), 'bin');
 export const IN_OWN_NETWORK = 'E2E_NETNS'; // a variable that netns.mjs sets
 

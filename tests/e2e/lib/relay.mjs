@@ -3,7 +3,6 @@
 //
 // As a program: node relay.mjs FROM TO, each a port or a path. It prints "ready".
 import { connect, createServer } from 'node:net';
-import { fileURLToPath } from 'node:url';
 
 function place(portOrPath) {
     return /^\d+$/.test(portOrPath) ? { host: '127.0.0.1', port: Number(portOrPath) }
@@ -20,7 +19,7 @@ export function relay(from, to) {
     return new Promise((done, reject) => server.on('error', reject).listen(place(from), done));
 }
 
-if (process.argv[1] === fileURLToPath(import.meta.url)) {
+if (import.meta.main) {
     await relay(process.argv[2], process.argv[3]);
     console.log('ready');
 }

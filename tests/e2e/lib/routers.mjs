@@ -6,7 +6,6 @@
 // long as its processes. So nothing is added to the machine's network, and nothing remains.
 import { existsSync, readlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { MissingProgram, WAIT_S, waitFor } from './checks.mjs';
 import { enterOwnNetwork } from './netns.mjs';
 import { Process, findProgram, folder, runCommand } from './processes.mjs';
@@ -17,9 +16,9 @@ export const INTERNET = '198.18.0.1';
 // Its address for the homes that have called plugIn, also while their line is down.
 export const NEARBY = '10.0.0.1';
 
-const RELAY = fileURLToPath(new URL('relay.mjs', import.meta.url));
-const TELEVISION = fileURLToPath(new URL('television.mjs', import.meta.url));
-const DELAY = fileURLToPath(new URL('delay.py', import.meta.url));
+const RELAY = join(import.meta.dirname, 'relay.mjs');
+const TELEVISION = join(import.meta.dirname, 'television.mjs');
+const DELAY = join(import.meta.dirname, 'delay.py');
 const FORWARDING = '/proc/sys/net/ipv4/ip_forward';
 const NO_LINK_LOCAL = '/proc/sys/net/ipv6/conf/default/addr_gen_mode';
 const UDP_TIMEOUTS_S = { udp_timeout: 30, udp_timeout_stream: 120 }; // the defaults of Linux
@@ -87,8 +86,8 @@ async function startHelper(name, [command, ...args]) {
 
 // Call it first, like enterOwnNetwork. Returns '', or why this machine cannot make routers: then
 // the script skips its checks.
-export async function enterInternet(url) {
-    const reason = await enterOwnNetwork(url);
+export async function enterInternet(path) {
+    const reason = await enterOwnNetwork(path);
     if (reason !== '')
         return reason;
     process.env.PATH += ':/usr/sbin:/sbin';

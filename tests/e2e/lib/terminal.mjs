@@ -1,10 +1,9 @@
 // Runs a program in a pseudo-terminal (terminal.py) and reads its screen.
 import { spawn } from 'node:child_process';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import { fileURLToPath } from 'node:url';
 
-const HELPER = join(dirname(fileURLToPath(import.meta.url)), 'terminal.py');
+const HELPER = join(import.meta.dirname, 'terminal.py');
 
 export class Terminal {
     // env: more variables of the program

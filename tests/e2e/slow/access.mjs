@@ -168,7 +168,7 @@ async function judgeForcedColours(watched) {
 }
 
 await script('access', async () => {
-    const reason = await enterOwnNetwork(import.meta.url);
+    const reason = await enterOwnNetwork(import.meta.filename);
     if (reason !== '')
         return skip('the pages by keyboard', reason);
     execFileSync('ip', ['link', 'set', 'lo', 'up']);

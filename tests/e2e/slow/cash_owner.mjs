@@ -120,7 +120,7 @@ async function judgePayment(watched) {
 }
 
 await script('cash_owner', async () => {
-    const reason = await enterOwnNetwork(import.meta.url);
+    const reason = await enterOwnNetwork(import.meta.filename);
     if (reason !== '')
         return skip('an owner on Bitcoin Cash', reason);
     execFileSync('ip', ['link', 'set', 'lo', 'up']);

@@ -23,7 +23,7 @@ const RPC = { port: 19443, user: 'club', password: 'the password of the daemon' 
 const BLOCKS = 2150;
 const { address } = addressOf('litecoin-regtest', 'p2wpkh', 'friend');
 
-const reason = await enterInternet(import.meta.url);
+const reason = await enterInternet(import.meta.filename);
 
 async function growChain({ rpc }) {
     // Blocks that are made at once would run ahead of the clock.

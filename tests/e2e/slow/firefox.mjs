@@ -105,7 +105,7 @@ async function judgeOldBrowsers(firefox, { url }) {
 }
 
 await script('firefox', async () => {
-    const reason = await enterOwnNetwork(import.meta.url);
+    const reason = await enterOwnNetwork(import.meta.filename);
     if (reason !== '')
         return skip('the pages in Firefox', reason);
     execFileSync('ip', ['link', 'set', 'lo', 'up']);

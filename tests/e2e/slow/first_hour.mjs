@@ -27,7 +27,7 @@ const BLOCKS = 2100;
 const HASHRATE = 2000;
 const { address } = addressOf(CHAIN, 'p2pkh', 'owner');
 
-const reason = await enterInternet(import.meta.url);
+const reason = await enterInternet(import.meta.filename);
 
 // It hashes all the time, sends every share, and never reconnects.
 class Device extends StratumMiner {

@@ -28,7 +28,7 @@ const SAVED_SHARES = 105; // and a power cut can cost what it has learnt in the 
 const { address } = addressOf('bitcoincash', 'p2pkh', 'owner');
 const { address: bitcoinAddress } = addressOf('bitcoin', 'p2wpkh', 'owner');
 
-const reason = await enterInternet(import.meta.url);
+const reason = await enterInternet(import.meta.filename);
 
 // As AxeOS, it mines at its second pool while the first has no work, and keeps trying the first.
 // It lacks the firmware's user agent, which on a main chain brings the difficulty of an ASIC.

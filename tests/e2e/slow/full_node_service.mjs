@@ -21,7 +21,7 @@ const CLI = `timeout ${WAIT_S} setpriv --reuid=${NAME} ` +
 const LITECOIND = ['/usr/lib/litecoin/litecoind'].find(existsSync) ?? findProgram('litecoind');
 const { address } = addressOf(CHAIN, 'p2wpkh', 'owner');
 
-const reason = await enterInternet(import.meta.url);
+const reason = await enterInternet(import.meta.filename);
 
 async function judgeRefusal(machine, commands, when) {
     const { code } = await machine.paste(commands);

@@ -75,7 +75,7 @@ async function judge() {
     }
 }
 
-const problem = await enterOwnNetwork(import.meta.url);
+const problem = await enterOwnNetwork(import.meta.filename);
 await script('helm', () => {
     if (findProgram('helm') === undefined)
         throw new MissingProgram('helm is not installed');

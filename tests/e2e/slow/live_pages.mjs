@@ -139,7 +139,7 @@ async function mineUntil(rigs, isDone) {
 }
 
 await script('live_pages', async () => {
-    const reason = await enterOwnNetwork(import.meta.url);
+    const reason = await enterOwnNetwork(import.meta.filename);
     if (reason !== '')
         return skip('live pages', reason);
     execFileSync('ip', ['link', 'set', 'lo', 'up']);

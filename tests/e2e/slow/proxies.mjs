@@ -184,7 +184,7 @@ async function judgeTailscale() {
     }
 }
 
-const problem = NGINX !== undefined ? await enterOwnNetwork(import.meta.url)
+const problem = NGINX !== undefined ? await enterOwnNetwork(import.meta.filename)
     : 'needs node/packaging/install-packages proxy';
 await script('proxies', async () => {
     if (problem !== '') {

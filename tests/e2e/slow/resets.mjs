@@ -9,7 +9,7 @@ const MET_MIN = 19;
 const OFFSET_STEP_MS = 2050; // each pair has another offset between the timers of its nodes
 const RESETTING = { router: { stray: 'reset' } };
 
-const reason = await enterInternet(import.meta.url);
+const reason = await enterInternet(import.meta.filename);
 
 async function tryPair(i, dht) {
     const pair = new Pair(`pair${i}`, dht);

@@ -35,7 +35,7 @@ const MIXED_ROWS = [['silent', 'silent'], ['silent', 'resets'], ['resets', 'sile
                     ['silent', 'mapped'], ['mapped', 'silent'], ['carrier', 'mapped'],
                     ['mapped', 'carrier'], ['firewall', 'silent'], ['silent', 'firewall']];
 
-const reason = await enterInternet(import.meta.url);
+const reason = await enterInternet(import.meta.filename);
 
 const isOpen = (kind) => kind.openPort !== undefined;
 const hasUpnp = (kind) => kind.router?.hasUpnp;

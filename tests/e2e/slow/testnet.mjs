@@ -18,7 +18,7 @@ const HOME_IP = '192.168.77.20';
 const [FAILED, MISUSED, NOT_RUNNING] = [1, 2, 3];
 const AS_BUILT = '--no-install --no-build';
 
-const reason = await enterOwnNetwork(import.meta.url);
+const reason = await enterOwnNetwork(import.meta.filename);
 const system = (line) => execFileSync('sh', ['-ec', line], { encoding: 'utf8' });
 const processes = () => readdirSync('/proc').filter((pid) => /^\d+$/.test(pid) && isAlive(pid));
 let clock; // the variables of lendClock

@@ -11,7 +11,7 @@ import { TorNetwork } from '../lib/tor.mjs';
 
 const JOIN_S = 300; // the onion service publishes its descriptor some time after its start
 
-const reason = await enterInternet(import.meta.url) ||
+const reason = await enterInternet(import.meta.filename) ||
     ((await runCommand('tor', ['--version'])).code === 0 ? '' :
         'tor is missing: node/packaging/install-packages tor');
 
