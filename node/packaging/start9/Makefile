@@ -1,4 +1,4 @@
-# Builds the package for StartOS. Needs Node.js and start-cli:
+# Builds the package for StartOS. Needs Node.js 26 and start-cli:
 #     npm install && make
 ARCHES := x86 arm
 
