@@ -1,4 +1,5 @@
-# A node in a container: the Debian package, built in one stage and installed in the next.
+# A node in a container: the Debian package, built in one stage and installed in the next. The
+# libraries are those of Debian 12; node/packaging/toolchain brings gcc 16 and CMake.
 #     docker build -f node/packaging/Dockerfile -t shoal .
 # The same file builds images for x86-64 and ARM:
 #     docker buildx build --platform linux/amd64,linux/arm64 -f node/packaging/Dockerfile .
@@ -8,8 +9,8 @@
 # pool file is mounted at /etc/shoal/pool. The volume /var/lib/shoal contains the data directory.
 FROM debian:12-slim AS build
 WORKDIR /src
-COPY node/packaging/install-packages node/packaging/install-without-services node/packaging/
-RUN node/packaging/install-packages build web package
+COPY node/packaging node/packaging
+RUN node/packaging/install-packages build web package && node/packaging/toolchain
 COPY . .
 RUN node/packaging/build-package
 

@@ -16,7 +16,9 @@ set(ENV{PKG_CONFIG_LIBDIR} ${libraries}/pkgconfig)
 # By its own rules, pkgconf 1.8 doubles a sysroot that has a space.
 set(ENV{PKG_CONFIG_FDO_SYSROOT_RULES} 1)
 
-set(CMAKE_C_COMPILER ${triplet}-gcc)
+# provide_gcc of releasing/tools.py unpacks it. A compiler of the system may have its own libraries.
+cmake_path(SET toolchain NORMALIZE "${CMAKE_CURRENT_LIST_DIR}/../../build/toolchain")
+set(CMAKE_C_COMPILER ${toolchain}/gcc-${CMAKE_SYSTEM_PROCESSOR}/usr/bin/${triplet}-gcc)
 # Debian's cross compilers prefer their own C library to the one in the sysroot.
 add_compile_options(-isystem${CMAKE_SYSROOT}/usr/include/${triplet}
   -isystem${CMAKE_SYSROOT}/usr/include)

@@ -24,7 +24,7 @@ SWITCHES = {
     "--lan": "open the Stratum ports, and no others, to the home network",
     "--strangers": "no seeds: the nodes find each other in a private mainline DHT",
     "--verbose": "show each link of the share-chain, and log at level debug",
-    "--no-install": "do not install missing packages",
+    "--no-install": "install no package, and download no compiler",
     "--no-build": "use the programs in build/bin as they are",
 }
 

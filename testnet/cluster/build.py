@@ -11,6 +11,8 @@ from .errors import Failure
 from .processes import TOP, Command, last_lines
 
 BUILD = TOP / "build"
+PACKAGING = TOP / "node/packaging"
+TOOLCHAIN = PACKAGING / "toolchain"
 LOG = BUILD / "testnet.log"
 APT_LOG = BUILD / "logs/apt.log"
 MISSING_SCRIPTS = BUILD / "missing-scripts.txt"  # of node/web/scripts.cmake
@@ -18,9 +20,8 @@ LINES_SHOWN = 40  # enough for CMake's list of all libraries
 PROGRAMS = ["shoal", "devchain", "miner"]
 
 
-def install(package_lists: list[str]) -> None:
-    """The installer prints its own messages, so that the user sees them whole."""
-    command: Command = [TOP / "node/packaging/install-packages", "--log", APT_LOG, *package_lists]
+def install(command: Command) -> None:
+    """An installer prints its own messages, so that the user sees them whole."""
     process = subprocess.Popen(command)
     try:
         process.wait()
@@ -50,21 +51,21 @@ def build(log: TextIO) -> None:
     path = os.path.relpath(LOG)
     print(f"Preparing the programs, a few minutes the first time (log: {path})", file=sys.stderr)
     log.truncate(0)
-    # CMake refuses the preset in a tree that a plain `cmake -B build` has made for make.
-    if not (BUILD / "build.ninja").exists():
-        run_step("configuring", ["cmake", "-S", TOP, "--preset", "dev", "--fresh"], log)
-    run_step("building", ["cmake", "--build", BUILD, "--target", *PROGRAMS], log)
+    run_step("configuring", [TOOLCHAIN, PACKAGING / "configure", "--once", "dev"], log)
+    run_step("building", [TOOLCHAIN, "cmake", "--build", BUILD, "--target", *PROGRAMS], log)
     if MISSING_SCRIPTS.exists():
         sys.stderr.write(MISSING_SCRIPTS.read_text())
 
 
 def prepare(package_lists: list[str], wants_build: bool) -> None:
+    """Without any list, nothing is installed or downloaded."""
     if not package_lists and not wants_build:
         return
     APT_LOG.parent.mkdir(parents=True, exist_ok=True)
     with LOG.open("a", buffering=1) as log:
         fcntl.flock(log, fcntl.LOCK_EX)  # two clusters may start at once
         if package_lists:
-            install(package_lists)
+            install([PACKAGING / "install-packages", "--log", APT_LOG, *package_lists])
         if wants_build:
+            install([TOOLCHAIN] if package_lists else [TOOLCHAIN, "--no-install"])
             build(log)

@@ -11,7 +11,8 @@ if [ "$(id -u)" = 0 ]; then
         folder=$(dirname "$folder")
         chmod a+rx "$folder"
     done
-    exec su --login ana -c "sh -eu '$0' '$build'"
+    tools=$(dirname "$(command -v cmake)") # may be in build/toolchain
+    exec su --login ana -c "PATH='$tools':\$PATH sh -eu '$0' '$build'"
 fi
 
 cmake --install "$build" --prefix ~/.local

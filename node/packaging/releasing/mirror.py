@@ -20,7 +20,7 @@ def output(*command: str | pathlib.Path) -> str:
 
 
 def sources(suite: str) -> tuple[str, str]:
-    """The package sources of a Debian release: a file name and its text.
+    """The package sources of a Debian release or its backports: a file name and its text.
 
     They name this machine's mirrors of Debian, and Debian's own server where it has none.
     """
@@ -32,8 +32,10 @@ def sources(suite: str) -> tuple[str, str]:
         return (f"Types: deb\nURIs: {uri}\nSuites: {suites}\nComponents: main\n"
                 "Signed-By: /usr/share/keyrings/debian-archive-keyring.gpg\n")
 
-    return "debian.sources", "\n".join([entry("Debian", f"{suite} {suite}-updates"),
-                                        entry("Debian-Security", f"{suite}-security")])
+    release = suite.removesuffix("-backports")
+    suites = " ".join(dict.fromkeys([release, f"{release}-updates", suite]))
+    return "debian.sources", "\n".join([entry("Debian", suites),
+                                        entry("Debian-Security", f"{release}-security")])
 
 
 def build_dependencies() -> list[str]:
@@ -85,7 +87,7 @@ class Mirror:
         except subprocess.CalledProcessError:
             if not any(folder.glob("lists/*_Packages*")):
                 raise
-            print(f"warning: the package lists of {suite} cannot be updated, so the libraries are "
+            print(f"warning: the package lists of {suite} cannot be updated, so the packages are "
                   "those of the last run, and may lack security updates", flush=True)
 
     def apt(self, *arguments: str) -> str:

@@ -1,7 +1,7 @@
 """Builds the program and the Debian package for one processor.
 
-The libraries are those of Debian 12, whatever this machine runs, so that the result also runs on
-later releases. Package, archive and image contain the same program.
+Whatever this machine runs, the compiler is that of tools.py. The libraries are those of Debian 12,
+so that the result also runs on later releases. Package, archive and image contain the same program.
 """
 
 import pathlib
@@ -11,6 +11,7 @@ import subprocess
 from collections.abc import Iterable
 
 from mirror import PACKAGING, Mirror, Package, build_dependencies, output, owners, unpack
+from tools import GCC_SUITE, provide_gcc
 
 TOP = PACKAGING.parents[1]
 SUITE = "bookworm"
@@ -18,6 +19,7 @@ PROCESSORS = {"amd64": "x86_64", "arm64": "aarch64"}
 # Linked statically, because Debian 13 has them under other names. It provides the old names of
 # all others: libcurl4t64 provides libcurl4.
 STATIC = ["libminiupnpc", "libmsgpackc", "libsecp256k1"]
+COMPILER = "compiler"  # a file beside the licences
 # For the archive.
 DATA = ["base-files", "ca-certificates", "tzdata"]
 
@@ -49,8 +51,12 @@ class Program:
         self.libraries = self.root / f"usr/lib/{PROCESSORS[architecture]}-linux-gnu"
         self.mirror = Mirror(self.folder / "apt", SUITE, architecture)
         self.packages = self.mirror.download([*build_dependencies(), *DATA])
-        # Debian's files keep their old dates, so ninja would miss a changed library.
-        if unpack(self.packages, self.root):
+        self.compiler = (f"Built with these packages of Debian {GCC_SUITE}:\n"
+                         f"{provide_gcc(PROCESSORS[architecture])}")
+        # Debian's files keep their old dates, so ninja would miss a changed library or compiler.
+        last = self.folder / "licenses" / COMPILER
+        is_same_compiler = last.exists() and last.read_text() == self.compiler
+        if unpack(self.packages, self.root) or not is_same_compiler:
             shutil.rmtree(self.tree, ignore_errors=True)
         self.owners = owners(self.packages, self.root)
 
@@ -61,6 +67,7 @@ class Program:
         shutil.rmtree(licenses, ignore_errors=True)
         scripts = [package for package in self.packages if package.name.startswith("node-")]
         self.write_licenses([*scripts, *(self.owners[f"{name}.a"] for name in STATIC)], licenses)
+        (licenses / COMPILER).write_text(self.compiler)
         variables = {
             "CMAKE_SYSROOT": self.root,
             "CMAKE_SYSTEM_PROCESSOR": PROCESSORS[self.architecture],
