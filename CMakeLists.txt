@@ -1,14 +1,20 @@
 # shoal: one library for each layer and engine (docs/development/architecture.md), linked into one
 # program.
 # Presets: dev, release, package, asan, tsan, fuzz, arm64 (CMakePresets.json).
-# The targets are gcc 16 and CMake 4.4. Debian 12's tools must work too, because they build the
-# release files, those for ARM and the Dockerfile's image.
-cmake_minimum_required(VERSION 3.25...4.4)
+string(CONCAT tools_remedy " On Debian and Ubuntu, this command brings gcc 16 and CMake 4.4:\n"
+  "   node/packaging/toolchain cmake -B build --fresh\n"
+  " On other systems, install them, and add --fresh to the next command of CMake.")
+if(CMAKE_VERSION VERSION_LESS 4.4) # the next command would name no remedy
+  message(FATAL_ERROR " shoal needs CMake 4.4 or later, but this is ${CMAKE_VERSION}.\n"
+    "${tools_remedy}")
+endif()
+cmake_minimum_required(VERSION 4.4)
 project(shoal VERSION 0.9.0 LANGUAGES C)
 
 option(SHOAL_SANITIZE "AddressSanitizer and UndefinedBehaviorSanitizer" OFF)
 option(SHOAL_TSAN "ThreadSanitizer" OFF)
 option(SHOAL_FUZZ "link the fuzzers with libFuzzer (clang only)" OFF)
+include(node/compiler.cmake)
 
 set(CMAKE_C_STANDARD 23)
 set(CMAKE_C_STANDARD_REQUIRED ON)
@@ -23,8 +29,7 @@ foreach(kind RELEASE RELWITHDEBINFO)
   string(REPLACE "-DNDEBUG" "" CMAKE_C_FLAGS_${kind} "${CMAKE_C_FLAGS_${kind}}")
 endforeach()
 
-include(node/warnings.cmake)
-add_compile_options(-fno-strict-aliasing)
+add_compile_options(-fno-strict-aliasing -fstrict-flex-arrays=3)
 add_compile_definitions(_GNU_SOURCE SHOAL_VERSION="${PROJECT_VERSION}")
 include_directories(${CMAKE_SOURCE_DIR})
 if(SHOAL_SANITIZE)
@@ -42,7 +47,8 @@ endif()
 set(KERNEL_OPTIONS -O3 $<$<BOOL:${SHOAL_SANITIZE}>:-fno-sanitize-address-use-after-scope>)
 if(SHOAL_TSAN)
   add_compile_options(-fsanitize=thread)
-  add_link_options(-fsanitize=thread)
+  # The system lacks the shared library of a compiler that is unpacked in build/toolchain.
+  add_link_options(-fsanitize=thread -static-libtsan)
 endif()
 if(SHOAL_FUZZ)
   add_compile_options(-fsanitize=fuzzer-no-link,address,undefined -fno-sanitize-recover=all)

@@ -72,11 +72,6 @@ if(NOT MSGPACK_LIBRARY)
     "(Debian: libmsgpack-dev).\n")
 endif()
 
-if(CMAKE_C_COMPILER_ID STREQUAL GNU AND CMAKE_C_COMPILER_VERSION VERSION_LESS 12)
-  string(APPEND missing
-    " shoal needs gcc 12 or later, but this system has ${CMAKE_C_COMPILER_VERSION}.\n")
-endif()
-
 if(missing)
   message(FATAL_ERROR "${missing}"
     " On Debian 12 and later, `node/packaging/install-packages build` installs all of these.")

@@ -1,6 +1,6 @@
 # Programs that tests run; those in bin/ are for users.
 set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests)
-# mold links the hundreds of test programs ten times faster than GNU ld, and gold three times. The
+# mold links the test programs ten times faster than GNU ld, and gold three times. The
 # build keeps all cores busy, so more threads would only wait for each other.
 include(CheckLinkerFlag)
 check_linker_flag(C -fuse-ld=mold HAS_MOLD)
@@ -53,7 +53,8 @@ include(speeds.cmake)
 
 # Tests compile in a third of the time; the code under test stays optimised.
 # Without optimisation gcc knows no ranges of values, and warns of truncations that cannot occur.
-set(TEST_OPTIONS -O0 $<$<C_COMPILER_ID:GNU>:-Wno-format-truncation>)
+# _FORTIFY_SOURCE needs optimisation. The preset dev has it, so that tests meet a release's checks.
+set(TEST_OPTIONS -O0 -U_FORTIFY_SOURCE $<$<C_COMPILER_ID:GNU>:-Wno-format-truncation>)
 
 # ThreadSanitizer must see libuv close descriptors, in the programs and in all tests.
 add_library(visible_close OBJECT support/visible_close.c)

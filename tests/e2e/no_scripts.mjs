@@ -1,7 +1,7 @@
 // A build without D3 and qrcode-generator: what CMake reports, and what the pages show. A project
 // of node/web/scripts.cmake alone makes the two modules, and the browser gets them in place of the
 // node's, so that no second program is compiled.
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { shoalWithInput } from './lib/api_client.mjs';
 import { WatchedPage, withBrowser } from './lib/browser.mjs';
@@ -13,7 +13,7 @@ import { signIn } from './lib/settings_steps.mjs';
 const PASSWORD = 'a long enough password';
 const SOURCE = folder("ada's project");
 const BUILD = join(SOURCE, 'build');
-const PROJECT = `cmake_minimum_required(VERSION 3.25)
+const PROJECT = `cmake_minimum_required(VERSION 4.4)
 project(scripts NONE)
 include("${join(TOP, 'node/web/scripts.cmake')}")
 `;
@@ -53,8 +53,8 @@ async function judgeNextBuild(words) {
             writeFileSync(join(home, 'qrcode.js'), `var qrcode = '${each}';`);
     }
     await runCommand('cmake', ['--build', BUILD]);
-    const modules = await Promise.all(['d3.js', 'qrcode.js'].map((name) =>
-        import(`data:text/javascript;base64,${readFileSync(join(BUILD, name), 'base64')}`)));
+    const modules =
+        await Promise.all(['d3.js', 'qrcode.js'].map((name) => import(join(BUILD, name))));
     checkEqual('the next build runs all scripts in order',
                modules.map((each) => each.default).join(), packages.join());
 }
