@@ -1,6 +1,7 @@
 #include "dht/mainline/bencode.h"
 
 #include <inttypes.h>
+#include <stdckdint.h>
 #include <string.h>
 
 // Reads the next byte only if it is this one.
@@ -17,9 +18,9 @@ static bool read_digits(struct reader *reader, char end, int64_t *number)
         return skip(reader, end);
     do {
         int digit = read_u8(reader) - '0';
-        if (digit < 0 || digit > 9 || *number > (INT64_MAX - digit) / 10)
+        if (digit < 0 || digit > 9 || ckd_mul(number, *number, 10) ||
+            ckd_add(number, *number, digit))
             return false;
-        *number = *number * 10 + digit;
     } while (!skip(reader, end));
     return true;
 }

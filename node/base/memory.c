@@ -1,6 +1,6 @@
 #include "node/base/memory.h"
 
-#include <stdint.h>
+#include <stdckdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -39,8 +39,8 @@ void memory_free_secret(void *memory, size_t size)
 
 void *memory_resize(void *array, size_t count, size_t size)
 {
-    size_t count_min = count > 0 ? count : 1;
-    void *resized = count_min > SIZE_MAX / size ? NULL : realloc(array, count_min * size);
+    size_t bytes;
+    void *resized = ckd_mul(&bytes, count > 0 ? count : 1, size) ? NULL : realloc(array, bytes);
     return check(resized, count, size);
 }
 

@@ -2,6 +2,7 @@
 // daemon's ids and decodes one transaction at a time. template_txs_read checks the chosen ones.
 #include "node/coin/block_template_sorted.h"
 
+#include <stdckdint.h>
 #include <stdlib.h>
 #include <string.h>
 #include "node/base/bytes.h"
@@ -144,11 +145,8 @@ bool template_sorted_choose(struct json_value array, uint64_t room, bool *is_kep
         if (!choice.order[i]->is_seen)
             decide(&choice, choice.order[i]);
     }
-    for (size_t i = 0; is_read && i < count; i++) {
-        uint64_t sats = is_kept[i] ? 0 : choice.offers[i].fee_sats;
-        is_read = sats <= UINT64_MAX - *dropped_sats;
-        *dropped_sats += is_read ? sats : 0;
-    }
+    for (size_t i = 0; is_read && i < count; i++)
+        is_read = is_kept[i] || !ckd_add(dropped_sats, *dropped_sats, choice.offers[i].fee_sats);
     free(choice.offers);
     free(choice.order);
     free(choice.parents);

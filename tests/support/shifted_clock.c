@@ -15,6 +15,7 @@
 #include <semaphore.h>
 #include <signal.h>
 #include <stdbool.h>
+#include <stdckdint.h>
 #include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
@@ -121,9 +122,7 @@ static int read_shifted(clockid_t clock, struct timespec *now)
 static struct timespec unshifted(const struct timespec *until)
 {
     struct timespec real = *until;
-    return __builtin_sub_overflow(until->tv_sec, shift()->seconds + skipped(), &real.tv_sec)
-               ? *until
-               : real;
+    return ckd_sub(&real.tv_sec, until->tv_sec, shift()->seconds + skipped()) ? *until : real;
 }
 
 // The parameters of the C library have reserved names.
