@@ -21,12 +21,10 @@ function(content_type file out)
   endif()
 endfunction()
 
-# Appends the file to `arrays`. The assembler reads it; as a list of numbers in C, the files would
-# take seconds to write and compile. With the hash, a compiler cache cannot miss an edit.
+# Appends the file to `arrays`. Without the hash, ccache 4.7 would miss an edit of the file.
 function(add_array file name)
   file(SHA1 "${file}" hash)
-  string(APPEND arrays "extern const uint8_t ${name}[]; // ${hash}\n"
-    "__asm__(\".pushsection .rodata; ${name}: .incbin \\\"${file}\\\"; .popsection\");\n")
+  string(APPEND arrays "static const uint8_t ${name}[] = { // ${hash}\n#embed \"${file}\"\n};\n")
   set(arrays "${arrays}" PARENT_SCOPE)
 endfunction()
 
@@ -42,22 +40,21 @@ foreach(file IN LISTS FILES)
     file(RELATIVE_PATH name "${CMAKE_CURRENT_LIST_DIR}" "${file}")
   endif()
   add_array("${file}" bytes_${count})
-  file(SIZE "${file}" size)
-  set(gzip "NULL, 0")
+  set(gzip "nullptr, 0")
   if(NOT name MATCHES "\\.png$")
     set(packed "${OUT}.${count}.gz")
     file(ARCHIVE_CREATE OUTPUT "${packed}" PATHS "${file}" FORMAT raw COMPRESSION GZip
       COMPRESSION_LEVEL 9)
     add_array("${packed}" packed_${count})
-    file(SIZE "${packed}" packed_size)
-    set(gzip "packed_${count}, ${packed_size}")
+    set(gzip "packed_${count}, sizeof packed_${count}")
   endif()
   content_type("${file}" type)
   set(path "/${name}")
   if(name STREQUAL "index.html")
     set(path "/")
   endif()
-  string(APPEND rows "    {\"${path}\", \"${type}\", bytes_${count}, ${size}, ${gzip}},\n")
+  string(APPEND rows
+    "    {\"${path}\", \"${type}\", bytes_${count}, sizeof bytes_${count}, ${gzip}},\n")
   math(EXPR count "${count} + 1")
 endforeach()
 
@@ -70,7 +67,7 @@ ${rows}};
 
 const struct web_file *web_file_get(size_t i)
 {
-    return i < sizeof(files) / sizeof(files[0]) ? &files[i] : NULL;
+    return i < sizeof(files) / sizeof(files[0]) ? &files[i] : nullptr;
 }
 ")
 file(RENAME "${OUT}.new" "${OUT}")
