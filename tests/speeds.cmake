@@ -1,8 +1,9 @@
-# Each unit and world test has one of four labels. It decides in which tier of tests/run the test
+# Each unit and world test has one of five labels. It decides in which tier of tests/run the test
 # first runs with each build:
 #
 #   label        optimised   with sanitizers
 #   short        default     --full
+#   medium       --full      --full
 #   long         --all       --full
 #   long_world   --full      --release
 #   slow         --full      --all         MATRICES in steps.py moves some to --release
@@ -10,7 +11,13 @@
 # A test is short unless it is listed here. List it if it takes more than about a second of a recent
 # processor, so that the default tier stays short.
 #
-# A world test belongs in the first list if its subject is malformed or hostile input.
+# The kept stories of the search are at least medium, so that the default tier need not build it.
+set(MEDIUM_TESTS coin_block_template_sorted_test stratum_connections_proxy_test
+  stratum_devices_screening_test world_backup world_cash world_commands world_invitation
+  world_openapi world_power.extended world_power.standard world_restore world_shares.extended
+  world_shares.standard world_traces world_upload world_verdict world_visitors)
+
+# A world test belongs in this list if its subject is malformed or hostile input.
 set(LONG_TESTS chain_port_headers_test dht_network_test dht_sync_hostile_test documents_workers_test
   miners_work_log_test miners_worker_pace_test mining_plan_test notify_detectors_slow_worker_test
   payments_ledger_repair_test payments_ledger_scan_test server_control_test
@@ -64,14 +71,13 @@ set(tsan_core_PATTERN "^(store|net|http)_")
 set(arm64_core_PATTERN "^(base|coin|pow|store|http)_|^world_cluster$")
 
 add_custom_target(unit_tests)
-foreach(label short long long_world slow tsan_core arm64_core)
+foreach(label short medium long long_world slow tsan_core arm64_core)
   add_custom_target(${label}_tests)
   add_dependencies(unit_tests ${label}_tests)
 endforeach()
 
-# shoal_label_test(TEST PROGRAM): the label "unit" and those above. The target LABEL_tests
-# builds the programs of a label.
-function(shoal_label_test test program)
+# shoal_speed_of(TEST): sets `speed` to the test's label of the table above.
+function(shoal_speed_of test)
   set(speed short)
   if(test IN_LIST LONG_TESTS)
     set(speed long)
@@ -79,7 +85,16 @@ function(shoal_label_test test program)
     set(speed long_world)
   elseif(test IN_LIST SLOW_TESTS)
     set(speed slow)
+  elseif(test IN_LIST MEDIUM_TESTS OR test MATCHES ^world_search_)
+    set(speed medium)
   endif()
+  return(PROPAGATE speed)
+endfunction()
+
+# shoal_label_test(TEST PROGRAM): the label "unit" and those above. The target LABEL_tests
+# builds the programs of a label.
+function(shoal_label_test test program)
+  shoal_speed_of(${test})
   set_tests_properties(${test} PROPERTIES LABELS "unit;${speed}")
   shoal_test_needs(${test} ${program})
   add_dependencies(${speed}_tests ${program})

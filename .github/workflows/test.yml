@@ -53,8 +53,7 @@ jobs:
           restore-keys: ccache-${{ matrix.half }}-
       - run: >
           .github/in-debian 12
-          env CMAKE_C_COMPILER_LAUNCHER=ccache CCACHE_DIR=/src/build/ccache CCACHE_MAXSIZE=500M
-          sh -c 'node/packaging/install-packages cache && .ci/run --half ${{ matrix.half }}'
+          env CCACHE_DIR=/src/build/ccache CCACHE_MAXSIZE=500M .ci/run --half ${{ matrix.half }}
 
   # Finds renamed packages and changed libraries before they reach users. A push does not run it,
   # because sid can break without any change of shoal.

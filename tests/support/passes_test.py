@@ -251,7 +251,7 @@ class Changes(Checkout):
 class RealSteps(unittest.TestCase):
     def test_only_long_tiers_keep_passes(self) -> None:
         wanted = {"--full": "any", "--half plain": "any", "--release": "this", "--all": "this",
-                  "": "no", "--quick": "no", "--full --only lint": "no"}
+                  "": "no", "--quick": "no", "--full --only lint": "no", "--turn 1": "any"}
         self.assertEqual({each: trusted_trees(read_arguments(each.split())) for each in wanted},
                          wanted)
 

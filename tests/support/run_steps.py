@@ -4,6 +4,7 @@ import argparse
 import contextlib
 import os
 import pathlib
+import re
 import resource
 import signal
 import subprocess
@@ -15,13 +16,14 @@ from typing import IO
 from passes import Passes, Trees, command_for
 from step_results import DETAILS_MAX, Result, causes, count_tests, joined, total_passed
 from steps import (ALL, DEFAULT, FIRST, FULL, FULL_NODES, LOGS, QUICK, RELEASE, ROOT, STEPS, TIERS,
-                   Command, Step, variables_of)
+                   TURNS, Command, Step, variables_of)
 
 # These limits only end a step that hangs. An old processor takes three times as long as a new one,
 # and a patient step also waits for all others.
 SECONDS_MAX = 3600
 SECONDS_MAX_LONG = 8 * 3600  # for the steps of --release and --all
 CLEAN_UP_SECONDS = 20
+TOOLCHAIN = "node/packaging/toolchain"
 APT_LOG = str(LOGS.relative_to(ROOT) / "apt.log")
 # Small fake stacks and short traces of allocations save a twelfth of the time. Traces must not be
 # empty: with malloc_context_size=0, LeakSanitizer reports no leak.
@@ -251,22 +253,40 @@ def choose(arguments: argparse.Namespace) -> list[Step]:
     if arguments.half:
         return [step for step in DEFAULT + FULL
                 if ("asan-build" in (step.name, *step.needs)) == (arguments.half == "sanitized")]
+    if arguments.turn:
+        return [step for step in DEFAULT + FULL if step.name not in left_out(arguments.turn)]
     return DEFAULT + FULL if arguments.full else DEFAULT
 
 
-def installations(steps: list[Step]) -> list[Command]:
+def left_out(commit: str) -> list[str]:
+    """The steps that wait for the turn of another commit."""
+    turn = TURNS[int(commit, 16) % len(TURNS)]
+    return [name for group in TURNS if group is not turn for name in group]
+
+
+def commit_id(word: str) -> str:
+    if not re.fullmatch("[0-9a-fA-F]+", word):
+        raise argparse.ArgumentTypeError("give the id of a commit, or another hexadecimal number")
+    return word
+
+
+def installations(steps: list[Step], may_install: bool = True) -> list[Command]:
+    if not may_install:
+        return [[TOOLCHAIN, "--no-install"]]
     lists = dict.fromkeys(name for step in steps for name in step.packages)
     folders = dict.fromkeys(folder for step in steps for folder in step.npm)
     commands = [["node/packaging/install-packages", "--log", APT_LOG, *lists]] if lists else []
+    commands += [[TOOLCHAIN]] if "build" in lists else []
     return commands + [["tests/support/npm_install", folder] for folder in folders]
 
 
 def read_arguments(words: list[str]) -> argparse.Namespace:
     parser = argparse.ArgumentParser(prog="tests/run")
     tier = parser.add_mutually_exclusive_group()
-    for option in ("--quick", "--full", "--release", "--all"):
+    for option in ("--quick", "--full", "--release", "--all", "--no-install"):
         tier.add_argument(option, action="store_true")
     tier.add_argument("--half", choices=["plain", "sanitized"])
+    tier.add_argument("--turn", metavar="COMMIT", type=commit_id)
     parser.add_argument("--only", metavar="STEP", action="append", choices=[s.name for s in STEPS])
     parser.add_argument("--list", action="store_true")
     return parser.parse_args(words)
@@ -278,7 +298,7 @@ def trusted_trees(arguments: argparse.Namespace) -> Trees:
         return "no"
     if arguments.release or arguments.all:
         return "this"
-    return "any" if arguments.full or arguments.half else "no"
+    return "any" if arguments.full or arguments.half or arguments.turn else "no"
 
 
 def main() -> int:
@@ -293,7 +313,8 @@ def main() -> int:
     # Ctrl-C also reaches the installer, which ends as soon as that is safe.
     signal.signal(signal.SIGINT, lambda *_: None)
     # Only here can sudo ask for a password: steps run in the background, without the terminal.
-    if any(subprocess.call(command, cwd=ROOT) != 0 for command in installations(steps)):
+    commands = installations(steps, not arguments.no_install)
+    if any(subprocess.call(command, cwd=ROOT) != 0 for command in commands):
         print("No test has run, because the installation failed.\n0 passed, 1 failed")
         return 1
     for number in (signal.SIGHUP, signal.SIGINT, signal.SIGTERM):
@@ -307,6 +328,8 @@ def main() -> int:
         print(f"{passed - total_passed(run.fresh)} passes were kept from earlier runs")
         if not (run.passes.tree and run.passes.times):
             print("Not all passes are kept: a file was written during the run, or git is missing.")
+    if arguments.turn and not arguments.only:
+        print("Left to other commits and to --full:", *left_out(arguments.turn))
     print(f"{(time.monotonic() - start) / 60:.1f} minutes; logs are in {LOGS.relative_to(ROOT)}/")
     print(f"{passed} passed, {failed} failed")
     return 1 if failed else 0

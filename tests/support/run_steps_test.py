@@ -16,9 +16,9 @@ import unittest
 
 sys.dont_write_bytecode = True
 
-from run_steps import Run, choose, end_group, installations, read_arguments
+from run_steps import TOOLCHAIN, Run, choose, end_group, installations, read_arguments
 from step_results import count_again, count_ctest, count_each, count_one
-from steps import E2E, FUZZ, PREVIOUS, ROOT, STEPS, VERSION, Step, seeds_of, version_number
+from steps import E2E, FUZZ, PREVIOUS, ROOT, STEPS, TURNS, VERSION, Step, seeds_of, version_number
 
 
 def shell(name: str, script: str, *needs: str) -> Step:
@@ -33,16 +33,20 @@ class Tiers(unittest.TestCase):
     def test_default_installs_no_server(self) -> None:
         self.assertEqual(installations(chosen()),
                          [["node/packaging/install-packages", "--log", "build/logs/apt.log",
-                           "build", "test"]])
+                           "build", "test"], [TOOLCHAIN]])
+
+    def test_no_install_only_checks_the_tools(self) -> None:
+        self.assertEqual(chosen("--no-install"), chosen())
+        self.assertEqual(installations(chosen(), False), [[TOOLCHAIN, "--no-install"]])
 
     def test_one_step_gets_the_packages_of_those_that_it_needs(self) -> None:
-        apt, npm = installations(chosen("--only", "e2e"))
+        apt, _, npm = installations(chosen("--only", "e2e"))
         self.assertLessEqual({"build", "web", "e2e", "browser"}, set(apt))
         self.assertEqual(npm, ["tests/support/npm_install", "tests/e2e"])
 
     def test_needed_steps_come_first(self) -> None:
-        for options in ("", "--quick", "--half plain", "--half sanitized", "--full", "--release",
-                        "--all"):
+        for options in ("", "--quick", "--half plain", "--half sanitized", "--turn 0", "--full",
+                        "--release", "--all"):
             done: set[str] = set()
             for step in chosen(*options.split()):
                 self.assertLessEqual(set(step.needs), done, step.name)
@@ -60,6 +64,14 @@ class Tiers(unittest.TestCase):
         self.assertCountEqual(chosen("--half", "plain") + chosen("--half", "sanitized"),
                               chosen("--full"))
 
+    def test_turns_have_each_step_of_full_and_each_slow_one_once(self) -> None:
+        turns = [step.name for i in range(len(TURNS)) for step in chosen("--turn", f"fa{i}")]
+        slow = [name for group in TURNS for name in group]
+        self.assertLess(set(slow), set(turns))
+        self.assertEqual({name: turns.count(name) for name in turns},
+                         {step.name: 1 if step.name in slow else len(TURNS)
+                          for step in chosen("--full")})
+
     def test_each_label_runs_in_the_builds_and_tiers_of_speeds_cmake(self) -> None:
         def builds(label: str, *tier: str) -> set[str]:
             calls = [step.commands[0] for step in chosen(*tier) if "-L" in step.commands[0]]
@@ -67,11 +79,11 @@ class Tiers(unittest.TestCase):
                     if re.search(words[words.index("-L") + 1], label)}
 
         both = {"build", "asan"}
-        labels = ["short", "long", "long_world", "slow"]
+        labels = ["short", "medium", "long", "long_world", "slow"]
         self.assertEqual([builds(label, "--full") for label in labels],
-                         [both, {"asan"}, {"build"}, {"build"}])
+                         [both, both, {"asan"}, {"build"}, {"build"}])
         self.assertEqual(builds("long_world", "--release"), both)
-        self.assertEqual([builds(label, "--all") for label in labels], [both] * 4)
+        self.assertEqual([builds(label, "--all") for label in labels], [both] * 5)
 
     def test_release_runs_what_full_leaves_out_of_a_label(self) -> None:
         calls = {step.name: step.commands[0] for step in chosen("--release")}

@@ -55,7 +55,7 @@ class Inputs:
             if os.path.isdir(path):
                 state = [{each: self.path(f"{name}/{each}") for each in os.listdir(path)}]
             elif os.path.isfile(path):
-                # The programs total 4 GB, and SHA-1 is twice as fast as SHA-256 on old processors.
+                # The programs are large, and SHA-1 is twice as fast as SHA-256 on old processors.
                 state = [hashlib.sha1(self.content(path)).hexdigest(), path.stat().st_mode]
             self.hashes[name] = hash_of(state)
         return self.hashes[name]

@@ -42,11 +42,7 @@ def build_more(preset: str, *targets: str) -> list[Command]:
 
 
 def build(preset: str, *targets: str) -> list[Command]:
-    # After a plain `cmake -B build`, the folder belongs to another generator than the presets'.
-    cache = folder_of(preset) / "CMakeCache.txt"
-    is_ours = cache.exists() and b"CMAKE_GENERATOR:INTERNAL=Ninja\n" in cache.read_bytes()
-    fresh = [] if is_ours else ["--fresh"]
-    return [["cmake", "--preset", preset, *fresh], *build_more(preset, *targets)]
+    return [["node/packaging/configure", preset], *build_more(preset, *targets)]
 
 
 def ctest(name: str, needed: str, preset: str, *chosen: str) -> Step:
@@ -92,7 +88,7 @@ def stories(name: str, count: int, *options: str) -> Step:
 
 def scenarios(step: str, names: Sequence[str], *options: str) -> Step:
     commands = [command for name in names for command in sim("--scenario", name, *options)]
-    return Step(step, ["build"], commands, count_each, is_patient=True)
+    return Step(step, ["tools-build"], commands, count_each, is_patient=True)
 
 
 def scripts(folder: str, containing: bytes = b"") -> list[str]:
@@ -116,7 +112,7 @@ def fuzzer_reads(name: str) -> list[str]:
 
 VERSION = version_number((ROOT / "CMakeLists.txt").read_text(encoding="utf-8"))
 PROGRAMS = ["all", "testnet/all"]
-# tests/speeds.cmake explains the labels short, long, long_world, slow, tsan_core and arm64_core.
+# tests/speeds.cmake explains the labels, such as short and tsan_core.
 WORLD = "^world_"
 WITHOUT_THREADS = "^(dht|sharechain|standings|stratum)_"
 # --release has this part of a long run, and --all has the rest.
@@ -159,10 +155,9 @@ SLOW_SCRIPTS = [name for name in [*scripts("slow/"), "bitcoin_cash"] if name not
 # Each of the two lanes of a tier begins with the steps that use one core, and ends with those that
 # use all, so that no core is idle at the end.
 DEFAULT = [
-    Step("build", [], build("dev", *PROGRAMS, "vectors", "sim", "device_table"), count_one,
+    Step("build", [], build("dev", *PROGRAMS, "vectors", "device_table"), count_one,
          packages=["build", "test"]),
     vectors("vectors", "build", "dev"),
-    Step("sim-search", ["build"], sim("--scenario", "search-short"), is_patient=True, reads=[SIM]),
     Step("smoke", ["build"], [["tests/smoke/run"]], reads=["build/bin", "testnet", "tests/smoke"]),
     Step("unit-build", ["build"], build_more("dev", "short_tests"), count_one),
     ctest("unit", "unit-build", "dev", "-L", "short", "-E", WORLD),
@@ -181,13 +176,16 @@ FULL = [
          reads=[".", ":!*.[ch]"]),
     Step("chart", [], [["tests/package/chart"]], reads=PACKAGING),
     Step("tools-build", ["build"], build_more("dev", "tests/all", "unit_tests"), count_one),
+    ctest("medium", "tools-build", "dev", "-L", "medium"),
     ctest("unit-slow", "tools-build", "dev", "-L", "slow", "-E", MATRICES),
     Step("second", [], [[SECOND, CASES]], count_again, is_patient=True, reads=["tests/vectors"]),
     Step("wire", ["tools-build"], [["tests/wire/run"]], is_patient=True,
          reads=["build/tests/record", "tests/wire"]),
     Step("chain-data", ["tools-build"], [["tests/chain_data/run"]], is_patient=True,
          reads=["build/tests/chain_data", "tests/chain_data"]),
-    Step("sim", ["build"], sim("--selection", "--except", f"{SLOW_SCENARIOS},search-short"),
+    Step("sim-search", ["tools-build"], sim("--scenario", "search-short"), is_patient=True,
+         reads=[SIM]),
+    Step("sim", ["tools-build"], sim("--selection", "--except", f"{SLOW_SCENARIOS},search-short"),
          is_patient=True, reads=[SIM]),
     ctest("files", "tools-build", "dev", "-L", "files"),
     Step("asan-build", [],
@@ -201,8 +199,13 @@ FULL = [
     # No pass is kept: the step chooses its files by the history, and has a cache of its own.
     Step("tidy", ["build"], [[TIDY, "--recent"]], is_patient=True, packages=["lint"], reads=()),
     ctest("world-long", "tools-build", "dev", "-L", "long_world"),
-    ctest("asan", "asan-build", "asan", "-L", "short|long$"),
+    ctest("asan-long", "asan-build", "asan", "-L", "long$"),
+    ctest("asan-medium", "asan-build", "asan", "-L", "medium"),
+    ctest("asan-scenes", "asan-build", "asan", "-L", "short", "-R", WORLD),
+    ctest("asan", "asan-build", "asan", "-L", "short", "-E", WORLD),
 ]
+# The slowest steps of --full, in groups of similar time. --turn runs only one of the groups.
+TURNS = [["unit-slow"], ["world-long", "sim"], ["asan-long"], ["asan-medium", "asan-scenes"]]
 INSTALLED = [
     Step("release", ["build"], [["node/packaging/release"], ["tests/package/release"]],
          packages=[*E2E_PACKAGES, "release", "cross", "package-test"], npm=["tests/e2e"]),
@@ -256,29 +259,30 @@ RELEASE = [
 ]
 ALL = [
     Step("second-all", ["build"], [[SECOND]], count_again, is_patient=True),
-    Step("sim-all", ["build"], sim("--all", "--except",
-                                   ",".join(["search-short", "apart", *CREDIT_SEEDS])),
+    Step("sim-all", ["tools-build"], sim("--all", "--except",
+                                         ",".join(["search-short", "apart", *CREDIT_SEEDS])),
          is_patient=True),
-    *(Step(f"sim-{name}", ["build"], sim("--scenario", name, "--last-seed", str(seeds)),
+    *(Step(f"sim-{name}", ["tools-build"], sim("--scenario", name, "--last-seed", str(seeds)),
            is_patient=True) for name, seeds in CREDIT_SEEDS.items()),
-    Step("search-all", ["unit-build"], [[SEARCH, "--last-seed", "1000"]], is_patient=True),
-    Step("search-fast", ["unit-build"], [[SEARCH, "--fast-blocks", "during", "--last-seed", "50"]],
+    Step("search-all", ["tools-build"], [[SEARCH, "--last-seed", "1000"]], is_patient=True),
+    Step("search-fast", ["tools-build"], [[SEARCH, "--fast-blocks", "during", "--last-seed", "50"]],
          is_patient=True),
-    Step("screening-week", ["unit-build"],
+    Step("screening-week", ["tools-build"],
          [["build/tests/unit/stratum_devices_screening_test", "--week"]],
          count_one, is_patient=True),
-    Step("healthy-week", ["unit-build"], [["build/tests/unit/world_test", "healthy_week"]],
+    Step("healthy-week", ["tools-build"], [["build/tests/unit/world_test", "healthy_week"]],
          count_one, is_patient=True),
-    Step("search-devices", ["unit-build"], [[SEARCH, "--devices", "real", "--last-seed", "200"]],
+    Step("search-devices", ["tools-build"], [[SEARCH, "--devices", "real", "--last-seed", "200"]],
          is_patient=True),
-    Step("search-failing", ["unit-build"], [[SEARCH, "--devices", "failing", "--last-seed", "40"]],
+    Step("search-failing", ["tools-build"], [[SEARCH, "--devices", "failing", "--last-seed", "40"]],
          is_patient=True),
-    Step("search-rest", ["unit-build"], [[SEARCH, "--rest", "--last-seed", "50"]], is_patient=True),
-    Step("search-main", ["unit-build"], [[SEARCH, "--main-rules", "--last-seed", "100"]],
+    Step("search-rest", ["tools-build"], [[SEARCH, "--rest", "--last-seed", "50"]],
          is_patient=True),
-    Step("search-outdated", ["unit-build"], [[SEARCH, "--store", "outdated", "--last-seed", "50"]],
+    Step("search-main", ["tools-build"], [[SEARCH, "--main-rules", "--last-seed", "100"]],
          is_patient=True),
-    Step("search-damaged", ["unit-build"], [[SEARCH, "--store", "damaged", "--last-seed", "100"]],
+    Step("search-outdated", ["tools-build"], [[SEARCH, "--store", "outdated", "--last-seed", "50"]],
+         is_patient=True),
+    Step("search-damaged", ["tools-build"], [[SEARCH, "--store", "damaged", "--last-seed", "100"]],
          is_patient=True),
     Step("benches", ["tools-build"], [*build_more("dev", "benches"), ["tests/bench/brief"]],
          packages=E2E_PACKAGES, npm=["tests/e2e"]),

@@ -29,9 +29,13 @@ static void sort_entries(size_t count)
     }
 }
 
-int unit_run(const char *title, void *state)
+static size_t entries_count(void)
 {
-    size_t end = ((uintptr_t)entries_end - (uintptr_t)entries) / sizeof(entries[0]);
+    return ((uintptr_t)entries_end - (uintptr_t)entries) / sizeof(entries[0]);
+}
+
+static int run_entries(size_t end, const char *title, void *state)
+{
     int status = EXIT_SUCCESS;
     if (sodium_init() < 0)
         return EXIT_FAILURE;
@@ -55,4 +59,23 @@ int unit_run(const char *title, void *state)
             status = EXIT_FAILURE;
     }
     return status;
+}
+
+int unit_run(const char *title, void *state)
+{
+    return run_entries(entries_count(), title, state);
+}
+
+int unit_run_file(const char *path)
+{
+    size_t kept = 0;
+    for (size_t i = 0; i < entries_count(); i++) {
+        const char *found = strstr(entries[i]->file, path);
+        if (found != NULL && strcmp(found, path) == 0)
+            entries[kept++] = entries[i];
+    }
+    if (kept > 0)
+        return run_entries(kept, "tests", NULL);
+    print_error("this program has no test of %s\n", path);
+    return EXIT_FAILURE;
 }

@@ -41,5 +41,7 @@ struct unit_entry {
 // For a program with its own main function: runs all tests under this title, and returns the exit
 // status. `state` is the first value of `*state` in each test that has none of its own.
 int unit_run(const char *title, void *state);
+// Runs only the tests of the source file whose path has this end. Fails if it has none.
+int unit_run_file(const char *path);
 
 #endif

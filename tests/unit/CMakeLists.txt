@@ -5,14 +5,13 @@ add_compile_options(${TEST_OPTIONS})
 shoal_library(unit SOURCES ../support/unit.c ../support/unit_main.c
   LINKS PkgConfig::CMOCKA PkgConfig::SODIUM)
 
-# shoal_test(NAME SOURCES ... LINKS ...): a cmocka program, run by ctest and by tests/run.
+# shoal_test(NAME SOURCES ... LINKS ...): a cmocka program. groups.cmake gives it to ctest.
 function(shoal_test name)
   cmake_parse_arguments(arg "" "" "SOURCES;LINKS" ${ARGN})
   add_executable(${name} ${arg_SOURCES})
   target_link_libraries(${name} PRIVATE unit ${arg_LINKS})
   set_target_properties(${name} PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests/unit)
-  add_test(NAME ${name} COMMAND ${name})
-  shoal_label_test(${name} ${name})
+  set_property(GLOBAL APPEND PROPERTY unit_test_names ${name})
 endfunction()
 
 # shoal_test_tree(PREFIX FOLDER libraries...): a program for each *_test.c below the folder, named
@@ -43,3 +42,4 @@ add_subdirectory(sharechain)
 add_subdirectory(sim)
 add_subdirectory(stratum)
 add_subdirectory(testnet)
+include(groups.cmake)
