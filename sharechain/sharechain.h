@@ -122,10 +122,10 @@ enum verdict sharechain_link_verdict(const struct sharechain *chain, const struc
 // True if a valid share with this id is present.
 bool sharechain_has_share(const struct sharechain *chain, const struct hash256 *id);
 // Append the bytes of a valid share, or of a valid link's body.
-MUST_USE enum found sharechain_share_bytes(const struct sharechain *chain, const struct hash256 *id,
-                                           struct buffer *out);
-MUST_USE enum found sharechain_body_bytes(const struct sharechain *chain, const struct hash256 *id,
-                                          struct buffer *out);
+enum found sharechain_share_bytes(const struct sharechain *chain, const struct hash256 *id,
+                                  struct buffer *out);
+enum found sharechain_body_bytes(const struct sharechain *chain, const struct hash256 *id,
+                                 struct buffer *out);
 
 // As store_pending_bytes; 0 without a store.
 uint64_t sharechain_pending_bytes(const struct sharechain *chain);
@@ -226,8 +226,8 @@ typedef void sharechain_credited_visitor(void *context, const struct credited_sh
 // order. FOUND_NO if the id is not a valid link or if a share is not present: there is no
 // store, or only the link's work is known (height <= sharechain_whole_from). Some shares may have
 // been visited before that, or before FOUND_LATER.
-MUST_USE enum found sharechain_link_shares(const struct sharechain *chain, const struct hash256 *id,
-                                           sharechain_credited_visitor *visit, void *context);
+enum found sharechain_link_shares(const struct sharechain *chain, const struct hash256 *id,
+                                  sharechain_credited_visitor *visit, void *context);
 // The credits of links on the best chain are known above this height; 0 if all are.
 uint32_t sharechain_whole_from(const struct sharechain *chain);
 // The last link of the proof by which the other chain's root was chosen; 0 for the own chain.
@@ -253,9 +253,9 @@ bool sharechain_share_window(const struct sharechain *chain, const struct hash25
                              struct window_view *view);
 // The payout list of a share. outputs must hold COINBASE_OUTPUTS_MAX entries. FOUND_NO if the
 // share is not present, or the pool has no such coin.
-MUST_USE enum found sharechain_share_outputs(struct sharechain *chain, const struct hash256 *id,
-                                             enum coin coin, struct coinbase_output *outputs,
-                                             size_t *outputs_count);
+enum found sharechain_share_outputs(struct sharechain *chain, const struct hash256 *id,
+                                    enum coin coin, struct coinbase_output *outputs,
+                                    size_t *outputs_count);
 
 // Appends the whole auxiliary block that a share proves, for its daemon. `txs` are the transactions
 // after the coinbase; the share's aux_work must commit to them. FOUND_NO if the share is not
@@ -264,8 +264,8 @@ struct aux_txs {
     const uint8_t *bytes;
     size_t size, count;
 };
-MUST_USE enum found sharechain_aux_block(struct sharechain *chain, const struct hash256 *id,
-                                         const struct aux_txs *txs, struct buffer *out);
+enum found sharechain_aux_block(struct sharechain *chain, const struct hash256 *id,
+                                const struct aux_txs *txs, struct buffer *out);
 
 // Browsing the chain (views.c).
 
@@ -278,14 +278,12 @@ struct share_browse {
 // its grains. *next is the position of the first share that did not fit, or 0 at the end. Positions
 // are below 2^49. The position of a loose share changes when the chain grows.
 // FOUND_NO: the page is empty.
-MUST_USE enum found sharechain_browse(const struct sharechain *chain,
-                                      const struct share_browse *wanted, share_visitor *visit,
-                                      void *context, uint64_t *next);
+enum found sharechain_browse(const struct sharechain *chain, const struct share_browse *wanted,
+                             share_visitor *visit, void *context, uint64_t *next);
 
 // Visits the present shares that a valid link's body lists. FOUND_NO if the body is missing.
-MUST_USE enum found sharechain_each_included(const struct sharechain *chain,
-                                             const struct hash256 *link, share_visitor *visit,
-                                             void *context);
+enum found sharechain_each_included(const struct sharechain *chain, const struct hash256 *link,
+                                    share_visitor *visit, void *context);
 
 // Weights of one script: in the window of a link, in links of the best chain after it, and loose.
 struct script_weights {
@@ -298,16 +296,15 @@ bool sharechain_script_weights(struct sharechain *chain, const struct script *sc
                                const struct hash256 *epoch, struct script_weights *weights);
 
 // Reads a share and its proof-of-work hash from the store.
-MUST_USE enum found sharechain_share_stored(const struct sharechain *chain,
-                                            const struct hash256 *id, struct share *share,
-                                            struct hash256 *pow);
+enum found sharechain_share_stored(const struct sharechain *chain, const struct hash256 *id,
+                                   struct share *share, struct hash256 *pow);
 // Like sharechain_share_stored, but the newest shares that are blocks come from memory: relaying
 // and submitting a block cannot wait for the disk.
-MUST_USE enum found sharechain_block_share(const struct sharechain *chain, const struct hash256 *id,
-                                           struct share *share, struct hash256 *pow);
+enum found sharechain_block_share(const struct sharechain *chain, const struct hash256 *id,
+                                  struct share *share, struct hash256 *pow);
 // Reads only the node_tag of a share, with one read of the store.
-MUST_USE enum found sharechain_share_tag(const struct sharechain *chain, const struct hash256 *id,
-                                         uint8_t tag[SHARE_NODE_TAG_SIZE]);
+enum found sharechain_share_tag(const struct sharechain *chain, const struct hash256 *id,
+                                uint8_t tag[SHARE_NODE_TAG_SIZE]);
 
 // Returns the valid shares that meet the target of this coin's block, credited or not, one by one
 // in the order in which they became valid. False if there is no further one yet. Start with cursor
@@ -338,24 +335,22 @@ size_t sharechain_header_locator(const struct sharechain *chain, struct hash256 
 // anchor header, but not after `wanted`. Headers that do not fit into out are left out.
 // FOUND_NO: there is none. After FOUND_LATER, out has the headers read so far; a damaged header
 // gives that result too, until it is repaired.
-MUST_USE enum found sharechain_headers_after(const struct sharechain *chain,
-                                             const struct hash256 *wanted,
-                                             const struct locator *locator, size_t count_max,
-                                             struct buffer *out);
+enum found sharechain_headers_after(const struct sharechain *chain, const struct hash256 *wanted,
+                                    const struct locator *locator, size_t count_max,
+                                    struct buffer *out);
 // The height of the first locator id on the best chain of links, which is stored in *id. If there
 // is none, the anchor of the oldest skeleton: link 0, except in a pruned chain of version 3.
 // Never FOUND_NO.
-MUST_USE enum found sharechain_common_height(struct sharechain *chain,
-                                             const struct locator *locator, struct hash256 *id,
-                                             uint32_t *height);
+enum found sharechain_common_height(struct sharechain *chain, const struct locator *locator,
+                                    struct hash256 *id, uint32_t *height);
 // The height of the last link that the branch of a valid link shares with the best chain; 0 if the
 // id is not a valid link.
 uint32_t sharechain_fork_height(const struct sharechain *chain, const struct hash256 *id);
 // Appends up to count_max skeletons of the best chain from this height on, each as u16 size ||
 // bytes. Those that do not fit into out are left out. FOUND_NO: there is none. After FOUND_LATER,
 // out has the skeletons read so far.
-MUST_USE enum found sharechain_skeletons_from(struct sharechain *chain, uint32_t height,
-                                              size_t count_max, struct buffer *out);
+enum found sharechain_skeletons_from(struct sharechain *chain, uint32_t height, size_t count_max,
+                                     struct buffer *out);
 // Starts a skeleton walk at a valid link or link 0. Returns false if the id is neither.
 bool sharechain_walk_from(const struct sharechain *chain, const struct hash256 *id,
                           struct skeleton_walk *walk);
@@ -412,16 +407,15 @@ void sharechain_keep_root(struct sharechain *chain, bool is_kept);
 // below it. Shares anchored on them are removed and not accepted again.
 uint32_t sharechain_root_height(const struct sharechain *chain);
 // Whether this is a link of the best chain below the root.
-MUST_USE enum found sharechain_is_old_link(const struct sharechain *chain,
-                                           const struct hash256 *id);
+enum found sharechain_is_old_link(const struct sharechain *chain, const struct hash256 *id);
 
 // Skeletons of a chain that is being proven. They are stored under a serial number of their own (0:
 // there is no store). After sharechain_proof_end, those that no chain needs are removed.
 uint32_t sharechain_proof_begin(struct sharechain *chain);
 void sharechain_proof_put(struct sharechain *chain, uint32_t serial, uint32_t height,
                           const struct bytes_view *skeleton);
-MUST_USE enum found sharechain_proof_get(const struct sharechain *chain, uint32_t serial,
-                                         uint32_t height, struct buffer *out);
+enum found sharechain_proof_get(const struct sharechain *chain, uint32_t serial, uint32_t height,
+                                struct buffer *out);
 void sharechain_proof_end(struct sharechain *chain, uint32_t serial);
 
 // The start of the *other chain*: a proven chain that is fetched beside the own chain.
@@ -436,8 +430,7 @@ struct sharechain_start {
 // shares its headers and store, reports no events, and is restored by sharechain_load. FOUND_NO
 // if the store lacks its root, or has no room for another part of old links
 // (sharechain_can_continue).
-MUST_USE enum found sharechain_other_begin(struct sharechain *chain,
-                                           const struct sharechain_start *start);
+enum found sharechain_other_begin(struct sharechain *chain, const struct sharechain_start *start);
 // False if the skeletons of another chain must begin at link 1.
 bool sharechain_can_continue(const struct sharechain *chain);
 // NULL if there is none. The pointer is valid until the chain is discarded or replaces the own one.

@@ -54,7 +54,7 @@ struct link {
     uint32_t time;
     uint32_t bits;
     uint32_t child_bits; // of a share anchored here, before easing: see link_required_bits
-    struct inclusion inclusions[]; // one for each grain
+    struct inclusion inclusions[] __attribute__((counted_by(grains_count))); // one for each grain
 };
 
 // A valid share. The struct has 104 bytes, or 112 with the allocator's overhead.
@@ -163,7 +163,7 @@ struct body_entry {
     bool is_used; // a link uses it, so it is among the recent bodies and no source is charged
     struct body_entry *recent_next, *recent_previous;
     size_t size; // 0: malformed, so no share that commits to it can be a link
-    uint8_t bytes[];
+    uint8_t bytes[] __attribute__((counted_by(size)));
 };
 
 // A valid share with a link's work whose body or grains are missing.
@@ -483,20 +483,18 @@ struct hash256 *loose_choose(struct sharechain *chain, struct link *anchor, bool
 void persist_share(struct sharechain *chain, const struct copy *copy, struct entry *entry);
 // Gives a candidate the bytes of a new share, or those from the store.
 void candidate_set_share(struct candidate *candidate, const struct bytes_view *share);
-MUST_USE enum found candidate_read_share(const struct sharechain *chain,
-                                         struct candidate *candidate);
+enum found candidate_read_share(const struct sharechain *chain, struct candidate *candidate);
 // Builds the skeleton of a candidate that has become a link, and writes it.
 void persist_skeleton(struct sharechain *chain, const struct candidate *candidate);
 // Appends the skeleton of a link. FOUND_NO: it can neither be read nor built.
-MUST_USE enum found skeleton_get(struct sharechain *chain, const struct entry *entry,
-                                 struct buffer *out);
+enum found skeleton_get(struct sharechain *chain, const struct entry *entry, struct buffer *out);
 // Write and read what the store keeps of a valid share, under its record number: proof-of-work hash
 // || share, and the body and skeleton of a link. persist_get appends it; entry may be NULL.
 #define STORED_SHARE_SIZE_MAX (32 + SHARE_SIZE_MAX)
 void persist_put(struct sharechain *chain, enum record_kind kind, const struct entry *entry,
                  const void *bytes, size_t size);
-MUST_USE enum found persist_get(const struct sharechain *chain, enum record_kind kind,
-                                const struct entry *entry, struct buffer *out);
+enum found persist_get(const struct sharechain *chain, enum record_kind kind,
+                       const struct entry *entry, struct buffer *out);
 // Removes the stored share, body and skeleton of an entry.
 void persist_drop(struct sharechain *chain, const struct entry *entry);
 #define RECORD_KEY_SIZE 8
@@ -504,26 +502,23 @@ void persist_key(uint64_t record, uint8_t key[RECORD_KEY_SIZE]);
 void persist_drop_record(struct sharechain *chain, uint64_t record, bool is_link);
 // As skeleton_get, for a link of the best chain or an old one. Marks the chain as damaged if the
 // store has lost it.
-MUST_USE enum found skeleton_at(struct sharechain *chain, uint32_t height, struct buffer *out);
+enum found skeleton_at(struct sharechain *chain, uint32_t height, struct buffer *out);
 
 // old.c
 // The serial number under which the skeleton at this height is stored.
 uint32_t old_serial(const struct sharechain *chain, uint32_t height);
 // Appends a skeleton up to the root. The other chain also has those of its proof, up to trusted_to.
-MUST_USE enum found old_skeleton(const struct sharechain *chain, uint32_t height,
-                                 struct buffer *out);
+enum found old_skeleton(const struct sharechain *chain, uint32_t height, struct buffer *out);
 // The skeleton of a present link, from the proof that it came with.
-MUST_USE enum found old_skeleton_of(const struct sharechain *chain, const struct link *link,
-                                    struct buffer *out);
-MUST_USE enum found old_id(const struct sharechain *chain, uint32_t height, struct hash256 *id);
-MUST_USE enum found old_is_at(const struct sharechain *chain, uint32_t height,
-                              const struct hash256 *id);
+enum found old_skeleton_of(const struct sharechain *chain, const struct link *link,
+                           struct buffer *out);
+enum found old_id(const struct sharechain *chain, uint32_t height, struct hash256 *id);
+enum found old_is_at(const struct sharechain *chain, uint32_t height, const struct hash256 *id);
 // The height of a link of the best chain below the root.
-MUST_USE enum found old_height(const struct sharechain *chain, const struct hash256 *id,
-                               uint32_t *height);
+enum found old_height(const struct sharechain *chain, const struct hash256 *id, uint32_t *height);
 void old_remove(struct sharechain *chain, uint32_t height);
 // Ends the proofs that were interrupted by a stop of the program. False: the store cannot be read.
-MUST_USE bool old_end_proofs(struct sharechain *chain);
+[[nodiscard]] bool old_end_proofs(struct sharechain *chain);
 // The chain will not need its skeletons any more.
 void old_release(struct sharechain *chain);
 // Removes some skeletons of ended proofs that no chain needs.
@@ -540,11 +535,11 @@ bool beside_awaits_skeletons(const struct chain_home *home);
 void root_save(struct sharechain *chain);
 // Restores the saved root. FOUND_NO if there is one and it is damaged: the chain then begins at
 // link 0.
-MUST_USE enum found root_load(struct sharechain *chain);
+enum found root_load(struct sharechain *chain);
 // Saves where the other chain begins, or that there is none.
 void root_save_other(struct sharechain *own);
 // The saved other chain, with its root only; *result is NULL unless it is found and intact.
-MUST_USE enum found root_load_other(struct sharechain *own, struct sharechain **result);
+enum found root_load_other(struct sharechain *own, struct sharechain **result);
 struct root_spec {
     uint32_t height;
     struct u256 work;
@@ -555,7 +550,7 @@ struct root_spec {
 };
 // Creates a root from a link's stored skeleton, on an empty chain. FOUND_NO: it or a header is
 // missing.
-MUST_USE enum found root_make(struct sharechain *chain, const struct root_spec *spec);
+enum found root_make(struct sharechain *chain, const struct root_spec *spec);
 void root_set_below(struct sharechain *chain, uint32_t anchor_time);
 
 // trust.c

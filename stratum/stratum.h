@@ -47,7 +47,7 @@ struct channel_id stratum_v1_channel(uint64_t session);
 
 // The result of a submit. The comments show the error code sent to the miner.
 // stratum_verdict_text returns the label for metrics ("low_difficulty").
-enum stratum_verdict {
+enum stratum_verdict : uint8_t {
     STRATUM_ACCEPTED,
     STRATUM_NOT_SUBSCRIBED,  // 25
     STRATUM_MALFORMED,       // 20: too few parameters, no hex, a wrong length
@@ -230,7 +230,7 @@ struct stratum_checked_share {
 };
 
 // What a device was seen to do with a coinbase that is too long for it.
-enum stratum_symptom {
+enum stratum_symptom : uint8_t {
     STRATUM_SYMPTOM_NONE,
     STRATUM_SYMPTOM_SPOILS, // its shares are invalid
     STRATUM_SYMPTOM_SILENT,

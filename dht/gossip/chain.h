@@ -111,11 +111,11 @@ struct network_chain {
     bool (*has_share)(void *context, const struct hash256 *id); // true for a valid share
     bool (*has_link)(void *context, const struct hash256 *id);  // valid as a link, or the pool id
     // Whether the id is a link of the best chain below chain_tip.oldest. If NULL, no id is.
-    MUST_USE enum found (*is_old_link)(void *context, const struct hash256 *id);
+    enum found (*is_old_link)(void *context, const struct hash256 *id);
     bool (*has_header)(void *context, const struct hash256 *id);
     // Append the bytes of a valid stored object. Only links have a body.
-    MUST_USE enum found (*share_bytes)(void *context, const struct hash256 *id, struct buffer *out);
-    MUST_USE enum found (*body_bytes)(void *context, const struct hash256 *id, struct buffer *out);
+    enum found (*share_bytes)(void *context, const struct hash256 *id, struct buffer *out);
+    enum found (*body_bytes)(void *context, const struct hash256 *id, struct buffer *out);
     // Quick check whether an announced id can be a share of this pool. Always true with scrypt,
     // where the id does not depend on the work.
     bool (*is_plausible)(void *context, const struct hash256 *id);
@@ -131,8 +131,7 @@ struct network_chain {
                               struct now now);
     // Whether a valid share is a block of this coin that our daemon may lack. Other blocks are not
     // received.
-    MUST_USE enum found (*awaits_block)(void *context, const struct hash256 *share_id,
-                                        enum coin coin);
+    enum found (*awaits_block)(void *context, const struct hash256 *share_id, enum coin coin);
     // Whether this block of the pool's own coin is the tip of our working daemon. May be NULL.
     bool (*is_daemon_tip)(void *context, const struct hash256 *id);
     // A body without its share, charged to the source until a share uses it. is_sync: as in struct
@@ -158,14 +157,14 @@ struct network_chain {
     // if it is NULL, oldest first. Without a common header, they begin at the anchor. None if
     // `wanted` is unknown; it may be stale, as shares on it are still credited. After FOUND_LATER,
     // out has the headers read so far.
-    MUST_USE enum found (*headers_after)(void *context, const struct hash256 *wanted,
-                                         const struct locator *locator, size_t count_max,
-                                         struct buffer *out);
+    enum found (*headers_after)(void *context, const struct hash256 *wanted,
+                                const struct locator *locator, size_t count_max,
+                                struct buffer *out);
     // Skeletons of the best chain after the newest locator link on it, each as u16 size || bytes,
     // oldest first, as many as fit into out. *from is that link, or the anchor of the oldest one.
     // After FOUND_LATER, out has the skeletons read so far. If there are none, *from is undefined.
-    MUST_USE enum found (*links_after)(void *context, const struct locator *locator,
-                                       size_t count_max, struct hash256 *from, struct buffer *out);
+    enum found (*links_after)(void *context, const struct locator *locator, size_t count_max,
+                              struct hash256 *from, struct buffer *out);
 
     // Writes the ids of valid shares that the best chain has not credited but still can, and
     // returns their number. Each share follows the shares that it refers to. May be NULL.
@@ -178,8 +177,8 @@ struct network_chain {
     void (*proof_free)(struct chain_proof *proof);
     // Accepts a proven chain as the one to follow, if the rules allow it
     // (docs/protocol/protocol.md, section 9). FOUND_NO: do not follow it.
-    MUST_USE enum found (*proof_accept)(void *context, const struct chain_proof *proof,
-                                        struct chain_plan *plan, struct now now);
+    enum found (*proof_accept)(void *context, const struct chain_proof *proof,
+                               struct chain_plan *plan, struct now now);
     // The state of the fetch. A chain that was fetched beside the own chain replaces it in this
     // call. If NULL, the fetch is done when the own tip has the proven work.
     enum chain_fetch (*proof_fetched)(struct chain_proof *proof, struct now now);
@@ -213,8 +212,7 @@ struct network_chain {
 
     // Whether the share was credited recently and carries this node_tag, which proves that the node
     // mines (docs/protocol/wire.md, Node record). NULL: never.
-    MUST_USE enum found (*proves_work)(void *context, const struct hash256 *id,
-                                       const uint8_t node_tag[16]);
+    enum found (*proves_work)(void *context, const struct hash256 *id, const uint8_t node_tag[16]);
 
     // Returns up to count_max, at most CHAIN_LACKING_MAX, ids of missing objects, each with the
     // source of an object that waits for it. For bodies these are the ids of their shares. No

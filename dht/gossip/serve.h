@@ -26,9 +26,8 @@ bool serve_is_allowed(struct serve *serve, struct now now, struct mono_time *whe
 // Appends the payload of the answer to *out and charges it; *type is set to the answer's type.
 // FOUND_NO: the message is not a GET_ request. FOUND_LATER: a read waits for the disk, and nothing
 // is charged. The next call must have the same request, and continues where this one has stopped.
-MUST_USE enum found serve_answer(const struct network_chain *chain,
-                                 const struct peer_message *request, struct serve *serve,
-                                 enum peer_message_type *type, struct buffer *out);
+enum found serve_answer(const struct network_chain *chain, const struct peer_message *request,
+                        struct serve *serve, enum peer_message_type *type, struct buffer *out);
 // Gives up the request that waits for the disk, if any. Its reads are charged, because a peer can
 // cause this.
 void serve_drop_draft(struct serve *serve);

@@ -175,8 +175,8 @@ void gossip_announce_flush(struct gossip *gossip, struct now now);
 // block.c.
 
 // As gossip_awaits_block.
-MUST_USE enum found gossip_block_is_awaited(struct gossip *gossip, const struct gossip_peer *peer,
-                                            const struct hash256 *id, enum coin coin);
+enum found gossip_block_is_awaited(struct gossip *gossip, const struct gossip_peer *peer,
+                                   const struct hash256 *id, enum coin coin);
 // Takes a BLOCK or AUX_BLOCK whose share is valid. False if the block is a fault of the peer.
 bool gossip_block_receive(struct gossip *gossip, const struct gossip_peer *peer,
                           const struct peer_message *message, const struct hash256 *id,

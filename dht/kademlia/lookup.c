@@ -7,14 +7,14 @@
 
 #define MARKS_BITS 2048 // many times the queries of one look-up
 
-enum lookup_state { NEW, ASKED, LATE, LOST, ANSWERED };
+enum lookup_state : uint8_t { NEW, ASKED, LATE, LOST, ANSWERED };
 
 // The fields that are searched; the others are stored separately to save cache.
 struct lookup_candidate {
     uint64_t distance;
     uint64_t key;              // first bits of its dht key
     struct address_group near; // network of the address
-    uint8_t state;             // enum lookup_state
+    enum lookup_state state;
     uint8_t node_index;
 };
 
@@ -106,7 +106,7 @@ static uint64_t mark_of(struct address_group group)
 // Marks the candidate as used, so that other paths avoid it.
 static void take(struct lookup *lookup, struct lookup_candidate *candidate, enum lookup_state state)
 {
-    candidate->state = (uint8_t)state;
+    candidate->state = state;
     mark(&lookup->taken, candidate->key);
     mark(&lookup->taken, mark_of(candidate->near));
 }
@@ -296,7 +296,7 @@ static void fail(struct lookup *lookup, unsigned path, const struct dht_key *key
     if (candidate == NULL || candidate->state == ANSWERED)
         return;
     lookup->paths[path].is_idle = false;
-    candidate->state = (uint8_t)state;
+    candidate->state = state;
     lookup->paths[path].has_loss = true;
 }
 

@@ -87,7 +87,7 @@ struct stored_request {
     struct stored_request *next;
     uint8_t type;
     size_t size;
-    uint8_t data[];
+    uint8_t data[] __attribute__((counted_by(size)));
 };
 
 // A TCP connection to another node, in any phase. Frequently used fields come first, as the data of

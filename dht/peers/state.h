@@ -29,7 +29,7 @@ struct book_record {
     struct endpoint ipv4; // no family: none to dial. At least one of the two is set
     struct endpoint ipv6;
     size_t size;
-    uint8_t bytes[];
+    uint8_t bytes[] __attribute__((counted_by(size)));
 };
 
 // The addresses of a record, as bits of a set. The numbers are saved.

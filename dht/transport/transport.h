@@ -110,7 +110,7 @@ struct transport;
 struct shared_bytes {
     size_t references_count;
     size_t size;
-    uint8_t data[];
+    uint8_t data[] __attribute__((counted_by(size)));
 };
 
 // Copies the data. The caller gets one reference.

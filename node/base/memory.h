@@ -6,14 +6,14 @@
 
 #include <stddef.h>
 
-// Zeroed memory; release it with free().
-void *memory_new(size_t count, size_t size);
-void *memory_copy(const void *data, size_t size);
+// Zeroed memory; release it with free(). alloc_size lets _FORTIFY_SOURCE check copies into it.
+[[gnu::alloc_size(1, 2)]] void *memory_new(size_t count, size_t size);
+[[gnu::alloc_size(2)]] void *memory_copy(const void *data, size_t size);
 // Frees memory that has held a password or a key, after it has overwritten `size` bytes with zeros.
 // Accepts NULL.
 void memory_free_secret(void *memory, size_t size);
 // Changes the size of an array to `count` elements; new ones are not zeroed.
-void *memory_resize(void *array, size_t count, size_t size);
+[[gnu::alloc_size(2, 3)]] void *memory_resize(void *array, size_t count, size_t size);
 // Doubles the capacity of a full array (at least 16 elements).
 void *memory_grow(void *array, size_t count, size_t *capacity, size_t size);
 // Appends the last argument to an array, which grows if it is full.

@@ -17,8 +17,7 @@ void credited_days_free(struct credited_days *days); // NULL is allowed
 // Takes one short step of copying and of removing old days. Call it regularly.
 void credited_days_follow(struct credited_days *days, struct now now);
 // *credited is zero unless the result is FOUND_YES.
-MUST_USE enum found credited_days_read(const struct credited_days *days,
-                                       const struct script *payout, int64_t day,
-                                       struct standings_day *credited);
+enum found credited_days_read(const struct credited_days *days, const struct script *payout,
+                              int64_t day, struct standings_day *credited);
 
 #endif

@@ -20,7 +20,7 @@ static struct bytes_view stamp_of(const struct pool_kept *kept, uint8_t bytes[ST
     return (struct bytes_view){bytes, STAMP_SIZE};
 }
 
-static MUST_USE enum found find_taken(const struct intake *intake, const struct pool_kept *kept)
+static enum found find_taken(const struct intake *intake, const struct pool_kept *kept)
 {
     uint8_t stamp[STAMP_SIZE];
     return record_any(intake->store, RECORD_TAKEN, stamp_of(kept, stamp));

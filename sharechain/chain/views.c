@@ -97,8 +97,8 @@ static const struct link *crediting_link(const struct sharechain *chain, const s
 }
 
 // Reads the body of a valid link into `bytes`, which the caller clears.
-static MUST_USE enum found link_body(const struct sharechain *chain, const struct hash256 *id,
-                                     struct buffer *bytes, struct body *body)
+static enum found link_body(const struct sharechain *chain, const struct hash256 *id,
+                            struct buffer *bytes, struct body *body)
 {
     size_t grains_max = chain->pool->body_grains_max;
     *bytes = buffer_init(16 + sizeof(struct hash256) * grains_max);

@@ -95,8 +95,8 @@ enum verdict header_chain_add(struct header_chain *chain, const uint8_t bytes[HE
                               const struct hash256 *pow);
 // The pace that this header has if it is good. Its parent must be good. FOUND_NO: the record of an
 // ancestor is damaged.
-MUST_USE enum found header_chain_pace_of(struct header_chain *chain, const struct header *header,
-                                         struct pace *pace);
+enum found header_chain_pace_of(struct header_chain *chain, const struct header *header,
+                                struct pace *pace);
 // Does not read the disk. A header below the kept height may count as unknown.
 enum verdict header_chain_verdict(const struct header_chain *chain, const struct hash256 *id);
 // Returns the good header with this id if it is in memory, else NULL. Recent headers, and those
@@ -105,32 +105,30 @@ const struct header_node *header_chain_find(const struct header_chain *chain,
                                             const struct hash256 *id);
 // Like header_chain_find, but reads the header from the store if it is not below the kept height.
 // *node is NULL unless it is found.
-MUST_USE enum found header_chain_read(const struct header_chain *chain, const struct hash256 *id,
-                                      const struct header_node **node);
+enum found header_chain_read(const struct header_chain *chain, const struct hash256 *id,
+                             const struct header_node **node);
 // Like header_chain_read, but also below the kept height. Until the next header_chain_keep_from,
 // the node stays in memory, and header_chain_read finds headers down to its height.
-MUST_USE enum found header_chain_recall(struct header_chain *chain, const struct hash256 *id,
-                                        const struct header_node **node);
+enum found header_chain_recall(struct header_chain *chain, const struct hash256 *id,
+                               const struct header_node **node);
 // True if the header is good, in memory or in the store. Does not read the disk.
 bool header_chain_has(const struct header_chain *chain, const struct hash256 *id);
 // The height of a good header; -1 for any other id.
 int64_t header_chain_height_of(const struct header_chain *chain, const struct hash256 *id);
 // The id of the ancestor of tip, or of tip itself, at this height.
-MUST_USE enum found header_chain_id_at(const struct header_chain *chain,
-                                       const struct header_node *tip, int64_t height,
-                                       struct hash256 *id);
+enum found header_chain_id_at(const struct header_chain *chain, const struct header_node *tip,
+                              int64_t height, struct hash256 *id);
 // Whether tip or one of its ancestors has this height and id.
-MUST_USE enum found header_chain_is_on_branch(const struct header_chain *chain,
-                                              const struct header_node *tip, int64_t height,
-                                              const struct hash256 *id);
+enum found header_chain_is_on_branch(const struct header_chain *chain,
+                                     const struct header_node *tip, int64_t height,
+                                     const struct hash256 *id);
 // The id of a header that was needed and whose record is damaged. It counts as unknown until it is
 // added again. Returns false if there is none.
 bool header_chain_lost(const struct header_chain *chain, struct hash256 *id);
 // See sharechain_header_locator and sharechain_headers_after.
 size_t header_chain_locator(const struct header_chain *chain, struct hash256 *ids, size_t ids_max);
-MUST_USE enum found header_chain_after(const struct header_chain *chain,
-                                       const struct hash256 *wanted, const struct locator *locator,
-                                       size_t count_max, struct buffer *out);
+enum found header_chain_after(const struct header_chain *chain, const struct hash256 *wanted,
+                              const struct locator *locator, size_t count_max, struct buffer *out);
 const struct header_node *header_chain_anchor(const struct header_chain *chain);
 // The good header with most work; on a tie, the one received first.
 const struct header_node *header_chain_best(const struct header_chain *chain);

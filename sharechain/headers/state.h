@@ -72,7 +72,7 @@ void header_cache_free(struct header_cache *cache);
 // Takes ownership of the node.
 void header_cache_add(const struct header_chain *chain, struct header_node *node);
 // Brings the ancestors of a node that a child's median time needs into memory.
-MUST_USE enum found header_cache_fill(struct header_chain *chain, const struct hash256 *id);
+enum found header_cache_fill(struct header_chain *chain, const struct hash256 *id);
 // Frees the nodes below this height.
 void header_cache_sweep(struct header_chain *chain, int64_t height);
 
@@ -90,17 +90,17 @@ enum header_form {
 enum header_form header_store_parse(const struct header_chain *chain, struct bytes_view record,
                                     struct header_node *node);
 // Fills a node, without its pointers. FOUND_NO: the record is damaged.
-MUST_USE enum found header_store_get(const struct header_chain *chain, const struct header_ref *ref,
-                                     struct header_node *node);
+enum found header_store_get(const struct header_chain *chain, const struct header_ref *ref,
+                            struct header_node *node);
 // Appends `count` headers of the best chain from this height on. FOUND_NO: one is damaged. If one
 // is damaged or waits for the disk, the headers before it are still appended.
-MUST_USE enum found header_store_read_best(const struct header_chain *chain, int64_t height,
-                                           size_t count, struct buffer *out);
+enum found header_store_read_best(const struct header_chain *chain, int64_t height, size_t count,
+                                  struct buffer *out);
 // Saves the changed pages of the index that are below the recent headers.
 void header_store_save_index(struct header_chain *chain);
 // Restores the saved pages of the index, up to the first missing one. Returns false if the store
 // cannot be read.
-MUST_USE bool header_store_load_index(struct header_chain *chain, uint32_t *pages_count);
+[[nodiscard]] bool header_store_load_index(struct header_chain *chain, uint32_t *pages_count);
 
 // branch.c
 // Marks the best header's branch in the index. old_height is that of the previously marked tip.

@@ -6,7 +6,7 @@
 #include "sharechain/store/record.h"
 
 // FOUND_NO if no share-chain was loaded from this store yet.
-MUST_USE enum found stored_pool_read(struct store *store, struct hash256 *id);
+enum found stored_pool_read(struct store *store, struct hash256 *id);
 // Returns the put's sequence number.
 uint64_t stored_pool_save(struct store *store, const struct hash256 *id);
 

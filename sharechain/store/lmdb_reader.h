@@ -41,8 +41,8 @@ void lmdb_reader_collect(struct lmdb_reader *reader);
 void lmdb_reader_forget(struct lmdb_reader *reader, const struct store_entry *entry);
 
 // Appends the committed value to out.
-MUST_USE enum found lmdb_reader_get(struct lmdb_reader *reader, enum store_table table,
-                                    const void *key, size_t key_size, struct buffer *out);
+enum found lmdb_reader_get(struct lmdb_reader *reader, enum store_table table, const void *key,
+                           size_t key_size, struct buffer *out);
 
 // A walk over committed entries. It reads them in parts of growing size.
 struct lmdb_cursor {
@@ -61,7 +61,7 @@ void lmdb_cursor_init(struct lmdb_cursor *cursor, struct lmdb_reader *reader,
                       const struct store_range *range);
 void lmdb_cursor_clear(struct lmdb_cursor *cursor);
 // Sets `item`. After FOUND_NO or FOUND_LATER, the cursor can only be cleared.
-MUST_USE enum found lmdb_cursor_next(struct lmdb_cursor *cursor);
+enum found lmdb_cursor_next(struct lmdb_cursor *cursor);
 // True if the key is above all keys of the range.
 bool lmdb_cursor_ends_before(const struct lmdb_cursor *cursor, const void *key, size_t key_size);
 

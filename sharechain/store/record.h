@@ -109,8 +109,8 @@ uint64_t record_put(struct store *store, enum record_kind kind, struct bytes_vie
                     struct bytes_view value);
 uint64_t record_remove(struct store *store, enum record_kind kind, struct bytes_view key);
 // Appends the value to out.
-MUST_USE enum found record_get(struct store *store, enum record_kind kind, struct bytes_view key,
-                               struct buffer *out);
+enum found record_get(struct store *store, enum record_kind kind, struct bytes_view key,
+                      struct buffer *out);
 
 // Key and value are borrowed for the call. Returns false to end the walk. It may read, but must not
 // put or remove.
@@ -127,9 +127,8 @@ struct record_walk {
 
 // Visits records in key order. FOUND_NO: there was none. After FOUND_LATER the visitor may have
 // seen the first ones.
-MUST_USE enum found record_each(struct store *store, const struct record_walk *walk);
+enum found record_each(struct store *store, const struct record_walk *walk);
 // Finds whether any key of the kind begins with the prefix.
-MUST_USE enum found record_any(struct store *store, enum record_kind kind,
-                               struct bytes_view prefix);
+enum found record_any(struct store *store, enum record_kind kind, struct bytes_view prefix);
 
 #endif

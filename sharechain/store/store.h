@@ -230,11 +230,11 @@ uint64_t store_put(struct store *store, enum store_table table, const void *key,
 uint64_t store_remove(struct store *store, enum store_table table, const void *key,
                       size_t key_size);
 // Appends the value to out. Reads include the puts that are not on disk yet.
-MUST_USE enum found store_get(struct store *store, enum store_table table, const void *key,
-                              size_t key_size, struct buffer *out);
+enum found store_get(struct store *store, enum store_table table, const void *key, size_t key_size,
+                     struct buffer *out);
 // Visits the entries of the range in key order. The visitor may read, but must not put, remove or
 // settle. FOUND_NO: there was none. After FOUND_LATER the visitor may have seen the first ones.
-MUST_USE enum found store_each(struct store *store, const struct store_range *range);
+enum found store_each(struct store *store, const struct store_range *range);
 
 enum store_reading store_reading(const struct store *store);
 // True if the disk does not answer reads at present, so callers should not wait for them.

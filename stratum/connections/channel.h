@@ -51,7 +51,7 @@ struct v2_channel {
 };
 
 // What a login has said about the auxiliary coin. An address and `none` are statements.
-enum aux_wish { AUX_UNKNOWN, AUX_STATED, AUX_OMITTED, AUX_OMITTED_NEARBY };
+enum aux_wish : uint8_t { AUX_UNKNOWN, AUX_STATED, AUX_OMITTED, AUX_OMITTED_NEARBY };
 
 // The order of the members keeps cache misses low.
 struct channel {
@@ -98,7 +98,7 @@ struct channel {
     struct team team;
     uint8_t solo_percent;  // It mines solo for this part of the time.
     uint8_t split_percent; // Its assigned feed gets this part of the time; 0 means no split.
-    uint8_t aux_wish;      // This is an enum aux_wish.
+    enum aux_wish aux_wish;
     struct names users;    // These are all its authorized user names.
     char *ignored_options; // These login options had no effect. It may be NULL.
 

@@ -20,7 +20,7 @@
 // reused.
 #define SESSION_SLOT_BITS 24
 
-enum session_state {
+enum session_state : uint8_t {
     SESSION_OPEN,
     SESSION_ENDING, // It waits for its turn to close. Received lines are processed, not answered.
     SESSION_CLOSED,
@@ -46,7 +46,7 @@ struct unread_bytes {
     TAILQ_ENTRY(unread_bytes) waiting; // It is queued in struct hashing if is_waiting.
     bool is_waiting;
     size_t at, size;
-    char bytes[];
+    char bytes[] __attribute__((counted_by(size)));
 };
 
 struct session {
@@ -60,7 +60,7 @@ struct session {
     bool has_line; // A first valid line has arrived.
     bool is_subscribed;
     bool takes_extranonce; // The miner accepts mining.set_extranonce.
-    uint8_t state;         // This is an enum session_state, kept in one byte.
+    enum session_state state;
     bool is_failing_over;  // The miner was refused and is closed soon. See failover_begin.
     bool is_working_guest; // This guest has an accepted share, so it is in the list `working`.
     uint8_t junk_lines;

@@ -119,7 +119,7 @@ static void end_test(struct channel *channel)
 static void fail_long_turn(struct channel *channel, enum stratum_symptom symptom)
 {
     struct screening *screening = &channel->screening;
-    screening->test.symptom = (uint8_t)(screening->shares > 0 ? STRATUM_SYMPTOM_SPOILS : symptom);
+    screening->test.symptom = screening->shares > 0 ? STRATUM_SYMPTOM_SPOILS : symptom;
     begin_turn(channel, true);
 }
 
@@ -204,7 +204,7 @@ void screening_note_hang_up(struct channel *channel)
     if (!screening->test.is_control && (screening->is_inherited || screening->test.round > 0))
         fail_long_turn(channel, is_sent_away ? STRATUM_SYMPTOM_SILENT : symptom);
     else if (screening->test.symptom == STRATUM_SYMPTOM_SILENT)
-        screening->test.symptom = (uint8_t)symptom;
+        screening->test.symptom = symptom;
     suspects_keep_test(channel, &screening->test);
 }
 

@@ -20,6 +20,7 @@
 #define SHOAL_STRATUM_DEVICES_SCREENING_H
 
 #include "stratum/jobs/job.h"
+#include "stratum/stratum.h"
 
 #define SCREENING_ROUNDS     5
 #define SCREENING_VERDICT_MS 3600000 // duration of the first verdict on a device
@@ -28,15 +29,15 @@
 struct screening_test {
     uint32_t size; // coinbase size of the latest long job
     uint8_t round;
-    uint8_t symptom; // enum stratum_symptom, of the latest long turn
-    uint8_t lapses;  // controls that were too short for a slow device
+    enum stratum_symptom symptom; // of the latest long turn
+    uint8_t lapses;               // controls that were too short for a slow device
     bool is_control;
 };
 
 struct screening_verdict {
     struct mono_time until;
     uint32_t size; // coinbase size on which the device failed; 0: no verdict
-    uint8_t symptom;
+    enum stratum_symptom symptom;
     bool lacks_control; // based on invalid shares alone, without a control job
 };
 

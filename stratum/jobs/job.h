@@ -92,7 +92,7 @@ bool workbase_is_resent(const struct workbase *work, const struct workbase *befo
 struct own_prefix {
     struct coinbase_prefix prefix;
     size_t size;
-    uint8_t bytes[];
+    uint8_t bytes[] __attribute__((counted_by(size)));
 };
 
 // The key of hashes over values that miners choose, so that they cannot construct collisions.

@@ -9,7 +9,7 @@
 struct coin_set {
     struct hash256 txid;
     uint32_t count;
-    struct unspent_output coins[];
+    struct unspent_output coins[] __attribute__((counted_by(count)));
 };
 
 struct coins {

@@ -17,7 +17,7 @@ struct long_poll {
     uint64_t ticket;
     struct now arrived;
     size_t size;
-    char body[];
+    char body[] __attribute__((counted_by(size)));
 };
 
 struct http {

@@ -5,7 +5,7 @@ from collections.abc import Iterator
 
 from tree import Finding, Rule, Tree, line_of
 
-DEFINITION = re.compile(r"\b(?:struct|union|enum)\s+(\w+)\s*\{")
+DEFINITION = re.compile(r"\b(?:struct|union|enum)\s+(?:\[\[\w+\]\] )?(\w+)(?: : \w+)?\s*\{")
 
 
 def check_types(tree: Tree) -> Iterator[Finding]:
@@ -27,6 +27,7 @@ RULES = [
         refused=[
             {"dht/a.c": "struct a {\n int b;\n};", "stratum/a.h": "struct a { int b; };"},
             {"node/a.c": "enum a { B };", "testnet/b.c": "union a { int b; };"},
+            {"node/a.c": "enum a : uint8_t { B };", "dht/b.c": "enum [[nodiscard]] a { C };"},
         ],
         accepted=[
             {"dht/a.h": "struct a { int b; };", "stratum/a.c": "struct a c = {1}; struct a;"},

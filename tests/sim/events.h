@@ -11,7 +11,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-enum event_kind {
+enum event_kind : uint8_t {
     EVENT_TICK,      // deadline of a host's engine
     EVENT_DATAGRAM,  // arrival; what: struct packet
     EVENT_SYN,       // a connection request arrives; what: struct pipe, as for the next ones
@@ -27,8 +27,8 @@ struct event {
     uint64_t number;
     void *what;
     uint32_t host; // index of the host
-    uint8_t kind;  // enum event_kind
-    uint8_t side;  // of a pipe
+    enum event_kind kind;
+    uint8_t side; // of a pipe
 };
 
 struct event_list {

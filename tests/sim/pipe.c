@@ -106,7 +106,7 @@ static void push(struct pipe *pipe, enum event_kind kind, unsigned side, int64_t
     events_push(&host->sim->events, (struct event){.at_us = at_us,
                                                    .what = pipe,
                                                    .host = host->index,
-                                                   .kind = (uint8_t)kind,
+                                                   .kind = kind,
                                                    .side = (uint8_t)side});
 }
 
@@ -418,7 +418,7 @@ static void arrive_fin(struct pipe *pipe, unsigned side)
 void pipe_event(struct sim *sim, const struct event *event)
 {
     struct pipe *pipe = event->what;
-    enum event_kind kind = (enum event_kind)event->kind;
+    enum event_kind kind = event->kind;
     bool is_cut = pipe->hosts[0]->partition != pipe->hosts[1]->partition;
     if (is_cut && (kind == EVENT_CHUNK || (kind == EVENT_FIN && pipe->is_up))) {
         push(pipe, kind, event->side, sim->now_us + CUT_RETRY_US);

@@ -42,7 +42,7 @@ struct sim *sim_new(const struct sim_options *options)
 
 static void drop(const struct event *event)
 {
-    switch ((enum event_kind)event->kind) {
+    switch (event->kind) {
     case EVENT_TICK:
         return;
     case EVENT_DATAGRAM:
@@ -303,7 +303,7 @@ static void run_tick(struct sim *sim, const struct event *event)
 
 static void run_event(struct sim *sim, const struct event *event)
 {
-    switch ((enum event_kind)event->kind) {
+    switch (event->kind) {
     case EVENT_TICK:
         run_tick(sim, event);
         return;

@@ -39,7 +39,7 @@ void idle_node_close(struct idle_node *node);
 // The node's parts for documents, metrics and actions, including any that a test has replaced.
 struct document_sources *idle_node_sources(struct idle_node *node);
 // Repeats document_attempt while the document has steps left.
-MUST_USE enum found report_write(const struct document_sources *sources, struct document_call *call,
-                                 struct buffer *out);
+enum found report_write(const struct document_sources *sources, struct document_call *call,
+                        struct buffer *out);
 
 #endif

@@ -236,7 +236,7 @@ static int append_numbered(struct audit *audit, const char *line, size_t size, b
 struct audit_note {
     struct audit *audit;
     size_t size;
-    char line[];
+    char line[] __attribute__((counted_by(size)));
 };
 
 static void write_note(void *data, struct net_call *call)

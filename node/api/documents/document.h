@@ -94,9 +94,8 @@ bool document_set(struct document_call *call, const char *name, const char *text
 // in its status and detail. FOUND_LATER: the call can be repeated. Both leave `out` empty.
 // FOUND_LATER and has_parts leave something in `progress`: pass it to the next attempt, or clear
 // it.
-MUST_USE enum found document_attempt(const struct document_sources *sources,
-                                     struct document_call *call, struct document_progress *progress,
-                                     struct buffer *out);
+enum found document_attempt(const struct document_sources *sources, struct document_call *call,
+                            struct document_progress *progress, struct buffer *out);
 
 // As sink_json, but hides each URL, absolute path and name of a refused device in a text. A URL
 // alone becomes empty. Documents with a private part use it.

@@ -24,8 +24,8 @@ static enum found filter_unknown(void *context, const struct script *script, str
     return found == FOUND_LATER ? found : payee.is_known_here ? FOUND_NO : FOUND_YES;
 }
 
-static MUST_USE enum found find_unknown(const struct document_sources *sources, int64_t since_s,
-                                        int64_t end_s)
+static enum found find_unknown(const struct document_sources *sources, int64_t since_s,
+                               int64_t end_s)
 {
     struct unknown_search search = {
         sources,

@@ -38,8 +38,8 @@ struct document_paid_payee {
     bool is_own;        // one of its miners is known here, and is no guest
 };
 // Sets the other members from `payee`. FOUND_NO: the records have neither a miner nor a login.
-MUST_USE enum found document_find_miner(const struct document_sources *sources,
-                                        struct document_paid_payee *row);
+enum found document_find_miner(const struct document_sources *sources,
+                               struct document_paid_payee *row);
 
 struct document_scripts {
     struct script *items; // the caller frees them

@@ -78,8 +78,9 @@ struct work_page {
 
 // Adds the workers of the key's day and address whose names follow `after`, until the page is full.
 // False if the read must wait for the disk.
-static MUST_USE bool add_rows(const struct document_sources *sources, const struct work_key *key,
-                              const char *after, struct work_list *list, struct work_page *page)
+[[nodiscard]] static bool add_rows(const struct document_sources *sources,
+                                   const struct work_key *key, const char *after,
+                                   struct work_list *list, struct work_page *page)
 {
     const struct work_part part = {after, ROWS_MAX - page->count};
     struct work_row row = {.address = ""};
@@ -101,8 +102,8 @@ static MUST_USE bool add_rows(const struct document_sources *sources, const stru
 }
 
 // FOUND_YES: the page is full. FOUND_NO: it is the last one.
-static MUST_USE enum found read_rows(const struct document_sources *sources, struct work_list *list,
-                                     struct work_page *page)
+static enum found read_rows(const struct document_sources *sources, struct work_list *list,
+                            struct work_page *page)
 {
     struct work_key key = page->cursor.key;
     if (key.payout.size > 0 && !add_rows(sources, &key, page->cursor.worker, list, page))

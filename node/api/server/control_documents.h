@@ -9,9 +9,8 @@
 // Answers a JSON request such as {"command":"blocks","from":7}: the name of a document and its
 // parameters, with the rights of an admin. Writes the document without a newline, or
 // {"error":"a sentence"} with FOUND_NO. FOUND_LATER and `progress`: see document_attempt.
-MUST_USE enum found control_documents_answer(const struct document_sources *sources,
-                                             const void *request, size_t size,
-                                             struct document_progress *progress,
-                                             struct buffer *out);
+enum found control_documents_answer(const struct document_sources *sources, const void *request,
+                                    size_t size, struct document_progress *progress,
+                                    struct buffer *out);
 
 #endif

@@ -265,7 +265,7 @@ static void add_share(struct work_days *days, struct work_sum *sum,
         sum->work += share->difficulty;
         sum->accepted++;
     } else if (sum->rejected++ == 0) {
-        sum->verdict = (uint8_t)share->verdict;
+        sum->verdict = share->verdict;
     }
 }
 

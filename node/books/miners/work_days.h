@@ -32,12 +32,12 @@ void work_days_join_commit(struct work_days *days, struct now now);
 // Saves changes, merges the log and removes old days. Call it regularly.
 void work_days_tick(struct work_days *days, struct now now);
 // Fills the list with the work of an address on a day.
-MUST_USE enum found work_days_read(struct work_days *days, const struct script *payout, int64_t day,
-                                   struct work_list *list);
-MUST_USE enum found work_days_read_part(struct work_days *days, const struct script *payout,
-                                        int64_t day, struct work_part part, struct work_list *list);
+enum found work_days_read(struct work_days *days, const struct script *payout, int64_t day,
+                          struct work_list *list);
+enum found work_days_read_part(struct work_days *days, const struct script *payout, int64_t day,
+                               struct work_part part, struct work_list *list);
 // Moves the key to the next day and address with work. FOUND_NO: there is none.
-MUST_USE enum found work_days_next(const struct work_days *days, struct work_key *key);
+enum found work_days_next(const struct work_days *days, struct work_key *key);
 
 // Whether a visitor may get a statement now. A request may cover years, so all visitors together
 // are limited to a fraction of the event loop's time.

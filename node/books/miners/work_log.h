@@ -15,6 +15,7 @@
 #include "node/base/limits.h"
 #include "node/coin/script.h"
 #include "sharechain/store/record.h"
+#include "stratum/stratum.h"
 
 #define WORK_PERIOD_S 600
 #define WORK_DAY_S    86400
@@ -27,7 +28,7 @@ struct work_sum {
     uint32_t period; // chart period: that of at_s, unless the clock is wrong
     uint16_t accepted;
     uint8_t rejected;
-    uint8_t verdict; // enum stratum_verdict of the first rejected one
+    enum stratum_verdict verdict; // of the first rejected one
 };
 bool work_sum_is_empty(const struct work_sum *sum);
 

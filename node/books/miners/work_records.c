@@ -138,8 +138,8 @@ void work_records_free(struct work_records *records)
     free(records);
 }
 
-static MUST_USE enum found read_record(struct work_records *records, const struct day_key *key,
-                                       struct work_part part, struct work_list *list)
+static enum found read_record(struct work_records *records, const struct day_key *key,
+                              struct work_part part, struct work_list *list)
 {
     enum found found = FOUND_YES;
     if (part.after == NULL || !is_copied(records, key)) {

@@ -54,8 +54,8 @@ void work_records_add(struct work_records *records, const struct work_key *day,
 bool work_records_read_mark(const struct work_records *records, const struct work_key *day,
                             uint64_t *mark);
 // Replaces the list by this part of the work of the day.
-MUST_USE enum found work_records_read(struct work_records *records, const struct script *payout,
-                                      int64_t day, struct work_part part, struct work_list *list);
+enum found work_records_read(struct work_records *records, const struct script *payout, int64_t day,
+                             struct work_part part, struct work_list *list);
 // Calls work_key_narrow with the first stored key above *after, and with those of the remainders.
 // False if the read is pending.
 bool work_records_narrow(const struct work_records *records, const struct work_key *after,

@@ -20,11 +20,11 @@ struct work_restore {
 // share and before the notifications remove RECORD_RESTORED. False if the store cannot be read.
 bool work_restored_renew(struct store *store, struct work_days *days, struct now now);
 // FOUND_NO: the node was never restored.
-MUST_USE enum found work_restored_find(struct store *store, struct work_restore *restore);
+enum found work_restored_find(struct store *store, struct work_restore *restore);
 // As work_days_read_part, for the copy.
-MUST_USE enum found work_restored_read(struct store *store, const struct work_key *key,
-                                       struct work_part part, struct work_list *list);
+enum found work_restored_read(struct store *store, const struct work_key *key,
+                              struct work_part part, struct work_list *list);
 // As work_days_next, for the copy.
-MUST_USE enum found work_restored_next(struct store *store, struct work_key *key);
+enum found work_restored_next(struct store *store, struct work_key *key);
 
 #endif

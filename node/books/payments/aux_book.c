@@ -151,7 +151,7 @@ static void link_free(struct aux_book *book, struct aux_link *link)
     free(link);
 }
 
-static MUST_USE enum found link_read(struct aux_book *book, uint32_t height, struct aux_link **read)
+static enum found link_read(struct aux_book *book, uint32_t height, struct aux_link **read)
 {
     struct link_view view;
     if (!sharechain_link_at(book->chain, height, &view))
@@ -221,7 +221,7 @@ static void drop_links(struct aux_book *book, uint32_t first)
 
 // Reads the next newer link up to `last`, or else the next older one down to `first`. FOUND_NO:
 // there is none to read.
-static MUST_USE enum found add_link(struct aux_book *book, uint32_t first, uint32_t last)
+static enum found add_link(struct aux_book *book, uint32_t first, uint32_t last)
 {
     struct aux_link *newest = book->newest, *oldest = book->oldest;
     bool is_newer = newest == NULL || newest->height < last;

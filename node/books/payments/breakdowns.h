@@ -23,7 +23,7 @@ void breakdowns_charge_visitor(struct breakdowns *recent, size_t lines_count);
 
 void breakdowns_save(struct store *store, const struct hash256 *block, struct breakdown *own);
 // After FOUND_YES, the caller clears the breakdown; otherwise it is empty.
-MUST_USE enum found breakdowns_read(struct store *store, enum coin coin,
-                                    const struct hash256 *block, struct breakdown *own);
+enum found breakdowns_read(struct store *store, enum coin coin, const struct hash256 *block,
+                           struct breakdown *own);
 
 #endif

@@ -22,16 +22,16 @@ void coinbases_put(struct store *store, const struct block_coinbase *coinbase);
 // True for the value of a record whose txid is known.
 bool coinbases_has_txid(struct bytes_view value);
 // Completes a record of which coin, height and id are set.
-MUST_USE enum found coinbases_get(struct store *store, struct block_coinbase *coinbase);
+enum found coinbases_get(struct store *store, struct block_coinbase *coinbase);
 // Sets the txid of those payments for which it is known. They must be ordered by height, the lowest
 // first. FOUND_NO: the store has no record from the highest one down.
-MUST_USE enum found coinbases_complete(struct store *store, enum coin coin,
-                                       struct payment *payments, size_t count);
+enum found coinbases_complete(struct store *store, enum coin coin, struct payment *payments,
+                              size_t count);
 
 // FOUND_NO: no block with payments has a time from since_s to before end_s. It needs the search
 // below to have ended; until then, and among too many blocks, the result is FOUND_YES.
-MUST_USE enum found coinbases_may_have_time(struct store *store, enum coin coin, int64_t since_s,
-                                            int64_t end_s);
+enum found coinbases_may_have_time(struct store *store, enum coin coin, int64_t since_s,
+                                   int64_t end_s);
 
 // The position of the search. The caller sets it to zero, and the first step loads it.
 struct coinbase_search {
@@ -41,10 +41,9 @@ struct coinbase_search {
 };
 // Searches a few hundred payments. For each of their blocks that has no record, it adds a record
 // without a txid. FOUND_NO: all payments of the coin have been searched.
-MUST_USE enum found coinbases_search(struct store *store, enum coin coin,
-                                     struct coinbase_search *search);
+enum found coinbases_search(struct store *store, enum coin coin, struct coinbase_search *search);
 // Advances *last to the next older record without a txid; height 0: from the newest one on. Reads
 // a few hundred records at most. After FOUND_LATER, the next call continues from *last.
-MUST_USE enum found coinbases_next_unknown(struct store *store, struct block_coinbase *last);
+enum found coinbases_next_unknown(struct store *store, struct block_coinbase *last);
 
 #endif

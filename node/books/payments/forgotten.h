@@ -9,8 +9,8 @@
 
 void forgotten_add(struct store *store, int64_t since_s, int64_t until_s);
 // Saves this period if a restore or a stop has just lost records; otherwise returns FOUND_NO.
-MUST_USE enum found forgotten_date(struct store *store, int64_t since_s, int64_t until_s);
+enum found forgotten_date(struct store *store, int64_t since_s, int64_t until_s);
 // Adds all saved periods to `times`. They may end in the future; their `cause` is unused.
-MUST_USE enum found forgotten_read(struct store *store, struct gaps *times);
+enum found forgotten_read(struct store *store, struct gaps *times);
 
 #endif

@@ -117,8 +117,8 @@ void ledger_save_fate(struct ledger *ledger, struct ledger_block *block);
 void ledger_keep_bytes(struct ledger *ledger, struct ledger_block *block, const void *bytes,
                        size_t size);
 void ledger_drop_bytes(struct ledger *ledger, struct ledger_block *block);
-MUST_USE enum found ledger_read_bytes(struct ledger *ledger, const struct ledger_block *block,
-                                      struct buffer *out);
+enum found ledger_read_bytes(struct ledger *ledger, const struct ledger_block *block,
+                             struct buffer *out);
 // As payments_add_pair, but cheap for a pair that was added lately.
 void ledger_add_pair(struct ledger *ledger, const struct payee *payee);
 void ledger_add_gap(struct ledger *ledger, enum coin coin, const struct gap *gap);
@@ -269,8 +269,7 @@ int64_t ledger_last_arrival(const struct ledger *ledger, enum coin coin);
 void ledger_gaps(const struct ledger *ledger, enum coin coin, int64_t now_s, struct gaps *gaps);
 // As ledger_gaps, from a store that no ledger has loaded, such as that of an earlier pool.
 // FOUND_NO: there is none.
-MUST_USE enum found ledger_read_gaps(struct store *store, enum coin coin, int64_t now_s,
-                                     struct gaps *gaps);
+enum found ledger_read_gaps(struct store *store, enum coin coin, int64_t now_s, struct gaps *gaps);
 // Sets *until_s to the time of the last block that such a store has read, if it has read any. False
 // if the store cannot be read.
 bool ledger_read_scanned(struct store *store, enum coin coin, int64_t *until_s);

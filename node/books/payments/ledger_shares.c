@@ -18,8 +18,8 @@ double ledger_block_work(uint32_t bits)
     return u256_to_double(&work);
 }
 
-static MUST_USE enum found find_on_best_headers(const struct ledger *ledger,
-                                                const struct ledger_block *block)
+static enum found find_on_best_headers(const struct ledger *ledger,
+                                       const struct ledger_block *block)
 {
     const struct header_chain *headers = sharechain_headers(ledger->chain);
     return header_chain_is_on_branch(headers, header_chain_best(headers), block->height,
@@ -143,9 +143,8 @@ static void make_aux_block(struct ledger_block *block, const struct share *share
 }
 
 // Reads the commitment of the share's coinbase, in a pool with an auxiliary chain.
-static MUST_USE enum found find_commitment(struct ledger *ledger, const struct share *share,
-                                           const struct hash256 *id,
-                                           uint8_t commitment[COINBASE_AUX_SIZE])
+static enum found find_commitment(struct ledger *ledger, const struct share *share,
+                                  const struct hash256 *id, uint8_t commitment[COINBASE_AUX_SIZE])
 {
     struct coinbase_output outputs[COINBASE_OUTPUTS_MAX];
     struct ledger_block aux = {.outputs = outputs};
@@ -160,8 +159,8 @@ static MUST_USE enum found find_commitment(struct ledger *ledger, const struct s
 }
 
 // Sets the txid of a block of the pool's own chain that has its outputs.
-static MUST_USE enum found find_txid(struct ledger *ledger, const struct share *share,
-                                     struct ledger_block *block)
+static enum found find_txid(struct ledger *ledger, const struct share *share,
+                            struct ledger_block *block)
 {
     uint8_t commitment[COINBASE_AUX_SIZE];
     enum found found =
@@ -192,8 +191,8 @@ static MUST_USE enum found find_txid(struct ledger *ledger, const struct share *
 
 // FOUND_YES: a payout list was computed, which is enough work for one turn. FOUND_NO: the share was
 // skipped. FOUND_LATER: nothing was added, and the share has to be read again.
-static MUST_USE enum found add_share(struct ledger *ledger, struct coin_book *book,
-                                     const struct hash256 *id, uint32_t signs)
+static enum found add_share(struct ledger *ledger, struct coin_book *book, const struct hash256 *id,
+                            uint32_t signs)
 {
     struct coinbase_output outputs[COINBASE_OUTPUTS_MAX];
     struct ledger_block facts = {

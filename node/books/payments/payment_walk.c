@@ -55,7 +55,7 @@ static bool enter(struct walking *walking, const struct script *script)
     struct payment_walk *walk = walking->walk;
     struct script next = *script;
     enum found found = script_kind(script->bytes, script->size) == SCRIPT_OTHER ? FOUND_NO
-                       : walk->filter == NULL                                   ? FOUND_YES
+                       : walk->filter == NULL ? FOUND_YES
                                               : walk->filter(walk->context, script, &next);
     walking->early = walking->later = 0;
     switch (found) {
@@ -219,7 +219,7 @@ enum found payment_walk_add_txids(struct store *store, const struct payment_walk
 
 // At its beginning, a walk checks whether any block is of its period. Otherwise days without a
 // block would cost a seek for each address.
-static MUST_USE enum found may_have_payments(struct store *store, const struct payment_walk *walk)
+static enum found may_have_payments(struct store *store, const struct payment_walk *walk)
 {
     if (walk->cursor.key_size > 1)
         return FOUND_YES;

@@ -63,11 +63,11 @@ void payment_walk_write_cursor(const struct payment_walk *walk, char out[PAYMENT
 // Reads the next page, which may be empty, and moves the cursor. A pending read ends the page.
 // Returns FOUND_LATER if the walk has not advanced or the page lacks its txids; resume from the
 // same cursor in that case. Clear the page after any result.
-MUST_USE enum found payment_walk_read(struct store *store, struct payment_walk *walk,
-                                      struct payment_page *page);
+enum found payment_walk_read(struct store *store, struct payment_walk *walk,
+                             struct payment_page *page);
 void payment_page_clear(struct payment_page *page);
 // Sets the txids that are known, of payments in any order.
-MUST_USE enum found payment_walk_add_txids(struct store *store, const struct payment_walk *walk,
-                                           struct payment_list *list);
+enum found payment_walk_add_txids(struct store *store, const struct payment_walk *walk,
+                                  struct payment_list *list);
 
 #endif

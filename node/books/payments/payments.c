@@ -69,8 +69,8 @@ static void payment_fields(struct codec *codec, struct payment *payment)
     codec_u64(codec, "amount_sats", &payment->amount_sats);
 }
 
-static MUST_USE enum found find_output(struct store *store, const struct ledger_block *block,
-                                       size_t output, uint32_t *time)
+static enum found find_output(struct store *store, const struct ledger_block *block, size_t output,
+                              uint32_t *time)
 {
     struct payment payment = {.time = 0};
     struct payment_key key = key_of(block, output);
@@ -168,7 +168,7 @@ static bool read_script(void *context, struct bytes_view key, struct bytes_view 
 
 // Advances to the next script that has an address. It seeks past the records of the last one, so
 // the cost does not grow with the payments.
-static MUST_USE enum found next_script(struct store *store, struct script_keys *keys)
+static enum found next_script(struct store *store, struct script_keys *keys)
 {
     do {
         const struct script last = keys->script;
@@ -190,8 +190,8 @@ static MUST_USE enum found next_script(struct store *store, struct script_keys *
     return FOUND_YES;
 }
 
-static MUST_USE enum found read_scripts(struct store *store, struct script_keys keys,
-                                        const struct script *after, struct payments_scripts *page)
+static enum found read_scripts(struct store *store, struct script_keys keys,
+                               const struct script *after, struct payments_scripts *page)
 {
     enum found found;
     if (after != NULL)
@@ -239,9 +239,9 @@ enum found payments_find_aux_login(struct store *store, const struct script *aux
     return record_any(store, RECORD_AUX_LOGIN, (struct bytes_view){aux->bytes, aux->size});
 }
 
-static MUST_USE enum found read_pairs(struct store *store, enum record_kind kind,
-                                      const struct script *script, const struct script *after,
-                                      struct payments_scripts *page)
+static enum found read_pairs(struct store *store, enum record_kind kind,
+                             const struct script *script, const struct script *after,
+                             struct payments_scripts *page)
 {
     struct buffer prefix = BUFFER_ON_STACK(PREFIX_SIZE_MAX);
     write_script(&prefix, script);

@@ -17,8 +17,7 @@
 // changed then.
 bool payments_set(struct store *store, const struct ledger_block *block, bool is_in_chain);
 // Finds the saved payments of the block, and sets *time to their time.
-MUST_USE enum found payments_find(struct store *store, const struct ledger_block *block,
-                                  uint32_t *time);
+enum found payments_find(struct store *store, const struct ledger_block *block, uint32_t *time);
 // True if this key of a payment is that of its block's first output. Sets height and id then.
 bool payments_is_first(struct bytes_view key, int64_t *height, struct hash256 *id);
 
@@ -46,8 +45,7 @@ void payments_write_key(struct buffer *key, enum coin coin, const struct script 
 bool payments_decode(struct bytes_view key, struct bytes_view value, struct script *script,
                      struct payment *payment);
 // Finds whether the script has any payment.
-MUST_USE enum found payments_find_any(struct store *store, enum coin coin,
-                                      const struct script *script);
+enum found payments_find_any(struct store *store, enum coin coin, const struct script *script);
 
 #define PAYMENTS_SCRIPTS_MAX 100
 
@@ -60,8 +58,8 @@ struct payments_scripts {
 
 // Reads the scripts that have payments in this coin, at one read of the store each. after: the last
 // one of the previous page; NULL: from the first on. FOUND_NO: the page is empty.
-MUST_USE enum found payments_read_payees(struct store *store, enum coin coin,
-                                         const struct script *after, struct payments_scripts *page);
+enum found payments_read_payees(struct store *store, enum coin coin, const struct script *after,
+                                struct payments_scripts *page);
 
 // Records that a miner has named these two addresses together:
 //   RECORD_PAIR           size of payout || payout || size of aux || aux -> version
@@ -69,24 +67,22 @@ MUST_USE enum found payments_read_payees(struct store *store, enum coin coin,
 // Without a payout script, it records only that a login has named the auxiliary one:
 //   RECORD_AUX_LOGIN      aux -> nothing
 void payments_add_pair(struct store *store, const struct payee *payee);
-MUST_USE enum found payments_find_aux_login(struct store *store, const struct script *aux);
+enum found payments_find_aux_login(struct store *store, const struct script *aux);
 // Reads the auxiliary scripts that were ever named with a payout script, as above.
-MUST_USE enum found payments_read_aux_scripts(struct store *store, const struct script *payout,
-                                              const struct script *after,
-                                              struct payments_scripts *page);
+enum found payments_read_aux_scripts(struct store *store, const struct script *payout,
+                                     const struct script *after, struct payments_scripts *page);
 // The reverse: the payout scripts that were ever named with an auxiliary script.
-MUST_USE enum found payments_read_payouts(struct store *store, const struct script *aux,
-                                          const struct script *after,
-                                          struct payments_scripts *page);
+enum found payments_read_payouts(struct store *store, const struct script *aux,
+                                 const struct script *after, struct payments_scripts *page);
 
 // Earlier releases saved no pairs, and a repair or a restore can lose some. Saves a mark that the
 // auxiliary payments up to this time may lack their pairs, so that documents can say so:
 //   RECORD_UNPAIRED   -> version || time
 void payments_mark_unpaired(struct store *store, int64_t until_s);
 // Sets *until_s to that time, or to 0 without the mark. It takes one read.
-MUST_USE enum found payments_read_unpaired(struct store *store, int64_t *until_s);
+enum found payments_read_unpaired(struct store *store, int64_t *until_s);
 // Looks at the paid auxiliary script that follows *paired (size 0: the first), and removes the mark
 // if there is none. FOUND_YES: that script has a pair and is in *paired now, so call again.
-MUST_USE enum found payments_check_pair(struct store *store, struct script *paired);
+enum found payments_check_pair(struct store *store, struct script *paired);
 
 #endif

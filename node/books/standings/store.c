@@ -29,7 +29,7 @@ static struct bytes_view whole_key(unsigned number)
     return (struct bytes_view){&digits[number], 1};
 }
 
-static MUST_USE enum found read_pieces(struct store *store, unsigned slot, struct buffer *out)
+static enum found read_pieces(struct store *store, unsigned slot, struct buffer *out)
 {
     uint8_t key[KEY_SIZE];
     enum found found = record_get(store, RECORD_STANDINGS, piece_key(slot, 0, key), out);
@@ -44,8 +44,8 @@ static MUST_USE enum found read_pieces(struct store *store, unsigned slot, struc
 }
 
 // source: a slot, or SLOTS_COUNT plus the number of a whole state. An invalid state is absent.
-static MUST_USE enum found read_state(struct saved_states *saved, unsigned source,
-                                      struct standings_state *state)
+static enum found read_state(struct saved_states *saved, unsigned source,
+                             struct standings_state *state)
 {
     struct buffer bytes = buffer_init(STATE_SIZE_MAX);
     enum found found = source < SLOTS_COUNT ? read_pieces(saved->store, source, &bytes)

@@ -18,7 +18,7 @@ struct http_body {
     size_t size;
     char etag[HTTP_ETAG_SIZE]; // strong: a hash of the bytes
     struct http_body *gzip;    // made when first needed, and only by the server's thread
-    uint8_t data[];
+    uint8_t data[] __attribute__((counted_by(size)));
 };
 
 // Copies the data. The caller owns the one reference.

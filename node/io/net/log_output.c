@@ -34,7 +34,7 @@ struct queued_line {
     struct log_output *output;
     uint64_t refused_before; // lines missing between the previous one and this one
     size_t size;
-    char text[];
+    char text[] __attribute__((counted_by(size)));
 };
 
 static bool write_bytes_out(int file, const char *bytes, size_t size, bool *is_torn)

@@ -134,8 +134,8 @@ void pool_merge_each_own(struct pool_merge *merge, struct merge_place place,
     walk_in_batches(&(struct merge_walk){merge, merge->to, place, visitor, .context = context});
 }
 
-static MUST_USE enum found get(struct pool_merge *merge, struct store *store,
-                               struct merge_place place, struct bytes_view key, struct buffer *out)
+static enum found get(struct pool_merge *merge, struct store *store, struct merge_place place,
+                      struct bytes_view key, struct buffer *out)
 {
     struct place_key whole;
     if (merge->result != POOL_MERGE_OK)

@@ -50,11 +50,11 @@ void pool_merge_each(struct pool_merge *merge, struct merge_place place, record_
 void pool_merge_each_own(struct pool_merge *merge, struct merge_place place,
                          record_visitor *visitor, void *context);
 // A value that is read replaces the content of `out`.
-MUST_USE enum found pool_merge_get_earlier(struct pool_merge *merge, struct merge_place place,
-                                           struct bytes_view key, struct buffer *out);
+enum found pool_merge_get_earlier(struct pool_merge *merge, struct merge_place place,
+                                  struct bytes_view key, struct buffer *out);
 // These work on the store in use.
-MUST_USE enum found pool_merge_get(struct pool_merge *merge, struct merge_place place,
-                                   struct bytes_view key, struct buffer *out);
+enum found pool_merge_get(struct pool_merge *merge, struct merge_place place, struct bytes_view key,
+                          struct buffer *out);
 void pool_merge_put(struct pool_merge *merge, struct merge_place place, struct bytes_view key,
                     struct bytes_view value);
 // Puts the record unless it exists.

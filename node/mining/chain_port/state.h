@@ -134,8 +134,7 @@ enum verdict port_add_headers(void *context, uint32_t source, const uint8_t *hea
 void port_retry_headers(struct chain_port *port, struct now now);
 
 // block.c.
-MUST_USE enum found port_awaits_block(void *context, const struct hash256 *share_id,
-                                      enum coin coin);
+enum found port_awaits_block(void *context, const struct hash256 *share_id, enum coin coin);
 bool port_admit_empty_block(void *context, const struct chain_block *block, struct hash256 *id,
                             struct now now);
 enum chain_copy port_check_block(void *context, const struct hash256 *share_id,
@@ -155,15 +154,15 @@ size_t port_link_locator(void *context, uint32_t oldest, struct hash256 *ids);
 // Whether the proven chain is better than the own one.
 bool proof_has_more_work(const struct chain_proof *proof);
 // The height of the root for a new node. FOUND_NO, and -1, if the proof does not reach it.
-MUST_USE enum found proof_start(const struct chain_proof *proof, int64_t *start);
+enum found proof_start(const struct chain_proof *proof, int64_t *start);
 // Returns false if there is no store.
 bool proof_move_to_store(struct chain_proof *proof);
 // The lowest header that an open proof needs; INT64_MAX if there is none.
 int64_t proofs_lowest_header(const struct chain_port *port);
 
 // follow.c.
-MUST_USE enum found port_proof_accept(void *context, const struct chain_proof *proof,
-                                      struct chain_plan *plan, struct now now);
+enum found port_proof_accept(void *context, const struct chain_proof *proof,
+                             struct chain_plan *plan, struct now now);
 enum chain_fetch port_proof_fetched(struct chain_proof *proof, struct now now);
 // Logs deep forks, and discards the other chain if no proof continues it.
 void follow_tick(struct chain_port *port, struct now now);

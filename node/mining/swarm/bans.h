@@ -22,12 +22,12 @@ struct ban_list {
 };
 
 // Fills an empty list. False if the store cannot be read; the list is empty then.
-MUST_USE bool bans_load(struct store *store, enum bans_kind kind, struct ban_list *list);
+[[nodiscard]] bool bans_load(struct store *store, enum bans_kind kind, struct ban_list *list);
 void ban_list_clear(struct ban_list *list);
 // Both apply the bans that have not ended.
 void bans_apply_to_nodes(const struct ban_list *list, struct network *network, struct now now);
 void bans_apply_to_miners(const struct ban_list *list, struct stratum *stratum, struct now now);
 // Removes the stored bans that have ended by this time. False if a read is pending: call it again.
-MUST_USE bool bans_remove_ended(struct store *store, struct wall_time time);
+[[nodiscard]] bool bans_remove_ended(struct store *store, struct wall_time time);
 
 #endif

@@ -14,7 +14,7 @@ struct history_record {
     uint64_t number;
     struct script payout; // size 0: of the node
     size_t size;
-    uint8_t bytes[];
+    uint8_t bytes[] __attribute__((counted_by(size)));
 };
 
 struct history_list {

@@ -25,7 +25,7 @@ struct outbox_item {
     const struct notify_kind *kind;
     bool is_guest;
     size_t size;
-    uint8_t record[];
+    uint8_t record[] __attribute__((counted_by(size)));
 };
 
 struct outbox {

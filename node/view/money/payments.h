@@ -81,11 +81,11 @@ struct view_payments {
     bool is_done;             // the present batch is the last
 };
 // Finds the payees. FOUND_YES or FOUND_LATER.
-MUST_USE enum found view_payments_begin(const struct view *view, struct view_payments *payments);
+enum found view_payments_begin(const struct view *view, struct view_payments *payments);
 // Moves to the next batch, which may be empty: about 200 payments, later than those of the
 // batches before. Only a payment whose time is wrong by days can come out of order. FOUND_YES, or
 // FOUND_LATER with an empty batch.
-MUST_USE enum found view_payments_next(const struct view *view, struct view_payments *payments);
+enum found view_payments_next(const struct view *view, struct view_payments *payments);
 void view_payments_clear(struct view_payments *payments);
 // A recorded payment to this script, with the state of its block.
 struct view_payment view_recorded_payment(const struct view *view, enum coin coin,

@@ -71,6 +71,7 @@ shoal_test_folder(api/backup shoal_api)
 shoal_test_folder(cli/command shoal_cli daemon_fixture)
 shoal_test_folder(cli/show shoal_cli)
 
+target_compile_options(base_memory_test PRIVATE -O1) # for the sizes of objects
 target_sources(daemon_fixture PRIVATE ${support}/fake_daemon.c ${support}/simulated_time.c)
 target_sources(loans_borrower_test PRIVATE ${support}/simulated_time.c)
 target_link_options(loans_borrower_test PRIVATE -Wl,--wrap=swarm_leave_lender)

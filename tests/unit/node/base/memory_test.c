@@ -17,6 +17,19 @@ UNIT_TEST(new_memory_is_zeroed)
     free(memory_new(0, 16));
 }
 
+UNIT_TEST(compiler_knows_the_size_of_each_allocation)
+{
+    volatile size_t count = 3;
+    uint32_t *made = memory_new(count, sizeof *made), *copy = memory_copy(made, 8);
+    uint32_t *resized = memory_resize(NULL, count, 5);
+    assert_int_equal(__builtin_dynamic_object_size(made, 0), 12);
+    assert_int_equal(__builtin_dynamic_object_size(copy, 0), 8);
+    assert_int_equal(__builtin_dynamic_object_size(resized, 0), 15);
+    free(made);
+    free(copy);
+    free(resized);
+}
+
 UNIT_TEST(full_array_doubles_and_keeps_its_elements)
 {
     uint32_t *array = NULL;
