@@ -22,7 +22,8 @@ struct scanner {
     struct hash256 hashes[BATCH_MAX];
 };
 
-static void choose_kernel(struct scanner *scanner, unsigned features)
+static void choose_kernel([[maybe_unused]] struct scanner *scanner,
+                          [[maybe_unused]] unsigned features)
 {
 #ifdef __x86_64__
     if (features & CPU_SHA_NI) {
@@ -33,8 +34,6 @@ static void choose_kernel(struct scanner *scanner, unsigned features)
         scanner->lanes = SCAN_VECTOR_LANES;
     }
 #endif
-    (void)scanner;
-    (void)features;
 }
 
 struct scanner *scanner_new_with(enum pow_kind kind, unsigned features)

@@ -111,7 +111,8 @@ static void begin(struct miner_client *client, struct wall_time wall, int64_t no
 
 static void end(struct miner_client *client)
 {
-    (void)client; // there are no secrets
+    // Stratum V1 has no secrets to wipe.
+    (void)client;
 }
 
 static bool receive(struct miner_client *client, int64_t now_us)

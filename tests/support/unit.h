@@ -16,7 +16,7 @@
 #define UNIT_CASES(name, ...)                                                                      \
     static void name(void **state);                                                                \
     UNIT_REGISTER(name, __VA_ARGS__)                                                               \
-    static void name(__attribute__((unused)) void **state)
+    static void name([[maybe_unused]] void **state)
 
 // The tests below this line, up to the next group, share a fixture that is set up only once.
 #define UNIT_GROUP(set_up, tear_down)                                                              \

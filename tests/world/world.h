@@ -40,7 +40,7 @@ struct host; // a machine: a name, a public IPv4 address, and clocks
     {                                                                                              \
         world_register(__FILE__, #name, name, why);                                                \
     }                                                                                              \
-    static void name(struct world *world)
+    static void name([[maybe_unused]] struct world *world)
 void world_register(const char *file, const char *name, void (*test)(struct world *world),
                     const char *why_v1);
 

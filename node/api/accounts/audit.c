@@ -216,8 +216,7 @@ static int append(int file, const void *line, size_t size, bool must_sync)
     int error = is_whole || written < 0 ? errno : ENOSPC;
     // Remove the partial line, but report the first error. If the removal fails, end_last_line
     // terminates the fragment before the next line is written.
-    int ignored = ftruncate(file, status.st_size);
-    (void)ignored;
+    [[maybe_unused]] int ignored = ftruncate(file, status.st_size);
     return error;
 }
 

@@ -3,7 +3,7 @@
 #include <string.h>
 #include "node/coin/pow/cpu.h"
 
-const struct roots_engine *roots_find_engine(size_t count)
+const struct roots_engine *roots_find_engine([[maybe_unused]] size_t count)
 {
 #ifdef __x86_64__
     if (count > 1 && (cpu_features() & (CPU_AVX512VL | CPU_SHA_NI)) == CPU_AVX512VL)
@@ -11,7 +11,6 @@ const struct roots_engine *roots_find_engine(size_t count)
     if (count > 2 && (cpu_features() & (CPU_AVX2 | CPU_SHA_NI)) == CPU_AVX2)
         return &roots_engine_avx2;
 #endif
-    (void)count;
     return NULL;
 }
 

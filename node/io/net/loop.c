@@ -124,7 +124,6 @@ void net_loop_free(struct net_loop *loop)
     uv_run(&loop->uv, UV_RUN_DEFAULT);
     int result = uv_loop_close(&loop->uv);
     assert(result == 0 && "an object on the loop was not freed before it");
-    (void)result;
     sodium_memzero(&loop->proxy, sizeof(loop->proxy));
     free(loop);
 }

@@ -16,7 +16,6 @@ void net_proxy_set(struct net_loop *loop, const char *url)
         return;
     bool is_valid = proxy_url_parse(url, &proxy->url, &wrong);
     assert(is_valid && "the configuration has checked it");
-    (void)is_valid;
     proxy->view = (struct net_proxy_view){NET_PROXY_UNTRIED, .since = net_loop_now(loop).mono};
     proxy_url_name(&proxy->url, proxy->view.name);
     randombytes_buf(proxy->isolation_key, sizeof(proxy->isolation_key));

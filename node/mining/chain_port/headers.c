@@ -181,7 +181,8 @@ enum verdict port_add_headers(void *context, uint32_t source, const uint8_t *hea
                               struct now now)
 {
     struct chain_port *port = context;
-    (void)source; // a peer could reset a per-source budget by reconnecting
+    // The source has no budget of its own, because a peer could reset that by reconnecting.
+    (void)source;
     struct header_chain *known = sharechain_headers(port->chain);
     size_t hashed_left = port->hashes->results != NULL ? HEADERS_HASHED_MAX : SIZE_MAX;
     size_t first_paid = count == 0 ? 0 : count - paid_by_share(port, headers, count);

@@ -112,7 +112,8 @@ static void on_resolved(void *context, const struct net_address *addresses, size
                         const char *reason)
 {
     struct own_search *search = context;
-    (void)reason; // the test of the pool reports a name that is not found
+    // The reason is not needed, because the test of the pool reports a name that is not found.
+    (void)reason;
     for (size_t i = 0; i < count; i++) {
         if (is_of_machine(search->loop, &addresses[i].ip) &&
             serves_miners_at(search->config, &addresses[i].ip, addresses[i].port))

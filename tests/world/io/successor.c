@@ -301,7 +301,8 @@ void net_predecessor_share_errors(struct net_predecessor *predecessor)
 
 int net_inherited_file(int file)
 {
-    (void)file; // the lock of the accounts is the only one
+    // The lock of the accounts is the only inherited file.
+    (void)file;
     if (!upgrade.is_under_way || !upgrade.is_new_turn)
         return -1;
     int lock = upgrade.accounts_lock;

@@ -418,9 +418,7 @@ UNIT_TEST(free_page_outside_the_file_is_damage, sample_set_up, sample_tear_down)
 UNIT_TEST(loss_of_any_table_that_peers_cannot_supply_is_named_as_such, sample_set_up,
           sample_tear_down)
 {
-    struct sample *sample = *state;
     struct store_notice notice;
-    (void)sample;
     for (enum store_table table = 0; table < STORE_TABLES_COUNT; table++) {
         struct lmdb_loss loss = {.may_include_commit = false};
         loss.records[table] = 1;

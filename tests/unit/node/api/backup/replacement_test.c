@@ -60,7 +60,8 @@ int faulty_unlink(const char *path)
 
 int faulty_fsync(int file)
 {
-    (void)file; // the machine keeps running
+    // Nothing needs to reach the disk, because the machine keeps running.
+    (void)file;
     return is_hit() ? -1 : 0;
 }
 
