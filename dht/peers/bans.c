@@ -120,7 +120,7 @@ static int64_t next_length_ms(const struct peers *peers, const struct ban *new, 
     for (size_t i = 0; i < peers->bans_count; i++) {
         const struct ban *ban = &peers->bans[i];
         bool is_same = names_node(ban, &new->id, &new->key) ||
-                       (new->by_address &&names_address(ban, &new->address));
+                       (new->by_address && names_address(ban, &new->address));
         if (is_same && ban->until.ms + PEERS_BAN_FORGET_MS > now.mono.ms &&
             ban->length_ms > longest_ms)
             longest_ms = ban->length_ms;

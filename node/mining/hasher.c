@@ -69,7 +69,7 @@ static void run_batch(void *data, struct net_call *call)
 {
     struct header_batch *batch = data;
     pow_hash_many(batch->memories[net_call_thread(call)],
-                  (const uint8_t(*)[HEADER_SIZE])batch->headers, batch->count, batch->hashes);
+                  (const uint8_t (*)[HEADER_SIZE])batch->headers, batch->count, batch->hashes);
 }
 
 static void on_batch_done(void *context, void *data);

@@ -200,7 +200,7 @@ static bool has_input_twice(const struct tx_view *tx)
     size_t count = tx->summary.inputs_count;
     if (count < 2)
         return false;
-    uint8_t(*outpoints)[OUTPOINT_SIZE] = memory_new(count, sizeof *outpoints);
+    uint8_t (*outpoints)[OUTPOINT_SIZE] = memory_new(count, sizeof *outpoints);
     struct tx_inputs walk = tx_inputs_begin(tx);
     struct tx_input input;
     for (size_t i = 0; tx_inputs_next(&walk, &input); i++) {

@@ -119,7 +119,7 @@ static uint64_t scan_in_batches(struct scanner *scanner, const struct scan_work 
         uint32_t batch = count - done < scanner->batch ? (uint32_t)(count - done) : scanner->batch;
         for (uint32_t i = 0; i < batch; i++)
             write_nonce(scanner->headers[i], first + (uint32_t)done + i);
-        pow_hash_many(scanner->pow, (const uint8_t(*)[HEADER_SIZE])scanner->headers, batch,
+        pow_hash_many(scanner->pow, (const uint8_t (*)[HEADER_SIZE])scanner->headers, batch,
                       scanner->hashes);
         for (uint32_t i = 0; i < batch; i++) {
             done++;

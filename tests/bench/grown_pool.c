@@ -243,7 +243,7 @@ static void mine(struct growth *growth, struct job *job)
             memcpy(lanes[i].header + HEADER_SIZE - sizeof nonce, &nonce, sizeof nonce);
             memcpy(headers[i], lanes[i].header, HEADER_SIZE);
         }
-        pow_hash_many(growth->pow_memory, (const uint8_t(*)[HEADER_SIZE])headers, LANES, pows);
+        pow_hash_many(growth->pow_memory, (const uint8_t (*)[HEADER_SIZE])headers, LANES, pows);
         for (size_t i = 0; i < LANES; i++) {
             bool is_link = target_is_met(&pows[i], &job->mint->link_target);
             if (!target_is_met(&pows[i], &job->mint->grain_target) ||

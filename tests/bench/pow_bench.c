@@ -103,7 +103,7 @@ static bool ours_64(void *context)
 static bool ours_80_many(void *context)
 {
     struct hashing *hashing = context;
-    sha256d_80_many((const uint8_t(*)[80])hashing->headers, BATCH, hashing->hashes);
+    sha256d_80_many((const uint8_t (*)[80])hashing->headers, BATCH, hashing->hashes);
     return true;
 }
 
@@ -136,7 +136,7 @@ static bool ours_scrypt(void *context)
 static bool ours_scrypt_many(void *context)
 {
     struct hashing *hashing = context;
-    scrypt_1024_many(hashing->memory, (const uint8_t(*)[80])hashing->headers, LANES,
+    scrypt_1024_many(hashing->memory, (const uint8_t (*)[80])hashing->headers, LANES,
                      hashing->hashes);
     return true;
 }
@@ -145,7 +145,7 @@ static bool ours_scrypt_with(void *context)
 {
     struct hashing *hashing = context;
     return scrypt_1024_many_with(hashing->implementation, hashing->memory,
-                                 (const uint8_t(*)[80])hashing->headers, BATCH, hashing->hashes);
+                                 (const uint8_t (*)[80])hashing->headers, BATCH, hashing->hashes);
 }
 
 struct row {

@@ -150,7 +150,7 @@ static bool check_retarget(const struct data_file *file, const struct anchor *an
 
 bool headers_check_run(const struct data_file *file)
 {
-    uint8_t(*headers)[HEADER_SIZE] = (void *)file->content.data;
+    uint8_t (*headers)[HEADER_SIZE] = (void *)file->content.data;
     if (file->content.size != ((size_t)file->last - file->first + 1) * HEADER_SIZE)
         return data_file_fail(file, "its size does not match the heights in its name");
     // An anchor begins a period. Litecoin also needs the time of the header before it.

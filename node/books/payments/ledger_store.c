@@ -31,8 +31,8 @@
 
 #define PROGRESS_SIZE_MAX 2048 // the unread ranges are the largest record, with 1,474 bytes
 
-static const enum record_kind block_kinds[COINS_COUNT] = {
-    [COIN_OWN] = RECORD_BLOCK, [COIN_AUX] = RECORD_AUX_BLOCK};
+static const enum record_kind block_kinds[COINS_COUNT] = {[COIN_OWN] = RECORD_BLOCK,
+                                                          [COIN_AUX] = RECORD_AUX_BLOCK};
 static const enum record_kind progress_kinds[] = {[PROGRESS_SCAN] = RECORD_SCAN,
                                                   [PROGRESS_UNREAD] = RECORD_UNREAD,
                                                   [PROGRESS_GAPS] = RECORD_GAPS,

@@ -5,8 +5,8 @@
 
 #define VALUE_SIZE (8 + 1 + 16)
 
-static const enum record_kind records[] = {
-    [BANS_NODES] = RECORD_PEER_BAN, [BANS_MINERS] = RECORD_MINER_BAN};
+static const enum record_kind records[] = {[BANS_NODES] = RECORD_PEER_BAN,
+                                           [BANS_MINERS] = RECORD_MINER_BAN};
 
 struct ban_key {
     uint8_t bytes[8 + 1];

@@ -221,8 +221,8 @@ struct view_borrowing view_borrowing(const struct view *view, enum coin coin)
                                          [BORROW_STANDBY] = "standby",
                                          [BORROW_SEEKING] = "seeking",
                                          [BORROW_ACTIVE] = "active"};
-    static const char *const sources[] = {
-        [BORROW_FROM_TRUSTED] = "trusted", [BORROW_EMPTY_BLOCKS] = "empty"};
+    static const char *const sources[] = {[BORROW_FROM_TRUSTED] = "trusted",
+                                          [BORROW_EMPTY_BLOCKS] = "empty"};
     static const char *const daemons[] = {[OWN_DAEMON_NONE] = "none",
                                           [OWN_DAEMON_FAILING] = "failing",
                                           [OWN_DAEMON_SYNCING] = "syncing",

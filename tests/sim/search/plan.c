@@ -220,9 +220,9 @@ static uint32_t draw_types(struct draw *draw)
 
 static void draw_alteration(struct draw *draw, struct plan_fault *fault)
 {
-    static const unsigned targets[] = {
-        [ALTER_SHARE] = 8, [ALTER_CONTENT] = 4, [ALTER_ELEMENT] = 3,
-        [ALTER_LIST] = 3,  [ALTER_TYPE] = 1,    [ALTER_ENCODING] = 1};
+    static const unsigned targets[] = {[ALTER_SHARE] = 8,   [ALTER_CONTENT] = 4,
+                                       [ALTER_ELEMENT] = 3, [ALTER_LIST] = 3,
+                                       [ALTER_TYPE] = 1,    [ALTER_ENCODING] = 1};
     struct alter_plan *alter = &fault->alter;
     alter->target = weighted(draw, targets, COUNT(targets));
     alter->is_of_all = chance(draw, 50);

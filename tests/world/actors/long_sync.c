@@ -33,8 +33,8 @@ static int64_t draw_ms(struct long_sync *sync, int64_t least_ms, int64_t most_ms
 
 static void enter(struct long_sync *sync, enum sync_phase phase, int64_t lasts_ms)
 {
-    static const enum fault_kind faults[] = {
-        [PHASE_FLUSHES] = FAULT_SLOW, [PHASE_LOADS] = FAULT_WARMUP};
+    static const enum fault_kind faults[] = {[PHASE_FLUSHES] = FAULT_SLOW,
+                                             [PHASE_LOADS] = FAULT_WARMUP};
     coin_daemon_break(sync->daemon, faults[phase], NULL);
     if (sync->phase == PHASE_IS_DOWN)
         coin_daemon_start(sync->daemon);

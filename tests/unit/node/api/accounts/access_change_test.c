@@ -35,7 +35,7 @@ static void assert_problem(const struct access_fixture *fixture, bool done, int 
 UNIT_TEST(only_admins_add_and_remove_accounts, access_fixture_open, access_fixture_close)
 {
     struct access_fixture *fixture = *state;
-    struct api_identity viewer = identity("v", API_VIEWER), operator= identity("o", API_OPERATOR);
+    struct api_identity viewer = identity("v", API_VIEWER), operator = identity("o", API_OPERATOR);
     struct api_identity nobody = identity("", API_PUBLIC), admin = identity("a", API_ADMIN);
     assert_problem(fixture, add_as(fixture, &nobody, "bob", API_VIEWER), 403);
     assert_problem(fixture, add_as(fixture, &viewer, "bob", API_VIEWER), 403);

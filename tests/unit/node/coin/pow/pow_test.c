@@ -35,7 +35,7 @@ static void assert_hashes_as(enum pow_kind kind,
     make_headers(headers);
     struct pow_memory *memory = pow_memory_new(kind);
     assert_non_null(memory);
-    pow_hash_many(memory, (const uint8_t(*)[80])headers, HEADERS, hashes);
+    pow_hash_many(memory, (const uint8_t (*)[80])headers, HEADERS, hashes);
     for (size_t i = 0; i < HEADERS; i++) {
         expect(headers[i], &expected);
         assert_true(hash_equal(&hashes[i], &expected));

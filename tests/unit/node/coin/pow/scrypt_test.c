@@ -90,7 +90,7 @@ UNIT_TEST(any_count_of_headers_hashes_as_libsodium_does)
     for (size_t count = 0; count <= HEADERS; count++) {
         struct hash256 hashes[HEADERS + 1];
         memset(hashes, 0xee, sizeof hashes);
-        scrypt_1024_many(fixture->memory, (const uint8_t(*)[80])fixture->headers, count, hashes);
+        scrypt_1024_many(fixture->memory, (const uint8_t (*)[80])fixture->headers, count, hashes);
         assert_first_hashes(fixture, hashes, count);
     }
 }
@@ -104,7 +104,8 @@ UNIT_TEST(every_implementation_hashes_as_libsodium_does)
             struct hash256 hashes[HEADERS + 1];
             memset(hashes, 0xee, sizeof hashes);
             if (!scrypt_1024_many_with(implementations[k], fixture->memory,
-                                       (const uint8_t(*)[80])fixture->headers, counts[i], hashes)) {
+                                       (const uint8_t (*)[80])fixture->headers, counts[i],
+                                       hashes)) {
                 assert_string_not_equal(implementations[k], "portable");
                 print_message("%s: not on this machine\n", implementations[k]);
                 break;
@@ -118,7 +119,7 @@ UNIT_TEST(a_memory_full_of_other_work_changes_nothing)
 {
     struct fixture *fixture = *state;
     struct hash256 hashes[HEADERS];
-    scrypt_1024_many(fixture->memory, (const uint8_t(*)[80])fixture->headers, HEADERS, hashes);
+    scrypt_1024_many(fixture->memory, (const uint8_t (*)[80])fixture->headers, HEADERS, hashes);
     struct scrypt_memory *fresh = scrypt_memory_new();
     assert_non_null(fresh);
     struct hash256 from_used, from_fresh;
@@ -134,7 +135,7 @@ UNIT_TEST(the_widest_implementation_is_used_and_unknown_ones_are_refused)
     struct fixture *fixture = *state;
     struct hash256 hash = {{1}}, before = hash;
     assert_false(scrypt_1024_many_with("avx2", fixture->memory,
-                                       (const uint8_t(*)[80])fixture->headers, 1, &hash));
+                                       (const uint8_t (*)[80])fixture->headers, 1, &hash));
     assert_true(hash_equal(&hash, &before));
     const char *expected = "portable";
     size_t lanes = 1;

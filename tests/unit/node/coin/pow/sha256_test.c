@@ -210,7 +210,7 @@ static void many_headers_hash_as_each_one_does(void **context)
     for (size_t count = 0; count <= 9; count++) {
         struct hash256 hashes[10];
         memset(hashes, 0xee, sizeof hashes);
-        sha256d_80_many((const uint8_t(*)[80])headers, count, hashes);
+        sha256d_80_many((const uint8_t (*)[80])headers, count, hashes);
         for (size_t i = 0; i < count; i++) {
             struct hash256 expected = sodium_double(headers[i], 80);
             assert_hash_equal(&hashes[i], &expected);

@@ -21,7 +21,8 @@ struct sample {
 static const struct sample samples[] = {
     SAMPLE("PROXY TCP4 192.0.2.7 198.51.100.1 40312 3333\r\n", "192.0.2.7:40312"),
     SAMPLE("PROXY TCP6 2001:db8::7 2001:db8::1 40312 3333\r\n", "[2001:db8::7]:40312"),
-    SAMPLE("PROXY UNKNOWN\r\n", ""), SAMPLE("PROXY UNKNOWN ffff::1 ffff::2 65535 65535\r\n", ""),
+    SAMPLE("PROXY UNKNOWN\r\n", ""),
+    SAMPLE("PROXY UNKNOWN ffff::1 ffff::2 65535 65535\r\n", ""),
     SAMPLE(SIGNATURE "\x21\x11\x00\x0c" TCP4_BODY, "192.0.2.7:40312"),
     // With an extension of four bytes.
     SAMPLE(SIGNATURE "\x21\x11\x00\x10" TCP4_BODY "\x04\x00\x01\x00", "192.0.2.7:40312"),
@@ -29,7 +30,8 @@ static const struct sample samples[] = {
                      "\x20\x01\x0d\xb8\0\0\0\0\0\0\0\0\0\0\0\x07"
                      "\x20\x01\x0d\xb8\0\0\0\0\0\0\0\0\0\0\0\x01\x9d\x78\x0d\x05",
            "[2001:db8::7]:40312"),
-    SAMPLE(SIGNATURE "\x20\x00\x00\x00", ""), SAMPLE(SIGNATURE "\x20\x11\x00\x0c" TCP4_BODY, ""),
+    SAMPLE(SIGNATURE "\x20\x00\x00\x00", ""),
+    SAMPLE(SIGNATURE "\x20\x11\x00\x0c" TCP4_BODY, ""),
     SAMPLE(SIGNATURE "\x21\x00\x00\x00", ""), // unknown address family
 };
 
