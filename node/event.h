@@ -6,7 +6,6 @@
 #ifndef SHOAL_NODE_EVENT_H
 #define SHOAL_NODE_EVENT_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 struct hash256;

@@ -1,6 +1,5 @@
 // Entry point of the program `shoal`: finds the command and runs it.
 #include <fcntl.h>
-#include <stdbool.h>
 #include <stdio.h>
 #include <string.h>
 #include <unistd.h>

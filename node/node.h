@@ -4,7 +4,6 @@
 #ifndef SHOAL_NODE_NODE_H
 #define SHOAL_NODE_NODE_H
 
-#include <stdbool.h>
 #include "node/base/error.h"
 #include "node/base/telemetry/log.h"
 #include "node/config/config.h"

@@ -11,7 +11,6 @@
 #ifndef SHOAL_SHARECHAIN_SHARECHAIN_H
 #define SHOAL_SHARECHAIN_SHARECHAIN_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include "node/base/coin.h"

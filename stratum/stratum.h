@@ -11,7 +11,6 @@
 #ifndef SHOAL_STRATUM_STRATUM_H
 #define SHOAL_STRATUM_STRATUM_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include "node/base/bytes.h"

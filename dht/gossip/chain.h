@@ -9,7 +9,6 @@
 #ifndef SHOAL_DHT_GOSSIP_CHAIN_H
 #define SHOAL_DHT_GOSSIP_CHAIN_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include "node/base/bytes.h"

@@ -13,7 +13,6 @@
 #ifndef SHOAL_DHT_GOSSIP_GOSSIP_H
 #define SHOAL_DHT_GOSSIP_GOSSIP_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include "dht/gossip/chain.h"

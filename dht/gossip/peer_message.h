@@ -31,7 +31,6 @@
 #ifndef SHOAL_DHT_GOSSIP_PEER_MESSAGE_H
 #define SHOAL_DHT_GOSSIP_PEER_MESSAGE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include "dht/gossip/chain.h"

@@ -3,7 +3,6 @@
 #ifndef SHOAL_DHT_GOSSIP_PEER_SET_H
 #define SHOAL_DHT_GOSSIP_PEER_SET_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #define PEER_SET_SLOTS 128

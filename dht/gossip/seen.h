@@ -4,7 +4,6 @@
 #ifndef SHOAL_DHT_GOSSIP_SEEN_H
 #define SHOAL_DHT_GOSSIP_SEEN_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include "dht/gossip/peer_set.h"

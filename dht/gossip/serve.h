@@ -3,7 +3,6 @@
 #ifndef SHOAL_DHT_GOSSIP_SERVE_H
 #define SHOAL_DHT_GOSSIP_SERVE_H
 
-#include <stdbool.h>
 #include "dht/gossip/chain.h"
 #include "dht/gossip/peer_message.h"
 #include "dht/transport/transport.h"

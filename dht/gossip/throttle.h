@@ -7,7 +7,6 @@
 #ifndef SHOAL_DHT_GOSSIP_THROTTLE_H
 #define SHOAL_DHT_GOSSIP_THROTTLE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include "dht/gossip/peer_message.h"
 #include "dht/transport/transport.h"

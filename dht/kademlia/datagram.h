@@ -25,7 +25,6 @@
 #ifndef SHOAL_DHT_KADEMLIA_DATAGRAM_H
 #define SHOAL_DHT_KADEMLIA_DATAGRAM_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <string.h>

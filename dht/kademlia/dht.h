@@ -5,7 +5,6 @@
 #ifndef SHOAL_DHT_KADEMLIA_DHT_H
 #define SHOAL_DHT_KADEMLIA_DHT_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include "dht/transport/contact.h"

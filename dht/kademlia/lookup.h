@@ -10,7 +10,6 @@
 #ifndef SHOAL_DHT_KADEMLIA_LOOKUP_H
 #define SHOAL_DHT_KADEMLIA_LOOKUP_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include "dht/transport/contact.h"
 #include "node/base/encoding/hash.h"

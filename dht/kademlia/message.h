@@ -12,7 +12,6 @@
 #ifndef SHOAL_DHT_KADEMLIA_MESSAGE_H
 #define SHOAL_DHT_KADEMLIA_MESSAGE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include "dht/transport/contact.h"

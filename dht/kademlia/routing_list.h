@@ -6,7 +6,6 @@
 #ifndef SHOAL_DHT_KADEMLIA_ROUTING_LIST_H
 #define SHOAL_DHT_KADEMLIA_ROUTING_LIST_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include "dht/kademlia/routing_table.h"

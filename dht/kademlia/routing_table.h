@@ -7,7 +7,6 @@
 #ifndef SHOAL_DHT_KADEMLIA_ROUTING_TABLE_H
 #define SHOAL_DHT_KADEMLIA_ROUTING_TABLE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include "dht/kademlia/rtt.h"

@@ -6,7 +6,6 @@
 #ifndef SHOAL_DHT_KADEMLIA_TOKEN_H
 #define SHOAL_DHT_KADEMLIA_TOKEN_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include "dht/transport/endpoint.h"
 #include "node/base/env.h"

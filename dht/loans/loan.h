@@ -8,7 +8,6 @@
 #ifndef SHOAL_DHT_LOANS_LOAN_H
 #define SHOAL_DHT_LOANS_LOAN_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include "dht/gossip/peer_message.h"
 #include "dht/transport/endpoint.h"

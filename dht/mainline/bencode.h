@@ -7,7 +7,6 @@
 #ifndef SHOAL_DHT_MAINLINE_BENCODE_H
 #define SHOAL_DHT_MAINLINE_BENCODE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include "node/base/bytes.h"

@@ -3,7 +3,6 @@
 #ifndef SHOAL_DHT_MAINLINE_KRPC_H
 #define SHOAL_DHT_MAINLINE_KRPC_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include "dht/mainline/node.h"

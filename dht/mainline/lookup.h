@@ -7,7 +7,6 @@
 #ifndef SHOAL_DHT_MAINLINE_LOOKUP_H
 #define SHOAL_DHT_MAINLINE_LOOKUP_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include "dht/mainline/krpc.h"
 #include "node/base/time.h"

@@ -8,7 +8,6 @@
 #ifndef SHOAL_DHT_MAINLINE_MAINLINE_H
 #define SHOAL_DHT_MAINLINE_MAINLINE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include "dht/mainline/saved.h"

@@ -3,7 +3,6 @@
 #ifndef SHOAL_DHT_MAINLINE_NODE_H
 #define SHOAL_DHT_MAINLINE_NODE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include "dht/transport/endpoint.h"
 #include "node/base/bytes.h"

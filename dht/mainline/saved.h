@@ -3,7 +3,6 @@
 #ifndef SHOAL_DHT_MAINLINE_SAVED_H
 #define SHOAL_DHT_MAINLINE_SAVED_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include "dht/mainline/node.h"
 

@@ -7,7 +7,6 @@
 #ifndef SHOAL_DHT_NETWORK_NETWORK_H
 #define SHOAL_DHT_NETWORK_NETWORK_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include "dht/gossip/chain.h"

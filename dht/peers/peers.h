@@ -7,7 +7,6 @@
 #ifndef SHOAL_DHT_PEERS_PEERS_H
 #define SHOAL_DHT_PEERS_PEERS_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include "dht/transport/endpoint.h"

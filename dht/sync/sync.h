@@ -10,7 +10,6 @@
 #ifndef SHOAL_DHT_SYNC_SYNC_H
 #define SHOAL_DHT_SYNC_SYNC_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include "dht/gossip/chain.h"

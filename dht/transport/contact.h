@@ -5,7 +5,6 @@
 #ifndef SHOAL_DHT_TRANSPORT_CONTACT_H
 #define SHOAL_DHT_TRANSPORT_CONTACT_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <string.h>
 #include "dht/transport/endpoint.h"

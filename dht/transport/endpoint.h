@@ -4,7 +4,6 @@
 #ifndef SHOAL_DHT_TRANSPORT_ENDPOINT_H
 #define SHOAL_DHT_TRANSPORT_ENDPOINT_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include "node/base/addresses/ip.h"
 #include "node/base/bytes.h"

@@ -13,7 +13,6 @@
 #ifndef SHOAL_DHT_TRANSPORT_FRAME_H
 #define SHOAL_DHT_TRANSPORT_FRAME_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include "node/base/bytes.h"

@@ -7,7 +7,6 @@
 #ifndef SHOAL_DHT_TRANSPORT_IDENTITY_H
 #define SHOAL_DHT_TRANSPORT_IDENTITY_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include "node/base/env.h"

@@ -13,7 +13,6 @@
 #ifndef SHOAL_DHT_TRANSPORT_RECORD_H
 #define SHOAL_DHT_TRANSPORT_RECORD_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include "dht/transport/endpoint.h"

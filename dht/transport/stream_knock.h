@@ -9,7 +9,6 @@
 #ifndef SHOAL_DHT_TRANSPORT_STREAM_KNOCK_H
 #define SHOAL_DHT_TRANSPORT_STREAM_KNOCK_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include "dht/transport/identity.h"

@@ -14,7 +14,6 @@
 #ifndef SHOAL_DHT_TRANSPORT_TRANSPORT_H
 #define SHOAL_DHT_TRANSPORT_TRANSPORT_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include "dht/transport/frame.h"

@@ -9,7 +9,6 @@
 
 #include <assert.h>
 #include <endian.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <string.h>

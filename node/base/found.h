@@ -3,8 +3,6 @@
 #ifndef SHOAL_NODE_BASE_FOUND_H
 #define SHOAL_NODE_BASE_FOUND_H
 
-#include <stdbool.h>
-
 enum [[nodiscard]] found {
     FOUND_NO,    // it does not exist
     FOUND_YES,   // the output is complete

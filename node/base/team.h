@@ -5,7 +5,6 @@
 #ifndef SHOAL_NODE_BASE_TEAM_H
 #define SHOAL_NODE_BASE_TEAM_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -4,7 +4,6 @@
 #define SHOAL_NODE_BASE_THREAD_H
 
 #include <pthread.h>
-#include <stdbool.h>
 #include <stdint.h>
 #include <time.h>
 

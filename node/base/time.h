@@ -3,7 +3,6 @@
 #ifndef SHOAL_NODE_BASE_TIME_H
 #define SHOAL_NODE_BASE_TIME_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 // Milliseconds since an arbitrary start; never decreases. For time-outs and rates.

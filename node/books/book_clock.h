@@ -10,7 +10,6 @@
 #ifndef SHOAL_NODE_BOOKS_BOOK_CLOCK_H
 #define SHOAL_NODE_BOOKS_BOOK_CLOCK_H
 
-#include <stdbool.h>
 #include "node/base/time.h"
 
 // Starts zeroed. The read-only functions accept NULL, which stands for a correct clock.

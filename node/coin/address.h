@@ -4,7 +4,6 @@
 #ifndef SHOAL_NODE_COIN_ADDRESS_H
 #define SHOAL_NODE_COIN_ADDRESS_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include "node/coin/chain_params.h"
 #include "node/coin/script.h"

@@ -3,7 +3,6 @@
 #ifndef SHOAL_NODE_COIN_ADDRESS_FACTORY_H
 #define SHOAL_NODE_COIN_ADDRESS_FACTORY_H
 
-#include <stdbool.h>
 #include "node/coin/script.h"
 
 #define ADDRESS_FACTORY_WORDS "the factory address of a mining device, which pays a stranger"

@@ -3,7 +3,6 @@
 #ifndef SHOAL_NODE_COIN_ADDRESS_TYPED_H
 #define SHOAL_NODE_COIN_ADDRESS_TYPED_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include "node/base/error.h"
 #include "node/coin/address.h"

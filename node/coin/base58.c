@@ -1,7 +1,6 @@
 #include "node/coin/base58.h"
 
 #include <assert.h>
-#include <stdbool.h>
 #include <string.h>
 #include "node/coin/pow/sha256.h"
 

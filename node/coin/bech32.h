@@ -4,7 +4,6 @@
 #ifndef SHOAL_NODE_COIN_BECH32_H
 #define SHOAL_NODE_COIN_BECH32_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

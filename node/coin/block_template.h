@@ -4,7 +4,6 @@
 #ifndef SHOAL_NODE_COIN_BLOCK_TEMPLATE_H
 #define SHOAL_NODE_COIN_BLOCK_TEMPLATE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include "node/base/bytes.h"

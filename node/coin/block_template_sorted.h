@@ -3,7 +3,6 @@
 #ifndef SHOAL_NODE_COIN_BLOCK_TEMPLATE_SORTED_H
 #define SHOAL_NODE_COIN_BLOCK_TEMPLATE_SORTED_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include "node/base/json/json.h"
 

@@ -3,7 +3,6 @@
 #ifndef SHOAL_NODE_COIN_BLOCK_TEMPLATE_TXS_H
 #define SHOAL_NODE_COIN_BLOCK_TEMPLATE_TXS_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include "node/base/json/json.h"

@@ -5,7 +5,6 @@
 #ifndef SHOAL_NODE_COIN_CASHADDR_H
 #define SHOAL_NODE_COIN_CASHADDR_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

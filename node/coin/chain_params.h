@@ -4,7 +4,6 @@
 #ifndef SHOAL_NODE_COIN_CHAIN_PARAMS_H
 #define SHOAL_NODE_COIN_CHAIN_PARAMS_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include "node/coin/pace.h"

@@ -5,7 +5,6 @@
 #ifndef SHOAL_NODE_COIN_COINBASE_H
 #define SHOAL_NODE_COIN_COINBASE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include "node/base/bytes.h"

@@ -6,7 +6,6 @@
 #ifndef SHOAL_NODE_COIN_CURVE_H
 #define SHOAL_NODE_COIN_CURVE_H
 
-#include <stdbool.h>
 #include "node/base/env.h"
 #include "node/base/encoding/hash.h"
 

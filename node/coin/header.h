@@ -2,7 +2,6 @@
 #ifndef SHOAL_NODE_COIN_HEADER_H
 #define SHOAL_NODE_COIN_HEADER_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include "node/base/encoding/hash.h"

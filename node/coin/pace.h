@@ -3,7 +3,6 @@
 #ifndef SHOAL_NODE_COIN_PACE_H
 #define SHOAL_NODE_COIN_PACE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #define TICKS_PER_LEVEL       600

@@ -3,7 +3,6 @@
 #ifndef SHOAL_NODE_COIN_SCRIPT_H
 #define SHOAL_NODE_COIN_SCRIPT_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include "node/base/encoding/codec.h"

@@ -3,7 +3,6 @@
 #ifndef SHOAL_NODE_COIN_SHARE_TYPES_H
 #define SHOAL_NODE_COIN_SHARE_TYPES_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include "node/base/encoding/hash.h"

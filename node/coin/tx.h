@@ -5,7 +5,6 @@
 #ifndef SHOAL_NODE_COIN_TX_H
 #define SHOAL_NODE_COIN_TX_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include "node/base/bytes.h"

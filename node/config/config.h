@@ -7,7 +7,6 @@
 #ifndef SHOAL_NODE_CONFIG_CONFIG_H
 #define SHOAL_NODE_CONFIG_CONFIG_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include "node/base/bytes.h"

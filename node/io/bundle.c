@@ -1,7 +1,6 @@
 #include "node/io/bundle.h"
 #include <libgen.h>
 #include <limits.h>
-#include <stdbool.h>
 #include <stdio.h>
 #include <unistd.h>
 

@@ -2,7 +2,6 @@
 #ifndef SHOAL_NODE_IO_DESCRIPTOR_H
 #define SHOAL_NODE_IO_DESCRIPTOR_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 // Continues after a partial write or a signal. False if a write fails; errno has the reason.

@@ -4,7 +4,6 @@
 #ifndef SHOAL_NODE_IO_PRIVATE_FILE_H
 #define SHOAL_NODE_IO_PRIVATE_FILE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include "node/base/bytes.h"
 #include "node/base/error.h"

@@ -5,8 +5,6 @@
 #ifndef SHOAL_NODE_IO_START_MARK_H
 #define SHOAL_NODE_IO_START_MARK_H
 
-#include <stdbool.h>
-
 // Creates the data directory if it is missing. Returns the mark's descriptor; -1 if there is none.
 int start_mark_open(const char *data);
 void start_mark_close(int mark); // accepts -1

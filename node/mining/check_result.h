@@ -3,7 +3,6 @@
 #ifndef SHOAL_NODE_MINING_CHECK_RESULT_H
 #define SHOAL_NODE_MINING_CHECK_RESULT_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include "node/base/time.h"

@@ -9,7 +9,6 @@
 #ifndef SHOAL_NODE_MINING_CLOCK_H
 #define SHOAL_NODE_MINING_CLOCK_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include "node/base/time.h"
 #include "node/coin/chain_params.h"

@@ -3,7 +3,6 @@
 #ifndef SHOAL_NODE_MINING_PLAN_H
 #define SHOAL_NODE_MINING_PLAN_H
 
-#include <stdbool.h>
 #include "node/base/coin.h"
 #include "stratum/stratum.h"
 

@@ -4,7 +4,6 @@
 #ifndef SHOAL_NODE_MINING_TIP_AGES_H
 #define SHOAL_NODE_MINING_TIP_AGES_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include "node/base/encoding/codec.h"
 

@@ -2,7 +2,6 @@
 #ifndef SHOAL_NODE_SETUP_ACCOUNT_H
 #define SHOAL_NODE_SETUP_ACCOUNT_H
 
-#include <stdbool.h>
 #include "node/api/settings/settings.h"
 #include "node/base/error.h"
 

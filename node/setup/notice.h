@@ -3,8 +3,6 @@
 #ifndef SHOAL_NODE_SETUP_NOTICE_H
 #define SHOAL_NODE_SETUP_NOTICE_H
 
-#include <stdbool.h>
-
 #define SETUP_NOTICE_SIZE 2048
 
 struct setup_notice;

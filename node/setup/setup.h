@@ -7,7 +7,6 @@
 #ifndef SHOAL_NODE_SETUP_SETUP_H
 #define SHOAL_NODE_SETUP_SETUP_H
 
-#include <stdbool.h>
 #include "node/config/config.h"
 
 // Whether the page is enabled and needed.

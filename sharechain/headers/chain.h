@@ -9,7 +9,6 @@
 #ifndef SHOAL_SHARECHAIN_HEADERS_CHAIN_H
 #define SHOAL_SHARECHAIN_HEADERS_CHAIN_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include "node/base/env.h"

@@ -6,7 +6,6 @@
 #ifndef SHOAL_SHARECHAIN_HEADERS_INDEX_H
 #define SHOAL_SHARECHAIN_HEADERS_INDEX_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include "node/base/bytes.h"

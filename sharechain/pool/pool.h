@@ -3,7 +3,6 @@
 #ifndef SHOAL_SHARECHAIN_POOL_POOL_H
 #define SHOAL_SHARECHAIN_POOL_POOL_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include "node/base/bytes.h"

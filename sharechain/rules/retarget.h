@@ -3,7 +3,6 @@
 #ifndef SHOAL_SHARECHAIN_RULES_RETARGET_H
 #define SHOAL_SHARECHAIN_RULES_RETARGET_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include "node/base/encoding/u256.h"
 #include "sharechain/pool/pool.h"

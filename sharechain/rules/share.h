@@ -4,7 +4,6 @@
 #ifndef SHOAL_SHARECHAIN_RULES_SHARE_H
 #define SHOAL_SHARECHAIN_RULES_SHARE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include "node/base/bytes.h"

@@ -3,7 +3,6 @@
 #ifndef SHOAL_SHARECHAIN_RULES_SKELETON_H
 #define SHOAL_SHARECHAIN_RULES_SKELETON_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include "node/base/bytes.h"

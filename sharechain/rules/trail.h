@@ -3,7 +3,6 @@
 #ifndef SHOAL_SHARECHAIN_RULES_TRAIL_H
 #define SHOAL_SHARECHAIN_RULES_TRAIL_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include "sharechain/rules/skeleton.h"

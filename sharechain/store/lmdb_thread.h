@@ -5,7 +5,6 @@
 #define SHOAL_SHARECHAIN_STORE_LMDB_THREAD_H
 
 #include <pthread.h>
-#include <stdbool.h>
 #include "node/base/thread.h"
 
 enum lmdb_thread_state {

@@ -56,7 +56,6 @@
 #ifndef SHOAL_SHARECHAIN_STORE_STORE_H
 #define SHOAL_SHARECHAIN_STORE_STORE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include "node/base/bytes.h"

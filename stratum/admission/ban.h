@@ -12,7 +12,6 @@
 #ifndef SHOAL_STRATUM_ADMISSION_BAN_H
 #define SHOAL_STRATUM_ADMISSION_BAN_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include "node/base/env.h"

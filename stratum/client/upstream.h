@@ -7,7 +7,6 @@
 #ifndef SHOAL_STRATUM_CLIENT_UPSTREAM_H
 #define SHOAL_STRATUM_CLIENT_UPSTREAM_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include "node/base/error.h"

@@ -6,7 +6,6 @@
 #ifndef SHOAL_STRATUM_DEVICES_MINER_KIND_H
 #define SHOAL_STRATUM_DEVICES_MINER_KIND_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -2,7 +2,6 @@
 #ifndef SHOAL_STRATUM_DIFFICULTY_RATE_H
 #define SHOAL_STRATUM_DIFFICULTY_RATE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include "node/base/time.h"
 

@@ -8,7 +8,6 @@
 #ifndef SHOAL_STRATUM_JOBS_JOB_H
 #define SHOAL_STRATUM_JOBS_JOB_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include "node/base/bytes.h"

@@ -3,7 +3,6 @@
 #ifndef SHOAL_STRATUM_LOGIN_OPTION_GUESS_H
 #define SHOAL_STRATUM_LOGIN_OPTION_GUESS_H
 
-#include <stdbool.h>
 #include "node/base/encoding/plain_text.h"
 
 // True if the text contains "solo", also as "S0LO", "sollo" or with a Cyrillic o.

@@ -3,7 +3,6 @@
 #ifndef SHOAL_STRATUM_LOGIN_OPTION_TEXT_H
 #define SHOAL_STRATUM_LOGIN_OPTION_TEXT_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include "node/base/encoding/plain_text.h"

@@ -5,7 +5,6 @@
 #ifndef SHOAL_STRATUM_V1_LINE_H
 #define SHOAL_STRATUM_V1_LINE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -1,6 +1,5 @@
 #include "stratum/v2/detect.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <string.h>
 

@@ -3,7 +3,6 @@
 #ifndef SHOAL_TESTNET_DEVCHAIN_BLOCK_H
 #define SHOAL_TESTNET_DEVCHAIN_BLOCK_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include "node/coin/header.h"

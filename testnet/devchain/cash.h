@@ -5,7 +5,6 @@
 #ifndef SHOAL_TESTNET_DEVCHAIN_CASH_H
 #define SHOAL_TESTNET_DEVCHAIN_CASH_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include "testnet/devchain/tx_view.h"

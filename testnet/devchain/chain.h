@@ -5,7 +5,6 @@
 #ifndef SHOAL_TESTNET_DEVCHAIN_CHAIN_H
 #define SHOAL_TESTNET_DEVCHAIN_CHAIN_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include "node/base/env.h"

@@ -4,7 +4,6 @@
 #ifndef SHOAL_TESTNET_DEVCHAIN_COINS_H
 #define SHOAL_TESTNET_DEVCHAIN_COINS_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include "node/base/env.h"

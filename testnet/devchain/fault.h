@@ -2,8 +2,6 @@
 #ifndef SHOAL_TESTNET_DEVCHAIN_FAULT_H
 #define SHOAL_TESTNET_DEVCHAIN_FAULT_H
 
-#include <stdbool.h>
-
 #define FAULT_CHOICES                                                                              \
     "off|hang|slow|garbage|error500|empty|warmup|overpay|other-chain|reject|expired|no-peers|"     \
     "denied"

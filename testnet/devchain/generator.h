@@ -3,7 +3,6 @@
 #ifndef SHOAL_TESTNET_DEVCHAIN_GENERATOR_H
 #define SHOAL_TESTNET_DEVCHAIN_GENERATOR_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include "node/base/env.h"
 #include "testnet/devchain/chain.h"

@@ -3,7 +3,6 @@
 #ifndef SHOAL_TESTNET_DEVCHAIN_HTTP_H
 #define SHOAL_TESTNET_DEVCHAIN_HTTP_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include "node/io/net/loop.h"
 #include "testnet/devchain/daemon.h"

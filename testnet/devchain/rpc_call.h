@@ -3,7 +3,6 @@
 #ifndef SHOAL_TESTNET_DEVCHAIN_RPC_CALL_H
 #define SHOAL_TESTNET_DEVCHAIN_RPC_CALL_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include "node/base/json/json.h"

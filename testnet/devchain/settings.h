@@ -2,7 +2,6 @@
 #ifndef SHOAL_TESTNET_DEVCHAIN_SETTINGS_H
 #define SHOAL_TESTNET_DEVCHAIN_SETTINGS_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include "node/base/error.h"
 #include "node/base/telemetry/log.h"

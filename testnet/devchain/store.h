@@ -7,7 +7,6 @@
 #ifndef SHOAL_TESTNET_DEVCHAIN_STORE_H
 #define SHOAL_TESTNET_DEVCHAIN_STORE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include "node/base/error.h"

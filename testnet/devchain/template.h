@@ -2,7 +2,6 @@
 #ifndef SHOAL_TESTNET_DEVCHAIN_TEMPLATE_H
 #define SHOAL_TESTNET_DEVCHAIN_TEMPLATE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include "node/base/bytes.h"

@@ -1,7 +1,5 @@
 #include "testnet/devchain/verdict.h"
 
-#include <stdbool.h>
-
 static const char *const texts[] = {
     [VERDICT_OK] = "",
     [VERDICT_INCONCLUSIVE] = "inconclusive",

@@ -3,7 +3,6 @@
 #ifndef SHOAL_TESTNET_MINER_CLIENT_H
 #define SHOAL_TESTNET_MINER_CLIENT_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include "node/base/bytes.h"

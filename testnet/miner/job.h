@@ -3,7 +3,6 @@
 #ifndef SHOAL_TESTNET_MINER_JOB_H
 #define SHOAL_TESTNET_MINER_JOB_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include "node/base/encoding/hash.h"

@@ -5,7 +5,6 @@
 #define SHOAL_TESTNET_MINER_MINER_H
 
 #include <pthread.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include "testnet/miner/client.h"

@@ -4,7 +4,6 @@
 #ifndef SHOAL_TESTNET_MINER_POOLS_H
 #define SHOAL_TESTNET_MINER_POOLS_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include "node/coin/curve.h"

@@ -2,7 +2,6 @@
 #ifndef SHOAL_TESTNET_MINER_V1_H
 #define SHOAL_TESTNET_MINER_V1_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

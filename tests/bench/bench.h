@@ -6,7 +6,6 @@
 #ifndef SHOAL_TESTS_BENCH_BENCH_H
 #define SHOAL_TESTS_BENCH_BENCH_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 enum { BENCH_ROUNDS_MAX = 1000 };

@@ -6,7 +6,6 @@
 #ifndef SHOAL_TESTS_BENCH_GROWN_POOL_H
 #define SHOAL_TESTS_BENCH_GROWN_POOL_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include "sharechain/pool/pool.h"
 #include "tests/bench/bench.h"

@@ -4,7 +4,6 @@
 #define SHOAL_TESTS_BENCH_LIFE_PROBE_H
 
 #include <stdatomic.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 #define LIFE_PROBE_VARIABLE "LIFE_PROBE_FILE"

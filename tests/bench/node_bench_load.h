@@ -8,7 +8,6 @@
 #ifndef SHOAL_TESTS_BENCH_NODE_BENCH_LOAD_H
 #define SHOAL_TESTS_BENCH_NODE_BENCH_LOAD_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include "node/base/bytes.h"

@@ -4,7 +4,6 @@
 #ifndef SHOAL_TESTS_BENCH_NODE_BENCH_PROCESS_H
 #define SHOAL_TESTS_BENCH_NODE_BENCH_PROCESS_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <sys/types.h>

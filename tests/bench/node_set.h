@@ -3,7 +3,6 @@
 #ifndef SHOAL_TESTS_BENCH_NODE_SET_H
 #define SHOAL_TESTS_BENCH_NODE_SET_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <sys/types.h>

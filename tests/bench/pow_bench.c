@@ -5,7 +5,6 @@
 #include <openssl/sha.h>
 #include <sodium.h>
 #include <spawn.h>
-#include <stdbool.h>
 #include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>

@@ -5,8 +5,6 @@
 #ifndef SHOAL_TESTS_SIM_CRYPTO_MODEL_H
 #define SHOAL_TESTS_SIM_CRYPTO_MODEL_H
 
-#include <stdbool.h>
-
 // Returns the previous setting.
 bool crypto_model_use(bool is_model);
 

@@ -4,7 +4,6 @@
 #ifndef SHOAL_TESTS_SIM_DHT_NET_H
 #define SHOAL_TESTS_SIM_DHT_NET_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include "dht/kademlia/dht.h"

@@ -7,7 +7,6 @@
 #ifndef SHOAL_TESTS_SIM_EVENTS_H
 #define SHOAL_TESTS_SIM_EVENTS_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -5,7 +5,6 @@
 #ifndef SHOAL_TESTS_SIM_FULL_NODE_H
 #define SHOAL_TESTS_SIM_FULL_NODE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include "node/mining/chain_port/chain_port.h"

@@ -3,7 +3,6 @@
 #ifndef SHOAL_TESTS_SIM_RANDOM_H
 #define SHOAL_TESTS_SIM_RANDOM_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include "node/base/encoding/hash.h"

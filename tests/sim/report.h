@@ -2,7 +2,6 @@
 #ifndef SHOAL_TESTS_SIM_REPORT_H
 #define SHOAL_TESTS_SIM_REPORT_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

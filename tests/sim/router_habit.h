@@ -14,7 +14,6 @@
 #ifndef SHOAL_TESTS_SIM_ROUTER_HABIT_H
 #define SHOAL_TESTS_SIM_ROUTER_HABIT_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 enum router_habit {

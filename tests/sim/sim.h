@@ -6,7 +6,6 @@
 #ifndef SHOAL_TESTS_SIM_SIM_H
 #define SHOAL_TESTS_SIM_SIM_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <stdio.h>

@@ -3,7 +3,6 @@
 #ifndef SHOAL_TESTS_SIM_SWARM_H
 #define SHOAL_TESTS_SIM_SWARM_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include "dht/network/network.h"

@@ -4,7 +4,6 @@
 #ifndef SHOAL_TESTS_SIM_TOY_CHAIN_H
 #define SHOAL_TESTS_SIM_TOY_CHAIN_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include "dht/gossip/chain.h"

@@ -6,7 +6,6 @@
 #define SHOAL_TESTS_SUPPORT_BAD_PEER_H
 
 #include <netinet/in.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include "dht/transport/identity.h"

@@ -2,7 +2,6 @@
 #ifndef SHOAL_TESTS_SUPPORT_COUNT_ENTRY_H
 #define SHOAL_TESTS_SUPPORT_COUNT_ENTRY_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 // context: a size_t.

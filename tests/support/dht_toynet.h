@@ -4,7 +4,6 @@
 #ifndef SHOAL_TESTS_SUPPORT_DHT_TOYNET_H
 #define SHOAL_TESTS_SUPPORT_DHT_TOYNET_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include "dht/kademlia/dht.h"

@@ -3,7 +3,6 @@
 #ifndef SHOAL_TESTS_SUPPORT_FAKE_DAEMON_HTTP_H
 #define SHOAL_TESTS_SUPPORT_FAKE_DAEMON_HTTP_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include "node/io/net/loop.h"

@@ -6,7 +6,6 @@
 #ifndef SHOAL_TESTS_SUPPORT_MAINLINE_MODEL_H
 #define SHOAL_TESTS_SUPPORT_MAINLINE_MODEL_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include "dht/mainline/krpc.h"

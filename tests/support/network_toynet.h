@@ -7,7 +7,6 @@
 #ifndef SHOAL_TESTS_SUPPORT_NETWORK_TOYNET_H
 #define SHOAL_TESTS_SUPPORT_NETWORK_TOYNET_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include "dht/transport/transport.h"

@@ -8,7 +8,6 @@
 #ifndef SHOAL_TESTS_SUPPORT_PLAIN_CHAIN_H
 #define SHOAL_TESTS_SUPPORT_PLAIN_CHAIN_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include "dht/gossip/chain.h"

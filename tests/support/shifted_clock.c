@@ -14,7 +14,6 @@
 #include <pthread.h>
 #include <semaphore.h>
 #include <signal.h>
-#include <stdbool.h>
 #include <stdckdint.h>
 #include <stdint.h>
 #include <stdlib.h>

@@ -1,7 +1,6 @@
 #include "tests/support/simulated_time.h"
 #include <dirent.h>
 #include <signal.h>
-#include <stdbool.h>
 #include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>

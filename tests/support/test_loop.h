@@ -3,7 +3,6 @@
 #ifndef SHOAL_TESTS_SUPPORT_TEST_LOOP_H
 #define SHOAL_TESTS_SUPPORT_TEST_LOOP_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include "node/io/net/loop.h"
 #include "node/io/net/udp.h"

@@ -2,7 +2,6 @@
 #ifndef SHOAL_TESTS_SUPPORT_UTF16_H
 #define SHOAL_TESTS_SUPPORT_UTF16_H
 
-#include <stdbool.h>
 #include <stdio.h>
 
 enum utf16_form { UTF16_LITTLE, UTF16_BIG, UTF16_LITTLE_UNMARKED, UTF16_BIG_UNMARKED, UTF16_FORMS };

@@ -7,7 +7,6 @@
 #ifndef SHOAL_TESTS_VECTORS_VECTORS_H
 #define SHOAL_TESTS_VECTORS_VECTORS_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include "node/base/bytes.h"

@@ -12,7 +12,6 @@
 #ifndef SHOAL_TESTS_WORLD_WORLD_H
 #define SHOAL_TESTS_WORLD_WORLD_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include "node/base/env.h"

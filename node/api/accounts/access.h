@@ -11,7 +11,6 @@
 #ifndef SHOAL_NODE_API_ACCOUNTS_ACCESS_H
 #define SHOAL_NODE_API_ACCOUNTS_ACCESS_H
 
-#include <stdbool.h>
 #include "node/api/accounts/audit.h"
 #include "node/api/accounts/password.h"
 #include "node/api/routing/route.h"

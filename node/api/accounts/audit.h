@@ -8,7 +8,6 @@
 #ifndef SHOAL_NODE_API_ACCOUNTS_AUDIT_H
 #define SHOAL_NODE_API_ACCOUNTS_AUDIT_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include "node/api/routing/route.h"
 #include "node/base/error.h"

@@ -11,7 +11,6 @@
 #ifndef SHOAL_NODE_API_ACCOUNTS_LOCKOUT_H
 #define SHOAL_NODE_API_ACCOUNTS_LOCKOUT_H
 
-#include <stdbool.h>
 #include "node/base/bytes.h"
 #include "node/base/env.h"
 #include "node/base/time.h"

@@ -3,8 +3,6 @@
 #ifndef SHOAL_NODE_API_ACCOUNTS_PASSWORD_H
 #define SHOAL_NODE_API_ACCOUNTS_PASSWORD_H
 
-#include <stdbool.h>
-
 #define PASSWORD_SIZE_MIN  10
 #define PASSWORD_SIZE_MAX  128
 #define PASSWORD_HASH_SIZE 128 // with the final zero

@@ -3,7 +3,6 @@
 #ifndef SHOAL_NODE_API_ACCOUNTS_TOTP_H
 #define SHOAL_NODE_API_ACCOUNTS_TOTP_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include "node/base/time.h"
 

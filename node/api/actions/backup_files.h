@@ -4,7 +4,6 @@
 #define SHOAL_NODE_API_ACTIONS_BACKUP_FILES_H
 
 #include <dirent.h>
-#include <stdbool.h>
 #include "node/base/bytes.h"
 #include "node/base/encoding/hash.h"
 #include "sharechain/pool/pool.h"

@@ -7,7 +7,6 @@
 #ifndef SHOAL_NODE_API_DOCUMENTS_DOCUMENT_H
 #define SHOAL_NODE_API_DOCUMENTS_DOCUMENT_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include "node/api/routing/route.h"
 #include "node/base/bytes.h"

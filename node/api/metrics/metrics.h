@@ -8,7 +8,6 @@
 #ifndef SHOAL_NODE_API_METRICS_METRICS_H
 #define SHOAL_NODE_API_METRICS_METRICS_H
 
-#include <stdbool.h>
 #include "node/books/miners/miner_book.h"
 #include "node/base/bytes.h"
 #include "node/event.h"

@@ -4,7 +4,6 @@
 #ifndef SHOAL_NODE_API_ROUTING_RATE_H
 #define SHOAL_NODE_API_ROUTING_RATE_H
 
-#include <stdbool.h>
 #include "node/base/env.h"
 #include "node/base/time.h"
 

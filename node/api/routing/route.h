@@ -7,7 +7,6 @@
 #ifndef SHOAL_NODE_API_ROUTING_ROUTE_H
 #define SHOAL_NODE_API_ROUTING_ROUTE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include "node/api/routing/parameter.h"

@@ -3,7 +3,6 @@
 #ifndef SHOAL_NODE_API_SERVER_WEB_FILES_H
 #define SHOAL_NODE_API_SERVER_WEB_FILES_H
 
-#include <stdbool.h>
 #include "node/io/http/server.h"
 
 struct web_files;

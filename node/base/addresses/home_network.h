@@ -4,8 +4,6 @@
 #ifndef SHOAL_NODE_BASE_ADDRESSES_HOME_NETWORK_H
 #define SHOAL_NODE_BASE_ADDRESSES_HOME_NETWORK_H
 
-#include <stdbool.h>
-
 struct ip;
 
 // True for names that only a machine of the local network can take, such as "umbrel.local",

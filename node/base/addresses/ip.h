@@ -3,7 +3,6 @@
 #ifndef SHOAL_NODE_BASE_ADDRESSES_IP_H
 #define SHOAL_NODE_BASE_ADDRESSES_IP_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <string.h>
 

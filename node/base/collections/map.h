@@ -4,7 +4,6 @@
 #ifndef SHOAL_NODE_BASE_COLLECTIONS_MAP_H
 #define SHOAL_NODE_BASE_COLLECTIONS_MAP_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include "node/base/env.h"
 #include "node/base/encoding/hash.h"

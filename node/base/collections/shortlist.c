@@ -1,5 +1,4 @@
 #include "node/base/collections/shortlist.h"
-#include <stdbool.h>
 #include <stdlib.h>
 #include "node/base/memory.h"
 

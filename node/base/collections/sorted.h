@@ -3,7 +3,6 @@
 #ifndef SHOAL_NODE_BASE_COLLECTIONS_SORTED_H
 #define SHOAL_NODE_BASE_COLLECTIONS_SORTED_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

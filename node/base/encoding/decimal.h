@@ -2,7 +2,6 @@
 #ifndef SHOAL_NODE_BASE_ENCODING_DECIMAL_H
 #define SHOAL_NODE_BASE_ENCODING_DECIMAL_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

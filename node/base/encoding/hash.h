@@ -3,7 +3,6 @@
 #ifndef SHOAL_NODE_BASE_ENCODING_HASH_H
 #define SHOAL_NODE_BASE_ENCODING_HASH_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <string.h>
 

@@ -2,7 +2,6 @@
 #ifndef SHOAL_NODE_BASE_ENCODING_HEX_H
 #define SHOAL_NODE_BASE_ENCODING_HEX_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 struct buffer;

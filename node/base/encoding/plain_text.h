@@ -9,7 +9,6 @@
 #ifndef SHOAL_NODE_BASE_ENCODING_PLAIN_TEXT_H
 #define SHOAL_NODE_BASE_ENCODING_PLAIN_TEXT_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include "node/base/bytes.h"

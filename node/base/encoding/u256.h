@@ -3,7 +3,6 @@
 #ifndef SHOAL_NODE_BASE_ENCODING_U256_H
 #define SHOAL_NODE_BASE_ENCODING_U256_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -3,7 +3,6 @@
 #ifndef SHOAL_NODE_BASE_JSON_JSON_H
 #define SHOAL_NODE_BASE_JSON_JSON_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include "node/base/bytes.h"

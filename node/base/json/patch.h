@@ -3,7 +3,6 @@
 #ifndef SHOAL_NODE_BASE_JSON_PATCH_H
 #define SHOAL_NODE_BASE_JSON_PATCH_H
 
-#include <stdbool.h>
 #include "node/base/json/json.h"
 
 // Appends the patch that turns `before` into `after`. True if it contains a text value with other

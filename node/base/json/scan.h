@@ -4,7 +4,6 @@
 #ifndef SHOAL_NODE_BASE_JSON_SCAN_H
 #define SHOAL_NODE_BASE_JSON_SCAN_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include "node/base/encoding/plain_text.h"

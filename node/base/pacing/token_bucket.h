@@ -4,7 +4,6 @@
 #ifndef SHOAL_NODE_BASE_PACING_TOKEN_BUCKET_H
 #define SHOAL_NODE_BASE_PACING_TOKEN_BUCKET_H
 
-#include <stdbool.h>
 #include "node/base/time.h"
 
 // `count` new tokens in each `per_ms`. With whole numbers, no result is rounded.

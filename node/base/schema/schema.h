@@ -10,7 +10,6 @@
 #ifndef SHOAL_NODE_BASE_SCHEMA_SCHEMA_H
 #define SHOAL_NODE_BASE_SCHEMA_SCHEMA_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include "node/base/encoding/hash.h"

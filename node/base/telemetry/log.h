@@ -4,7 +4,6 @@
 #ifndef SHOAL_NODE_BASE_TELEMETRY_LOG_H
 #define SHOAL_NODE_BASE_TELEMETRY_LOG_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include "node/base/time.h"

@@ -3,7 +3,6 @@
 #ifndef SHOAL_NODE_BASE_TEXT_CALENDAR_H
 #define SHOAL_NODE_BASE_TEXT_CALENDAR_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #define CALENDAR_TEXT_SIZE 32

@@ -4,7 +4,6 @@
 #ifndef SHOAL_NODE_BASE_TEXT_CSV_H
 #define SHOAL_NODE_BASE_TEXT_CSV_H
 
-#include <stdbool.h>
 #include "node/base/bytes.h"
 #include "node/base/schema/sink.h"
 #include "node/base/text/zone.h"

@@ -3,7 +3,6 @@
 #ifndef SHOAL_NODE_BASE_TEXT_TABLE_H
 #define SHOAL_NODE_BASE_TEXT_TABLE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include "node/base/bytes.h"
 

@@ -3,7 +3,6 @@
 #ifndef SHOAL_NODE_BASE_TEXT_UNITS_H
 #define SHOAL_NODE_BASE_TEXT_UNITS_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include "node/base/error.h"
 

@@ -7,7 +7,6 @@
 #ifndef SHOAL_NODE_BOOKS_MINERS_WORKER_PACE_H
 #define SHOAL_NODE_BOOKS_MINERS_WORKER_PACE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include "node/books/miners/worker_trend.h"
 #include "stratum/difficulty/rate.h"

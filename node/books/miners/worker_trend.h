@@ -7,7 +7,6 @@
 #ifndef SHOAL_NODE_BOOKS_MINERS_WORKER_TREND_H
 #define SHOAL_NODE_BOOKS_MINERS_WORKER_TREND_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 // Fractions of the usual hashrate. A worker is slow below the first, and recovers at the second.

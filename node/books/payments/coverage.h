@@ -4,7 +4,6 @@
 #ifndef SHOAL_NODE_BOOKS_PAYMENTS_COVERAGE_H
 #define SHOAL_NODE_BOOKS_PAYMENTS_COVERAGE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 struct coverage_work {

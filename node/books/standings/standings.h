@@ -8,7 +8,6 @@
 #ifndef SHOAL_NODE_BOOKS_STANDINGS_STANDINGS_H
 #define SHOAL_NODE_BOOKS_STANDINGS_STANDINGS_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include "node/base/env.h"

@@ -3,7 +3,6 @@
 #ifndef SHOAL_NODE_CLI_COMMAND_LINE_H
 #define SHOAL_NODE_CLI_COMMAND_LINE_H
 
-#include <stdbool.h>
 #include "node/cli/command/syntax.h"
 #include "node/config/config.h"
 

@@ -3,7 +3,6 @@
 #ifndef SHOAL_NODE_CLI_COMMAND_PASSWORD_PROMPT_H
 #define SHOAL_NODE_CLI_COMMAND_PASSWORD_PROMPT_H
 
-#include <stdbool.h>
 #include "node/base/error.h"
 
 #define PASSWORD_PROMPT_SIZE 256

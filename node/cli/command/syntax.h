@@ -3,7 +3,6 @@
 #ifndef SHOAL_NODE_CLI_COMMAND_SYNTAX_H
 #define SHOAL_NODE_CLI_COMMAND_SYNTAX_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include "node/cli/command/commands.h"
 #include "sharechain/pool/pool.h"

@@ -4,7 +4,6 @@
 #ifndef SHOAL_NODE_CLI_SHOW_TOP_H
 #define SHOAL_NODE_CLI_SHOW_TOP_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include "node/base/bytes.h"

@@ -1,7 +1,6 @@
 #include "node/coin/pow/cpu.h"
 
 #include <stdatomic.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 #ifdef __x86_64__

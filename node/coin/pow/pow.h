@@ -2,7 +2,6 @@
 #ifndef SHOAL_NODE_COIN_POW_POW_H
 #define SHOAL_NODE_COIN_POW_POW_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include "node/base/encoding/hash.h"

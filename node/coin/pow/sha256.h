@@ -3,7 +3,6 @@
 #ifndef SHOAL_NODE_COIN_POW_SHA256_H
 #define SHOAL_NODE_COIN_POW_SHA256_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include "node/base/encoding/hash.h"

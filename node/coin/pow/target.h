@@ -2,7 +2,6 @@
 #ifndef SHOAL_NODE_COIN_POW_TARGET_H
 #define SHOAL_NODE_COIN_POW_TARGET_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include "node/base/encoding/hash.h"
 #include "node/base/encoding/u256.h"

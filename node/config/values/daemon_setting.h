@@ -3,8 +3,6 @@
 #ifndef SHOAL_NODE_CONFIG_VALUES_DAEMON_SETTING_H
 #define SHOAL_NODE_CONFIG_VALUES_DAEMON_SETTING_H
 
-#include <stdbool.h>
-
 // The advice for such a setting, to follow "NAME is "; NULL for any other name. `text` may be a
 // whole line or flag, such as "-rpcport=8332". The advice does not repeat the value.
 const char *daemon_setting_advice(const char *text);

@@ -13,7 +13,6 @@
 #ifndef SHOAL_NODE_CONFIG_VALUES_RECEIVER_H
 #define SHOAL_NODE_CONFIG_VALUES_RECEIVER_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include "node/base/error.h"
 

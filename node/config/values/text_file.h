@@ -5,7 +5,6 @@
 #ifndef SHOAL_NODE_CONFIG_VALUES_TEXT_FILE_H
 #define SHOAL_NODE_CONFIG_VALUES_TEXT_FILE_H
 
-#include <stdbool.h>
 #include "node/base/bytes.h"
 #include "node/base/error.h"
 

@@ -7,7 +7,6 @@
 #ifndef SHOAL_NODE_IO_DAEMON_BACKEND_H
 #define SHOAL_NODE_IO_DAEMON_BACKEND_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include "node/base/env.h"

@@ -3,7 +3,6 @@
 #ifndef SHOAL_NODE_IO_DAEMON_RPC_H
 #define SHOAL_NODE_IO_DAEMON_RPC_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include "node/base/json/json.h"
 

@@ -5,7 +5,6 @@
 #ifndef SHOAL_NODE_IO_HTTP_CLIENT_STREAM_H
 #define SHOAL_NODE_IO_HTTP_CLIENT_STREAM_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include "node/io/net/loop.h"

@@ -4,7 +4,6 @@
 #define SHOAL_NODE_IO_HTTP_MAIL_H
 
 #include <stdatomic.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include "node/io/http/client_route.h"

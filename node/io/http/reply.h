@@ -3,7 +3,6 @@
 #define SHOAL_NODE_IO_HTTP_REPLY_H
 
 #include <stdatomic.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include "node/base/bytes.h"

@@ -4,7 +4,6 @@
 #ifndef SHOAL_NODE_IO_HTTP_REQUEST_H
 #define SHOAL_NODE_IO_HTTP_REQUEST_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #define HTTP_TARGET_SIZE_MAX 2048

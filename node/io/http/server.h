@@ -16,7 +16,6 @@
 #ifndef SHOAL_NODE_IO_HTTP_SERVER_H
 #define SHOAL_NODE_IO_HTTP_SERVER_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include "node/base/bytes.h"

@@ -3,7 +3,6 @@
 #ifndef SHOAL_NODE_IO_HTTP_WEB_SOCKET_H
 #define SHOAL_NODE_IO_HTTP_WEB_SOCKET_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include "node/base/bytes.h"

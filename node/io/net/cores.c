@@ -3,7 +3,6 @@
 #include "node/io/net/cores.h"
 #include <limits.h>
 #include <sched.h>
-#include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>

@@ -8,7 +8,6 @@
 #ifndef SHOAL_NODE_IO_NET_LANE_H
 #define SHOAL_NODE_IO_NET_LANE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include "node/io/net/loop.h"

@@ -5,7 +5,6 @@
 #ifndef SHOAL_NODE_IO_NET_LOOP_H
 #define SHOAL_NODE_IO_NET_LOOP_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include "node/base/env.h"

@@ -4,7 +4,6 @@
 #ifndef SHOAL_NODE_IO_NET_MESSAGE_H
 #define SHOAL_NODE_IO_NET_MESSAGE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include "node/base/bytes.h"

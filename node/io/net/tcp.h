@@ -5,7 +5,6 @@
 #ifndef SHOAL_NODE_IO_NET_TCP_H
 #define SHOAL_NODE_IO_NET_TCP_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include "node/base/error.h"

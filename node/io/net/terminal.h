@@ -4,7 +4,6 @@
 #ifndef SHOAL_NODE_IO_NET_TERMINAL_H
 #define SHOAL_NODE_IO_NET_TERMINAL_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include "node/io/net/loop.h"

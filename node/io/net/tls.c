@@ -1,7 +1,6 @@
 #include "node/io/net/tls.h"
 #include <gnutls/x509.h>
 #include <stdatomic.h>
-#include <stdbool.h>
 #include <string.h>
 #include "node/base/memory.h"
 #include "node/config/values/text_file.h"

@@ -3,7 +3,6 @@
 #ifndef SHOAL_NODE_IO_POOL_DAEMON_H
 #define SHOAL_NODE_IO_POOL_DAEMON_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include "node/base/error.h"
 #include "node/io/pool/file.h"

@@ -2,7 +2,6 @@
 #ifndef SHOAL_NODE_IO_POOL_FILE_H
 #define SHOAL_NODE_IO_POOL_FILE_H
 
-#include <stdbool.h>
 #include "node/base/error.h"
 #include "sharechain/pool/pool.h"
 

@@ -2,7 +2,6 @@
 #ifndef SHOAL_NODE_MINING_DEVICES_DEVICE_REPLY_H
 #define SHOAL_NODE_MINING_DEVICES_DEVICE_REPLY_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 struct device_figures {

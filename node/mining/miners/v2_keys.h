@@ -12,7 +12,6 @@
 #ifndef SHOAL_NODE_MINING_MINERS_V2_KEYS_H
 #define SHOAL_NODE_MINING_MINERS_V2_KEYS_H
 
-#include <stdbool.h>
 #include "node/base/bytes.h"
 #include "node/base/env.h"
 #include "node/base/error.h"

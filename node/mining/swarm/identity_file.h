@@ -3,7 +3,6 @@
 #ifndef SHOAL_NODE_MINING_SWARM_IDENTITY_FILE_H
 #define SHOAL_NODE_MINING_SWARM_IDENTITY_FILE_H
 
-#include <stdbool.h>
 #include "dht/transport/identity.h"
 #include "node/base/error.h"
 #include "node/base/telemetry/log.h"

@@ -10,7 +10,6 @@
 #ifndef SHOAL_NODE_MINING_SWARM_SWARM_H
 #define SHOAL_NODE_MINING_SWARM_SWARM_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include "dht/network/network.h"

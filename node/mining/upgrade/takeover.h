@@ -5,7 +5,6 @@
 #ifndef SHOAL_NODE_MINING_UPGRADE_TAKEOVER_H
 #define SHOAL_NODE_MINING_UPGRADE_TAKEOVER_H
 
-#include <stdbool.h>
 #include "node/base/error.h"
 
 struct node_upgrade;

@@ -11,7 +11,6 @@
 #ifndef SHOAL_NODE_MINING_UPSTREAM_ANSWERS_H
 #define SHOAL_NODE_MINING_UPSTREAM_ANSWERS_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include "node/base/time.h"
 

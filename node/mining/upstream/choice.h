@@ -18,7 +18,6 @@
 #ifndef SHOAL_NODE_MINING_UPSTREAM_CHOICE_H
 #define SHOAL_NODE_MINING_UPSTREAM_CHOICE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include "node/base/time.h"

@@ -10,7 +10,6 @@
 #ifndef SHOAL_NODE_MINING_UPSTREAM_FALLBACK_H
 #define SHOAL_NODE_MINING_UPSTREAM_FALLBACK_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include "node/base/time.h"

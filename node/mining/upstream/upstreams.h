@@ -7,7 +7,6 @@
 #ifndef SHOAL_NODE_MINING_UPSTREAM_UPSTREAMS_H
 #define SHOAL_NODE_MINING_UPSTREAM_UPSTREAMS_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include "node/base/env.h"

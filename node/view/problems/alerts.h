@@ -3,7 +3,6 @@
 #ifndef SHOAL_NODE_VIEW_PROBLEMS_ALERTS_H
 #define SHOAL_NODE_VIEW_PROBLEMS_ALERTS_H
 
-#include <stdbool.h>
 #include "node/view/view.h"
 #include "node/view/problems/kinds.h"
 

@@ -3,7 +3,6 @@
 #ifndef SHOAL_NODE_VIEW_PROBLEMS_KINDS_H
 #define SHOAL_NODE_VIEW_PROBLEMS_KINDS_H
 
-#include <stdbool.h>
 #include "node/base/coin.h"
 
 // The worst first, and causes before their effects: a wrong clock stops daemons and separates the

@@ -8,7 +8,6 @@
 #ifndef SHOAL_TESTS_SIM_SEARCH_PLAN_H
 #define SHOAL_TESTS_SIM_SEARCH_PLAN_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <stdio.h>

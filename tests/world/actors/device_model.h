@@ -6,7 +6,6 @@
 #ifndef SHOAL_TESTS_WORLD_ACTORS_DEVICE_MODEL_H
 #define SHOAL_TESTS_WORLD_ACTORS_DEVICE_MODEL_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 // What firmware does with a job whose coinbase is too long for it.

@@ -3,7 +3,6 @@
 #ifndef SHOAL_TESTS_WORLD_SEARCH_KINDS_H
 #define SHOAL_TESTS_WORLD_SEARCH_KINDS_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 struct device_kind {

@@ -2,7 +2,6 @@
 #ifndef SHOAL_TESTS_WORLD_SEARCH_SPELL_H
 #define SHOAL_TESTS_WORLD_SEARCH_SPELL_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 struct spell {

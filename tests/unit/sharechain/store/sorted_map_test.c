@@ -1,6 +1,5 @@
 #include "sharechain/store/sorted_map.h"
 
-#include <stdbool.h>
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>

@@ -4,8 +4,6 @@
 #ifndef SHOAL_TESTS_UNIT_NODE_BASE_ENCODING_U256_VECTORS_H
 #define SHOAL_TESTS_UNIT_NODE_BASE_ENCODING_U256_VECTORS_H
 
-#include <stdbool.h>
-
 struct division_vector {
     const char *a;
     const char *b;

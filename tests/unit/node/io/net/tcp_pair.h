@@ -2,7 +2,6 @@
 #ifndef SHOAL_TESTS_UNIT_NODE_IO_NET_TCP_PAIR_H
 #define SHOAL_TESTS_UNIT_NODE_IO_NET_TCP_PAIR_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include "node/io/net/tcp.h"
