@@ -101,9 +101,9 @@ enum stratum_close {
     STRATUM_CLOSE_GAVE_WAY,       // a guest whose place another miner needs
     STRATUM_CLOSES_COUNT
 };
-_Static_assert(STRATUM_UNAUTHORIZED == 10 && STRATUM_REFUSED_MEMORY == 6 &&
-                   STRATUM_CLOSE_EXTRANONCE == 19,
-               "saved state has counts by these numbers: add a verdict or reason at the end");
+static_assert(STRATUM_UNAUTHORIZED == 10 && STRATUM_REFUSED_MEMORY == 6 &&
+                  STRATUM_CLOSE_EXTRANONCE == 19,
+              "saved state has counts by these numbers: add a verdict or reason at the end");
 const char *stratum_close_text(enum stratum_close reason);
 
 // Address of a miner.

@@ -12,7 +12,7 @@
 #define YOUNG_BURST 4   // shares treated as young in a row
 #define LATE_MS     60  // a ping this much slower than the fastest of its connection is late
 
-_Static_assert(GOSSIP_PEERS_MAX <= PEER_SET_SLOTS, "each peer has a slot");
+static_assert(GOSSIP_PEERS_MAX <= PEER_SET_SLOTS, "each peer has a slot");
 
 struct gossip *gossip_new(const struct env *env, const struct gossip_config *config)
 {

@@ -197,15 +197,15 @@ static const struct shape shapes[PEER_TYPES_END] = {
                           .size_max = PEER_HAND_OVER_MAX},
 };
 
-_Static_assert(CHAIN_SHARE_MAX + PEER_BLOCK_SIZE_MAX + ENVELOPE_SIZE_MAX == TRANSPORT_MESSAGE_MAX,
-               "a block fits a message of a connection");
-_Static_assert(CHAIN_BODY_MAX + HASH_SIZE + ENVELOPE_SIZE_MAX <= PEER_ANSWER_BYTES_MAX &&
-                   2 + CHAIN_SHARE_MAX + ENVELOPE_SIZE_MAX <= PEER_ANSWER_BYTES_MAX &&
-                   CHAIN_HEADERS_MAX * CHAIN_HEADER_SIZE + ENVELOPE_SIZE_MAX <=
-                       PEER_ANSWER_BYTES_MAX &&
-                   PEER_LOOSE_IDS_MAX * HASH_SIZE + ENVELOPE_SIZE_MAX <= PEER_ANSWER_BYTES_MAX,
-               "an answer has room for what it must be able to bring");
-_Static_assert(PEER_HELLO == TRANSPORT_TYPE_MIN, "types below are the connection's own");
+static_assert(CHAIN_SHARE_MAX + PEER_BLOCK_SIZE_MAX + ENVELOPE_SIZE_MAX == TRANSPORT_MESSAGE_MAX,
+              "a block fits a message of a connection");
+static_assert(CHAIN_BODY_MAX + HASH_SIZE + ENVELOPE_SIZE_MAX <= PEER_ANSWER_BYTES_MAX &&
+                  2 + CHAIN_SHARE_MAX + ENVELOPE_SIZE_MAX <= PEER_ANSWER_BYTES_MAX &&
+                  CHAIN_HEADERS_MAX * CHAIN_HEADER_SIZE + ENVELOPE_SIZE_MAX <=
+                      PEER_ANSWER_BYTES_MAX &&
+                  PEER_LOOSE_IDS_MAX * HASH_SIZE + ENVELOPE_SIZE_MAX <= PEER_ANSWER_BYTES_MAX,
+              "an answer has room for what it must be able to bring");
+static_assert(PEER_HELLO == TRANSPORT_TYPE_MIN, "types below are the connection's own");
 
 // NULL for unknown types.
 static const struct shape *find_shape(unsigned type)

@@ -16,8 +16,8 @@
 #define WAYS 4
 #define LINE 64 // size of a cache line
 
-_Static_assert(REQUEST_HEAD_SIZE + TAG_SIZE == DATAGRAM_REQUEST_OVERHEAD, "as the header says");
-_Static_assert(ANSWER_HEAD_SIZE + TAG_SIZE == DATAGRAM_ANSWER_OVERHEAD, "as the header says");
+static_assert(REQUEST_HEAD_SIZE + TAG_SIZE == DATAGRAM_REQUEST_OVERHEAD, "as the header says");
+static_assert(ANSWER_HEAD_SIZE + TAG_SIZE == DATAGRAM_ANSWER_OVERHEAD, "as the header says");
 
 static bool has_request_head(unsigned kind)
 {
@@ -117,7 +117,7 @@ struct cached {
 
 // The fields that identify the entries of a set, so that a search touches only them.
 struct set {
-    _Alignas(LINE) uint64_t used[WAYS]; // last use; 0: free
+    alignas(LINE) uint64_t used[WAYS]; // last use; 0: free
     uint32_t hashes[WAYS];
 };
 
@@ -130,7 +130,7 @@ struct pair_keys {
     struct cached cached[SETS][WAYS];
 };
 
-_Static_assert(sizeof(struct cached) == LINE, "a search touches two lines");
+static_assert(sizeof(struct cached) == LINE, "a search touches two lines");
 
 void knock_key_derive(const struct membership *membership, struct pair_key *key)
 {

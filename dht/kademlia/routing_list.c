@@ -6,7 +6,7 @@
 
 #define LINE_SIZE 64
 
-_Static_assert(sizeof(struct routing_node) % LINE_SIZE == 0, "nodes share no line of a cache");
+static_assert(sizeof(struct routing_node) % LINE_SIZE == 0, "nodes share no line of a cache");
 
 void routing_list_clear(struct routing_list *list)
 {

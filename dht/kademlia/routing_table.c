@@ -14,7 +14,7 @@
 // Times of the pings to a suspect, counted from its lost query. It is removed only if all fail.
 static const int64_t ping_ms[ROUTING_PINGS] = {250, 1000, 4000};
 
-_Static_assert(ROUTING_BUCKET_0_MAX <= ROUTING_LIST_MAX, "a list holds the largest bucket");
+static_assert(ROUTING_BUCKET_0_MAX <= ROUTING_LIST_MAX, "a list holds the largest bucket");
 
 struct routing_table {
     struct routing_config config;

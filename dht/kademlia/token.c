@@ -3,7 +3,7 @@
 #include <sodium.h>
 #include <string.h>
 
-_Static_assert(crypto_shorthash_KEYBYTES == 16, "keys are SipHash's");
+static_assert(crypto_shorthash_KEYBYTES == 16, "keys are SipHash's");
 
 void token_keys_init(struct token_keys *keys, const struct env *env, struct mono_time now)
 {

@@ -15,7 +15,7 @@
 #define LOOK_ALONE_MS 1000  // interval of checks for due knocks, without a peer
 #define LOOK_MS       30000 // that interval with a peer
 
-_Static_assert(STREAM_KNOCK_SIZE == TRANSPORT_HANDSHAKE_1, "either can begin a stream");
+static_assert(STREAM_KNOCK_SIZE == TRANSPORT_HANDSHAKE_1, "either can begin a stream");
 
 size_t network_find_door(const struct network *network, const struct network_seed *seed)
 {

@@ -3,8 +3,8 @@
 
 #define SEEDS_RETRY_MS 20000
 
-_Static_assert(PEER_BORROWER_PEERS_MAX >= SYNC_PEERS_MAX, "no peer can hide another one");
-_Static_assert(LOAN_BORROWERS_MAX >= SYNC_PEERS_MAX, "no peer can take the loan of another one");
+static_assert(PEER_BORROWER_PEERS_MAX >= SYNC_PEERS_MAX, "no peer can hide another one");
+static_assert(LOAN_BORROWERS_MAX >= SYNC_PEERS_MAX, "no peer can take the loan of another one");
 
 // A peer that was dialled by its key alone has no id until its record arrives.
 static size_t list_peers(void *context, struct loan_peer peers[PEER_BORROWER_PEERS_MAX])

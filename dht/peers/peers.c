@@ -113,7 +113,7 @@ void peers_remove_connection(struct peers *peers, struct connected_peer *connect
     peers_look_again(peers);
 }
 
-_Static_assert(crypto_shorthash_KEYBYTES == HASH_KEY_SIZE, "the key of the keyed hash");
+static_assert(crypto_shorthash_KEYBYTES == HASH_KEY_SIZE, "the key of the keyed hash");
 
 uint64_t peers_keyed_hash(const struct peers *peers, uint64_t value)
 {

@@ -68,7 +68,7 @@
 #include <stdlib.h>
 #include "node/base/memory.h"
 
-_Static_assert(SYNC_PEERS_MAX <= PEER_SET_SLOTS, "each peer has a slot");
+static_assert(SYNC_PEERS_MAX <= PEER_SET_SLOTS, "each peer has a slot");
 
 const char *sync_phase_text(enum sync_phase phase)
 {

@@ -15,9 +15,9 @@
 #define PROOF_SIZE 32
 #define PLAIN_SIZE (STREAM_KNOCK_RECORDS_SIZE + PROOF_SIZE)
 
-_Static_assert(NONCE_SIZE + PLAIN_SIZE + crypto_aead_xchacha20poly1305_ietf_ABYTES ==
-                   STREAM_KNOCK_ANSWER_SIZE,
-               "as the header says");
+static_assert(NONCE_SIZE + PLAIN_SIZE + crypto_aead_xchacha20poly1305_ietf_ABYTES ==
+                  STREAM_KNOCK_ANSWER_SIZE,
+              "as the header says");
 
 // `shared` is NULL for the pool key.
 static void derive(const struct membership *membership, const uint8_t ephemeral[KEY_SIZE],

@@ -9,7 +9,7 @@
 
 #define PROLOGUE "shoal/1"
 
-_Static_assert(RECORD_SIZE_MAX <= RECORD_PAYLOAD_SIZE, "a record fits in message 3");
+static_assert(RECORD_SIZE_MAX <= RECORD_PAYLOAD_SIZE, "a record fits in message 3");
 
 const char *transport_close_text(enum transport_close reason)
 {
@@ -86,7 +86,7 @@ struct queued_message {
     uint8_t data[];
 };
 
-_Static_assert(sizeof(struct queued_message) <= TRANSPORT_QUEUED_OVERHEAD, "what a message costs");
+static_assert(sizeof(struct queued_message) <= TRANSPORT_QUEUED_OVERHEAD, "what a message costs");
 
 // How full the queue may be, in eighths over all lanes, for a message of this lane to be added.
 static const size_t lane_eighths[TRANSPORT_LANES_COUNT] = {8, 7, 6, 4};

@@ -6,7 +6,7 @@
 // A name as a number: its characters are digits of this base, starting at 1, the last one lowest.
 #define BASE 38
 static const char digits[] = "abcdefghijklmnopqrstuvwxyz0123456789-";
-_Static_assert(sizeof(digits) == BASE, "digits includes 0, which represents no character");
+static_assert(sizeof(digits) == BASE, "digits includes 0, which represents no character");
 
 static bool is_name_character(char c)
 {

@@ -16,7 +16,7 @@
 
 // The header repeats this number, as it cannot include lmdb.h.
 // NOLINTNEXTLINE(misc-redundant-expression)
-_Static_assert(LMDB_DAMAGED == MDB_CORRUPTED && sizeof(size_t) == 8, "LMDB's format differs");
+static_assert(LMDB_DAMAGED == MDB_CORRUPTED && sizeof(size_t) == 8, "LMDB's format differs");
 
 // A page (MDB_page in LMDB's mdb.c) has a header, a slot with the offset of each node, free space,
 // and the nodes without gaps.
@@ -123,7 +123,7 @@ static int read_waiting(const struct lmdb_pages *pages, uint64_t offset, void *o
 // Where that is not supported, an ordinary read must do.
 static bool is_disk_readable(int fd)
 {
-    _Alignas(DIRECT_BYTES) uint8_t block[DIRECT_BYTES];
+    alignas(DIRECT_BYTES) uint8_t block[DIRECT_BYTES];
     char path[32];
     snprintf(path, sizeof path, "/proc/self/fd/%d", fd);
     int direct = open(path, O_RDONLY | O_DIRECT | O_CLOEXEC);

@@ -218,7 +218,7 @@ uint32_t store_read_schema(struct store *store);
 // Such a *mark* is not an ordinary put: a recent removal of the same key hides it from reads until
 // the next start. A running node therefore acts on store_next_notice.
 #define STORE_DAMAGE_KEY "damage"
-_Static_assert(STORE_TABLES_COUNT <= 8, "a mark has one byte for the tables");
+static_assert(STORE_TABLES_COUNT <= 8, "a mark has one byte for the tables");
 
 // The next four functions are for this folder and for tests. Other code uses record.h.
 //

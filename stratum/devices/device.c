@@ -28,7 +28,7 @@ struct stratum_refused_device device_describe(const struct channel *channel, con
                                             .is_guest = channel->session->peer.is_guest,
                                             .is_nearby =
                                                 turned_away_is_nearby(&channel->session->peer)};
-    _Static_assert(sizeof(device.aux_address) >= ADDRESS_SIZE_MAX, "has room for an address");
+    static_assert(sizeof(device.aux_address) >= ADDRESS_SIZE_MAX, "has room for an address");
     if (aux != NULL)
         address_encode(&aux->params, &channel->payee.aux, device.aux_address);
     snprintf(device.address, sizeof(device.address), "%s", channel->session->peer.text);

@@ -6,7 +6,7 @@
 #include "node/base/time.h"
 
 enum rate_span { RATE_1M, RATE_10M, RATE_1H, RATE_1D, RATE_SPANS };
-_Static_assert(RATE_1D == 3, "saved state has sums by these numbers: add a span at the end");
+static_assert(RATE_1D == 3, "saved state has sums by these numbers: add a span at the end");
 
 // Hashrate as exponential averages over a minute, ten minutes, an hour and a day. The averages are
 // corrected for the age of the session, so a session of ten seconds already shows a correct rate.

@@ -5,7 +5,7 @@
 
 #include "stratum/stratum.h"
 
-_Static_assert(STRATUM_ACCEPTED == 0, "the rejects follow it");
+static_assert(STRATUM_ACCEPTED == 0, "the rejects follow it");
 
 struct share_counts {
     uint64_t accepted;

@@ -12,8 +12,8 @@
 // the usual rate, and far below DUPLICATES_MAX.
 #define PRINTS_INHERITED 1024
 
-_Static_assert(DUPLICATES_MAX <= (UINT16_MAX - PRINTS_STEP) / LIMIT_SESSION_JOBS * 8 / 9,
-               "the capacity of the prints has 16 bits");
+static_assert(DUPLICATES_MAX <= (UINT16_MAX - PRINTS_STEP) / LIMIT_SESSION_JOBS * 8 / 9,
+              "the capacity of the prints has 16 bits");
 
 static void fit_prints(struct sent_jobs *jobs)
 {

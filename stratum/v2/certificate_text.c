@@ -9,7 +9,7 @@
 #define LINES       4
 #define LINE_DIGITS (DIGITS / LINES)
 
-_Static_assert(LINES *(LINE_DIGITS + 1) + 1 == V2_CERTIFICATE_TEXT_SIZE, "lines of equal length");
+static_assert(LINES * (LINE_DIGITS + 1) + 1 == V2_CERTIFICATE_TEXT_SIZE, "lines of equal length");
 
 void v2_server_key_write(const struct curve_x *key, char out[V2_SERVER_KEY_TEXT_SIZE])
 {

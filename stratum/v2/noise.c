@@ -7,10 +7,10 @@
 #define SEALED_KEY_SIZE         (sizeof(struct ellswift) + V2_NOISE_MAC_SIZE)
 #define SEALED_CERTIFICATE_SIZE (V2_CERTIFICATE_SIZE + V2_NOISE_MAC_SIZE)
 
-_Static_assert(sizeof(struct ellswift) == V2_NOISE_HELLO_SIZE, "the hello is a public key");
-_Static_assert(V2_NOISE_HELLO_SIZE + SEALED_KEY_SIZE + SEALED_CERTIFICATE_SIZE ==
-                   V2_NOISE_ANSWER_SIZE,
-               "the answer has three parts");
+static_assert(sizeof(struct ellswift) == V2_NOISE_HELLO_SIZE, "the hello is a public key");
+static_assert(V2_NOISE_HELLO_SIZE + SEALED_KEY_SIZE + SEALED_CERTIFICATE_SIZE ==
+                  V2_NOISE_ANSWER_SIZE,
+              "the answer has three parts");
 
 // The symmetric state of Noise: names as in its specification.
 struct symmetric {

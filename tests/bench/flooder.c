@@ -73,7 +73,7 @@ static void flood_once(int fd, struct miner_client *client)
         continue;
 }
 
-_Noreturn static void flood(uint16_t port, bool is_v2)
+[[noreturn]] static void flood(uint16_t port, bool is_v2)
 {
     const struct miner_settings settings = {
         .users = {{"bcrt1qwjrgsg0ha6qrwqvxyaannl7ls7wwrlpvwdk7k7.flood"}, 1},

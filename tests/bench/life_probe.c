@@ -41,7 +41,7 @@ static uint64_t thread_cpu_ns(void)
 int epoll_pwait(int epfd, struct epoll_event *events, int maxevents, int timeout,
                 const sigset_t *ss)
 {
-    static _Thread_local uint64_t began_ns;
+    static thread_local uint64_t began_ns;
     uint64_t turn_ns = began_ns > 0 ? thread_cpu_ns() - began_ns : 0;
     if (turn_ns > get_counts()->longest_turn_ns && gettid() == getpid())
         get_counts()->longest_turn_ns = turn_ns;

@@ -64,7 +64,7 @@ pid_t process_fork_bound(void)
 }
 
 // argv as exec wants it; it only reads the texts.
-_Noreturn static void run_program(const char *const *argv)
+[[noreturn]] static void run_program(const char *const *argv)
 {
     union {
         const char *const *from;

@@ -11,7 +11,7 @@
 #define PROCESS_PATH_SIZE 512
 
 // Says what is wrong on standard error and ends the program with status 2.
-_Noreturn void process_fail(const char *format, ...) __attribute__((format(printf, 1, 2)));
+[[noreturn]] void process_fail(const char *format, ...) __attribute__((format(printf, 1, 2)));
 
 // A program of the build that this one belongs to: build/.../bin/NAME.
 void process_path(const char *name, char out[PROCESS_PATH_SIZE]);

@@ -34,7 +34,7 @@ static void run_round(const struct measure *measure, struct scene *scene, struct
         process_stop(busy);
 }
 
-_Noreturn static void serve_orders(int socket, const char *folder)
+[[noreturn]] static void serve_orders(int socket, const char *folder)
 {
     struct scene scene;
     struct order order;

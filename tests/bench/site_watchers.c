@@ -38,7 +38,7 @@ static int ask_document(uint16_t port, const char *name, const char *address)
     return web_load_ask(port, path);
 }
 
-_Noreturn void site_watch_dashboard(uint16_t port)
+[[noreturn]] void site_watch_dashboard(uint16_t port)
 {
     // @ stands for a payout address.
     static const char *const always[] = {"status",           "activity",
@@ -69,7 +69,7 @@ _Noreturn void site_watch_dashboard(uint16_t port)
     }
 }
 
-_Noreturn void site_watch_metrics(uint16_t port)
+[[noreturn]] void site_watch_metrics(uint16_t port)
 {
     for (;;) {
         read_answer(web_load_ask(port, "/metrics"), "/metrics");
@@ -99,7 +99,7 @@ static bool answer_message(int fd, volatile uint64_t *absent_count)
     return send(fd, answer, sizeof answer - 1, MSG_NOSIGNAL) > 0;
 }
 
-_Noreturn static void serve_ntfy(uint16_t port, volatile uint64_t *absent_count)
+[[noreturn]] static void serve_ntfy(uint16_t port, volatile uint64_t *absent_count)
 {
     struct sockaddr_in address = {AF_INET, htons(port), .sin_addr.s_addr = htonl(INADDR_LOOPBACK)};
     int listener = socket(AF_INET, SOCK_STREAM, 0), fd;

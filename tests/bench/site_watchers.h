@@ -7,9 +7,9 @@
 
 // Follows the events, and asks for the documents of the overview, the workers and an address every
 // second, and for those of other pages and orders in turns.
-_Noreturn void site_watch_dashboard(uint16_t port);
+[[noreturn]] void site_watch_dashboard(uint16_t port);
 // Scrapes /metrics and /metrics/workers every 15 seconds.
-_Noreturn void site_watch_metrics(uint16_t port);
+[[noreturn]] void site_watch_metrics(uint16_t port);
 
 // Starts an ntfy server that accepts each message. Returns a counter of the messages that report
 // all workers of an owner as absent. It excludes the miners that only filled the payout window.

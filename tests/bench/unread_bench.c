@@ -54,7 +54,7 @@ static void start_peers(const struct scene *scene, struct crowd *crowd)
     crowd->peers = process_start(argv, log);
 }
 
-static _Noreturn void read_log(uint16_t file)
+[[noreturn]] static void read_log(uint16_t file)
 {
     char text[65536];
     while (read(file, text, sizeof text) > 0) {

@@ -227,7 +227,7 @@ static void read_one(struct web_load *load, uint32_t number)
     }
 }
 
-_Noreturn void web_load_run(uint16_t port)
+[[noreturn]] void web_load_run(uint16_t port)
 {
     struct web_load *load = calloc(1, sizeof *load);
     if (load == NULL)

@@ -11,7 +11,7 @@
 #define WEB_REQUESTS_PER_SECOND 2000
 
 // Puts load on the server at this loopback port until the calling process is killed.
-_Noreturn void web_load_run(uint16_t port);
+[[noreturn]] void web_load_run(uint16_t port);
 
 // Requests a path on a new connection. Returns the zero-terminated body, which the caller frees.
 char *web_load_get(uint16_t port, const char *path);

@@ -24,7 +24,7 @@
 #define VALUE_SIZE     700u
 #define STATUS_SKIPPED 77
 
-static _Noreturn void die(const char *format, ...)
+[[noreturn]] static void die(const char *format, ...)
 {
     va_list arguments;
     va_start(arguments, format);
@@ -204,7 +204,7 @@ static void run_small_disk(const struct test_folder *folder)
     store_close(store);
 }
 
-static _Noreturn void put_until_killed(const struct test_folder *folder, uint32_t count, int fd)
+[[noreturn]] static void put_until_killed(const struct test_folder *folder, uint32_t count, int fd)
 {
     prctl(PR_SET_PDEATHSIG, SIGKILL);
     struct store *store = open_in(folder);

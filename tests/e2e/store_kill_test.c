@@ -32,7 +32,7 @@
 // steps since the store was created.
 enum part { PUT_SHARE, PUT_BODY, REMOVE_SHARE, NOTE_LAST, PARTS };
 
-static _Noreturn void die(const char *format, ...)
+[[noreturn]] static void die(const char *format, ...)
 {
     va_list arguments;
     va_start(arguments, format);
@@ -105,7 +105,7 @@ static struct store *open_in(const struct test_folder *folder)
 }
 
 // Puts from step `steps` on until killed, and writes the number of durable steps to the pipe.
-static _Noreturn void run_child(const struct test_folder *folder, uint64_t steps, int pipe_fd)
+[[noreturn]] static void run_child(const struct test_folder *folder, uint64_t steps, int pipe_fd)
 {
     prctl(PR_SET_PDEATHSIG, SIGKILL);
     struct store *store = open_in(folder);

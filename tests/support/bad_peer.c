@@ -178,7 +178,7 @@ void bad_peer_wait(int fd, bool wants_to_write, int ms)
     poll(&poll_fd, fd < 0 ? 0 : 1, ms);
 }
 
-_Noreturn static void fail(const char *what, const char *value)
+[[noreturn]] static void fail(const char *what, const char *value)
 {
     fprintf(stderr, "bad_peer: %s: %s\n", what, value == NULL ? "missing" : value);
     exit(STATUS_USAGE);

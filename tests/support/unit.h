@@ -21,7 +21,7 @@
 // The tests below this line, up to the next group, share a fixture that is set up only once.
 #define UNIT_GROUP(set_up, tear_down)                                                              \
     UNIT_REGISTER(set_up, {.setup_func = (set_up), .teardown_func = (tear_down)})                  \
-    _Static_assert(1, "takes the semicolon")
+    static_assert(1, "takes the semicolon")
 
 // The linker collects the entries in a section; a constructor for each would slow the build. The
 // section holds pointers, because compilers may pad larger objects.

@@ -2,7 +2,7 @@
 #include <sodium.h>
 #include <string.h>
 
-_Static_assert(PASSWORD_HASH_SIZE >= crypto_pwhash_argon2id_STRBYTES, "hashes do not fit");
+static_assert(PASSWORD_HASH_SIZE >= crypto_pwhash_argon2id_STRBYTES, "hashes do not fit");
 
 // The hash that is checked for unknown names. Verification reads its cost limits from the hash, so
 // these must be libsodium's interactive limits, as in real hashes.

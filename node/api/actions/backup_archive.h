@@ -19,7 +19,7 @@ struct tar_header {
     char name[TAR_NAME_MAX], mode[8], user[8], group[8], size[12], time[12], checksum[8];
     char type, link[100], magic[6], version[2], owners_and_device[80], prefix[155], unused[12];
 };
-_Static_assert(sizeof(struct tar_header) == TAR_BLOCK_SIZE, "a header is one block");
+static_assert(sizeof(struct tar_header) == TAR_BLOCK_SIZE, "a header is one block");
 
 // The value for the field `checksum`.
 unsigned backup_archive_checksum(const struct tar_header *header);

@@ -38,8 +38,8 @@ static const struct column shares_columns[] = {
     COLUMN("accepted", verdict_counts, of[STRATUM_ACCEPTED], COUNT, NULL),
     REJECTIONS(UNLESS_ZERO),
 };
-_Static_assert(sizeof(shares_columns) / sizeof(*shares_columns) == STRATUM_VERDICTS_COUNT,
-               "each verdict has a column");
+static_assert(sizeof(shares_columns) / sizeof(*shares_columns) == STRATUM_VERDICTS_COUNT,
+              "each verdict has a column");
 const struct schema document_shares_schema =
     SCHEMA(verdict_counts, shares_columns, .name = "Shares", .doc = SHARES_DOC);
 

@@ -17,7 +17,7 @@
 
 #define CURSOR_SIZE_MAX  (4 + 1 + SCRIPT_SIZE_MAX + LIMIT_WORKER_NAME)
 #define CURSOR_TEXT_SIZE (2 * CURSOR_SIZE_MAX + 1)
-_Static_assert(CURSOR_TEXT_SIZE <= API_TEXT_SIZE, "a cursor fits into a parameter");
+static_assert(CURSOR_TEXT_SIZE <= API_TEXT_SIZE, "a cursor fits into a parameter");
 
 // The last row that a client has. Before the first row of a day, the script is empty.
 struct work_cursor {

@@ -111,7 +111,7 @@ struct worker {
         uint64_t mark;
     };
 };
-_Static_assert(offsetof(struct worker, tally) <= 56, "a list reads these bytes of each worker");
+static_assert(offsetof(struct worker, tally) <= 56, "a list reads these bytes of each worker");
 
 // The workers of one payout address.
 struct payout_group {

@@ -3,7 +3,7 @@
 #include <string.h>
 #include "node/base/memory.h"
 
-_Static_assert(_Alignof(struct worker_facts) == 1, "facts are compared as bytes, without padding");
+static_assert(alignof(struct worker_facts) == 1, "facts are compared as bytes, without padding");
 
 struct facts_copy {
     uint64_t key;

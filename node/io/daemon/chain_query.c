@@ -16,7 +16,7 @@
 // A block can be larger than any answer that the node accepts, and only its coinbase is needed.
 #define BLOCK_ANSWER_SIZE (2 * BLOCK_PAYOUTS_SIZE_MAX + 1024)
 
-_Static_assert(CHAIN_QUERY_QUESTIONS_MAX < MANY_CALLS_MAX, "the question for the anchor fits, too");
+static_assert(CHAIN_QUERY_QUESTIONS_MAX < MANY_CALLS_MAX, "the question for the anchor fits, too");
 
 const struct block_template *chain_query_template(const struct backend *backend)
 {

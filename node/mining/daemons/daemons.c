@@ -12,7 +12,7 @@
 #define POLLS_MISSED    3 // a single one can be lost
 #define POLL_LEAST_MS   INT64_C(1000)
 
-_Static_assert(LIMIT_TEMPLATE_BLOCK_SIZE == PEER_BLOCK_SIZE_MAX, "every block can be relayed");
+static_assert(LIMIT_TEMPLATE_BLOCK_SIZE == PEER_BLOCK_SIZE_MAX, "every block can be relayed");
 
 static struct backend *open_backend(const struct node_daemons *daemons,
                                     const struct config_daemons *settings,

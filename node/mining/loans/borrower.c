@@ -17,7 +17,7 @@
 // After a live upgrade, a lender without an open port must dial again, which it does after 30 s.
 #define RECONNECT_MS 60000
 
-_Static_assert(CONFIG_LIST_MAX <= LOAN_NAMED_MAX, "the network takes all named lenders");
+static_assert(CONFIG_LIST_MAX <= LOAN_NAMED_MAX, "the network takes all named lenders");
 
 // Limits changes of the tip, because each interrupts all miners. A lender can invent them at no
 // cost, except for a higher block of the pool's own coin.

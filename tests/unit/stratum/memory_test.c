@@ -169,5 +169,5 @@ UNIT_TEST(everything_is_given_back)
     assert_int_equal(heap()->bytes, before);
 }
 
-_Static_assert(sizeof(struct session) <= 2048, "half of what a session may cost is its jobs");
-_Static_assert(sizeof(struct job) <= 384, "a session keeps eight of them");
+static_assert(sizeof(struct session) <= 2048, "half of what a session may cost is its jobs");
+static_assert(sizeof(struct job) <= 384, "a session keeps eight of them");

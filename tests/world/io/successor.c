@@ -259,8 +259,8 @@ bool net_memory_read(int file, struct buffer *out)
 }
 
 // NOLINTBEGIN(bugprone-reserved-identifier, readability-identifier-naming): the linker's names
-__typeof__(store_reread) __real_store_reread, __wrap_store_reread;
-__typeof__(sharechain_load_newer) __real_sharechain_load_newer, __wrap_sharechain_load_newer;
+typeof(store_reread) __real_store_reread, __wrap_store_reread;
+typeof(sharechain_load_newer) __real_sharechain_load_newer, __wrap_sharechain_load_newer;
 
 bool __wrap_store_reread(struct store *store)
 {

@@ -12,7 +12,7 @@ void main_rules_use(void)
 }
 
 // The linker sets these names. NOLINTBEGIN(bugprone-reserved-identifier)
-__typeof__(backend_new) __real_backend_new, __wrap_backend_new;
+typeof(backend_new) __real_backend_new, __wrap_backend_new;
 struct backend *__wrap_backend_new(struct net_loop *loop, const struct env *env,
                                    const struct backend_config *config,
                                    const struct backend_events *events, struct error *error)
@@ -28,7 +28,7 @@ struct backend *__wrap_backend_new(struct net_loop *loop, const struct env *env,
     return __real_backend_new(loop, env, &changed, events, error);
 }
 
-__typeof__(chain_behind_judge) __real_chain_behind_judge, __wrap_chain_behind_judge;
+typeof(chain_behind_judge) __real_chain_behind_judge, __wrap_chain_behind_judge;
 void __wrap_chain_behind_judge(struct chain_behind *behind, const struct behind_evidence *evidence,
                                struct now now)
 {
@@ -37,7 +37,7 @@ void __wrap_chain_behind_judge(struct chain_behind *behind, const struct behind_
     is_judging = false;
 }
 
-__typeof__(chain_has_cheap_blocks) __real_chain_has_cheap_blocks, __wrap_chain_has_cheap_blocks;
+typeof(chain_has_cheap_blocks) __real_chain_has_cheap_blocks, __wrap_chain_has_cheap_blocks;
 bool __wrap_chain_has_cheap_blocks(const struct chain_params *chain)
 {
     return !is_judging && __real_chain_has_cheap_blocks(chain);

@@ -33,9 +33,9 @@ static bool fails(enum call call)
 }
 
 // NOLINTBEGIN(bugprone-reserved-identifier, readability-identifier-naming): the linker's names
-__typeof__(write) __wrap_write, __real_write;
-__typeof__(fsync) __wrap_fsync;
-__typeof__(mkdir) __wrap_mkdir, __real_mkdir;
+typeof(write) __wrap_write, __real_write;
+typeof(fsync) __wrap_fsync;
+typeof(mkdir) __wrap_mkdir, __real_mkdir;
 
 ssize_t __wrap_write(int file, const void *data, size_t size)
 {
@@ -53,10 +53,10 @@ int __wrap_mkdir(const char *path, mode_t mode)
     return fails(CALL_MKDIR) ? -1 : __real_mkdir(path, mode);
 }
 
-__typeof__(mmap) __wrap_mmap, __wrap_mmap64, __real_mmap64;
-__typeof__(pthread_create) __wrap_pthread_create, __real_pthread_create;
+typeof(mmap) __wrap_mmap, __wrap_mmap64, __real_mmap64;
+typeof(pthread_create) __wrap_pthread_create, __real_pthread_create;
 int __wrap_bind(int file, const struct sockaddr *address, socklen_t size);
-__typeof__(__wrap_bind) __real_bind;
+typeof(__wrap_bind) __real_bind;
 
 // NOLINTNEXTLINE(readability-function-size): the system's parameters
 void *__wrap_mmap64(void *address, size_t size, int protection, int flags, int file, off_t offset)
@@ -64,7 +64,7 @@ void *__wrap_mmap64(void *address, size_t size, int protection, int flags, int f
     return fails(CALL_MMAP) ? MAP_FAILED
                             : __real_mmap64(address, size, protection, flags, file, offset);
 }
-__typeof__(mmap) __wrap_mmap __attribute__((alias("__wrap_mmap64")));
+typeof(mmap) __wrap_mmap __attribute__((alias("__wrap_mmap64")));
 
 int __wrap_bind(int file, const struct sockaddr *address, socklen_t size)
 {

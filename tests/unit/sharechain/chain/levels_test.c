@@ -356,7 +356,7 @@ static size_t *draws(void)
 }
 
 // NOLINTBEGIN(bugprone-reserved-identifier, readability-identifier-naming): the linker's names
-__typeof__(payout_plan_new) __real_payout_plan_new, __wrap_payout_plan_new;
+typeof(payout_plan_new) __real_payout_plan_new, __wrap_payout_plan_new;
 
 struct payout_plan *__wrap_payout_plan_new(const struct payout_spec *spec,
                                            const struct payout_weight *weights, size_t count)

@@ -156,8 +156,8 @@ static struct calls *calls(void)
 }
 
 // NOLINTBEGIN(bugprone-reserved-identifier, readability-identifier-naming): the linker's names
-__typeof__(header_chain_plain_bits) __real_header_chain_plain_bits, __wrap_header_chain_plain_bits;
-__typeof__(payout_plan_new) __real_payout_plan_new, __wrap_payout_plan_new;
+typeof(header_chain_plain_bits) __real_header_chain_plain_bits, __wrap_header_chain_plain_bits;
+typeof(payout_plan_new) __real_payout_plan_new, __wrap_payout_plan_new;
 
 uint32_t __wrap_header_chain_plain_bits(const struct header_chain *chain,
                                         const struct header_node *tip)

@@ -436,7 +436,7 @@ static bool *is_header_late(void)
 }
 
 // NOLINTBEGIN(bugprone-reserved-identifier, readability-identifier-naming): the linker's names
-__typeof__(header_chain_read) __real_header_chain_read, __wrap_header_chain_read;
+typeof(header_chain_read) __real_header_chain_read, __wrap_header_chain_read;
 
 enum found __wrap_header_chain_read(const struct header_chain *chain, const struct hash256 *id,
                                     const struct header_node **node)

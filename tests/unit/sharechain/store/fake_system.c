@@ -21,13 +21,13 @@ struct fake_system *fake_system(void)
 
 bool *fake_system_is_impatient(void)
 {
-    static _Thread_local bool value;
+    static thread_local bool value;
     return &value;
 }
 
 bool *fake_system_skips_one_wait(void)
 {
-    static _Thread_local bool value;
+    static thread_local bool value;
     return &value;
 }
 
@@ -43,7 +43,7 @@ void fake_system_reset(void)
 // has that flag, so the kernel does not get it.
 static int *direct_fd(void)
 {
-    static _Thread_local int fd = -1;
+    static thread_local int fd = -1;
     return &fd;
 }
 

@@ -63,7 +63,7 @@ uint64_t __wrap_thread_clock_us(void)
 // NOLINTNEXTLINE(readability-inconsistent-declaration-parameter-name)
 ssize_t pread(int fd, void *data, size_t size, off_t offset)
 {
-    static _Thread_local bool is_slow_thread;
+    static thread_local bool is_slow_thread;
     is_slow_thread = is_slow_thread || atomic_exchange(&kernel()->takes_next_thread, false);
     if (is_slow_thread && kernel()->is_slow) {
         sem_post(&kernel()->asked);

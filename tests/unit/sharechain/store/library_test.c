@@ -17,7 +17,7 @@ static int *begin_error(void)
 }
 
 // NOLINTBEGIN(bugprone-reserved-identifier, readability-identifier-naming): the linker's names
-__typeof__(mdb_txn_begin) __real_mdb_txn_begin, __wrap_mdb_txn_begin;
+typeof(mdb_txn_begin) __real_mdb_txn_begin, __wrap_mdb_txn_begin;
 
 int __wrap_mdb_txn_begin(MDB_env *env, MDB_txn *parent, unsigned flags, MDB_txn **txn)
 {

@@ -14,7 +14,7 @@ static size_t *comparisons(void)
 }
 
 // NOLINTBEGIN(bugprone-reserved-identifier, readability-identifier-naming): the linker's names
-__typeof__(json_patch_write) __real_json_patch_write, __wrap_json_patch_write;
+typeof(json_patch_write) __real_json_patch_write, __wrap_json_patch_write;
 
 bool __wrap_json_patch_write(struct buffer *out, struct json_value before, struct json_value after)
 {

@@ -6,8 +6,8 @@
 static bool is_memory_full, lacks_window;
 
 // NOLINTBEGIN(bugprone-reserved-identifier, readability-identifier-naming): the linker's names
-__typeof__(store_pending_bytes) __real_store_pending_bytes, __wrap_store_pending_bytes;
-__typeof__(sharechain_mint) __real_sharechain_mint, __wrap_sharechain_mint;
+typeof(store_pending_bytes) __real_store_pending_bytes, __wrap_store_pending_bytes;
+typeof(sharechain_mint) __real_sharechain_mint, __wrap_sharechain_mint;
 
 uint64_t __wrap_store_pending_bytes(const struct store *store)
 {

@@ -37,7 +37,7 @@ static void visit_if_in_step(void *context, const struct stratum_session_line *l
 }
 
 // NOLINTBEGIN(bugprone-reserved-identifier, readability-identifier-naming): the linker's names
-__typeof__(stratum_next_lines) __real_stratum_next_lines, __wrap_stratum_next_lines;
+typeof(stratum_next_lines) __real_stratum_next_lines, __wrap_stratum_next_lines;
 
 bool __wrap_stratum_next_lines(const struct stratum *stratum, struct stratum_walk *walk,
                                struct now now, stratum_line_visitor *visitor, void *context)

@@ -23,8 +23,8 @@ static struct calls *calls(void)
 }
 
 // NOLINTBEGIN(bugprone-reserved-identifier, readability-identifier-naming): the linker's names
-__typeof__(sharechain_window) __real_sharechain_window, __wrap_sharechain_window;
-__typeof__(memory_grow) __real_memory_grow, __wrap_memory_grow;
+typeof(sharechain_window) __real_sharechain_window, __wrap_sharechain_window;
+typeof(memory_grow) __real_memory_grow, __wrap_memory_grow;
 
 bool __wrap_sharechain_window(const struct sharechain *chain, const struct hash256 *id,
                               struct window_view *view)

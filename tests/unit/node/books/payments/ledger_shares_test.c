@@ -31,14 +31,13 @@ static bool is_late(void)
 }
 
 // NOLINTBEGIN(bugprone-reserved-identifier, readability-identifier-naming): the linker's names
-__typeof__(sharechain_share_outputs) __real_sharechain_share_outputs,
-    __wrap_sharechain_share_outputs;
-__typeof__(header_chain_is_on_branch) __real_header_chain_is_on_branch,
+typeof(sharechain_share_outputs) __real_sharechain_share_outputs, __wrap_sharechain_share_outputs;
+typeof(header_chain_is_on_branch) __real_header_chain_is_on_branch,
     __wrap_header_chain_is_on_branch;
-__typeof__(header_chain_find) __real_header_chain_find, __wrap_header_chain_find;
-__typeof__(sharechain_share) __real_sharechain_share, __wrap_sharechain_share;
-__typeof__(sharechain_link) __real_sharechain_link, __wrap_sharechain_link;
-__typeof__(sharechain_share_stored) __real_sharechain_share_stored, __wrap_sharechain_share_stored;
+typeof(header_chain_find) __real_header_chain_find, __wrap_header_chain_find;
+typeof(sharechain_share) __real_sharechain_share, __wrap_sharechain_share;
+typeof(sharechain_link) __real_sharechain_link, __wrap_sharechain_link;
+typeof(sharechain_share_stored) __real_sharechain_share_stored, __wrap_sharechain_share_stored;
 
 enum found __wrap_sharechain_share_outputs(struct sharechain *chain, const struct hash256 *id,
                                            enum coin coin, struct coinbase_output *outputs,

@@ -18,7 +18,7 @@ static struct machine *the_machine(void)
 }
 
 // NOLINTBEGIN(bugprone-reserved-identifier, readability-identifier-naming): the linker's names
-__typeof__(net_cores_granted) __wrap_net_cores_granted;
+typeof(net_cores_granted) __wrap_net_cores_granted;
 size_t __wrap_net_cores_granted(const char *root)
 {
     (void)root;

@@ -64,7 +64,7 @@ static _Atomic bool *lacks_descriptors(void)
 }
 
 // NOLINTBEGIN(bugprone-reserved-identifier, readability-identifier-naming): the linker's names
-__typeof__(uv_loop_init) __real_uv_loop_init, __wrap_uv_loop_init;
+typeof(uv_loop_init) __real_uv_loop_init, __wrap_uv_loop_init;
 int __wrap_uv_loop_init(uv_loop_t *loop)
 {
     return *lacks_descriptors() ? UV_EMFILE : __real_uv_loop_init(loop);

@@ -61,14 +61,14 @@ static struct farm *the_farm(void)
 }
 
 // NOLINTBEGIN(bugprone-reserved-identifier, readability-identifier-naming): the linker's names
-__typeof__(net_cores_granted) __wrap_net_cores_granted;
+typeof(net_cores_granted) __wrap_net_cores_granted;
 size_t __wrap_net_cores_granted(const char *root)
 {
     (void)root;
     return the_farm()->cores;
 }
 
-__typeof__(net_loop_now) __real_net_loop_now, __wrap_net_loop_now;
+typeof(net_loop_now) __real_net_loop_now, __wrap_net_loop_now;
 struct now __wrap_net_loop_now(struct net_loop *loop)
 {
     struct now now = __real_net_loop_now(loop);
@@ -83,7 +83,7 @@ static void *run_after_test(void *context)
     return the_farm()->run_writer(context);
 }
 
-__typeof__(thread_start) __real_thread_start, __wrap_thread_start;
+typeof(thread_start) __real_thread_start, __wrap_thread_start;
 bool __wrap_thread_start(pthread_t *thread, void *(*run)(void *), void *context)
 {
     struct farm *farm = the_farm();
@@ -95,7 +95,7 @@ bool __wrap_thread_start(pthread_t *thread, void *(*run)(void *), void *context)
                                context);
 }
 
-__typeof__(sem_wait) __real_sem_wait, __wrap_sem_wait;
+typeof(sem_wait) __real_sem_wait, __wrap_sem_wait;
 int __wrap_sem_wait(sem_t *semaphore)
 {
     struct farm *farm = the_farm();
@@ -108,7 +108,7 @@ int __wrap_sem_wait(sem_t *semaphore)
     return __real_sem_wait(semaphore);
 }
 
-__typeof__(send) __real_send, __wrap_send;
+typeof(send) __real_send, __wrap_send;
 ssize_t __wrap_send(int descriptor, const void *data, size_t size, int flags)
 {
     struct farm *farm = the_farm();

@@ -92,8 +92,8 @@ static const struct hash256 **late_id(void)
 }
 
 // NOLINTBEGIN(bugprone-reserved-identifier, readability-identifier-naming): the linker's names
-__typeof__(header_chain_recall) __real_header_chain_recall, __wrap_header_chain_recall;
-__typeof__(header_chain_read) __real_header_chain_read, __wrap_header_chain_read;
+typeof(header_chain_recall) __real_header_chain_recall, __wrap_header_chain_recall;
+typeof(header_chain_read) __real_header_chain_read, __wrap_header_chain_read;
 
 enum found __wrap_header_chain_recall(struct header_chain *chain, const struct hash256 *id,
                                       const struct header_node **node)

@@ -13,13 +13,13 @@ struct mock {
 };
 
 // NOLINTBEGIN(bugprone-reserved-identifier, readability-identifier-naming): the linker's names
-__typeof__(network_reach) __wrap_network_reach;
+typeof(network_reach) __wrap_network_reach;
 enum network_reach __wrap_network_reach(const struct network *network)
 {
     return ((const struct mock *)network)->reach;
 }
 
-__typeof__(network_stats) __wrap_network_stats;
+typeof(network_stats) __wrap_network_stats;
 struct network_stats __wrap_network_stats(const struct network *network)
 {
     return (struct network_stats){.own_ipv4 = ((const struct mock *)network)->published};

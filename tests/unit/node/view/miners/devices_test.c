@@ -10,9 +10,9 @@
 #include "tests/unit/node/node_fixture.h"
 
 // NOLINTBEGIN(bugprone-reserved-identifier, readability-identifier-naming): the linker's names
-__typeof__(devices_find) __wrap_devices_find;
-__typeof__(stratum_next_lines) __wrap_stratum_next_lines;
-__typeof__(stratum_line_device) __wrap_stratum_line_device;
+typeof(devices_find) __wrap_devices_find;
+typeof(stratum_next_lines) __wrap_stratum_next_lines;
+typeof(stratum_line_device) __wrap_stratum_line_device;
 
 // The device of the worker "metered" reports its power, and all others only their temperature.
 bool __wrap_devices_find(const struct devices *devices, const struct script *payout,

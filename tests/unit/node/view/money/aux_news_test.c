@@ -10,8 +10,8 @@
 #define MINERS 8
 
 // NOLINTBEGIN(bugprone-reserved-identifier, readability-identifier-naming): the linker's names
-__typeof__(ledger_checked_height) __wrap_ledger_checked_height;
-__typeof__(stratum_next_lines) __wrap_stratum_next_lines;
+typeof(ledger_checked_height) __wrap_ledger_checked_height;
+typeof(stratum_next_lines) __wrap_stratum_next_lines;
 
 // The fixture has no auxiliary daemon to ask.
 int64_t __wrap_ledger_checked_height(const struct ledger *ledger, enum coin coin)

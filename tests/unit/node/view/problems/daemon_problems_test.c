@@ -23,7 +23,7 @@ static struct feeds_view *fall_back(void)
 }
 
 // NOLINTBEGIN(bugprone-reserved-identifier, readability-identifier-naming): the linker's names
-__typeof__(backend_get_view) __wrap_backend_get_view;
+typeof(backend_get_view) __wrap_backend_get_view;
 
 // The fixture has no backend for the auxiliary chain, unless a test opens one.
 static struct backend **aux_backend(void)
@@ -37,7 +37,7 @@ void __wrap_backend_get_view(struct backend *backend, struct backend_view *view)
     *view = daemons()[backend == NULL || backend == *aux_backend() ? COIN_AUX : COIN_OWN];
 }
 
-__typeof__(feeds_view) __wrap_feeds_view;
+typeof(feeds_view) __wrap_feeds_view;
 struct feeds_view __wrap_feeds_view(const struct feeds *feeds)
 {
     (void)feeds;
