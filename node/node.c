@@ -113,9 +113,8 @@ static void on_store_woken(void *context)
     document_queue_wake(node->queue);
 }
 
-static void on_read_timer(void *context, struct now now)
+static void on_read_timer(void *context, struct now)
 {
-    (void)now;
     struct node *node = context;
     node->is_read_timed = false;
     on_store_woken(node);
@@ -394,9 +393,8 @@ struct node *node_new(const struct node_options *options, struct error *error)
     return node;
 }
 
-static void on_stop_timer(void *context, struct now now)
+static void on_stop_timer(void *context, struct now)
 {
-    (void)now;
     net_loop_stop(context);
 }
 

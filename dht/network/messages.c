@@ -30,10 +30,9 @@ static unsigned *expected(struct stream *stream, enum peer_message_type answer)
     return &stream->expected[answer - PEER_HELLO];
 }
 
-static void on_delivered(void *context, uint32_t peer, const struct hash256 *id, struct now now)
+static void on_delivered(void *context, uint32_t peer, const struct hash256 *, struct now now)
 {
     struct network *network = context;
-    (void)id;
     peers_delivered(network->peers, peer, now);
     network->silent_at.ms = now.mono.ms + NETWORK_SILENT_MS;
 }

@@ -48,9 +48,8 @@ void network_knock_returned(void *context, const struct endpoint *knocked)
 }
 
 // An inbound peer proves nothing: one host can open many connections, and state any address.
-static bool is_found(const struct stream *stream, struct now now)
+static bool is_found(const struct stream *stream, struct now)
 {
-    (void)now;
     return stream->kind == STREAM_OUTBOUND && stream->phase == STREAM_OPEN && stream->has_address;
 }
 

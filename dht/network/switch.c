@@ -20,9 +20,8 @@ void network_receive_switch(struct stream *stream, uint32_t level, struct now no
         count_later(stream->network, now);
 }
 
-static bool is_open(const struct stream *stream, struct now now)
+static bool is_open(const struct stream *stream, struct now)
 {
-    (void)now;
     return stream->phase == STREAM_OPEN;
 }
 

@@ -43,9 +43,8 @@ static uint64_t rank_work(const struct connected_peer *connection)
     return connection->connection.has_work ? 0 : UNPROTECTED;
 }
 
-static uint64_t rank_equal(const struct connected_peer *connection)
+static uint64_t rank_equal(const struct connected_peer *)
 {
-    (void)connection;
     return 0;
 }
 

@@ -73,12 +73,11 @@ struct expired_keys {
     size_t count;
 };
 
-static bool add_expired(void *context, struct bytes_view key, struct bytes_view value)
+static bool add_expired(void *context, struct bytes_view key, struct bytes_view)
 {
     struct expired_keys *expired = context;
     struct day_key *item = &expired->items[expired->count];
     struct reader reader = reader_init(key.data, key.size);
-    (void)value;
     if (key.size > sizeof(item->bytes) || read_u32_be(&reader) >= expired->first_kept_day)
         return false;
     memcpy(item->bytes, key.data, key.size);

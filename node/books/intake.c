@@ -164,9 +164,8 @@ bool intake_run(struct intake *intake, int64_t now_s, struct error *error)
     return intake->kept_count == 0 || state_gaps(intake, now_s) || refuse(error);
 }
 
-static bool read_stamp(void *stamp, struct bytes_view key, struct bytes_view value)
+static bool read_stamp(void *stamp, struct bytes_view key, struct bytes_view)
 {
-    (void)value;
     write_bytes(stamp, key.data, key.size);
     return false;
 }

@@ -28,9 +28,8 @@ void repair_note(struct repair *repair, uint8_t lost_tables)
     repair->marks[lost_tables] = true;
 }
 
-static bool read_mark(void *repair, struct bytes_view key, struct bytes_view value)
+static bool read_mark(void *repair, struct bytes_view key, struct bytes_view)
 {
-    (void)value;
     if (key.size == 1)
         repair_note(repair, key.data[0]);
     return true;

@@ -7,10 +7,8 @@
 #include "node/base/encoding/u256.h"
 #include "node/coin/pow/sha256.h"
 
-static int copy_x(unsigned char *output, const unsigned char *x, const unsigned char *y, void *data)
+static int copy_x(unsigned char *output, const unsigned char *x, const unsigned char *, void *)
 {
-    (void)y;
-    (void)data;
     memcpy(output, x, 32);
     return 1;
 }

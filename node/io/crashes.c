@@ -41,9 +41,8 @@ void crashes_open(struct crashes *crashes, const char *data, bool is_live, struc
     count(crashes, now);
 }
 
-static void remove_mark(void *path, struct net_call *call)
+static void remove_mark(void *path, struct net_call *)
 {
-    (void)call;
     (void)rmdir(path);
 }
 

@@ -74,10 +74,9 @@ static void held_free(void *data)
     free(held);
 }
 
-static void run(void *data, struct net_call *call)
+static void run(void *data, struct net_call *)
 {
     struct waiting_request *held = data;
-    (void)call;
     setup_task_run(held->task);
 }
 
@@ -210,10 +209,9 @@ static bool is_in_time(void *context, const struct http_request *request, struct
     return api_rate_take(context, request->address, now);
 }
 
-static void on_leave(void *context, struct now now)
+static void on_leave(void *context, struct now)
 {
     struct setup *setup = context;
-    (void)now;
     net_loop_stop(setup->loop);
 }
 

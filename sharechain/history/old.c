@@ -174,10 +174,9 @@ void sharechain_proof_end(struct sharechain *chain, uint32_t serial)
         serial_end(chain->home, serial);
 }
 
-static bool note_proof(void *context, struct bytes_view key, struct bytes_view value)
+static bool note_proof(void *context, struct bytes_view key, struct bytes_view)
 {
     struct chain_home *home = context;
-    (void)value;
     if (key.size != PROOF_KEY_SIZE)
         return true;
     struct reader reader = reader_init(key.data, key.size);

@@ -168,11 +168,8 @@ enum found record_each(struct store *store, const struct record_walk *walk)
     return store_each(store, &range);
 }
 
-static bool stop_walk(void *context, struct bytes_view key, struct bytes_view value)
+static bool stop_walk(void *, struct bytes_view, struct bytes_view)
 {
-    (void)context;
-    (void)key;
-    (void)value;
     return false;
 }
 

@@ -178,9 +178,8 @@ bool session_is_expelled(const struct session *session)
            ban_is_expelled(session_entrance(session)->bans, &session->peer.ip, session->id);
 }
 
-size_t session_expel_some(struct stratum *stratum, struct channel *const *channels, size_t count)
+size_t session_expel_some(struct stratum *, struct channel *const *channels, size_t count)
 {
-    (void)stratum;
     for (size_t i = 0; i < count; i++) {
         if (session_is_expelled(channels[i]->session))
             session_end(channels[i]->session, STRATUM_CLOSE_OPERATOR);

@@ -345,10 +345,8 @@ struct stratum_feed_view stratum_feed_view(const struct stratum_feed *feed, stru
                                                         !mono_is_due(feed->used_until, now)};
 }
 
-static uint64_t ignore_share(void *context, const struct stratum_share *share)
+static uint64_t ignore_share(void *, const struct stratum_share *)
 {
-    (void)context;
-    (void)share;
     return 0;
 }
 

@@ -183,9 +183,8 @@ static size_t choose_again(struct channel *channel)
     return WALK_LOOK;
 }
 
-size_t split_choose_some(struct stratum *stratum, struct channel *const *channels, size_t count)
+size_t split_choose_some(struct stratum *, struct channel *const *channels, size_t count)
 {
-    (void)stratum;
     size_t visited = 0;
     for (size_t effort = 0; effort < STRATUM_LINES_AT_ONCE && visited < count;)
         effort += choose_again(channels[visited++]);

@@ -234,9 +234,8 @@ static bool write_extranonce(struct channel *channel)
     return true;
 }
 
-static void write_accepted(struct channel *channel, const struct request_id *id, double difficulty)
+static void write_accepted(struct channel *channel, const struct request_id *id, double)
 {
-    (void)difficulty;
     reply_result(session_out(channel->session), id, "true");
 }
 
@@ -272,9 +271,8 @@ static void write_message(struct session *session, const char *text)
 
 // The miner receives the reason in a form that its firmware counts as a failure of the pool.
 static void write_refused(struct channel *channel, const struct request_id *id, const char *reason,
-                          const char *code)
+                          const char *)
 {
-    (void)code;
     struct session *session = channel->session;
     enum miner_failover failover = session->kind->failover;
     if (id == NULL && session->withheld != NULL)
@@ -451,10 +449,8 @@ static void method_ping(struct session *session, const struct line *line)
     reply_result(session_out(session), &line->id, "\"pong\"");
 }
 
-static void method_ignore(struct session *session, const struct line *line)
+static void method_ignore(struct session *, const struct line *)
 {
-    (void)session;
-    (void)line;
 }
 
 // mining.configure (BIP 310): each requested extension is answered, and no others.

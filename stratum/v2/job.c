@@ -228,9 +228,8 @@ static bool continue_block(const struct channel *channel, bool is_for_all, struc
 
 // The first job for a block is a "future job", which SetNewPrevHash then starts. Some clients crash
 // on another order.
-static void write_job(struct channel *channel, struct sent_job *sent, bool is_clean)
+static void write_job(struct channel *channel, struct sent_job *sent, bool)
 {
-    (void)is_clean;
     struct v2_channel *v2 = channel->v2;
     // Another difficulty within a block concerns one channel only.
     bool is_for_all = v2->group != NULL && (!can_follow(v2, sent) || has_target(channel, sent)) &&
@@ -262,20 +261,17 @@ static bool has_changed_extranonce(struct channel *channel)
     return channel->is_standard || channel->v2->is_opening;
 }
 
-static void write_refused(struct channel *channel, const struct request_id *id, const char *reason,
+static void write_refused(struct channel *channel, const struct request_id *id, const char *,
                           const char *code)
 {
-    (void)reason;
     if (id != NULL)
         v2_channel_write_error(channel->session, v2_request_number(id), code);
     else
         v2_channel_refuse(channel, code);
 }
 
-static void write_message(struct session *session, const char *text)
+static void write_message(struct session *, const char *)
 {
-    (void)session;
-    (void)text;
 }
 
 static void write_reconnect(struct session *session)

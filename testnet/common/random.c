@@ -6,9 +6,8 @@
 #include <sys/random.h>
 #include <sys/types.h>
 
-void random_system(void *context, void *out, size_t size)
+void random_system(void *, void *out, size_t size)
 {
-    (void)context;
     uint8_t *at = out;
     while (size > 0) {
         ssize_t got = getrandom(at, size, 0);

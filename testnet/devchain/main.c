@@ -18,16 +18,14 @@
 #define TICK_MS       100
 #define GOODBYE_TICKS 20 // before exiting with answers that are not sent
 
-static void write_log(void *context, enum log_level level, const char *line, size_t size)
+static void write_log(void *context, enum log_level, const char *line, size_t size)
 {
-    (void)level;
     fwrite(line, 1, size, context);
     fflush(context);
 }
 
-static struct wall_time log_time(void *context)
+static struct wall_time log_time(void *)
 {
-    (void)context;
     return clock_now().wall;
 }
 
@@ -49,9 +47,8 @@ static bool write_cookie(const char *path, char *password, size_t capacity)
     return is_written;
 }
 
-static void on_pause(void *context, struct now now)
+static void on_pause(void *context, struct now)
 {
-    (void)now;
     net_loop_stop(context);
 }
 

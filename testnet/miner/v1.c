@@ -98,9 +98,8 @@ void v1_enter(struct miner_client *client, enum v1_step step, int64_t now_us)
     }
 }
 
-static void begin(struct miner_client *client, struct wall_time wall, int64_t now_us)
+static void begin(struct miner_client *client, struct wall_time, int64_t now_us)
 {
-    (void)wall;
     bool has_wish = client->settings->version_mask != 0;
     client->channels[0].version_mask = 0;
     client->channels[0].extranonce_next = (struct extranonce){0};
@@ -109,10 +108,9 @@ static void begin(struct miner_client *client, struct wall_time wall, int64_t no
     v1_enter(client, has_wish ? V1_CONFIGURING : V1_SUBSCRIBING, now_us);
 }
 
-static void end(struct miner_client *client)
+static void end(struct miner_client *)
 {
     // Stratum V1 has no secrets to wipe.
-    (void)client;
 }
 
 static bool receive(struct miner_client *client, int64_t now_us)

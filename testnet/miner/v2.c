@@ -84,10 +84,9 @@ void v2_prepare(struct miner_client *client)
     v2->has_key = true;
 }
 
-static void begin(struct miner_client *client, struct wall_time wall, int64_t now_us)
+static void begin(struct miner_client *client, struct wall_time wall, int64_t)
 {
     struct v2 *v2 = &client->v2;
-    (void)now_us;
     v2->has_keys = false;
     v2->wall = wall;
     for (size_t i = 0; i < client->channels_count; i++)
@@ -143,9 +142,8 @@ static const char *failure_text(enum v2_frame_result result)
     return "pool sent damaged data";
 }
 
-static bool receive(struct miner_client *client, int64_t now_us)
+static bool receive(struct miner_client *client, int64_t)
 {
-    (void)now_us;
     if (!client->v2.has_keys && client->input.size < V2_NOISE_ANSWER_SIZE)
         return true;
     if (!client->v2.has_keys && !finish_handshake(client))
@@ -165,12 +163,9 @@ static bool receive(struct miner_client *client, int64_t now_us)
     return true;
 }
 
-static void wait(struct miner_client *client, int64_t waited_s, int64_t now_us)
+static void wait(struct miner_client *, int64_t, int64_t)
 {
     // Each step of the login needs its answer.
-    (void)client;
-    (void)waited_s;
-    (void)now_us;
 }
 
 static void submit(struct miner_client *client, const struct client_task *task, uint64_t number,

@@ -208,10 +208,9 @@ static bool on_rejected(struct miner_client *client, size_t at, const struct v2_
     return true;
 }
 
-static bool on_close(struct miner_client *client, size_t at, const struct v2_message *message)
+static bool on_close(struct miner_client *client, size_t, const struct v2_message *message)
 {
     char code[CODE_SIZE];
-    (void)at;
     return client_fail(client, "pool closed a channel: %s",
                        text(&message->channel_reason.reason_code, code));
 }

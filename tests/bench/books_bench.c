@@ -27,9 +27,8 @@ struct farm {
     char names[WORKERS][16];
 };
 
-static void ignore_wake(void *context)
+static void ignore_wake(void *)
 {
-    (void)context;
 }
 
 static double written_mb(void)

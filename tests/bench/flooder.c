@@ -24,10 +24,8 @@ static bool connect_to(int fd, uint16_t port)
     return connect(fd, (const struct sockaddr *)&address, sizeof address) == 0;
 }
 
-static void print_message(void *context, const char *text)
+static void print_message(void *, const char *)
 {
-    (void)context;
-    (void)text;
 }
 
 static int64_t now_us(void)

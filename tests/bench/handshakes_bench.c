@@ -19,20 +19,16 @@ struct crowd {
     size_t turns;
 };
 
-static void on_answered(void *context, uint64_t session, const uint8_t answer[V2_NOISE_ANSWER_SIZE],
-                        const struct v2_noise_keys *keys)
+static void on_answered(void *context, uint64_t, const uint8_t[V2_NOISE_ANSWER_SIZE],
+                        const struct v2_noise_keys *)
 {
-    (void)session;
-    (void)answer;
-    (void)keys;
     struct crowd *crowd = context;
     if (++crowd->answered == crowd->count)
         net_loop_stop(crowd->loop);
 }
 
-static void on_turn_ended(void *context, struct now now)
+static void on_turn_ended(void *context, struct now)
 {
-    (void)now;
     struct crowd *crowd = context;
     double ended_ns = bench_cpu_ns();
     if (crowd->turns < sizeof crowd->turns_ns / sizeof crowd->turns_ns[0])
@@ -40,9 +36,8 @@ static void on_turn_ended(void *context, struct now now)
     crowd->turn_began_ns = ended_ns;
 }
 
-static bool is_open(void *context, uint64_t session)
+static bool is_open(void *, uint64_t session)
 {
-    (void)context;
     return session != 0;
 }
 

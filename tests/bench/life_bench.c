@@ -99,11 +99,9 @@ static void find_pool(const struct life *life, const char *name, const struct gr
     grown_pool_find(spec, life->pools != NULL ? life->pools : life->folder, name, path);
 }
 
-static bool count_record(void *context, const void *key, size_t key_size, const void *value,
+static bool count_record(void *context, const void *, size_t key_size, const void *,
                          size_t value_size)
 {
-    (void)key;
-    (void)value;
     *(double *)context += (double)(key_size + value_size + NODE_OVERHEAD);
     return true;
 }

@@ -47,10 +47,9 @@ static void on_received(void *context, struct net_connection *connection, const 
     }
 }
 
-static void on_closed(void *context, struct net_connection *connection, const char *reason)
+static void on_closed(void *context, struct net_connection *connection, const char *)
 {
     struct echo *echo = context;
-    (void)reason;
     for (size_t i = 0; i < echo->count; i++) {
         if (echo->connections[i] == connection) {
             echo->connections[i] = echo->connections[--echo->count];

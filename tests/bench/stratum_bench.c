@@ -26,9 +26,8 @@
 #define SUBMIT_NS 12000
 #define PARSE_NS  200
 
-static void fixed_random(void *context, void *out, size_t size)
+static void fixed_random(void *, void *out, size_t size)
 {
-    (void)context;
     memset(out, 0x21, size);
 }
 
@@ -49,19 +48,15 @@ static size_t on_send(void *context, uint64_t session, const void *bytes, size_t
     return 0;
 }
 
-static void on_close(void *context, uint64_t session, enum stratum_close reason)
+static void on_close(void *, uint64_t, enum stratum_close reason)
 {
-    (void)context;
-    (void)session;
     fprintf(stderr, "closed: %s\n", stratum_close_text(reason));
     abort();
 }
 
-static bool on_job_commitment(void *context, const struct stratum_job_request *request,
-                              struct stratum_commitment *commitment, struct buffer *own_prefix)
+static bool on_job_commitment(void *, const struct stratum_job_request *request,
+                              struct stratum_commitment *commitment, struct buffer *)
 {
-    (void)context;
-    (void)own_prefix;
     memcpy(commitment->share_info_hash.bytes, request->payee->payout.bytes, 22);
     commitment->grain_target = target_from_difficulty(1, pow_algorithm(POW_SHA256D));
     commitment->link_target = commitment->grain_target;

@@ -125,9 +125,8 @@ static void measure_with_miner(struct tax *tax, int64_t today)
     row(tax, "tax file: longest wait for a job", waits.longest_ms, "ms", JOB_BAR_MS);
 }
 
-static void spin(uint16_t port)
+static void spin(uint16_t)
 {
-    (void)port;
     for (;;)
         continue;
 }

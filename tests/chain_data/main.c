@@ -78,9 +78,8 @@ struct totals {
 };
 
 // The header chain needs random numbers only as keys of its hash maps.
-static void constant_bytes(void *context, void *out, size_t size)
+static void constant_bytes(void *, void *out, size_t size)
 {
-    (void)context;
     memset(out, 0x5a, size);
 }
 

@@ -70,13 +70,8 @@ static bool has_number(struct store *store, uint32_t n)
     return is_right;
 }
 
-static bool count_entry(void *context, const void *key, size_t key_size, const void *value,
-                        size_t value_size)
+static bool count_entry(void *context, const void *, size_t, const void *, size_t)
 {
-    (void)key;
-    (void)key_size;
-    (void)value;
-    (void)value_size;
     ++*(uint32_t *)context;
     return true;
 }

@@ -184,13 +184,8 @@ static bool has_key(struct store *store, enum store_table table, uint32_t key_nu
     return is_there;
 }
 
-static bool count_entry(void *context, const void *key, size_t key_size, const void *value,
-                        size_t value_size)
+static bool count_entry(void *context, const void *, size_t, const void *, size_t)
 {
-    (void)key;
-    (void)key_size;
-    (void)value;
-    (void)value_size;
     ++*(uint64_t *)context;
     return true;
 }

@@ -90,12 +90,10 @@ static bool check(bool has_store)
     return is_good;
 }
 
-int LLVMFuzzerInitialize(int *argc, char ***argv)
+int LLVMFuzzerInitialize(int *, char ***)
 {
     char path[SCRATCH_PATH_SIZE];
     struct buffer *files = originals();
-    (void)argc;
-    (void)argv;
     files[POOL] = scratch_read(RELEASE BACKUP_POOL);
     files[CONFIG] = buffer_init(SIZE_MAX);
     write_text(&files[CONFIG], "upnp = 0\n");

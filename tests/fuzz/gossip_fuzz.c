@@ -63,17 +63,14 @@ static bool take(void *context, uint32_t peer, enum transport_lane lane,
     return true;
 }
 
-static void blame(void *context, uint32_t peer, enum peer_fault fault, struct now now)
+static void blame(void *context, uint32_t peer, enum peer_fault, struct now)
 {
-    (void)fault;
-    (void)now;
     place_of(context, peer);
 }
 
-static void note_delivery(void *context, uint32_t peer, const struct hash256 *id, struct now now)
+static void note_delivery(void *context, uint32_t peer, const struct hash256 *id, struct now)
 {
     const struct trial *trial = context;
-    (void)now;
     place_of(trial, peer);
     assert(toy_has_share(trial->chain.table.context, id));
 }

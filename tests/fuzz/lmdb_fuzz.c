@@ -66,11 +66,9 @@ static struct store *open_store(void)
     return store;
 }
 
-int LLVMFuzzerInitialize(int *argc, char ***argv)
+int LLVMFuzzerInitialize(int *, char ***)
 {
     char path[SCRATCH_PATH_SIZE];
-    (void)argc;
-    (void)argv;
     struct store *store = open_store();
     commit(store, 0, 1, false);
     commit(store, 5, 40, true);

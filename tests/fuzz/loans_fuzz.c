@@ -59,11 +59,8 @@ static bool take(void *context, uint32_t peer, enum transport_lane lane,
     return true;
 }
 
-static void ignore_fault(void *context, uint32_t peer, enum peer_fault fault, struct now now)
+static void ignore_fault(void *, uint32_t, enum peer_fault fault, struct now)
 {
-    (void)context;
-    (void)peer;
-    (void)now;
     assert(fault == PEER_FAULT_BAD_HEADERS);
 }
 
@@ -72,23 +69,18 @@ static void hold(void *context, uint32_t peer, struct mono_time until)
     assert(peer != 0 && !mono_is_due(until, ((struct trial *)context)->now));
 }
 
-static void dial(void *context, const struct node_id *id, struct now now)
+static void dial(void *context, const struct node_id *id, struct now)
 {
-    (void)now;
     assert(((struct trial *)context)->numbers[id->hash.bytes[0] - 1] == 0);
 }
 
-static void ignore_wish(void *context, bool needs_seeds, struct now now)
+static void ignore_wish(void *, bool, struct now)
 {
-    (void)needs_seeds;
-    (void)context;
-    (void)now;
 }
 
 // A template is one byte: its coin, verdict and rank.
-static struct loan_check check(void *context, enum coin coin, const struct bytes_view *bytes)
+static struct loan_check check(void *, enum coin coin, const struct bytes_view *bytes)
 {
-    (void)context;
     assert(bytes->size == 1 && bytes->data[0] % 2 == coin);
     return (struct loan_check){.verdict = bytes->data[0] / 2 % (LOAN_INVALID + 1),
                                .rank = u256_from_u64(bytes->data[0] / 64)};
@@ -105,18 +97,16 @@ static void on_template(void *context, enum coin coin, const struct loan_lender 
     trial->lenders[coin] = lender->id.hash.bytes[0];
 }
 
-static void on_tips(void *context, const struct hash256 *tips, size_t count)
+static void on_tips(void *context, const struct hash256 *, size_t count)
 {
     const struct trial *trial = context;
-    (void)tips;
     assert(count <= PEERS && trial->lenders[COIN_OWN] == 0);
 }
 
-static void on_left(void *context, enum coin coin, const struct loan_lender *lender,
-                    enum loan_end end, bool is_lost)
+static void on_left(void *context, enum coin coin, const struct loan_lender *lender, enum loan_end,
+                    bool is_lost)
 {
     struct trial *trial = context;
-    (void)end;
     assert(is_lost == (trial->lenders[coin] == lender->id.hash.bytes[0]));
     if (is_lost)
         trial->lenders[coin] = 0;
@@ -131,24 +121,20 @@ static void on_handed_over(void *context, const struct loan_block *block, enum l
         peer_borrower_leave(trial->borrower, block->coin, &block->lender);
 }
 
-static size_t header_locator(void *context, struct hash256 *ids)
+static size_t header_locator(void *, struct hash256 *ids)
 {
-    (void)context;
     ids[0] = (struct hash256){{0}};
     return 1;
 }
 
-static bool has_header(void *context, const struct hash256 *id)
+static bool has_header(void *context, const struct hash256 *)
 {
-    (void)id;
     return ((struct trial *)context)->has_header;
 }
 
-static enum verdict add_headers(void *context, uint32_t source, const uint8_t *headers,
-                                size_t count, struct now now)
+static enum verdict add_headers(void *context, uint32_t, const uint8_t *headers, size_t count,
+                                struct now)
 {
-    (void)source;
-    (void)now;
     bool is_valid = headers[count * CHAIN_HEADER_SIZE - 1] == 0;
     ((struct trial *)context)->has_header = is_valid;
     return is_valid ? VERDICT_VALID : VERDICT_INVALID;
@@ -160,9 +146,8 @@ static uint64_t hash_ahead(void *context, const uint8_t *header)
     return header[CHAIN_HEADER_SIZE - 1];
 }
 
-static bool is_ready(void *context, uint64_t hashes)
+static bool is_ready(void *context, uint64_t)
 {
-    (void)hashes;
     return ((struct trial *)context)->is_ready;
 }
 

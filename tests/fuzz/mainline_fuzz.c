@@ -36,18 +36,15 @@ static void on_send(void *context, const struct endpoint *to, const uint8_t *dat
     memcpy(&sent->transactions[sent->queries++], query.transaction.data, query.transaction.size);
 }
 
-static void on_knock(void *context, const struct endpoint *to, struct now now)
+static void on_knock(void *context, const struct endpoint *to, struct now)
 {
     struct sent *sent = context;
-    (void)now;
     assert(ip_is_public(&to->address) && to->port >= MAINLINE_PORT_MIN);
     sent->knocks++;
 }
 
-static void on_bootstrap_wanted(void *context, struct now now)
+static void on_bootstrap_wanted(void *, struct now)
 {
-    (void)context;
-    (void)now;
 }
 
 // Returns the size of the next answer.

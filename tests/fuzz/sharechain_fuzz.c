@@ -141,10 +141,8 @@ static void material_init(struct material *material, uint8_t version)
     sharechain_free(chain);
 }
 
-int LLVMFuzzerInitialize(int *argc, char ***argv)
+int LLVMFuzzerInitialize(int *, char ***)
 {
-    (void)argc;
-    (void)argv;
     material_init(the_material(0), 1);
     material_init(the_material(1), 3);
     return 0;
@@ -241,9 +239,8 @@ static void flood(struct trial *trial, const struct step *step)
 }
 
 // Looking must change nothing: minting and windows of any branch move what is kept incrementally.
-static void count_weight(void *context, const struct script *script, const struct u256 *weight)
+static void count_weight(void *context, const struct script *, const struct u256 *weight)
 {
-    (void)script;
     struct u256 *sum = context;
     *sum = u256_add(sum, weight);
 }

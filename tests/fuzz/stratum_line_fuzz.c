@@ -54,19 +54,16 @@ static void try_line(const char *text, size_t size)
         try_value(text, size, &line.params[i], 0);
 }
 
-static void no_random(void *context, void *out, size_t size)
+static void no_random(void *, void *out, size_t size)
 {
-    (void)context;
     memset(out, 0x5a, size);
 }
 
 // An id of the miner's comes back as it was; everything else in our lines is ours and must be
 // sound.
-static size_t on_send(void *context, uint64_t session, const void *bytes, size_t size)
+static size_t on_send(void *, uint64_t, const void *bytes, size_t size)
 {
     const char *text = bytes;
-    (void)context;
-    (void)session;
     assert(size > 0);
     if (memcmp(text, "HTTP/1.1 ", size < 9 ? size : 9) == 0)
         return 0;
@@ -83,28 +80,22 @@ static size_t on_send(void *context, uint64_t session, const void *bytes, size_t
     return 0;
 }
 
-static bool on_job_commitment(void *context, const struct stratum_job_request *request,
-                              struct stratum_commitment *commitment, struct buffer *own_prefix)
+static bool on_job_commitment(void *, const struct stratum_job_request *,
+                              struct stratum_commitment *commitment, struct buffer *)
 {
-    (void)context;
-    (void)request;
-    (void)own_prefix;
     commitment->grain_target = u256_shift_right(&(struct u256){{0, 0, 0, UINT64_MAX}}, 20);
     commitment->link_target = commitment->grain_target;
     commitment->time_max = UINT32_MAX;
     return true;
 }
 
-static double on_worker_rate_find(void *context, struct channel_id channel)
+static double on_worker_rate_find(void *, struct channel_id channel)
 {
-    (void)context;
     return channel.number % 2 == 0 ? 0 : 1;
 }
 
-static void on_worker_rate_changed(void *context, struct channel_id channel, double hashrate)
+static void on_worker_rate_changed(void *, struct channel_id, double hashrate)
 {
-    (void)context;
-    (void)channel;
     assert(hashrate >= 0);
 }
 

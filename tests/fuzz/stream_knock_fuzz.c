@@ -7,9 +7,8 @@
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
-static void fill(void *context, void *out, size_t size)
+static void fill(void *, void *out, size_t size)
 {
-    (void)context;
     memset(out, 7, size);
 }
 

@@ -48,10 +48,8 @@ static struct two_chains *the_chains(void)
     return &chains;
 }
 
-int LLVMFuzzerInitialize(int *argc, char ***argv)
+int LLVMFuzzerInitialize(int *, char ***)
 {
-    (void)argc;
-    (void)argv;
     struct two_chains *chains = the_chains();
     struct toy_growth common = {.links = 12, .grains = 2, .work = 10, .lost_every = 5};
     toy_init(&chains->good, 1);
@@ -74,11 +72,10 @@ static struct now now_of(const struct trial *trial)
     return now;
 }
 
-static bool on_send(void *context, uint32_t peer, enum transport_lane lane,
-                    enum peer_message_type type, struct shared_bytes *bytes)
+static bool on_send(void *context, uint32_t peer, enum transport_lane, enum peer_message_type type,
+                    struct shared_bytes *bytes)
 {
     struct trial *trial = context;
-    (void)lane;
     if (trial->is_full || trial->asked_count == REQUESTED_MAX)
         return false;
     struct asked *asked = &trial->asked[trial->asked_count++];
@@ -89,10 +86,8 @@ static bool on_send(void *context, uint32_t peer, enum transport_lane lane,
     return true;
 }
 
-static void on_fault(void *context, uint32_t peer, enum peer_fault fault, struct now now)
+static void on_fault(void *, uint32_t peer, enum peer_fault fault, struct now)
 {
-    (void)context;
-    (void)now;
     assert(peer != HONEST && fault < PEER_FAULTS_COUNT);
 }
 
@@ -103,9 +98,8 @@ static enum sync_phase phase_of(const struct trial *trial)
     return stats.phase;
 }
 
-static void on_phase(void *context, enum sync_phase phase, struct now now)
+static void on_phase(void *context, enum sync_phase phase, struct now)
 {
-    (void)now;
     assert(phase == phase_of(context));
 }
 

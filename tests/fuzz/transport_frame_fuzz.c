@@ -23,19 +23,16 @@ struct owner {
     uint64_t announced; // bytes of large messages that were admitted
 };
 
-static void opened(void *context, const struct node_record *record, struct now now)
+static void opened(void *context, const struct node_record *, struct now)
 {
     struct owner *owner = context;
-    (void)record;
-    (void)now;
     owner->opened++;
 }
 
-static void received(void *context, uint8_t type, const uint8_t *data, size_t size, struct now now)
+static void received(void *context, uint8_t type, const uint8_t *data, size_t size, struct now)
 {
     struct owner *owner = context;
     uint8_t sum = type;
-    (void)now;
     assert(type >= TRANSPORT_TYPE_MIN && size <= MESSAGE_TAKEN && owner->closed == 0);
     // Every byte must be there to be read.
     for (size_t i = 0; i < size; i++)
@@ -57,10 +54,9 @@ static bool admits(void *context, const struct transport_announcement *announcem
     return true;
 }
 
-static void closed(void *context, enum transport_close reason, struct now now)
+static void closed(void *context, enum transport_close reason, struct now)
 {
     struct owner *owner = context;
-    (void)now;
     assert(reason != TRANSPORT_OPEN && owner->closed == 0);
     owner->closed++;
     owner->reason = reason;

@@ -56,15 +56,13 @@ static void on_answered(void *context, const struct upstream_answer *answer)
     pool->answers++;
 }
 
-static void on_message(void *context, const char *text)
+static void on_message(void *, const char *text)
 {
-    (void)context;
     check_text(text);
 }
 
-static void on_reconnect(void *context, const struct upstream_reconnect *request)
+static void on_reconnect(void *, const struct upstream_reconnect *request)
 {
-    (void)context;
     check_text(request->host);
     assert(request->wait_ms >= 0);
 }

@@ -77,10 +77,9 @@ static size_t on_send(void *context, uint64_t session, const void *bytes, size_t
     return fuzzed->queued;
 }
 
-static void on_close(void *context, uint64_t session, enum stratum_close reason)
+static void on_close(void *context, uint64_t session, enum stratum_close)
 {
     struct v2_client *client = find_client(context, session);
-    (void)reason;
     if (client != NULL) // it can have disconnected inside the event before
         v2_client_close(client);
 }
@@ -110,10 +109,9 @@ static uint64_t on_share_found(void *context, const struct stratum_share *share)
     return fuzzed->sequence == 0 ? 0 : fuzzed->sequence++;
 }
 
-static void on_hash_wanted(void *context, uint64_t token, const uint8_t header[HEADER_SIZE])
+static void on_hash_wanted(void *context, uint64_t token, const uint8_t[HEADER_SIZE])
 {
     struct fuzzed_server *fuzzed = context;
-    (void)header;
     if (fuzzed->tokens_count < TOKENS_MAX)
         fuzzed->tokens[fuzzed->tokens_count++] = token;
 }
@@ -136,10 +134,9 @@ static void on_reading_paused(void *context, uint64_t session, bool is_paused)
     *known = is_paused;
 }
 
-static void on_work_released(void *context, void *owner)
+static void on_work_released(void *context, void *)
 {
     struct fuzzed_server *fuzzed = context;
-    (void)owner;
     fuzzed->works_released++;
 }
 
@@ -152,10 +149,9 @@ static void on_session_authorized(void *context, const struct stratum_session_vi
 }
 
 static void on_session_closed(void *context, const struct stratum_session_view *session,
-                              enum stratum_close reason)
+                              enum stratum_close)
 {
     struct fuzzed_server *fuzzed = context;
-    (void)reason;
     fuzzed->authorized_closed += session->is_authorized ? 1 : 0;
     step_inside(fuzzed);
 }
@@ -281,17 +277,13 @@ static void disconnect_client(struct fuzzed_server *fuzzed, size_t i)
     stratum_disconnected(fuzzed->stratum, session, fuzzed->now);
 }
 
-static void save_owner(void *context, void *owner, struct codec *codec)
+static void save_owner(void *, void *, struct codec *)
 {
-    (void)context;
-    (void)owner;
-    (void)codec;
 }
 
-static void *restore_owner(void *context, struct codec *codec)
+static void *restore_owner(void *context, struct codec *)
 {
     struct fuzzed_server *fuzzed = context;
-    (void)codec;
     fuzzed->works++;
     return fuzzed;
 }
@@ -560,9 +552,8 @@ static void step(struct fuzzed_server *fuzzed)
     fuzzed->depth--;
 }
 
-static void no_random(void *context, void *out, size_t size)
+static void no_random(void *, void *out, size_t size)
 {
-    (void)context;
     memset(out, 0x5a, size);
 }
 

@@ -8,15 +8,13 @@
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
-static void fill(void *context, void *out, size_t size)
+static void fill(void *, void *out, size_t size)
 {
-    (void)context;
     memset(out, 1, size);
 }
 
-static void check_stretch(void *context, const struct miner_stretch *stretch)
+static void check_stretch(void *, const struct miner_stretch *stretch)
 {
-    (void)context;
     assert(stretch->hashes >= 0);
 }
 

@@ -58,11 +58,10 @@ static void send(void *context, const struct endpoint *to, const uint8_t *data, 
     host_send(node->host, to, data, size);
 }
 
-static void note_joined(void *context, struct now now)
+static void note_joined(void *context, struct now)
 {
     struct dht_node *node = context;
     struct dht_stats stats;
-    (void)now;
     if (node->joined_us >= 0)
         return;
     dht_stats(node->dht, &stats);
@@ -71,11 +70,10 @@ static void note_joined(void *context, struct now now)
     node->net->joined++;
 }
 
-static void note_searched(void *context, const struct dht_found *found, struct now now)
+static void note_searched(void *context, const struct dht_found *found, struct now)
 {
     struct dht_node *node = context;
     struct dht_outcome *outcome = &node->outcome;
-    (void)now;
     if (found->kind == DHT_SEARCH_PUBLISH)
         return;
     *outcome = (struct dht_outcome){.is_done = true,
@@ -95,27 +93,16 @@ static void note_searched(void *context, const struct dht_found *found, struct n
     }
 }
 
-static void note_told(void *context, const struct endpoint *teller, const struct endpoint *own)
+static void note_told(void *, const struct endpoint *, const struct endpoint *)
 {
-    (void)context;
-    (void)teller;
-    (void)own;
 }
 
-static void note_dial(void *context, uint64_t ticket, const struct endpoint *to, struct now now)
+static void note_dial(void *, uint64_t, const struct endpoint *, struct now)
 {
-    (void)context;
-    (void)ticket;
-    (void)to;
-    (void)now;
 }
 
-static void note_dialled(void *context, const struct ip *dialled, bool is_reachable, struct now now)
+static void note_dialled(void *, const struct ip *, bool, struct now)
 {
-    (void)dialled;
-    (void)context;
-    (void)is_reachable;
-    (void)now;
 }
 
 static void take_datagram(void *context, const struct endpoint *from, const uint8_t *data,

@@ -208,10 +208,9 @@ static void on_share(void *context, const struct new_share *news)
         network_share_became_valid(node->swarm_node->network, news);
 }
 
-static void on_tip(void *context, const struct new_tip *tip)
+static void on_tip(void *context, const struct new_tip *)
 {
     struct full_node *node = context;
-    (void)tip;
     if (node->port == NULL)
         return;
     if (node->swarm_node->network != NULL)
@@ -348,11 +347,8 @@ struct network_stats full_node_stats(const struct full_node *node)
     return stats;
 }
 
-static bool add_size(void *context, const void *key, size_t key_size, const void *value,
-                     size_t value_size)
+static bool add_size(void *context, const void *, size_t key_size, const void *, size_t value_size)
 {
-    (void)key;
-    (void)value;
     *(size_t *)context += key_size + value_size;
     return true;
 }

@@ -12,19 +12,14 @@ struct ledger_block *__wrap_ledger_find(const struct ledger *ledger, enum coin c
                                         const struct hash256 *id);
 const struct refused_branches *__wrap_backend_refused_branches(struct backend *backend);
 
-struct ledger_block *__wrap_ledger_find(const struct ledger *ledger, enum coin coin,
-                                        const struct hash256 *id)
+struct ledger_block *__wrap_ledger_find(const struct ledger *, enum coin, const struct hash256 *)
 {
-    (void)ledger;
-    (void)coin;
-    (void)id;
     return NULL;
 }
 
-const struct refused_branches *__wrap_backend_refused_branches(struct backend *backend)
+const struct refused_branches *__wrap_backend_refused_branches(struct backend *)
 {
     static const struct refused_branches none;
-    (void)backend;
     return &none;
 }
 // NOLINTEND(bugprone-reserved-identifier)

@@ -14,9 +14,8 @@ static void answer(void *context, const struct endpoint *from, const uint8_t *da
         host_send(at->host, from, bytes, out.size);
 }
 
-static struct mono_time never(const void *context)
+static struct mono_time never(const void *)
 {
-    (void)context;
     return MONO_NEVER;
 }
 

@@ -172,9 +172,8 @@ static enum found alter_grain(void *context, const struct hash256 *id, struct bu
     return FOUND_YES;
 }
 
-static void twist_alters(struct full_node *node, struct network_chain *table)
+static void twist_alters(struct full_node *, struct network_chain *table)
 {
-    (void)node;
     table->share_bytes = alter_grain;
 }
 

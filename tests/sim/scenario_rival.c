@@ -191,18 +191,15 @@ void scenario_reunion_equal(const struct scenario_run *run)
     full_net_free(net, run);
 }
 
-static enum found withhold(void *context, const struct hash256 *id, struct buffer *out)
+static enum found withhold(void *context, const struct hash256 *, struct buffer *)
 {
     size_t *withheld = full_node_of_port(context)->twist_data;
-    (void)id;
-    (void)out;
     ++*withheld;
     return FOUND_NO;
 }
 
-static void twist_withholds(struct full_node *node, struct network_chain *table)
+static void twist_withholds(struct full_node *, struct network_chain *table)
 {
-    (void)node;
     table->body_bytes = withhold;
     table->share_bytes = withhold;
 }
@@ -277,10 +274,8 @@ void scenario_withheld(const struct scenario_run *run)
     full_net_free(net, run);
 }
 
-static void twist_nothing(struct full_node *node, struct network_chain *table)
+static void twist_nothing(struct full_node *, struct network_chain *)
 {
-    (void)node;
-    (void)table;
 }
 
 // The rival is an ordinary node of a pool with another name. Only its connections use our pool id.
@@ -337,9 +332,8 @@ static enum found serve_body(void *context, const struct hash256 *id, struct buf
     return found == FOUND_NO ? sharechain_body_bytes(accomplice->chain, id, out) : found;
 }
 
-static void twist_serves_both(struct full_node *node, struct network_chain *table)
+static void twist_serves_both(struct full_node *, struct network_chain *table)
 {
-    (void)node;
     table->share_bytes = serve_share;
     table->body_bytes = serve_body;
 }

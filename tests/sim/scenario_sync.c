@@ -40,30 +40,24 @@ static enum found alter_links(void *context, const struct locator *locator, size
     return found;
 }
 
-static enum found withhold(void *context, const struct hash256 *id, struct buffer *out)
+static enum found withhold(void *, const struct hash256 *, struct buffer *)
 {
-    (void)context;
-    (void)id;
-    (void)out;
     return FOUND_NO;
 }
 
-static void twist_claims(struct full_node *node, struct network_chain *table)
+static void twist_claims(struct full_node *, struct network_chain *table)
 {
-    (void)node;
     table->tip = claim_tip;
 }
 
-static void twist_forges(struct full_node *node, struct network_chain *table)
+static void twist_forges(struct full_node *, struct network_chain *table)
 {
-    (void)node;
     table->tip = claim_tip;
     table->links_after = alter_links;
 }
 
-static void twist_withholds(struct full_node *node, struct network_chain *table)
+static void twist_withholds(struct full_node *, struct network_chain *table)
 {
-    (void)node;
     table->body_bytes = withhold;
     table->share_bytes = withhold;
 }

@@ -166,10 +166,9 @@ static struct ip address_of(size_t index)
     return ip_v4(bytes);
 }
 
-static void print_line(void *context, enum log_level level, const char *line, size_t size)
+static void print_line(void *context, enum log_level, const char *line, size_t size)
 {
     const struct host *host = context;
-    (void)level;
     fprintf(stderr, "%u %.*s", host->index, (int)size, line);
 }
 

@@ -79,10 +79,9 @@ static void add_bootstrap(void *context)
         network_add_bootstrap(node->network, &node->swarm->bootstrap[i], sim_now(node->host));
 }
 
-static void resolve(void *context, struct now now)
+static void resolve(void *context, struct now)
 {
     struct swarm_node *node = context;
-    (void)now;
     host_at(node->host, node->swarm->sim->now_us + RESOLVE_US, add_bootstrap, node);
 }
 
@@ -119,21 +118,17 @@ static void keep(void *context, const uint8_t *data, size_t size)
     write_bytes(&node->saved, data, size);
 }
 
-static void note_opened(void *context, uint32_t peer, struct now now)
+static void note_opened(void *context, uint32_t, struct now)
 {
     struct swarm_node *node = context;
-    (void)peer;
-    (void)now;
     node->peers++;
     if (node->met_us < 0)
         node->met_us = node->swarm->sim->now_us;
 }
 
-static void note_closed(void *context, uint32_t peer, const char *reason, struct now now)
+static void note_closed(void *context, uint32_t, const char *reason, struct now)
 {
     struct swarm_node *node = context;
-    (void)peer;
-    (void)now;
     node->peers--;
     node->lost += strcmp(reason, peer_bye_text(PEER_BYE_DUPLICATE)) != 0 &&
                   strcmp(reason, peer_bye_text(PEER_BYE_NOT_NEEDED)) != 0 &&
@@ -152,10 +147,9 @@ static bool has_banned_honest(const struct swarm_node *node, struct now now)
     return false;
 }
 
-static void note_banned(void *context, uint32_t peer, const char *reason, struct now now)
+static void note_banned(void *context, uint32_t, const char *reason, struct now now)
 {
     struct swarm_node *node = context;
-    (void)peer;
     node->banned++;
     node->banned_honest += has_banned_honest(node, now);
     if (node->swarm->banned != NULL)
@@ -163,43 +157,30 @@ static void note_banned(void *context, uint32_t peer, const char *reason, struct
 }
 
 // First-node ends at a sync, also for later starts.
-static void note_sync(void *context, enum sync_phase phase, struct now now)
+static void note_sync(void *context, enum sync_phase phase, struct now)
 {
     struct swarm_node *node = context;
-    (void)now;
     if (phase != SYNC_DONE)
         return;
     node->is_first = false;
     network_set_first_node(node->network, false);
 }
 
-static void note_alone(void *context, struct now now)
+static void note_alone(void *, struct now)
 {
-    (void)context;
-    (void)now;
 }
 
-static void note_clock(void *context, int64_t ahead_ms, struct now now)
+static void note_clock(void *, int64_t, struct now)
 {
-    (void)context;
-    (void)ahead_ms;
-    (void)now;
 }
 
-static void note_address(void *context, const struct endpoint *endpoint, bool is_reachable,
-                         struct now now)
+static void note_address(void *, const struct endpoint *, bool, struct now)
 {
-    (void)context;
-    (void)endpoint;
-    (void)is_reachable;
-    (void)now;
 }
 
-static void note_block(void *context, const struct hash256 *id, const struct chain_block *block)
+static void note_block(void *context, const struct hash256 *, const struct chain_block *)
 {
     struct swarm_node *node = context;
-    (void)id;
-    (void)block;
     node->block_us = node->swarm->sim->now_us;
 }
 

@@ -96,10 +96,8 @@ static bool has_link(void *context, const struct hash256 *id)
     return hash_equal(id, &chain->pool->pool_id);
 }
 
-static bool has_header(void *context, const struct hash256 *id)
+static bool has_header(void *, const struct hash256 *)
 {
-    (void)context;
-    (void)id;
     return true;
 }
 
@@ -113,18 +111,13 @@ static enum found share_bytes(void *context, const struct hash256 *id, struct bu
     return FOUND_YES;
 }
 
-static enum found body_bytes(void *context, const struct hash256 *id, struct buffer *out)
+static enum found body_bytes(void *, const struct hash256 *, struct buffer *)
 {
-    (void)context;
-    (void)id;
-    (void)out;
     return FOUND_NO;
 }
 
-static bool is_plausible(void *context, const struct hash256 *id)
+static bool is_plausible(void *, const struct hash256 *)
 {
-    (void)context;
-    (void)id;
     return true;
 }
 
@@ -141,11 +134,10 @@ static void end_check(void *context)
     check.chain->became_valid(check.chain->context, check.share, false);
 }
 
-static enum verdict add_share(void *context, const struct share_arrival *arrival, struct now now)
+static enum verdict add_share(void *context, const struct share_arrival *arrival, struct now)
 {
     struct toy_chain *chain = context;
     struct hash256 id;
-    (void)now;
     if (arrival->size != TOY_SHARE_SIZE)
         return VERDICT_INVALID;
     sha256d_80(arrival->bytes + 1, &id);
@@ -166,22 +158,18 @@ static enum verdict add_share(void *context, const struct share_arrival *arrival
 }
 
 static enum chain_copy check_block(void *context, const struct hash256 *id,
-                                   const struct chain_block *block)
+                                   const struct chain_block *)
 {
-    (void)block;
     return has_share(context, id) ? CHAIN_COPY_FINAL : CHAIN_COPY_WRONG;
 }
 
-static enum found awaits_block(void *context, const struct hash256 *id, enum coin coin)
+static enum found awaits_block(void *context, const struct hash256 *id, enum coin)
 {
-    (void)coin;
     return found_if(has_share(context, id));
 }
 
-static void forget_source(void *context, uint32_t source)
+static void forget_source(void *, uint32_t)
 {
-    (void)context;
-    (void)source;
 }
 
 static size_t locator(void *context, struct hash256 *ids)
@@ -200,26 +188,19 @@ static enum found links_after(void *context, const struct locator *known, size_t
 }
 
 // There are no links, so there is nothing to prove.
-static size_t link_locator(void *context, uint32_t oldest, struct hash256 *ids)
+static size_t link_locator(void *context, uint32_t, struct hash256 *ids)
 {
-    (void)oldest;
     return locator(context, ids);
 }
 
-static struct chain_proof *proof_new(void *context, const struct hash256 *from)
+static struct chain_proof *proof_new(void *, const struct hash256 *)
 {
-    (void)context;
-    (void)from;
     return NULL;
 }
 
-static enum chain_proof_result proof_step(struct chain_proof *proof, const uint8_t *skeleton,
-                                          size_t size, struct chain_proof_state *state)
+static enum chain_proof_result proof_step(struct chain_proof *, const uint8_t *, size_t,
+                                          struct chain_proof_state *)
 {
-    (void)proof;
-    (void)skeleton;
-    (void)size;
-    (void)state;
     return CHAIN_PROOF_BAD;
 }
 
@@ -228,32 +209,18 @@ static void proof_free(struct chain_proof *proof)
     assert(proof == NULL);
 }
 
-static enum found proof_accept(void *context, const struct chain_proof *proof,
-                               struct chain_plan *plan, struct now now)
+static enum found proof_accept(void *, const struct chain_proof *, struct chain_plan *, struct now)
 {
-    (void)context;
-    (void)proof;
-    (void)plan;
-    (void)now;
     return FOUND_NO;
 }
 
-static bool proof_link(const struct chain_proof *proof, uint32_t height, struct hash256 *id)
+static bool proof_link(const struct chain_proof *, uint32_t, struct hash256 *)
 {
-    (void)proof;
-    (void)height;
-    (void)id;
     return false;
 }
 
-static size_t lacking(void *context, enum missing_kind kind, struct hash256 *ids, uint32_t *sources,
-                      size_t count_max)
+static size_t lacking(void *, enum missing_kind, struct hash256 *, uint32_t *, size_t)
 {
-    (void)context;
-    (void)kind;
-    (void)ids;
-    (void)sources;
-    (void)count_max;
     return 0;
 }
 

@@ -46,10 +46,8 @@ void __wrap_sha256d_80_many(const uint8_t (*headers)[HEADER_SIZE], size_t count,
         __wrap_sha256d_80(headers[i], &out[i]);
 }
 
-void __wrap_pow_hash(struct pow_memory *memory, const uint8_t header[HEADER_SIZE],
-                     struct hash256 *out)
+void __wrap_pow_hash(struct pow_memory *, const uint8_t header[HEADER_SIZE], struct hash256 *out)
 {
-    (void)memory;
     ++*checked();
     __wrap_sha256d_80(header, out);
 }

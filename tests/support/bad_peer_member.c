@@ -123,19 +123,14 @@ static void answer(struct member *member, const struct peer_message *heard)
     }
 }
 
-static void on_opened(void *context, const struct node_record *record, struct now now)
+static void on_opened(void *, const struct node_record *, struct now)
 {
-    (void)context;
-    (void)record;
-    (void)now;
 }
 
-static void on_received(void *context, uint8_t type, const uint8_t *data, size_t size,
-                        struct now now)
+static void on_received(void *context, uint8_t type, const uint8_t *data, size_t size, struct now)
 {
     struct member *member = context;
     struct peer_message heard;
-    (void)now;
     if (!member->is_welcome) {
         member->is_welcome = true;
         member->since_ns = clock_mono_ns();
@@ -149,18 +144,14 @@ static void on_received(void *context, uint8_t type, const uint8_t *data, size_t
         answer(member, &heard);
 }
 
-static bool on_admits(void *context, const struct transport_announcement *announcement)
+static bool on_admits(void *, const struct transport_announcement *)
 {
-    (void)context;
-    (void)announcement;
     return true;
 }
 
-static void on_closed(void *context, enum transport_close reason, struct now now)
+static void on_closed(void *context, enum transport_close, struct now)
 {
     struct member *member = context;
-    (void)reason;
-    (void)now;
     member->is_gone = true;
 }
 

@@ -5,14 +5,9 @@
 #include <stddef.h>
 
 // context: a size_t.
-static inline bool count_entry(void *context, const void *key, size_t key_size, const void *value,
-                               size_t value_size)
+static inline bool count_entry(void *context, const void *, size_t, const void *, size_t)
 {
     size_t *count = context;
-    (void)key;
-    (void)key_size;
-    (void)value;
-    (void)value_size;
     (*count)++;
     return true;
 }

@@ -1,123 +1,78 @@
 #include "tests/support/deaf_stratum.h"
 
-static size_t on_send(void *context, uint64_t session, const void *bytes, size_t size)
+static size_t on_send(void *, uint64_t, const void *, size_t)
 {
-    (void)context;
-    (void)session;
-    (void)bytes;
-    (void)size;
     return 0;
 }
 
-static void on_close(void *context, uint64_t session, enum stratum_close reason)
+static void on_close(void *, uint64_t, enum stratum_close)
 {
-    (void)context;
-    (void)session;
-    (void)reason;
 }
 
-static bool on_job_commitment(void *context, const struct stratum_job_request *request,
-                              struct stratum_commitment *commitment, struct buffer *own_prefix)
+static bool on_job_commitment(void *, const struct stratum_job_request *,
+                              struct stratum_commitment *, struct buffer *)
 {
-    (void)context;
-    (void)request;
-    (void)commitment;
-    (void)own_prefix;
     return false;
 }
 
-static uint64_t on_share_found(void *context, const struct stratum_share *share)
+static uint64_t on_share_found(void *, const struct stratum_share *)
 {
-    (void)context;
-    (void)share;
     return 0;
 }
 
-static void on_share_checked(void *context, const struct stratum_checked_share *checked)
+static void on_share_checked(void *, const struct stratum_checked_share *)
 {
-    (void)context;
-    (void)checked;
 }
 
-static uint64_t on_submit_arrived(void *context)
+static uint64_t on_submit_arrived(void *)
 {
-    (void)context;
     return 0;
 }
 
-static void on_submit_answered(void *context, uint64_t mark)
+static void on_submit_answered(void *, uint64_t)
 {
-    (void)context;
-    (void)mark;
 }
 
-static void on_hash_wanted(void *context, uint64_t token, const uint8_t header[HEADER_SIZE])
+static void on_hash_wanted(void *, uint64_t, const uint8_t[HEADER_SIZE])
 {
-    (void)context;
-    (void)token;
-    (void)header;
 }
 
-static void on_handshake_wanted(void *context, uint64_t session,
-                                const uint8_t hello[V2_NOISE_HELLO_SIZE])
+static void on_handshake_wanted(void *, uint64_t, const uint8_t[V2_NOISE_HELLO_SIZE])
 {
-    (void)context;
-    (void)session;
-    (void)hello;
 }
 
-static void on_reading_paused(void *context, uint64_t session, bool is_paused)
+static void on_reading_paused(void *, uint64_t, bool)
 {
-    (void)context;
-    (void)session;
-    (void)is_paused;
 }
 
-static void on_work_released(void *context, void *owner)
+static void on_work_released(void *, void *)
 {
-    (void)context;
-    (void)owner;
 }
 
-static void on_session_authorized(void *context, const struct stratum_session_view *session)
+static void on_session_authorized(void *, const struct stratum_session_view *)
 {
-    (void)context;
-    (void)session;
 }
 
-static void on_session_closed(void *context, const struct stratum_session_view *session,
-                              enum stratum_close reason)
+static void on_session_closed(void *, const struct stratum_session_view *, enum stratum_close)
 {
-    (void)context;
-    (void)session;
-    (void)reason;
 }
 
-static void on_device_refused(void *context, const struct stratum_refused_device *device)
+static void on_device_refused(void *, const struct stratum_refused_device *)
 {
-    (void)context;
-    (void)device;
 }
 
-static bool has_mined(void *context, const struct script *payout)
+static bool has_mined(void *, const struct script *)
 {
-    (void)context;
-    (void)payout;
     return false;
 }
 
-static double on_worker_rate_find(void *context, struct channel_id channel)
+static double on_worker_rate_find(void *, struct channel_id)
 {
-    (void)context;
-    (void)channel;
     return 0;
 }
 
-static void on_worker_rate_changed(void *context, struct channel_id channel, double hashrate)
+static void on_worker_rate_changed(void *, struct channel_id, double)
 {
-    (void)context;
-    (void)channel;
-    (void)hashrate;
 }
 
 struct stratum_events deaf_stratum_events(void)

@@ -98,26 +98,22 @@ static void note_searched(void *context, const struct dht_found *found, struct n
     memcpy(node->records, found->records, found->records_count * sizeof node->records[0]);
 }
 
-static void note_told(void *context, const struct endpoint *teller, const struct endpoint *own)
+static void note_told(void *context, const struct endpoint *, const struct endpoint *own)
 {
     struct toynet_node *node = context;
-    (void)teller;
     node->told = *own;
 }
 
-static void note_dial(void *context, uint64_t ticket, const struct endpoint *to, struct now now)
+static void note_dial(void *context, uint64_t ticket, const struct endpoint *to, struct now)
 {
     struct toynet_node *node = context;
-    (void)now;
     node->dial_ticket = ticket;
     node->dial_to = *to;
 }
 
-static void note_dialled(void *context, const struct ip *dialled, bool is_reachable, struct now now)
+static void note_dialled(void *context, const struct ip *, bool is_reachable, struct now)
 {
-    (void)dialled;
     struct toynet_node *node = context;
-    (void)now;
     node->is_dialled_back = true;
     node->was_reachable = is_reachable;
 }

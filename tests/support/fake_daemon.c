@@ -330,11 +330,10 @@ static void answer_call(struct fake_daemon *daemon, struct fake_http_exchange *e
     buffer_clear(&out);
 }
 
-static void on_late(void *context, struct now now)
+static void on_late(void *context, struct now)
 {
     struct fake_daemon *daemon = context;
     struct fake_http_exchange *exchange = daemon->late_exchange;
-    (void)now;
     daemon->late_exchange = NULL;
     if (exchange != NULL)
         fake_http_answer(exchange, 200, (const char *)daemon->late_answer.data,

@@ -42,12 +42,10 @@ static void free_http_if_unused(struct fake_http *http)
     }
 }
 
-static void on_closed(void *context, struct net_connection *connection, const char *reason)
+static void on_closed(void *context, struct net_connection *, const char *)
 {
     struct fake_http_exchange *exchange = context;
     struct fake_http *http = exchange->http;
-    (void)connection;
-    (void)reason;
     if (exchange->request_size > 0 && http->options.vanished != NULL && !http->is_freed)
         http->options.vanished(http->options.context, exchange);
     struct fake_http_exchange **link = &http->exchanges;
@@ -143,10 +141,9 @@ static void write_endlessly(struct fake_http_exchange *exchange)
         net_connection_close(exchange->connection);
 }
 
-static void on_drained(void *context, struct net_connection *connection)
+static void on_drained(void *context, struct net_connection *)
 {
     struct fake_http_exchange *exchange = context;
-    (void)connection;
     if (exchange->fault == FAULT_HUGE || exchange->fault == FAULT_HUGE_UNSIZED ||
         exchange->fault == FAULT_ENDLESS_HEADER)
         write_endlessly(exchange);

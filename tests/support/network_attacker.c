@@ -4,36 +4,25 @@
 #include "dht/gossip/peer_message.h"
 #include "tests/support/network_toynet.h"
 
-static void on_opened(void *context, const struct node_record *record, struct now now)
+static void on_opened(void *context, const struct node_record *, struct now)
 {
     struct net_attacker *attacker = context;
-    (void)record;
-    (void)now;
     attacker->is_open = true;
 }
 
-static void on_received(void *context, uint8_t type, const uint8_t *data, size_t size,
-                        struct now now)
+static void on_received(void *context, uint8_t type, const uint8_t *, size_t, struct now)
 {
     struct net_attacker *attacker = context;
-    (void)data;
-    (void)size;
-    (void)now;
     attacker->messages[type]++;
 }
 
-static bool on_admits(void *context, const struct transport_announcement *announcement)
+static bool on_admits(void *, const struct transport_announcement *)
 {
-    (void)context;
-    (void)announcement;
     return true;
 }
 
-static void on_closed(void *context, enum transport_close reason, struct now now)
+static void on_closed(void *, enum transport_close, struct now)
 {
-    (void)context;
-    (void)reason;
-    (void)now;
 }
 
 void net_attacker_write(struct net_attacker *attacker, const void *data, size_t size)

@@ -209,12 +209,11 @@ static size_t on_write(void *context, uint32_t stream, const uint8_t *data, size
     return 0;
 }
 
-static void on_close(void *context, uint32_t stream, bool is_graceful)
+static void on_close(void *context, uint32_t stream, bool)
 {
     struct net_node *node = context;
     unsigned end;
     struct net_attacker *attacker = find_attacker(node, stream);
-    (void)is_graceful;
     if (attacker != NULL) {
         attacker->is_closed = true;
         attacker->stream = 0;
@@ -242,64 +241,51 @@ static void on_save(void *context, const uint8_t *data, size_t size)
     node->saved_size = size;
 }
 
-static void on_peer_opened(void *context, uint32_t peer, struct now now)
+static void on_peer_opened(void *context, uint32_t, struct now now)
 {
     struct net_node *node = context;
-    (void)peer;
     node->peers++;
     if (node->opened++ == 0)
         node->opened_ms = now.mono.ms;
 }
 
-static void on_peer_closed(void *context, uint32_t peer, const char *reason, struct now now)
+static void on_peer_closed(void *context, uint32_t, const char *reason, struct now)
 {
     struct net_node *node = context;
-    (void)peer;
-    (void)now;
     assert(node->peers > 0);
     node->peers--;
     node->closed++;
     snprintf(node->reason, sizeof node->reason, "%s", reason);
 }
 
-static void on_inbound_refused(void *context, const struct endpoint *from, const char *reason,
-                               struct now now)
+static void on_inbound_refused(void *context, const struct endpoint *, const char *, struct now)
 {
     struct net_node *node = context;
-    (void)from;
-    (void)reason;
-    (void)now;
     node->strangers++;
 }
 
-static void on_peer_banned(void *context, uint32_t peer, const char *reason, struct now now)
+static void on_peer_banned(void *context, uint32_t, const char *reason, struct now)
 {
     struct net_node *node = context;
-    (void)peer;
-    (void)now;
     node->banned++;
     snprintf(node->reason, sizeof node->reason, "%s", reason);
 }
 
-static void on_sync_changed(void *context, enum sync_phase phase, struct now now)
+static void on_sync_changed(void *context, enum sync_phase phase, struct now)
 {
     struct net_node *node = context;
-    (void)now;
     node->phase = phase;
 }
 
-static void on_clock_wrong(void *context, int64_t ahead_ms, struct now now)
+static void on_clock_wrong(void *context, int64_t, struct now)
 {
     struct net_node *node = context;
-    (void)ahead_ms;
-    (void)now;
     node->clock_wrong++;
 }
 
-static void on_alone(void *context, struct now now)
+static void on_alone(void *context, struct now)
 {
     struct net_node *node = context;
-    (void)now;
     node->alone++;
 }
 
@@ -312,10 +298,9 @@ static void on_address(void *context, const struct endpoint *endpoint, bool is_r
     node->learned_ms = now.mono.ms;
 }
 
-static void on_block(void *context, const struct hash256 *id, const struct chain_block *block)
+static void on_block(void *context, const struct hash256 *, const struct chain_block *block)
 {
     struct net_node *node = context;
-    (void)id;
     node->blocks += block->coin == COIN_OWN;
     node->aux_blocks += block->coin == COIN_AUX;
 }

@@ -4,38 +4,20 @@
 
 #include "dht/gossip/chain.h"
 
-static inline enum verdict no_headers_add(void *context, uint32_t source, const uint8_t *headers,
-                                          size_t count, struct now now)
+static inline enum verdict no_headers_add(void *, uint32_t, const uint8_t *, size_t, struct now)
 {
-    (void)now;
-    (void)context;
-    (void)source;
-    (void)headers;
-    (void)count;
     return VERDICT_VALID;
 }
 
-static inline enum found no_headers_after(void *context, const struct hash256 *wanted,
-                                          const struct locator *locator, size_t count_max,
-                                          struct buffer *out)
+static inline enum found no_headers_after(void *, const struct hash256 *, const struct locator *,
+                                          size_t, struct buffer *)
 {
-    (void)context;
-    (void)wanted;
-    (void)locator;
-    (void)count_max;
-    (void)out;
     return FOUND_NO;
 }
 
 // Ignores a body that arrives without its share.
-static inline void no_headers_body(void *context, uint32_t source, const uint8_t *bytes,
-                                   size_t size, bool is_sync)
+static inline void no_headers_body(void *, uint32_t, const uint8_t *, size_t, bool)
 {
-    (void)is_sync;
-    (void)context;
-    (void)source;
-    (void)bytes;
-    (void)size;
 }
 
 #endif

@@ -75,10 +75,8 @@ static bool has_share(void *context, const struct hash256 *id)
     return plain_chain_has(context, id);
 }
 
-static bool has_header(void *context, const struct hash256 *id)
+static bool has_header(void *, const struct hash256 *)
 {
-    (void)context;
-    (void)id;
     return true;
 }
 
@@ -109,10 +107,9 @@ static enum found body_bytes(void *context, const struct hash256 *id, struct buf
     return FOUND_YES;
 }
 
-static bool is_plausible(void *context, const struct hash256 *id)
+static bool is_plausible(void *context, const struct hash256 *)
 {
     const struct plain_chain *chain = context;
-    (void)id;
     return !chain->is_strict;
 }
 
@@ -167,11 +164,10 @@ static enum verdict add(struct plain_chain *chain, const struct plain_share *sha
     return VERDICT_VALID;
 }
 
-static enum verdict add_share(void *context, const struct share_arrival *arrival, struct now now)
+static enum verdict add_share(void *context, const struct share_arrival *arrival, struct now)
 {
     struct plain_chain *chain = context;
     struct plain_share share;
-    (void)now;
     chain->judged++;
     if (!parse(arrival->bytes, arrival->size, &share))
         return VERDICT_INVALID;
@@ -199,9 +195,8 @@ static enum chain_copy check_block(void *context, const struct hash256 *id,
     return is_block ? CHAIN_COPY_FINAL : CHAIN_COPY_WRONG;
 }
 
-static enum found awaits_block(void *context, const struct hash256 *id, enum coin coin)
+static enum found awaits_block(void *context, const struct hash256 *id, enum coin)
 {
-    (void)coin;
     return found_if(find(context, id) != NULL);
 }
 
@@ -217,9 +212,8 @@ static void forget_source(void *context, uint32_t source)
         chain->places[place_of(chain, &chain->shares[i].id)] = (uint16_t)(i + 1);
 }
 
-static size_t link_locator(void *context, uint32_t oldest, struct hash256 *ids)
+static size_t link_locator(void *context, uint32_t, struct hash256 *ids)
 {
-    (void)oldest;
     const struct plain_chain *chain = context;
     struct hash256 at = chain->tip.id;
     size_t count = 0;
@@ -317,10 +311,9 @@ static void proof_free(struct chain_proof *proof)
 }
 
 static enum found proof_accept(void *context, const struct chain_proof *proof,
-                               struct chain_plan *plan, struct now now)
+                               struct chain_plan *plan, struct now)
 {
     const struct plain_chain *chain = context;
-    (void)now;
     plan->height = proof->from_height + 1;
     return found_if(proof->state.tip.height > chain->tip.height);
 }
@@ -333,10 +326,9 @@ static bool proof_link(const struct chain_proof *proof, uint32_t height, struct 
     return true;
 }
 
-static enum found proves_work(void *context, const struct hash256 *id, const uint8_t node_tag[16])
+static enum found proves_work(void *context, const struct hash256 *id, const uint8_t[16])
 {
     const struct plain_chain *chain = context;
-    (void)node_tag;
     return chain->is_late ? FOUND_LATER : found_if(hash_equal(id, &chain->working));
 }
 

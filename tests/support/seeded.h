@@ -42,9 +42,8 @@ static inline void seeded_random(void *context, void *out, size_t size)
 }
 
 // For env.random where the numbers do not matter, such as the key of a hash table.
-static inline void seeded_constant(void *context, void *out, size_t size)
+static inline void seeded_constant(void *, void *out, size_t size)
 {
-    (void)context;
     memset(out, 7, size);
 }
 

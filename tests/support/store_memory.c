@@ -64,9 +64,8 @@ static uint64_t memory_durable(const struct store *store)
     return ((const struct store_memory *)store)->sequence;
 }
 
-static bool memory_close(struct store *store, struct error *error)
+static bool memory_close(struct store *store, struct error *)
 {
-    (void)error;
     struct store_memory *memory = memory_of(store);
     for (size_t i = 0; i < STORE_TABLES_COUNT; i++) {
         const struct sorted_node *node = sorted_map_seek(memory->tables[i], NULL, 0);

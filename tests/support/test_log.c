@@ -2,19 +2,17 @@
 #include <assert.h>
 #include <string.h>
 
-static void keep_line(void *context, enum log_level level, const char *line, size_t size)
+static void keep_line(void *context, enum log_level, const char *line, size_t size)
 {
     struct test_log *lines = context;
-    (void)level;
     assert(size < sizeof(lines->text) - lines->size);
     lines->last = memcpy(lines->text + lines->size, line, size);
     lines->size += size;
     lines->text[lines->size] = '\0';
 }
 
-static struct wall_time time_zero(void *context)
+static struct wall_time time_zero(void *)
 {
-    (void)context;
     return (struct wall_time){0};
 }
 

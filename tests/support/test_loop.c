@@ -12,10 +12,8 @@ static struct net_timer *timer_after(struct net_loop *loop, net_timer_fired *fir
     return timer;
 }
 
-static void fail_test(void *context, struct now now)
+static void fail_test(void *, struct now)
 {
-    (void)context;
-    (void)now;
     fail_msg("the test hangs");
 }
 
@@ -46,9 +44,8 @@ void test_loop_free(struct net_loop *loop)
     net_loop_free(loop);
 }
 
-static void stop_loop(void *context, struct now now)
+static void stop_loop(void *context, struct now)
 {
-    (void)now;
     net_loop_stop(context);
 }
 
@@ -73,10 +70,9 @@ struct wait {
     bool is_met;
 };
 
-static void check_condition(void *context, struct now now)
+static void check_condition(void *context, struct now)
 {
     struct wait *wait = context;
-    (void)now;
     wait->is_met = wait->condition(wait->context);
     if (wait->is_met)
         net_loop_stop(wait->loop);

@@ -97,12 +97,10 @@ static enum found headers_after(void *context, const struct hash256 *wanted,
     return FOUND_YES;
 }
 
-static enum verdict add_headers(void *context, uint32_t source, const uint8_t *headers,
-                                size_t count, struct now now)
+static enum verdict add_headers(void *context, uint32_t, const uint8_t *headers, size_t count,
+                                struct now)
 {
     struct toy_party *party = party_of(context);
-    (void)source;
-    (void)now;
     party->header_answers++;
     for (const uint8_t *header = headers; count-- > 0; header += CHAIN_HEADER_SIZE) {
         uint32_t height;
@@ -116,9 +114,8 @@ static enum verdict add_headers(void *context, uint32_t source, const uint8_t *h
     return VERDICT_VALID;
 }
 
-static uint64_t hash_ahead(void *context, const uint8_t *header)
+static uint64_t hash_ahead(void *context, const uint8_t *)
 {
-    (void)header;
     return ++party_of(context)->hashed_ahead;
 }
 
@@ -188,23 +185,20 @@ static void on_handed_over(void *context, const struct loan_block *block, enum l
     ((struct toy_party *)context)->borrowed[block->coin].receipts[receipt]++;
 }
 
-static void on_tips(void *context, const struct hash256 *tips, size_t count)
+static void on_tips(void *context, const struct hash256 *, size_t count)
 {
     struct toy_party *party = context;
-    (void)tips;
     party->tips = count;
 }
 
-static void on_lent(void *context, enum coin coin)
+static void on_lent(void *context, enum coin)
 {
-    (void)coin;
     ((struct toy_party *)context)->lent++;
 }
 
-static enum loan_receipt on_block(void *context, enum coin coin, const struct bytes_view *bytes)
+static enum loan_receipt on_block(void *context, enum coin, const struct bytes_view *bytes)
 {
     struct toy_party *party = context;
-    (void)coin;
     party->blocks++;
     party->block_size = bytes->size;
     return party->receipt;

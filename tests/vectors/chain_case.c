@@ -233,9 +233,8 @@ static void check_payout(const struct chain_run *run, const struct hash256 *id, 
     vector_check_hash(run->c, expect, is_aux ? "aux_payout_sha256" : "payout_sha256", &hash);
 }
 
-static void add_weight(void *context, const struct script *script, const struct u256 *weight)
+static void add_weight(void *context, const struct script *, const struct u256 *weight)
 {
-    (void)script;
     struct u256 *sum = context;
     *sum = u256_add(sum, weight);
 }

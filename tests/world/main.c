@@ -78,9 +78,8 @@ static void run_in_world(void **state)
 }
 
 // For a failed assert() of the product; cmocka catches the other signals.
-static void on_abort(int number)
+static void on_abort(int)
 {
-    (void)number;
     alarm(10); // the report can block if the heap is damaged
     if (the_world != NULL)
         report_failure();

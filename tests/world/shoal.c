@@ -54,9 +54,8 @@ static void append_log(struct shoal *shoal, const char *line, size_t size)
     shoal->log.size--;
 }
 
-static void on_log_line(void *context, enum log_level level, const char *line, size_t size)
+static void on_log_line(void *context, enum log_level, const char *line, size_t size)
 {
-    (void)level;
     const struct process *process = context;
     if (process->loop->is_dead)
         return;
@@ -108,10 +107,8 @@ static void on_replaced(void *context)
     net_loop_stop(process->loop);
 }
 
-static void on_signal(void *context, struct now now)
+static void on_signal(void *, struct now)
 {
-    (void)context;
-    (void)now;
 }
 
 static bool read_files(struct process *process, struct error *error)

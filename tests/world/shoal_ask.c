@@ -30,10 +30,8 @@ static void on_received(void *context, struct net_connection *connection, const 
         net_connection_close(connection);
 }
 
-static void on_closed(void *context, struct net_connection *connection, const char *reason)
+static void on_closed(void *context, struct net_connection *, const char *)
 {
-    (void)connection;
-    (void)reason;
     ((struct question *)context)->has_ended = true;
 }
 
@@ -80,15 +78,12 @@ static void send_line(void *line, struct net_connection *connection)
     net_connection_write(connection, line, strlen(line));
 }
 
-static void ignore_answer(void *line, struct net_connection *connection, const uint8_t *data,
-                          size_t size)
+static void ignore_answer(void *, struct net_connection *, const uint8_t *, size_t)
 {
-    (void)line, (void)connection, (void)data, (void)size;
 }
 
-static void ignore_close(void *line, struct net_connection *connection, const char *reason)
+static void ignore_close(void *, struct net_connection *, const char *)
 {
-    (void)line, (void)connection, (void)reason;
 }
 
 struct net_loop *shoal_ask_and_stay(struct shoal *shoal, const char *command)

@@ -55,11 +55,10 @@ struct side_file {
     struct buffer bytes;
 };
 
-static void write_file(void *data, struct net_call *call)
+static void write_file(void *data, struct net_call *)
 {
     const struct side_file *file = data;
     struct error error;
-    (void)call;
     (void)private_file_write(file->path, file->bytes.data, file->bytes.size, &error);
 }
 

@@ -238,11 +238,10 @@ struct audit_note {
     char line[] __attribute__((counted_by(size)));
 };
 
-static void write_note(void *data, struct net_call *call)
+static void write_note(void *data, struct net_call *)
 {
     const struct audit_note *note = data;
     struct audit *audit = note->audit;
-    (void)call;
     pthread_mutex_lock(&audit->mutex);
     (void)append_numbered(audit, note->line, note->size, false);
     audit->next_number++; // a line that was not written leaves a gap

@@ -161,10 +161,9 @@ struct audit_page {
     struct buffer document;
 };
 
-static void read_page(void *files, struct net_call *call)
+static void read_page(void *files, struct net_call *)
 {
     struct audit_page *page = files;
-    (void)call;
     struct json_writer writer = json_writer_init(&page->document);
     struct sink sink = api_answer_begin(page->route, page->now, &writer, NULL);
     audit_list(page->audit, page->from, page->limit, &sink);

@@ -43,10 +43,9 @@ static void end_document(struct backup_part *part)
     write_text(out, "\"}");
 }
 
-static void read_part(void *files, struct net_call *call)
+static void read_part(void *files, struct net_call *)
 {
     struct backup_part *part = files;
-    (void)call;
     if (part->archive != NULL) {
         part->state = backup_archive_next(part->archive, part->copy, &part->document);
         return;

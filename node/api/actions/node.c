@@ -48,13 +48,12 @@ static const struct api_parameter new_block_parameters[] = {
 static const struct schema empty_schema = {.columns_count = 0};
 
 // The hash does not tell the coin, so both daemons are asked.
-static void check_new_block(struct operation *operation, struct sink *answer)
+static void check_new_block(struct operation *operation, struct sink *)
 {
     const struct node_actions *actions = operation->actions;
     struct backend *const backends[] = {actions->mining->coins[COIN_OWN].daemons.backend,
                                         actions->mining->coins[COIN_AUX].daemons.backend};
     struct hash256 hash;
-    (void)answer;
     for (size_t i = 0; i < 2 && hash_from_display(&hash, operation->values[0].text); i++) {
         if (backends[i] != NULL)
             backend_check_tip(backends[i], &hash);

@@ -64,13 +64,12 @@ static bool read_config(struct reload_files *files)
            can_be_read_again("http-tls-key", fresh->http_tls_key, problem);
 }
 
-static void read_files(void *data, struct net_call *call)
+static void read_files(void *data, struct net_call *)
 {
     struct reload_files *files = data;
     struct reload_keys *keys = &files->keys;
     struct pool pool;
     struct error ignored;
-    (void)call;
     if (!read_config(files))
         return;
     if (pool_value_read(files->fresh.pool, &pool, &ignored) &&

@@ -30,9 +30,8 @@ static void free_turn(void *files)
     free(turn);
 }
 
-static void run_change(void *data, struct net_call *call)
+static void run_change(void *data, struct net_call *)
 {
-    (void)call;
     settings_change_run(data);
 }
 

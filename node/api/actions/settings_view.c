@@ -190,10 +190,9 @@ static const struct column view_columns[] = {
 };
 static const struct schema view_schema = SCHEMA(settings_view, view_columns, .name = "Settings");
 
-static void read_files(void *data, struct net_call *call)
+static void read_files(void *data, struct net_call *)
 {
     struct settings_files *files = data;
-    (void)call;
     pool_earlier_list(files->data, &files->earlier);
     if (files->needs_login)
         (void)own_login_open(files->data, &files->login, &files->login_problem);

@@ -85,25 +85,22 @@ bool backup_check_identity(const char *folder, struct sign_key *key)
     return is_good;
 }
 
-static bool is_identity(const struct unlisted_backup *backup, const struct buffer *text)
+static bool is_identity(const struct unlisted_backup *backup, const struct buffer *)
 {
-    (void)text;
     return backup_check_identity(backup->folder, &(struct sign_key){{0}});
 }
 
-static bool is_authority(const struct unlisted_backup *backup, const struct buffer *text)
+static bool is_authority(const struct unlisted_backup *, const struct buffer *text)
 {
     uint8_t secret[CURVE_SECRET_SIZE];
     struct error ignored;
-    (void)backup;
     bool is_good = v2_keys_decode_secret(text, secret, &ignored);
     sodium_memzero(secret, sizeof(secret));
     return is_good;
 }
 
-static bool is_certificate(const struct unlisted_backup *backup, const struct buffer *text)
+static bool is_certificate(const struct unlisted_backup *, const struct buffer *text)
 {
-    (void)backup;
     struct tls_identity *identity = tls_identity_parse(text);
     bool is_good = identity != NULL;
     tls_identity_unref(identity);
@@ -120,9 +117,8 @@ bool backup_check_accounts(const char *folder, size_t *accounts_count)
     return is_good;
 }
 
-static bool is_accounts(const struct unlisted_backup *backup, const struct buffer *text)
+static bool is_accounts(const struct unlisted_backup *, const struct buffer *text)
 {
-    (void)backup;
     size_t count;
     return access_file_check(text, &count);
 }

@@ -288,12 +288,11 @@ static const struct ledger_block **select_blocks(const struct document_sources *
     return blocks;
 }
 
-static void put_unseen(struct sink *sink, const void *parent)
+static void put_unseen(struct sink *sink, const void *)
 {
     size_t count;
     const struct ledger_block **blocks =
         select_blocks(sink->context, COIN_AUX, ledger_is_unseen, &count);
-    (void)parent;
     while (count > 0) { // each pass counts and removes the blocks of one miner
         struct unseen_row row = {.payout = blocks[0]->payout_script};
         for (size_t i = 0; i < count; i++) {

@@ -21,7 +21,7 @@ static const struct column value_columns[] = {
 };
 static const struct schema value_schema = SCHEMA(config_value, value_columns);
 
-static void put_values(struct sink *sink, const void *parent)
+static void put_values(struct sink *sink, const void *)
 {
     static const char *const layers[] = {[CONFIG_LAYER_DEFAULT] = "default",
                                          [CONFIG_LAYER_SETUP] = "setup",
@@ -30,7 +30,6 @@ static void put_values(struct sink *sink, const void *parent)
                                          [CONFIG_LAYER_FLAG] = "flag"};
     const struct document_sources *sources = sink->context;
     const struct config_row *row;
-    (void)parent;
     for (size_t i = 0; (row = config_row(i)) != NULL; i++) {
         struct buffer text = buffer_init(CONFIG_LIST_MAX * (CONFIG_TEXT_SIZE + 2) + 1);
         if (row->offset == offsetof(struct config, borrow)) // clients expect 0 or 1, never auto

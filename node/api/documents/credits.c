@@ -19,12 +19,11 @@ static const struct column key_columns[] = {
 };
 static const struct schema key_schema = SCHEMA(pool_key, key_columns, .shape = SCHEMA_PAIR);
 
-static void put_pool_keys(struct sink *sink, const void *parent)
+static void put_pool_keys(struct sink *sink, const void *)
 {
     const struct document_sources *sources = sink->context;
     struct pool_key_info key;
     struct pool_key row;
-    (void)parent;
     for (size_t i = 0; pool_key_row(i, &key); i++) {
         row.name = key.name;
         if (pool_get(sources->pool, key.name, row.value, sizeof(row.value)))
@@ -210,11 +209,10 @@ static void put_loose_share(void *context, const struct share_view *share)
         put_share(context, share);
 }
 
-static void put_loose_shares(struct sink *sink, const void *parent)
+static void put_loose_shares(struct sink *sink, const void *)
 {
     const struct document_sources *sources = sink->context;
     size_t count = 0;
-    (void)parent;
     sharechain_each_loose(sources->sharechain, put_loose_share,
                           &(struct counting_sink){sink, &count});
 }
@@ -231,17 +229,15 @@ static const struct column loose_columns[] = {
 };
 static const struct schema loose_schema = SCHEMA(loose_row, loose_columns);
 
-static void count_share(void *count, const struct share_view *share)
+static void count_share(void *count, const struct share_view *)
 {
-    (void)share;
     (*(size_t *)count)++;
 }
 
-static void put_loose(const struct document_sources *sources, struct document_call *call,
+static void put_loose(const struct document_sources *sources, struct document_call *,
                       struct sink *sink)
 {
     struct loose_row row = {.count = 0};
-    (void)call;
     sharechain_each_loose(sources->sharechain, count_share, &row.count);
     row.is_complete = row.count <= LOOSE_SHOWN_MAX;
     SINK_PUT(sink, &row);

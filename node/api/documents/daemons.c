@@ -157,10 +157,9 @@ static const struct column daemons_columns[] = {
 static const struct schema daemons_schema =
     SCHEMA(daemons_page, daemons_columns, .name = "Daemons");
 
-static void put_daemons(const struct document_sources *sources, struct document_call *call,
+static void put_daemons(const struct document_sources *sources, struct document_call *,
                         struct sink *sink)
 {
-    (void)call;
     struct daemons_page page = {.has_aux = view_has_daemon(sources->view, COIN_AUX)};
     view_daemons(sources->view, COIN_OWN, &page.own);
     view_daemons(sources->view, COIN_AUX, &page.aux);

@@ -110,10 +110,9 @@ const struct document fault_document = {
     .put = put_report,
 };
 
-static void put_recording(const struct document_sources *sources, struct document_call *call,
+static void put_recording(const struct document_sources *sources, struct document_call *,
                           struct sink *sink)
 {
-    (void)call;
     struct buffer text = buffer_init(DOCUMENT_SIZE_MAX);
     write_text(&text, "PRIVATE: do not publish this file. It links your payout address and shares "
                       "to your devices.\nThe fault report has a version without these.\n\n");

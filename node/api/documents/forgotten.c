@@ -15,11 +15,10 @@ struct unknown_search {
     struct payment_walk walk;
 };
 
-static enum found filter_unknown(void *context, const struct script *script, struct script *next)
+static enum found filter_unknown(void *context, const struct script *script, struct script *)
 {
     const struct unknown_search *search = context;
     struct document_paid_payee payee = {.payee = {search->walk.coin, script}};
-    (void)next;
     enum found found = document_find_miner(search->sources, &payee);
     return found == FOUND_LATER ? found : payee.is_known_here ? FOUND_NO : FOUND_YES;
 }

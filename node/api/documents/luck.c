@@ -108,10 +108,9 @@ static int64_t known_since(const struct document_sources *sources)
                : wall_seconds(view_now(sources->view).wall);
 }
 
-static void put_spans(struct sink *sink, const void *parent)
+static void put_spans(struct sink *sink, const void *)
 {
     const struct document_sources *sources = sink->context;
-    (void)parent;
     struct luck_span spans[] = {{.name = "day", .length_s = DAY_S},
                                 {.name = "week", .length_s = 7 * DAY_S},
                                 {.name = "all"}};
@@ -205,10 +204,9 @@ static double expected_in(const struct document_sources *sources,
     return work > 0 ? all / work : 0;
 }
 
-static void put_round(struct sink *sink, const void *parent)
+static void put_round(struct sink *sink, const void *)
 {
     const struct document_sources *sources = sink->context;
-    (void)parent;
     bool is_unconfirmed;
     int64_t last = last_block_time(sources, &is_unconfirmed), known = known_since(sources);
     struct luck_span span = {.since = last < known ? known : last + 1};

@@ -154,10 +154,9 @@ static const struct column chain_columns[] = {
 };
 static const struct schema chain_schema = SCHEMA(view_sharechain, chain_columns, .name = "Chain");
 
-static void put_chain(const struct document_sources *sources, struct document_call *call,
+static void put_chain(const struct document_sources *sources, struct document_call *,
                       struct sink *sink)
 {
-    (void)call;
     struct view_sharechain page;
     view_sharechain(sources->view, &page);
     SINK_PUT(sink, &page);

@@ -81,23 +81,20 @@ void document_put_banner_for(struct sink *sink, enum api_role role)
         view_first_problem(sources->view, role >= API_VIEWER, put_problem, sink);
 }
 
-void document_put_banner(struct sink *sink, const void *parent)
+void document_put_banner(struct sink *sink, const void *)
 {
-    (void)parent;
     document_put_banner_for(sink, API_PUBLIC);
 }
 
-void document_put_block_problems(struct sink *sink, const void *parent)
+void document_put_block_problems(struct sink *sink, const void *)
 {
     const struct document_sources *sources = sink->context;
-    (void)parent;
     view_each_problem_in(sources->view, LIST_OF_BLOCKS, put_problem, sink);
 }
 
-void document_put_device_problems(struct sink *sink, const void *parent)
+void document_put_device_problems(struct sink *sink, const void *)
 {
     const struct document_sources *sources = sink->context;
-    (void)parent;
     view_each_problem_in(sources->view, LIST_OF_DEVICES, put_problem, sink);
 }
 

@@ -52,10 +52,9 @@ void document_put_delivery(struct sink *sink, enum api_role role)
     SINK_PUT(sink, &row);
 }
 
-static void put_receivers(struct sink *sink, const void *parent)
+static void put_receivers(struct sink *sink, const void *)
 {
     const struct document_sources *sources = sink->context;
-    (void)parent;
     if (sources->notify != NULL)
         notify_put_receivers(sources->notify, sink);
 }
@@ -85,11 +84,10 @@ static const struct column secret_columns[] = {
 static const struct schema secret_schema =
     SCHEMA(secret_page, secret_columns, .name = "NotifySecret");
 
-static void put_secret(const struct document_sources *sources, struct document_call *call,
+static void put_secret(const struct document_sources *sources, struct document_call *,
                        struct sink *sink)
 {
     struct secret_page page = {{0}};
-    (void)call;
     if (sources->notify != NULL)
         notify_copy_secret(sources->notify, page.secret);
     SINK_PUT(sink, &page);

@@ -36,10 +36,9 @@ static const struct column earlier_chain_columns[] = {
 };
 static const struct schema earlier_chain_schema = SCHEMA(earlier_chain_row, earlier_chain_columns);
 
-static void put_earlier_chains(struct sink *sink, const void *parent)
+static void put_earlier_chains(struct sink *sink, const void *)
 {
     const struct document_sources *sources = sink->context;
-    (void)parent;
     for (enum coin coin = COINS_COUNT; coin < COINS_RECORDED_MAX; coin++) {
         if (!ledger_earlier(sources->books->ledger)->has_coin[coin])
             continue;

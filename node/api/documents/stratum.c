@@ -50,11 +50,10 @@ static const struct column certificate_columns[] = {
 };
 static const struct schema certificate_schema = SCHEMA(view_certificate, certificate_columns);
 
-static void put_certificate(struct sink *sink, const void *parent)
+static void put_certificate(struct sink *sink, const void *)
 {
     const struct document_sources *sources = sink->context;
     struct view_certificate certificate;
-    (void)parent;
     view_certificate(sources->view, &certificate);
     if (certificate.is_offline)
         SINK_PUT(sink, &certificate);

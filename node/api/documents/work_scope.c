@@ -12,11 +12,10 @@ struct scope_page {
     char restored_from[CALENDAR_TEXT_SIZE];
 };
 
-static void put_own_addresses(struct sink *sink, const void *parent)
+static void put_own_addresses(struct sink *sink, const void *)
 {
     const struct document_sources *sources = sink->context;
     struct document_scripts known = {0};
-    (void)parent;
     document_list_known_here(sources, &known);
     for (size_t i = 0; i < known.count; i++) {
         const struct script *payout = &known.items[i];

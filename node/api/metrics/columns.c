@@ -84,10 +84,9 @@ static void add_words(struct samples *samples, const struct column *column, cons
 
 // A null object keeps its series, so that they do not come and go: counts are 0, other values are
 // NaN.
-static void add_cell(void *samples, const char *name, const struct column *column,
+static void add_cell(void *samples, const char *, const struct column *column,
                      const struct cell *cell)
 {
-    (void)name;
     if (column->schema == NULL && column->words != NULL) {
         add_words(samples, column, cell->is == CELL_TEXT ? cell->text : "");
     } else if (column->schema == NULL) {

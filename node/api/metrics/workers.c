@@ -72,10 +72,9 @@ static void write_line(const struct series *series, const char *label_value, dou
 }
 
 // Unlike the node's own metrics, a text column has a series only for its current value.
-static void write_cell(void *series, const char *name, const struct column *column,
+static void write_cell(void *series, const char *, const struct column *column,
                        const struct cell *cell)
 {
-    (void)name;
     if (cell->is == CELL_TEXT)
         write_line(series, cell->text, 1);
     else

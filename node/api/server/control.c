@@ -223,11 +223,9 @@ static void answer_lines(struct control_client *client)
         net_connection_pause(client->connection, is_busy(client));
 }
 
-static void on_received(void *context, struct net_connection *connection, const uint8_t *data,
-                        size_t size)
+static void on_received(void *context, struct net_connection *, const uint8_t *data, size_t size)
 {
     struct control_client *client = context;
-    (void)connection;
     client_is_active(client);
     write_bytes(&client->input, data, size);
     if (client->input.failed)
@@ -235,20 +233,17 @@ static void on_received(void *context, struct net_connection *connection, const 
     answer_lines(client);
 }
 
-static void on_drained(void *context, struct net_connection *connection)
+static void on_drained(void *context, struct net_connection *)
 {
     struct control_client *client = context;
-    (void)connection;
     client_is_active(client);
     if (!client->is_ended)
         answer_lines(client);
 }
 
-static void on_closed(void *context, struct net_connection *connection, const char *reason)
+static void on_closed(void *context, struct net_connection *, const char *)
 {
     struct control_client *client = context;
-    (void)connection;
-    (void)reason;
     if (client->control != NULL)
         client_forget(client);
     net_timer_free(client->idle);
@@ -262,9 +257,8 @@ static const struct net_connection_events client_events = {
     .closed = on_closed,
 };
 
-static void on_idle(void *context, struct now now)
+static void on_idle(void *context, struct now)
 {
-    (void)now;
     struct control_client *client = context;
     net_connection_reset(client->connection);
 }

@@ -48,11 +48,10 @@ static const struct column route_columns[] = {
 };
 static const struct schema route_schema = SCHEMA(route_row, route_columns);
 
-static void put_routes(struct sink *sink, const void *parent)
+static void put_routes(struct sink *sink, const void *)
 {
     const struct document_sources *sources = sink->context;
     const struct api_route *route;
-    (void)parent;
     if (sources->config->http_listen[0] == '\0')
         return;
     for (size_t i = 0; (route = web_route_get(i)) != NULL; i++) {

@@ -36,9 +36,8 @@ static void reopen_as_before(struct node_dashboard *dashboard)
     close_server(dashboard);
 }
 
-static void on_change_due(void *context, struct now now)
+static void on_change_due(void *context, struct now)
 {
-    (void)now;
     struct node_dashboard *dashboard = context;
     struct error error;
     close_server(dashboard);

@@ -124,10 +124,9 @@ static void on_login_answer(struct access_task *task)
 
 static bool check_enter(struct access_task *task);
 
-static void run_password(void *data, struct net_call *call)
+static void run_password(void *data, struct net_call *)
 {
     struct waiting_login *held = data;
-    (void)call;
     password_job_run(&held->attempt.job);
 }
 
@@ -138,11 +137,10 @@ static void free_held(void *data)
 }
 
 // The change is made even if the client has disconnected.
-static void on_password(void *context, void *data)
+static void on_password(void *, void *data)
 {
     struct waiting_login *held = data;
     struct access_task *task = &held->task;
-    (void)context;
     struct access *access = held->dashboard->access;
     task->change.now = net_loop_now(held->dashboard->loop);
     if (task->check != check_enter ||

@@ -97,11 +97,10 @@ const struct api_route web_restore_route = {
     .problems = {409, 413},
 };
 
-static void run_job(void *data, struct net_call *call)
+static void run_job(void *data, struct net_call *)
 {
     struct restore_job *job = data;
     bool is_good = false;
-    (void)call;
     switch (job->step) {
     case STEP_BEGIN:
         is_good = backup_upload_begin(job->upload, job->bytes, &job->error);
@@ -130,10 +129,8 @@ static void free_job(void *data)
     free(job);
 }
 
-static void run_removal(void *data, struct net_call *call)
+static void run_removal(void *, struct net_call *)
 {
-    (void)data;
-    (void)call;
 }
 
 static void free_upload(void *data)
@@ -360,10 +357,9 @@ void web_restore_answer(void *context, const struct api_call *call, struct http_
         commit(restore, call, reply);
 }
 
-static void on_idle(void *context, struct now now)
+static void on_idle(void *context, struct now)
 {
     struct web_restore *restore = context;
-    (void)now;
     if (!restore->has_job) // otherwise on_done restarts the timer
         drop_upload(restore);
 }

@@ -122,10 +122,9 @@ static void answer_api(struct web_server *web, const struct http_request *reques
     api_call_clear(&call);
 }
 
-static void answer_openapi(void *context, const struct api_call *call, struct http_reply *reply)
+static void answer_openapi(void *context, const struct api_call *, struct http_reply *reply)
 {
     struct web_server *web = context;
-    (void)call;
     if (web->openapi == NULL) {
         openapi_write(web_route_get, reply->text);
         web->openapi = http_body_new(reply->text->data, reply->text->size);

@@ -105,10 +105,8 @@ static void write_plain(const struct column *column, const struct cell *cell, ch
     write_u8(&out, 0);
 }
 
-static void add_cell(void *out, const char *name, const struct column *column,
-                     const struct cell *cell)
+static void add_cell(void *out, const char *, const struct column *column, const struct cell *cell)
 {
-    (void)name;
     struct csv *csv = out;
     char text[CELL_SIZE];
     if (!has_column(csv, column))

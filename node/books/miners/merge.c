@@ -32,10 +32,9 @@ static bool add_address(void *merge, struct bytes_view script, struct bytes_view
     return add_mark(merge, script, (struct bytes_view){&mark, 1});
 }
 
-static bool see_last_share(void *context, struct bytes_view script, struct bytes_view value)
+static bool see_last_share(void *context, struct bytes_view, struct bytes_view value)
 {
     int64_t *last_s = context, share_s = wall_seconds(miner_book_read_address(value).share_at);
-    (void)script;
     *last_s = share_s > *last_s ? share_s : *last_s;
     return true;
 }

@@ -9,11 +9,10 @@ static int compare(const void *a, const void *b)
     return memcmp(a, b, MINED_PREFIX_SIZE);
 }
 
-static bool add_day(void *context, struct bytes_view stored, struct bytes_view value)
+static bool add_day(void *context, struct bytes_view stored, struct bytes_view)
 {
     struct mined_scripts *scripts = context;
     struct work_key key;
-    (void)value;
     if (work_key_decode(stored, &key)) {
         scripts->items =
             memory_grow(scripts->items, scripts->count, &scripts->capacity, MINED_PREFIX_SIZE);

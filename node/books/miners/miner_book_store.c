@@ -415,11 +415,10 @@ static bool load_figures(void *context, struct bytes_view key, struct bytes_view
     return true;
 }
 
-static bool load_aux_only(void *context, struct bytes_view key, struct bytes_view value)
+static bool load_aux_only(void *context, struct bytes_view key, struct bytes_view)
 {
     const struct book_load *load = context;
     struct script payout;
-    (void)value;
     struct payout_group *group = script_from_bytes(&payout, key.data, key.size)
                                      ? miner_book_group(load->book, &payout)
                                      : NULL;

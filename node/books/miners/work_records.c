@@ -240,11 +240,10 @@ struct old_keys {
     int64_t first_kept;
 };
 
-static bool gather_old(void *context, struct bytes_view key, struct bytes_view value)
+static bool gather_old(void *context, struct bytes_view key, struct bytes_view)
 {
     struct old_keys *old = context;
     struct reader reader = reader_init(key.data, key.size);
-    (void)value;
     if (read_u32_be(&reader) >= old->first_kept)
         return false;
     old->count += copy_key(key, &old->keys[old->count]) ? 1 : 0;
@@ -291,11 +290,10 @@ bool work_key_decode(struct bytes_view stored, struct work_key *key)
     return stored.size > 4 && script_from_bytes(&key->payout, stored.data + 4, stored.size - 4);
 }
 
-static bool narrow_stored(void *context, struct bytes_view stored, struct bytes_view value)
+static bool narrow_stored(void *context, struct bytes_view stored, struct bytes_view)
 {
     const struct key_search *search = context;
     struct work_key key;
-    (void)value;
     if (work_key_decode(stored, &key))
         work_key_narrow(search->after, &key, search->next);
     return true;

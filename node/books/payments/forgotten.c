@@ -23,11 +23,10 @@ enum found forgotten_date(struct store *store, int64_t since_s, int64_t until_s)
     return FOUND_YES;
 }
 
-static bool add_time(void *times, struct bytes_view key, struct bytes_view value)
+static bool add_time(void *times, struct bytes_view key, struct bytes_view)
 {
     struct reader reader = reader_init(key.data, key.size);
     struct gap gap = {.since_s = read_u32_be(&reader)};
-    (void)value;
     gap.until_s = read_u32_be(&reader);
     if (reader_is_done(&reader))
         gaps_add(times, &gap);

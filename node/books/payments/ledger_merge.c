@@ -161,12 +161,11 @@ static void write_find_key(struct coin_merge *coin, const struct ledger_block *f
     write_u32_be(key, (uint32_t)number);
 }
 
-static bool merge_find(void *context, struct bytes_view earlier_key, struct bytes_view value)
+static bool merge_find(void *context, struct bytes_view, struct bytes_view value)
 {
     struct coin_merge *coin = context;
     const struct merge_place place = finds_of(coin->coin.to);
     struct ledger_block find, own;
-    (void)earlier_key;
     if (!decode_find(coin, value, &find))
         return true;
     struct buffer key = BUFFER_ON_STACK(BLOCK_KEY_SIZE);

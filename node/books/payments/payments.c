@@ -153,11 +153,10 @@ struct script_keys {
     struct script script; // the last one read
 };
 
-static bool read_script(void *context, struct bytes_view key, struct bytes_view value)
+static bool read_script(void *context, struct bytes_view key, struct bytes_view)
 {
     struct script_keys *keys = context;
     struct reader remainder = reader_init(key.data, key.size);
-    (void)value;
     read_view(&remainder, keys->prefix.size);
     uint8_t size = read_u8(&remainder);
     keys->script =

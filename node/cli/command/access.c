@@ -88,9 +88,8 @@ static int account_add(const struct command_line *line, struct access_client *cl
     return change(client, "account created");
 }
 
-static int account_list(const struct command_line *line, struct access_client *client)
+static int account_list(const struct command_line *, struct access_client *client)
 {
-    (void)line;
     access_client_request(client, "accounts");
     struct json *json = get_answer(client);
     if (json == NULL)
@@ -209,9 +208,8 @@ static int token_create(const struct command_line *line, struct access_client *c
     return EXIT_OK;
 }
 
-static int token_list(const struct command_line *line, struct access_client *client)
+static int token_list(const struct command_line *, struct access_client *client)
 {
-    (void)line;
     access_client_request(client, "tokens");
     struct json *json = get_answer(client);
     if (json == NULL)

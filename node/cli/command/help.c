@@ -298,9 +298,8 @@ int command_help(struct command_line *line)
     return command_print(&text);
 }
 
-int command_version(struct command_line *line)
+int command_version(struct command_line *)
 {
-    (void)line;
     printf("shoal %s\nCommit: %s\nCopyright (c) 2026 The shoal developers\nLicence: MIT\n",
            SHOAL_VERSION, commit_id);
     return EXIT_OK;

@@ -121,9 +121,8 @@ static int check_command(const struct command_line *line)
     return EXIT_OK;
 }
 
-static int secret_command(const struct command_line *line)
+static int secret_command(const struct command_line *)
 {
-    (void)line;
     uint8_t secret[CONFIG_SECRET_SIZE];
     char text[2 * CONFIG_SECRET_SIZE + 1];
     if (sodium_init() < 0)

@@ -112,10 +112,9 @@ static void on_typed(void *context, const uint8_t *keys, size_t size)
     }
 }
 
-static void on_signal(void *context, enum net_signal which)
+static void on_signal(void *context, enum net_signal)
 {
     struct watching *watching = context;
-    (void)which;
     net_loop_stop(watching->loop);
 }
 

@@ -26,15 +26,13 @@ static struct show_text block_state(struct json_value block)
     return state;
 }
 
-static void add_state(struct text_table *table, struct json_value row, const struct show_rows *rows)
+static void add_state(struct text_table *table, struct json_value row, const struct show_rows *)
 {
-    (void)rows;
     text_table_add(table, block_state(row).value);
 }
 
-static void add_luck(struct text_table *table, struct json_value row, const struct show_rows *rows)
+static void add_luck(struct text_table *table, struct json_value row, const struct show_rows *)
 {
-    (void)rows;
     if (show_get_bool(row, "is_solo"))
         text_table_add(table, "solo");
     else if (json_is_present(json_get(row, "luck")))
@@ -45,16 +43,14 @@ static void add_luck(struct text_table *table, struct json_value row, const stru
 }
 
 // Only the finder's node knows the name of the worker.
-static void add_user(struct text_table *table, struct json_value row, const struct show_rows *rows)
+static void add_user(struct text_table *table, struct json_value row, const struct show_rows *)
 {
-    (void)rows;
     text_table_add(table, json_exists(json_get(row, "user")) ? show_get_text(row, "user").value
                                                              : show_get_payee(row).value);
 }
 
-static void add_node(struct text_table *table, struct json_value row, const struct show_rows *rows)
+static void add_node(struct text_table *table, struct json_value row, const struct show_rows *)
 {
-    (void)rows;
     text_table_add(table, json_exists(json_get(row, "is_found_here")) ? "other" : "this");
 }
 
@@ -99,19 +95,16 @@ static void show_older(struct json_value of_coin, struct show_out *out)
                      more);
 }
 
-static void add_loss(struct text_table *table, struct json_value row, const struct show_rows *rows)
+static void add_loss(struct text_table *table, struct json_value row, const struct show_rows *)
 {
-    (void)rows;
     struct show_text reason = show_get_text(row, "reason");
     text_table_add_format(table, "%s%s%s%s", show_get_bool(row, "is_fault") ? "fault, " : "",
                           show_get_text(row, "loss").value, reason.value[0] != '\0' ? ": " : "",
                           reason.value);
 }
 
-static void add_finder(struct text_table *table, struct json_value row,
-                       const struct show_rows *rows)
+static void add_finder(struct text_table *table, struct json_value row, const struct show_rows *)
 {
-    (void)rows;
     struct json_value finder = json_get(row, "finder");
     text_table_add(table, json_is_object(finder) ? show_get_payee(finder).value : "-");
 }
@@ -164,10 +157,8 @@ void show_blocks(struct json_value document, struct show_out *out)
 }
 
 // Adds a cell with the payee's addresses on the other chain.
-static void add_beside(struct text_table *table, struct json_value row,
-                       const struct show_rows *rows)
+static void add_beside(struct text_table *table, struct json_value row, const struct show_rows *)
 {
-    (void)rows;
     struct json_value beside = json_get(row, "beside");
     struct show_text all = {""};
     size_t used = 0;

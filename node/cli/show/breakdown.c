@@ -11,17 +11,14 @@ static struct show_text work_of(struct json_value object)
     return text;
 }
 
-static void add_work(struct text_table *table, struct json_value row, const struct show_rows *rows)
+static void add_work(struct text_table *table, struct json_value row, const struct show_rows *)
 {
-    (void)rows;
     text_table_add(table, work_of(row).value);
 }
 
-static void add_outcome(struct text_table *table, struct json_value row,
-                        const struct show_rows *rows)
+static void add_outcome(struct text_table *table, struct json_value row, const struct show_rows *)
 {
     struct json_value outcome = json_get(row, "outcome");
-    (void)rows;
     if (json_text_equals(outcome, "exact"))
         text_table_add(table, "exact");
     else

@@ -175,22 +175,18 @@ void show_add_number(struct text_table *table, int64_t number)
     text_table_set_key(table, (double)number);
 }
 
-void show_add_payee(struct text_table *table, struct json_value row, const struct show_rows *rows)
+void show_add_payee(struct text_table *table, struct json_value row, const struct show_rows *)
 {
-    (void)rows;
     text_table_add(table, show_get_payee(row).value);
 }
 
-void show_add_accepted(struct text_table *table, struct json_value row,
-                       const struct show_rows *rows)
+void show_add_accepted(struct text_table *table, struct json_value row, const struct show_rows *)
 {
-    (void)rows;
     show_add_number(table, show_get_number(json_get(row, "shares"), "accepted"));
 }
 
-void show_add_mode(struct text_table *table, struct json_value row, const struct show_rows *rows)
+void show_add_mode(struct text_table *table, struct json_value row, const struct show_rows *)
 {
-    (void)rows;
     int64_t solo = show_get_number(row, "solo_percent"),
             split = show_get_number(row, "split_percent");
     char mode[32];

@@ -93,12 +93,11 @@ static bool receive_reply(void *context, size_t i, const struct rpc_reply *reply
 }
 
 // The caller repeats the questions that got no answer.
-static void on_ended(void *context, const char *error)
+static void on_ended(void *context, const char *)
 {
     struct backend *backend = context;
     const struct chain_query_state *query = &backend->query;
     const struct chain_query_answer *anchor = &query->answers[query->count];
-    (void)error;
     if (!hash_equal(&anchor->id, &backend->config.anchor)) {
         if (anchor->has_block)
             probe_doubt(backend_active(backend));

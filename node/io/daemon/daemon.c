@@ -278,9 +278,8 @@ static bool send_call(struct daemon_call *call)
     return call->exchange != NULL;
 }
 
-static void read_cookie(void *data, struct net_call *call)
+static void read_cookie(void *data, struct net_call *)
 {
-    (void)call;
     cookie_read(data);
 }
 

@@ -368,10 +368,9 @@ static void receive_job(struct backend *backend, struct template_job *job)
 }
 
 // Runs on the other thread.
-static void parse_job(void *data, struct net_call *call)
+static void parse_job(void *data, struct net_call *)
 {
     struct template_job *job = data;
-    (void)call;
     const char *text = (const char *)job->body.data;
     struct json *json = json_parse(text, job->body.size, LIMIT_RPC_TOKENS);
     job->is_reply = json != NULL && rpc_read_reply(json_root(json), &job->reply);

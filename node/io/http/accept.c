@@ -42,11 +42,9 @@ static bool is_over(gnutls_session_t session)
            GNUTLS_E_SUCCESS;
 }
 
-static void on_poll(uv_poll_t *poll, int status, int events)
+static void on_poll(uv_poll_t *poll, int, int)
 {
     struct http_handshake *handshake = poll->data;
-    (void)status;
-    (void)events;
     uv_poll_stop(poll);
     http_connection_resume(handshake->connection);
     http_core_turn(handshake->connection->core);

@@ -97,10 +97,9 @@ static const char *load_own(X509_STORE *store)
     return has_folder ? NULL : OWN_FOLDERS;
 }
 
-static void run(void *data, struct net_call *call)
+static void run(void *data, struct net_call *)
 {
     struct authorities_read *reading = data;
-    (void)call;
     reading->store = X509_STORE_new();
     if (reading->store == NULL)
         return;
@@ -185,9 +184,8 @@ void authorities_doubt(struct authorities *authorities)
     authorities->due.ms = 0;
 }
 
-static CURLcode on_tls(CURL *easy, void *context, void *authorities)
+static CURLcode on_tls(CURL *, void *context, void *authorities)
 {
-    (void)easy;
     SSL_CTX_set1_cert_store(context, ((const struct authorities *)authorities)->store);
     return CURLE_OK;
 }
@@ -204,10 +202,8 @@ void authorities_use(struct authorities *authorities, void *easy)
     curl_easy_setopt(easy, CURLOPT_CAPATH, NULL);
 }
 
-static CURLcode on_thread_tls(CURL *easy, void *context, void *data)
+static CURLcode on_thread_tls(CURL *, void *context, void *)
 {
-    (void)easy;
-    (void)data;
     load_own(SSL_CTX_get_cert_store(context)); // libcurl adds those of the system
     return CURLE_OK;
 }

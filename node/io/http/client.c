@@ -192,9 +192,8 @@ static struct watched_socket *watch(struct http_client *client, curl_socket_t de
     return watched;
 }
 
-static int on_socket(CURL *easy, curl_socket_t descriptor, int what, void *client, void *assigned)
+static int on_socket(CURL *, curl_socket_t descriptor, int what, void *client, void *assigned)
 {
-    (void)easy;
     struct watched_socket *watched = assigned;
     if (what == CURL_POLL_REMOVE) {
         if (watched != NULL) {
@@ -213,17 +212,15 @@ static int on_socket(CURL *easy, curl_socket_t descriptor, int what, void *clien
     return uv_poll_start(&watched->poll, events, on_poll);
 }
 
-static void on_timer(void *context, struct now now)
+static void on_timer(void *context, struct now)
 {
-    (void)now;
     act(context, CURL_SOCKET_TIMEOUT, 0);
 }
 
 // libcurl counts from the current time, the loop from the start of its turn. If the timer fired
 // early, libcurl would do nothing and not request another one.
-static int on_timeout_wanted(CURLM *multi, long timeout_ms, void *context)
+static int on_timeout_wanted(CURLM *, long timeout_ms, void *context)
 {
-    (void)multi;
     struct http_client *client = context;
     if (timeout_ms < 0) {
         net_timer_stop(client->timer);
@@ -305,10 +302,9 @@ void http_client_free(struct http_client *client)
 }
 
 // A return value below the given size aborts the transfer.
-static size_t on_body(char *data, size_t one, size_t size, void *context)
+static size_t on_body(char *data, size_t, size_t size, void *context)
 {
     struct http_exchange *exchange = context;
-    (void)one;
     size_t room = exchange->body.size_max - exchange->body.size;
     if (exchange->sift != NULL)
         exchange->sift(exchange->context, data, size, &exchange->body);
@@ -318,11 +314,9 @@ static size_t on_body(char *data, size_t one, size_t size, void *context)
     return exchange->is_too_large ? 0 : size;
 }
 
-static size_t on_header(char *data, size_t one, size_t size, void *context)
+static size_t on_header(char *, size_t, size_t size, void *context)
 {
     struct http_exchange *exchange = context;
-    (void)data;
-    (void)one;
     exchange->headers_size += size;
     exchange->is_too_large = exchange->headers_size > HEADERS_SIZE_MAX;
     return exchange->is_too_large ? 0 : size;
@@ -381,9 +375,8 @@ static bool set_bounds(struct http_exchange *exchange, const struct http_call *r
 }
 
 // Some requests have a time limit of hours, and must still notice a dead machine.
-static int on_socket_made(void *context, curl_socket_t descriptor, curlsocktype purpose)
+static int on_socket_made(void *, curl_socket_t descriptor, curlsocktype)
 {
-    (void)context, (void)purpose;
     net_tcp_limit_silence(descriptor);
     return CURL_SOCKOPT_OK;
 }

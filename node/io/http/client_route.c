@@ -45,11 +45,10 @@ void client_route_find(struct net_loop *loop, enum net_party party, const char *
 
 // Opens a socket for libcurl, but only to a private address. A name such as "nas" may get a public
 // address from a search domain or from the provider's resolver.
-static curl_socket_t open_private(void *context, curlsocktype purpose, struct curl_sockaddr *to)
+static curl_socket_t open_private(void *context, curlsocktype, struct curl_sockaddr *to)
 {
     struct client_route *route = context;
     struct net_address address;
-    (void)purpose;
     net_address_from_socket(&to->addr, &address);
     if (!net_proxy_is_private(&address.ip))
         return CURL_SOCKET_BAD;
@@ -58,11 +57,8 @@ static curl_socket_t open_private(void *context, curlsocktype purpose, struct cu
 }
 
 // libcurl 7.88 passes an onion address to the system's resolver like any other name.
-static int refuse_lookup(void *resolver, void *reserved, void *context)
+static int refuse_lookup(void *, void *, void *)
 {
-    (void)resolver;
-    (void)reserved;
-    (void)context;
     return 1;
 }
 

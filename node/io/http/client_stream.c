@@ -85,10 +85,9 @@ static struct stream_dial *dial_new(struct net_loop *loop,
     return NULL;
 }
 
-static void run(void *data, struct net_call *call)
+static void run(void *data, struct net_call *)
 {
     struct stream_dial *dial = data;
-    (void)call;
     dial->result = curl_easy_perform(dial->easy);
     (void)client_route_explain(&dial->route, dial->easy, (int)dial->result, dial->detail,
                                sizeof(dial->detail));

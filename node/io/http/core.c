@@ -48,16 +48,13 @@ void http_core_turn(struct http_core *core)
     net_timer_start(core->turn, next);
 }
 
-static void on_turn(void *context, struct now now)
+static void on_turn(void *context, struct now)
 {
-    (void)now;
     http_core_turn(context);
 }
 
-static void on_poll(uv_poll_t *poll, int status, int events)
+static void on_poll(uv_poll_t *poll, int, int)
 {
-    (void)status;
-    (void)events;
     http_core_turn(poll->data);
 }
 
@@ -66,11 +63,10 @@ static void on_poll_closed(uv_handle_t *poll)
     free(poll);
 }
 
-static void on_flush(void *context, struct now now)
+static void on_flush(void *context, struct now)
 {
     struct http_core *core = context;
     struct http_connection *at;
-    (void)now;
     core->is_flush_due = false;
     LIST_FOREACH(at, &core->connections, list_entry)
         http_stream_flush(at);
@@ -156,9 +152,8 @@ static void on_connection(void *context, struct MHD_Connection *library, void **
     }
 }
 
-static void *on_target(void *context, const char *target, struct MHD_Connection *library)
+static void *on_target(void *, const char *target, struct MHD_Connection *library)
 {
-    (void)context;
     own_side(library)->target = memory_copy(target, strlen(target) + 1);
     // libmicrohttpd 1.0.1 follows a wild pointer if a long request without header fields ends with
     // an argument that has no value. We read the query from our copy, so the library gets an empty
@@ -170,36 +165,28 @@ static void *on_target(void *context, const char *target, struct MHD_Connection 
 }
 
 // The signature is given by the library. NOLINTNEXTLINE(readability-function-size)
-static enum MHD_Result on_request(void *context, struct MHD_Connection *library, const char *url,
+static enum MHD_Result on_request(void *, struct MHD_Connection *library, const char *,
                                   const char *method, const char *version, const char *piece,
-                                  size_t *size, void **request)
+                                  size_t *size, void **)
 {
     size_t given = *size;
-    (void)context;
-    (void)url;
-    (void)request;
     *size = 0; // all of it has been read
     struct http_connection *connection = own_side(library);
     const struct http_request_line line = {method, version, connection->target};
     return http_connection_request(connection, &line, piece, given) ? MHD_YES : MHD_NO;
 }
 
-static void on_completed(void *context, struct MHD_Connection *library, void **request,
+static void on_completed(void *, struct MHD_Connection *library, void **,
                          enum MHD_RequestTerminationCode code)
 {
-    (void)context;
-    (void)request;
     if (code != MHD_REQUEST_TERMINATED_COMPLETED_OK)
         http_parts_break(own_side(library));
     http_connection_completed(own_side(library));
 }
 
-static void on_message(void *context, const char *format, va_list arguments)
+static void on_message(void *, const char *, va_list)
 {
     // Messages about errors of clients are dropped: the operator can do nothing about them.
-    (void)context;
-    (void)format;
-    (void)arguments;
 }
 
 #define ONE_THREAD (1u << 19) // MHD_USE_NO_THREAD_SAFETY, which older headers lack

@@ -52,22 +52,16 @@ void mail_note_reply(struct mail_answer *answer, const char *line, size_t size)
 }
 
 // libcurl passes each line of the server (CURLOPT_HEADERFUNCTION), also the reply to its QUIT.
-static size_t on_line(char *line, size_t one, size_t size, void *context)
+static size_t on_line(char *line, size_t, size_t size, void *context)
 {
-    (void)one;
     mail_note_reply(&((struct transfer *)context)->answer, line, size);
     return size;
 }
 
 // libcurl calls this at least once a second. Another value than 0 ends the transfer.
-static int on_progress(void *context, curl_off_t down_all, curl_off_t down, curl_off_t up_all,
-                       curl_off_t up)
+static int on_progress(void *context, curl_off_t, curl_off_t, curl_off_t, curl_off_t)
 {
     const struct transfer *transfer = context;
-    (void)down_all;
-    (void)down;
-    (void)up_all;
-    (void)up;
     return atomic_load(transfer->mail->is_cancelled) ? 1 : 0;
 }
 

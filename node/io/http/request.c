@@ -46,11 +46,10 @@ struct fields {
     bool has_blank; // in a field name
 };
 
-static enum MHD_Result read_field(void *context, enum MHD_ValueKind kind, const char *name,
+static enum MHD_Result read_field(void *context, enum MHD_ValueKind, const char *name,
                                   const char *value)
 {
     struct fields *fields = context;
-    (void)kind;
     fields->count++;
     fields->has_blank = fields->has_blank || strpbrk(name, " \t") != NULL;
     for (size_t i = 0; i < HTTP_FIELDS_COUNT; i++) {

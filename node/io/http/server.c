@@ -248,9 +248,8 @@ static void on_core_wake(void *context)
         refresh_counts(server, answers);
 }
 
-static void on_core_turn(void *context, struct now now)
+static void on_core_turn(void *context, struct now)
 {
-    (void)now;
     refresh_counts(context, 0);
 }
 

@@ -52,11 +52,10 @@ static struct http_message *take_message(struct http_stream *stream)
 }
 
 // Callback of the library for the next bytes. The connection is suspended if there are none.
-static ssize_t give_events(void *context, uint64_t position, char *out, size_t size)
+static ssize_t give_events(void *context, uint64_t, char *out, size_t size)
 {
     struct http_connection *connection = context;
     struct http_stream *stream = connection->stream;
-    (void)position;
     if (stream == NULL)
         return MHD_CONTENT_READER_END_WITH_ERROR;
     while (stream->ring.count > 0 && stream->remainder.size < size) {
@@ -152,10 +151,8 @@ static void receive(struct http_socket *socket, const uint8_t *data, size_t size
         http_stream_end(connection);
 }
 
-static void on_received(void *context, struct net_connection *connection, const uint8_t *data,
-                        size_t size)
+static void on_received(void *context, struct net_connection *, const uint8_t *data, size_t size)
 {
-    (void)connection;
     receive(context, data, size);
 }
 
@@ -171,10 +168,9 @@ static void close_socket(struct http_socket *socket)
         net_connection_reset(socket->socket);
 }
 
-static void on_drained(void *context, struct net_connection *connection)
+static void on_drained(void *context, struct net_connection *)
 {
     struct http_socket *socket = context;
-    (void)connection;
     if (socket->connection != NULL)
         http_stream_flush(socket->connection);
     else
@@ -190,11 +186,9 @@ static void give_back(struct http_socket *socket)
     LIST_REMOVE(socket, list_entry);
 }
 
-static void on_closed(void *context, struct net_connection *connection, const char *reason)
+static void on_closed(void *context, struct net_connection *, const char *)
 {
     struct http_socket *socket = context;
-    (void)connection;
-    (void)reason;
     socket->socket = NULL;
     if (socket->connection != NULL)
         http_stream_end(socket->connection);
@@ -209,15 +203,12 @@ static const struct net_connection_events socket_events = {
 };
 
 // The signature is given by the library. NOLINTNEXTLINE(readability-function-size)
-static void take_over(void *context, struct MHD_Connection *library, void *request,
-                      const char *extra, size_t extra_size, int descriptor,
-                      struct MHD_UpgradeResponseHandle *handover)
+static void take_over(void *context, struct MHD_Connection *, void *, const char *extra,
+                      size_t extra_size, int descriptor, struct MHD_UpgradeResponseHandle *handover)
 {
     struct http_connection *connection = context;
     struct http_socket *socket = memory_new(1, sizeof(*socket));
     struct http_core *core = connection->core;
-    (void)library;
-    (void)request;
     // The library closes its own descriptor.
     int copy = connection->stream == NULL ? -1 : fcntl(descriptor, F_DUPFD_CLOEXEC, 0);
     if (copy >= 0)

@@ -43,9 +43,8 @@ static void on_connect(uv_connect_t *request, int status)
         connection->events->connected(connection->context, connection);
 }
 
-static void on_timeout(void *context, struct now now)
+static void on_timeout(void *context, struct now)
 {
-    (void)now;
     net_connection_fail(context, uv_strerror(UV_ETIMEDOUT));
 }
 
@@ -69,13 +68,12 @@ static void on_closed_early(void *context, struct net_connection *connection, co
 
 // IPv4 is preferred, because a container has both addresses while Tor listens on IPv4 by default.
 static void on_resolved(void *context, const struct net_address *addresses, size_t count,
-                        const char *reason)
+                        const char *)
 {
     struct net_dial *dial = context;
     struct net_connection *connection = dial->connection;
     struct sockaddr_storage address;
     size_t chosen = 0;
-    (void)reason;
     dial->resolve = NULL;
     while (chosen + 1 < count && addresses[chosen].ip.family != IP_V4)
         chosen++;

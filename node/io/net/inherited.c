@@ -80,9 +80,8 @@ size_t net_listening(int *files, size_t files_max)
     return listening.count;
 }
 
-static bool keep_file(void *context, int file)
+static bool keep_file(void *, int file)
 {
-    (void)context;
     fcntl(file, F_SETFD, FD_CLOEXEC);
     return true;
 }

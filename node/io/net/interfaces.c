@@ -14,13 +14,12 @@ static bool is_virtual(const char *name)
     return false;
 }
 
-struct ip net_interfaces_own_ip(const struct net_loop *loop)
+struct ip net_interfaces_own_ip(const struct net_loop *)
 {
     static const struct ip link_local = {IP_V4, {169, 254}};
     struct ip best = {.family = IP_NONE};
     uv_interface_address_t *list;
     int count;
-    (void)loop;
     if (uv_interface_addresses(&list, &count) != 0)
         return best;
     for (int i = 0; i < count; i++) {
@@ -37,11 +36,10 @@ struct ip net_interfaces_own_ip(const struct net_loop *loop)
     return best;
 }
 
-struct net_addresses net_interfaces_addresses(const struct net_loop *loop)
+struct net_addresses net_interfaces_addresses(const struct net_loop *)
 {
     uv_interface_address_t *list;
     int count;
-    (void)loop;
     if (uv_interface_addresses(&list, &count) != 0)
         return (struct net_addresses){.count = 0};
     struct net_addresses own = {memory_new((size_t)count + 1, sizeof(struct ip)), (size_t)count};

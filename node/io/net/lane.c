@@ -223,11 +223,10 @@ static void on_wake(void *context)
     report_calls(context, CALL_ENDED);
 }
 
-static void on_limit(void *context, struct now now)
+static void on_limit(void *context, struct now)
 {
     struct net_call *call = context;
     struct net_lane *lane = call->lane;
-    (void)now;
     pthread_mutex_lock(&lane->mutex);
     if (call->state == CALL_ENDED || call->is_committed) {
         pthread_mutex_unlock(&lane->mutex);

@@ -176,9 +176,8 @@ static void on_connection(uv_stream_t *stream, int status)
         net_timer_start(listener->retry, net_loop_now(listener->loop).mono);
 }
 
-static void on_retry(void *context, struct now now)
+static void on_retry(void *context, struct now)
 {
-    (void)now;
     accept_one(context);
 }
 

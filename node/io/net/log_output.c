@@ -66,10 +66,9 @@ static bool write_line(struct log_output *output, const char *line, size_t size)
     return write_bytes_out(output->file, line, size, &output->is_torn);
 }
 
-static void write_report(void *context, enum log_level level, const char *line, size_t size)
+static void write_report(void *context, enum log_level, const char *line, size_t size)
 {
     struct log_output *output = context;
-    (void)level;
     output->is_reported = write_line(output, line, size);
 }
 
@@ -85,11 +84,10 @@ static void report_dropped(struct log_output *output, uint64_t count)
         output->unreported_count = 0;
 }
 
-static void write_queued(void *data, struct net_call *call)
+static void write_queued(void *data, struct net_call *)
 {
     const struct queued_line *line = data;
     struct log_output *output = line->output;
-    (void)call;
     report_dropped(output, line->refused_before);
     if (!write_line(output, line->text, line->size)) {
         output->unreported_count++;
@@ -124,10 +122,9 @@ static bool queue_line(struct log_output *output, const char *text, size_t size)
     return false;
 }
 
-static void put_line(void *context, enum log_level level, const char *line, size_t size)
+static void put_line(void *context, enum log_level, const char *line, size_t size)
 {
     struct log_output *output = context;
-    (void)level;
     // After a refusal the queue drains first, so that the log has one gap instead of many.
     bool is_draining =
         atomic_load(&output->refused_count) > 0 && atomic_load(&output->queued_count) > 0;

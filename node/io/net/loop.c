@@ -21,10 +21,9 @@ struct net_wake {
     void *context;
 };
 
-struct wall_time net_wall_clock(void *context)
+struct wall_time net_wall_clock(void *)
 {
     uv_timeval64_t time = {0};
-    (void)context;
     uv_gettimeofday(&time);
     return (struct wall_time){.ms = time.tv_sec * 1000 + time.tv_usec / 1000};
 }
@@ -298,9 +297,8 @@ void net_wake_free(struct net_wake *wake)
         uv_close((uv_handle_t *)&wake->handle, net_handle_free);
 }
 
-static void system_random(void *context, void *out, size_t size)
+static void system_random(void *, void *out, size_t size)
 {
-    (void)context;
     randombytes_buf(out, size);
 }
 

@@ -47,10 +47,9 @@ static void talk_free(void *data)
     free(talk);
 }
 
-static void talk_run(void *data, struct net_call *call)
+static void talk_run(void *data, struct net_call *)
 {
     struct talk *talk = data;
-    (void)call;
     if (talk->router_url == NULL && !router_has_route(&talk->failure.reason))
         return;
     if (talk->is_removal) {
@@ -160,10 +159,9 @@ static void on_talk_done(void *context, void *data)
     }
 }
 
-static void on_timer(void *context, struct now now)
+static void on_timer(void *context, struct now)
 {
     struct net_port_map *map = context;
-    (void)now;
     if (!map->is_talking && !map->is_stopping)
         begin_talk(map, false);
 }

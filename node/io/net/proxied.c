@@ -22,17 +22,14 @@ static void free_proxied(struct proxied *proxied)
     free(proxied);
 }
 
-static void on_closed(void *context, struct net_connection *connection, const char *reason)
+static void on_closed(void *context, struct net_connection *, const char *)
 {
-    (void)connection;
-    (void)reason;
     free_proxied(context);
 }
 
-static void on_patience_over(void *context, struct now now)
+static void on_patience_over(void *context, struct now)
 {
     const struct proxied *proxied = context;
-    (void)now;
     net_connection_reset(proxied->connection);
 }
 

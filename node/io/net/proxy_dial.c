@@ -53,19 +53,17 @@ static void blame(struct handshake *handshake, enum net_proxy_state state, const
         blame_proxy(handshake, state, reason);
 }
 
-static void on_timeout(void *context, struct now now)
+static void on_timeout(void *context, struct now)
 {
     struct handshake *handshake = context;
-    (void)now;
     if (net_connection_is_ending(handshake->connection))
         return;
     blame(handshake, NET_PROXY_DOWN, "no answer in time");
     net_connection_reset(handshake->connection);
 }
 
-static void on_connected(void *context, struct net_connection *connection)
+static void on_connected(void *, struct net_connection *connection)
 {
-    (void)context;
     struct buffer out = BUFFER_ON_STACK(SOCKS_MESSAGE_SIZE);
     socks_begin(&out);
     net_connection_write(connection, out.data, out.size);

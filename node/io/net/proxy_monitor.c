@@ -14,17 +14,14 @@ struct net_proxy_monitor {
     void *context;
 };
 
-static void on_connected(void *context, struct net_connection *connection)
+static void on_connected(void *, struct net_connection *connection)
 {
-    (void)context;
     net_connection_close(connection);
 }
 
-static void on_closed(void *context, struct net_connection *connection, const char *reason)
+static void on_closed(void *context, struct net_connection *, const char *)
 {
     struct net_proxy_monitor *monitor = context;
-    (void)connection;
-    (void)reason;
     monitor->connection = NULL;
     if (monitor->timer == NULL) {
         free(monitor);

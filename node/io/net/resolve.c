@@ -41,13 +41,12 @@ static size_t gather(const struct addrinfo *from, struct net_address out[NET_RES
 
 // Unlike getaddrinfo, libuv encodes international names in any locale. Without a callback it works
 // on the calling thread, but still writes to the loop that it is given.
-static void run(void *data, struct net_call *call)
+static void run(void *data, struct net_call *)
 {
     static const struct addrinfo hints = {.ai_socktype = SOCK_DGRAM, .ai_protocol = IPPROTO_UDP};
     struct name_lookup *lookup = data;
     uv_getaddrinfo_t request = {0};
     uv_loop_t own;
-    (void)call;
     lookup->status = uv_loop_init(&own);
     if (lookup->status != 0)
         return;

@@ -68,9 +68,8 @@ void net_connection_fail(struct net_connection *connection, const char *reason)
     end_connection(connection, reason, false);
 }
 
-static void on_linger_over(void *context, struct now now)
+static void on_linger_over(void *context, struct now)
 {
-    (void)now;
     end_connection(context, "closed by this node", true);
 }
 
@@ -104,10 +103,9 @@ static void close_slowly(struct net_connection *connection, const char *reason)
 // libuv reads right after this call and then calls on_read, so all connections share one buffer. A
 // connection that has just filled the buffer gets an empty one: libuv then reports UV_ENOBUFS and
 // tries again in the next turn.
-static void give_read_buffer(uv_handle_t *handle, size_t wanted, uv_buf_t *out)
+static void give_read_buffer(uv_handle_t *handle, size_t, uv_buf_t *out)
 {
     struct net_connection *connection = handle->data;
-    (void)wanted;
     *out = uv_buf_init((char *)connection->loop->read_buffer,
                        connection->was_full ? 0 : NET_READ_SIZE);
     connection->was_full = false;

@@ -50,11 +50,10 @@ static void leave(struct net_terminal *terminal)
     terminal->is_entered = false;
 }
 
-static void on_input(uv_poll_t *handle, int status, int happened)
+static void on_input(uv_poll_t *handle, int status, int)
 {
     struct net_terminal *terminal = handle->data;
     uint8_t keys[256];
-    (void)happened;
     ssize_t size = status < 0 ? 0 : read(terminal->input_file, keys, sizeof(keys));
     if (size < 0 && (errno == EINTR || errno == EAGAIN))
         return;
@@ -65,10 +64,9 @@ static void on_input(uv_poll_t *handle, int status, int happened)
     terminal->events->typed(terminal->context, keys, size > 0 ? (size_t)size : 0);
 }
 
-static void on_resize(uv_signal_t *handle, int number)
+static void on_resize(uv_signal_t *handle, int)
 {
     struct net_terminal *terminal = handle->data;
-    (void)number;
     terminal->events->resized(terminal->context);
 }
 
@@ -142,10 +140,9 @@ void net_terminal_close(struct net_terminal *terminal)
     uv_close((uv_handle_t *)&terminal->resize, on_handle_closed);
 }
 
-void net_terminal_size(const struct net_terminal *terminal, size_t *columns, size_t *rows)
+void net_terminal_size(const struct net_terminal *, size_t *columns, size_t *rows)
 {
     struct winsize size;
-    (void)terminal;
     bool is_known = ioctl(STDOUT_FILENO, TIOCGWINSZ, &size) == 0 && size.ws_col > 0;
     *columns = is_known ? size.ws_col : COLUMNS_USUAL;
     *rows = is_known && size.ws_row > 0 ? size.ws_row : ROWS_USUAL;

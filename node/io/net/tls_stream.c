@@ -204,10 +204,9 @@ static void after_step(struct tls_stream *stream)
     net_connection_pause(connection, stream->is_paused);
 }
 
-static void run_step(void *data, struct net_call *call)
+static void run_step(void *data, struct net_call *)
 {
     struct tls_stream *stream = data;
-    (void)call;
     if (atomic_load(&stream->is_closed))
         return;
     do {
@@ -225,11 +224,10 @@ static void release_step(void *data)
         free_stream(stream);
 }
 
-static void on_step_done(void *context, void *data)
+static void on_step_done(void *, void *data)
 {
     struct tls_stream *stream = data;
     bool is_connected = stream->connection != NULL;
-    (void)context;
     release_step(stream);
     if (is_connected)
         after_step(stream);
@@ -249,11 +247,9 @@ static void add_step(struct tls_stream *stream, const uint8_t *data, size_t size
         net_connection_reset(stream->connection);
 }
 
-static void on_received(void *context, struct net_connection *connection, const uint8_t *data,
-                        size_t size)
+static void on_received(void *context, struct net_connection *, const uint8_t *data, size_t size)
 {
     struct tls_stream *stream = context;
-    (void)connection;
     if (!stream->is_open) {
         add_step(stream, data, size);
         return;

@@ -78,10 +78,8 @@ static void on_pause_over(uv_timer_t *timer)
 
 // Reads one batch. The batch also ends when a connection closes: that adds no bytes to the count,
 // but costs the owner as much time as many bytes do.
-static void on_preferred_ready(uv_poll_t *poll, int status, int events)
+static void on_preferred_ready(uv_poll_t *poll, int, int)
 {
-    (void)status;
-    (void)events;
     struct net_turn *turn = poll->data;
     struct reads reads = {.has_more = true};
     turn->is_in_batch = true;
@@ -100,10 +98,8 @@ static void on_preferred_ready(uv_poll_t *poll, int status, int events)
     }
 }
 
-static void on_others_ready(uv_poll_t *poll, int status, int events)
+static void on_others_ready(uv_poll_t *poll, int, int)
 {
-    (void)status;
-    (void)events;
     struct net_turn *turn = poll->data;
     turn->are_others_ready = true;
 }

@@ -18,10 +18,9 @@ struct net_udp {
 
 // libuv reads right after this call and then calls on_datagram, so all sockets can share one
 // buffer.
-static void give_read_buffer(uv_handle_t *handle, size_t wanted, uv_buf_t *out)
+static void give_read_buffer(uv_handle_t *handle, size_t, uv_buf_t *out)
 {
     struct net_udp *udp = handle->data;
-    (void)wanted;
     *out = uv_buf_init((char *)udp->loop->read_buffer, NET_READ_SIZE);
 }
 

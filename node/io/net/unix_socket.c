@@ -74,10 +74,9 @@ static bool is_dead(const struct sockaddr_un *address)
     return is_dead;
 }
 
-static void run_bind(void *data, struct net_call *call)
+static void run_bind(void *data, struct net_call *)
 {
     struct socket_file *file = data;
-    (void)call;
     if (is_dead(&file->address))
         unlink(file->address.sun_path);
     file->descriptor = open_socket();
@@ -117,10 +116,9 @@ int net_unix_bind(const struct net_loop *loop, const char *path, int *descriptor
     return 0;
 }
 
-static void run_remove(void *data, struct net_call *call)
+static void run_remove(void *data, struct net_call *)
 {
     const struct socket_file *file = data;
-    (void)call;
     unlink(file->address.sun_path);
 }
 

@@ -108,10 +108,9 @@ static void open_store(struct pool_kept *kept, const char *data)
     remove_folder(folder);
 }
 
-static bool note_loss(void *context, struct bytes_view key, struct bytes_view value)
+static bool note_loss(void *context, struct bytes_view key, struct bytes_view)
 {
     struct pool_kept *kept = context;
-    (void)value;
     kept->has_lost |= key.size == 1 && (key.data[0] & STORE_OWN_TABLES) != 0;
     return true;
 }

@@ -177,12 +177,11 @@ static enum verdict admit(struct chain_port *port, const uint8_t *bytes, int64_t
 }
 
 // Headers from peers must connect. The few places for unconnected headers are for our own daemons.
-enum verdict port_add_headers(void *context, uint32_t source, const uint8_t *headers, size_t count,
+enum verdict port_add_headers(void *context, uint32_t, const uint8_t *headers, size_t count,
                               struct now now)
 {
     struct chain_port *port = context;
     // The source has no budget of its own, because a peer could reset that by reconnecting.
-    (void)source;
     struct header_chain *known = sharechain_headers(port->chain);
     size_t hashed_left = port->hashes->results != NULL ? HEADERS_HASHED_MAX : SIZE_MAX;
     size_t first_paid = count == 0 ? 0 : count - paid_by_share(port, headers, count);

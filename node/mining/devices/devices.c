@@ -180,11 +180,9 @@ static void on_received(void *context, struct net_connection *connection, const 
         net_connection_reset(connection);
 }
 
-static void on_closed(void *context, struct net_connection *connection, const char *reason)
+static void on_closed(void *context, struct net_connection *, const char *)
 {
     struct cgminer_call *call = context;
-    (void)connection;
-    (void)reason;
     bool is_whole = !call->reply.failed && call->reply.size > 0;
     if (call->device != NULL)
         finish(call->device, is_whole ? call->reply.data : NULL, call->reply.size);
@@ -222,10 +220,9 @@ static void request_axeos(struct device *device)
     device->exchange = http_client_start(devices->client, &request);
 }
 
-static void on_too_late(void *context, struct now now)
+static void on_too_late(void *context, struct now)
 {
     const struct cgminer_call *call = context;
-    (void)now;
     net_connection_reset(call->connection);
 }
 

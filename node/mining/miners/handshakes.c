@@ -60,10 +60,9 @@ static void renew_certificate(struct run *run)
     assert(is_signed);
 }
 
-static void run_work(void *data, struct net_call *call)
+static void run_work(void *data, struct net_call *)
 {
     struct run *run = data;
-    (void)call;
     for (size_t i = 0; run->count == 0 && i < KEYS_PER_RUN; i++)
         v2_key_stock_add(&run->stock, &run->env);
     if (run->count > 0)

@@ -58,10 +58,8 @@ static struct net_pause on_batch_ended(void *context)
     return (struct net_pause){.least_ms = gather_yield_ms(miners->stratum), .ms = ms};
 }
 
-static void on_received(void *context, struct net_connection *connection, const uint8_t *data,
-                        size_t size)
+static void on_received(void *context, struct net_connection *, const uint8_t *data, size_t size)
 {
-    (void)connection;
     struct miner_socket *socket = context;
     struct node_miners *miners = socket->miners;
     stopwatch_received(miners->stopwatch);
@@ -73,9 +71,8 @@ static void on_received(void *context, struct net_connection *connection, const 
     stratum_receive(miners->stratum, socket->session, data, size, net_loop_now(miners->core->loop));
 }
 
-static void on_drained(void *context, struct net_connection *connection)
+static void on_drained(void *context, struct net_connection *)
 {
-    (void)connection;
     struct miner_socket *socket = context;
     struct node_miners *miners = socket->miners;
     if (socket->session != 0)
@@ -89,10 +86,8 @@ static void forget_session(struct miner_socket *socket)
     socket->session = 0;
 }
 
-static void on_closed(void *context, struct net_connection *connection, const char *reason)
+static void on_closed(void *context, struct net_connection *, const char *)
 {
-    (void)connection;
-    (void)reason;
     struct miner_socket *socket = context;
     struct node_miners *miners = socket->miners;
     uint64_t session = socket->session;
@@ -217,20 +212,12 @@ static void on_starved(void *context, const struct net_connection *connection)
     stratum_starved(miners->stratum, &peer, net_loop_now(miners->core->loop));
 }
 
-static void ignore_received(void *context, struct net_connection *connection, const uint8_t *data,
-                            size_t size)
+static void ignore_received(void *, struct net_connection *, const uint8_t *, size_t)
 {
-    (void)context;
-    (void)connection;
-    (void)data;
-    (void)size;
 }
 
-static void ignore_closed(void *context, struct net_connection *connection, const char *reason)
+static void ignore_closed(void *, struct net_connection *, const char *)
 {
-    (void)context;
-    (void)connection;
-    (void)reason;
 }
 
 void miners_adopt(struct node_miners *miners, struct net_connection *connection,
@@ -315,9 +302,8 @@ static size_t on_send(void *context, uint64_t session, const void *bytes, size_t
     return queued;
 }
 
-static void on_close(void *context, uint64_t session, enum stratum_close reason)
+static void on_close(void *context, uint64_t session, enum stratum_close)
 {
-    (void)reason;
     struct miner_socket *socket = find_socket(context, session);
     if (socket == NULL)
         return;

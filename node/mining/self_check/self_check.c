@@ -368,11 +368,10 @@ void self_check_offer(struct self_check *check, const struct stratum_share *shar
 }
 
 // Runs on the lane.
-static void build(void *data, struct net_call *call)
+static void build(void *data, struct net_call *)
 {
     struct self_check_attempt *attempt = data;
     bool is_aux_block = attempt->coin == COIN_AUX;
-    (void)call;
     struct buffer block = buffer_init(LIMIT_RPC_REPLY_SIZE);
     bool is_written = share_block_write(&attempt->sample->share, attempt->coin, &block);
     assert(is_written); // its transactions came in a reply of this limit, as hex
@@ -390,10 +389,9 @@ static void build(void *data, struct net_call *call)
     buffer_clear(&block);
 }
 
-static void on_built(void *context, void *data)
+static void on_built(void *context, void *)
 {
     struct self_check *check = context;
-    (void)data;
     check->step = STEP_BUILT;
 }
 

@@ -51,12 +51,11 @@ void bans_forget(struct store *store, enum bans_kind kind, const struct ip *addr
     record_remove(store, records[kind], (struct bytes_view){key.bytes, key.size});
 }
 
-static bool load_ban(void *context, struct bytes_view key, struct bytes_view value)
+static bool load_ban(void *context, struct bytes_view, struct bytes_view value)
 {
     struct ban_list *list = context;
     struct codec codec = codec_reader(CODEC_PACKED, value.data, value.size);
     struct stored_ban ban = {.until_s = 0};
-    (void)key;
     ban_fields(&codec, &ban.address, &ban.until_s);
     if (!codec_is_done(&codec))
         return true;

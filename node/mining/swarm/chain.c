@@ -97,9 +97,8 @@ static void hash_for_port(void *context, uint64_t token, const uint8_t header[HE
     hasher_add(context, token, header);
 }
 
-static void on_hashed(void *context, uint64_t token, const struct hash256 *pow, struct now now)
+static void on_hashed(void *context, uint64_t token, const struct hash256 *pow, struct now)
 {
-    (void)now;
     chain_port_hashed(context, token, pow);
 }
 

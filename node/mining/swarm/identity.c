@@ -24,10 +24,9 @@ static void maker_free(void *data)
     free(maker);
 }
 
-static void maker_run(void *data, struct net_call *call)
+static void maker_run(void *data, struct net_call *)
 {
     struct identity_maker *maker = data;
-    (void)call;
     maker->is_found = identity_search(&maker->identity, maker->puzzle_bits, TRIES_PER_SLICE);
 }
 
@@ -46,10 +45,9 @@ struct identity_save {
     struct error error;
 };
 
-static void saving_run(void *data, struct net_call *call)
+static void saving_run(void *data, struct net_call *)
 {
     struct identity_save *saving = data;
-    (void)call;
     saving->is_done = identity_file_write(saving->path, &saving->identity, &saving->error);
 }
 

@@ -111,10 +111,9 @@ static void on_resolved(void *context, const struct net_address *addresses, size
         note_failure(host, count == 0 ? reason : "the name has no public IPv4 address");
 }
 
-void swarm_bootstrap_wanted(void *context, struct now now)
+void swarm_bootstrap_wanted(void *context, struct now)
 {
     struct swarm *swarm = context;
-    (void)now;
     for (size_t i = 0; i < swarm->bootstrap_count && swarm->udp_ipv4_count > 0; i++) {
         struct swarm_bootstrap *host = &swarm->bootstrap[i];
         if (host->resolve != NULL)

@@ -57,11 +57,10 @@ static void remember(struct swarm_stream *stream, uint32_t number)
     map_set_number(stream->swarm->streams, number, stream);
 }
 
-static void on_connected(void *context, struct net_connection *connection)
+static void on_connected(void *context, struct net_connection *)
 {
     struct swarm_stream *stream = context;
     struct swarm *swarm = stream->swarm;
-    (void)connection;
     stream->is_connected = true;
     if (stream->number != 0)
         network_connected(swarm->network, stream->number, net_loop_now(swarm->core->loop));
@@ -95,12 +94,10 @@ static void pass_to_miners(struct swarm_stream *stream, const uint8_t *data, siz
     swarm->events.miner_arrived(swarm->events.context, connection, data, size);
 }
 
-static void on_received(void *context, struct net_connection *connection, const uint8_t *data,
-                        size_t size)
+static void on_received(void *context, struct net_connection *, const uint8_t *data, size_t size)
 {
     struct swarm_stream *stream = context;
     struct swarm *swarm = stream->swarm;
-    (void)connection;
     if (is_miner(stream, data, size)) {
         pass_to_miners(stream, data, size);
         return;
@@ -111,20 +108,17 @@ static void on_received(void *context, struct net_connection *connection, const 
                          net_loop_now(swarm->core->loop));
 }
 
-static void on_drained(void *context, struct net_connection *connection)
+static void on_drained(void *context, struct net_connection *)
 {
     struct swarm_stream *stream = context;
     struct swarm *swarm = stream->swarm;
-    (void)connection;
     if (stream->number != 0)
         network_drained(swarm->network, stream->number, net_loop_now(swarm->core->loop));
 }
 
-static void on_closed(void *context, struct net_connection *connection, const char *reason)
+static void on_closed(void *context, struct net_connection *, const char *)
 {
     struct swarm_stream *stream = context;
-    (void)connection;
-    (void)reason;
     uint32_t number = stream->number;
     if (number != 0) { // the swarm still exists
         struct swarm *swarm = stream->swarm;

@@ -144,10 +144,9 @@ static void on_peer_closed(void *context, uint32_t peer, const char *reason, str
         net_timer_start(swarm->seeds_timer, now.mono);
 }
 
-static void on_peer_banned(void *context, uint32_t peer, const char *reason, struct now now)
+static void on_peer_banned(void *context, uint32_t peer, const char *reason, struct now)
 {
     struct swarm *swarm = context;
-    (void)now;
     if (may_log(swarm, &swarm->ban_lines, "bans"))
         log_peer(swarm, peer, "peer banned", reason);
 }
@@ -170,10 +169,9 @@ static void on_inbound_refused(void *context, const struct endpoint *from, const
     swarm->refusals_logged = now.mono;
 }
 
-static void on_sync_changed(void *context, enum sync_phase phase, struct now now)
+static void on_sync_changed(void *context, enum sync_phase phase, struct now)
 {
     struct swarm *swarm = context;
-    (void)now;
     if (may_log(swarm, &swarm->sync_lines, "sync"))
         log_event(swarm->core->log, LOG_INFO, "network", "sync",
                   LOG_TEXT("phase", sync_phase_text(phase)));
@@ -187,10 +185,9 @@ bool swarm_has_failing_proxy(const struct swarm *swarm)
     return swarm->is_proxied && net_loop_proxy(swarm->core->loop)->view.state != NET_PROXY_UP;
 }
 
-static void on_alone(void *context, struct now now)
+static void on_alone(void *context, struct now)
 {
     struct swarm *swarm = context;
-    (void)now;
     swarm->is_alone = true;
     swarm->events.changed(swarm->events.context);
     struct swarm_problem problem = swarm_problem(swarm);
@@ -207,16 +204,14 @@ static void on_alone(void *context, struct now now)
               LOG_U64("seconds", NETWORK_ALONE_MS / 1000), LOG_TEXT("what_to_do", advice));
 }
 
-static void on_clock_wrong(void *context, int64_t ahead_ms, struct now now)
+static void on_clock_wrong(void *context, int64_t ahead_ms, struct now)
 {
     const struct swarm *swarm = context;
-    (void)now;
     swarm->events.clock_wrong(swarm->events.context, ahead_ms);
 }
 
-static void on_rules_change(void *context, uint32_t level, struct now now)
+static void on_rules_change(void *context, uint32_t level, struct now)
 {
-    (void)now;
     swarm_rules_change(context, (struct level){level});
 }
 
@@ -334,10 +329,9 @@ static void on_timer(void *context, struct now now)
         network_tick(swarm->network, now);
 }
 
-static void on_seeds_timer(void *context, struct now now)
+static void on_seeds_timer(void *context, struct now)
 {
     struct swarm *swarm = context;
-    (void)now;
     if (!swarm->is_stopping)
         swarm_seeds_resolve(swarm);
     swarm_begin_if_ready(swarm);

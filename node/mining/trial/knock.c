@@ -49,10 +49,9 @@ static void on_received(void *context, struct net_connection *connection, const 
     knock->key = answer.seed.dht_key;
 }
 
-static void on_closed(void *context, struct net_connection *connection, const char *reason)
+static void on_closed(void *context, struct net_connection *, const char *)
 {
     struct trial_knock *knock = context;
-    (void)connection, (void)reason;
     knock->connection = NULL;
     if (knock->is_abandoned)
         release(knock);

@@ -17,18 +17,12 @@ uint16_t trial_ports_of(const char *address)
     return (uint16_t)strtoul(colon + 1, NULL, 10);
 }
 
-static void on_datagram(void *context, const struct net_address *from, const uint8_t *data,
-                        size_t size)
+static void on_datagram(void *, const struct net_address *, const uint8_t *, size_t)
 {
-    (void)context;
-    (void)from;
-    (void)data;
-    (void)size;
 }
 
-static void on_accepted(void *context, struct net_connection *connection)
+static void on_accepted(void *, struct net_connection *connection)
 {
-    (void)context;
     net_connection_reset(connection);
 }
 
@@ -109,11 +103,10 @@ static bool serves_miners_at(const struct config *config, const struct ip *ip, u
 }
 
 static void on_resolved(void *context, const struct net_address *addresses, size_t count,
-                        const char *reason)
+                        const char *)
 {
     struct own_search *search = context;
     // The reason is not needed, because the test of the pool reports a name that is not found.
-    (void)reason;
     for (size_t i = 0; i < count; i++) {
         if (is_of_machine(search->loop, &addresses[i].ip) &&
             serves_miners_at(search->config, &addresses[i].ip, addresses[i].port))

@@ -77,9 +77,8 @@ static void on_closed(void *context, const char *reason)
     end(context, reason);
 }
 
-static void on_timer(void *context, struct now now)
+static void on_timer(void *context, struct now)
 {
-    (void)now;
     net_loop_stop(context);
 }
 

@@ -14,12 +14,10 @@ struct foreign_work {
     uint32_t version, version_mask;
 };
 
-static bool on_job_commitment(void *context, const struct stratum_job_request *request,
-                              struct stratum_commitment *commitment, struct buffer *own_prefix)
+static bool on_job_commitment(void *, const struct stratum_job_request *request,
+                              struct stratum_commitment *commitment, struct buffer *)
 {
     const struct foreign_work *work = request->owner;
-    (void)context;
-    (void)own_prefix;
     // The engine reports grains, so the pool's target takes their place. No share is a link,
     // and the work has no network target: only the pool knows what a block is.
     *commitment =
@@ -27,9 +25,8 @@ static bool on_job_commitment(void *context, const struct stratum_job_request *r
     return true;
 }
 
-static void on_work_released(void *context, void *owner)
+static void on_work_released(void *, void *owner)
 {
-    (void)context;
     free(owner);
 }
 

@@ -103,9 +103,8 @@ void work_clear_base(struct node_workbase *base)
     buffer_clear(&base->prefix);
 }
 
-void work_released(void *context, void *owner)
+void work_released(void *, void *owner)
 {
-    (void)context;
     work_clear_base(owner);
     free(owner);
 }

@@ -117,10 +117,9 @@ static void free_job(void *data)
     memory_free_secret(job, sizeof(*job));
 }
 
-static void run_mail(void *data, struct net_call *call)
+static void run_mail(void *data, struct net_call *)
 {
     struct sender_job *job = data;
-    (void)call;
     struct mail mail = {
         .url = job->receiver.url,
         .route = job->route,
@@ -138,11 +137,10 @@ static void run_mail(void *data, struct net_call *call)
     job->answer = answer_of_mail(&answer);
 }
 
-static void run_program(void *data, struct net_call *call)
+static void run_program(void *data, struct net_call *)
 {
     struct sender_job *job = data;
     char text[PROGRAM_ANSWER_SIZE];
-    (void)call;
     struct program_call program = {
         .path = job->receiver.url,
         .proxy_url = job->route.way == CLIENT_WAY_PROXY ? job->route.proxy_url : NULL,

@@ -195,9 +195,8 @@ struct view_outlook view_outlook(const struct view *view, const struct script *p
     return outlook;
 }
 
-static void add_payee(void *context, const struct script *script, const struct u256 *weight)
+static void add_payee(void *context, const struct script *, const struct u256 *weight)
 {
-    (void)script;
     odds_add_payee(context, u256_to_double(weight));
 }
 

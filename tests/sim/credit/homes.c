@@ -20,10 +20,9 @@ int64_t homes_now_ms(const struct homes *homes)
     return homes->net->swarm.sim->now_us / 1000;
 }
 
-static void deliver(void *context, struct full_node *finder, struct full_node *receiver,
+static void deliver(void *, struct full_node *finder, struct full_node *receiver,
                     const struct made_share *made)
 {
-    (void)context;
     pass_new_share(finder, receiver, made);
 }
 

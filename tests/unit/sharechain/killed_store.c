@@ -72,9 +72,8 @@ static uint64_t killed_durable(const struct store *store)
     return killed->sequence - killed->count;
 }
 
-static bool killed_close(struct store *store, struct error *error)
+static bool killed_close(struct store *store, struct error *)
 {
-    (void)error;
     struct killed_store *killed = killed_of(store);
     while (killed->count > 0)
         free(take_late(killed));

@@ -280,12 +280,9 @@ static size_t complaints_of_load(struct toynet *toynet, struct peer *peer)
     return test_log_count(&lines, "part of the stored share-chain is damaged");
 }
 
-static bool keep_first_key(void *context, const void *key, size_t key_size, const void *value,
-                           size_t value_size)
+static bool keep_first_key(void *context, const void *key, size_t key_size, const void *, size_t)
 {
     struct buffer *kept = context;
-    (void)value;
-    (void)value_size;
     write_bytes(kept, key, key_size);
     return false;
 }
@@ -327,9 +324,8 @@ UNIT_TEST(store_of_another_pool_is_refused)
 }
 
 // Sums over whole chains: credits must equal the weights of the credited shares.
-static void add_weight(void *context, const struct script *script, const struct u256 *weight)
+static void add_weight(void *context, const struct script *, const struct u256 *weight)
 {
-    (void)script;
     struct u256 *sum = context;
     *sum = u256_add(sum, weight);
 }

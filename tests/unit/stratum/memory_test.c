@@ -59,17 +59,13 @@ static struct rig *large_rig(void)
     return rig;
 }
 
-static bool is_passed_on(void *context, uint64_t session)
+static bool is_passed_on(void *, uint64_t session)
 {
-    (void)context;
     return session != 0;
 }
 
-static void save_owner(void *context, void *owner, struct codec *codec)
+static void save_owner(void *, void *, struct codec *)
 {
-    (void)context;
-    (void)owner;
-    (void)codec;
 }
 
 // Fifteen shares a minute, and a job every 30 s.

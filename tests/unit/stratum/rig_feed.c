@@ -3,10 +3,9 @@
 #include <string.h>
 
 static bool on_job_commitment(void *context, const struct stratum_job_request *request,
-                              struct stratum_commitment *commitment, struct buffer *own_prefix)
+                              struct stratum_commitment *commitment, struct buffer *)
 {
     const struct rig_feed *pool = context;
-    (void)own_prefix;
     assert_ptr_equal(request->owner, pool);
     commitment->grain_target = rig_target(pool->rig, pool->difficulty);
     commitment->time_max = UINT32_MAX;

@@ -78,9 +78,8 @@ static struct stratum_feed *assign_all(const struct site *site)
     return site->pools[0].feed;
 }
 
-static void count_line(void *count, const struct stratum_session_line *line)
+static void count_line(void *count, const struct stratum_session_line *)
 {
-    (void)line;
     ++*(size_t *)count;
 }
 

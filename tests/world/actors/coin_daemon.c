@@ -112,9 +112,8 @@ static void relay(void *context) // NOLINT(misc-no-recursion): ends when all hav
     }
 }
 
-static void receive_late(void *context, struct now now)
+static void receive_late(void *context, struct now)
 {
-    (void)now;
     struct coin_daemon *daemon = context;
     const struct block_entry *tip = daemon->late_tips[0].block;
     daemon->late_count--;
@@ -189,9 +188,8 @@ static uint32_t first_tip_time(const struct world *world)
 
 static uint32_t history = HISTORY; // a process has one world at a time
 
-static void reset_history(void *context)
+static void reset_history(void *)
 {
-    (void)context;
     history = HISTORY;
 }
 

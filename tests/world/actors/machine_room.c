@@ -71,11 +71,8 @@ static void on_command(void *context, struct net_connection *connection, const u
     net_connection_write(connection, reply, strlen(reply) + 1);
 }
 
-static void on_closed(void *context, struct net_connection *connection, const char *reason)
+static void on_closed(void *, struct net_connection *, const char *)
 {
-    (void)context;
-    (void)connection;
-    (void)reason;
 }
 
 static void on_accepted(void *context, struct net_connection *connection)

@@ -59,15 +59,12 @@ static bool is_bitaxe(const struct pool_switch *pools)
            pools->habits->failover == FAILOVER_BITAXE;
 }
 
-static void ignore_bytes(void *context, struct net_connection *connection, const uint8_t *data,
-                         size_t size)
+static void ignore_bytes(void *, struct net_connection *, const uint8_t *, size_t)
 {
-    (void)context, (void)connection, (void)data, (void)size;
 }
 
-static void ignore_end(void *context, struct net_connection *connection, const char *reason)
+static void ignore_end(void *, struct net_connection *, const char *)
 {
-    (void)context, (void)connection, (void)reason;
 }
 
 static void close_probe(struct pool_switch *pools)
@@ -103,19 +100,17 @@ static void on_probe_connected(void *context, struct net_connection *connection)
 }
 
 // It reads once, and the answer to mining.subscribe has these words, too.
-static void on_probe_received(void *context, struct net_connection *connection, const uint8_t *data,
+static void on_probe_received(void *context, struct net_connection *, const uint8_t *data,
                               size_t size)
 {
     static const char words[] = "mining.notify";
-    (void)connection;
     end_probe(context, memmem(data, size < PROBE_READ_SIZE ? size : PROBE_READ_SIZE, words,
                               strlen(words)) != NULL);
 }
 
-static void on_probe_closed(void *context, struct net_connection *connection, const char *reason)
+static void on_probe_closed(void *context, struct net_connection *, const char *)
 {
     struct pool_switch *pools = context;
-    (void)connection, (void)reason;
     pools->probe = NULL;
     end_probe(pools, false);
 }
@@ -129,10 +124,9 @@ static void begin_probe(struct pool_switch *pools)
     net_timer_start(pools->timer, after(pools, PROBE_WAIT_MS));
 }
 
-static void on_timer(void *context, struct now now)
+static void on_timer(void *context, struct now)
 {
     struct pool_switch *pools = context;
-    (void)now;
     if (is_bitaxe(pools) && pools->probe == NULL)
         begin_probe(pools);
     else if (is_bitaxe(pools))
@@ -146,11 +140,10 @@ static void on_timer(void *context, struct now now)
 }
 
 // Without a backup pool, a Bitaxe from 2.14 on stops its chip until a probe passes.
-static void on_dial_timer(void *context, struct now now)
+static void on_dial_timer(void *context, struct now)
 {
     struct pool_switch *pools = context;
     bool is_old = pools->habits->failover == FAILOVER_OLD_BITAXE;
-    (void)now;
     if (is_bitaxe(pools) && pools->failures >= BITAXE_ATTEMPTS &&
         (pools->options.has_backup || !is_old)) {
         leave(pools);

@@ -55,15 +55,12 @@ void rig_flush(struct rig *rig)
     buffer_reset(output);
 }
 
-static void ignore_bytes(void *context, struct net_connection *connection, const uint8_t *data,
-                         size_t size)
+static void ignore_bytes(void *, struct net_connection *, const uint8_t *, size_t)
 {
-    (void)context, (void)connection, (void)data, (void)size;
 }
 
-static void ignore_end(void *context, struct net_connection *connection, const char *reason)
+static void ignore_end(void *, struct net_connection *, const char *)
 {
-    (void)context, (void)connection, (void)reason;
 }
 
 static void count_time(struct rig *rig)
@@ -110,10 +107,9 @@ static bool has_v1_habits(const struct rig *rig)
     return rig->model.switching.failover != FAILOVER_NONE && !rig->settings.pools.list[0].is_v2;
 }
 
-static void on_connected(void *context, struct net_connection *connection)
+static void on_connected(void *context, struct net_connection *)
 {
     struct rig *rig = context;
-    (void)connection;
     rig->first_extranonce = (struct extranonce){0};
     miner_client_begin(rig->client, &rig->settings.pools.list[0], net_loop_now(rig->loop).wall,
                        rig_now_us(rig));
@@ -155,9 +151,8 @@ bool rig_overflows(const struct rig *rig, enum device_overflow overflow)
     return rig->lack == RIG_LACKS_SHORT_COINBASE && rig->model.overflow == overflow;
 }
 
-static void on_job_timer(void *context, struct now now)
+static void on_job_timer(void *context, struct now)
 {
-    (void)now;
     close_connection(context, "no new job in time");
 }
 
@@ -226,11 +221,9 @@ static bool read_lines(struct rig *rig)
     return is_fine;
 }
 
-static void on_received(void *context, struct net_connection *connection, const uint8_t *data,
-                        size_t size)
+static void on_received(void *context, struct net_connection *, const uint8_t *data, size_t size)
 {
     struct rig *rig = context;
-    (void)connection;
     if (has_v1_habits(rig))
         write_bytes(&rig->input, data, size);
     act_on_input(rig, has_v1_habits(rig)
@@ -238,9 +231,8 @@ static void on_received(void *context, struct net_connection *connection, const 
                           : miner_client_receive(rig->client, data, size, rig_now_us(rig)));
 }
 
-static void on_closed(void *context, struct net_connection *connection, const char *reason)
+static void on_closed(void *context, struct net_connection *, const char *reason)
 {
-    (void)connection;
     forget_connection(context, reason);
 }
 
@@ -349,9 +341,8 @@ void rig_move(struct rig *rig, struct shoal *node)
     rig->node = node;
 }
 
-static void ignore_text(void *context, const char *text)
+static void ignore_text(void *, const char *)
 {
-    (void)context, (void)text;
 }
 
 static void end(void *context)

@@ -97,10 +97,9 @@ static void read_request(struct tunnel *tunnel, struct reader *in)
                         mono_after(net_loop_now(proxy->loop).mono, proxy->settings.delay_ms));
 }
 
-static void on_connected(void *context, struct net_connection *connection)
+static void on_connected(void *context, struct net_connection *)
 {
     struct tunnel *tunnel = context;
-    (void)connection;
     tunnel->step = AT_RELAY;
     reply(tunnel, 0);
 }
@@ -144,10 +143,9 @@ static void on_closed(void *context, struct net_connection *connection, const ch
 static const struct net_connection_events events = {
     .connected = on_connected, .received = on_received, .closed = on_closed};
 
-static void on_dial(void *context, struct now now)
+static void on_dial(void *context, struct now)
 {
     struct tunnel *tunnel = context;
-    (void)now;
     if (net_connection_is_ending(tunnel->client))
         return;
     // This party may have a name.

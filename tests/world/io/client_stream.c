@@ -13,24 +13,20 @@ struct client_stream {
     bool is_closed;      // by the owner; it is freed at the end of the connection
 };
 
-static void on_connected(void *context, struct net_connection *connection)
+static void on_connected(void *context, struct net_connection *)
 {
-    (void)connection;
     struct client_stream *stream = context;
     stream->events.connected(stream->context);
 }
 
-static void on_received(void *context, struct net_connection *connection, const uint8_t *data,
-                        size_t size)
+static void on_received(void *context, struct net_connection *, const uint8_t *data, size_t size)
 {
-    (void)connection;
     struct client_stream *stream = context;
     stream->events.received(stream->context, data, size);
 }
 
-static void on_closed(void *context, struct net_connection *connection, const char *reason)
+static void on_closed(void *context, struct net_connection *, const char *reason)
 {
-    (void)connection;
     struct client_stream *stream = context;
     stream->connection = NULL;
     if (stream->is_closed)

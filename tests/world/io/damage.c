@@ -11,9 +11,8 @@
 #define FLAGS_OFFSET 10 // in a page of LMDB
 #define FLAG_LEAF    2
 
-static bool continue_walk(void *context, struct lmdb_item *item)
+static bool continue_walk(void *, struct lmdb_item *)
 {
-    (void)context, (void)item;
     return true;
 }
 

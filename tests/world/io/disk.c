@@ -118,9 +118,8 @@ static bool commit(struct disk *disk)
     return true;
 }
 
-static void on_commit_due(void *context, struct now now)
+static void on_commit_due(void *context, struct now)
 {
-    (void)now;
     struct disk *disk = context;
     // The held writer thread does no chores, but each commit begins with the repair.
     if (disk->needs_repair)
@@ -157,9 +156,8 @@ static unsigned draw(struct disk *disk, unsigned count)
     return (unsigned)((disk->random >> 24) % count);
 }
 
-static void on_answer_due(void *context, struct now now)
+static void on_answer_due(void *context, struct now)
 {
-    (void)now;
     struct disk *disk = context;
     if (disk->loop->is_disk_held)
         return;
@@ -307,9 +305,8 @@ static uint64_t disk_flush(struct store *store)
     return disk->sequence;
 }
 
-static bool disk_settle(struct store *store, unsigned timeout_ms)
+static bool disk_settle(struct store *store, unsigned)
 {
-    (void)timeout_ms;
     if (store->is_held)
         disk_of(store)->loop->has_disk_chore = false;
     return commit(disk_of(store)) || store->is_held;

@@ -72,9 +72,8 @@ static void on_answered(void *context, struct visit *visit)
     finish(exchange, got->body.size > size_max ? HTTP_TOO_LARGE : got->result);
 }
 
-static void on_time_limit(void *context, struct now now)
+static void on_time_limit(void *context, struct now)
 {
-    (void)now;
     struct http_exchange *exchange = context;
     int64_t left_ms = exchange->started_ms + exchange->call.timeout_ms - the_world->elapsed_ms;
     if (!visit_is_connected(exchange->visit) || (exchange->call.timeout_ms > 0 && left_ms <= 0)) {

@@ -79,9 +79,8 @@ static bool refuse(const struct http_server *server, const struct http_request *
     return !http_reply_fail(reply, 429, NULL, "Too many requests from this address.");
 }
 
-static void on_timer(void *context, struct now now)
+static void on_timer(void *context, struct now)
 {
-    (void)now;
     struct served_request *served = context;
     struct http_server *server = served->server;
     if (served->state == HELD && server->options.abandoned != NULL)
@@ -265,8 +264,6 @@ bool http_server_is_secure(const struct http_server *server)
     return server->is_secure;
 }
 
-void http_server_renew(struct http_server *server, struct tls_identity *identity)
+void http_server_renew(struct http_server *, struct tls_identity *)
 {
-    (void)server;
-    (void)identity;
 }

@@ -91,9 +91,8 @@ static void report(struct net_lane *lane, int64_t now_ms)
         free(lane);
 }
 
-static void on_timer(void *context, struct now now)
+static void on_timer(void *context, struct now)
 {
-    (void)now;
     struct net_lane *lane = context;
     const struct net_call *call;
     run_all(lane);
@@ -145,9 +144,8 @@ bool net_lane_submit(struct net_lane *lane, const struct net_task *task)
     return true;
 }
 
-bool net_lane_wait(struct net_lane *lane, int64_t wait_ms)
+bool net_lane_wait(struct net_lane *lane, int64_t)
 {
-    (void)wait_ms;
     return run_all(lane);
 }
 
@@ -174,20 +172,17 @@ bool net_lane_free(struct net_lane *lane, int64_t wait_ms)
     return true;
 }
 
-bool net_call_commit(struct net_call *call)
+bool net_call_commit(struct net_call *)
 {
-    (void)call;
     return true;
 }
 
-size_t net_loop_cores(struct net_loop *loop)
+size_t net_loop_cores(struct net_loop *)
 {
-    (void)loop;
     return the_world->has_one_core ? 1 : 2;
 }
 
-size_t net_call_thread(const struct net_call *call)
+size_t net_call_thread(const struct net_call *)
 {
-    (void)call;
     return 0;
 }

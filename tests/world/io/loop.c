@@ -153,15 +153,13 @@ uint64_t net_clock_ns(void)
     return (uint64_t)(the_world->elapsed_ms + SECOND) * 1000000;
 }
 
-uint64_t net_loop_idle_ns(const struct net_loop *loop)
+uint64_t net_loop_idle_ns(const struct net_loop *)
 {
-    (void)loop;
     return (uint64_t)the_world->elapsed_ms * 1000000;
 }
 
-struct wall_time net_wall_clock(void *context)
+struct wall_time net_wall_clock(void *)
 {
-    (void)context;
     const struct net_loop *loop = the_world->turning;
     return host_now(loop != NULL ? loop->host : &(struct host){.name = NULL}).wall;
 }
@@ -172,11 +170,8 @@ void net_loop_each_turn(struct net_loop *loop, net_turn_ended *turn_ended, void 
     loop->turn_context = context;
 }
 
-bool net_loop_catch_signals(struct net_loop *loop, net_signal_caught *caught, void *context)
+bool net_loop_catch_signals(struct net_loop *, net_signal_caught *, void *)
 {
-    (void)loop;
-    (void)caught;
-    (void)context;
     return true;
 }
 
@@ -250,9 +245,8 @@ void net_timer_free(struct net_timer *timer)
     free(timer);
 }
 
-static void on_wake(void *context, struct now now)
+static void on_wake(void *context, struct now)
 {
-    (void)now;
     struct net_wake *wake = context;
     wake->woken(wake->context);
 }

@@ -73,9 +73,8 @@ uint16_t host_select_port(struct host *host)
     return host->last_port;
 }
 
-void world_cut(struct world *world, struct host *a, struct host *b)
+void world_cut(struct world *, struct host *a, struct host *b)
 {
-    (void)world;
     if (b == NULL)
         a->is_cut_from_all = true;
     else

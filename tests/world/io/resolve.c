@@ -12,9 +12,8 @@ struct net_resolve {
     void *context;
 };
 
-static void on_answer(void *context, struct now now)
+static void on_answer(void *context, struct now)
 {
-    (void)now;
     struct net_resolve *resolve = context;
     resolve->resolved(resolve->context, &resolve->address, resolve->is_known ? 1 : 0,
                       resolve->is_known ? "" : "unknown node or service");

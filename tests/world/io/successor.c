@@ -160,9 +160,8 @@ static void spoil_message(struct net_message *message)
         *message = (struct net_message){.text = UPGRADE_FAILED_PREFIX "no store"};
 }
 
-bool net_message_send(int socket, const struct net_message *message)
+bool net_message_send(int, const struct net_message *message)
 {
-    (void)socket;
     if (upgrade.is_new_turn ? upgrade.is_ended : upgrade.has_started)
         return false;
     if (upgrade.fault == SUCCESSOR_ENDS_BEFORE_GO && strcmp(message->text, UPGRADE_GO) == 0)
@@ -185,11 +184,8 @@ bool net_message_send(int socket, const struct net_message *message)
     return true;
 }
 
-enum net_message_result net_message_receive(int socket, int64_t wait_ms,
-                                            struct net_message *message)
+enum net_message_result net_message_receive(int, int64_t, struct net_message *message)
 {
-    (void)socket;
-    (void)wait_ms;
     *message = (struct net_message){.files_count = 0};
     while (upgrade.is_new_turn) {
         if (upgrade.is_ended)
@@ -289,20 +285,17 @@ bool net_predecessor_find(struct net_predecessor *predecessor)
     return true;
 }
 
-void net_predecessor_replace(const struct net_predecessor *predecessor)
+void net_predecessor_replace(const struct net_predecessor *)
 {
-    (void)predecessor;
 }
 
-void net_predecessor_share_errors(struct net_predecessor *predecessor)
+void net_predecessor_share_errors(struct net_predecessor *)
 {
-    (void)predecessor;
 }
 
-int net_inherited_file(int file)
+int net_inherited_file(int)
 {
     // The lock of the accounts is the only inherited file.
-    (void)file;
     if (!upgrade.is_under_way || !upgrade.is_new_turn)
         return -1;
     int lock = upgrade.accounts_lock;

@@ -172,9 +172,8 @@ static struct batch {
     return &batch;
 }
 
-bool net_turn_after_batch(struct net_loop *loop, net_batch_ended *ended, void *context)
+bool net_turn_after_batch(struct net_loop *, net_batch_ended *ended, void *context)
 {
-    (void)loop;
     struct batch *batch = present_batch();
     batch->ended = ended;
     batch->context = context;
@@ -353,9 +352,8 @@ static void dial(struct net_connection *connection)
     report_connected(connection);
 }
 
-static void on_timer(void *context, struct now now)
+static void on_timer(void *context, struct now)
 {
-    (void)now;
     static void (*const steps[])(struct net_connection *connection) = {[DIALING] = dial,
                                                                        [MET] = report_met,
                                                                        [ARRIVED] = accept_arrived,
@@ -508,9 +506,8 @@ bool host_is_preferred(const struct host *host)
     return false;
 }
 
-bool net_connection_demote(struct net_connection *connection)
+bool net_connection_demote(struct net_connection *)
 {
-    (void)connection;
     return true;
 }
 
@@ -598,8 +595,7 @@ const struct net_address *net_connection_peer(const struct net_connection *conne
     return &connection->peer;
 }
 
-bool net_connection_is_proxied(const struct net_connection *connection)
+bool net_connection_is_proxied(const struct net_connection *)
 {
-    (void)connection;
     return false;
 }

@@ -7,11 +7,8 @@ struct tls_server {
     char unused;
 };
 
-struct tls_server *tls_server_new(struct net_loop *loop, tls_refused *refused, void *context)
+struct tls_server *tls_server_new(struct net_loop *, tls_refused *, void *)
 {
-    (void)loop;
-    (void)refused;
-    (void)context;
     return memory_new(1, sizeof(struct tls_server));
 }
 
@@ -20,20 +17,14 @@ void tls_server_free(struct tls_server *server)
     free(server);
 }
 
-bool tls_stream_begin(struct tls_server *server, struct tls_identity *identity,
-                      struct net_connection *connection, const uint8_t *data, size_t size)
+bool tls_stream_begin(struct tls_server *, struct tls_identity *, struct net_connection *,
+                      const uint8_t *, size_t)
 {
-    (void)server;
-    (void)identity;
-    (void)connection;
-    (void)data;
-    (void)size;
     return false;
 }
 
-bool tls_stream_is(const struct net_connection *connection)
+bool tls_stream_is(const struct net_connection *)
 {
-    (void)connection;
     return false;
 }
 

@@ -24,9 +24,8 @@ struct net_udp {
 };
 
 // One at a time, because `received` may close the socket.
-static void on_arrival(void *context, struct now now)
+static void on_arrival(void *context, struct now)
 {
-    (void)now;
     struct net_udp *udp = context;
     struct flying_datagram *datagram = STAILQ_FIRST(&udp->incoming);
     STAILQ_REMOVE_HEAD(&udp->incoming, link);

@@ -30,15 +30,13 @@ static unsigned read_own_address(const struct router *router)
     return (unsigned)strtoul(router->own_address, NULL, 10);
 }
 
-bool router_has_route(struct error *reason)
+bool router_has_route(struct error *)
 {
-    (void)reason;
     return true;
 }
 
-bool router_find(struct router *router, const char *url, struct net_port_map_failure *failure)
+bool router_find(struct router *router, const char *, struct net_port_map_failure *failure)
 {
-    (void)url;
     if (!is_answering(&failure->reason))
         return false;
     *router = (struct router){.control_url = "router"};
@@ -77,8 +75,7 @@ bool router_has_mapping(const struct router *router, const struct net_address *o
            caller()->router.mapped_until_ms > the_world->elapsed_ms;
 }
 
-void router_unmap(const struct router *router, uint16_t outside_port)
+void router_unmap(const struct router *, uint16_t)
 {
-    (void)router, (void)outside_port;
     caller()->router.mapped_until_ms = 0;
 }

@@ -88,9 +88,8 @@ static void reach_server(struct visit *visit)
 }
 
 // The request, or its answer, has travelled.
-static void on_arrival(void *context, struct now now)
+static void on_arrival(void *context, struct now)
 {
-    (void)now;
     struct visit *visit = context;
     if (visit->source == NULL)
         fail_with(visit, HTTP_PROXY_FAILED);

@@ -6,9 +6,8 @@
 // The linker sets these names. NOLINTBEGIN(bugprone-reserved-identifier)
 void __wrap_scrypt_1024(struct scrypt_memory *memory, const uint8_t header[80],
                         struct hash256 *out);
-void __wrap_scrypt_1024(struct scrypt_memory *memory, const uint8_t header[80], struct hash256 *out)
+void __wrap_scrypt_1024(struct scrypt_memory *, const uint8_t header[80], struct hash256 *out)
 {
-    (void)memory;
     struct sha256 sha = sha256_init();
     sha256_update(&sha, header, 80);
     *out = sha256_final(&sha);

@@ -90,9 +90,8 @@ static void end_node(struct stage *stage, struct site *site, const struct plan_e
     note_end_of_process(stage, site);
 }
 
-static void start_node(struct stage *stage, struct site *site, const struct plan_event *event)
+static void start_node(struct stage *stage, struct site *site, const struct plan_event *)
 {
-    (void)event;
     if (stage_find_event(stage, NODE_IS_OFF, site->number, 0) != NULL)
         return;
     shoal_start(site->node);
@@ -102,9 +101,8 @@ static void start_node(struct stage *stage, struct site *site, const struct plan
 }
 
 // A world has one upgrade at a time.
-static void upgrade(struct stage *stage, struct site *site, const struct plan_event *event)
+static void upgrade(struct stage *stage, struct site *site, const struct plan_event *)
 {
-    (void)event;
     for (size_t i = 0; i < stage->sites_count; i++) {
         if (shoal_is_running(stage->sites[i].node) && shoal_is_upgrading(stage->sites[i].node))
             return;
@@ -317,9 +315,8 @@ static void drain(struct stage *stage, struct site *site, const struct plan_even
     shoal_ask(site->node, site->is_drained ? "drain" : "undrain");
 }
 
-static void change_address(struct stage *stage, struct site *site, const struct plan_event *event)
+static void change_address(struct stage *stage, struct site *site, const struct plan_event *)
 {
-    (void)event;
     host_change_address(shoal_host(site->node));
     site->readdressed_ms = stage_now(stage);
 }
@@ -430,21 +427,19 @@ static void move_activation(struct stage *stage, struct site *site, const struct
     coin_daemon_set_activation(site->daemons[COIN_OWN], (uint32_t)time);
 }
 
-static void reorganise(struct stage *stage, struct site *site, const struct plan_event *event)
+static void reorganise(struct stage *stage, struct site *, const struct plan_event *event)
 {
-    (void)site;
     if (coin_daemon_height(stage->networks[event->part]) > event->way)
         coin_daemon_reorganise(stage->networks[event->part], event->way + 1);
 }
 
 // Except for a hang, the failure and its end break the connections, as a restart of the pool does.
-static void fail_fall_back(struct stage *stage, struct site *site, const struct plan_event *event)
+static void fail_fall_back(struct stage *stage, struct site *, const struct plan_event *event)
 {
     static const enum foreign_fault faults[] = {[FALL_BACK_HANGS] = FOREIGN_HANGS,
                                                 [FALL_BACK_REFUSES] = FOREIGN_REFUSES,
                                                 [FALL_BACK_HAS_NO_JOB] = FOREIGN_SILENT,
                                                 [FALL_BACK_IS_STUCK] = FOREIGN_WORKS};
-    (void)site;
     struct foreign_pool *pool = stage->fall_backs[event->part];
     bool fails = lasts(stage, event);
     foreign_pool_settings(pool)->fault = fails ? faults[event->way] : FOREIGN_WORKS;
@@ -459,7 +454,7 @@ static void fail_fall_back(struct stage *stage, struct site *site, const struct 
         foreign_pool_start(pool);
 }
 
-static void take_no_shares(struct stage *stage, struct site *site, const struct plan_event *event)
+static void take_no_shares(struct stage *stage, struct site *, const struct plan_event *event)
 {
     struct foreign_pool *pool = stage->fall_backs[event->part];
     struct foreign_settings *settings = foreign_pool_settings(pool);
@@ -469,15 +464,13 @@ static void take_no_shares(struct stage *stage, struct site *site, const struct 
                                                    : FOREIGN_WORKS;
     settings->dropped_user = way == LOSS_OF_ONE_LOGIN ? rig_user(stage->devices[0].rig) : NULL;
     settings->lifetime_ms = way == LOSS_OF_OLD_CONNECTIONS ? 12 * SECOND : 0;
-    (void)site;
     foreign_pool_stop(pool);
     foreign_pool_start(pool);
 }
 
-static void change_terms(struct stage *stage, struct site *site, const struct plan_event *event)
+static void change_terms(struct stage *stage, struct site *, const struct plan_event *event)
 {
     static const size_t sizes[] = {3, 4, 8};
-    (void)site;
     foreign_pool_settings(stage->fall_backs[event->part])->extranonce2_size = sizes[event->way];
     foreign_pool_change_extranonce(stage->fall_backs[event->part]);
 }
@@ -521,18 +514,16 @@ static void set_knots(struct stage *stage, struct site *site, const struct plan_
                             lasts(stage, event) ? "/Satoshi:29.4.0/Knots:20260508/" : NULL);
 }
 
-static void refuse_dogecoin(struct stage *stage, struct site *site, const struct plan_event *event)
+static void refuse_dogecoin(struct stage *stage, struct site *, const struct plan_event *event)
 {
-    (void)site;
     foreign_pool_settings(stage->fall_backs[event->part])->refuses_aux = lasts(stage, event);
     if (lasts(stage, event))
         foreign_pool_hang_up(stage->fall_backs[event->part], NULL, 0);
 }
 
 // Its share is solo and no block, so that no coinbase pays it.
-static void add_old_miner(struct stage *stage, struct site *site, const struct plan_event *event)
+static void add_old_miner(struct stage *stage, struct site *site, const struct plan_event *)
 {
-    (void)event;
     const struct rig_options with_none = {
         .name = "old", .host = site->name, .password = "solo", .has_no_aux_address = true};
     const struct rig_options with_x = {
@@ -543,9 +534,8 @@ static void add_old_miner(struct stage *stage, struct site *site, const struct p
 }
 
 // It sends another share whenever the node may have lost the last one.
-static void send_old_miner(struct stage *stage, struct site *site, const struct plan_event *event)
+static void send_old_miner(struct stage *stage, struct site *, const struct plan_event *event)
 {
-    (void)site;
     struct old_miner *miner = &stage->old_miner;
     if (lasts(stage, event) && miner->known_ms == 0 && hashing_send_least(miner->with_none))
         miner->known_ms = stage_now(stage);
@@ -558,9 +548,8 @@ static void send_old_miner(struct stage *stage, struct site *site, const struct 
     }
 }
 
-static void send_stray(struct stage *stage, struct site *site, const struct plan_event *event)
+static void send_stray(struct stage *stage, struct site *site, const struct plan_event *)
 {
-    (void)event;
     const struct rig_options options = {
         .name = "stray", .host = site->name, .omits_aux_address = true};
     if (site->stray == NULL)
@@ -586,9 +575,8 @@ static void send_guests(struct stage *stage, struct site *site, const struct pla
     }
 }
 
-static void grow(struct stage *stage, struct site *site, const struct plan_event *event)
+static void grow(struct stage *stage, struct site *, const struct plan_event *)
 {
-    (void)site, (void)event;
     hashing_add_newcomer(stage);
 }
 

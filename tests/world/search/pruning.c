@@ -77,9 +77,8 @@ void pruning_step(struct stage *stage, struct site *site, const struct plan_even
         coin_daemon_mine(stage->networks[COIN_OWN], 1);
 }
 
-void pruning_end(struct stage *stage, struct site *site, const struct plan_event *event)
+void pruning_end(struct stage *stage, struct site *site, const struct plan_event *)
 {
-    (void)event;
     rig_disconnect(stage->newcomers[REGULAR]);
     for (const struct site *at = stage->sites; at < stage->sites + stage->sites_count; at++)
         assert_false(stage_has_link(at, stage->pruned_link));

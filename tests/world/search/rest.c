@@ -73,9 +73,8 @@ void rest_step(struct stage *stage, struct site *site, const struct plan_event *
         mine_slot(stage, event);
 }
 
-void rest_end(struct stage *stage, struct site *site, const struct plan_event *event)
+void rest_end(struct stage *stage, struct site *site, const struct plan_event *)
 {
-    (void)event;
     if (shoal_is_running(site->node) &&
         json_exists(json_get(shoal_ask(site->node, "rejoin"), "is_resting")))
         site->rejoined_ms = stage_now(stage);

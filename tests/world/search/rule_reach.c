@@ -19,10 +19,9 @@ static void check_site(struct judge *judge, const struct site *site)
         judge_fail(judge, "false address", "node %s calls %s reachable", site->name, claimed);
 }
 
-static void look(struct judge *judge, void *memory)
+static void look(struct judge *judge, void *)
 {
     const struct stage *stage = judge->stage;
-    (void)memory;
     for (const struct site *site = stage->sites; site < stage->sites + stage->sites_count; site++) {
         if (judge->are_statuses_new && shoal_is_running(site->node))
             check_site(judge, site);

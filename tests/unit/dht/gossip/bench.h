@@ -67,19 +67,15 @@ static inline bool take(void *context, uint32_t peer, enum transport_lane lane,
     return true;
 }
 
-static inline void blame(void *context, uint32_t peer, enum peer_fault fault, struct now now)
+static inline void blame(void *context, uint32_t peer, enum peer_fault fault, struct now)
 {
     struct bench *bench = context;
-    (void)now;
     bench->faults[peer][fault]++;
 }
 
-static inline void note_delivery(void *context, uint32_t peer, const struct hash256 *id,
-                                 struct now now)
+static inline void note_delivery(void *context, uint32_t peer, const struct hash256 *, struct now)
 {
     struct bench *bench = context;
-    (void)id;
-    (void)now;
     bench->delivered[peer]++;
 }
 

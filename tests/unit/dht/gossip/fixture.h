@@ -83,9 +83,8 @@ static inline enum found toy_body_bytes(void *context, const struct hash256 *id,
 }
 
 // Ids that begin with ffff are above any target.
-static inline bool toy_is_plausible(void *context, const struct hash256 *id)
+static inline bool toy_is_plausible(void *, const struct hash256 *id)
 {
-    (void)context;
     return id->bytes[0] != 0xff || id->bytes[1] != 0xff;
 }
 
@@ -115,10 +114,9 @@ static inline struct toy_share *toy_keep(struct toy_chain *chain, const uint8_t 
 }
 
 static inline enum verdict toy_add_share(void *context, const struct share_arrival *arrival,
-                                         struct now now)
+                                         struct now)
 {
     struct toy_chain *chain = context;
-    (void)now;
     chain->judged++;
     if (arrival->size != TOY_SIZE || arrival->bytes[TOY_VERDICT_AT] == TOY_INVALID)
         return VERDICT_INVALID;

@@ -75,12 +75,11 @@ static int64_t latency_ms(const struct node *a, const struct node *b)
     return 5 + (int64_t)(root * 110);
 }
 
-static bool post(void *context, uint32_t peer, enum transport_lane lane,
-                 enum peer_message_type type, struct shared_bytes *bytes)
+static bool post(void *context, uint32_t peer, enum transport_lane, enum peer_message_type type,
+                 struct shared_bytes *bytes)
 {
     struct node *node = context;
     struct mesh *mesh = node->mesh;
-    (void)lane;
     const struct node *other = &mesh->nodes[peer - 1];
     const uint64_t what[] = {(uint64_t)mesh->ms, type, node->index, peer};
     simulated_trace(&mesh->trace, what, sizeof what);
@@ -93,19 +92,15 @@ static bool post(void *context, uint32_t peer, enum transport_lane lane,
     return true;
 }
 
-static void blame(void *context, uint32_t peer, enum peer_fault fault, struct now now)
+static void blame(void *context, uint32_t, enum peer_fault, struct now)
 {
     struct node *node = context;
-    (void)peer;
-    (void)fault;
-    (void)now;
     node->faults++;
 }
 
-static void note_delivery(void *context, uint32_t peer, const struct hash256 *id, struct now now)
+static void note_delivery(void *context, uint32_t, const struct hash256 *id, struct now now)
 {
     struct node *node = context;
-    (void)peer;
     for (size_t i = 0; i < node->mesh->shares_count; i++) {
         if (hash_equal(&node->mesh->ids[i], id)) {
             assert_int_equal(node->arrived[i], -1);
@@ -114,11 +109,8 @@ static void note_delivery(void *context, uint32_t peer, const struct hash256 *id
     }
 }
 
-static void note_block(void *context, const struct hash256 *id, const struct chain_block *block)
+static void note_block(void *, const struct hash256 *, const struct chain_block *)
 {
-    (void)context;
-    (void)id;
-    (void)block;
 }
 
 static struct mesh *mesh_new(unsigned nodes_count, uint64_t seed)

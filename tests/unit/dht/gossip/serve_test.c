@@ -34,9 +34,8 @@ static enum found share_bytes(void *context, const struct hash256 *id, struct bu
     return found_if(append_object(id, 4, out));
 }
 
-static enum found body_bytes(void *context, const struct hash256 *id, struct buffer *out)
+static enum found body_bytes(void *, const struct hash256 *id, struct buffer *out)
 {
-    (void)context;
     return found_if(append_object(id, 500, out));
 }
 
@@ -269,13 +268,12 @@ struct branches {
     size_t best, reads;
 };
 
-static enum found headers_in_parts(void *context, const struct hash256 *wanted,
+static enum found headers_in_parts(void *context, const struct hash256 *,
                                    const struct locator *locator, size_t count_max,
                                    struct buffer *out)
 {
     struct branches *branches = context;
     size_t first = 0;
-    (void)wanted;
     for (size_t i = 0; i < 10 && locator->count > 0; i++)
         first = hash_equal(&branches->ids[branches->best][i], &locator->ids[0]) ? i + 1 : first;
     for (size_t i = first; i < 10 && i - first < count_max; i++) {

@@ -40,11 +40,10 @@ static size_t count_flowing(const struct line *line)
     return count;
 }
 
-static bool send_on_line(void *context, uint32_t peer, enum transport_lane lane,
+static bool send_on_line(void *context, uint32_t peer, enum transport_lane,
                          enum peer_message_type type, struct shared_bytes *bytes)
 {
     struct line *line = context;
-    (void)lane;
     if (type != PEER_BLOCK && type != PEER_AUX_BLOCK)
         return true;
     line->peers[peer].held = shared_bytes_hold(bytes);
@@ -55,11 +54,10 @@ static bool send_on_line(void *context, uint32_t peer, enum transport_lane lane,
     return true;
 }
 
-static enum gossip_pong ping(void *context, uint32_t number, struct now now)
+static enum gossip_pong ping(void *context, uint32_t number, struct now)
 {
     struct line *line = context;
     struct receiver *peer = &line->peers[number];
-    (void)now;
     enum gossip_pong last = peer->pong;
     bool is_full = line->is_congested || (count_flowing(line) > 0 && !line->has_short_queue);
     peer->pong =
@@ -67,18 +65,15 @@ static enum gossip_pong ping(void *context, uint32_t number, struct now now)
     return last;
 }
 
-static bool is_daemon_tip(void *context, const struct hash256 *id)
+static bool is_daemon_tip(void *context, const struct hash256 *)
 {
     const struct line *line = context;
-    (void)id;
     return line->daemon_has_block && !line->is_block_old;
 }
 
-static enum found awaits_block(void *context, const struct hash256 *id, enum coin coin)
+static enum found awaits_block(void *context, const struct hash256 *, enum coin)
 {
     const struct line *line = context;
-    (void)id;
-    (void)coin;
     return found_if(!line->is_block_old);
 }
 

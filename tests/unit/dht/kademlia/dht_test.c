@@ -398,9 +398,8 @@ UNIT_TEST(stolen_record_enters_no_table)
     toynet_free(toynet);
 }
 
-static bool is_any(void *context, const struct ip *from, const struct ip *own)
+static bool is_any(void *, const struct ip *, const struct ip *)
 {
-    (void)context, (void)from, (void)own;
     return true;
 }
 

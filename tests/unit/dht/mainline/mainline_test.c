@@ -58,20 +58,18 @@ static void on_send(void *context, const struct endpoint *to, const uint8_t *dat
     memcpy(rig->sent[rig->sent_count++].bytes, data, size);
 }
 
-static void on_knock(void *context, const struct endpoint *to, struct now now)
+static void on_knock(void *context, const struct endpoint *to, struct now)
 {
     struct rig *rig = context;
-    (void)now;
     assert_true(rig->scope == MAINLINE_TEST || ip_is_public(&to->address));
     rig->knocks++;
     rig->knocked = *to;
     rig->sought_knocks += endpoint_equal(to, &rig->sought);
 }
 
-static void on_bootstrap_wanted(void *context, struct now now)
+static void on_bootstrap_wanted(void *context, struct now)
 {
     struct rig *rig = context;
-    (void)now;
     rig->resolutions++;
 }
 

@@ -54,11 +54,10 @@ static void on_send(void *context, const struct endpoint *to, const uint8_t *dat
     }
 }
 
-static void on_bootstrap_wanted(void *context, struct now now)
+static void on_bootstrap_wanted(void *context, struct now)
 {
     const struct net_node *node = context;
     struct rig *rig = node->toynet->context;
-    (void)now;
     rig->wants_bootstrap[node->index] = true;
     rig->resolutions++;
 }

@@ -13,9 +13,8 @@ struct rig {
     uint32_t warned; // 0: no warning
 };
 
-static void on_rules_change(void *context, uint32_t height, struct now now)
+static void on_rules_change(void *context, uint32_t height, struct now)
 {
-    (void)now;
     const struct net_node *node = context;
     struct rig *rig = node->toynet->context;
     rig->warned = height;
@@ -151,9 +150,8 @@ UNIT_TEST(peers_of_the_own_release_end_a_warning_only_before_its_block)
     network_toynet_free(rig.toynet);
 }
 
-static enum verdict refuse_share(void *context, const struct share_arrival *arrival, struct now now)
+static enum verdict refuse_share(void *, const struct share_arrival *, struct now)
 {
-    (void)context, (void)arrival, (void)now;
     return VERDICT_INVALID;
 }
 

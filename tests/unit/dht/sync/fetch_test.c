@@ -224,10 +224,9 @@ UNIT_TEST(true_body_in_the_wrong_place_is_a_fault)
     toynet_free(toynet);
 }
 
-static enum found unasked_share(void *context, const struct hash256 *id, struct buffer *out)
+static enum found unasked_share(void *context, const struct hash256 *, struct buffer *out)
 {
     struct network_chain honest = toy_table(context);
-    (void)id;
     return honest.share_bytes(context, &toy_link_at(context, 1)->id, out);
 }
 
@@ -579,17 +578,13 @@ UNIT_TEST(batch_with_too_many_shares_is_fetched_in_parts)
     toynet_free(toynet);
 }
 
-static enum chain_fetch never_done(struct chain_proof *proof, struct now now)
+static enum chain_fetch never_done(struct chain_proof *, struct now)
 {
-    (void)proof;
-    (void)now;
     return CHAIN_FETCH_LACKS_LINKS;
 }
 
-static enum chain_fetch refused(struct chain_proof *proof, struct now now)
+static enum chain_fetch refused(struct chain_proof *, struct now)
 {
-    (void)proof;
-    (void)now;
     return CHAIN_FETCH_REFUSED;
 }
 
@@ -677,10 +672,8 @@ UNIT_TEST(batch_that_reconnecting_peers_spoil_is_given_up_at_last)
     toynet_free(toynet);
 }
 
-static bool no_recent_work(const struct chain_proof *proof, uint32_t blocks, struct u256 *work)
+static bool no_recent_work(const struct chain_proof *, uint32_t, struct u256 *work)
 {
-    (void)proof;
-    (void)blocks;
     *work = u256_from_u64(0);
     return true;
 }
@@ -718,10 +711,9 @@ UNIT_TEST(only_the_first_batch_grows_while_memory_is_full)
 }
 
 // The last link stands for a side link: the peer has its body, and the first batch does not.
-static bool anchor_on_the_last_link(const struct chain_proof *proof, const struct bytes_view *share,
+static bool anchor_on_the_last_link(const struct chain_proof *proof, const struct bytes_view *,
                                     struct hash256 *id)
 {
-    (void)share;
     return toy_table(NULL).proof_link(proof, plain.links, id);
 }
 
@@ -748,11 +740,9 @@ UNIT_TEST(side_body_that_is_no_longer_awaited_costs_its_sender_nothing)
 }
 
 // A share of node 2 waits for one that no peer has.
-static size_t lack_of_node_2(void *context, const struct link_lack *wanted, struct hash256 *ids,
-                             uint32_t *sources, size_t count_max)
+static size_t lack_of_node_2(void *, const struct link_lack *wanted, struct hash256 *ids,
+                             uint32_t *sources, size_t)
 {
-    (void)context;
-    (void)count_max;
     ids[0] = (struct hash256){{9}};
     sources[0] = 3;
     return wanted->kind == MISSING_SHARE ? 1 : 0;

@@ -179,9 +179,8 @@ UNIT_TEST(second_round_without_a_peer_starts_from_the_base, script_set_up, scrip
     assert_false(is_refused(script));
 }
 
-static bool wait_when_stuck(struct chain_proof *proof, uint32_t height, struct now now)
+static bool wait_when_stuck(struct chain_proof *proof, uint32_t, struct now)
 {
-    (void)height, (void)now;
     proof->script->fetch = CHAIN_FETCH_WAITS;
     return true;
 }

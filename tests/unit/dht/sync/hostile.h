@@ -38,11 +38,8 @@ static inline void claim(struct sync_toynet *toynet, size_t number, uint64_t wor
 }
 
 // With this function, a toy chain counts recent work.
-static inline void same_work_at(void *context, const struct chain_tip *tip, uint32_t blocks,
-                                struct u256 *work)
+static inline void same_work_at(void *, const struct chain_tip *tip, uint32_t, struct u256 *work)
 {
-    (void)context;
-    (void)blocks;
     *work = tip->work;
 }
 
@@ -56,11 +53,8 @@ static inline void run_until_requests(struct sync_toynet *toynet, enum peer_mess
     }
 }
 
-static inline enum found no_body(void *context, const struct hash256 *id, struct buffer *out)
+static inline enum found no_body(void *, const struct hash256 *, struct buffer *)
 {
-    (void)context;
-    (void)id;
-    (void)out;
     return FOUND_NO;
 }
 

@@ -129,11 +129,10 @@ UNIT_TEST(skeletons_that_do_not_follow_are_a_fault)
     toynet_free(toynet);
 }
 
-static enum found links_in_drops(void *context, const struct locator *locator, size_t count_max,
+static enum found links_in_drops(void *context, const struct locator *locator, size_t,
                                  struct hash256 *from, struct buffer *out)
 {
     struct network_chain honest = toy_table(context);
-    (void)count_max;
     return honest.links_after(context, locator, 2, from, out);
 }
 

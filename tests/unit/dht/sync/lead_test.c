@@ -12,11 +12,8 @@ static struct sync_stats stats_of(const struct sync_toynet *toynet)
     return stats;
 }
 
-static enum found withhold(void *context, const struct hash256 *id, struct buffer *out)
+static enum found withhold(void *, const struct hash256 *, struct buffer *)
 {
-    (void)context;
-    (void)id;
-    (void)out;
     return FOUND_NO;
 }
 

@@ -32,9 +32,8 @@ static size_t count_loose(struct toy_chain *toy)
 }
 
 // A full answer of ids that do not exist.
-static size_t invented(void *context, struct hash256 *ids, size_t count_max)
+static size_t invented(void *, struct hash256 *ids, size_t count_max)
 {
-    (void)context;
     for (size_t i = 0; i < count_max; i++)
         ids[i] = (struct hash256){{1, (uint8_t)i, (uint8_t)(i >> 8)}};
     return count_max;
@@ -181,11 +180,8 @@ UNIT_TEST(invented_ids_cost_few_requests)
     toynet_free(toynet);
 }
 
-static enum verdict refuse(void *context, const struct share_arrival *arrival, struct now now)
+static enum verdict refuse(void *, const struct share_arrival *, struct now)
 {
-    (void)context;
-    (void)arrival;
-    (void)now;
     return VERDICT_INVALID;
 }
 
@@ -219,9 +215,8 @@ UNIT_TEST(peer_that_leaves_in_its_turn_is_forgotten)
     toynet_free(toynet);
 }
 
-static enum found link_instead(void *context, const struct hash256 *id, struct buffer *out)
+static enum found link_instead(void *context, const struct hash256 *, struct buffer *out)
 {
-    (void)id;
     return toy_table(context).share_bytes(context, &toy_link_at(context, 1)->id, out);
 }
 

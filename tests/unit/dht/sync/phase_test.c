@@ -422,10 +422,9 @@ UNIT_TEST(stalled_chain_is_ignored_only_for_a_peer_on_one_of_the_last_own_links,
     assert_true(stops_minting(script));
 }
 
-static bool count_if_catching_up(void *context, const struct hash256 *id)
+static bool count_if_catching_up(void *context, const struct hash256 *)
 {
     struct script *script = context;
-    (void)id;
     script->queries += sync_is_catching_up(script->sync);
     return false;
 }
@@ -533,9 +532,8 @@ UNIT_TEST(tick_adds_no_share_before_its_deadline, script_set_up, script_tear_dow
     assert_int_not_equal(script->shares_added, 0);
 }
 
-static bool no_recent_work(const struct chain_proof *proof, uint32_t level, struct u256 *work)
+static bool no_recent_work(const struct chain_proof *proof, uint32_t, struct u256 *work)
 {
-    (void)level;
     *work = u256_from_u64(0);
     return !proof->script->is_partial;
 }

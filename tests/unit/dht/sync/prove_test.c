@@ -23,23 +23,18 @@ static void expect_synced_without_fault(struct sync_toynet *toynet)
     assert_int_equal(toynet->nodes[0].faults_of[1], 0);
 }
 
-static struct chain_proof *no_proof(void *context, const struct hash256 *from)
+static struct chain_proof *no_proof(void *, const struct hash256 *)
 {
-    (void)context;
-    (void)from;
     return NULL;
 }
 
-static bool no_link(void *context, const struct hash256 *id)
+static bool no_link(void *, const struct hash256 *)
 {
-    (void)context;
-    (void)id;
     return false;
 }
 
-static enum found unknown_unless_late(void *context, const struct hash256 *id)
+static enum found unknown_unless_late(void *context, const struct hash256 *)
 {
-    (void)id;
     return ((const struct toy_chain *)context)->is_disk_late ? FOUND_LATER : FOUND_NO;
 }
 
@@ -125,14 +120,8 @@ UNIT_TEST(request_for_headers_is_repeated_after_a_full_queue)
     toynet_free(toynet);
 }
 
-static enum verdict ignore_headers(void *context, uint32_t source, const uint8_t *headers,
-                                   size_t count, struct now now)
+static enum verdict ignore_headers(void *, uint32_t, const uint8_t *, size_t, struct now)
 {
-    (void)context;
-    (void)source;
-    (void)headers;
-    (void)count;
-    (void)now;
     return VERDICT_IGNORED;
 }
 
@@ -214,9 +203,8 @@ UNIT_TEST(better_proof_whose_skeletons_were_not_kept_is_repeated_at_once)
     toynet_free(toynet);
 }
 
-static size_t full_locator(void *context, uint32_t oldest, struct hash256 *ids)
+static size_t full_locator(void *context, uint32_t, struct hash256 *ids)
 {
-    (void)oldest;
     for (size_t i = 0; i + 1 < CHAIN_LOCATOR_MAX; i++)
         ids[i] = (struct hash256){{9, (uint8_t)i}};
     ids[CHAIN_LOCATOR_MAX - 1] = ((const struct toy_chain *)context)->pool_id;
@@ -290,11 +278,8 @@ UNIT_TEST(claim_that_is_retracted_during_the_proof_is_no_fault)
     assert_int_equal(faults_at_the_end(toynet), 0);
 }
 
-static bool work_is_unknown(const struct chain_proof *proof, uint32_t blocks, struct u256 *work)
+static bool work_is_unknown(const struct chain_proof *, uint32_t, struct u256 *)
 {
-    (void)proof;
-    (void)blocks;
-    (void)work;
     return false;
 }
 

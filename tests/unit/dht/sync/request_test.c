@@ -304,9 +304,8 @@ UNIT_TEST(full_answer_is_no_denial_and_an_empty_one_adds_no_header, script_set_u
     assert_int_equal(script->headers_added, 0);
 }
 
-static size_t no_loose(void *context, struct hash256 *ids, size_t count_max)
+static size_t no_loose(void *, struct hash256 *, size_t)
 {
-    (void)context, (void)ids, (void)count_max;
     return 0;
 }
 

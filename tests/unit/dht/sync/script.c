@@ -26,39 +26,32 @@ static bool has_link(void *context, const struct hash256 *id)
     return false;
 }
 
-static enum found body_bytes(void *context, const struct hash256 *id, struct buffer *out)
+static enum found body_bytes(void *context, const struct hash256 *, struct buffer *out)
 {
-    (void)id;
     write_u8(out, 0xff);
     return ((struct script *)context)->has_body;
 }
 
-static bool is_plausible(void *context, const struct hash256 *id)
+static bool is_plausible(void *context, const struct hash256 *)
 {
-    (void)id;
     return !((struct script *)context)->is_implausible;
 }
 
-static enum verdict add_share(void *context, const struct share_arrival *arrival, struct now now)
+static enum verdict add_share(void *context, const struct share_arrival *arrival, struct now)
 {
     struct script *script = context;
-    (void)now;
     script->shares_added++;
     return arrival->body == NULL ? script->verdict : script->verdict_with_body;
 }
 
-static void add_body(void *context, uint32_t source, const uint8_t *bytes, size_t size,
-                     bool is_sync)
+static void add_body(void *context, uint32_t, const uint8_t *, size_t, bool)
 {
-    (void)source, (void)bytes, (void)size, (void)is_sync;
     ((struct script *)context)->bodies_added++;
 }
 
-static enum verdict add_headers(void *context, uint32_t source, const uint8_t *headers,
-                                size_t count, struct now now)
+static enum verdict add_headers(void *context, uint32_t, const uint8_t *, size_t, struct now)
 {
     struct script *script = context;
-    (void)source, (void)headers, (void)count, (void)now;
     script->headers_added++;
     return script->verdict;
 }
@@ -75,9 +68,8 @@ static size_t header_locator(void *context, struct hash256 *ids)
     return 1;
 }
 
-static size_t link_locator(void *context, uint32_t oldest, struct hash256 *ids)
+static size_t link_locator(void *context, uint32_t, struct hash256 *ids)
 {
-    (void)oldest;
     ids[0] = ((struct script *)context)->own.id;
     return 1;
 }
@@ -91,11 +83,10 @@ static struct chain_proof *proof_new(void *context, const struct hash256 *from)
     return &script->proof;
 }
 
-static enum chain_proof_result proof_step(struct chain_proof *proof, const uint8_t *skeleton,
-                                          size_t size, struct chain_proof_state *state)
+static enum chain_proof_result proof_step(struct chain_proof *proof, const uint8_t *, size_t,
+                                          struct chain_proof_state *state)
 {
     struct script *script = proof->script;
-    (void)skeleton, (void)size;
     proof->height += script->step == CHAIN_PROOF_OK;
     *state = (struct chain_proof_state){.tip = script_tip(script, proof->height),
                                         .header = script->ids[SCRIPT_IDS - 1],
@@ -103,23 +94,20 @@ static enum chain_proof_result proof_step(struct chain_proof *proof, const uint8
     return script->step;
 }
 
-static void proof_free(struct chain_proof *proof)
+static void proof_free(struct chain_proof *)
 {
-    (void)proof;
 }
 
-static enum found proof_accept(void *context, const struct chain_proof *proof,
-                               struct chain_plan *plan, struct now now)
+static enum found proof_accept(void *context, const struct chain_proof *, struct chain_plan *plan,
+                               struct now)
 {
     const struct script *script = context;
-    (void)proof, (void)now;
     *plan = script->plan;
     return script->accepted;
 }
 
-static enum chain_fetch proof_fetched(struct chain_proof *proof, struct now now)
+static enum chain_fetch proof_fetched(struct chain_proof *proof, struct now)
 {
-    (void)now;
     return proof->script->fetch;
 }
 
@@ -129,17 +117,15 @@ static bool proof_link(const struct chain_proof *proof, uint32_t height, struct 
     return height <= proof->height;
 }
 
-static bool side_anchor(const struct chain_proof *proof, const struct bytes_view *share,
+static bool side_anchor(const struct chain_proof *proof, const struct bytes_view *,
                         struct hash256 *id)
 {
-    (void)share;
     *id = proof->script->ids[proof->script->side_anchor == 0 ? 500 : proof->script->side_anchor];
     return proof->script->side_anchor != 0;
 }
 
-static bool proof_stuck(struct chain_proof *proof, uint32_t height, struct now now)
+static bool proof_stuck(struct chain_proof *proof, uint32_t, struct now)
 {
-    (void)height, (void)now;
     proof->script->stuck++;
     return proof->script->starts_from_base;
 }
@@ -155,9 +141,8 @@ static uint64_t hash_ahead(void *context, const uint8_t *header)
     return ++((struct script *)context)->hashed;
 }
 
-static bool is_ready(void *context, uint64_t hashes)
+static bool is_ready(void *context, uint64_t)
 {
-    (void)hashes;
     return !((struct script *)context)->is_busy;
 }
 
@@ -181,12 +166,11 @@ static size_t link_lacking(void *context, const struct link_lack *wanted, struct
     return lacking(context, wanted->kind, ids, sources, count_max);
 }
 
-static bool on_send(void *context, uint32_t peer, enum transport_lane lane,
-                    enum peer_message_type type, struct shared_bytes *bytes)
+static bool on_send(void *context, uint32_t peer, enum transport_lane, enum peer_message_type type,
+                    struct shared_bytes *bytes)
 {
     struct script *script = context;
     struct peer_message message;
-    (void)lane;
     assert_in_range(peer, 1, SCRIPT_PEERS);
     if (script->is_full)
         return false;
@@ -198,23 +182,20 @@ static bool on_send(void *context, uint32_t peer, enum transport_lane lane,
     return true;
 }
 
-static void on_fault(void *context, uint32_t peer, enum peer_fault fault, struct now now)
+static void on_fault(void *context, uint32_t, enum peer_fault fault, struct now)
 {
     struct script *script = context;
-    (void)peer, (void)now;
     script->faults++;
     script->last_fault = fault;
 }
 
-static void on_phase(void *context, enum sync_phase phase, struct now now)
+static void on_phase(void *, enum sync_phase, struct now)
 {
-    (void)context, (void)phase, (void)now;
 }
 
-static size_t list_voters(void *context, uint32_t peers[SYNC_PEERS_MAX], struct now now)
+static size_t list_voters(void *context, uint32_t peers[SYNC_PEERS_MAX], struct now)
 {
     struct script *script = context;
-    (void)now;
     script->voters_listed++;
     memcpy(peers, script->voters, sizeof script->voters);
     return script->voters_count;
@@ -316,9 +297,8 @@ void script_claim(struct script *script, struct sync_peer *peer, uint32_t height
     peer->better_since = peer->claims_more ? script->now.mono : MONO_NEVER;
 }
 
-static void work_at(void *context, const struct chain_tip *own, uint32_t blocks, struct u256 *work)
+static void work_at(void *, const struct chain_tip *own, uint32_t blocks, struct u256 *work)
 {
-    (void)context;
     *work = u256_from_u64((uint64_t)own->height * SCRIPT_LINK_WORK + blocks);
 }
 

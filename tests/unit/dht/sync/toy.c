@@ -283,10 +283,9 @@ static bool is_waiting(const struct toy_chain *toy, const struct hash256 *id)
     return false;
 }
 
-enum verdict toy_add_share(void *context, const struct share_arrival *arrival, struct now now)
+enum verdict toy_add_share(void *context, const struct share_arrival *arrival, struct now)
 {
     struct toy_chain *toy = context;
-    (void)now;
     toy->shares_judged++;
     struct toy_share *share = decode(arrival->bytes, arrival->size);
     if (share == NULL)
@@ -312,11 +311,9 @@ enum verdict toy_add_share(void *context, const struct share_arrival *arrival, s
     return verdict;
 }
 
-void toy_add_body(void *context, uint32_t source, const uint8_t *bytes, size_t size, bool is_sync)
+void toy_add_body(void *context, uint32_t, const uint8_t *bytes, size_t size, bool)
 {
     struct toy_chain *toy = context;
-    (void)source;
-    (void)is_sync;
     keep_body(toy, bytes, size);
     settle(toy);
 }
@@ -348,12 +345,10 @@ static enum verdict add_header(struct toy_chain *toy, const uint8_t *bytes)
     return VERDICT_VALID;
 }
 
-enum verdict toy_add_headers(void *context, uint32_t source, const uint8_t *headers, size_t count,
-                             struct now now)
+enum verdict toy_add_headers(void *context, uint32_t, const uint8_t *headers, size_t count,
+                             struct now)
 {
-    (void)now;
     struct toy_chain *toy = context;
-    (void)source;
     for (size_t i = 0; i < count; i++) {
         enum verdict verdict = add_header(toy, headers + i * CHAIN_HEADER_SIZE);
         if (verdict != VERDICT_VALID)

@@ -58,16 +58,13 @@ static enum found toy_body_bytes(void *context, const struct hash256 *id, struct
     return FOUND_YES;
 }
 
-static bool toy_is_plausible(void *context, const struct hash256 *id)
+static bool toy_is_plausible(void *, const struct hash256 *)
 {
-    (void)context;
-    (void)id;
     return true;
 }
 
-static size_t toy_link_locator(void *context, uint32_t oldest, struct hash256 *ids)
+static size_t toy_link_locator(void *context, uint32_t, struct hash256 *ids)
 {
-    (void)oldest;
     const struct toy_chain *toy = context;
     size_t count = 0;
     size_t step = 1;
@@ -218,10 +215,9 @@ static bool toy_proof_link(const struct chain_proof *proof, uint32_t height, str
 }
 
 static enum found toy_proof_accept(void *context, const struct chain_proof *proof,
-                                   struct chain_plan *plan, struct now now)
+                                   struct chain_plan *plan, struct now)
 {
     struct toy_chain *toy = context;
-    (void)now;
     if (toy->refuses_proofs)
         return FOUND_NO;
     plan->height = proof->from_height + 1;
@@ -245,17 +241,14 @@ static enum found toy_proof_accept(void *context, const struct chain_proof *proo
     return FOUND_YES;
 }
 
-static bool toy_proof_stuck(struct chain_proof *proof, uint32_t height, struct now now)
+static bool toy_proof_stuck(struct chain_proof *proof, uint32_t, struct now)
 {
-    (void)height;
-    (void)now;
     proof->toy->stuck++;
     return proof->toy->starts_from_base;
 }
 
-static bool toy_is_ready(void *context, uint64_t hashes)
+static bool toy_is_ready(void *context, uint64_t)
 {
-    (void)hashes;
     return !((const struct toy_chain *)context)->is_busy;
 }
 

@@ -90,10 +90,9 @@ static bool on_send(void *context, uint32_t peer, enum transport_lane lane,
     return true;
 }
 
-static void on_fault(void *context, uint32_t peer, enum peer_fault fault, struct now now)
+static void on_fault(void *context, uint32_t peer, enum peer_fault fault, struct now)
 {
     struct toynet_node *node = context;
-    (void)now;
     node->faults[fault]++;
     node->faults_of[peer - 1]++;
     node->last_fault = fault;
@@ -110,11 +109,10 @@ static void on_phase(void *context, enum sync_phase phase, struct now now)
         node->done_ms = now.mono.ms;
 }
 
-static size_t list_voters(void *context, uint32_t peers[SYNC_PEERS_MAX], struct now now)
+static size_t list_voters(void *context, uint32_t peers[SYNC_PEERS_MAX], struct now)
 {
     const struct toynet_node *node = context;
     size_t count = 0;
-    (void)now;
     for (size_t i = 0; i < node->toynet->count; i++) {
         if (node->is_connected[i] && node->toynet->nodes[i].has_vote)
             peers[count++] = (uint32_t)i + 1;

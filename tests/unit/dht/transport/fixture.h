@@ -41,10 +41,9 @@ static inline struct now end_now(int64_t ms)
     return now;
 }
 
-static inline void end_opened(void *context, const struct node_record *record, struct now now)
+static inline void end_opened(void *context, const struct node_record *record, struct now)
 {
     struct end *end = context;
-    (void)now;
     end->opened++;
     end->has_record = record != NULL;
     if (record != NULL)
@@ -52,10 +51,9 @@ static inline void end_opened(void *context, const struct node_record *record, s
 }
 
 static inline void end_received(void *context, uint8_t type, const uint8_t *data, size_t size,
-                                struct now now)
+                                struct now)
 {
     struct end *end = context;
-    (void)now;
     if (end->messages_count == END_MESSAGES_MAX)
         abort();
     end->types[end->messages_count] = type;
@@ -78,10 +76,9 @@ static inline bool end_admits(void *context, const struct transport_announcement
     return !end->refuses_large;
 }
 
-static inline void end_closed(void *context, enum transport_close reason, struct now now)
+static inline void end_closed(void *context, enum transport_close reason, struct now)
 {
     struct end *end = context;
-    (void)now;
     end->closed++;
     end->reason = reason;
 }

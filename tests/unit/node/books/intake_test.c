@@ -64,10 +64,9 @@ static uint64_t pending_bytes(const struct store *store)
     return test_store_of(store)->pending;
 }
 
-static bool settle(struct store *store, unsigned timeout_ms)
+static bool settle(struct store *store, unsigned)
 {
     struct test_store *test = test_store_of(store);
-    (void)timeout_ms;
     test->pending = test->is_full ? test->pending : 0;
     return !test->is_full;
 }
@@ -125,9 +124,8 @@ static int tear_down(void **state)
     return 0;
 }
 
-static void fill(void *context, void *out, size_t size)
+static void fill(void *, void *out, size_t size)
 {
-    (void)context;
     memset(out, 1, size);
 }
 
@@ -330,10 +328,9 @@ UNIT_TEST(live_upgrade_leaves_a_large_ledger_to_the_next_start, set_up, tear_dow
     assert_completed_by_a_restart(fixture);
 }
 
-static bool sum_work(void *sum, struct bytes_view key, struct bytes_view value)
+static bool sum_work(void *sum, struct bytes_view, struct bytes_view value)
 {
     struct work_list list = {0};
-    (void)key;
     work_list_decode(&list, value);
     for (size_t i = 0; i < list.count; i++)
         *(double *)sum += list.items[i].shares;

@@ -14,22 +14,16 @@ struct test {
     bool is_answered;
 };
 
-static void on_request(void *context, struct net_connection *connection, const uint8_t *data,
-                       size_t size)
+static void on_request(void *context, struct net_connection *connection, const uint8_t *, size_t)
 {
     struct test *test = context;
-    (void)data;
-    (void)size;
     if (++test->requests > test->unanswered)
         net_connection_write(connection, "{}\n", 3);
     net_connection_close(connection);
 }
 
-static void on_closed(void *context, struct net_connection *connection, const char *reason)
+static void on_closed(void *, struct net_connection *, const char *)
 {
-    (void)context;
-    (void)connection;
-    (void)reason;
 }
 
 static void on_accepted(void *context, struct net_connection *connection)
@@ -39,10 +33,9 @@ static void on_accepted(void *context, struct net_connection *connection)
     net_connection_begin(connection, &events, context);
 }
 
-static void on_answered(void *context, struct json *answer, const struct error *error)
+static void on_answered(void *context, struct json *answer, const struct error *)
 {
     struct test *test = context;
-    (void)error;
     test->is_answered = answer != NULL;
     json_free(answer);
     net_loop_stop(test->loop);

@@ -46,9 +46,8 @@ static int tear_down(void **state)
     return 0;
 }
 
-static void ignore_commit(void *context)
+static void ignore_commit(void *)
 {
-    (void)context;
 }
 
 static struct pool pool_of(uint8_t number)

@@ -42,9 +42,8 @@ ssize_t __wrap_write(int file, const void *data, size_t size)
     return fails(CALL_WRITE) ? -1 : __real_write(file, data, size);
 }
 
-int __wrap_fsync(int file)
+int __wrap_fsync(int)
 {
-    (void)file;
     return fails(CALL_FSYNC) ? -1 : 0;
 }
 

@@ -23,18 +23,14 @@ struct test {
     size_t judged_count;
 };
 
-static void fixed_random(void *context, void *out, size_t size)
+static void fixed_random(void *, void *out, size_t size)
 {
-    (void)context;
     memset(out, 0, size);
 }
 
-static bool on_job_commitment(void *context, const struct stratum_job_request *request,
-                              struct stratum_commitment *commitment, struct buffer *own_prefix)
+static bool on_job_commitment(void *, const struct stratum_job_request *,
+                              struct stratum_commitment *commitment, struct buffer *)
 {
-    (void)context;
-    (void)request;
-    (void)own_prefix;
     *commitment = (struct stratum_commitment){.time_max = UINT32_MAX};
     return true;
 }

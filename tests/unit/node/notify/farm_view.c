@@ -19,17 +19,13 @@ struct look farm_look(struct farm *farm)
                          .now = farm->now};
 }
 
-const char *view_find_ban(const struct view *view, const struct view_worker *worker)
+const char *view_find_ban(const struct view *, const struct view_worker *)
 {
-    (void)view;
-    (void)worker;
     return NULL;
 }
 
-bool view_address_change(const struct view *view, struct error *text)
+bool view_address_change(const struct view *, struct error *)
 {
-    (void)view;
-    (void)text;
     return false;
 }
 
@@ -84,26 +80,22 @@ size_t view_next_workers(const struct view *view, const struct view_step *step,
 }
 
 struct view_device view_device(const struct view *view, const struct view_worker *worker,
-                               struct now now)
+                               struct now)
 {
     double watts = view->farm->workers[view->farm->visited].watts;
     struct view_device device = {.is_known = watts > 0, .watts = watts > 0 ? watts : NAN};
-    (void)now;
     if (worker->is_mining && watts > 0)
         device.address = (struct ip){IP_V4, {192, 168, 1, (uint8_t)view->farm->visited}};
     return device;
 }
 
-double view_aux_part(const struct view *view, const struct script *payout)
+double view_aux_part(const struct view *view, const struct script *)
 {
-    (void)payout;
     return view->farm->workers[view->farm->visited].aux_part;
 }
 
-double view_payment_interval(const struct view *view, const struct script *payout)
+double view_payment_interval(const struct view *, const struct script *)
 {
-    (void)view;
-    (void)payout;
     return 40 * 86400.0;
 }
 
@@ -114,16 +106,14 @@ struct view_market view_market(const struct view *view)
         {0.01, 0.01 * farm->aux_yield}, {farm->income, farm->aux_income}, 1000.0 / 24};
 }
 
-double view_network_difficulty(const struct view *view)
+double view_network_difficulty(const struct view *)
 {
-    (void)view;
     return 1e14;
 }
 
-struct findings view_each_problem(const struct view *view, bool is_private,
-                                  view_problem_visit *visit, void *context)
+struct findings view_each_problem(const struct view *view, bool, view_problem_visit *visit,
+                                  void *context)
 {
-    (void)is_private;
     struct findings findings;
     for (enum problem_kind kind = 0; kind < PROBLEM_KINDS_COUNT; kind++)
         findings.of[kind][COIN_OWN] = findings.of[kind][COIN_AUX] = FINDING_ABSENT;
@@ -137,20 +127,16 @@ struct findings view_each_problem(const struct view *view, bool is_private,
     return findings;
 }
 
-void view_each_alert(const struct view *view, bool is_private, view_alert_visit *visit,
-                     void *context)
+void view_each_alert(const struct view *view, bool, view_alert_visit *visit, void *context)
 {
-    (void)is_private;
     if (view->farm->loss != NULL) // world_verdict has real alerts
         visit(context, &(struct view_alert){
                            .code = view->farm->loss, .is_loss = true, .text = "", .advice = ""});
 }
 
-void view_each_miner(const struct view *view, struct now now, view_miner_visit *visit,
-                     void *context)
+void view_each_miner(const struct view *view, struct now, view_miner_visit *visit, void *context)
 {
     const struct farm *farm = view->farm;
-    (void)now;
     for (uint32_t i = 1; i <= farm->site_addresses; i++)
         visit(context, &(struct view_miner){.book.payout = maker_script(i), .workers_mining = 1});
     if (farm->other_miner != NULL && farm->other_miner->book.payout.size > 0)
@@ -210,10 +196,8 @@ int64_t view_each_new_payment(const struct view *view, enum coin coin, int64_t a
 
 // The farm has daemons. tests/world/scenes/full_nodes/no_daemon_test.c has the notifications of a
 // borrower.
-bool view_is_borrowing(const struct view *view, enum coin coin)
+bool view_is_borrowing(const struct view *, enum coin)
 {
-    (void)view;
-    (void)coin;
     return false;
 }
 
@@ -230,14 +214,9 @@ uint64_t view_each_find(const struct view *view, enum coin coin, uint64_t after,
     return view_each_new_block(view, coin, after, visit, context);
 }
 
-bool view_block_outcome(const struct view *view, enum coin coin, const struct hash256 *id,
-                        view_news_visit *visit, void *context)
+bool view_block_outcome(const struct view *, enum coin, const struct hash256 *, view_news_visit *,
+                        void *)
 {
-    (void)view;
-    (void)coin;
-    (void)id;
-    (void)visit;
-    (void)context;
     return false;
 }
 

@@ -275,9 +275,8 @@ UNIT_TEST(window_by_work_has_the_k_of_the_header_that_gives_its_bits)
     pair_close(&pair);
 }
 
-static bool is_always_full(const struct store *store)
+static bool is_always_full(const struct store *)
 {
-    (void)store;
     return true;
 }
 

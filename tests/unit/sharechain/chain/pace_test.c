@@ -112,9 +112,8 @@ VERSION_TEST(jobs_in_progress_are_bounded_and_results_stay_apart, 3)
     free(hasher);
 }
 
-static uint64_t much_pending(const struct store *store)
+static uint64_t much_pending(const struct store *)
 {
-    (void)store;
     return 64U << 20;
 }
 

@@ -225,12 +225,9 @@ struct keys {
     size_t count;
 };
 
-static bool note_key(void *context, const void *key, size_t key_size, const void *value,
-                     size_t value_size)
+static bool note_key(void *context, const void *key, size_t key_size, const void *, size_t)
 {
     struct keys *keys = context;
-    (void)value;
-    (void)value_size;
     assert_int_equal(key_size, 8);
     memcpy(keys->bytes[keys->count], key, 8);
     keys->count++;

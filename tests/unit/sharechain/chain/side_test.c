@@ -51,10 +51,9 @@ static enum found share_on_endless_anchors(void *context, const struct hash256 *
     return FOUND_NO;
 }
 
-static void count_share(void *context, uint8_t *bytes, size_t size)
+static void count_share(void *context, uint8_t *, size_t size)
 {
     size_t *sum = context;
-    (void)bytes;
     *sum += size;
 }
 

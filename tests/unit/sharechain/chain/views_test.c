@@ -128,9 +128,8 @@ UNIT_TEST(script_gets_its_own_shares_and_weights)
     assert_false(sharechain_script_weights(scene->chain, &script, &scene->loose[0], &weights));
 }
 
-static void count_credited(void *context, const struct credited_share *share)
+static void count_credited(void *context, const struct credited_share *)
 {
-    (void)share;
     ++*(size_t *)context;
 }
 

@@ -536,10 +536,9 @@ struct family {
     unsigned good_count;
 };
 
-static void add_second_child_after_the_first(void *context, const struct header_node *node)
+static void add_second_child_after_the_first(void *context, const struct header_node *)
 {
     struct family *family = context;
-    (void)node;
     if (++family->good_count == 2)
         assert_int_equal(header_chain_add(family->f.chain, family->headers[2], &best_pow),
                          VERDICT_VALID);

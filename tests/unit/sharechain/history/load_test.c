@@ -33,10 +33,9 @@ VERSION_TEST(share_that_is_cut_short_is_reported_and_fetched_again, 3)
 }
 
 // The value has no memory, so a read beyond its end crashes even without a sanitizer.
-static enum found visit_empty_share(struct store *store, const struct store_range *range)
+static enum found visit_empty_share(struct store *, const struct store_range *range)
 {
     uint8_t key[RECORD_KEY_SIZE];
-    (void)store;
     persist_key(1, key);
     if (range->table == STORE_SHARES)
         range->visitor(range->context, key, sizeof key, NULL, 0);
@@ -346,9 +345,8 @@ static uint32_t root_with(struct port_node *node, enum record_kind kind, struct 
     return height;
 }
 
-static void count_share(void *count, const struct credited_share *share)
+static void count_share(void *count, const struct credited_share *)
 {
-    (void)share;
     ++*(size_t *)count;
 }
 
@@ -498,9 +496,8 @@ UNIT_TEST(root_without_a_record_and_a_link_left_of_a_side_branch_are_no_damage)
     pair_close(&pair);
 }
 
-static void count_announced(void *count, const struct new_share *share)
+static void count_announced(void *count, const struct new_share *)
 {
-    (void)share;
     ++*(unsigned *)count;
 }
 

@@ -91,9 +91,8 @@ VERSION_TEST(own_chain_stays_until_its_skeletons_are_handed_over_and_while_its_r
     pair_close(&pair);
 }
 
-static bool is_always_full(const struct store *store)
+static bool is_always_full(const struct store *)
 {
-    (void)store;
     return true;
 }
 

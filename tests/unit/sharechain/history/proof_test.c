@@ -124,12 +124,11 @@ UNIT_TEST(long_heavier_chain_is_proven_again_and_replaces_the_own_one)
     pair_close(&pair);
 }
 
-static enum found last_links_only(void *context, const struct locator *locator, size_t count_max,
+static enum found last_links_only(void *context, const struct locator *, size_t count_max,
                                   struct hash256 *from, struct buffer *out)
 {
     const struct chain_port *port = context;
     struct link_view link;
-    (void)locator;
     assert_true(sharechain_link_at(port->chain, sharechain_tip_height(port->chain) - 5, &link));
     *from = link.id;
     return sharechain_skeletons_from(port->chain, link.height + 1, count_max, out);
@@ -254,12 +253,9 @@ UNIT_TEST(start_from_the_base_is_called_off_when_gossip_brings_the_link)
     pair_close(&pair);
 }
 
-static enum found no_links(void *context, const struct locator *locator, size_t count_max,
-                           struct hash256 *from, struct buffer *out)
+static enum found no_links(void *, const struct locator *locator, size_t, struct hash256 *from,
+                           struct buffer *)
 {
-    (void)context;
-    (void)count_max;
-    (void)out;
     *from = locator->ids[0];
     return FOUND_NO;
 }

@@ -102,15 +102,13 @@ UNIT_TEST(no_link_is_checkable_without_a_whole_window)
     chain->trust.whole_from = whole_from;
 }
 
-static void count_share(void *context, const struct share_view *view)
+static void count_share(void *context, const struct share_view *)
 {
-    (void)view;
     ++*(size_t *)context;
 }
 
-static void refuse_weight(void *context, const struct script *script, const struct u256 *weight)
+static void refuse_weight(void *, const struct script *, const struct u256 *)
 {
-    (void)context, (void)script, (void)weight;
     fail();
 }
 
@@ -171,9 +169,8 @@ UNIT_TEST(no_work_is_minted_on_a_window_that_was_pruned)
     mint_release(mint);
 }
 
-static void add_weight(void *context, const struct script *script, const struct u256 *weight)
+static void add_weight(void *context, const struct script *, const struct u256 *weight)
 {
-    (void)script;
     *(struct u256 *)context = u256_add(context, weight);
 }
 

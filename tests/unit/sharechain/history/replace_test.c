@@ -221,9 +221,8 @@ VERSION_TEST(successor_continues_the_other_chain, 3)
     pair_close(&pair);
 }
 
-static bool is_always_full(const struct store *store)
+static bool is_always_full(const struct store *)
 {
-    (void)store;
     return true;
 }
 

@@ -150,11 +150,8 @@ static void mine_share(struct two_nodes *pair, enum maker_want want)
 }
 
 // Record numbers are reused: leftovers of an old record would be assigned to another share.
-static bool has_share(void *context, const void *key, size_t key_size, const void *value,
-                      size_t value_size)
+static bool has_share(void *context, const void *key, size_t key_size, const void *, size_t)
 {
-    (void)value;
-    (void)value_size;
     struct buffer none = buffer_init(SHARE_SIZE_MAX + 32);
     assert_true(raw_get(context, STORE_SHARES, key, key_size, &none));
     buffer_clear(&none);

@@ -38,9 +38,8 @@ static struct disk *disk(void)
 
 // The parameters' names in the system header are reserved.
 // NOLINTBEGIN(readability-inconsistent-declaration-parameter-name)
-int fdatasync(int fd)
+int fdatasync(int)
 {
-    (void)fd;
     if (disk()->syncs_until_crash > 0 && --disk()->syncs_until_crash == 0)
         _exit(CRASHED);
     errno = ENOSPC;
@@ -54,9 +53,8 @@ int fsync(int fd)
     return fdatasync(fd);
 }
 
-int fstatvfs(int fd, struct statvfs *system)
+int fstatvfs(int, struct statvfs *system)
 {
-    (void)fd;
     *system = (struct statvfs){
         .f_frsize = 4096, .f_blocks = 1 << 20, .f_bavail = disk()->is_small ? 100 : 1 << 20};
     return 0;

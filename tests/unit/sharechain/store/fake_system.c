@@ -84,9 +84,8 @@ static bool is_bad(int fd, off_t offset, size_t size)
 
 // The parameters' names in the system headers are reserved.
 // NOLINTBEGIN(readability-inconsistent-declaration-parameter-name)
-int fdatasync(int fd)
+int fdatasync(int)
 {
-    (void)fd;
     hang_if(&fake_system()->hangs_in_sync);
     if (fake_system()->read_in_sync != NULL)
         (void)fake_system_read_shares(fake_system()->read_in_sync);
@@ -121,9 +120,8 @@ ssize_t preadv2(int fd, const struct iovec *parts, int count, off_t offset, int 
     return syscall(SYS_preadv2, fd, parts, count, (long)offset, 0L, flags);
 }
 
-int fstatvfs(int fd, struct statvfs *system)
+int fstatvfs(int, struct statvfs *system)
 {
-    (void)fd;
     *system = (struct statvfs){.f_frsize = 4096,
                                .f_blocks = fake_system()->has_no_size ? 0 : 1 << 20,
                                .f_bavail = fake_system()->is_small ? 0 : 1 << 20};

@@ -87,10 +87,9 @@ static uint8_t *new_leaf(struct file *file, uint64_t number, const char *key)
     return page;
 }
 
-static bool count(void *context, struct lmdb_item *item)
+static bool count(void *context, struct lmdb_item *)
 {
     struct file *file = context;
-    (void)item;
     return ++file->visited != file->visits_max;
 }
 

@@ -9,9 +9,8 @@ static struct bytes_view text(const char *string)
     return (struct bytes_view){(const uint8_t *)string, strlen(string)};
 }
 
-static bool append_key(void *context, struct bytes_view key, struct bytes_view value)
+static bool append_key(void *context, struct bytes_view key, struct bytes_view)
 {
-    (void)value;
     write_bytes(context, key.data, key.size);
     write_u8(context, ' ');
     return true;
@@ -85,9 +84,8 @@ static enum found trickle_each(struct store *store, const struct store_range *ra
     return FOUND_LATER;
 }
 
-static bool expect_next(void *context, struct bytes_view key, struct bytes_view value)
+static bool expect_next(void *context, struct bytes_view key, struct bytes_view)
 {
-    (void)value;
     assert_int_equal(key.data[0], (*(uint8_t *)context)++);
     return true;
 }

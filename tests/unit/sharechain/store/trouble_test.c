@@ -724,11 +724,10 @@ UNIT_TEST(commit_is_limited_in_bytes_and_in_entries, set_up, sample_tear_down)
 }
 
 // Lets the visited put reach the disk, and reads again.
-static bool read_during_walk(void *context, const void *key, size_t key_size, const void *value,
+static bool read_during_walk(void *context, const void *, size_t, const void *value,
                              size_t value_size)
 {
     struct store *store = context;
-    (void)key, (void)key_size;
     for (uint64_t sequence = store_flush(store); store_durable(store) < sequence;)
         sched_yield();
     assert_true(sample_has(store, SHARE));

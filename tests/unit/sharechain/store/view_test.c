@@ -67,9 +67,8 @@ static void check(struct fixture *fixture)
 // Replaces that of the C library. Nothing here depends on what survives a power failure. The
 // parameter's name in the system header is reserved.
 // NOLINTNEXTLINE(readability-inconsistent-declaration-parameter-name)
-int fdatasync(int fd)
+int fdatasync(int)
 {
-    (void)fd;
     if (fixture()->file != NULL) {
         check(fixture());
         fixture()->reads_during_commits++;

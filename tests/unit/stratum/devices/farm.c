@@ -21,9 +21,8 @@ static const uint8_t prefix[4096] = {[RIG_SCRIPT_SIG_AT] = 20};
 
 // The linker sets these names. NOLINTBEGIN(bugprone-reserved-identifier)
 void __wrap_job_header(const struct job *job, const struct job_solution *solution, uint8_t *header);
-void __wrap_job_header(const struct job *job, const struct job_solution *solution, uint8_t *header)
+void __wrap_job_header(const struct job *, const struct job_solution *solution, uint8_t *header)
 {
-    (void)job;
     memset(header, (int)solution->nonce, HEADER_SIZE);
 }
 
@@ -121,11 +120,10 @@ static size_t on_send(void *context, uint64_t session, const void *bytes, size_t
     return 0;
 }
 
-static void on_close(void *context, uint64_t session, enum stratum_close reason)
+static void on_close(void *context, uint64_t session, enum stratum_close)
 {
     struct farm *farm = context;
     struct farm_device *device = farm->by_slot[session % FARM_SLOTS];
-    (void)reason;
     if (device->session == session)
         forget_connection(farm, device);
 }
@@ -339,22 +337,17 @@ void farm_run(struct farm *farm, int64_t ms)
     }
 }
 
-static void save_owner(void *context, void *owner, struct codec *codec)
+static void save_owner(void *, void *, struct codec *)
 {
-    (void)context;
-    (void)owner;
-    (void)codec;
 }
 
-static void *restore_owner(void *context, struct codec *codec)
+static void *restore_owner(void *context, struct codec *)
 {
-    (void)codec;
     return context;
 }
 
-static bool is_passed_on(void *context, uint64_t session)
+static bool is_passed_on(void *, uint64_t session)
 {
-    (void)context;
     return session != 0;
 }
 
@@ -372,9 +365,8 @@ void farm_upgrade(struct farm *farm)
     buffer_clear(&state);
 }
 
-static void count_listed(void *context, const struct stratum_refused_device *device)
+static void count_listed(void *context, const struct stratum_refused_device *)
 {
-    (void)device;
     ++*(size_t *)context;
 }
 

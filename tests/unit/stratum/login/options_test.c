@@ -329,9 +329,8 @@ UNIT_TEST(further_worker_of_a_solo_connection_may_repeat_or_omit_the_mode)
     rig_free(rig);
 }
 
-static void count_device(void *count, const struct stratum_refused_device *device)
+static void count_device(void *count, const struct stratum_refused_device *)
 {
-    (void)device;
     ++*(size_t *)count;
 }
 

@@ -201,10 +201,8 @@ UNIT_TEST(subsidy_halves_and_fees_come_on_top)
     test_chain_close(&test);
 }
 
-static bool refuse_to_store(void *context, const uint8_t *bytes, size_t size)
+static bool refuse_to_store(void *context, const uint8_t *, size_t)
 {
-    (void)bytes;
-    (void)size;
     ++*(int *)context;
     return false;
 }

@@ -263,20 +263,15 @@ static void on_connected(void *context, struct net_connection *connection)
     net_connection_write(connection, login->lines, strlen(login->lines));
 }
 
-static void on_received(void *context, struct net_connection *connection, const uint8_t *data,
-                        size_t size)
+static void on_received(void *context, struct net_connection *, const uint8_t *data, size_t size)
 {
     struct login *login = context;
     size_t at = strlen(login->answers);
-    (void)connection;
     snprintf(login->answers + at, sizeof(login->answers) - at, "%.*s", (int)size, data);
 }
 
-static void on_closed(void *context, struct net_connection *connection, const char *reason)
+static void on_closed(void *, struct net_connection *, const char *)
 {
-    (void)context;
-    (void)connection;
-    (void)reason;
 }
 
 // Signs in with any user name, which a rig cannot. It stays connected.

@@ -306,11 +306,9 @@ struct throttle {
     size_t requests;
 };
 
-static void on_throttled(void *context, const struct http_request *request,
-                         struct http_reply *reply)
+static void on_throttled(void *context, const struct http_request *, struct http_reply *reply)
 {
     struct throttle *throttle = context;
-    (void)request;
     throttle->requests++;
     reply->status = 429;
     reply->retry_after_s = throttle->retry_after_s;

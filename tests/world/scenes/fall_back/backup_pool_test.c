@@ -352,9 +352,8 @@ WORLD_TEST_V1(fall_back_pool_is_unreachable_or_dies, OWN_PROTOCOL)
     play_row(world, (struct cause){stop_pool, true, .retry_ms = RETRY_MS});
 }
 
-static void keep_connections(struct home *home, bool is_on)
+static void keep_connections(struct home *, bool)
 {
-    (void)home, (void)is_on;
 }
 
 WORLD_TEST_V1(fall_back_pool_is_silent_or_freezes, OWN_PROTOCOL)

@@ -67,10 +67,8 @@ static void forge(struct intruder *intruder, const struct peer_message *heard)
     free(share);
 }
 
-static void on_message(void *context, uint8_t type, const uint8_t *data, size_t size,
-                       struct now now)
+static void on_message(void *context, uint8_t type, const uint8_t *data, size_t size, struct now)
 {
-    (void)now;
     struct intruder *intruder = context;
     struct peer_message heard;
     if (!peer_message_decode(type, data, size, &heard))
@@ -81,31 +79,21 @@ static void on_message(void *context, uint8_t type, const uint8_t *data, size_t 
         forge(intruder, &heard);
 }
 
-static void on_opened(void *context, const struct node_record *record, struct now now)
+static void on_opened(void *, const struct node_record *, struct now)
 {
-    (void)context;
-    (void)record;
-    (void)now;
 }
 
-static bool on_announced(void *context, const struct transport_announcement *announcement)
+static bool on_announced(void *, const struct transport_announcement *)
 {
-    (void)context;
-    (void)announcement;
     return true;
 }
 
-static void on_transport_closed(void *context, enum transport_close reason, struct now now)
+static void on_transport_closed(void *, enum transport_close, struct now)
 {
-    (void)context;
-    (void)reason;
-    (void)now;
 }
 
-static void on_received(void *context, struct net_connection *connection, const uint8_t *data,
-                        size_t size)
+static void on_received(void *context, struct net_connection *, const uint8_t *data, size_t size)
 {
-    (void)connection;
     struct intruder *intruder = context;
     intruder->bytes_received += size;
     if (intruder->transport == NULL)
@@ -114,10 +102,8 @@ static void on_received(void *context, struct net_connection *connection, const 
     flush(intruder);
 }
 
-static void on_closed(void *context, struct net_connection *connection, const char *reason)
+static void on_closed(void *context, struct net_connection *, const char *)
 {
-    (void)connection;
-    (void)reason;
     ((struct intruder *)context)->connection = NULL;
 }
 

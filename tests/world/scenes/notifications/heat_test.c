@@ -28,10 +28,9 @@ struct shed {
     size_t count;
 };
 
-static void on_request(void *context, const struct http_request *request, struct http_reply *reply)
+static void on_request(void *context, const struct http_request *, struct http_reply *reply)
 {
     struct device *device = context;
-    (void)request;
     device->requests++;
     reply->status = device->is_mute ? 500 : 200;
     write_format(reply->text, "{\"power\":17.5,\"temp\":%g", device->temperature_c);

@@ -92,9 +92,8 @@ static void hold(const struct lasting *lasting, bool is_told, const char *after)
     }
 }
 
-static void stop_following(void *context)
+static void stop_following(void *)
 {
-    (void)context;
     followed.data = NULL;
 }
 

@@ -22,9 +22,8 @@ struct miner_book *__wrap_miner_book_new(const struct miner_book_options *option
 }
 // NOLINTEND(bugprone-reserved-identifier)
 
-static void restore_book(void *context)
+static void restore_book(void *)
 {
-    (void)context;
     addresses_max = 0;
 }
 

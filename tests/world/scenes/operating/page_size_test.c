@@ -19,9 +19,8 @@ __attribute__((no_sanitize("address", "thread", "undefined"))) long sysconf(int 
     return name == _SC_PAGESIZE && page_size != 0 ? page_size : __sysconf(name);
 }
 
-static void reset_pages(void *context)
+static void reset_pages(void *)
 {
-    (void)context;
     page_size = 0;
 }
 

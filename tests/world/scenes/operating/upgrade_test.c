@@ -91,9 +91,8 @@ WORLD_TEST(shares_that_arrive_while_the_new_process_loads_are_kept)
     assert_int_equal(integer_at(shoal_ask(scene.node, "workers"), "workers.0.shares.accepted"), 2);
 }
 
-static void release_tasks(void *node, struct now now)
+static void release_tasks(void *node, struct now)
 {
-    (void)now;
     shoal_hold_tasks(node, false);
 }
 

@@ -254,10 +254,8 @@ WORLD_TEST(statement_warns_of_work_at_another_node_also_after_a_week)
     assert_null(strstr(shoal_run(node, "statement %s --csv --from 2027-01-02", address), WARNING));
 }
 
-static bool count_record(void *context, struct bytes_view key, struct bytes_view value)
+static bool count_record(void *context, struct bytes_view, struct bytes_view)
 {
-    (void)key;
-    (void)value;
     ++*(size_t *)context;
     return true;
 }

@@ -111,16 +111,14 @@ WORLD_TEST(visitors_get_no_list_of_a_private_pool_and_no_address_that_a_proxy_hi
         count_at(client_read(client_with_role(other, "viewer"), "public-nodes"), "nodes"), 1);
 }
 
-static void on_received(void *is_answered, struct net_connection *connection, const uint8_t *data,
+static void on_received(void *is_answered, struct net_connection *, const uint8_t *data,
                         size_t size)
 {
-    (void)connection;
     *(bool *)is_answered |= memmem(data, size, "mining.notify", 13) != NULL;
 }
 
-static void on_closed(void *context, struct net_connection *connection, const char *reason)
+static void on_closed(void *, struct net_connection *, const char *)
 {
-    (void)context, (void)connection, (void)reason;
 }
 
 WORLD_TEST(device_that_begins_its_request_with_another_member_is_served)

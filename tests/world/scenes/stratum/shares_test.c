@@ -123,23 +123,19 @@ WORLD_TEST(only_a_later_second_signal_shortens_the_time_for_miners_to_leave)
     assert_false(shoal_is_running(scene.node));
 }
 
-static void send_junk(void *context, struct net_connection *connection)
+static void send_junk(void *, struct net_connection *connection)
 {
     static const char junk[] = "hello\nworld\n\x01\xff\n{\"id\":\n";
-    (void)context;
     for (int i = 0; i < 10; i++)
         net_connection_write(connection, junk, sizeof junk - 1);
 }
 
-static void ignore_answer(void *context, struct net_connection *connection, const uint8_t *data,
-                          size_t size)
+static void ignore_answer(void *, struct net_connection *, const uint8_t *, size_t)
 {
-    (void)context, (void)connection, (void)data, (void)size;
 }
 
-static void count_close(void *context, struct net_connection *connection, const char *reason)
+static void count_close(void *context, struct net_connection *, const char *)
 {
-    (void)connection, (void)reason;
     ++*(int *)context;
 }
 

@@ -30,21 +30,18 @@ static struct stored stored_begin(struct world *world)
     return stored;
 }
 
-static void on_release(void *node, struct now now)
+static void on_release(void *node, struct now)
 {
-    (void)now;
     shoal_hold_disk(node, false);
 }
 
-static void on_idle_processor(void *node, struct now now)
+static void on_idle_processor(void *node, struct now)
 {
-    (void)now;
     shoal_hold_tasks(node, false);
 }
 
-static void on_long_turn(void *node, struct now now)
+static void on_long_turn(void *node, struct now)
 {
-    (void)now;
     host_skip_time(shoal_host(node), 40 * SECOND);
     host_skip_time(world_host(shoal_world(node), "operator"), 40 * SECOND); // where commands run
 }

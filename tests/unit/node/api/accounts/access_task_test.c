@@ -137,10 +137,9 @@ UNIT_TEST(session_that_an_earlier_task_has_ended_changes_nothing, set_up, tear_d
     assert_false(has_account(test, "eve"));
 }
 
-static void pass_gate(void *files, struct net_call *call)
+static void pass_gate(void *files, struct net_call *)
 {
     struct test *test = *(struct test **)files;
-    (void)call;
     pthread_mutex_lock(&test->gate);
     pthread_mutex_unlock(&test->gate);
 }
@@ -223,9 +222,8 @@ static void free_late(void *data)
     sem_post(&test->freed);
 }
 
-static void on_late(void *context, void *data)
+static void on_late(void *, void *data)
 {
-    (void)context;
     assert_null(data);
 }
 

@@ -45,9 +45,8 @@ static int fail_with(int error)
 
 // The parameters' names in the system headers are reserved.
 // NOLINTBEGIN(readability-inconsistent-declaration-parameter-name)
-int fdatasync(int fd)
+int fdatasync(int)
 {
-    (void)fd;
     return failing()->sync ? fail_with(EIO) : 0;
 }
 
@@ -228,9 +227,8 @@ UNIT_TEST(log_that_was_deleted_is_made_anew, set_up, tear_down)
     assert_non_null(strstr(text, "{\"number\":2,"));
 }
 
-static void pass_gate(void *gate, struct net_call *call)
+static void pass_gate(void *gate, struct net_call *)
 {
-    (void)call;
     pthread_mutex_lock(gate);
     pthread_mutex_unlock(gate);
 }

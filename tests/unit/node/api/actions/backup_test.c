@@ -111,12 +111,8 @@ static void apply(struct test *test, struct json_value entries)
     free(part);
 }
 
-static bool count(void *context, const void *key, size_t key_size, const void *value,
-                  size_t value_size)
+static bool count(void *context, const void *, size_t, const void *, size_t value_size)
 {
-    (void)key;
-    (void)key_size;
-    (void)value;
     assert_int_equal(value_size, RECORD_SIZE);
     ++*(uint32_t *)context;
     return true;

@@ -93,10 +93,9 @@ UNIT_TEST(warning_during_the_load_is_no_damage)
 }
 
 // Freed pages of the file may hold further copies of the record.
-static bool spoil(void *context, struct bytes_view key, struct bytes_view value)
+static bool spoil(void *context, struct bytes_view, struct bytes_view value)
 {
     struct buffer *file = context;
-    (void)key;
     for (uint8_t *at; (at = memmem(file->data, file->size, value.data, value.size)) != NULL;)
         memset(at, 0xff, value.size);
     return false;

@@ -58,10 +58,9 @@ int faulty_unlink(const char *path)
     return is_hit() ? -1 : real_unlink(path);
 }
 
-int faulty_fsync(int file)
+int faulty_fsync(int)
 {
     // Nothing needs to reach the disk, because the machine keeps running.
-    (void)file;
     return is_hit() ? -1 : 0;
 }
 

@@ -90,10 +90,9 @@ struct sum {
     size_t count;
 };
 
-static void add_weight(void *context, const struct script *script, const struct u256 *weight)
+static void add_weight(void *context, const struct script *, const struct u256 *weight)
 {
     struct sum *sum = context;
-    (void)script;
     sum->total = u256_add(&sum->total, weight);
     sum->count++;
 }

@@ -14,28 +14,24 @@
 #define REPLY      "{\"power\":17.5,\"temp\":58.25}"
 #define DIFFICULTY 86388558925171.02 // of Bitcoin's block 840,000
 
-static void on_request(void *context, struct fake_http_exchange *exchange,
-                       const struct fake_http_request *request)
+static void on_request(void *, struct fake_http_exchange *exchange,
+                       const struct fake_http_request *)
 {
-    (void)context;
-    (void)request;
     fake_http_answer(exchange, 200, REPLY, strlen(REPLY));
 }
 
-static bool next_sessions(void *context, struct stratum_walk *walk, device_session_seen *seen,
+static bool next_sessions(void *context, struct stratum_walk *, device_session_seen *seen,
                           void *visitor)
 {
     const struct script *payout = context;
     struct net_address address = {.ip = {IP_V4, {127, 0, 0, 1}}};
     struct device_session session = {.address = &address, .payout = payout, .worker = "garage"};
-    (void)walk;
     seen(visitor, &session);
     return true;
 }
 
-static void on_tick(void *context, struct now now)
+static void on_tick(void *context, struct now)
 {
-    (void)now;
     net_loop_stop(context);
 }
 

@@ -33,9 +33,8 @@ static bool on_repeat(void *context)
     return true;
 }
 
-static void on_turn_ended(void *context, struct now now)
+static void on_turn_ended(void *context, struct now)
 {
-    (void)now;
     ((struct test *)context)->repeats_in_turn = 0;
 }
 

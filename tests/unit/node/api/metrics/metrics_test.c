@@ -415,10 +415,9 @@ UNIT_TEST(block_is_measured_to_the_first_answer, set_up, tear_down)
 }
 
 // Two commits that wait to be told.
-static bool next_commit(struct store *store, struct store_commit *commit)
+static bool next_commit(struct store *, struct store_commit *commit)
 {
     static unsigned given;
-    (void)store;
     *commit = (struct store_commit){.duration_us = 1500, .bytes = 1000};
     given++;
     return given <= 2;

@@ -5,11 +5,8 @@
 
 #define ID "00112233445566778899aabbccddeeff00112233445566778899aabbccddeeff"
 
-static void answer_nothing(void *context, const struct api_call *call, struct http_reply *reply)
+static void answer_nothing(void *, const struct api_call *, struct http_reply *)
 {
-    (void)context;
-    (void)call;
-    (void)reply;
 }
 
 static const struct api_parameter page_parameters[] = {

@@ -32,31 +32,26 @@ struct test {
     size_t closed, connected;
 };
 
-static void on_connected(void *context, struct net_connection *connection)
+static void on_connected(void *context, struct net_connection *)
 {
     struct client *client = context;
-    (void)connection;
     client->is_connected = true;
     client->test->connected++;
     net_loop_stop(client->test->node.node.loop);
 }
 
-static void on_received(void *context, struct net_connection *connection, const uint8_t *data,
-                        size_t size)
+static void on_received(void *context, struct net_connection *, const uint8_t *data, size_t size)
 {
     struct client *client = context;
-    (void)connection;
     write_bytes(&client->answers, data, size);
     for (size_t i = 0; i < size; i++)
         client->lines += data[i] == '\n' ? 1 : 0;
     net_loop_stop(client->test->node.node.loop);
 }
 
-static void on_closed(void *context, struct net_connection *connection, const char *reason)
+static void on_closed(void *context, struct net_connection *, const char *)
 {
     struct client *client = context;
-    (void)connection;
-    (void)reason;
     client->connection = NULL;
     client->test->closed++;
     net_loop_stop(client->test->node.node.loop);

@@ -146,9 +146,8 @@ static void copy_file(const char *from, const char *to)
     assert_int_equal(fclose(out), 0);
 }
 
-static void ignore_wake(void *context)
+static void ignore_wake(void *)
 {
-    (void)context;
 }
 
 static bool copy_record(void *store, const void *key, size_t key_size, const void *value,
@@ -298,10 +297,9 @@ static void mine_as_first_worker(struct fixture *fixture)
     }
 }
 
-static bool see_share(void *context, struct bytes_view key, struct bytes_view value)
+static bool see_share(void *context, struct bytes_view, struct bytes_view value)
 {
     struct wall_time *last = context, at = miner_book_read_address(value).share_at;
-    (void)key;
     *last = at.ms > last->ms ? at : *last;
     return true;
 }

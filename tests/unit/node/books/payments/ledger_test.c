@@ -329,12 +329,8 @@ UNIT_TEST(block_of_a_third_branch_hides_no_mature_orphan_below_it, set_up, tear_
     assert_int_equal(count_payments(test, COIN_AUX), 1);
 }
 
-static void count_check(void *count, struct ledger_block *block, enum block_state before,
-                        bool is_above_chain)
+static void count_check(void *count, struct ledger_block *, enum block_state, bool)
 {
-    (void)block;
-    (void)before;
-    (void)is_above_chain;
     ++*(size_t *)count;
 }
 

@@ -98,10 +98,9 @@ static struct payment_walk walk_of(int64_t first_day, int64_t end_day)
                                  .end_s = BEGIN_S + end_day * DAY_S};
 }
 
-static enum found every_seventh(void *context, const struct script *script, struct script *next)
+static enum found every_seventh(void *, const struct script *script, struct script *next)
 {
     uint32_t address = script->bytes[2];
-    (void)context;
     *next = maker_script(address - address % 7 + 7);
     return address % 7 == 0 ? FOUND_YES : FOUND_NO;
 }
@@ -247,10 +246,8 @@ UNIT_TEST(damaged_records_and_scripts_without_an_address_are_passed)
     store_close(store);
 }
 
-static enum found none_of_them(void *calls, const struct script *script, struct script *next)
+static enum found none_of_them(void *calls, const struct script *, struct script *)
 {
-    (void)script;
-    (void)next;
     ++*(size_t *)calls;
     return FOUND_NO;
 }
@@ -353,11 +350,10 @@ UNIT_TEST(late_read_ends_the_page_and_a_later_page_does_not_check_the_period)
 }
 
 // Answers late once for each script.
-static enum found filter_late(void *context, const struct script *script, struct script *next)
+static enum found filter_late(void *context, const struct script *script, struct script *)
 {
     struct script *asked = context;
     bool is_repeated = script_equal(asked, script);
-    (void)next;
     *asked = *script;
     return is_repeated ? FOUND_YES : FOUND_LATER;
 }

@@ -358,11 +358,10 @@ UNIT_TEST(either_slot_is_enough)
     }
 }
 
-static bool note_largest(void *context, const void *key, size_t key_size, const void *value,
+static bool note_largest(void *context, const void *key, size_t key_size, const void *,
                          size_t value_size)
 {
     size_t *largest = context;
-    (void)value;
     if (key_size >= 9 && memcmp(key, "standings", 9) == 0 && value_size > *largest)
         *largest = value_size;
     return true;

@@ -45,9 +45,8 @@ static void assert_hash_hex(const struct hash256 *hash, const char *expected)
     assert_string_equal(hex, expected);
 }
 
-static void nist_examples_hash_to_their_digests(void **context)
+static void nist_examples_hash_to_their_digests(void **)
 {
-    (void)context;
     static const struct {
         const char *text, *digest;
     } examples[] = {
@@ -65,9 +64,8 @@ static void nist_examples_hash_to_their_digests(void **context)
     }
 }
 
-static void a_million_bytes_in_uneven_pieces_hash_as_libsodium_does(void **context)
+static void a_million_bytes_in_uneven_pieces_hash_as_libsodium_does(void **)
 {
-    (void)context;
     enum { SIZE = 1000003, PIECE = 997 };
     uint8_t *data = malloc(SIZE);
     assert_non_null(data);
@@ -81,9 +79,8 @@ static void a_million_bytes_in_uneven_pieces_hash_as_libsodium_does(void **conte
     free(data);
 }
 
-static void every_size_hashes_as_libsodium_does(void **context)
+static void every_size_hashes_as_libsodium_does(void **)
 {
-    (void)context;
     uint8_t data[SIZE_MAX_TESTED];
     for (size_t size = 0; size <= SIZE_MAX_TESTED; size++) {
         fill(data, size, size);
@@ -96,9 +93,8 @@ static void every_size_hashes_as_libsodium_does(void **context)
     }
 }
 
-static void sha_instructions_are_used_if_the_processor_has_them(void **context)
+static void sha_instructions_are_used_if_the_processor_has_them(void **)
 {
-    (void)context;
     assert_false(sha256_use("sha-nix"));
     assert_false(sha256_use(""));
     const char *expected = cpu_features() & CPU_SHA_NI     ? "sha-ni"
@@ -107,16 +103,14 @@ static void sha_instructions_are_used_if_the_processor_has_them(void **context)
     assert_string_equal(sha256_implementation(), expected);
 }
 
-static void openssl_can_be_selected_on_every_processor(void **context)
+static void openssl_can_be_selected_on_every_processor(void **)
 {
-    (void)context;
     assert_true(sha256_use("openssl"));
     assert_string_equal(sha256_implementation(), "openssl");
 }
 
-static void a_message_cut_anywhere_has_the_same_hash(void **context)
+static void a_message_cut_anywhere_has_the_same_hash(void **)
 {
-    (void)context;
     uint8_t data[200];
     fill(data, sizeof data, 7);
     struct hash256 expected = sodium_once(data, sizeof data);
@@ -132,17 +126,15 @@ static void a_message_cut_anywhere_has_the_same_hash(void **context)
     }
 }
 
-static void nothing_may_be_absorbed_from_nowhere(void **context)
+static void nothing_may_be_absorbed_from_nowhere(void **)
 {
-    (void)context;
     struct hash256 expected = sodium_once("", 0);
     struct hash256 hash = sha256_once(NULL, 0);
     assert_hash_equal(&hash, &expected);
 }
 
-static void a_midstate_continues_where_it_was_taken(void **context)
+static void a_midstate_continues_where_it_was_taken(void **)
 {
-    (void)context;
     uint8_t data[SIZE_MAX_TESTED];
     fill(data, sizeof data, 8);
     for (size_t blocks = 0; blocks <= SIZE_MAX_TESTED / 64; blocks++) {
@@ -158,9 +150,8 @@ static void a_midstate_continues_where_it_was_taken(void **context)
     }
 }
 
-static void a_copied_computation_goes_its_own_way(void **context)
+static void a_copied_computation_goes_its_own_way(void **)
 {
-    (void)context;
     struct sha256 copy;
     struct hash256 expected;
     struct sha256 sha = sha256_init();
@@ -176,9 +167,8 @@ static void a_copied_computation_goes_its_own_way(void **context)
     assert_hash_equal(&hash, &expected);
 }
 
-static void the_fast_paths_hash_as_libsodium_does(void **context)
+static void the_fast_paths_hash_as_libsodium_does(void **)
 {
-    (void)context;
     for (uint64_t seed = 0; seed < 500; seed++) {
         uint8_t data[80];
         fill(data, sizeof data, seed);
@@ -191,9 +181,8 @@ static void the_fast_paths_hash_as_libsodium_does(void **context)
     }
 }
 
-static void the_fast_path_may_write_over_its_input(void **context)
+static void the_fast_path_may_write_over_its_input(void **)
 {
-    (void)context;
     struct hash256 nodes[2];
     uint8_t *both = (uint8_t *)nodes;
     fill(both, sizeof nodes, 9);
@@ -202,9 +191,8 @@ static void the_fast_path_may_write_over_its_input(void **context)
     assert_hash_equal(&nodes[0], &expected);
 }
 
-static void many_headers_hash_as_each_one_does(void **context)
+static void many_headers_hash_as_each_one_does(void **)
 {
-    (void)context;
     uint8_t headers[9][80];
     fill(headers[0], sizeof headers, 10);
     for (size_t count = 0; count <= 9; count++) {
@@ -219,9 +207,8 @@ static void many_headers_hash_as_each_one_does(void **context)
     }
 }
 
-static void bitcoins_first_header_has_its_known_id(void **context)
+static void bitcoins_first_header_has_its_known_id(void **)
 {
-    (void)context;
     uint8_t header[80];
     assert_true(hex_decode("0100000000000000000000000000000000000000000000000000000000000000000000"
                            "003ba3edfd7a7b12b27ac72c3e67768f617fc81bc3888a51323a9fb8aa4b1e5e4a29"
@@ -234,9 +221,8 @@ static void bitcoins_first_header_has_its_known_id(void **context)
     assert_string_equal(id, "000000000019d6689c085ae165831e934ff763ae46a2a6c172b3f1b60a8ce26f");
 }
 
-static void a_tagged_hash_is_prefixed_with_its_tag_hashed_twice_over(void **context)
+static void a_tagged_hash_is_prefixed_with_its_tag_hashed_twice_over(void **)
 {
-    (void)context;
     uint8_t message[64 + 150];
     struct hash256 tag = sodium_once("shoal/pool", 10);
     memcpy(message, tag.bytes, 32);

@@ -47,9 +47,8 @@ UNIT_TEST(template_gives_an_empty_block_and_a_warning)
     buffer_clear(&body);
 }
 
-static void on_block(void *context, const uint8_t *bytes, size_t size, const char *error)
+static void on_block(void *context, const uint8_t *, size_t size, const char *error)
 {
-    (void)bytes;
     assert_null(error);
     *(size_t *)context = size;
 }

@@ -19,17 +19,14 @@ static struct machine *the_machine(void)
 
 // NOLINTBEGIN(bugprone-reserved-identifier, readability-identifier-naming): the linker's names
 typeof(net_cores_granted) __wrap_net_cores_granted;
-size_t __wrap_net_cores_granted(const char *root)
+size_t __wrap_net_cores_granted(const char *)
 {
-    (void)root;
     return the_machine()->cores;
 }
 
 int __wrap_setpriority(int which, id_t who, int niceness);
-int __wrap_setpriority(int which, id_t who, int niceness)
+int __wrap_setpriority(int, id_t, int niceness)
 {
-    (void)which;
-    (void)who;
     the_machine()->lowered_count += niceness > 0;
     return 0;
 }

@@ -13,10 +13,8 @@ static bool *is_exiting(void)
     return &value;
 }
 
-static void on_free(void *memory, const char *file, int line)
+static void on_free(void *memory, const char *, int)
 {
-    (void)file;
-    (void)line;
     if (*is_exiting() && memory != NULL)
         _exit(EXIT_FAILURE);
     free(memory);

@@ -157,16 +157,14 @@ struct mailing {
     struct mail_answer answer;
 };
 
-static void run_mail(void *data, struct net_call *call)
+static void run_mail(void *data, struct net_call *)
 {
     struct mailing *mailing = data;
-    (void)call;
     mailing->answer = mail_send(&mailing->mail);
 }
 
-static void on_mailed(void *context, void *data)
+static void on_mailed(void *context, void *)
 {
-    (void)data;
     net_loop_stop(context);
 }
 
@@ -231,21 +229,15 @@ static atomic_uint *lookups_count(void)
 // Replaces the resolver for libcurl and libuv. libcurl needs none for localhost. The parameter
 // names in the system header are reserved.
 // NOLINTNEXTLINE(readability-inconsistent-declaration-parameter-name)
-int getaddrinfo(const char *host, const char *service, const struct addrinfo *hints,
-                struct addrinfo **result)
+int getaddrinfo(const char *, const char *, const struct addrinfo *, struct addrinfo **result)
 {
-    (void)host;
-    (void)service;
-    (void)hints;
     *result = NULL;
     ++*lookups_count();
     return EAI_NONAME;
 }
 
-static void on_dial_closed(void *context, struct net_connection *connection, const char *reason)
+static void on_dial_closed(void *context, struct net_connection *, const char *)
 {
-    (void)connection;
-    (void)reason;
     net_loop_stop(context);
 }
 

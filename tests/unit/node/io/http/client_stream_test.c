@@ -31,18 +31,15 @@ struct stream_pair {
     char reason[256];
 };
 
-static void on_server_received(void *context, struct net_connection *connection,
-                               const uint8_t *data, size_t size)
+static void on_server_received(void *, struct net_connection *connection, const uint8_t *data,
+                               size_t size)
 {
-    (void)context;
     tls_stream_write(connection, data, size);
 }
 
-static void on_server_closed(void *context, struct net_connection *connection, const char *reason)
+static void on_server_closed(void *context, struct net_connection *, const char *)
 {
     struct stream_pair *pair = context;
-    (void)connection;
-    (void)reason;
     pair->accepted = NULL;
 }
 
@@ -71,13 +68,8 @@ static void on_accepted(void *context, struct net_connection *connection)
     net_connection_pause(connection, pair->is_silent);
 }
 
-static void on_refused(void *context, const struct net_connection *connection,
-                       enum tls_refusal refusal, const char *reason)
+static void on_refused(void *, const struct net_connection *, enum tls_refusal, const char *)
 {
-    (void)context;
-    (void)connection;
-    (void)refusal;
-    (void)reason;
 }
 
 static void add_tls(struct stream_pair *pair)

@@ -65,10 +65,9 @@ static void serve(void *context, struct fake_http_exchange *exchange,
     fake_http_answer(exchange, 200, "{\"fine\":1}", 10);
 }
 
-static void vanished(void *context, struct fake_http_exchange *exchange)
+static void vanished(void *context, struct fake_http_exchange *)
 {
     struct http_pair *pair = context;
-    (void)exchange;
     pair->vanished++;
 }
 

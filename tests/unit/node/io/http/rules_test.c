@@ -30,9 +30,8 @@ struct fixture {
     size_t size;
 };
 
-static void on_request(void *context, const struct http_request *request, struct http_reply *reply)
+static void on_request(void *, const struct http_request *request, struct http_reply *reply)
 {
-    (void)context;
     reply->is_stream = strcmp(request->path, "/events") == 0;
     reply->stream_kinds = 1;
     reply->has_etag = true;
@@ -46,10 +45,8 @@ static void on_opened(void *context, uint64_t ticket)
     fixture->streams++;
 }
 
-static void on_closed(void *context, uint64_t ticket)
+static void on_closed(void *, uint64_t)
 {
-    (void)context;
-    (void)ticket;
 }
 
 static int open_server(void **state, const char *origin)

@@ -9,10 +9,8 @@ struct secure_server {
     struct http_server *server;
 };
 
-static void on_request(void *context, const struct http_request *request, struct http_reply *reply)
+static void on_request(void *, const struct http_request *, struct http_reply *reply)
 {
-    (void)context;
-    (void)request;
     write_text(reply->text, "fine");
 }
 

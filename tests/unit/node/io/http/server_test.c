@@ -89,9 +89,8 @@ static void on_stream_closed(void *context, uint64_t ticket)
     fixture->closed = ticket;
 }
 
-static void on_part_sent(void *context, uint64_t ticket, bool wants_more)
+static void on_part_sent(void *, uint64_t, bool)
 {
-    (void)context, (void)ticket, (void)wants_more;
 }
 
 static int set_up(void **state)

@@ -29,11 +29,8 @@ static struct silent_lookups *lookups(void)
 
 // Replaces the resolver for libcurl and libuv. The parameter names in the system header are
 // reserved. NOLINTNEXTLINE(readability-inconsistent-declaration-parameter-name)
-int getaddrinfo(const char *host, const char *service, const struct addrinfo *hints,
-                struct addrinfo **result)
+int getaddrinfo(const char *host, const char *, const struct addrinfo *, struct addrinfo **result)
 {
-    (void)service;
-    (void)hints;
     *result = NULL;
     if (strcmp(host, SILENT) != 0)
         return EAI_NONAME;
@@ -49,12 +46,8 @@ static void assert_loop_ends_before_the_lookups(struct net_loop *loop)
     assert_int_equal(lookups()->ended_count, 0);
 }
 
-static void on_resolved(void *loop, const struct net_address *addresses, size_t count,
-                        const char *reason)
+static void on_resolved(void *loop, const struct net_address *, size_t, const char *)
 {
-    (void)addresses;
-    (void)count;
-    (void)reason;
     net_loop_stop(loop);
 }
 
@@ -114,9 +107,8 @@ UNIT_TEST(many_silent_requests_do_not_delay_one_to_another_host)
     assert_loop_ends_before_the_lookups(loop);
 }
 
-static void on_closed(void *loop, const char *reason)
+static void on_closed(void *loop, const char *)
 {
-    (void)reason;
     net_loop_stop(loop);
 }
 

@@ -12,9 +12,8 @@
 #define V1     "sys/fs/cgroup/cpu/"
 
 int eight_cores(pid_t pid, size_t size, cpu_set_t *allowed) __asm__("__wrap_sched_getaffinity");
-int eight_cores(pid_t pid, size_t size, cpu_set_t *allowed)
+int eight_cores(pid_t, size_t size, cpu_set_t *allowed)
 {
-    (void)pid;
     CPU_ZERO_S(size, allowed);
     for (size_t i = 0; i < 8; i++)
         CPU_SET_S(3 * i, size, allowed);

@@ -183,10 +183,9 @@ UNIT_TEST(late_tasks_are_given_up_and_commit_nothing, set_up, tear_down)
     assert_calls(&test->jobs[2], 1, 0, 0);
 }
 
-static void open_gate(void *context, struct now now)
+static void open_gate(void *context, struct now)
 {
     struct test *test = context;
-    (void)now;
     sem_post(&test->gate);
 }
 

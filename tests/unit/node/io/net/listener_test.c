@@ -216,9 +216,8 @@ UNIT_TEST(lack_of_descriptors_refuses_newcomers_and_keeps_the_rest)
     tcp_pair_clear(&pair);
 }
 
-static void count_starved(void *context, const struct net_connection *connection)
+static void count_starved(void *, const struct net_connection *connection)
 {
-    (void)context;
     assert_int_equal(net_connection_peer(connection)->ip.family, IP_V4);
     function_called();
 }

@@ -19,22 +19,19 @@ static void note(struct trace *trace, char letter)
     trace->text[size] = letter;
 }
 
-static void fire_a(void *context, struct now now)
+static void fire_a(void *context, struct now)
 {
-    (void)now;
     note(context, 'a');
 }
 
-static void fire_b(void *context, struct now now)
+static void fire_b(void *context, struct now)
 {
-    (void)now;
     note(context, 'b');
 }
 
-static void fire_last(void *context, struct now now)
+static void fire_last(void *context, struct now)
 {
     struct trace *trace = context;
-    (void)now;
     note(trace, '.');
     net_loop_stop(trace->loop);
 }
@@ -92,10 +89,9 @@ UNIT_TEST(timer_that_is_moved_fires_once_and_a_stopped_one_never)
     net_loop_free(trace.loop);
 }
 
-static void fire_and_free(void *context, struct now now)
+static void fire_and_free(void *context, struct now)
 {
     struct trace *trace = context;
-    (void)now;
     net_timer_free(trace->timers[0]);
     note(trace, 'f');
 }
@@ -174,10 +170,9 @@ UNIT_TEST(timers_started_for_now_can_be_stopped_and_freed)
     net_loop_free(trace.loop);
 }
 
-static void count_turn(void *context, struct now now)
+static void count_turn(void *context, struct now)
 {
     struct trace *trace = context;
-    (void)now;
     trace->turns++;
 }
 
@@ -261,10 +256,8 @@ static void on_signal(void *context, enum net_signal which)
     raise(number);
 }
 
-static void raise_first(void *context, struct now now)
+static void raise_first(void *, struct now)
 {
-    (void)context;
-    (void)now;
     raise(SIGINT);
 }
 

@@ -30,20 +30,17 @@ static void on_connected(void *context, struct net_connection *connection)
         net_connection_write(connection, "ping", 4);
 }
 
-static void on_received(void *context, struct net_connection *connection, const uint8_t *data,
-                        size_t size)
+static void on_received(void *context, struct net_connection *, const uint8_t *data, size_t size)
 {
     struct owner *owner = context;
-    (void)connection;
     assert_int_equal(owner->connected, 1);
     assert_true(strlen(owner->received) + size < sizeof(owner->received));
     memcpy(owner->received + strlen(owner->received), data, size);
 }
 
-static void on_closed(void *context, struct net_connection *connection, const char *reason)
+static void on_closed(void *context, struct net_connection *, const char *reason)
 {
     struct owner *owner = context;
-    (void)connection;
     owner->closed++;
     snprintf(owner->reason, sizeof(owner->reason), "%s", reason);
     net_loop_stop(owner->loop);

@@ -39,10 +39,9 @@ static void on_received(void *context, struct net_connection *connection, const 
         net_connection_close(connection);
 }
 
-static void on_closed(void *context, struct net_connection *connection, const char *reason)
+static void on_closed(void *context, struct net_connection *connection, const char *)
 {
     struct scripted_proxy *proxy = context;
-    (void)reason;
     if (connection == proxy->connection)
         proxy->connection = NULL;
 }

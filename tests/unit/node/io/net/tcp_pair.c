@@ -11,10 +11,9 @@
 
 #define LIMIT_MS 60000
 
-static void on_connected(void *context, struct net_connection *connection)
+static void on_connected(void *context, struct net_connection *)
 {
     struct side *side = context;
-    (void)connection;
     side->connected_count++;
 }
 
@@ -33,17 +32,15 @@ static void on_received(void *context, struct net_connection *connection, const 
         net_loop_stop(pair->loop);
 }
 
-static void on_drained(void *context, struct net_connection *connection)
+static void on_drained(void *context, struct net_connection *)
 {
     struct side *side = context;
-    (void)connection;
     side->drained_count++;
 }
 
-static void on_closed(void *context, struct net_connection *connection, const char *reason)
+static void on_closed(void *context, struct net_connection *, const char *reason)
 {
     struct side *side = context;
-    (void)connection;
     side->closed_count++;
     snprintf(side->reason, sizeof(side->reason), "%s", reason);
     if (side->pair->stop_when_closed == side)

@@ -49,9 +49,8 @@ static int descriptor_of(gnutls_transport_ptr_t pointer)
     return (int)(intptr_t)pointer;
 }
 
-static ssize_t send_slowly(gnutls_transport_ptr_t pointer, const void *data, size_t size)
+static ssize_t send_slowly(gnutls_transport_ptr_t pointer, const void *data, size_t)
 {
-    (void)size;
     return send(descriptor_of(pointer), data, 1, MSG_NOSIGNAL);
 }
 
@@ -119,10 +118,9 @@ static void *run_client(void *context)
     return NULL;
 }
 
-static void on_refused(void *context, const struct net_connection *connection,
-                       enum tls_refusal refusal, const char *reason)
+static void on_refused(void *context, const struct net_connection *, enum tls_refusal refusal,
+                       const char *reason)
 {
-    (void)connection;
     struct tls_pair *pair = context;
     assert_non_null(reason);
     pair->refusal = refusal;

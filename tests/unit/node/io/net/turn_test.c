@@ -33,10 +33,9 @@ static struct net_pause on_batch_ended(void *context)
     return crowd->pause;
 }
 
-static void on_received(void *context, struct net_connection *connection, const uint8_t *data,
+static void on_received(void *context, struct net_connection *connection, const uint8_t *,
                         size_t size)
 {
-    (void)data;
     struct crowd *crowd = context;
     crowd->received_count += size;
     (void)net_turn_after_batch(crowd->pair.loop, on_batch_ended, crowd);
@@ -46,18 +45,15 @@ static void on_received(void *context, struct net_connection *connection, const 
         net_loop_stop(crowd->pair.loop);
 }
 
-static void on_closed(void *context, struct net_connection *connection, const char *reason)
+static void on_closed(void *context, struct net_connection *, const char *)
 {
-    (void)connection;
-    (void)reason;
     struct crowd *crowd = context;
     if (++crowd->closed_count == CLIENTS)
         net_loop_stop(crowd->pair.loop);
 }
 
-static void on_turn_ended(void *context, struct now now)
+static void on_turn_ended(void *context, struct now)
 {
-    (void)now;
     struct crowd *crowd = context;
     size_t done = crowd->received_count + crowd->closed_count;
     if (done - crowd->turn_begun > crowd->turn_most)

@@ -37,10 +37,9 @@ static void on_received(void *context, const struct net_address *from, const uin
         net_loop_stop(receiver->loop);
 }
 
-static void on_turn_ended(void *context, struct now now)
+static void on_turn_ended(void *context, struct now)
 {
     struct receiver *receiver = context;
-    (void)now;
     receiver->turn_count = 0;
 }
 

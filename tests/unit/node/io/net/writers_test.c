@@ -62,9 +62,8 @@ static struct farm *the_farm(void)
 
 // NOLINTBEGIN(bugprone-reserved-identifier, readability-identifier-naming): the linker's names
 typeof(net_cores_granted) __wrap_net_cores_granted;
-size_t __wrap_net_cores_granted(const char *root)
+size_t __wrap_net_cores_granted(const char *)
 {
-    (void)root;
     return the_farm()->cores;
 }
 
@@ -130,25 +129,18 @@ static void await(sem_t *semaphore)
 }
 // NOLINTEND(bugprone-reserved-identifier, readability-identifier-naming)
 
-static void on_received(void *context, struct net_connection *connection, const uint8_t *data,
-                        size_t size)
+static void on_received(void *, struct net_connection *, const uint8_t *, size_t)
 {
-    (void)context;
-    (void)connection;
-    (void)data;
-    (void)size;
 }
 
-static void on_drained(void *context, struct net_connection *connection)
+static void on_drained(void *context, struct net_connection *)
 {
-    (void)connection;
     ((struct miner *)context)->drained_count++;
 }
 
-static void on_closed(void *context, struct net_connection *connection, const char *reason)
+static void on_closed(void *context, struct net_connection *connection, const char *)
 {
     struct miner *miner = context;
-    (void)reason;
     if (miner->connection == connection)
         miner->connection = NULL;
 }
@@ -290,16 +282,12 @@ UNIT_TEST(each_round_has_as_many_writers_as_other_cores_up_to_a_limit, set_up, t
     }
 }
 
-static void compute(void *data, struct net_call *call)
+static void compute(void *, struct net_call *)
 {
-    (void)data;
-    (void)call;
 }
 
-static void on_computed(void *context, void *data)
+static void on_computed(void *, void *)
 {
-    (void)context;
-    (void)data;
 }
 
 UNIT_TEST(writers_leave_a_core_to_each_thread_of_a_lane_that_reserves_it, set_up, tear_down)

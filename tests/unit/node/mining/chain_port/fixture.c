@@ -78,18 +78,16 @@ static void on_tip(void *context, const struct new_tip *tip)
         node->replaced_at = sharechain_sequence(node->chain);
 }
 
-static void on_log(void *context, enum log_level level, const char *line, size_t size)
+static void on_log(void *context, enum log_level, const char *line, size_t size)
 {
     struct port_node *node = context;
     char text[256];
-    (void)level;
     snprintf(text, sizeof(text), "%.*s", (int)size, line);
     node->damage_reports += strstr(text, "damaged") != NULL || strstr(text, "is missing") != NULL;
 }
 
-static struct wall_time no_time(void *context)
+static struct wall_time no_time(void *)
 {
-    (void)context;
     return (struct wall_time){0};
 }
 
@@ -227,11 +225,8 @@ void port_node_grow(struct port_node *node, const struct port_growth *growth, in
     }
 }
 
-static bool give_header(void *context, const void *key, size_t key_size, const void *value,
-                        size_t value_size)
+static bool give_header(void *context, const void *, size_t, const void *value, size_t value_size)
 {
-    (void)key;
-    (void)key_size;
     struct header_node node;
     const struct bytes_view record = {value, value_size};
     assert_int_not_equal(header_store_parse(sharechain_headers(context), record, &node),
@@ -361,12 +356,8 @@ void port_assert_equal(struct port_node *a, struct port_node *b)
     }
 }
 
-static bool refuse_proof_mark(void *context, const void *key, size_t key_size, const void *value,
-                              size_t value_size)
+static bool refuse_proof_mark(void *, const void *key, size_t key_size, const void *, size_t)
 {
-    (void)context;
-    (void)value;
-    (void)value_size;
     assert_false(key_size >= 5 && memcmp(key, "proof", 5) == 0);
     return true;
 }

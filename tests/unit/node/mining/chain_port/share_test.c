@@ -122,9 +122,8 @@ UNIT_TEST(budget_for_slow_hashes_spares_decidable_and_fetched_shares)
     pair_close(&pair);
 }
 
-static void count_hash(void *context, uint64_t token, const uint8_t header[HEADER_SIZE])
+static void count_hash(void *context, uint64_t, const uint8_t[HEADER_SIZE])
 {
-    (void)token, (void)header;
     ++*(unsigned *)context;
 }
 
@@ -200,9 +199,8 @@ UNIT_TEST(answer_has_only_32_new_headers_hashed_on_the_loop)
     pair_close(&pair);
 }
 
-static uint64_t much_pending(const struct store *store)
+static uint64_t much_pending(const struct store *)
 {
-    (void)store;
     return 9u << 20;
 }
 

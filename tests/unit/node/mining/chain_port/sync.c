@@ -63,31 +63,24 @@ static enum found accept_proof(void *context, const struct chain_proof *proof,
     return found;
 }
 
-static bool on_send(void *context, uint32_t peer, enum transport_lane lane,
-                    enum peer_message_type type, struct shared_bytes *bytes)
+static bool on_send(void *context, uint32_t peer, enum transport_lane, enum peer_message_type type,
+                    struct shared_bytes *bytes)
 {
     struct port_sync_state *state = context;
-    (void)lane;
     assert_true(state->requests_count < REQUESTS_MAX);
     state->requests[state->requests_count++] =
         (struct request){peer, type, shared_bytes_hold(bytes)};
     return true;
 }
 
-static void on_fault(void *context, uint32_t peer, enum peer_fault fault, struct now now)
+static void on_fault(void *context, uint32_t, enum peer_fault, struct now)
 {
     struct port_sync_state *state = context;
-    (void)peer;
-    (void)fault;
-    (void)now;
     state->faults++;
 }
 
-static void on_phase(void *context, enum sync_phase phase, struct now now)
+static void on_phase(void *, enum sync_phase, struct now)
 {
-    (void)context;
-    (void)phase;
-    (void)now;
 }
 
 static void open_peer(struct port_sync_state *state, const struct port_node *peer, uint32_t number)

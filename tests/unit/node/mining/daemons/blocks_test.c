@@ -189,9 +189,8 @@ struct observed {
     size_t events;
 };
 
-static void count_event(void *context, const struct event *event)
+static void count_event(void *context, const struct event *)
 {
-    (void)event;
     ((struct observed *)context)->events++;
 }
 

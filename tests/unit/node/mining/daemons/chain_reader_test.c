@@ -40,10 +40,8 @@ struct now net_loop_now(struct net_loop *loop)
     return loop->now;
 }
 
-struct net_timer *net_timer_new(struct net_loop *loop, net_timer_fired *fired, void *context)
+struct net_timer *net_timer_new(struct net_loop *loop, net_timer_fired *, void *)
 {
-    (void)fired;
-    (void)context;
     return &loop->timer;
 }
 
@@ -52,9 +50,8 @@ void net_timer_start(struct net_timer *timer, struct mono_time deadline)
     timer->at = deadline;
 }
 
-void net_timer_free(struct net_timer *timer)
+void net_timer_free(struct net_timer *)
 {
-    (void)timer;
 }
 
 static struct hash256 id_at(int64_t height)
@@ -68,15 +65,13 @@ bool chain_query_tip(const struct backend *backend, struct chain_query_tip *tip)
     return backend->tip > 0;
 }
 
-bool backend_is_only_sought(const struct backend *backend)
+bool backend_is_only_sought(const struct backend *)
 {
-    (void)backend;
     return false;
 }
 
-const struct refused_branches *backend_refused_branches(struct backend *backend)
+const struct refused_branches *backend_refused_branches(struct backend *)
 {
-    (void)backend;
     return NULL;
 }
 

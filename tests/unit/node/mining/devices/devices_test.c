@@ -54,11 +54,8 @@ static void on_received(void *context, struct net_connection *connection, const 
     net_connection_close(connection);
 }
 
-static void on_closed(void *context, struct net_connection *connection, const char *reason)
+static void on_closed(void *, struct net_connection *, const char *)
 {
-    (void)context;
-    (void)connection;
-    (void)reason;
 }
 
 static const struct net_connection_events events = {.received = on_received, .closed = on_closed};

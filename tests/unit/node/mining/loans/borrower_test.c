@@ -25,10 +25,8 @@ struct loan {
 // A test fails if a lender is barred, unless it expects this call.
 // NOLINTBEGIN(bugprone-reserved-identifier, readability-identifier-naming): the linker's name
 void __wrap_swarm_leave_lender(struct swarm *swarm, enum coin coin, const struct node_id *id);
-void __wrap_swarm_leave_lender(struct swarm *swarm, enum coin coin, const struct node_id *id)
+void __wrap_swarm_leave_lender(struct swarm *, enum coin, const struct node_id *id)
 {
-    (void)swarm;
-    (void)coin;
     assert_memory_equal(id, &lender.id, sizeof(*id));
     function_called();
 }

@@ -44,9 +44,8 @@ static bool is_open(void *context, uint64_t session)
     return session > fixture->left_until;
 }
 
-static void on_turn_ended(void *context, struct now now)
+static void on_turn_ended(void *context, struct now)
 {
-    (void)now;
     struct fixture *fixture = context;
     size_t count = fixture->answered - fixture->answered_before_turn;
     fixture->turn_max = count > fixture->turn_max ? count : fixture->turn_max;

@@ -41,11 +41,9 @@ static void on_received(void *context, struct net_connection *connection, const 
     net_connection_reset(connection);
 }
 
-static void on_closed(void *context, struct net_connection *connection, const char *reason)
+static void on_closed(void *context, struct net_connection *, const char *)
 {
     struct test *test = context;
-    (void)connection;
-    (void)reason;
     test->is_closed = true;
     net_loop_stop(test->node.node.loop);
 }
@@ -165,14 +163,13 @@ static bool has_answer(int client)
     return recv(client, &byte, 1, MSG_PEEK | MSG_DONTWAIT) == 1;
 }
 
-static void on_turn(void *context, struct now now)
+static void on_turn(void *context, struct now)
 {
     struct crowd *crowd = context;
     size_t connected =
         test_loop_connections(crowd->node->loop, crowd->node->mining.miners.listeners[0]);
     size_t before = crowd->connected;
     size_t moved = connected > before ? connected - before : before - connected;
-    (void)now;
     crowd->connected = connected;
     if (moved > crowd->most)
         crowd->most = moved;

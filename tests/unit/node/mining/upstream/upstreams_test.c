@@ -51,9 +51,8 @@ struct site {
     unsigned nodes_away; // so many nodes are found before it, on the port of the first mock
 };
 
-static void reply(struct mock *mock, struct net_connection *connection, const char *text)
+static void reply(struct mock *, struct net_connection *connection, const char *text)
 {
-    (void)mock;
     net_connection_write(connection, text, strlen(text));
 }
 
@@ -97,10 +96,9 @@ static void on_mock_received(void *context, struct net_connection *connection, c
         log_in(mock, connection, text);
 }
 
-static void on_mock_closed(void *context, struct net_connection *connection, const char *reason)
+static void on_mock_closed(void *context, struct net_connection *connection, const char *)
 {
     struct mock *mock = context;
-    (void)reason;
     for (size_t i = 0; i < CLIENTS; i++) {
         if (mock->clients[i] == connection)
             mock->clients[i] = NULL;
@@ -145,9 +143,8 @@ static void close_mock(struct mock *mock)
     }
 }
 
-static void on_changed(void *context)
+static void on_changed(void *)
 {
-    (void)context;
 }
 
 static bool find_node(void *context, char *host, uint16_t *port)

@@ -258,10 +258,8 @@ static void read_kept_block(void *context, const void *value, size_t size)
     ++*blocks;
 }
 
-static bool visit_kept(void *context, const void *key, size_t key_size, const void *value,
-                       size_t size)
+static bool visit_kept(void *context, const void *, size_t key_size, const void *value, size_t size)
 {
-    (void)key;
     if (key_size > 8)
         read_kept_block(context, value, size);
     return true;

@@ -157,10 +157,8 @@ UNIT_TEST(solo_block_goes_to_the_daemons_and_not_into_the_pool, set_up, node_fix
 }
 
 // The whole block as it is stored for the daemons; its coinbase is the first transaction.
-static bool read_kept(void *context, const void *key, size_t key_size, const void *value,
-                      size_t size)
+static bool read_kept(void *context, const void *, size_t key_size, const void *value, size_t size)
 {
-    (void)key;
     if (key_size > 8)
         write_bytes(context, value, size);
     return true;

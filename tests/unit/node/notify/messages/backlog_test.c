@@ -49,9 +49,8 @@ UNIT_TEST(each_address_gets_its_facts_together_and_the_oldest_event_comes_first)
     assert_null(backlog.first);
 }
 
-static struct notify_fact read_fact(const void *context, size_t i)
+static struct notify_fact read_fact(const void *, size_t i)
 {
-    (void)context;
     return (struct notify_fact){.payout = maker_script(i % 3 == 0 ? 1 : 2)};
 }
 

@@ -218,10 +218,8 @@ UNIT_TEST(owner_gets_only_the_own_workers)
     assert_false(make("worker_away", facts, 2, &stranger, &message));
 }
 
-static void skip_fact(void *context, const struct notify_event *event)
+static void skip_fact(void *, const struct notify_event *)
 {
-    (void)context;
-    (void)event;
 }
 
 UNIT_TEST(backlog_gives_each_owner_one_event_in_parts)
@@ -353,11 +351,8 @@ static bool extend_span(void *visitor, const struct history_entry *entry)
     return true;
 }
 
-static bool count_record(void *count, const void *key, size_t key_size, const void *value,
-                         size_t value_size)
+static bool count_record(void *count, const void *key, size_t key_size, const void *, size_t)
 {
-    (void)value;
-    (void)value_size;
     *(size_t *)count += key_size > 8 && memcmp(key, "notified", 8) == 0 ? 1 : 0;
     return true;
 }
@@ -404,11 +399,8 @@ UNIT_TEST(history_drops_its_oldest_entries_also_from_the_store)
     store_close(store);
 }
 
-static void count_made(void *count, const struct script *payout,
-                       const struct notify_message *message)
+static void count_made(void *count, const struct script *, const struct notify_message *)
 {
-    (void)payout;
-    (void)message;
     ++*(int *)count;
 }
 

@@ -17,19 +17,16 @@ struct sender {
     char body[2000]; // the last one
 };
 
-struct sender *sender_new(struct http_client *client, const struct receiver *receiver,
-                          sender_answered *answered, void *context)
+struct sender *sender_new(struct http_client *, const struct receiver *, sender_answered *answered,
+                          void *context)
 {
-    (void)client;
-    (void)receiver;
     struct sender *sender = calloc(1, sizeof(*sender));
     *sender = (struct sender){.answered = answered, .context = context};
     return sender;
 }
 
-void sender_free(struct sender *sender, int64_t wait_ms)
+void sender_free(struct sender *sender, int64_t)
 {
-    (void)wait_ms;
     free(sender);
 }
 

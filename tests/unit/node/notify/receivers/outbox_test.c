@@ -420,9 +420,8 @@ UNIT_TEST(numbers_rise_over_a_restart_with_an_empty_outbox, set_up, tear_down)
     assert_true(outbox_last_number(fixture->outbox) > number);
 }
 
-static bool copy_value(void *out, struct bytes_view key, struct bytes_view value)
+static bool copy_value(void *out, struct bytes_view, struct bytes_view value)
 {
-    (void)key;
     write_bytes(out, value.data, value.size);
     return false;
 }

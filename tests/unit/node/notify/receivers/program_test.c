@@ -214,11 +214,9 @@ static void install_example(const struct fixture *fixture)
     install(fixture, script);
 }
 
-static void write_input(void *context, const struct script *payout,
-                        const struct notify_message *message)
+static void write_input(void *context, const struct script *, const struct notify_message *message)
 {
     const struct receiver program = {.kind = RECEIVER_PROGRAM};
-    (void)payout;
     format_message(&(struct format_options){.receiver = &program, .pool = "pool"}, message,
                    context);
     write_u8(context, 0);

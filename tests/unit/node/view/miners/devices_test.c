@@ -15,23 +15,21 @@ typeof(stratum_next_lines) __wrap_stratum_next_lines;
 typeof(stratum_line_device) __wrap_stratum_line_device;
 
 // The device of the worker "metered" reports its power, and all others only their temperature.
-bool __wrap_devices_find(const struct devices *devices, const struct script *payout,
-                         const char *worker, struct now now, struct device_figures *figures)
+bool __wrap_devices_find(const struct devices *, const struct script *, const char *worker,
+                         struct now, struct device_figures *figures)
 {
-    (void)devices, (void)payout, (void)now;
     *figures = (struct device_figures){strcmp(worker, "metered") == 0 ? 20 : NAN, 60, NAN, NAN};
     return true;
 }
 
 // One connection has not logged in. The others have one limit more than the view lists, in each of
 // two steps.
-bool __wrap_stratum_next_lines(const struct stratum *stratum, struct stratum_walk *walk,
-                               struct now now, stratum_line_visitor *visit, void *context)
+bool __wrap_stratum_next_lines(const struct stratum *, struct stratum_walk *walk, struct now,
+                               stratum_line_visitor *visit, void *context)
 {
     const struct payee payee = {.payout = maker_script(1)};
     const uint64_t accepted = 0;
     struct stratum_session_line session = {.worker = "", .accepted = &accepted};
-    (void)stratum, (void)now;
     visit(context, &session);
     session.payee = &payee;
     for (uint32_t i = 0; i <= VIEW_DEVICE_LIMITS_MAX; i++) {

@@ -20,11 +20,9 @@ int64_t __wrap_ledger_checked_height(const struct ledger *ledger, enum coin coin
 }
 
 // The only session is not authorized yet.
-bool __wrap_stratum_next_lines(const struct stratum *stratum, struct stratum_walk *walk,
-                               struct now now, stratum_line_visitor *visit, void *context)
+bool __wrap_stratum_next_lines(const struct stratum *, struct stratum_walk *walk, struct now,
+                               stratum_line_visitor *visit, void *context)
 {
-    (void)stratum;
-    (void)now;
     visit(context, &(struct stratum_session_line){.channel = {1}});
     return walk->is_done = true;
 }

@@ -12,9 +12,8 @@ static int64_t now_s(const struct node_fixture *fixture)
     return wall_seconds(net_loop_now(fixture->node.loop).wall);
 }
 
-static void count_news(void *count, const struct view_news *news)
+static void count_news(void *count, const struct view_news *)
 {
-    (void)news;
     ++*(size_t *)count;
 }
 

@@ -269,9 +269,8 @@ UNIT_TEST(old_payment_is_mature_while_the_daemon_catches_up, node_fixture_set_up
     assert_false(is_mature_without_block(fixture, 900, 29));
 }
 
-static void count_payment(void *count, const struct view_payment *payment)
+static void count_payment(void *count, const struct view_payment *)
 {
-    (void)payment;
     ++*(size_t *)count;
 }
 

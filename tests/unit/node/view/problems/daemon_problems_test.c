@@ -38,9 +38,8 @@ void __wrap_backend_get_view(struct backend *backend, struct backend_view *view)
 }
 
 typeof(feeds_view) __wrap_feeds_view;
-struct feeds_view __wrap_feeds_view(const struct feeds *feeds)
+struct feeds_view __wrap_feeds_view(const struct feeds *)
 {
-    (void)feeds;
     return *fall_back();
 }
 // NOLINTEND(bugprone-reserved-identifier, readability-identifier-naming)
